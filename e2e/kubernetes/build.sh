@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# build.sh [TARGET...]: puts the Kubernetes binaries into .cache/kubernetes/bin. Binaries that their projects publish are downloaded if
-# possible (fetch.sh). The others are built from Go modules. Without arguments, the targets are etcd, kubernetes and helm.
+# build.sh [TARGET...]: puts the Kubernetes binaries into .cache/kubernetes/bin. They are downloaded if possible (fetch.sh), and built
+# from Go modules otherwise. Without arguments, the targets are etcd, kubernetes and helm.
 #
 #   etcd            etcd, etcdctl, etcdutl
 #   kubernetes      kube-apiserver, kube-controller-manager, kube-scheduler, kubectl
@@ -77,11 +77,12 @@ build() {
   mapfile -t compiling < <(compile_flags "$directory")
   stamp=$({
     versions "$directory"
+    cat "$here/conda-forge.sha256"
     printf '%s\n' "$package" "$flags" "${compiling[@]}" "$(uname -m)"
   } | sha256sum | cut -d ' ' -f 1)
   [[ ! -x $bin/$name || ! -f $bin/.$name.stamp || $(<"$bin/.$name.stamp") != "$stamp" ]] || return 0
   version=$(pinned "$directory" "$(module_of "$package")")
-  if fetch_official "$name" "$version" "$bin/$name.part"; then
+  if fetch_official "$name" "$version" "$bin/$name.part" || fetch_conda_forge "$name" "$version" "$bin/$name.part" "$downloads"; then
     finish_binary "$name" "$stamp"
     return 0
   fi
@@ -90,7 +91,7 @@ build() {
   local -a command=(env CGO_ENABLED=0 GOTOOLCHAIN=local GOGC="${GOGC:-800}" "$go" build -C "$directory" -buildvcs=false -trimpath
     "${compiling[@]}" -ldflags "$flags" -o "$bin/$name.part" "$package")
   in_workspace "$directory" || command=(env GOWORK=off "${command[@]}")
-  with_progress "building $name $version" "$bin/$name.log" "${command[@]}" || fail "$name could not be built"
+  with_progress "building $name $version from Go modules" "$bin/$name.log" "${command[@]}" || fail "$name could not be built"
   finish_binary "$name" "$stamp"
 }
 finish_binary() {
@@ -153,5 +154,8 @@ for target in "$@"; do
   ! given_ready "$target" || continue
   exec 9>"$cache/.$target.lock" # one for each target: who needs helm shouldn't wait for a kubelet
   flock -w 3600 9 || fail "another build of the target $target doesn't end"
+  downloads=$cache/.$target.downloads
+  rm -rf "$downloads" # an interrupted run may have left half a package
   build_target "$target"
+  rm -rf "$downloads"
 done
