@@ -21,6 +21,10 @@ if(CCACHE)
     CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CCACHE})
   add_compile_options(-fpch-preprocess)
 endif()
+find_program(MOLD ld.mold)
+if(MOLD)
+  add_link_options(-fuse-ld=mold)  # docs/contributing.md has what it saves
+endif()
 # -Wno-missing-field-initializers: designated initializers leave out what is absent. -Wno-restrict: false in g++ 12 (GCC bug 105651).
 # -Wno-subobject-linkage: it takes a source within a group (unity build) for a header.
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wno-missing-field-initializers -Wno-restrict -Wno-subobject-linkage -Werror=return-type -fno-omit-frame-pointer)
