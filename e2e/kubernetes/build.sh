@@ -51,8 +51,8 @@ helm_flags() {
   printf '%s' "$flags"
 }
 
-# Much of what is compiled is code that was generated for each kind, and hardly runs here. Without inlining, the compiler needs less time for
-# it. Code that runs all the time (codecs, etcd, HTTP, the standard library) keeps it, except in previous/, which only few tests use.
+# Much of what is compiled is code that was generated for each kind, and hardly runs here. Without inlining, the compiler needs less time
+# for it. Code that runs all the time (codecs, etcd, HTTP, the standard library) keeps it, except in previous/, which few tests use.
 compile_flags() { # DIRECTORY
   if in_workspace "$1"; then
     printf -- '-gcflags=%s/...=-l\n' k8s.io/api k8s.io/client-go k8s.io/kubernetes k8s.io/kubectl helm.sh/helm/v3
