@@ -128,22 +128,22 @@ consteval auto describe(const OnUpdate*) {
   return names("OnUpdate says what happens to the running unit after an update of the package.", "Restart", "Reload", "None");
 }
 
-struct Service {
+struct PackageService {
   Text unit, content;
   std::optional<OnUpdate> on_update;
-  friend bool operator==(const Service&, const Service&) = default;
+  friend bool operator==(const PackageService&, const PackageService&) = default;
 };
-consteval auto describe(const Service*) {
+consteval auto describe(const PackageService*) {
   return object(
       "Service describes the systemd unit that the package runs as.",
-      field<&Service::unit>("unit", "unit is the name of the systemd unit, e.g. kubelet.service.",
-                            {.required = true, .min_length = 1, .max_length = 128, .pattern = "^[A-Za-z0-9:_.@\\\\-]+$"}),
-      field<&Service::content>(
+      field<&PackageService::unit>("unit", "unit is the name of the systemd unit, e.g. kubelet.service.",
+                                   {.required = true, .min_length = 1, .max_length = 128, .pattern = "^[A-Za-z0-9:_.@\\\\-]+$"}),
+      field<&PackageService::content>(
           "content", "content is the text of the unit file. When it is left out, the artifact must contain the unit file.", text(16'384)),
-      field<&Service::on_update>("onUpdate",
-                                 "onUpdate says what happens to the running unit after an update of the package. Defaults to Restart."));
+      field<&PackageService::on_update>(
+          "onUpdate", "onUpdate says what happens to the running unit after an update of the package. Defaults to Restart."));
 }
-inline OnUpdate on_update(const Service& s) { return s.on_update.value_or(OnUpdate::restart); }
+inline OnUpdate on_update(const PackageService& s) { return s.on_update.value_or(OnUpdate::restart); }
 
 struct Probe {
   Text name;
@@ -240,7 +240,7 @@ struct MachinePackageVersionSpec {
   std::vector<PackageFile> files;
   std::vector<Sysctl> sysctls;
   std::vector<KernelModule> kernel_modules;
-  std::optional<Service> service;
+  std::optional<PackageService> service;
   std::vector<Probe> probes;
   std::vector<Hook> hooks;
   std::optional<Disruption> disruption;

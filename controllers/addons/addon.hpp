@@ -9,12 +9,17 @@
 namespace endstate::addons {
 
 // The objects of an add-on are created phase by phase. A CRD is also created before all objects of its kind, in whatever add-on they are.
-enum class Phase : std::uint8_t { foundation, access, workload, admission };  // namespaces and CRDs; roles and accounts; the rest; webhooks
+enum class AddonPhase : std::uint8_t {
+  foundation,
+  access,
+  workload,
+  admission
+};  // namespaces and CRDs; roles and accounts; the rest; webhooks
 
 struct WantedObject {
   std::string api_version, group, version, kind, name_space, name;  // from the manifest; name_space may be empty
   const reconcile::Kind* place = nullptr;                           // null: neither Kubernetes nor a CRD in the add-ons defines the kind
-  Phase phase{};
+  AddonPhase phase{};
   std::string body;     // JSON, with the add-on's label
   std::string hash;     // of the body
   GroupKind defines{};  // of a CRD
@@ -28,7 +33,7 @@ struct WantedObject {
   std::string text() const { return kind + " " + (name_space.empty() ? "" : name_space + "/") + name; }
 };
 
-struct Addon {
+struct ParsedAddon {
   std::string name, hash;
   std::vector<WantedObject> objects;
   std::string error;  // why the add-on can't be used, with the document and its line; such an add-on has no objects

@@ -65,13 +65,13 @@ consteval auto describe(const AnyObject*) {
 
 }  // namespace
 
-std::optional<Place> builtin_place(std::string_view group, std::string_view kind) {
+std::optional<KindLocation> builtin_place(std::string_view group, std::string_view kind) {
   const auto* const it = std::find_if(known.begin(), known.end(), [&](const Known& k) { return k.group == group && k.kind == kind; });
   if (it == known.end()) return std::nullopt;
-  return Place{std::string(it->plural), it->namespaced};
+  return KindLocation{std::string(it->plural), it->namespaced};
 }
 
-const reconcile::Kind* Kinds::get(std::string_view group, std::string_view version, std::string_view kind, const Place& place) {
+const reconcile::Kind* Kinds::get(std::string_view group, std::string_view version, std::string_view kind, const KindLocation& place) {
   auto name = std::string(group).append("/").append(version).append("/").append(kind).append("/").append(place.plural);
   name += place.namespaced ? "/n" : "/c";
   const std::scoped_lock lock(mutex_);

@@ -15,11 +15,11 @@ struct GroupKind {
   std::string group, kind;
   friend auto operator<=>(const GroupKind&, const GroupKind&) = default;
 };
-struct Place {  // where the API has the objects of a kind
+struct KindLocation {  // where the API has the objects of a kind
   std::string plural;
   bool namespaced = true;
 };
-std::optional<Place> builtin_place(std::string_view group, std::string_view kind);  // nullopt: not one of Kubernetes' own kinds
+std::optional<KindLocation> builtin_place(std::string_view group, std::string_view kind);  // nullopt: not one of Kubernetes' own kinds
 
 inline constexpr std::size_t max_kinds = 512;  // of all add-ons; the number is limited because kinds are never removed
 
@@ -31,7 +31,7 @@ class Kinds {
   Kinds(const Kinds&) = delete;
   Kinds& operator=(const Kinds&) = delete;
   // Returns null if there are too many kinds.
-  const reconcile::Kind* get(std::string_view group, std::string_view version, std::string_view kind, const Place& place);
+  const reconcile::Kind* get(std::string_view group, std::string_view version, std::string_view kind, const KindLocation& place);
 
  private:
   struct Entry {

@@ -38,10 +38,10 @@ std::string text_of(const api::AddonObject& o) {
 
 class AddonPlanner {
  public:
-  explicit AddonPlanner(const Snapshot& s)
+  explicit AddonPlanner(const AddonsSnapshot& s)
       : s_(s), memory_(*s.memory), now_(s.now.mono), connection_(connection_of(*s.cluster)), uid_(s.cluster->metadata.uid.str()) {}
 
-  Planned run() {
+  AddonsPlan run() {
     for (const auto& a : *s_.addons) addon(a);
     prune();
     report();
@@ -80,7 +80,7 @@ class AddonPlanner {
 
   // ---- applying ----
 
-  void addon(const Addon& a) {
+  void addon(const ParsedAddon& a) {
     for (const auto& o : a.objects) {
       wanted_.insert(o.id());
       if (!o.place && o.name_space.empty()) wanted_.insert(o.id("default"));  // in case its kind turns out to be namespaced
@@ -97,9 +97,9 @@ class AddonPlanner {
     }
     out_.addons.push_back(std::move(status));
   }
-  void apply(const Addon& a, api::AddonStatus& status, bool reported) {
+  void apply(const ParsedAddon& a, api::AddonStatus& status, bool reported) {
     bool all = true;
-    auto phase = Phase::admission;  // the first one that isn't complete
+    auto phase = AddonPhase::admission;  // the first one that isn't complete
     for (const auto& o : a.objects)
       if (!applied(o)) phase = std::min(phase, o.phase), all = false;
     for (const auto& o : a.objects) {
@@ -202,7 +202,7 @@ class AddonPlanner {
 
   void prune() {
     for (const auto& old : s_.cluster->status.addons)
-      if (std::none_of(s_.addons->begin(), s_.addons->end(), [&](const Addon& a) { return old.name == a.name; }))
+      if (std::none_of(s_.addons->begin(), s_.addons->end(), [&](const ParsedAddon& a) { return old.name == a.name; }))
         out_.addons.push_back({.name = old.name, .state = api::AddonState::pending, .hash = {}, .message = {}, .objects = old.objects});
     if (!invalid_.empty()) return;
     const bool all_applied = !pending_ && !grown_;
@@ -212,7 +212,8 @@ class AddonPlanner {
         std::erase_if(a.objects, [&](const api::AddonObject& o) { return !wanted_.contains(id_of(o)) && is_gone(a, o, asked); });
     if (!all_applied) return;
     std::erase_if(out_.addons, [&](const api::AddonStatus& a) {
-      return a.objects.empty() && std::none_of(s_.addons->begin(), s_.addons->end(), [&](const Addon& x) { return a.name == x.name; });
+      return a.objects.empty() &&
+             std::none_of(s_.addons->begin(), s_.addons->end(), [&](const ParsedAddon& x) { return a.name == x.name; });
     });
   }
   // Returns whether an object can be removed from the status: it was deleted, or it must stay, or it has another owner now. Otherwise it is
@@ -291,7 +292,8 @@ class AddonPlanner {
     c.last_transition_time = old && old->status == c.status ? old->last_transition_time : now;
     out_.ready = c;
     const bool changed = !old || !(*old == c) || !(out_.addons == s_.cluster->status.addons);
-    out_.plan.status = reconcile::new_status(reconcile::kind_of<api::Cluster>, s_.cluster->metadata, StatusPart{out_.addons, {c}}, changed);
+    out_.plan.status =
+        reconcile::new_status(reconcile::kind_of<api::Cluster>, s_.cluster->metadata, ClusterAddonsStatus{out_.addons, {c}}, changed);
     out_.plan.status->first = changed && grown_;
   }
   static void set(api::Condition& c, std::string_view why, const std::string& message) {
@@ -303,11 +305,11 @@ class AddonPlanner {
     reconcile::look_again(out_.plan.again, std::max(std::chrono::ceil<std::chrono::milliseconds>(when - now_), 200ms));
   }
 
-  const Snapshot& s_;
+  const AddonsSnapshot& s_;
   const reconcile::Memory& memory_;
   MonoTime now_;
   std::string connection_, uid_;
-  Planned out_;
+  AddonsPlan out_;
   std::set<std::string> wanted_;
   std::set<Text> full_;  // add-ons whose lists in the status have no place for another object
   std::string invalid_;  // the first add-on that can't be used
@@ -315,7 +317,7 @@ class AddonPlanner {
 };
 
 // Returns whether add-ons can be applied now.
-bool can_apply(const Snapshot& s) {
+bool can_apply(const AddonsSnapshot& s) {
   return s.addons && !s.cluster->metadata.deleting() && !is_paused(*s.cluster) && s.connection.known &&
          s.connection.reachable == api::ConditionStatus::true_;
 }
@@ -331,8 +333,8 @@ Text package_of(const api::Cluster& cluster) {
   return last == history.rend() ? now : last->package_version;
 }
 
-Planned plan_in_full(const Snapshot& s) { return can_apply(s) ? AddonPlanner(s).run() : Planned{}; }
+AddonsPlan plan_in_full(const AddonsSnapshot& s) { return can_apply(s) ? AddonPlanner(s).run() : AddonsPlan{}; }
 
-reconcile::Plan plan(const Snapshot& snapshot) { return plan_in_full(snapshot).plan; }
+reconcile::Plan plan(const AddonsSnapshot& snapshot) { return plan_in_full(snapshot).plan; }
 
 }  // namespace endstate::addons

@@ -34,33 +34,34 @@ inline constexpr std::size_t max_actions = 64, max_prunes = 16;  // in one pass:
 // versions in between, which a release over several minor versions passes through, don't count.
 reconcile::Text package_of(const api::Cluster& cluster);
 
-struct Snapshot {
+struct AddonsSnapshot {
   Ref<api::Cluster> cluster;
   reconcile::ConnectionState connection;
-  std::shared_ptr<const std::vector<Addon>> addons;  // null: there is no such version (yet)
+  std::shared_ptr<const std::vector<ParsedAddon>> addons;  // null: there is no such version (yet)
   std::shared_ptr<const reconcile::Memory> memory;
   Kinds* kinds = nullptr;
   reconcile::Now now{};
 };
 
-reconcile::Plan plan(const Snapshot& snapshot);
+reconcile::Plan plan(const AddonsSnapshot& snapshot);
 
-struct Planned {
+struct AddonsPlan {
   reconcile::Plan plan;
   std::vector<api::AddonStatus> addons;
   std::optional<api::Condition> ready;
 };
-Planned plan_in_full(const Snapshot& snapshot);
+AddonsPlan plan_in_full(const AddonsSnapshot& snapshot);
 
 // The part of a Cluster's status that this loop writes. The rest belongs to the cluster loop.
-struct StatusPart {
+struct ClusterAddonsStatus {
   std::vector<api::AddonStatus> addons;
   std::vector<reconcile::Condition> conditions;
-  friend bool operator==(const StatusPart&, const StatusPart&) = default;
+  friend bool operator==(const ClusterAddonsStatus&, const ClusterAddonsStatus&) = default;
 };
-consteval auto describe(const StatusPart*) {
-  return reconcile::object("The add-ons' part of a Cluster's status.", reconcile::field<&StatusPart::addons>("addons", "The add-ons."),
-                           reconcile::field<&StatusPart::conditions>("conditions", "AddonsReady."));
+consteval auto describe(const ClusterAddonsStatus*) {
+  return reconcile::object("The add-ons' part of a Cluster's status.",
+                           reconcile::field<&ClusterAddonsStatus::addons>("addons", "The add-ons."),
+                           reconcile::field<&ClusterAddonsStatus::conditions>("conditions", "AddonsReady."));
 }
 
 }  // namespace endstate::addons

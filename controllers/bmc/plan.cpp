@@ -32,14 +32,14 @@ constexpr std::size_t max_message = 1'024;
 constexpr std::string_view perhaps_off = "the Host may be off because of this operation: ";
 
 // Returns whether the power is read although no operation asks for it.
-bool is_watched(const Snapshot& s) {
+bool is_watched(const BmcSnapshot& s) {
   if (s.ranges.empty() || !s.host->spec.bmc || !s.machine || s.machine->metadata.deleting() || !was_in_service(*s.machine)) return false;
   const auto& known = s.host->status.bmc;
   return s.sight.seen && (is_agent_silent(*s.machine) || (known && known->power == PowerState::off));
 }
 
 // After a pause, the machine loop moves the deadline of the operation first.
-bool is_paused_now(const Snapshot& s) {
+bool is_paused_now(const BmcSnapshot& s) {
   return is_paused(*s.machine) || (s.cluster && is_paused(*s.cluster)) ||
          reconcile::is_true(s.machine->status.conditions, api::condition::paused);
 }
@@ -54,7 +54,7 @@ bool is_refusal(const reconcile::Error& error) { return error.http_status == 400
 
 // Returns why no BMC can be at that address, or "". The runtime checks the address of each connection by --bmc-ranges, also that of a name.
 // But only the snapshot has the networks of the Host's own Cluster.
-std::string refused_address(const Snapshot& s) {
+std::string refused_address(const BmcSnapshot& s) {
   if (!s.cluster || !s.cluster->spec.cluster_network) return {};
   const auto address = host_in(s.host->spec.bmc->address);
   const auto& network = *s.cluster->spec.cluster_network;
@@ -73,7 +73,7 @@ struct Accepted {
   reconcile::MonoTime last{};
 };
 // Returns the requests of that operation that the BMC has accepted from this leader.
-Accepted accepted(const Snapshot& s, const api::Operation& op, std::string_view type) {
+Accepted accepted(const BmcSnapshot& s, const api::Operation& op, std::string_view type) {
   Accepted out;
   const auto mark = mark_of(op, type);
   for (auto it = s.accepted.lower_bound(mark); it != s.accepted.end() && it->first.starts_with(mark); ++it) {
@@ -85,7 +85,7 @@ Accepted accepted(const Snapshot& s, const api::Operation& op, std::string_view 
 
 class PowerPlanner {
  public:
-  explicit PowerPlanner(const Snapshot& s) : s_(s), host_(*s.host), known_(host_.status.bmc.value_or(api::BmcStatus())), bmc_(known_) {}
+  explicit PowerPlanner(const BmcSnapshot& s) : s_(s), host_(*s.host), known_(host_.status.bmc.value_or(api::BmcStatus())), bmc_(known_) {}
 
   reconcile::Plan make() {
     const auto* op = s_.machine ? operation_by_bmc(*s_.machine) : nullptr;
@@ -99,7 +99,7 @@ class PowerPlanner {
       out_.events.clear();  // users have been told already
       return std::move(out_);
     }
-    out_.status = reconcile::new_status(kind_of<api::Host>, host_.metadata, StatusPart{bmc_}, true);
+    out_.status = reconcile::new_status(kind_of<api::Host>, host_.metadata, HostBmcStatus{bmc_}, true);
     out_.status->first = !out_.actions.empty();
     return std::move(out_);
   }
@@ -357,7 +357,7 @@ class PowerPlanner {
     out_.events.push_back({.warning = true, .reason = bmc_.reason, .action = "SwitchPower", .note = bmc_.message, .regarding = {}});
   }
 
-  const Snapshot& s_;
+  const BmcSnapshot& s_;
   const api::Host& host_;
   const api::BmcStatus known_;  // as it is stored
   api::BmcStatus bmc_;
@@ -377,8 +377,8 @@ const api::Operation* operation_by_bmc(const api::Machine& machine) {
   return op && is_repair(*op) && op->by_bmc.value_or(false) ? &*op : nullptr;
 }
 
-bool needs_plan(const Snapshot& s) { return (s.machine && operation_by_bmc(*s.machine)) || is_watched(s); }
+bool needs_plan(const BmcSnapshot& s) { return (s.machine && operation_by_bmc(*s.machine)) || is_watched(s); }
 
-reconcile::Plan plan(const Snapshot& s) { return PowerPlanner(s).make(); }
+reconcile::Plan plan(const BmcSnapshot& s) { return PowerPlanner(s).make(); }
 
 }  // namespace endstate::bmc

@@ -47,7 +47,7 @@ inline constexpr std::chrono::seconds fresh_for{20};      // a request follows o
 inline constexpr std::chrono::seconds report_before{10}, on_again_before{60};
 inline constexpr std::size_t max_requests = 3;  // of one ResetType in one operation, by one leader
 
-struct Snapshot {
+struct BmcSnapshot {
   reconcile::Ref<api::Host> host;        // never null
   reconcile::Ref<api::Machine> machine;  // that has the Host; null: none
   reconcile::Ref<api::Cluster> cluster;  // of that Machine; null: none
@@ -66,17 +66,18 @@ struct Snapshot {
 // Returns the operation in progress if a BMC must carry it out, or null.
 const api::Operation* operation_by_bmc(const api::Machine& machine);
 // Returns whether the plan has anything to do. If not, no plan is needed.
-bool needs_plan(const Snapshot& s);
+bool needs_plan(const BmcSnapshot& s);
 
-reconcile::Plan plan(const Snapshot& s);
+reconcile::Plan plan(const BmcSnapshot& s);
 
 // The part of a Host's status that belongs to this loop.
-struct StatusPart {
+struct HostBmcStatus {
   std::optional<api::BmcStatus> bmc;
-  friend bool operator==(const StatusPart&, const StatusPart&) = default;
+  friend bool operator==(const HostBmcStatus&, const HostBmcStatus&) = default;
 };
-consteval auto describe(const StatusPart*) {
-  return reconcile::object("The part of a Host's status about its BMC.", reconcile::field<&StatusPart::bmc>("bmc", "What the BMC says."));
+consteval auto describe(const HostBmcStatus*) {
+  return reconcile::object("The part of a Host's status about its BMC.",
+                           reconcile::field<&HostBmcStatus::bmc>("bmc", "What the BMC says."));
 }
 
 }  // namespace endstate::bmc

@@ -29,7 +29,7 @@ const std::string list_url = "https://10.1.0.7/redfish/v1/Systems", system_url =
 struct Rig {
   std::shared_ptr<api::Host> host = std::make_shared<api::Host>();
   std::shared_ptr<api::Machine> machine = std::make_shared<api::Machine>();
-  bmc::Snapshot s;
+  bmc::BmcSnapshot s;
   reconcile::Plan plan;
 
   explicit Rig(std::optional<Step> step = Step::reboot) {
@@ -102,7 +102,7 @@ struct Rig {
     s.machine = machine;
     plan = bmc::plan(s);
     s.failures.clear();
-    if (plan.status && plan.status->changed) host->status.bmc = plan.status->status.as<bmc::StatusPart>()->bmc;
+    if (plan.status && plan.status->changed) host->status.bmc = plan.status->status.as<bmc::HostBmcStatus>()->bmc;
     return plan;
   }
   // Does a pass, and returns the ResetType that is sent, or "". The BMC accepts it.

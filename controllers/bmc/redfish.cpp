@@ -58,12 +58,12 @@ std::optional<Error> error_of(const Fact& fact) {
   return problem(reason::bmc_refused, redirect ? status + ", a redirect, which is not followed" : status);
 }
 
-struct Answer {
+struct RedfishAnswer {
   json object = json::object();
   std::optional<Error> error{};
 };
-Answer read_answer(const Fact& fact) {
-  Answer out;
+RedfishAnswer read_answer(const Fact& fact) {
+  RedfishAnswer out;
   out.error = error_of(fact);
   if (out.error) return out;
   out.object = reconcile::parse_untrusted(*fact.body, max_depth);

@@ -24,17 +24,17 @@ namespace {
 using api::ConditionStatus;
 using namespace std::chrono_literals;
 
-struct Line {  // the changing part of a condition
+struct ConditionLine {  // the changing part of a condition
   ConditionStatus status{};
   Text reason;
   std::string message;
 };
-Line yes(std::string_view reason, std::string message = {}) { return {ConditionStatus::true_, reason, std::move(message)}; }
-Line no(std::string_view reason, std::string message = {}) { return {ConditionStatus::false_, reason, std::move(message)}; }
+ConditionLine yes(std::string_view reason, std::string message = {}) { return {ConditionStatus::true_, reason, std::move(message)}; }
+ConditionLine no(std::string_view reason, std::string message = {}) { return {ConditionStatus::false_, reason, std::move(message)}; }
 
 bool is_external(const api::Cluster& c) { return c.spec.control_plane.type == api::ControlPlaneType::external; }
 
-api::ClusterMachines count(const Snapshot& s) {
+api::ClusterMachines count(const ClusterSnapshot& s) {
   api::ClusterMachines out;
   out.replicas = static_cast<std::int64_t>(s.machines.size());
   for (const auto& m : s.machines) {
@@ -46,7 +46,7 @@ api::ClusterMachines count(const Snapshot& s) {
   return out;
 }
 
-Line connected(const Snapshot& s) {
+ConditionLine connected(const ClusterSnapshot& s) {
   const auto& connection = s.connection;
   if (reconcile::has_too_many_objects(s.sight)) return no(api::reason::too_many_objects, s.sight.why);
   switch (connection.reachable) {
@@ -60,14 +60,14 @@ Line connected(const Snapshot& s) {
   return {ConditionStatus::unknown, api::reason::connecting, connection.message.empty() ? "no answer yet" : connection.message};
 }
 
-bool is_off(const Snapshot& s) { return !is_external(*s.cluster) && !s.hosted_on; }
+bool is_off(const ClusterSnapshot& s) { return !is_external(*s.cluster) && !s.hosted_on; }
 constexpr std::string_view off_text =
     "this operator doesn't run Hosted control planes: start it with --hosted-control-planes and give it the rights of "
     "manifests/rbac/operator-hosted.yaml (the chart's value hostedControlPlanes.enabled does both)";
 
 bool was_connected(const api::Cluster& c) { return !c.status.control_plane.version.empty(); }
 
-api::ClusterPhase phase(const Snapshot& s, const Line& link, const HostedPlan* hosted) {
+api::ClusterPhase phase(const ClusterSnapshot& s, const ConditionLine& link, const HostedPlan* hosted) {
   if (s.cluster->metadata.deleting()) return api::ClusterPhase::deleting;
   if (hosted) return hosted->phase;
   if (link.status == ConditionStatus::true_) return api::ClusterPhase::running;
@@ -75,13 +75,13 @@ api::ClusterPhase phase(const Snapshot& s, const Line& link, const HostedPlan* h
   return link.status == ConditionStatus::false_ ? api::ClusterPhase::failed : api::ClusterPhase::running;
 }
 
-RightsPlan rights(const Snapshot& s) {
+RightsPlan rights(const ClusterSnapshot& s) {
   return plan_rights(*s.cluster, connected(s).status == ConditionStatus::true_, s.rights ? &*s.rights : nullptr, s.now);
 }
 
-class Writer {
+class ClusterStatusWriter {
  public:
-  Writer(const Snapshot& s, const Deletion& deletion, const HostedPlan* hosted, const RightsPlan& rights)
+  ClusterStatusWriter(const ClusterSnapshot& s, const ClusterDeletionPlan& deletion, const HostedPlan* hosted, const RightsPlan& rights)
       : s_(s), deletion_(deletion), hosted_(hosted), rights_(rights) {}
 
   api::ClusterStatus run() {
@@ -120,7 +120,7 @@ class Writer {
  private:
   bool deleting() const { return s_.cluster->metadata.deleting(); }
 
-  std::optional<Line> stalled(const Line& link) const {
+  std::optional<ConditionLine> stalled(const ConditionLine& link) const {
     if (deleting() && deletion_.stalled) return yes(deletion_.reason, deletion_.message);
     if (deleting()) return std::nullopt;
     if (is_off(s_)) return yes(api::reason::hosted_control_planes_off, std::string(off_text));
@@ -146,17 +146,17 @@ class Writer {
       set(api::condition::rights_complete, {old->status, old->reason, old->message.str()});
   }
 
-  static Line line(const HostedLine& from) { return {from.status, from.reason, from.message}; }
+  static ConditionLine line(const HostedLine& from) { return {from.status, from.reason, from.message}; }
   // A Hosted cluster is ready if its components are ready, it can be reached, and there is no serious problem.
-  bool is_ready(const Line& link) const {
+  bool is_ready(const ConditionLine& link) const {
     if (deleting() || is_off(s_) || link.status != ConditionStatus::true_) return false;
     return !hosted_ || (hosted_->control_plane.status == ConditionStatus::true_ && !(hosted_->problem && hosted_->problem->serious));
   }
 
-  void summary(const Line& link) {
+  void summary(const ConditionLine& link) {
     const auto problem = stalled(link);
     const bool ready = is_ready(link);
-    Line why = link;
+    ConditionLine why = link;
     if (hosted_ && hosted_->control_plane.status != ConditionStatus::true_) why = line(hosted_->control_plane);
     if (deleting()) why = no(deletion_.reason, deletion_.message);
     if (problem) why = no(problem->reason, problem->message);
@@ -172,7 +172,7 @@ class Writer {
     if (deleting()) set(api::condition::deleting, yes(deletion_.reason, deletion_.message));
   }
 
-  std::optional<api::BlockedBy> blocked_by(const Line& link) const {
+  std::optional<api::BlockedBy> blocked_by(const ConditionLine& link) const {
     api::BlockedBy out;
     if (deleting() && deletion_.stalled) {
       out.kind = deletion_.reason == api::reason::machines_remain ? "Machine" : "Cluster";
@@ -217,7 +217,7 @@ class Writer {
     return true;
   }
 
-  void set(std::string_view type, const Line& line) {
+  void set(std::string_view type, const ConditionLine& line) {
     const auto* old = reconcile::find_condition(s_.cluster->status.conditions, type);
     api::Condition c{.type = type,
                      .status = line.status,
@@ -228,8 +228,8 @@ class Writer {
     reconcile::set_condition(status_.conditions, std::move(c), s_.now);
   }
 
-  const Snapshot& s_;
-  const Deletion& deletion_;
+  const ClusterSnapshot& s_;
+  const ClusterDeletionPlan& deletion_;
   const HostedPlan* hosted_;  // null: External, or it is deleted
   const RightsPlan& rights_;
   api::ClusterStatus status_;
@@ -261,7 +261,7 @@ api::ClusterStatus own_part(api::ClusterStatus status) {
 
 // Reports and locks are parts of the same status. A lock is written under its permit, so other changes of the status are written first, in
 // a pass without a permit. Counters wait. The count of a repair is written with its lock, so only repairs that are permitted count.
-void write_status(const Snapshot& s, api::ClusterStatus status, Planned& out) {
+void write_status(const ClusterSnapshot& s, api::ClusterStatus status, ClusterPlan& out) {
   const auto& c = *s.cluster;
   const auto before = own_part(c.status);
   const bool locks = !c.metadata.deleting();  // a Teardown ends with its Cluster
@@ -304,7 +304,7 @@ reconcile::ConnectionRequest connection_request(const api::Cluster& c, bool has_
           .secret_namespace = secret ? c.metadata.name_space : Text(),
           .secret_name = secret ? secret->name : Text()};
 }
-reconcile::ConnectionRequest connection_request(const Snapshot& s, bool wanted) {
+reconcile::ConnectionRequest connection_request(const ClusterSnapshot& s, bool wanted) {
   const bool made = s.hosted_on ? s.hosted.leaves.contains("kubeconfig") : had_kubeconfig(*s.cluster);
   return connection_request(*s.cluster, s.connection.known || made, wanted);
 }
@@ -316,7 +316,7 @@ reconcile::Action add_finalizer(const api::Cluster& c) {
 
 // Schedules the pass in which the current gap is long enough to be written, because no watch event will trigger it. Emits an event if the
 // gap is a jump of the clock.
-void look_for_gap(const Snapshot& s, Planned& out) {
+void look_for_gap(const ClusterSnapshot& s, ClusterPlan& out) {
   if (!was_connected(*s.cluster)) return;
   if (const auto wait = until_noted(s.cluster->status.blind, s.sight, s.now))
     reconcile::look_again(out.plan.again, std::chrono::ceil<std::chrono::milliseconds>(*wait) + 1s);  // `now` is in whole seconds
@@ -332,13 +332,13 @@ reconcile::ConnectionRequest standby_connection(const api::Cluster& c) {
   return connection_request(c, had_kubeconfig(c), !c.metadata.deleting() || c.metadata.has_finalizer(api::finalizer::cluster));
 }
 
-Planned plan_in_full(const Snapshot& s) {
-  Planned out;
+ClusterPlan plan_in_full(const ClusterSnapshot& s) {
+  ClusterPlan out;
   const auto& meta = s.cluster->metadata;
   const bool ours = meta.has_finalizer(api::finalizer::cluster);
   // Nothing was created yet, and nothing would remove the finalizer.
   if (is_off(s) && !ours && !meta.deleting()) {
-    write_status(s, Writer(s, {}, nullptr, {}).run(), out);
+    write_status(s, ClusterStatusWriter(s, {}, nullptr, {}).run(), out);
     return out;
   }
   if (!meta.deleting() && !ours) {
@@ -354,7 +354,7 @@ Planned plan_in_full(const Snapshot& s) {
     out.plan.again = 1s;
     return out;
   }
-  Deletion deletion;
+  ClusterDeletionPlan deletion;
   if (meta.deleting()) {
     if (!s.fresh) {
       out.plan.again = 1s;
@@ -387,12 +387,12 @@ Planned plan_in_full(const Snapshot& s) {
   auto glass = plan_break_glass(*s.cluster, s.now);
   for (auto& event : glass.events) out.plan.events.push_back(std::move(event));
   if (glass.again) reconcile::look_again(out.plan.again, *glass.again);
-  if (!deletion.done) write_status(s, Writer(s, deletion, hosted ? &*hosted : nullptr, asked).run(), out);
+  if (!deletion.done) write_status(s, ClusterStatusWriter(s, deletion, hosted ? &*hosted : nullptr, asked).run(), out);
   look_for_gap(s, out);
   return out;
 }
 
-reconcile::Plan plan(const Snapshot& snapshot) {
+reconcile::Plan plan(const ClusterSnapshot& snapshot) {
   auto out = plan_in_full(snapshot).plan;
   out.rest = reconcile::rest_after(snapshot.machines.size());
   return out;

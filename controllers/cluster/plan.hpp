@@ -17,14 +17,14 @@ namespace endstate::cluster {
 
 inline constexpr std::chrono::milliseconds settle{5'000};  // a status in which only counters of machines changed is written this late
 
-reconcile::Plan plan(const Snapshot& snapshot);
+reconcile::Plan plan(const ClusterSnapshot& snapshot);
 
 // Like plan(), but also returns the status as a value, for tests and previews.
-struct Planned {
+struct ClusterPlan {
   reconcile::Plan plan;
   std::optional<api::ClusterStatus> status;
 };
-Planned plan_in_full(const Snapshot& snapshot);
+ClusterPlan plan_in_full(const ClusterSnapshot& snapshot);
 
 // Returns the connection that a process needs while it isn't the leader (reconcile::ManagerOptions::follow), so that its caches are filled
 // when it takes over. It depends only on the Cluster itself.

@@ -19,12 +19,12 @@ Action remove_finalizer(const api::Cluster& c) {
   return reconcile::write::remove_finalizer(reconcile::kind_of<api::Cluster>, c.metadata, api::finalizer::cluster, "nothing of it is left");
 }
 
-std::string left_text(const Snapshot& s) {
+std::string left_text(const ClusterSnapshot& s) {
   return std::to_string(s.sets.size()) + " MachineSets and " + std::to_string(s.machines.size()) + " Machines";
 }
 
 // Explains what happens to the Machines if the API server can't be reached (controllers/machine/plan_delete.cpp).
-std::string unseen_text(const Snapshot& s) {
+std::string unseen_text(const ClusterSnapshot& s) {
   if (s.machines.empty() || s.connection.reachable == ConditionStatus::true_ || connection_of(*s.cluster).empty()) return {};
   return "; its API server can't be seen: Machines that are being deleted go 15 min after this Cluster was, at once if it or they are "
          "annotated endstate.dev/force-delete, and their Hosts are marked NotWiped";
@@ -35,8 +35,8 @@ bool is_protected(const reconcile::ObjectMeta& meta) {
 }
 
 // Deletes the MachineSets first: they delete their Machines a few at a time, and would replace Machines that were deleted here.
-Deletion cascade(const Snapshot& s) {
-  Deletion out;
+ClusterDeletionPlan cascade(const ClusterSnapshot& s) {
+  ClusterDeletionPlan out;
   std::size_t kept = 0;
   const auto take = [&](const auto& object, std::string why) {
     if (object.metadata.deleting()) return;
@@ -56,11 +56,11 @@ Deletion cascade(const Snapshot& s) {
 }
 
 // Deletes the control plane of a Hosted cluster, which no machine uses any more.
-Deletion control_plane(const Snapshot& s) {
+ClusterDeletionPlan control_plane(const ClusterSnapshot& s) {
   auto teardown = plan_teardown({.cluster = *s.cluster, .facts = s.hosted, .paused = false, .now = s.now});
   if (teardown.left.empty())
     return {.actions = {remove_finalizer(*s.cluster)}, .done = true, .reason = api::reason::deleting, .message = {}};
-  Deletion out{.actions = std::move(teardown.actions), .reason = api::reason::deleting, .message = std::move(teardown.left)};
+  ClusterDeletionPlan out{.actions = std::move(teardown.actions), .reason = api::reason::deleting, .message = std::move(teardown.left)};
   out.permit = std::move(teardown.permit);
   out.waits = true;
   return out;
@@ -68,7 +68,7 @@ Deletion control_plane(const Snapshot& s) {
 
 }  // namespace
 
-Deletion plan_delete(const Snapshot& s) {
+ClusterDeletionPlan plan_delete(const ClusterSnapshot& s) {
   const auto& cluster = *s.cluster;
   const auto protection = cluster.metadata.annotations.get(api::annotation::delete_protection);
   if (protection == api::protection::always)
@@ -81,7 +81,7 @@ Deletion plan_delete(const Snapshot& s) {
   if (s.sets.empty() && s.machines.empty())
     return {.actions = {remove_finalizer(cluster)}, .done = true, .reason = api::reason::deleting, .message = {}};
   if (protection == api::protection::cascading) return cascade(s);
-  Deletion out;
+  ClusterDeletionPlan out;
   out.reason = api::reason::machines_remain;
   out.message = left_text(s) +
                 " still belong to it: delete them, or annotate it endstate.dev/delete-protection: Cascading to delete them with it" +

@@ -13,7 +13,7 @@ namespace endstate::cluster {
 
 inline constexpr std::size_t max_actions = 100;  // per pass
 
-struct Deletion {
+struct ClusterDeletionPlan {
   std::vector<reconcile::Action> actions;
   bool done = false;  // nothing is left: the cluster is disconnected, and the finalizer is removed
   std::string_view reason;
@@ -27,6 +27,6 @@ struct Deletion {
 //   Always      Nothing is deleted. The admission policy already refuses the DELETE; this is for clusters without that policy.
 //   Cascading   First the MachineSets are deleted, then the Machines, then the Cluster.
 //   (absent)    The Cluster waits until a user has deleted its MachineSets and Machines.
-Deletion plan_delete(const Snapshot& s);
+ClusterDeletionPlan plan_delete(const ClusterSnapshot& s);
 
 }  // namespace endstate::cluster

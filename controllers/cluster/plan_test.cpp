@@ -30,8 +30,8 @@ struct Scene {
     cluster.metadata.finalizers = {api::finalizer::cluster};
     cluster.spec.control_plane.type = api::ControlPlaneType::external;
   }
-  Planned plan() const {
-    Snapshot s;
+  ClusterPlan plan() const {
+    ClusterSnapshot s;
     s.cluster = std::make_shared<api::Cluster>(cluster);
     s.connection = connection;
     s.sight = sight;
@@ -43,7 +43,7 @@ struct Scene {
     s.now = now;
     return plan_in_full(s);
   }
-  Planned pass() {
+  ClusterPlan pass() {
     auto p = plan();
     if (p.status) cluster.status = *p.status;
     return p;
@@ -72,14 +72,14 @@ struct Scene {
   }
 };
 
-bool is(const Planned& p, std::string_view type, ConditionStatus status, std::string_view reason) {
+bool is(const ClusterPlan& p, std::string_view type, ConditionStatus status, std::string_view reason) {
   const auto* c = p.status ? reconcile::find_condition(p.status->conditions, type) : nullptr;
   if (!c) return false;
   INFO(type << ": " << c->reason.view() << ": " << c->message.view());
   CHECK(c->reason == reason);
   return c->status == status;
 }
-bool is(const Planned& p, std::string_view type, bool status, std::string_view reason) {
+bool is(const ClusterPlan& p, std::string_view type, bool status, std::string_view reason) {
   return is(p, type, status ? ConditionStatus::true_ : ConditionStatus::false_, reason);
 }
 

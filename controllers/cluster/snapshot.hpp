@@ -15,7 +15,7 @@ namespace endstate::cluster {
 using reconcile::Ref, reconcile::Text, reconcile::WallTime;
 namespace api = endstate::v1alpha1;
 
-struct Snapshot {
+struct ClusterSnapshot {
   Ref<api::Cluster> cluster;
   reconcile::ConnectionState connection;      // of connection_of(*cluster)
   reconcile::Sight sight;                     // of the same connection

@@ -1,5 +1,5 @@
-// Draft is the plan for a Host's credentials while it is made. The parts of the plan share it by reference and add to it, one after the
-// other.
+// EnrolmentDraft is the plan for a Host's credentials while it is made. The parts of the plan share it by reference and add to it, one
+// after the other.
 #pragma once
 #include <algorithm>
 #include <chrono>
@@ -11,7 +11,7 @@
 
 namespace endstate::enrolment {
 
-struct Draft {
+struct EnrolmentDraft {
   reconcile::Plan plan;
 
   void act(reconcile::Action action) { plan.actions.push_back(std::move(action)); }

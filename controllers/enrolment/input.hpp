@@ -25,7 +25,7 @@ using reconcile::Ref, reconcile::Text, reconcile::WallTime;
 
 inline constexpr std::size_t max_requests = 32;  // pending requests of one host, and as many approved ones
 
-struct Request {
+struct EnrolmentRequest {
   std::string connection;
   Ref<reconcile::CertificateSigningRequest> object;
   std::optional<RequestFacts> facts;  // nullopt if the request can't be read
@@ -35,11 +35,11 @@ struct Request {
 // Whether the business cluster has the policy that keeps agents apart (isolation_query).
 enum class Isolation : std::uint8_t { unknown, there, missing, unreadable };
 
-struct Input {
+struct EnrolmentInput {
   reconcile::Now now;
   Ref<api::Host> host;
   Ref<reconcile::Secret> token, hand_over;  // the two Secrets in endstate-system, or null
-  std::vector<Request> requests;            // the approved ones, then the pending ones by their creation
+  std::vector<EnrolmentRequest> requests;   // the approved ones, then the pending ones by their creation
   bool sees_meta_roles = false;
   Ref<reconcile::Role> role;  // lets the host read its hand-over in endstate-system
   Ref<reconcile::RoleBinding> binding;

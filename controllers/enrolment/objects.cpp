@@ -22,18 +22,18 @@ constexpr std::string_view rbac_group = "rbac.authorization.k8s.io";
 
 // ---- roles and bindings, as they are written (k8s.io/api/rbac/v1/types.go) ----
 
-struct Rule {
+struct PolicyRule {
   std::vector<Text> groups, resources, names, verbs;
 };
-consteval auto describe(const Rule*) {
+consteval auto describe(const PolicyRule*) {
   using reconcile::field;
-  return reconcile::object("What may be done.", field<&Rule::groups>("apiGroups", "To which API groups.", {.required = true}),
-                           field<&Rule::resources>("resources", "To which resources."),
-                           field<&Rule::names>("resourceNames", "To which objects."), field<&Rule::verbs>("verbs", "What."));
+  return reconcile::object("What may be done.", field<&PolicyRule::groups>("apiGroups", "To which API groups.", {.required = true}),
+                           field<&PolicyRule::resources>("resources", "To which resources."),
+                           field<&PolicyRule::names>("resourceNames", "To which objects."), field<&PolicyRule::verbs>("verbs", "What."));
 }
 struct RoleObject {
   ObjectMeta metadata;
-  std::vector<Rule> rules;
+  std::vector<PolicyRule> rules;
 };
 consteval auto describe(const RoleObject*) {
   return reconcile::object("A Role or ClusterRole.", reconcile::field<&RoleObject::metadata>("metadata", "Standard object metadata."),
@@ -95,19 +95,19 @@ Action act(write::Operation operation, const Kind& kind, std::string connection,
 
 // ---- roles and bindings ----
 
-Rule rule(std::string_view group, std::string_view resource, std::string_view name, std::vector<Text> verbs) {
+PolicyRule rule(std::string_view group, std::string_view resource, std::string_view name, std::vector<Text> verbs) {
   return {.groups = {group}, .resources = {resource}, .names = {name}, .verbs = std::move(verbs)};
 }
 
 // Says where a role or binding is, and to which host it belongs.
-struct Place {
+struct RbacLocation {
   std::string connection, name_space, uid;
   std::int64_t identity = 0;
   Owners owners{};     // empty: no owner
   std::string host{};  // then: the key of the Host
   bool put = true;     // as in objects.hpp
 };
-ObjectMeta role_metadata(const Place& at) {
+ObjectMeta role_metadata(const RbacLocation& at) {
   auto out = labelled(at.name_space, names::role(at.uid));
   out.annotations.set(names::identity, std::to_string(at.put ? at.identity : 0));  // without `put`, the binding is to the user
   if (!at.host.empty()) out.annotations.set(names::host, at.host);
@@ -115,7 +115,7 @@ ObjectMeta role_metadata(const Place& at) {
   return out;
 }
 // The name contains the host's uid, so if the object exists already, endstate has created it earlier.
-Action put(const Kind& kind, const Place& at, reconcile::Value object, std::uint8_t stage) {
+Action put(const Kind& kind, const RbacLocation& at, reconcile::Value object, std::uint8_t stage) {
   write::Operation operation = write::Create{object, true};
   if (at.put) operation = write::Apply{std::move(object)};
   auto a = act(std::move(operation), kind, at.connection, at.name_space, names::role(at.uid), stage);
@@ -123,13 +123,13 @@ Action put(const Kind& kind, const Place& at, reconcile::Value object, std::uint
   return a;
 }
 
-Action role(const Kind& kind, const Place& at, std::vector<Rule> rules, std::uint8_t stage) {
+Action role(const Kind& kind, const RbacLocation& at, std::vector<PolicyRule> rules, std::uint8_t stage) {
   return put(kind, at, RoleObject{role_metadata(at), std::move(rules)}, stage);
 }
 
 // The subject is the group of the host's last enrolment, so that older keys of the host lose their rights. Without a number, it is the
 // host's user.
-Action binding(const Kind& kind, std::string_view role_kind, const Place& at, std::uint8_t stage) {
+Action binding(const Kind& kind, std::string_view role_kind, const RbacLocation& at, std::uint8_t stage) {
   const bool numbered = at.identity > 0 && at.put;
   const Subject who{.kind = numbered ? "Group" : "User",
                     .name = numbered ? names::identity_group(at.uid, at.identity) : names::user(at.uid)};
@@ -178,21 +178,21 @@ std::string bootstrap_name(const Secret& from) {
 
 namespace {
 
-Place beside(const api::Host& host, std::int64_t identity) {
+RbacLocation beside(const api::Host& host, std::int64_t identity) {
   return {.connection = {},
           .name_space = host.metadata.name_space.str(),
           .uid = host.metadata.uid.str(),
           .identity = identity,
           .owners = owned_by_host(host)};
 }
-Place in_system(const api::Host& host, std::int64_t identity) {
+RbacLocation in_system(const api::Host& host, std::int64_t identity) {
   return {.connection = {},
           .name_space = std::string(api::system_namespace),
           .uid = host.metadata.uid.str(),
           .identity = identity,
           .host = host.metadata.key().str()};
 }
-Rule reads_hand_over(std::string_view uid) { return rule("", "secrets", names::hand_over_secret(uid), {"get", "list", "watch"}); }
+PolicyRule reads_hand_over(std::string_view uid) { return rule("", "secrets", names::hand_over_secret(uid), {"get", "list", "watch"}); }
 
 // `keys`: the annotations that are copied, too.
 Action copy(const api::Host& host, const Secret& from, const std::string& name, const std::vector<std::string_view>& keys,
@@ -210,7 +210,7 @@ Action copy(const api::Host& host, const Secret& from, const std::string& name, 
 }  // namespace
 
 Action host_role(const api::Host& host, std::int64_t identity, std::uint8_t stage) {
-  std::vector<Rule> rules{rule("endstate.dev", "hosts", host.metadata.name, {"get"})};
+  std::vector<PolicyRule> rules{rule("endstate.dev", "hosts", host.metadata.name, {"get"})};
   if (identity == 0) rules.push_back(reads_hand_over(host.metadata.uid));
   return role(kind_of<reconcile::Role>, beside(host, identity), std::move(rules), stage);
 }
@@ -250,7 +250,7 @@ Action enrolment_secret(const api::Host& host, std::string_view request_id, Wall
   return create_secret(request, {}, stage, "a one-time token for host " + host.metadata.name.str());
 }
 
-Action hand_over(const Input& in, std::int64_t identity, std::string_view enrolled, WallTime now, std::uint8_t stage) {
+Action hand_over(const EnrolmentInput& in, std::int64_t identity, std::string_view enrolled, WallTime now, std::uint8_t stage) {
   const auto& uid = in.host->metadata.uid;
   TokenRequest request{.make = TokenSecret::hand_over, .object = {.metadata = system_metadata(*in.host, names::hand_over_secret(uid))}};
   const auto& meta = request.object.metadata;
@@ -292,7 +292,7 @@ Action remove_object(const Kind& kind, const reconcile::ObjectMeta& meta, std::u
 
 namespace {
 
-Place in_business(const Input& in, std::int64_t identity, bool put) {
+RbacLocation in_business(const EnrolmentInput& in, std::int64_t identity, bool put) {
   return {.connection = in.connection,
           .name_space = {},
           .uid = in.host->metadata.uid.str(),
@@ -303,11 +303,11 @@ Place in_business(const Input& in, std::int64_t identity, bool put) {
 
 }  // namespace
 
-Action business_role(const Input& in, std::int64_t identity, bool put, std::uint8_t stage) {
-  std::vector<Rule> rules{rule("endstate.dev", "hostassignments", in.host->metadata.uid, {"get", "list", "watch"})};
+Action business_role(const EnrolmentInput& in, std::int64_t identity, bool put, std::uint8_t stage) {
+  std::vector<PolicyRule> rules{rule("endstate.dev", "hostassignments", in.host->metadata.uid, {"get", "list", "watch"})};
   return role(kind_of<reconcile::ClusterRole>, in_business(in, identity, put), std::move(rules), stage);
 }
-Action business_binding(const Input& in, std::int64_t identity, bool put, std::uint8_t stage) {
+Action business_binding(const EnrolmentInput& in, std::int64_t identity, bool put, std::uint8_t stage) {
   return binding(kind_of<reconcile::ClusterRoleBinding>, "ClusterRole", in_business(in, identity, put), stage);
 }
 
@@ -340,7 +340,7 @@ Action withdraw_token(const Secret& from, std::string connection, std::uint8_t s
 
 // ---- requests ----
 
-Action decide(const Request& request, bool approve, std::string_view reason, std::string_view message) {
+Action decide(const EnrolmentRequest& request, bool approve, std::string_view reason, std::string_view message) {
   const auto& meta = request.object->metadata;
   const reconcile::CertificateRequestCondition decision{.type = approve ? "Approved" : "Denied",
                                                         .reason = reason,

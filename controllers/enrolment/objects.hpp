@@ -27,7 +27,7 @@ Action system_role(const api::Host& host, std::int64_t identity, std::uint8_t st
 Action system_binding(const api::Host& host, std::int64_t identity, std::uint8_t stage);
 // `request_id` is the value of the annotation endstate.dev/enrol, by which a user has requested the token.
 Action enrolment_secret(const api::Host& host, std::string_view request_id, WallTime now, std::uint8_t stage);
-Action hand_over(const Input& in, std::int64_t identity, std::string_view enrolled, WallTime now, std::uint8_t stage);
+Action hand_over(const EnrolmentInput& in, std::int64_t identity, std::string_view enrolled, WallTime now, std::uint8_t stage);
 Action annotate(const reconcile::Secret& secret, std::string_view key, std::string_view value, std::uint8_t stage, std::string why);
 Action mark_published(const reconcile::Secret& secret, std::uint8_t stage);
 Action remove_object(const reconcile::Kind& kind, const reconcile::ObjectMeta& meta, std::uint8_t stage, std::string why);
@@ -38,8 +38,9 @@ inline Action remove_secret(const reconcile::Secret& secret, std::uint8_t stage,
 // ---- in the business cluster, owned by the HostAssignment ----
 // With `put`, an object that exists is corrected (by server-side apply). Without it, the object is only created if it is missing, which
 // needs fewer rights.
-Action business_role(const Input& in, std::int64_t identity, bool put, std::uint8_t stage);  // lets the host read its HostAssignment only
-Action business_binding(const Input& in, std::int64_t identity, bool put, std::uint8_t stage);
+Action business_role(const EnrolmentInput& in, std::int64_t identity, bool put,
+                     std::uint8_t stage);  // lets the host read its HostAssignment only
+Action business_binding(const EnrolmentInput& in, std::int64_t identity, bool put, std::uint8_t stage);
 // Returns whether the object exists (`found` isn't null), is for that identity, and has that owner (if `owner_uid` isn't empty).
 bool is_right(const reconcile::ObjectMeta* found, std::int64_t identity, std::string_view owner_uid);
 
@@ -50,7 +51,7 @@ Action publish_token(const api::Host& host, const reconcile::Secret& from, std::
 Action withdraw_token(const reconcile::Secret& from, std::string connection, std::uint8_t stage);
 
 // ---- certificate requests ----
-Action decide(const Request& request, bool approve, std::string_view reason, std::string_view message);
+Action decide(const EnrolmentRequest& request, bool approve, std::string_view reason, std::string_view message);
 
 // The following functions read the annotations of one of the two Secrets in endstate-system. They are never used for the copies, because
 // users can write those.

@@ -20,7 +20,8 @@ namespace {
 
 class EnrolmentPlanner {
  public:
-  explicit EnrolmentPlanner(const Input& in) : in_(in), host_(*in.host), now_(std::chrono::floor<std::chrono::seconds>(in.now.wall)) {
+  explicit EnrolmentPlanner(const EnrolmentInput& in)
+      : in_(in), host_(*in.host), now_(std::chrono::floor<std::chrono::seconds>(in.now.wall)) {
     conditions_ = host_.status.conditions;
     phase_ = host_.status.phase;
     identity_ = host_.status.identity.value_or(0);
@@ -52,11 +53,12 @@ class EnrolmentPlanner {
   // Returns whether a certificate was issued for the token of that Secret. The host still needs the token to fetch the certificate, and may
   // be slow or down for a while, so the token is removed some time later. Meanwhile it is useless for others, because another key is
   // refused. `first` is called with the request when the certificate is noticed for the first time.
-  bool is_used(const reconcile::Secret* secret, const std::string& connection, const std::function<void(const Request&)>& first = {}) {
+  bool is_used(const reconcile::Secret* secret, const std::string& connection,
+               const std::function<void(const EnrolmentRequest&)>& first = {}) {
     const auto user = token_user(secret);
     if (user.empty()) return false;
     if (token_used(*secret)) return true;
-    const auto request = std::find_if(in_.requests.begin(), in_.requests.end(), [&](const Request& r) {
+    const auto request = std::find_if(in_.requests.begin(), in_.requests.end(), [&](const EnrolmentRequest& r) {
       return r.connection == connection && is_issued(*r.object) && r.object->spec.username == user;
     });
     if (request == in_.requests.end()) return false;
@@ -88,7 +90,7 @@ class EnrolmentPlanner {
   void token() {
     const auto request_id = host_.metadata.annotations.get(names::wanted);
     const auto* secret = in_.token.get();
-    const bool used = secret && is_used(secret, {}, [&](const Request& r) { enrolled_by(r); });
+    const bool used = secret && is_used(secret, {}, [&](const EnrolmentRequest& r) { enrolled_by(r); });
     if (!request_id.empty()) return open(std::string(request_id), secret);
     if (!secret) return no_token();
     const auto end = token_end(*secret).value_or(now_);
@@ -121,7 +123,7 @@ class EnrolmentPlanner {
   }
   // From now on, the host's certificates have the number in that request, and older certificates have no rights. lastTransitionTime is the
   // time of the last enrolment, even if the condition was True before.
-  void enrolled_by(const Request& r) {
+  void enrolled_by(const EnrolmentRequest& r) {
     std::int64_t number = 0;
     if (r.facts)
       for (const auto& o : r.facts->organizations) number = std::max(number, names::identity_in(o, host_.metadata.uid).value_or(0));
@@ -247,7 +249,7 @@ class EnrolmentPlanner {
     out_.act(mark_published(secret, 2));
   }
   bool has_certificate() const {
-    return std::any_of(in_.requests.begin(), in_.requests.end(), [&](const Request& r) {
+    return std::any_of(in_.requests.begin(), in_.requests.end(), [&](const EnrolmentRequest& r) {
       return r.connection == in_.connection && is_issued(*r.object) && r.facts &&
              std::find(r.facts->organizations.begin(), r.facts->organizations.end(), names::agents_group) != r.facts->organizations.end();
     });
@@ -305,14 +307,14 @@ class EnrolmentPlanner {
                                                   "report the progress of its enrolment"));
   }
 
-  const Input& in_;
+  const EnrolmentInput& in_;
   const api::Host& host_;
   const WallTime now_;
   std::vector<Condition> conditions_;
   api::HostPhase phase_{};
   std::int64_t identity_ = 0;
   bool makes_hand_over_ = false;
-  Draft out_;
+  EnrolmentDraft out_;
 };
 
 }  // namespace
@@ -321,9 +323,9 @@ bool is_managed(const api::Host& host) {
   return host.metadata.annotations.has(names::wanted) || reconcile::find_condition(host.status.conditions, api::condition::enrolled);
 }
 
-reconcile::Plan plan(const Input& in) { return EnrolmentPlanner(in).make(); }
+reconcile::Plan plan(const EnrolmentInput& in) { return EnrolmentPlanner(in).make(); }
 
-reconcile::Plan plan_remains(const Remains& remains) {
+reconcile::Plan plan_remains(const HostRemains& remains) {
   reconcile::Plan out;
   const std::string why = "its Host is gone";
   for (const auto& s : remains.secrets) {

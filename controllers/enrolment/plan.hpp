@@ -13,15 +13,15 @@ namespace endstate::enrolment {
 // Returns whether the Host has enrolled, or a user has requested a token for it.
 bool is_managed(const api::Host& host);
 
-reconcile::Plan plan(const Input& in);
+reconcile::Plan plan(const EnrolmentInput& in);
 
 // What is left in endstate-system after a Host was deleted, or was created again with another uid.
-struct Remains {
+struct HostRemains {
   std::vector<Ref<reconcile::Secret>> secrets;
   std::vector<Ref<reconcile::Role>> roles;
   std::vector<Ref<reconcile::RoleBinding>> bindings;
   bool empty() const { return secrets.empty() && roles.empty() && bindings.empty(); }
 };
-reconcile::Plan plan_remains(const Remains& remains);
+reconcile::Plan plan_remains(const HostRemains& remains);
 
 }  // namespace endstate::enrolment

@@ -19,7 +19,7 @@ constexpr std::string_view request_approved = "EndstateApproved";  // the reason
 
 class RequestPlanner {
  public:
-  RequestPlanner(const Input& in, std::int64_t identity, WallTime now, Draft& out)
+  RequestPlanner(const EnrolmentInput& in, std::int64_t identity, WallTime now, EnrolmentDraft& out)
       : in_(in), host_(*in.host), identity_(identity), now_(now), out_(out) {}
 
   void make() {
@@ -58,7 +58,7 @@ class RequestPlanner {
   }
   // This matters only while a kubelet waits for a certificate with its address.
   void ask_for_address() {
-    const bool waits = std::any_of(in_.requests.begin(), in_.requests.end(), [&](const Request& r) {
+    const bool waits = std::any_of(in_.requests.begin(), in_.requests.end(), [&](const EnrolmentRequest& r) {
       return r.connection == in_.connection && is_pending(*r.object) && r.object->spec.signer_name == names::kubelet_serving_signer &&
              r.facts && !r.facts->addresses.empty();
     });
@@ -67,8 +67,8 @@ class RequestPlanner {
     if (!in_.address.unknown.empty()) out_.again(fact_age);
   }
 
-  HostFacts facts_in(const std::string& connection) const {
-    HostFacts f{.uid = host_.metadata.uid.str(), .name = host_.metadata.name.str(), .address = host_.spec.address.str()};
+  RequestingHost facts_in(const std::string& connection) const {
+    RequestingHost f{.uid = host_.metadata.uid.str(), .name = host_.metadata.name.str(), .address = host_.spec.address.str()};
     f.identity = identity_;
     f.meta = connection.empty();
     if (f.meta && is_valid(in_.token.get(), now_)) {
@@ -90,8 +90,8 @@ class RequestPlanner {
   }
 
   // A token is valid for only one key, which is that of the first approved request.
-  bool is_taken(const Request& request) const {
-    return std::any_of(in_.requests.begin(), in_.requests.end(), [&](const Request& other) {
+  bool is_taken(const EnrolmentRequest& request) const {
+    return std::any_of(in_.requests.begin(), in_.requests.end(), [&](const EnrolmentRequest& other) {
       return other.connection == request.connection && !(other.object->metadata.uid == request.object->metadata.uid) &&
              other.object->spec.username == request.object->spec.username &&
              (is_approved(*other.object) || std::find(approved_.begin(), approved_.end(), other.object->metadata.uid) != approved_.end());
@@ -106,8 +106,8 @@ class RequestPlanner {
         continue;
       }
       const auto j = judge(*r.object, *r.facts, facts_in(r.connection));
-      if (j.verdict == Verdict::deny) refuse(r, j.message);
-      if (j.verdict != Verdict::approve) continue;
+      if (j.verdict == CsrVerdict::deny) refuse(r, j.message);
+      if (j.verdict != CsrVerdict::approve) continue;
       if (j.by_token && is_taken(r)) {
         refuse(r, "its one-time token was used for another key: enrol the host again (kubectl endstate enrol " + host_.metadata.name.str() +
                       ")");
@@ -117,27 +117,29 @@ class RequestPlanner {
       out_.act(decide(r, true, request_approved, j.message));
     }
   }
-  void refuse(const Request& r, const std::string& why) {
+  void refuse(const EnrolmentRequest& r, const std::string& why) {
     out_.act(decide(r, false, api::reason::certificate_refused, why));
     out_.emit(true, api::reason::certificate_refused, "Enrol",
               "CertificateSigningRequest " + r.object->metadata.name.str() + " is denied: " + why);
   }
 
-  const Input& in_;
+  const EnrolmentInput& in_;
   const api::Host& host_;
   const std::int64_t identity_;
   const WallTime now_;
   std::vector<Text> approved_;  // in this pass
-  Draft& out_;
+  EnrolmentDraft& out_;
 };
 
 }  // namespace
 
-void plan_requests(const Input& in, std::int64_t identity, WallTime now, Draft& out) { RequestPlanner(in, identity, now, out).make(); }
+void plan_requests(const EnrolmentInput& in, std::int64_t identity, WallTime now, EnrolmentDraft& out) {
+  RequestPlanner(in, identity, now, out).make();
+}
 
-bool has_reported(const Input& in) { return in.assignment && in.assignment->status.agent.has_value(); }
+bool has_reported(const EnrolmentInput& in) { return in.assignment && in.assignment->status.agent.has_value(); }
 
-std::string not_isolated(const Input& in) {
+std::string not_isolated(const EnrolmentInput& in) {
   if (has_reported(in)) return {};
   const std::string policy = "ValidatingAdmissionPolicyBinding " + std::string(names::isolation);
   switch (in.isolation) {

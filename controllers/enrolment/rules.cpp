@@ -31,9 +31,9 @@ bool usages_are(const CertificateSigningRequest& r, std::string_view authenticat
   return signs && authenticates;
 }
 
-class Judge {
+class CsrJudge {
  public:
-  Judge(const CertificateSigningRequest& r, const RequestFacts& f, const HostFacts& h) : r_(r), f_(f), h_(h) {}
+  CsrJudge(const CertificateSigningRequest& r, const RequestFacts& f, const RequestingHost& h) : r_(r), f_(f), h_(h) {}
 
   Judgement judge() const {
     const Text& signer = r_.spec.signer_name;
@@ -44,7 +44,7 @@ class Judge {
   }
 
  private:
-  Judgement deny(Purpose purpose, std::string why) const { return {Verdict::deny, purpose, std::move(why)}; }
+  Judgement deny(Purpose purpose, std::string why) const { return {CsrVerdict::deny, purpose, std::move(why)}; }
   bool organization_is(std::string_view o) const { return f_.organizations.size() == 1 && f_.organizations[0] == o; }
   bool no_names() const { return f_.dns_names.empty() && f_.addresses.empty() && !f_.more; }
   bool is_from_host() const { return r_.spec.username == names::user(h_.uid); }
@@ -99,21 +99,21 @@ class Judge {
     if (number != h_.enrolment && (number != 0 || h_.identity != 0))
       return deny(Purpose::host, "this enrolment has the number " + std::to_string(h_.enrolment) + ", and " + std::to_string(number) +
                                      " is asked for: use the file that kubectl endstate enrol prints, with an agent of this version");
-    return {Verdict::approve, Purpose::host, "the Host's own certificate for its enrolment", true};
+    return {CsrVerdict::approve, Purpose::host, "the Host's own certificate for its enrolment", true};
   }
   Judgement agent_certificate(std::int64_t number, bool by_token) const {
     const auto purpose = Purpose::agent;
-    if (!h_.assigned) return {Verdict::wait, purpose, "the host has no HostAssignment in this cluster yet", by_token};
-    if (!h_.not_isolated.empty()) return {Verdict::wait, purpose, h_.not_isolated, by_token};
+    if (!h_.assigned) return {CsrVerdict::wait, purpose, "the host has no HostAssignment in this cluster yet", by_token};
+    if (!h_.not_isolated.empty()) return {CsrVerdict::wait, purpose, h_.not_isolated, by_token};
     if (!by_token) return renewal(purpose, number, "the agent of a host that is assigned here");
     if (number != h_.identity) return deny(purpose, old_identity(number));
-    return {Verdict::approve, purpose, "the agent of a host that is assigned here", true};
+    return {CsrVerdict::approve, purpose, "the agent of a host that is assigned here", true};
   }
   Judgement renewal(Purpose purpose, std::int64_t number, std::string why) const {
-    if (requester() > h_.identity) return {Verdict::wait, purpose, "its enrolment is not noted at the Host yet"};
+    if (requester() > h_.identity) return {CsrVerdict::wait, purpose, "its enrolment is not noted at the Host yet"};
     if (requester() < h_.identity) return deny(purpose, old_identity(requester()));
     if (number != h_.identity) return deny(purpose, old_identity(number));
-    return {Verdict::approve, purpose, std::move(why)};
+    return {CsrVerdict::approve, purpose, std::move(why)};
   }
 
   bool node_subject() const {
@@ -124,14 +124,14 @@ class Judge {
     const auto purpose = Purpose::kubelet_client;
     const bool renews = !h_.node_name.empty() && r_.spec.username == std::string(node_prefix) + h_.node_name;
     if (!is_from_host() && !renews) return {};
-    if (h_.node_name.empty()) return {Verdict::wait, purpose, "the host has no active HostAssignment in this cluster yet"};
+    if (h_.node_name.empty()) return {CsrVerdict::wait, purpose, "the host has no active HostAssignment in this cluster yet"};
     if (!node_subject() || !no_names())
       return deny(purpose, "this host is Node " + h_.node_name + ": CN system:node:<that>, O system:nodes, and nothing else");
     if (!usages_are(r_, "client auth")) return deny(purpose, "a kubelet's client certificate is for client auth only");
     if (!renews && requester() < h_.identity) return deny(purpose, old_identity(requester()));
-    if (!renews && requester() > h_.identity) return {Verdict::wait, purpose, "its enrolment is not noted at the Host yet"};
-    if (!h_.node_problem.empty()) return {Verdict::wait, purpose, h_.node_problem};
-    return {Verdict::approve, purpose, "the kubelet of a host that is assigned here"};
+    if (!renews && requester() > h_.identity) return {CsrVerdict::wait, purpose, "its enrolment is not noted at the Host yet"};
+    if (!h_.node_problem.empty()) return {CsrVerdict::wait, purpose, h_.node_problem};
+    return {CsrVerdict::approve, purpose, "the kubelet of a host that is assigned here"};
   }
 
   Judgement kubelet_serving() const {
@@ -150,20 +150,20 @@ class Judge {
                     "'" + address + "' is not spec.address of Host " + h_.name + ": correct the Host, or give the kubelet --node-ip");
     if (!f_.dns_names.empty() && !h_.name_problem.empty()) return deny(purpose, h_.name_problem);
     if (!f_.addresses.empty() && !h_.address_problem.empty()) return deny(purpose, h_.address_problem);
-    if (!f_.addresses.empty() && !h_.address_unknown.empty()) return {Verdict::wait, purpose, h_.address_unknown};
-    if (!h_.node_problem.empty()) return {Verdict::wait, purpose, h_.node_problem};
-    return {Verdict::approve, purpose, "the kubelet of a host that is assigned here, for its own name and address"};
+    if (!f_.addresses.empty() && !h_.address_unknown.empty()) return {CsrVerdict::wait, purpose, h_.address_unknown};
+    if (!h_.node_problem.empty()) return {CsrVerdict::wait, purpose, h_.node_problem};
+    return {CsrVerdict::approve, purpose, "the kubelet of a host that is assigned here, for its own name and address"};
   }
 
   const CertificateSigningRequest& r_;
   const RequestFacts& f_;
-  const HostFacts& h_;
+  const RequestingHost& h_;
 };
 
 }  // namespace
 
-Judgement judge(const CertificateSigningRequest& request, const RequestFacts& facts, const HostFacts& host) {
-  return Judge(request, facts, host).judge();
+Judgement judge(const CertificateSigningRequest& request, const RequestFacts& facts, const RequestingHost& host) {
+  return CsrJudge(request, facts, host).judge();
 }
 
 std::optional<std::string> host_uid_of(const CertificateSigningRequest& r) {

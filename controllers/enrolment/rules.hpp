@@ -29,7 +29,7 @@ struct RequestFacts {
 };
 
 // What is known about the host of a request, in the cluster where the request was created.
-struct HostFacts {
+struct RequestingHost {
   std::string uid, name, address;
   std::int64_t identity = 0;  // the number of its last enrolment
   bool meta = false;          // the cluster is the meta cluster
@@ -46,16 +46,16 @@ struct HostFacts {
   std::int64_t enrolment = 0;                    // the number of the enrolment with enrolment_token
 };
 
-enum class Verdict : std::uint8_t { not_ours, wait, approve, deny };
+enum class CsrVerdict : std::uint8_t { not_ours, wait, approve, deny };
 enum class Purpose : std::uint8_t { none, host, agent, kubelet_client, kubelet_serving };
 struct Judgement {
-  Verdict verdict{};
+  CsrVerdict verdict{};
   Purpose purpose{};
   std::string message{};  // why, for users
   bool by_token = false;  // requested with a one-time token, which is valid for only one key
 };
 
-Judgement judge(const reconcile::CertificateSigningRequest& request, const RequestFacts& facts, const HostFacts& host);
+Judgement judge(const reconcile::CertificateSigningRequest& request, const RequestFacts& facts, const RequestingHost& host);
 
 // Returns the uid of the host that is the requester, or nullopt.
 std::optional<std::string> host_uid_of(const reconcile::CertificateSigningRequest& request);

@@ -95,7 +95,7 @@ const std::string* log_of(const HostedFacts& facts, const Job& job, std::string_
 reconcile::Action remove_job(const Job& job, std::string why) {
   return reconcile::write::remove(reconcile::kind_of<Job>, job.metadata, std::move(why));
 }
-reconcile::Action create_job(const Child& job, std::string why) {
+reconcile::Action create_job(const ChildObject& job, std::string why) {
   return {.operation = reconcile::write::Create{job},
           .kind = job.kind,
           .name_space = job.metadata.name_space,

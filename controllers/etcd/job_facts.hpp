@@ -29,6 +29,6 @@ const std::string* log_of(const HostedFacts& facts, const reconcile::Job& job, s
                           std::vector<reconcile::Query>& queries);
 
 reconcile::Action remove_job(const reconcile::Job& job, std::string why);
-reconcile::Action create_job(const Child& job, std::string why);
+reconcile::Action create_job(const ChildObject& job, std::string why);
 
 }  // namespace endstate::cluster

@@ -36,7 +36,7 @@ const reconcile::ContainerStatus* container(const Pod& pod) {
   return nullptr;
 }
 
-struct Member {
+struct ObservedMember {
   std::int64_t i = 0;
   const Pod* pod = nullptr;
   bool ready = false, running = false;
@@ -45,8 +45,8 @@ struct Member {
   WallTime since{};        // if running: since when; if empty: the time of its last report
 };
 
-Member look(const Site& site, const HostedFacts& facts, std::int64_t i) {
-  Member m{.i = i, .pod = member_pod(site, facts, i)};
+ObservedMember look(const Site& site, const HostedFacts& facts, std::int64_t i) {
+  ObservedMember m{.i = i, .pod = member_pod(site, facts, i)};
   if (!m.pod) return m;
   m.ready = is_ready(*m.pod);
   m.may_start = m.pod->metadata.annotations.has(api::annotation::initial_cluster);
@@ -95,7 +95,7 @@ class MembersPlanner {
 
  private:
   bool has_majority() const { return in_.site.members > 1 && ready_.size() > members_.size() / 2; }
-  bool has_begun(const Member& m) const { return m.running && in_.now - m.since >= begun_after; }
+  bool has_begun(const ObservedMember& m) const { return m.running && in_.now - m.since >= begun_after; }
 
   // Returns the members that can be queried: the ready ones, or the running ones if none is ready. If one of them has found corrupt data
   // (alarm CORRUPT), all are unready, and only a query shows the reason.
@@ -109,27 +109,28 @@ class MembersPlanner {
 
   // Returns the member that needs attention: one that is about to start again, one without data, or one that runs but doesn't become ready
   // (it may be a learner). Returns null if there is none.
-  const Member* next_member() const {
-    const auto first = [&](auto is) -> const Member* {
-      const auto found = std::find_if(members_.begin(), members_.end(), [&](const Member& m) { return m.pod && !m.ready && is(m); });
+  const ObservedMember* next_member() const {
+    const auto first = [&](auto is) -> const ObservedMember* {
+      const auto found =
+          std::find_if(members_.begin(), members_.end(), [&](const ObservedMember& m) { return m.pod && !m.ready && is(m); });
       return found == members_.end() ? nullptr : &*found;
     };
-    if (const auto* m = first([](const Member& x) { return x.may_start; })) return m;
-    if (const auto* m = first([](const Member& x) { return x.empty; })) return m;
+    if (const auto* m = first([](const ObservedMember& x) { return x.may_start; })) return m;
+    if (const auto* m = first([](const ObservedMember& x) { return x.empty; })) return m;
     if (!has_majority()) return nullptr;
-    if (const auto* m = first([&](const Member& x) { return x.running && under_way(x); })) return m;
+    if (const auto* m = first([&](const ObservedMember& x) { return x.running && under_way(x); })) return m;
     // Also during other operations: most of them wait until all members are ready, so a learner must become a voter first.
-    return first([&](const Member& x) { return x.running && in_.now - x.since >= member_unready; });
+    return first([&](const ObservedMember& x) { return x.running && in_.now - x.since >= member_unready; });
   }
   // Returns whether its replacement has started. A `member list` alone doesn't count.
-  bool under_way(const Member& m) const {
+  bool under_way(const ObservedMember& m) const {
     return std::any_of(std::begin(replacement_steps), std::end(replacement_steps),
                        [&](std::string_view step) { return step != "list" && step_at(m, step); });
   }
 
   // ---- starting without data ----
 
-  void allow_start(const Member& m, bool allowed) {
+  void allow_start(const ObservedMember& m, bool allowed) {
     if (!m.pod || m.pod->metadata.deleting() || m.may_start == allowed) return;
     std::string cluster;
     for (std::int64_t i = 0; allowed && i < in_.site.members; ++i)
@@ -137,7 +138,7 @@ class MembersPlanner {
     annotate(m, cluster, "new",
              allowed ? "the cluster is being created: it may start without data" : "it has started: it needs its data from now on");
   }
-  void annotate(const Member& m, const std::string& cluster, std::string_view state, std::string why) {
+  void annotate(const ObservedMember& m, const std::string& cluster, std::string_view state, std::string why) {
     const auto value = [&](std::string_view text) { return cluster.empty() ? reconcile::Value() : reconcile::Value(text); };
     reconcile::MergePatch changes;
     changes.set({"metadata", "annotations", std::string(api::annotation::initial_cluster)}, value(cluster))
@@ -148,12 +149,12 @@ class MembersPlanner {
   // ---- Jobs ----
 
   static WallTime created(const Job& j) { return EtcdSteps::created(j); }
-  const Job* step_at(const Member& m, std::string_view step) const {
+  const Job* step_at(const ObservedMember& m, std::string_view step) const {
     const auto* j = steps_.job(step);
     const bool valid = j && in_.now - created(*j) <= list_max_age && operation_of(*j) == std::string(step) + " " + in_.site.member(m.i);
     return valid ? j : nullptr;
   }
-  const Job* newest_step(const Member& m) const {
+  const Job* newest_step(const ObservedMember& m) const {
     const Job* newest = nullptr;
     for (const auto step : replacement_steps)
       if (const auto* j = step_at(m, step); j && (!newest || created(*newest) <= created(*j))) newest = j;
@@ -175,26 +176,26 @@ class MembersPlanner {
 
   // ---- a member without data ----
 
-  void data_lost(const Member& m) {
+  void data_lost(const ObservedMember& m) {
     out_.problem = HostedProblem{api::reason::etcd_data_lost, "Pod", in_.site.name_space + "/" + in_.site.member(m.i),
                                  "the volume of " + in_.site.member(m.i) + " is empty, and " + std::to_string(ready_.size()) + " of " +
                                      std::to_string(in_.site.members) +
                                      " members of etcd are ready: too few to replace it. Bring the others back, or restore a snapshot"};
   }
-  void report_problem(const Member& m, const std::string& why) {
+  void report_problem(const ObservedMember& m, const std::string& why) {
     out_.problem = HostedProblem{api::reason::etcd_member_lost, "Pod", in_.site.name_space + "/" + in_.site.member(m.i),
                                  in_.site.member(m.i) + " is being replaced: " + why, false};
   }
 
   // Reports the last failed step until it is tried again. A failed promotion isn't reported: a learner can't be promoted before it has
   // caught up.
-  void report_failure(const Member& m) {
+  void report_failure(const ObservedMember& m) {
     for (const auto step : replacement_steps)
       if (const auto* j = step_at(m, step); j && step != "promote" && state_of(*j) == JobState::failed)
         report_problem(m, failure_of(in_.facts, *j));
   }
 
-  void replace(const Member& m) {
+  void replace(const ObservedMember& m) {
     if (m.empty || m.may_start) out_.progress = in_.site.member(m.i) + " lost its data and is being replaced";
     if (m.empty || m.may_start || under_way(m)) report_failure(m);  // a regular member isn't replaced
     if (in_.image.empty() || steps_.any_runs()) return;
@@ -215,11 +216,11 @@ class MembersPlanner {
     else
       out_.again = 2s;
   }
-  void list(const Member& m) {
+  void list(const ObservedMember& m) {
     start("list", in_.site.member(m.i), {}, {list_step(ctl({"member", "list", "--write-out=json"}))},
           in_.site.member(m.i) + " isn't ready: which members there are", false);
   }
-  void next(const Member& m, const Job& last, const std::vector<MemberEntry>& members) {
+  void next(const ObservedMember& m, const Job& last, const std::vector<MemberEntry>& members) {
     const auto name = in_.site.member(m.i);
     const JobStep add{"add", ctl({"member", "add", name, "--learner", "--peer-urls=" + in_.site.peer_url(m.i)})};
     const auto then = list_step(ctl({"member", "list", "--write-out=json"}));
@@ -240,7 +241,7 @@ class MembersPlanner {
     out_.again = 5s;
   }
   // Names the other members differently, so that only this pod may start with that annotation.
-  void let_join(const Member& m, const std::vector<MemberEntry>& members) {
+  void let_join(const ObservedMember& m, const std::vector<MemberEntry>& members) {
     std::string cluster;
     const auto* self = entry_of(in_.site, members, m.i);
     for (const auto& e : members)
@@ -254,7 +255,7 @@ class MembersPlanner {
   const MembersInput& in_;
   EtcdSteps steps_;
   MembersPlan out_;
-  std::vector<Member> members_;
+  std::vector<ObservedMember> members_;
   std::vector<std::int64_t> ready_;
 };
 
@@ -302,7 +303,7 @@ std::optional<std::int64_t> ready_member(const Site& site, const HostedFacts& fa
   return std::nullopt;
 }
 
-bool must_wait_for_members(const Site& site, const HostedFacts& facts, const reconcile::Workload& etcd, const Child& wanted) {
+bool must_wait_for_members(const Site& site, const HostedFacts& facts, const reconcile::Workload& etcd, const ChildObject& wanted) {
   if (!site.created || !(etcd.status.current_revision == etcd.status.update_revision)) return false;
   const auto now = template_of(etcd.spec), next = template_of(wanted.spec);
   const auto place = place_in(now), next_place = place_in(next);

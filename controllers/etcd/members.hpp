@@ -32,6 +32,6 @@ std::optional<std::int64_t> ready_member(const Site& site, const HostedFacts& fa
 // updateStatefulSet). And a release would fail because of a member that was down before.
 // Returns false if the change may be what etcd needs: if it has no quorum, if the last change of its pods isn't complete, or if new pods
 // may give a member the node, the image or the memory that it lacks.
-bool must_wait_for_members(const Site& site, const HostedFacts& facts, const reconcile::Workload& etcd, const Child& wanted);
+bool must_wait_for_members(const Site& site, const HostedFacts& facts, const reconcile::Workload& etcd, const ChildObject& wanted);
 
 }  // namespace endstate::cluster

@@ -546,7 +546,7 @@ TEST_CASE("a change of etcd waits until all members are ready, unless it may be 
       edited[at.parent_pointer()].erase(at.back());
     else
       edited[at] = "9";
-    Child wanted;
+    ChildObject wanted;
     wanted.spec.raw = edited.dump();
     CHECK(must_wait_for_members(e.site, e.facts, there, wanted) == row.waits);
   }

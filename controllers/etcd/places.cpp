@@ -9,7 +9,7 @@ std::string snapshot_place(std::int64_t i) { return "snapshot-" + std::to_string
 
 namespace {
 
-Child emptying(const SnapshotInput& in, std::int64_t i, std::string name) {
+ChildObject emptying(const SnapshotInput& in, std::int64_t i, std::string name) {
   const auto target = std::string(emptied_file.substr(0, emptied_file.rfind('.')));
   return etcd_job(in.site,
                   {.name = std::move(name),

@@ -54,7 +54,7 @@ bool lost_lease_since(const HostedFacts& facts, WallTime since) {
   };
   return std::any_of(facts.pods.begin(), facts.pods.end(), [&](const auto& pod) {
     const auto component = pod->metadata.labels.get(api::label::component);
-    return (component == suffix(Part::controller_manager) || component == suffix(Part::scheduler)) &&
+    return (component == suffix(ControlPlanePart::controller_manager) || component == suffix(ControlPlanePart::scheduler)) &&
            std::any_of(pod->status.container_statuses.begin(), pod->status.container_statuses.end(), ended);
   });
 }

@@ -29,7 +29,7 @@ constexpr auto longest_wait = 15s;
 constexpr auto ends_within = 600s;
 constexpr std::size_t max_open = 3'000;  // ids: 32,000 characters of base64
 
-bool counts_failures(const Snapshot& snapshot) {
+bool counts_failures(const GuardSnapshot& snapshot) {
   return std::any_of(snapshot.budgets.begin(), snapshot.budgets.end(),
                      [](const auto& b) { return b->spec.breaker && b->spec.breaker->failures; });
 }
@@ -41,7 +41,7 @@ bool is_stale(const api::LedgerGrant& grant, const api::Machine* machine, WallTi
   return !(grant.operation == api::operation::machine_create) && machine && begins - grant.grant_time > bucket_slack;
 }
 
-bool is_under_way(const Fleet& fleet, const PermitRequest& request, std::string_view id) {
+bool is_under_way(const GuardedFleet& fleet, const PermitRequest& request, std::string_view id) {
   const auto* lock = fleet.lock_of(request.subject_uid, request.component);
   return (lock && lock->id == id) || (request.subject_uid == fleet.cluster_uid() && !request.subject_uid.empty() && fleet.under_way(id));
 }
@@ -50,7 +50,7 @@ WallTime begin_of(const PermitRequest& request, WallTime now) {
   return request.begins == WallTime{} ? now : std::clamp<WallTime>(request.begins, now - longest_wait, now);
 }
 
-GrantState state_of(const api::LedgerGrant& grant, const Fleet& fleet, WallTime now) {
+GrantState state_of(const api::LedgerGrant& grant, const GuardedFleet& fleet, WallTime now) {
   const WallTime none{};
   if (!fleet.cluster_uid().empty() && grant.machine_uid == fleet.cluster_uid()) {
     if (fleet.under_way(grant.id)) return GrantState::seen;
@@ -82,7 +82,7 @@ static bool is_news(const api::MetricCheck& spec, const api::CheckStatus* stored
 
 void Account::take_answers() {
   for (const auto& budget : snapshot_.budgets) {
-    if (!budget->spec.breaker || !room_.has(Place::breaker, *budget)) continue;
+    if (!budget->spec.breaker || !room_.has(LedgerSection::breaker, *budget)) continue;
     const auto of = [&](const api::LedgerChecks& c) { return c.budget == budget->metadata.name; };
     const auto fresh = std::find_if(snapshot_.checks.begin(), snapshot_.checks.end(), of);
     if (fresh == snapshot_.checks.end()) continue;
@@ -98,12 +98,13 @@ void Account::take_answers() {
     stored->checks = fresh->checks;
   }
   std::erase_if(ledger_.checks, [&](const api::LedgerChecks& c) {
-    return std::none_of(snapshot_.budgets.begin(), snapshot_.budgets.end(),
-                        [&](const auto& b) { return b->metadata.name == c.budget && b->spec.breaker && room_.has(Place::breaker, *b); });
+    return std::none_of(snapshot_.budgets.begin(), snapshot_.budgets.end(), [&](const auto& b) {
+      return b->metadata.name == c.budget && b->spec.breaker && room_.has(LedgerSection::breaker, *b);
+    });
   });
 }
 
-Account::Account(const Snapshot& snapshot, const Fleet& fleet)
+Account::Account(const GuardSnapshot& snapshot, const GuardedFleet& fleet)
     : snapshot_(snapshot),
       fleet_(fleet),
       ledger_(snapshot.ledger),

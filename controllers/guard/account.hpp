@@ -25,24 +25,24 @@ namespace endstate::guard {
 // This happens if the operator was killed in between. `machine` is null if it was deleted.
 bool is_stale(const v1alpha1::LedgerGrant& grant, const v1alpha1::Machine* machine, reconcile::WallTime begins);
 // Returns whether the requested operation is already under way by the grant with this id.
-bool is_under_way(const Fleet& fleet, const reconcile::PermitRequest& request, std::string_view id);
+bool is_under_way(const GuardedFleet& fleet, const reconcile::PermitRequest& request, std::string_view id);
 // Returns the time at which the guard counts the requested operation.
 reconcile::WallTime begin_of(const reconcile::PermitRequest& request, reconcile::WallTime now);
 enum class GrantState : std::uint8_t { pending, seen, ended, expired, never_begun };
-GrantState state_of(const v1alpha1::LedgerGrant& grant, const Fleet& fleet, reconcile::WallTime now);
+GrantState state_of(const v1alpha1::LedgerGrant& grant, const GuardedFleet& fleet, reconcile::WallTime now);
 
 // The maximum number of permits whose lock isn't seen yet. Further requests wait for a moment, so that the ledger stays some 10 KiB long.
 inline constexpr std::size_t max_pending = 160;
 
 class Account {
  public:
-  Account(const Snapshot& snapshot, const Fleet& fleet);
+  Account(const GuardSnapshot& snapshot, const GuardedFleet& fleet);
   Account(const Account&) = delete;
   Account& operator=(const Account&) = delete;
 
   const v1alpha1::LedgerGrant* find(std::string_view id) const;
   const v1alpha1::Machine* machine(const reconcile::Text& uid) const;  // null: there is none
-  const Fleet& fleet() const { return fleet_; }
+  const GuardedFleet& fleet() const { return fleet_; }
   std::size_t pending() const { return ledger_.grants.size(); }
   bool is_full(bool way_back) const;  // there is no room for another permit
   void add(v1alpha1::LedgerGrant grant);
@@ -92,8 +92,8 @@ class Account {
   void fill_windows();
   std::string open_ids() const;
 
-  const Snapshot& snapshot_;
-  const Fleet& fleet_;
+  const GuardSnapshot& snapshot_;
+  const GuardedFleet& fleet_;
   v1alpha1::GuardLedgerStatus ledger_;
   Room room_;
   WindowCounts windows_;

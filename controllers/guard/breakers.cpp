@@ -198,7 +198,7 @@ std::optional<Refused> Breakers::hold(const api::ChangeBudget& budget) const {
     return Refused{
         .kind = "ChangeBudget", .name = budget.metadata.name, .reason = reason, .message = std::move(message), .retry_after = again};
   };
-  if (!is_counted(budget)) return no(api::reason::budget_too_wide, room_.why_not(Place::breaker), later);
+  if (!is_counted(budget)) return no(api::reason::budget_too_wide, room_.why_not(LedgerSection::breaker), later);
   const auto* breaker = find(budget);
   if (breaker && breaker->state == BreakerState::open) {
     const std::string why = "the breaker is open since " + reconcile::format_rfc3339(breaker->since) + ": " + breaker->message.str() + "; ";

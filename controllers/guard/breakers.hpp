@@ -30,7 +30,7 @@ namespace endstate::guard {
 
 class Breakers {
  public:
-  Breakers(const Snapshot& snapshot, const Fleet& fleet, const Room& room, v1alpha1::GuardLedgerStatus& ledger)
+  Breakers(const GuardSnapshot& snapshot, const GuardedFleet& fleet, const Room& room, v1alpha1::GuardLedgerStatus& ledger)
       : snapshot_(snapshot), fleet_(fleet), room_(room), ledger_(ledger) {}
 
   // Counts the result of the operation with that grant, which has ended. `machine` is null if it was deleted.
@@ -46,15 +46,15 @@ class Breakers {
   void withdraw(const reconcile::Text& id);  // the operation never began, so it is no trial
 
  private:
-  bool is_counted(const v1alpha1::ChangeBudget& budget) const { return budget.spec.breaker && room_.has(Place::breaker, budget); }
+  bool is_counted(const v1alpha1::ChangeBudget& budget) const { return budget.spec.breaker && room_.has(LedgerSection::breaker, budget); }
   v1alpha1::LedgerBreaker* find(const v1alpha1::ChangeBudget& budget) const;
   v1alpha1::LedgerBreaker& entry(const v1alpha1::ChangeBudget& budget);
   void open(v1alpha1::LedgerBreaker& breaker, std::string_view reason, std::string message);
   bool turn_one(const v1alpha1::ChangeBudget& budget);
   void drop_unused();
 
-  const Snapshot& snapshot_;
-  const Fleet& fleet_;
+  const GuardSnapshot& snapshot_;
+  const GuardedFleet& fleet_;
   const Room& room_;
   v1alpha1::GuardLedgerStatus& ledger_;
 };

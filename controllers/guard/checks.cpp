@@ -71,7 +71,8 @@ class Run {
   void no_source(const api::MetricCheck& spec, api::CheckStatus& status) {
     const auto due = metrics::due_in(spec, status, now_);
     if (due.count() > 0) return reconcile::look_again(out_.again, due);
-    metrics::advance_endless(status, spec, {.kind = metrics::Answer::Kind::error, .message = is_missing(in_.cluster, spec), .time = now_});
+    metrics::advance_endless(status, spec,
+                             {.kind = metrics::MetricAnswer::Kind::error, .message = is_missing(in_.cluster, spec), .time = now_});
     reconcile::look_again(out_.again, api::interval(spec));
   }
 

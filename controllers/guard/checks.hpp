@@ -16,7 +16,7 @@
 
 namespace endstate::guard {
 
-using Answers = std::map<std::string, metrics::Answer, std::less<>>;  // by Query::id
+using Answers = std::map<std::string, metrics::MetricAnswer, std::less<>>;  // by Query::id
 
 struct ChecksInput {
   reconcile::Key cluster;

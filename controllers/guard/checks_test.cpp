@@ -8,7 +8,7 @@
 using namespace endstate::guard;
 namespace api = endstate::v1alpha1;
 using api::CheckResult;
-using endstate::metrics::Answer;
+using endstate::metrics::MetricAnswer;
 using std::chrono::seconds;
 
 namespace {
@@ -48,8 +48,9 @@ struct Scene {
   void answer(const ChecksPlan& p, const std::string& number) {
     in.answers.clear();
     for (const auto& q : p.queries) {
-      in.answers[q.id] = {.kind = Answer::Kind::error, .message = "silent", .time = in.now};
-      if (!number.empty()) in.answers[q.id] = {.kind = Answer::Kind::number, .value = std::stod(number), .text = number, .time = in.now};
+      in.answers[q.id] = {.kind = MetricAnswer::Kind::error, .message = "silent", .time = in.now};
+      if (!number.empty())
+        in.answers[q.id] = {.kind = MetricAnswer::Kind::number, .value = std::stod(number), .text = number, .time = in.now};
     }
   }
   const api::CheckStatus& check(std::size_t i = 0) const { return in.known.at(0).checks.at(i); }

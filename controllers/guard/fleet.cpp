@@ -55,7 +55,7 @@ std::uint64_t short_id(std::string_view id) {
 
 // ---- locks ----
 
-std::optional<Lock> Fleet::find_lock(const api::Machine& m) const {
+std::optional<Lock> GuardedFleet::find_lock(const api::Machine& m) const {
   const auto& uid = m.metadata.uid;
   const auto& domain = m.status.failure_domain;
   if (const auto& op = m.status.operation)
@@ -80,7 +80,7 @@ std::optional<Lock> Fleet::find_lock(const api::Machine& m) const {
   return std::nullopt;
 }
 
-void Fleet::count(const Lock& lock, std::int64_t sign) {
+void GuardedFleet::count(const Lock& lock, std::int64_t sign) {
   const auto place = static_cast<std::size_t>(lock.operation);
   if (place >= operation_count) return;
   auto& tally = under_way_[place];
@@ -89,7 +89,7 @@ void Fleet::count(const Lock& lock, std::int64_t sign) {
   if ((at->second += sign) == 0) tally.by_domain.erase(at);
 }
 
-void Fleet::count(const Member& m, std::int64_t sign) {
+void GuardedFleet::count(const Member& m, std::int64_t sign) {
   const auto& uid = m.machine->metadata.uid;
   if (m.wanted) {
     wanted_ += sign;
@@ -109,7 +109,7 @@ void Fleet::count(const Member& m, std::int64_t sign) {
   }
 }
 
-void Fleet::name(const Member& member, bool is) {
+void GuardedFleet::name(const Member& member, bool is) {
   const auto& m = *member.machine;
   const auto one = [&](const Text& id) {
     if (id.empty()) return;
@@ -127,7 +127,7 @@ void Fleet::name(const Member& member, bool is) {
 
 // ---- changes ----
 
-void Fleet::put(Ref<api::Machine> machine) {
+void GuardedFleet::put(Ref<api::Machine> machine) {
   const auto& m = *machine;
   const Text uid = m.metadata.uid;
   remove_machine(uid);
@@ -140,7 +140,7 @@ void Fleet::put(Ref<api::Machine> machine) {
   members_.emplace(uid, std::move(member));
 }
 
-void Fleet::remove_machine(const Text& uid) {
+void GuardedFleet::remove_machine(const Text& uid) {
   const auto at = members_.find(uid);
   if (at == members_.end()) return;
   count(at->second, -1);
@@ -148,12 +148,12 @@ void Fleet::remove_machine(const Text& uid) {
   members_.erase(at);
 }
 
-void Fleet::refresh(const Text& uid) {
+void GuardedFleet::refresh(const Text& uid) {
   const auto at = members_.find(uid);
   if (at != members_.end()) put(Ref<api::Machine>(at->second.machine));
 }
 
-void Fleet::put(const api::Host& host) {
+void GuardedFleet::put(const api::Host& host) {
   remove_host(host.metadata.uid);
   const auto grant = host.metadata.annotations.get(api::annotation::grant);
   const auto* claim = claim_of(host);
@@ -166,7 +166,7 @@ void Fleet::put(const api::Host& host) {
   refresh(machine);
 }
 
-void Fleet::remove_host(const Text& uid) {
+void GuardedFleet::remove_host(const Text& uid) {
   const auto at = claims_.find(uid);
   if (at == claims_.end()) return;
   const Text machine = at->second.machine_uid;
@@ -175,7 +175,7 @@ void Fleet::remove_host(const Text& uid) {
   refresh(machine);
 }
 
-void Fleet::put(const api::Cluster& cluster) {
+void GuardedFleet::put(const api::Cluster& cluster) {
   cluster_uid_ = cluster.metadata.uid;
   for (const auto& lock : plane_) count(lock, -1);
   plane_.clear();
@@ -191,7 +191,7 @@ void Fleet::put(const api::Cluster& cluster) {
   }
 }
 
-void Fleet::put(const api::HostAssignment& a) {
+void GuardedFleet::put(const api::HostAssignment& a) {
   remove_assignment(a.metadata.name);
   if (a.spec.state != api::AssignmentState::active || a.spec.grant_id.empty() || is_observed(a)) return;
   unreported_[a.metadata.name] = {a.spec.machine_uid, a.spec.grant_id};
@@ -199,7 +199,7 @@ void Fleet::put(const api::HostAssignment& a) {
   refresh(a.spec.machine_uid);
 }
 
-void Fleet::remove_assignment(const Text& name) {
+void GuardedFleet::remove_assignment(const Text& name) {
   const auto at = unreported_.find(name);
   if (at == unreported_.end()) return;
   const Text machine = at->second.machine_uid;
@@ -210,12 +210,12 @@ void Fleet::remove_assignment(const Text& name) {
 
 // ---- counts ----
 
-const Fleet::Member* Fleet::find(const Text& uid) const {
+const GuardedFleet::Member* GuardedFleet::find(const Text& uid) const {
   const auto at = members_.find(uid);
   return at == members_.end() ? nullptr : &at->second;
 }
 
-const Lock* Fleet::lock_of(const Text& subject_uid, const Text& component) const {
+const Lock* GuardedFleet::lock_of(const Text& subject_uid, const Text& component) const {
   if (!cluster_uid_.empty() && subject_uid == cluster_uid_) {
     for (const auto& lock : plane_)
       if (lock.component == component) return &lock;
@@ -225,13 +225,13 @@ const Lock* Fleet::lock_of(const Text& subject_uid, const Text& component) const
   return member && member->lock ? &*member->lock : nullptr;
 }
 
-const api::Machine* Fleet::named_by(std::uint64_t id) const {
+const api::Machine* GuardedFleet::named_by(std::uint64_t id) const {
   const auto at = named_.find(id);
   const auto* member = at == named_.end() ? nullptr : find(at->second);
   return member ? member->machine.get() : nullptr;
 }
 
-bool Fleet::under_way(std::string_view id) const {
+bool GuardedFleet::under_way(std::string_view id) const {
   for (const auto& lock : plane_)
     if (lock.id == id) return true;
   const auto* m = named_by(short_id(id));
@@ -239,19 +239,19 @@ bool Fleet::under_way(std::string_view id) const {
   return member && member->lock && member->lock->id == id;
 }
 
-std::int64_t Fleet::wanted_in(const Text& domain) const {
+std::int64_t GuardedFleet::wanted_in(const Text& domain) const {
   const auto at = wanted_in_.find(domain);
   return at == wanted_in_.end() ? 0 : at->second;
 }
 
-std::int64_t Fleet::under_way(Operations operations) const {
+std::int64_t GuardedFleet::under_way(Operations operations) const {
   std::int64_t n = 0;
   for (std::size_t i = 0; i < operation_count; ++i)
     if ((operations >> i & 1U) != 0) n += under_way_[i].total;
   return n;
 }
 
-std::int64_t Fleet::under_way(Operations operations, const Text& domain) const {
+std::int64_t GuardedFleet::under_way(Operations operations, const Text& domain) const {
   std::int64_t n = 0;
   for (std::size_t i = 0; i < operation_count; ++i) {
     if ((operations >> i & 1U) == 0) continue;
@@ -261,29 +261,29 @@ std::int64_t Fleet::under_way(Operations operations, const Text& domain) const {
   return n;
 }
 
-void Fleet::each_late(WallTime now, const std::function<void(const Text& uid, const Lock&)>& look) const {
+void GuardedFleet::each_late(WallTime now, const std::function<void(const Text& uid, const Lock&)>& look) const {
   // Locks without a deadline come first, and are never late.
   for (auto at = by_deadline_.upper_bound({WallTime{}, Text("\xff")}); at != by_deadline_.end() && at->first <= now; ++at)
     look(at->second, *members_.at(at->second).lock);
 }
 
-void Fleet::each_machine_lock(const std::function<void(const Lock&)>& look) const {
+void GuardedFleet::each_machine_lock(const std::function<void(const Lock&)>& look) const {
   for (const auto& [deadline, uid] : by_deadline_) look(*members_.at(uid).lock);
 }
 
-void Fleet::each_plane_lock(const std::function<void(const Lock&)>& look) const {
+void GuardedFleet::each_plane_lock(const std::function<void(const Lock&)>& look) const {
   for (const auto& lock : plane_) look(lock);
 }
 
-void Fleet::each(const std::function<void(const Member&)>& look) const {
+void GuardedFleet::each(const std::function<void(const Member&)>& look) const {
   for (const auto& [uid, member] : members_) look(member);
 }
 
-void Fleet::each_domain(const std::function<void(const Text&)>& look) const {
+void GuardedFleet::each_domain(const std::function<void(const Text&)>& look) const {
   for (const auto& [domain, machines] : wanted_in_) look(domain);
 }
 
-Fleet::Counts Fleet::counts() const {
+GuardedFleet::Counts GuardedFleet::counts() const {
   Counts out{.wanted = wanted_, .in_service = in_service_, .out = out_, .locks = static_cast<std::int64_t>(locks())};
   for (const auto& [domain, n] : wanted_in_) out.wanted_in[domain.str()] = n;
   for (std::size_t i = 0; i < operation_count; ++i)
@@ -291,8 +291,8 @@ Fleet::Counts Fleet::counts() const {
   return out;
 }
 
-Fleet count(const FleetObjects& objects) {
-  Fleet out;
+GuardedFleet count(const FleetObjects& objects) {
+  GuardedFleet out;
   if (objects.cluster) out.put(*objects.cluster);
   for (const auto& host : objects.hosts) out.put(*host);
   for (const auto& a : objects.assignments) out.put(*a);

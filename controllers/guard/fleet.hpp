@@ -1,6 +1,6 @@
-// Fleet counts what the guard needs to know about a cluster: its machines, those in service, and the operations that are under way. Each
-// change of an object updates the counts, so that a decision doesn't look at 10,000 machines. A new leader counts from zero, and so does a
-// check every minute (ledger_guard_fleets.hpp). Pure.
+// GuardedFleet counts what the guard needs to know about a cluster: its machines, those in service, and the operations that are under way.
+// Each change of an object updates the counts, so that a decision doesn't look at 10,000 machines. A new leader counts from zero, and so
+// does a check every minute (ledger_guard_fleets.hpp). Pure.
 //
 // An operation that is under way is known by its lock in another object, not by the ledger:
 //
@@ -53,7 +53,7 @@ struct Lock {
   bool of_plane = false;  // the operation is on a control plane
 };
 
-class Fleet {
+class GuardedFleet {
  public:
   struct Member {
     reconcile::Ref<v1alpha1::Machine> machine;
@@ -142,6 +142,6 @@ struct FleetObjects {
   std::vector<reconcile::Ref<v1alpha1::Host>> hosts;  // claimed ones
   std::vector<reconcile::Ref<v1alpha1::HostAssignment>> assignments;
 };
-Fleet count(const FleetObjects& objects);  // from zero
+GuardedFleet count(const FleetObjects& objects);  // from zero
 
 }  // namespace endstate::guard

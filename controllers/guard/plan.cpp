@@ -37,7 +37,7 @@ std::int64_t share_down(const reconcile::IntOrPercent& share, std::int64_t total
 // The current states of the schedules, evaluated once for all requests.
 class Schedules {
  public:
-  explicit Schedules(const Snapshot& snapshot) : snapshot_(snapshot) {}
+  explicit Schedules(const GuardSnapshot& snapshot) : snapshot_(snapshot) {}
   const ScheduleState& state(const api::BudgetSchedule& schedule) {
     if (snapshot_.schedules) return snapshot_.schedules->state(schedule, zone_of(schedule, snapshot_.zones), snapshot_.now);
     const auto [it, is_new] = states_.try_emplace(&schedule);
@@ -46,14 +46,14 @@ class Schedules {
   }
 
  private:
-  const Snapshot& snapshot_;
+  const GuardSnapshot& snapshot_;
   std::map<const api::BudgetSchedule*, ScheduleState> states_;
 };
 
 // Checks one request against the budgets, and collects the windows in which it will be counted.
-class Judge {
+class BudgetJudge {
  public:
-  Judge(const Snapshot& snapshot, Account& account, Schedules& schedules, const PermitRequest& request)
+  BudgetJudge(const GuardSnapshot& snapshot, Account& account, Schedules& schedules, const PermitRequest& request)
       : snapshot_(snapshot),
         account_(account),
         schedules_(schedules),
@@ -178,7 +178,7 @@ class Judge {
     return std::clamp(std::chrono::ceil<std::chrono::milliseconds>(wait), std::chrono::milliseconds(1'000), later);
   }
 
-  const Snapshot& snapshot_;
+  const GuardSnapshot& snapshot_;
   Account& account_;
   Schedules& schedules_;
   const PermitRequest& request_;
@@ -200,7 +200,7 @@ Refused most_restrictive(std::vector<Refused> all) {
   return named;
 }
 
-std::optional<Refused> unseen(const Snapshot& snapshot, const PermitRequest& request) {
+std::optional<Refused> unseen(const GuardSnapshot& snapshot, const PermitRequest& request) {
   if (snapshot.sight.seen || request.forced || !is_of_machines(request)) return std::nullopt;
   return Refused{.kind = "Cluster",
                  .name = snapshot.cluster.name,
@@ -211,7 +211,7 @@ std::optional<Refused> unseen(const Snapshot& snapshot, const PermitRequest& req
 }
 
 // A budget that can't be read might refuse this operation.
-std::optional<Refused> unreadable(const Snapshot& snapshot, const PermitRequest& request) {
+std::optional<Refused> unreadable(const GuardSnapshot& snapshot, const PermitRequest& request) {
   if (snapshot.unreadable.empty() || is_way_back(request.operation)) return std::nullopt;
   const auto& first = snapshot.unreadable.front();
   return Refused{
@@ -222,12 +222,12 @@ std::optional<Refused> unreadable(const Snapshot& snapshot, const PermitRequest&
       .retry_after = later};
 }
 
-struct Judged {
+struct JudgedRequest {
   Verdict verdict;
   bool fresh = false;  // granted now, not found in the ledger
 };
 
-Judged judge(const Snapshot& snapshot, Account& account, Schedules& schedules, const PermitRequest& request) {
+JudgedRequest judge(const GuardSnapshot& snapshot, Account& account, Schedules& schedules, const PermitRequest& request) {
   if (auto no = unseen(snapshot, request)) return {std::move(*no)};
   const std::string id = request.id();
   const auto begins = begin_of(request, snapshot.now);
@@ -244,7 +244,7 @@ Judged judge(const Snapshot& snapshot, Account& account, Schedules& schedules, c
                     .message = std::to_string(account.pending()) + " operations are about to begin in this cluster, and " +
                                std::to_string(account.fleet().locks()) + " are under way",
                     .retry_after = soon}};
-  Judge judge(snapshot, account, schedules, request);
+  BudgetJudge judge(snapshot, account, schedules, request);
   std::vector<Refused> refusals;
   if (auto no = unreadable(snapshot, request)) refusals.push_back(std::move(*no));
   for (const auto& budget : snapshot.budgets)
@@ -280,11 +280,11 @@ bool is_of_machines(const PermitRequest& r) {
   return r.operation.view().starts_with("Machine") || r.operation == api::operation::close_scheduling;
 }
 
-Decision decide(const Snapshot& snapshot, const std::vector<PermitRequest>& requests) {
-  std::optional<Fleet> counted;
+GuardDecision decide(const GuardSnapshot& snapshot, const std::vector<PermitRequest>& requests) {
+  std::optional<GuardedFleet> counted;
   if (!snapshot.fleet) counted = count({snapshot.object, snapshot.machines, snapshot.hosts, snapshot.assignments});
-  const Fleet& fleet = snapshot.fleet ? *snapshot.fleet : *counted;
-  Decision decision;
+  const GuardedFleet& fleet = snapshot.fleet ? *snapshot.fleet : *counted;
+  GuardDecision decision;
   decision.distrust = snapshot.distrust;
   if (!decision.distrust && !snapshot.own) decision.distrust = find_distrust(snapshot.ledger, fleet);
   Account account(snapshot, fleet);

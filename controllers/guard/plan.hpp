@@ -36,7 +36,7 @@
 
 namespace endstate::guard {
 
-struct Decision {
+struct GuardDecision {
   v1alpha1::GuardLedgerStatus ledger;  // if it changed, its generation is one higher
   bool changed = false;
   bool may_wait = false;                     // the only change is that permits were given back: it needn't be stored at once
@@ -45,7 +45,7 @@ struct Decision {
   std::optional<Distrust> distrust;          // why the ledger was not trusted
 };
 
-Decision decide(const Snapshot& snapshot, const std::vector<reconcile::PermitRequest>& requests);
+GuardDecision decide(const GuardSnapshot& snapshot, const std::vector<reconcile::PermitRequest>& requests);
 
 bool is_way_back(std::string_view operation);                  // a rollback, or a rotation of certificates
 bool is_of_machines(const reconcile::PermitRequest& request);  // false: of a control plane

@@ -457,12 +457,12 @@ TEST_CASE("100,000 requests in 32 streams: never one over in any window, and not
     w.now += std::chrono::milliseconds(random() % 1'200);
     const std::size_t stream = random() % 32;
     const auto request = w.ask(*w.machines[stream], api::operation::machine_update, attempt[stream]);
-    Snapshot s{.cluster = {"prod", "hz"},
-               .budgets = {w.budgets.begin(), w.budgets.end()},
-               .machines = {w.machines.begin(), w.machines.end()},
-               .ledger = w.ledger,
-               .own = true,
-               .now = w.now};
+    GuardSnapshot s{.cluster = {"prod", "hz"},
+                    .budgets = {w.budgets.begin(), w.budgets.end()},
+                    .machines = {w.machines.begin(), w.machines.end()},
+                    .ledger = w.ledger,
+                    .own = true,
+                    .now = w.now};
     const auto d = guard::decide(s, {request});
     w.ledger = d.ledger;
     w.ledger.grants.clear();  // the operation takes no time: rates are what is tested

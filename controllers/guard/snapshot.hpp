@@ -25,13 +25,13 @@ struct UnreadableBudget {
   std::string why;
 };
 
-class Fleet;  // fleet.hpp
+class GuardedFleet;  // fleet.hpp
 
-struct Snapshot {
+struct GuardSnapshot {
   reconcile::Key cluster;
   std::vector<reconcile::Ref<v1alpha1::ChangeBudget>> budgets;  // those that select the cluster, sorted by name
   std::vector<UnreadableBudget> unreadable;
-  const Fleet* fleet = nullptr;                             // null: it is counted from the next four members
+  const GuardedFleet* fleet = nullptr;                      // null: it is counted from the next four members
   reconcile::Ref<v1alpha1::Cluster> object;                 // null: nothing is known of its control plane
   std::vector<reconcile::Ref<v1alpha1::Machine>> machines;  // of the cluster
   std::vector<reconcile::Ref<v1alpha1::Host>> hosts;        // claimed ones

@@ -123,22 +123,22 @@ struct World {
   }
   // Decides, and keeps the resulting ledger.
   std::vector<reconcile::Verdict> decide(const std::vector<PermitRequest>& requests) {
-    Snapshot s{.cluster = {"prod", "hz"},
-               .budgets = {budgets.begin(), budgets.end()},
-               .unreadable = unreadable,
-               .object = object,
-               .machines = {machines.begin(), machines.end()},
-               .hosts = {hosts.begin(), hosts.end()},
-               .assignments = {assignments.begin(), assignments.end()},
-               .ledger = ledger,
-               .checks = checks,
-               .seen = {"7", "7", "7"},
-               .zones = zones,
-               .distrust = distrust,
-               .break_glass = break_glass,
-               .sight = sight,
-               .gaps = gaps,
-               .now = now};
+    GuardSnapshot s{.cluster = {"prod", "hz"},
+                    .budgets = {budgets.begin(), budgets.end()},
+                    .unreadable = unreadable,
+                    .object = object,
+                    .machines = {machines.begin(), machines.end()},
+                    .hosts = {hosts.begin(), hosts.end()},
+                    .assignments = {assignments.begin(), assignments.end()},
+                    .ledger = ledger,
+                    .checks = checks,
+                    .seen = {"7", "7", "7"},
+                    .zones = zones,
+                    .distrust = distrust,
+                    .break_glass = break_glass,
+                    .sight = sight,
+                    .gaps = gaps,
+                    .now = now};
     auto d = guard::decide(s, requests);
     if (d.ledger.generation != ledger.generation + (d.changed ? 1 : 0)) throw std::logic_error("the generation counts changes");
     if (d.changed) ledger = d.ledger;  // as LedgerGuard does

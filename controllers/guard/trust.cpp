@@ -52,11 +52,11 @@ std::vector<Begun> begun_on(const api::Machine& machine) {
 }
 
 // Looks for an operation that began after the ledger was written, and whose grant the ledger doesn't contain.
-std::optional<Distrust> find_newer_operation(const api::GuardLedgerStatus& ledger, const Fleet& fleet) {
+std::optional<Distrust> find_newer_operation(const api::GuardLedgerStatus& ledger, const GuardedFleet& fleet) {
   std::set<std::string_view> known;
   for (const auto& g : ledger.grants) known.insert(g.id.view());
   std::optional<Distrust> found;
-  fleet.each([&](const Fleet::Member& member) {
+  fleet.each([&](const GuardedFleet::Member& member) {
     if (found) return;
     const auto& machine = *member.machine;
     for (const auto& begun : begun_on(machine))
@@ -70,7 +70,7 @@ std::optional<Distrust> find_newer_operation(const api::GuardLedgerStatus& ledge
 
 // Looks for a host that works by a grant which neither its Machine nor the ledger knows. Versions that didn't store `seen` didn't record
 // claims either, so their ledgers can't be checked.
-std::optional<Distrust> find_unknown_work(const api::GuardLedgerStatus& ledger, const Fleet& fleet) {
+std::optional<Distrust> find_unknown_work(const api::GuardLedgerStatus& ledger, const GuardedFleet& fleet) {
   if (ledger.seen == api::LedgerSeen{}) return std::nullopt;
   for (const auto& uid : fleet.lost()) {
     const auto& member = *fleet.find(uid);
@@ -89,7 +89,7 @@ void seal(api::GuardLedgerStatus& ledger, WallTime now) {
   ledger.digest = digest_of(ledger);
 }
 
-std::optional<Distrust> find_distrust(const api::GuardLedgerStatus& ledger, const Fleet& fleet) {
+std::optional<Distrust> find_distrust(const api::GuardLedgerStatus& ledger, const GuardedFleet& fleet) {
   if (ledger.digest.empty() && ledger.time == WallTime{}) return std::nullopt;
   if (!(ledger.digest == digest_of(ledger)))
     return Distrust{api::reason::ledger_edited, "it was changed by someone other than the operator: its digest doesn't match"};

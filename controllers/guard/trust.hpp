@@ -18,7 +18,7 @@
 
 namespace endstate::guard {
 
-class Fleet;
+class GuardedFleet;
 
 struct Distrust {
   std::string_view reason;  // a constant of api::reason
@@ -30,6 +30,6 @@ struct Distrust {
 void seal(v1alpha1::GuardLedgerStatus& ledger, reconcile::WallTime now);
 
 // Returns why the ledger can't be trusted, or nullopt if it can.
-std::optional<Distrust> find_distrust(const v1alpha1::GuardLedgerStatus& ledger, const Fleet& fleet);
+std::optional<Distrust> find_distrust(const v1alpha1::GuardLedgerStatus& ledger, const GuardedFleet& fleet);
 
 }  // namespace endstate::guard

@@ -15,7 +15,7 @@ inline std::string unreadable_part(const v1alpha1::ChangeBudget& budget) {
 }
 
 // Moves budgets that can't be read completely to snapshot.unreadable. For code that simulates the guard's decisions (preflight, preview).
-inline void set_unreadable_apart(Snapshot& snapshot) {
+inline void set_unreadable_apart(GuardSnapshot& snapshot) {
   std::erase_if(snapshot.budgets, [&](const auto& budget) {
     auto part = unreadable_part(*budget);
     if (part.empty()) return false;

@@ -29,7 +29,7 @@ bool must_be_apart(const Site& site, const reconcile::Workload* there) {
   return !at(pods(there->spec), "/spec/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution").empty();
 }
 
-Child note(Child child, std::string_view package) {
+ChildObject note(ChildObject child, std::string_view package) {
   child.metadata.annotations.set(former_package, package);
   return child;
 }
@@ -44,14 +44,14 @@ bool has_former_pods(const reconcile::Workload& there) {
 }
 
 void keep_egress(const HostedFacts& facts, Site& site) {
-  const auto* there = find_child(facts, reconcile::kind_of<reconcile::NetworkPolicy>, site.child(suffix(Part::api_server)));
+  const auto* there = find_child(facts, reconcile::kind_of<reconcile::NetworkPolicy>, site.child(suffix(ControlPlanePart::api_server)));
   if (!there) return;
   const auto types = at(parsed(there->spec.raw.view()), "/policyTypes");
   site.former_egress = !types.empty() && std::find(types.begin(), types.end(), "Egress") == types.end();
 }
 
-Child workload_after(Site site, Part part, const PartVersion& version, const reconcile::Workload* there) {
-  if (part == Part::etcd) site.members_apart = must_be_apart(site, there);
+ChildObject workload_after(Site site, ControlPlanePart part, const PartVersion& version, const reconcile::Workload* there) {
+  if (part == ControlPlanePart::etcd) site.members_apart = must_be_apart(site, there);
   if (!there || !(site.placement == api::Placement{})) return workload(site, part, version);
   auto former_site = site;
   former_site.former_pods = true;

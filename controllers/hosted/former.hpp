@@ -19,6 +19,6 @@ bool has_former_pods(const reconcile::Workload& there);
 // Sets Site::former_egress if the existing NetworkPolicy allows any connection.
 void keep_egress(const HostedFacts& facts, Site& site);
 // Returns the wanted workload, given the existing one (null if there is none).
-Child workload_after(Site site, Part part, const PartVersion& version, const reconcile::Workload* there);
+ChildObject workload_after(Site site, ControlPlanePart part, const PartVersion& version, const reconcile::Workload* there);
 
 }  // namespace endstate::cluster

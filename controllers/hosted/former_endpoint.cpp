@@ -31,7 +31,7 @@ void keep_names(std::vector<WantedLeaf>& wanted, const std::map<std::string, Lea
 }
 
 void keep_served(const HostedFacts& facts, const reconcile::ConnectionState& connection, Site& site) {
-  const auto there = facts.workloads.find(site.child(suffix(Part::api_server)));
+  const auto there = facts.workloads.find(site.child(suffix(ControlPlanePart::api_server)));
   if (there == facts.workloads.end()) return;
   if (connection.server && connection.server->server == site.server_url(site.client_endpoint())) return;
   const auto port = flag_of(there->second, "--secure-port");

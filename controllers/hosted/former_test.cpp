@@ -34,7 +34,7 @@ PartVersion version(const char* package = "v1.34.4-r1", const char* image = "k/x
 const std::string former_text = nlohmann::ordered_json::parse(former_etcd).dump();
 
 // Returns the workload as the API server stores it.
-reconcile::Workload stored(const Child& child) {
+reconcile::Workload stored(const ChildObject& child) {
   reconcile::Workload out;
   out.metadata = child.metadata;
   out.spec = child.spec;
@@ -46,8 +46,8 @@ reconcile::Workload former() {
   out.metadata.annotations.set(api::annotation::package_version, "v1.34.4-r1");
   return out;
 }
-json pod(const Child& child) { return json::parse(child.spec.raw.view())["template"]["spec"]; }
-bool is_apart(const Child& child) {
+json pod(const ChildObject& child) { return json::parse(child.spec.raw.view())["template"]["spec"]; }
+bool is_apart(const ChildObject& child) {
   return pod(child)["affinity"]["podAntiAffinity"].contains("requiredDuringSchedulingIgnoredDuringExecution");
 }
 
@@ -55,25 +55,25 @@ bool is_apart(const Child& child) {
 
 TEST_CASE("an upgrade of endstate doesn't change a byte in the pod templates of running Clusters", "[hosted]") {
   const auto there = former();
-  CHECK(workload_after(site(), Part::etcd, version(), &there).spec.raw == former_text);
-  CHECK(workload_after(site(), Part::etcd, version("v1.34.5-r1"), &there).spec.raw == former_text);  // a release of other parts
+  CHECK(workload_after(site(), ControlPlanePart::etcd, version(), &there).spec.raw == former_text);
+  CHECK(workload_after(site(), ControlPlanePart::etcd, version("v1.34.5-r1"), &there).spec.raw == former_text);  // a release of other parts
   // If it was edited by hand, it is put back to what it was.
   auto edited = there;
   edited.spec.raw = json::parse(former_text).patch(json::parse(R"([{"op": "replace", "path": "/replicas", "value": 1}])")).dump();
-  CHECK(workload_after(site(), Part::etcd, version(), &edited).spec.raw == former_text);
+  CHECK(workload_after(site(), ControlPlanePart::etcd, version(), &edited).spec.raw == former_text);
 }
 
 TEST_CASE("a release uses the new pod template, and its rollback exactly the former one", "[hosted]") {
   const auto before = former();
-  const auto released = workload_after(site(), Part::etcd, version("v2", "k/x:2"), &before);
+  const auto released = workload_after(site(), ControlPlanePart::etcd, version("v2", "k/x:2"), &before);
   CHECK(pod(released).contains("topologySpreadConstraints"));
   CHECK_FALSE(is_apart(released));  // its members may still share a node, so none becomes unschedulable
   const auto there = stored(released);
-  CHECK(workload_after(site(), Part::etcd, version("v2", "k/x:2"), &there) == released);
-  const auto back = workload_after(site(), Part::etcd, version(), &there);
+  CHECK(workload_after(site(), ControlPlanePart::etcd, version("v2", "k/x:2"), &there) == released);
+  const auto back = workload_after(site(), ControlPlanePart::etcd, version(), &there);
   CHECK(back.spec.raw == former_text);
   const auto again = stored(back);
-  CHECK(workload_after(site(), Part::etcd, version(), &again).spec.raw == former_text);
+  CHECK(workload_after(site(), ControlPlanePart::etcd, version(), &again).spec.raw == former_text);
 }
 
 TEST_CASE("setting `placement` brings the new pod template at once, and removing it again removes its effect", "[hosted]") {
@@ -85,7 +85,7 @@ TEST_CASE("setting `placement` brings the new pod template at once, and removing
       .priority_class_name = "control-planes",
       .image_pull_secrets = {{"registry"}},
       .etcd_anti_affinity = {}};
-  const auto placed = workload_after(s, Part::etcd, version(), &before);
+  const auto placed = workload_after(s, ControlPlanePart::etcd, version(), &before);
   CHECK(pod(placed)["nodeSelector"] == json{{"pool", "control-planes"}});
   CHECK(pod(placed)["tolerations"] == json::parse(R"([{"operator": "Exists", "key": "pool", "effect": "NoSchedule"}])"));
   CHECK(pod(placed)["priorityClassName"] == "control-planes");
@@ -95,7 +95,7 @@ TEST_CASE("setting `placement` brings the new pod template at once, and removing
     CHECK(job[field] == pod(placed)[field]);
 
   const auto there = stored(placed);
-  const auto unplaced = workload_after(site(), Part::etcd, version(), &there);
+  const auto unplaced = workload_after(site(), ControlPlanePart::etcd, version(), &there);
   CHECK_FALSE(covers(placed.spec.raw, unplaced.spec.raw));
   CHECK(pod(unplaced)["nodeSelector"].empty());
 }
@@ -105,7 +105,7 @@ TEST_CASE("members of etcd never share a node unless they may already have, or t
   const auto old = former();
   auto fresh = site();
   fresh.created = false;
-  const auto apart = stored(workload_after(fresh, Part::etcd, version(), nullptr));
+  const auto apart = stored(workload_after(fresh, ControlPlanePart::etcd, version(), nullptr));
   struct Row {
     const char* what;
     std::optional<api::AntiAffinity> setting;
@@ -127,7 +127,7 @@ TEST_CASE("members of etcd never share a node unless they may already have, or t
     s.placement.etcd_anti_affinity = row.setting;
     s.created = row.created;
     s.members = row.members;
-    CHECK(is_apart(workload_after(s, Part::etcd, version(), row.there)) == row.is_apart);
+    CHECK(is_apart(workload_after(s, ControlPlanePart::etcd, version(), row.there)) == row.is_apart);
   }
 }
 
@@ -142,7 +142,7 @@ TEST_CASE("a former NetworkPolicy allows any egress until a user deletes it; a n
     return json();
   };
   CHECK(types() == json{"Ingress", "Egress"});
-  Child there{.kind = &reconcile::kind_of<reconcile::NetworkPolicy>, .metadata = {}, .spec = {}};
+  ChildObject there{.kind = &reconcile::kind_of<reconcile::NetworkPolicy>, .metadata = {}, .spec = {}};
   there.metadata.name = "hz-a-apiserver";
   there.spec.raw = R"({"policyTypes": ["Ingress"]})";
   facts.children = {there};

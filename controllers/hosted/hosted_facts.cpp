@@ -13,7 +13,7 @@ namespace endstate::cluster {
 namespace api = v1alpha1;
 using nlohmann::json;
 
-const Child* find_child(const HostedFacts& facts, const reconcile::Kind& kind, std::string_view name) {
+const ChildObject* find_child(const HostedFacts& facts, const reconcile::Kind& kind, std::string_view name) {
   for (const auto& c : facts.children)
     if (c.kind == &kind && c.metadata.name == name) return &c;
   return nullptr;
@@ -38,12 +38,12 @@ std::vector<int> former_ports(std::string_view service_spec, int port) {
 
 void fill_from(const HostedFacts& facts, Site& site) {
   site.several_signing_keys = !facts.signing_keys.trusted.empty();
-  const auto made_with = [&](Part part, std::string_view flag) {  // true also if the workload doesn't exist yet
+  const auto made_with = [&](ControlPlanePart part, std::string_view flag) {  // true also if the workload doesn't exist yet
     const auto there = facts.workloads.find(site.child(suffix(part)));
     return there == facts.workloads.end() || flag_of(there->second, flag);
   };
-  site.verify_kubelets = made_with(Part::api_server, "--kubelet-certificate-authority");
-  site.brief_certificates = made_with(Part::controller_manager, "--cluster-signing-duration");
+  site.verify_kubelets = made_with(ControlPlanePart::api_server, "--kubelet-certificate-authority");
+  site.brief_certificates = made_with(ControlPlanePart::controller_manager, "--cluster-signing-duration");
   site.service_address = service_address(facts, site.child("apiserver"));
   const auto* service = find_child(facts, reconcile::kind_of<reconcile::Service>, site.child("apiserver"));
   site.former_ports = former_ports(service ? service->spec.raw.view() : std::string_view(), site.port);
@@ -51,7 +51,7 @@ void fill_from(const HostedFacts& facts, Site& site) {
   for (std::int64_t i = 0; i < site.members; ++i) site.member_addresses.push_back(service_address(facts, site.member(i)));
 }
 
-bool is_as_wanted(const reconcile::ObjectMeta& metadata, const reconcile::Json& spec, const Child& wanted) {
+bool is_as_wanted(const reconcile::ObjectMeta& metadata, const reconcile::Json& spec, const ChildObject& wanted) {
   const auto& ours = wanted.metadata;
   if (!metadata.labels.contains(ours.labels) || !metadata.annotations.contains(ours.annotations)) return false;
   const auto *owner = metadata.controller(), *wanted_owner = ours.controller();
@@ -59,7 +59,7 @@ bool is_as_wanted(const reconcile::ObjectMeta& metadata, const reconcile::Json& 
   return covers(spec.raw, wanted.spec.raw);
 }
 
-Child to_write(Child wanted, const reconcile::ObjectMeta* there) {
+ChildObject to_write(ChildObject wanted, const reconcile::ObjectMeta* there) {
   auto& meta = wanted.metadata;
   if (wanted.kind == &reconcile::kind_of<reconcile::Deployment> || wanted.kind == &reconcile::kind_of<reconcile::StatefulSet>)
     meta.annotations.set(spec_hash, reconcile::hash_of(wanted.spec.raw));
@@ -67,7 +67,7 @@ Child to_write(Child wanted, const reconcile::ObjectMeta* there) {
   return wanted;
 }
 
-bool has_drifted(const reconcile::Workload& w, const Child& wanted) {
+bool has_drifted(const reconcile::Workload& w, const ChildObject& wanted) {
   const auto asked = w.metadata.annotations.get(spec_hash);
   return asked.empty() || asked == reconcile::hash_of(wanted.spec.raw);  // empty: created by an earlier version of endstate
 }
@@ -114,17 +114,18 @@ std::string bundle_fingerprints(const CaState& ca) {
   return out;
 }
 
-std::string wanted_trust(const HostedFacts& facts, Part part) {
+std::string wanted_trust(const HostedFacts& facts, ControlPlanePart part) {
   std::string text;
   for (const auto ca : all_cas) {
-    if (part == Part::etcd && ca != CaName::etcd) continue;
-    if ((part == Part::controller_manager || part == Part::scheduler) && ca != CaName::cluster) continue;
+    if (part == ControlPlanePart::etcd && ca != CaName::etcd) continue;
+    if ((part == ControlPlanePart::controller_manager || part == ControlPlanePart::scheduler) && ca != CaName::cluster) continue;
     const auto& state = facts.cas[static_cast<std::size_t>(ca)];
     text += std::string(secret_suffix(ca)) + ": " + bundle_fingerprints(state) + "signs " +
             (state.issuing ? state.issuing->fingerprint : "") + "\n";
   }
   // Only if the keys were replaced before, so that other clusters' pods aren't restarted.
-  if (const auto& keys = facts.signing_keys; !keys.trusted.empty() && (part == Part::api_server || part == Part::controller_manager)) {
+  if (const auto& keys = facts.signing_keys;
+      !keys.trusted.empty() && (part == ControlPlanePart::api_server || part == ControlPlanePart::controller_manager)) {
     text += "signing keys:";
     for (const auto& one : keys.trusted) text += " " + one;
     text += " signs " + keys.fingerprint + "\n";

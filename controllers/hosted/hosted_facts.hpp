@@ -11,7 +11,7 @@
 
 namespace endstate::cluster {
 
-const Child* find_child(const HostedFacts& facts, const reconcile::Kind& kind, std::string_view name);
+const ChildObject* find_child(const HostedFacts& facts, const reconcile::Kind& kind, std::string_view name);
 // Returns the canonical cluster IP of a Service in the meta cluster, or "" if it has none (yet).
 std::string service_address(const HostedFacts& facts, std::string_view service);
 // Fills the fields of a Site that aren't in the Cluster's spec: addresses, and settings that existing pods already have.
@@ -20,13 +20,13 @@ void fill_from(const HostedFacts& facts, Site& site);
 std::vector<int> former_ports(std::string_view service_spec, int port);
 
 // Returns whether an existing object has the wanted spec, labels, annotations and owner.
-bool is_as_wanted(const reconcile::ObjectMeta& metadata, const reconcile::Json& spec, const Child& wanted);
+bool is_as_wanted(const reconcile::ObjectMeta& metadata, const reconcile::Json& spec, const ChildObject& wanted);
 inline constexpr std::string_view spec_hash = "endstate.dev/spec-hash";  // annotation of a workload: the hash of the requested spec
 // Returns the object that is written for a child. If it exists (`there`), the object has its uid and resourceVersion, because server-side
 // apply would otherwise create it again after a deletion. Workloads get the annotation spec_hash.
-Child to_write(Child wanted, const reconcile::ObjectMeta* there);
+ChildObject to_write(ChildObject wanted, const reconcile::ObjectMeta* there);
 // Returns whether the wanted spec was already applied, so that any difference is a change by a user or another controller.
-bool has_drifted(const reconcile::Workload& workload, const Child& wanted);
+bool has_drifted(const reconcile::Workload& workload, const ChildObject& wanted);
 
 enum class Readiness : std::uint8_t { ready, available };
 // Returns whether all pods have the newest template and are ready (or available, which means ready for minReadySeconds).
@@ -38,7 +38,7 @@ bool keeps_volumes(const reconcile::Workload& stateful_set);  // returns whether
 std::string trust_of(const reconcile::Workload& workload);    // returns the hash of the CAs with which its pods were started
 
 // Returns the hash of the CAs that the programs of a part read only when they start. If it changes, the part must be restarted.
-std::string wanted_trust(const HostedFacts& facts, Part part);
+std::string wanted_trust(const HostedFacts& facts, ControlPlanePart part);
 std::string bundle_fingerprints(const CaState& ca);
 
 RecordedKeys recorded_keys(const v1alpha1::ControlPlaneStatus& status);

@@ -31,9 +31,11 @@ struct HostedPass {
   std::optional<HostedProblem> lost{};  // a requested change that Kubernetes doesn't allow for an existing object
 
   // ---- questions ----
-  const reconcile::Workload* found(Part part) const;  // null if it doesn't exist
-  std::int64_t replicas(Part part) const { return part == Part::etcd ? site.members : site.replicas; }
-  bool rolled_out(Part part, Readiness readiness) const { return found(part) && is_rolled_out(*found(part), replicas(part), readiness); }
+  const reconcile::Workload* found(ControlPlanePart part) const;  // null if it doesn't exist
+  std::int64_t replicas(ControlPlanePart part) const { return part == ControlPlanePart::etcd ? site.members : site.replicas; }
+  bool rolled_out(ControlPlanePart part, Readiness readiness) const {
+    return found(part) && is_rolled_out(*found(part), replicas(part), readiness);
+  }
 
   // ---- reports, written to `out` ----
   void problem(std::string_view why, std::string kind, std::string name, std::string message, bool serious = true);  // the first one counts

@@ -89,7 +89,7 @@ class HostedPlanner {
     return c ? std::optional(HostedLine{c->status, c->reason.view(), c->message.str()}) : std::nullopt;
   }
   // A refused write is serious if pods or their keys need the object. A control plane works without its budget or its snapshots' volume.
-  static bool is_serious(const RefusedWrite& w) {
+  static bool is_serious(const RefusedChildWrite& w) {
     const auto is = [&](const reconcile::Kind& kind) { return w.resource == kind.resource; };
     return !is(reconcile::kind_of<reconcile::PersistentVolumeClaim>) && !is(reconcile::kind_of<reconcile::PodDisruptionBudget>) &&
            !is(reconcile::kind_of<reconcile::NetworkPolicy>) && !is(reconcile::kind_of<reconcile::Job>);
@@ -183,8 +183,8 @@ class HostedPlanner {
     release_.patience = site_.progress_deadline;
     release_.kubelets = kubelets_of(in_.facts.nodes);
     // If the API server doesn't work, only a release can bring the cluster back into sight, so it must not wait for unknown kubelets.
-    release_.kubelets.known =
-        in_.facts.nodes_known || !pass_.found(Part::api_server) || pass_.found(Part::api_server)->status.ready_replicas == 0;
+    release_.kubelets.known = in_.facts.nodes_known || !pass_.found(ControlPlanePart::api_server) ||
+                              pass_.found(ControlPlanePart::api_server)->status.ready_replicas == 0;
     release_.now = in_.now;
     release_.hold = [this](std::string_view hop) { return hold(hop); };
     decision_ = plan_release(release_);
@@ -234,14 +234,15 @@ class HostedPlanner {
   void describe() {
     auto& status = out_.status;
     status.replicas = site_.replicas;
-    status.ready_replicas = pass_.found(Part::api_server) ? pass_.found(Part::api_server)->status.ready_replicas : 0;
+    status.ready_replicas =
+        pass_.found(ControlPlanePart::api_server) ? pass_.found(ControlPlanePart::api_server)->status.ready_replicas : 0;
     if (!site_.client_endpoint().empty()) status.endpoint = api::Endpoint{.host = site_.client_endpoint(), .port = site_.port};
     out_.phase = phase();
     // During a release there may be one more pod than wanted, so only the number of ready pods counts.
     std::string not_ready;
     for (const auto part : all_parts) {
       const bool complete = pass_.found(part) && pass_.found(part)->status.ready_replicas >= pass_.replicas(part);
-      if (part == Part::etcd) record_etcd(complete);
+      if (part == ControlPlanePart::etcd) record_etcd(complete);
       if (complete) continue;
       not_ready += (not_ready.empty() ? "" : ", ") + std::string(component_name(part)) + " " + count(part);
       if (const auto why = pod_problems_.find(part); why != pod_problems_.end()) not_ready += " (" + why->second.message + ")";
@@ -263,7 +264,7 @@ class HostedPlanner {
     if (!etcd) etcd.emplace();
     if (etcd->unready_since == WallTime{}) etcd->unready_since = in_.now;
   }
-  std::string count(Part part) const {
+  std::string count(ControlPlanePart part) const {
     const auto* w = pass_.found(part);
     return w ? std::to_string(w->status.ready_replicas) + " of " + std::to_string(pass_.replicas(part)) : std::string("(not there yet)");
   }
@@ -284,13 +285,13 @@ class HostedPlanner {
   HostedPlan out_;
   ReleaseInput release_;
   ReleaseDecision decision_;
-  std::map<Part, PodProblem> pod_problems_;
+  std::map<ControlPlanePart, PodProblem> pod_problems_;
   HostedPass pass_{.in = in_, .site = site_, .release = release_, .decision = decision_, .out = out_};
 };
 
 }  // namespace
 
-const reconcile::Workload* HostedPass::found(Part part) const {
+const reconcile::Workload* HostedPass::found(ControlPlanePart part) const {
   const auto it = in.facts.workloads.find(site.child(suffix(part)));
   return it == in.facts.workloads.end() ? nullptr : &it->second;
 }

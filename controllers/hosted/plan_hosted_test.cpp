@@ -82,8 +82,8 @@ struct MetaCluster {
     facts.packages[version] = p;
   }
 
-  Planned plan() const {
-    Snapshot s;
+  ClusterPlan plan() const {
+    ClusterSnapshot s;
     s.cluster = std::make_shared<api::Cluster>(cluster);
     s.connection = connection;
     s.machines = machines;
@@ -198,11 +198,11 @@ struct MetaCluster {
       return;
     }
     auto found = std::find_if(facts.children.begin(), facts.children.end(),
-                              [&](const Child& c) { return c.kind == a.kind && c.metadata.name == a.name; });
+                              [&](const ChildObject& c) { return c.kind == a.kind && c.metadata.name == a.name; });
     if (a.kind == &kind_of<reconcile::Service> && !body["spec"].contains("clusterIP"))
       body["spec"]["clusterIP"] =
           found != facts.children.end() ? json::parse(found->spec.raw.view())["clusterIP"] : json("10.96.0." + std::to_string(++addresses));
-    if (found == facts.children.end()) found = facts.children.insert(found, Child{a.kind, {}, {}});
+    if (found == facts.children.end()) found = facts.children.insert(found, ChildObject{a.kind, {}, {}});
     take_metadata(found->metadata, body);
     found->metadata.uid = a.name;
     found->metadata.resource_version = version();
@@ -284,10 +284,10 @@ struct MetaCluster {
       facts.leaves.erase(name.substr(5));
     } else if (facts.workloads.erase(name) == 0 ||
                (a.kind != &kind_of<reconcile::Deployment> && a.kind != &kind_of<reconcile::StatefulSet>)) {
-      std::erase_if(facts.children, [&](const Child& c) { return c.kind == a.kind && c.metadata.name == a.name; });
+      std::erase_if(facts.children, [&](const ChildObject& c) { return c.kind == a.kind && c.metadata.name == a.name; });
     }
   }
-  void write(const Action& a, const Planned& p) {
+  void write(const Action& a, const ClusterPlan& p) {
     sent->add(a);
     if (a.guarded) REQUIRE(p.plan.permit);
     if (a.kind == &kind_of<reconcile::Job>) return write_job(a);
@@ -317,7 +317,7 @@ struct MetaCluster {
   }
 
   // ---- a pass of the operator, which may carry out only the first `limit` actions and then die before it writes the status ----
-  Planned pass(std::size_t limit = 1000) {
+  ClusterPlan pass(std::size_t limit = 1000) {
     const auto p = plan();
     if (p.plan.permit) operations.push_back(p.plan.permit->operation.str());
     auto actions = p.plan.actions;
@@ -535,7 +535,7 @@ TEST_CASE("manual changes are reverted under a permit, and then there is nothing
   }
   SECTION("a policy was deleted, another one edited, and a label changed") {
     std::erase_if(m.facts.children,
-                  [](const Child& c) { return c.kind == &kind_of<reconcile::NetworkPolicy> && c.metadata.name == "hz-a-etcd"; });
+                  [](const ChildObject& c) { return c.kind == &kind_of<reconcile::NetworkPolicy> && c.metadata.name == "hz-a-etcd"; });
     for (auto& c : m.facts.children) {
       if (c.kind == &kind_of<reconcile::PodDisruptionBudget> && c.metadata.name == "hz-a-etcd") c.spec.raw = R"({"maxUnavailable":3})";
       if (c.kind == &kind_of<reconcile::Service> && c.metadata.name == "hz-a-etcd-1")
@@ -863,7 +863,7 @@ TEST_CASE("an object that the API server refuses delays only what needs it", "[h
 TEST_CASE("an expanded volume isn't shrunk, and changes that Kubernetes doesn't allow aren't tried", "[hosted][plan]") {
   auto m = running();
   const auto claim = std::find_if(m.facts.children.begin(), m.facts.children.end(),
-                                  [](const Child& c) { return c.kind == &kind_of<reconcile::PersistentVolumeClaim>; });
+                                  [](const ChildObject& c) { return c.kind == &kind_of<reconcile::PersistentVolumeClaim>; });
   REQUIRE(claim != m.facts.children.end());
   SECTION("expanded by hand") {
     claim->spec.raw = R"({"accessModes":["ReadWriteOnce"],"storageClassName":"fast","resources":{"requests":{"storage":"64Gi"}}})";

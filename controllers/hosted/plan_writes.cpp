@@ -50,7 +50,7 @@ class HostedWriter {
     const bool keys_done = keys();
     const bool nothing_else = keys_done && !decision_.decided && !has_more_to_do();
     if (nothing_else) workloads();
-    if (!pass_.found(Part::etcd) || !site_.has_addresses()) return;
+    if (!pass_.found(ControlPlanePart::etcd) || !site_.has_addresses()) return;
     const bool busy = !nothing_else || has_more_to_do();
     members(busy);
     if (!busy && decision_.phase == ReleasePhase::steady && !release_.current.empty()) repair();
@@ -65,7 +65,7 @@ class HostedWriter {
 
   // ---- children ----
 
-  void ensure(const Child& wanted) {
+  void ensure(const ChildObject& wanted) {
     const auto* there = find_child(in_.facts, *wanted.kind, wanted.metadata.name);
     const auto before = out_.actions.size();
     if (!there)
@@ -78,7 +78,7 @@ class HostedWriter {
     if (tried && out_.actions.size() > before) out_.actions.back().stage = last_stage;
   }
   // Returns whether the object is as wanted, apart from fields that Kubernetes doesn't change.
-  bool has(const reconcile::ObjectMeta& there, const reconcile::Json& spec, const Child& wanted) {
+  bool has(const reconcile::ObjectMeta& there, const reconcile::Json& spec, const ChildObject& wanted) {
     if (is_as_wanted(there, spec, wanted)) return true;
     const auto fitted = fit(wanted, spec);
     if (!fitted.lost.empty() && !pass_.lost)
@@ -86,14 +86,14 @@ class HostedWriter {
                                  wanted.metadata.name.str() + ": " + fitted.lost, false};
     return is_as_wanted(there, spec, fitted.child) || in_.facts.applied.contains(mark_of(fitted.child, there));
   }
-  void create(const Child& wanted, std::string why) {
+  void create(const ChildObject& wanted, std::string why) {
     out_.actions.push_back({.operation = reconcile::write::Create{to_write(wanted, nullptr)},
                             .kind = wanted.kind,
                             .name_space = wanted.metadata.name_space,
                             .name = wanted.metadata.name,
                             .why = std::move(why)});
   }
-  Action apply(const Child& wanted, const reconcile::ObjectMeta& there, const reconcile::Json& spec, std::string why) const {
+  Action apply(const ChildObject& wanted, const reconcile::ObjectMeta& there, const reconcile::Json& spec, std::string why) const {
     const auto fitted = fit(wanted, spec);
     return {.operation = reconcile::write::Apply{to_write(fitted.child, &there)},
             .kind = wanted.kind,
@@ -109,7 +109,7 @@ class HostedWriter {
 
   // Returns true if all keys and certificates exist and are valid, so that pods may be created with them.
   bool keys() {
-    const bool settled = std::all_of(std::begin(all_parts), std::end(all_parts), [&](Part p) {
+    const bool settled = std::all_of(std::begin(all_parts), std::end(all_parts), [&](ControlPlanePart p) {
       return pass_.rolled_out(p, Readiness::available) && trust_of(*pass_.found(p)) == wanted_trust(in_.facts, p);
     });
     auto plan = plan_keys(in_, site_, settled);
@@ -144,34 +144,36 @@ class HostedWriter {
           const auto operation = operation_of(part, *there, target, wanted);
           const bool waits = operation != api::operation::control_plane_rollback;
           if (waits && !before_settled) break;
-          if (waits && part == Part::etcd && is_defragmenting(site_, in_.facts)) break;  // the end of its Job triggers a pass
-          if (!waits || part != Part::etcd || !waits_for_members(*there, wanted)) {
+          if (waits && part == ControlPlanePart::etcd && is_defragmenting(site_, in_.facts)) break;  // the end of its Job triggers a pass
+          if (!waits || part != ControlPlanePart::etcd || !waits_for_members(*there, wanted)) {
             change(part, wanted, *there, target, operation);
             if (!back) break;
           }
         }
       }
       // The controller manager and the scheduler don't wait for one another.
-      if (part != Part::controller_manager) before_ready = before_ready && pass_.rolled_out(part, Readiness::ready);
+      if (part != ControlPlanePart::controller_manager) before_ready = before_ready && pass_.rolled_out(part, Readiness::ready);
       before_settled = before_settled && pass_.rolled_out(part, Readiness::available);
     }
     if (decision_.phase != ReleasePhase::steady) reconcile::look_again(out_.again, hosted_poll);
   }
-  bool waits_for_members(const reconcile::Workload& etcd, const Child& wanted) {
+  bool waits_for_members(const reconcile::Workload& etcd, const ChildObject& wanted) {
     if (!must_wait_for_members(site_, in_.facts, etcd, wanted)) return false;
     if (out_.control_plane.status == ConditionStatus::false_)
       out_.control_plane.message += "; a change of etcd waits until all of its members are ready";
     return true;
   }
   // Repairs and rollbacks (control_plane_rollback) don't wait until the other parts are healthy.
-  std::string_view operation_of(Part part, const reconcile::Workload& there, std::string_view target, const Child& wanted) const {
+  std::string_view operation_of(ControlPlanePart part, const reconcile::Workload& there, std::string_view target,
+                                const ChildObject& wanted) const {
     const bool same = there.metadata.annotations.get(api::annotation::package_version) == target;
     const bool stopped = decision_.phase == ReleasePhase::stopped;
     if (decision_.phase == ReleasePhase::rolling_back || (stopped && !same)) return api::operation::control_plane_rollback;
     if (same && trust_of(there) != wanted_trust(in_.facts, part)) return api::operation::certificate_rotation;
     return same && has_drifted(there, wanted) ? api::operation::control_plane_rollback : api::operation::control_plane_update;
   }
-  void change(Part part, const Child& wanted, const reconcile::Workload& there, const std::string& target, std::string_view operation) {
+  void change(ControlPlanePart part, const ChildObject& wanted, const reconcile::Workload& there, const std::string& target,
+              std::string_view operation) {
     const bool same = there.metadata.annotations.get(api::annotation::package_version) == target;
     auto action = apply(wanted, there.metadata, there.spec, "a new version");
     if (operation == api::operation::certificate_rotation)
@@ -201,22 +203,22 @@ class HostedWriter {
 
   // The package version of etcd's workload.
   const api::ClusterPackageVersion* etcd_package() const {
-    const auto* w = pass_.found(Part::etcd);
+    const auto* w = pass_.found(ControlPlanePart::etcd);
     const auto it = w ? in_.facts.packages.find(w->metadata.annotations.get(api::annotation::package_version)) : in_.facts.packages.end();
     return it == in_.facts.packages.end() ? nullptr : it->second.get();
   }
   void members(bool busy) {
     const auto* package = etcd_package();
-    const auto all_available =
-        std::all_of(std::begin(all_parts), std::end(all_parts), [&](Part p) { return pass_.rolled_out(p, Readiness::available); });
+    const auto all_available = std::all_of(std::begin(all_parts), std::end(all_parts),
+                                           [&](ControlPlanePart p) { return pass_.rolled_out(p, Readiness::available); });
     auto plan = plan_members({.site = site_,
                               .facts = in_.facts,
                               .before = in_.cluster.status.control_plane.etcd,
                               .image = package ? package->spec.components.etcd.image.str() : std::string(),
                               .created = !release_.current.empty(),
                               .busy = busy || decision_.phase != ReleasePhase::steady || !all_available,
-                              .settled = pass_.rolled_out(Part::etcd, Readiness::ready),
-                              .patient = !has_former_pods(*pass_.found(Part::etcd)),
+                              .settled = pass_.rolled_out(ControlPlanePart::etcd, Readiness::ready),
+                              .patient = !has_former_pods(*pass_.found(ControlPlanePart::etcd)),
                               .quota = package ? quota_of(site_, package->spec.components.etcd) : 0,
                               .now = in_.now});
     // Guarded actions need their own permit. If the plan has one already, they wait for the next pass.

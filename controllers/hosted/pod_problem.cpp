@@ -49,7 +49,7 @@ std::string failed_create(const HostedFacts& facts, const Workload& w, std::vect
 }
 
 // Returns why a pod isn't ready, with a hint if a setting of the Cluster would help.
-std::string waits_for(const Pod& pod, Part part) {
+std::string waits_for(const Pod& pod, ControlPlanePart part) {
   for (const auto& c : pod.status.container_statuses) {
     const auto& waiting = c.state.waiting;
     const auto& last = c.last_state.terminated;
@@ -57,7 +57,7 @@ std::string waits_for(const Pod& pod, Part part) {
       return "CrashLoopBackOff: " + last_line(last->message.view());
   }
   auto why = waiting_of(pod);
-  if (part == Part::etcd && why.find("anti-affinity") != std::string::npos)
+  if (part == ControlPlanePart::etcd && why.find("anti-affinity") != std::string::npos)
     return why + " Members of etcd don't share a node; where there are fewer nodes than members, " +
            "spec.controlPlane.placement.etcdAntiAffinity: Preferred lets them";
   return why;
@@ -65,13 +65,13 @@ std::string waits_for(const Pod& pod, Part part) {
 
 }  // namespace
 
-std::optional<PodProblem> find_pod_problem(const HostedFacts& facts, Part part, const Workload& w, std::int64_t replicas, WallTime now,
-                                           std::vector<reconcile::Query>& queries) {
-  const std::string kind = part == Part::etcd ? "StatefulSet" : "Deployment";
+std::optional<PodProblem> find_pod_problem(const HostedFacts& facts, ControlPlanePart part, const Workload& w, std::int64_t replicas,
+                                           WallTime now, std::vector<reconcile::Query>& queries) {
+  const std::string kind = part == ControlPlanePart::etcd ? "StatefulSet" : "Deployment";
   const auto* failure = reconcile::find_condition(w.status.conditions, "ReplicaFailure");
   if (failure && failure->status == ConditionStatus::true_) return PodProblem{kind, w.metadata.key().str(), clip(failure->message.view())};
   const bool observed = w.metadata.generation && w.status.observed_generation.value_or(-1) >= *w.metadata.generation;
-  if (part == Part::etcd && observed && w.status.replicas < replicas)
+  if (part == ControlPlanePart::etcd && observed && w.status.replicas < replicas)
     if (const auto why = failed_create(facts, w, queries); !why.empty()) return PodProblem{kind, w.metadata.key().str(), clip(why)};
   for (const auto& pod : facts.pods) {
     if (pod->metadata.labels.get(api::label::component) != suffix(part) || pod->metadata.deleting() || is_ready(*pod)) continue;

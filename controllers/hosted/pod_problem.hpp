@@ -20,7 +20,7 @@ struct PodProblem {  // kind and name: of the Pod or its workload, name as "<nam
 };
 // Returns the problem of a part that has fewer than `replicas` pods or pods that aren't ready, or nullopt if none is known. Adds a query
 // for events to `queries` if only they can explain it; a later pass then has the answer in `facts.events`.
-std::optional<PodProblem> find_pod_problem(const HostedFacts& facts, Part part, const reconcile::Workload& workload, std::int64_t replicas,
-                                           WallTime now, std::vector<reconcile::Query>& queries);
+std::optional<PodProblem> find_pod_problem(const HostedFacts& facts, ControlPlanePart part, const reconcile::Workload& workload,
+                                           std::int64_t replicas, WallTime now, std::vector<reconcile::Query>& queries);
 
 }  // namespace endstate::cluster

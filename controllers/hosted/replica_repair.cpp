@@ -16,15 +16,15 @@ using reconcile::Pod;
 
 namespace {
 
-constexpr Part repaired[] = {Part::api_server, Part::controller_manager, Part::scheduler};
+constexpr ControlPlanePart repaired[] = {ControlPlanePart::api_server, ControlPlanePart::controller_manager, ControlPlanePart::scheduler};
 
-struct Replicas {
+struct ComponentReplicas {
   std::vector<const Pod*> pods, isolated;
   std::int64_t ready = 0;
 };
 
-Replicas replicas_of(const HostedFacts& facts, Part part) {
-  Replicas out;
+ComponentReplicas replicas_of(const HostedFacts& facts, ControlPlanePart part) {
+  ComponentReplicas out;
   for (const auto& pod : facts.pods) {
     const auto component = pod->metadata.labels.get(api::label::component);
     if (!component.starts_with(suffix(part)) || pod->metadata.deleting()) continue;
@@ -67,12 +67,12 @@ class RepairPlanner {
   }
 
  private:
-  const ReplicaRepair* before(Part part) const {
+  const ReplicaRepair* before(ControlPlanePart part) const {
     for (const auto& r : in_.before)
       if (r.component == component_name(part)) return &r;
     return nullptr;
   }
-  void check(Part part) {
+  void check(ControlPlanePart part) {
     const auto all = replicas_of(in_.facts, part);
     const bool all_ready = all.ready >= in_.site.replicas;
     const auto* known = before(part);
@@ -101,7 +101,7 @@ class RepairPlanner {
     }
     if (entry.count > 0) out_.repairs.push_back(std::move(entry));
   }
-  void report(Part part, const Pod& pod, const Replicas& all, const ReplicaRepair& entry, const std::string& why) {
+  void report(ControlPlanePart part, const Pod& pod, const ComponentReplicas& all, const ReplicaRepair& entry, const std::string& why) {
     if (out_.problem) return;
     auto text = std::string(component_name(part)) + ": " + pod.metadata.name.str() + ": " + why + "; " + std::to_string(all.ready) +
                 " of " + std::to_string(in_.site.replicas) + " are ready";
@@ -111,7 +111,7 @@ class RepairPlanner {
   // The time of the isolation isn't stored. The time since which the pod is unready is close enough.
   static WallTime isolated_at(const Pod& pod) { return unready_since(pod); }
 
-  void isolate(Part part, const Pod& pod, const std::string& why) {
+  void isolate(ControlPlanePart part, const Pod& pod, const std::string& why) {
     const auto& meta = pod.metadata;
     const auto label = std::string(suffix(part)) + std::string(isolated_suffix);
     auto changes = reconcile::MergePatch().set({"metadata", "labels", std::string(api::label::component)}, label);

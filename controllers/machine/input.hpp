@@ -84,10 +84,11 @@ struct KubeletLease {
   bool is_expired = false;  // it hasn't changed for twice as long as it is valid, by our clock
 };
 
-// Remains are what a Machine that is gone left behind: an assignment that was released, and whose host has reported its wipe only now. The
-// Node and the assignment are deleted, and the Host may be claimed again. An assignment that is still Active is released if its Host was
-// freed without a wipe while the cluster couldn't be seen. In all other cases it isn't touched: a missing Machine alone never wipes a host.
-struct Remains {
+// MachineRemains are what a Machine that is gone left behind: an assignment that was released, and whose host has reported its wipe only
+// now. The Node and the assignment are deleted, and the Host may be claimed again. An assignment that is still Active is released if its
+// Host was freed without a wipe while the cluster couldn't be seen. In all other cases it isn't touched: a missing Machine alone never
+// wipes a host.
+struct MachineRemains {
   reconcile::Key cluster;  // in the Machine's namespace; its connection is in sight
   std::string connection;
   Ref<api::HostAssignment> assignment;
@@ -95,7 +96,7 @@ struct Remains {
   Ref<Node> node;
 };
 
-struct Input {
+struct MachineInput {
   Now now;
   Ref<api::Machine> machine;  // never null
   Ref<api::Cluster> cluster;  // null if it doesn't exist
@@ -146,7 +147,7 @@ struct Input {
   Evidence evidence;                             // only while there is one
   // The alerts that fire for it, as signs. Stored ones are among them as long as their source hasn't answered to this process.
   std::vector<api::MachineSign> alerts;
-  std::vector<Remains> remains;  // of an earlier Machine with the same name, since sets reuse names
+  std::vector<MachineRemains> remains;  // of an earlier Machine with the same name, since sets reuse names
 
   std::vector<reconcile::Outcome> failures;  // of the last pass
   // How long ago the API server refused a write to the Node, or an eviction; nullopt if that was long ago, or in an earlier process.

@@ -18,13 +18,13 @@ namespace write = reconcile::write;
 
 // ---- the draft ----
 
-Draft::Draft(const api::Machine& of, WallTime time) : machine(of), now(time), status(of.status) {
+MachineDraft::MachineDraft(const api::Machine& of, WallTime time) : machine(of), now(time), status(of.status) {
   status.conditions.clear();
   status.blocked_by.reset();
   status.observed_generation = machine.metadata.generation;
 }
 
-void Draft::condition(std::string_view type, ConditionStatus value, std::string_view why, std::string_view message) {
+void MachineDraft::condition(std::string_view type, ConditionStatus value, std::string_view why, std::string_view message) {
   Condition c{.type = type, .status = value, .reason = why, .message = message, .last_transition_time = now, .observed_generation = {}};
   c.observed_generation = machine.metadata.generation;
   // It is no transition that the cluster couldn't be seen for a while: a machine that was Ready before that and is Ready after it has been
@@ -41,29 +41,29 @@ void Draft::condition(std::string_view type, ConditionStatus value, std::string_
     all.insert(at, std::move(c));
 }
 
-void Draft::keep_conditions() { status.conditions = machine.status.conditions; }
+void MachineDraft::keep_conditions() { status.conditions = machine.status.conditions; }
 
-void Draft::block(std::string_view kind, std::string_view name, std::string_view why, std::string_view message) {
+void MachineDraft::block(std::string_view kind, std::string_view name, std::string_view why, std::string_view message) {
   api::BlockedBy b{.kind = kind, .name = name, .reason = why, .message = cut(message, 1024), .since = now};
   if (const auto& old = machine.status.blocked_by; old && old->kind == b.kind && old->name == b.name && old->reason == b.reason)
     b.since = old->since;
   status.blocked_by = std::move(b);
 }
 
-void Draft::again(std::chrono::nanoseconds wait) {
+void MachineDraft::again(std::chrono::nanoseconds wait) {
   reconcile::look_again(out.again, std::max(std::chrono::ceil<std::chrono::milliseconds>(wait), std::chrono::milliseconds(10)));
 }
 
-void Draft::warn(std::string_view why, std::string_view action, const std::string& text) {
+void MachineDraft::warn(std::string_view why, std::string_view action, const std::string& text) {
   out.events.push_back({.warning = true, .reason = why, .action = action, .note = text, .regarding = {}});
 }
-void Draft::note(std::string_view why, std::string_view action, const std::string& text) {
+void MachineDraft::note(std::string_view why, std::string_view action, const std::string& text) {
   out.events.push_back({.warning = false, .reason = why, .action = action, .note = text, .regarding = {}});
 }
 
 // ---- the guard ----
 
-Pass::Pass(const Input& input) : Draft(*input.machine, std::chrono::floor<std::chrono::seconds>(input.now.wall)), in(input) {
+Pass::Pass(const MachineInput& input) : MachineDraft(*input.machine, std::chrono::floor<std::chrono::seconds>(input.now.wall)), in(input) {
   if (in.refused) refused_wait = in.now.mono < in.refused_at + in.refused->retry_after;
 }
 
@@ -82,7 +82,7 @@ reconcile::PermitRequest Pass::creation_request() const {
 }
 
 // Such an error is in no Memory::refused, only among the failures of the last pass.
-const reconcile::Error* guard_failure(const Input& in) {
+const reconcile::Error* guard_failure(const MachineInput& in) {
   for (const auto& f : in.failures)
     if (!f.resource) return &f.error;
   return nullptr;
@@ -150,7 +150,7 @@ void Pass::assign(std::uint8_t stage, std::string_view grant) {
 
 // The Host on which the machine runs or ran: the claimed one, else the one in its status.
 namespace {
-Text host_uid_of(const Input& in) {
+Text host_uid_of(const MachineInput& in) {
   if (in.host) return in.host->metadata.uid;
   return in.candidate ? in.candidate->metadata.uid : in.machine->status.host_ref ? in.machine->status.host_ref->uid : Text();
 }

@@ -1,5 +1,5 @@
-// Pass is the working state of one plan() call; all parts of the plan share it. Its base, Draft, is what the pass will write and report.
-// This header is private to controllers/machine/.
+// Pass is the working state of one plan() call; all parts of the plan share it. Its base, MachineDraft, is what the pass will write and
+// report. This header is private to controllers/machine/.
 #pragma once
 #include <string>
 #include <string_view>
@@ -32,9 +32,9 @@ struct PackageFacts {
   bool drifted = false;
 };
 
-// Draft is what a pass will write and report about its machine: the new status, and the plan.
-struct Draft {
-  Draft(const api::Machine& of, WallTime time);
+// MachineDraft is what a pass will write and report about its machine: the new status, and the plan.
+struct MachineDraft {
+  MachineDraft(const api::Machine& of, WallTime time);
 
   const api::Machine& machine;
   const WallTime now;         // in whole seconds, as the API stores times
@@ -49,10 +49,10 @@ struct Draft {
   void note(std::string_view why, std::string_view action, const std::string& text);  // adds a Normal event
 };
 
-struct Pass : Draft {
-  explicit Pass(const Input& input);
+struct Pass : MachineDraft {
+  explicit Pass(const MachineInput& input);
 
-  const Input& in;
+  const MachineInput& in;
   bool lock_written = false;  // the draft is written as a guarded action, so there is no StatusWrite
   bool is_last = false;       // this pass removes the finalizer, so there will be no object to write a status to
   bool refused_wait = false;  // the guard has refused a moment ago, and isn't asked in this pass
@@ -120,7 +120,7 @@ struct Pass : Draft {
 };
 
 // Returns the error if the guard neither granted nor refused the last request, because it couldn't answer; else null.
-const reconcile::Error* guard_failure(const Input& in);
+const reconcile::Error* guard_failure(const MachineInput& in);
 
 // ---- the parts, in the order in which plan() calls them ----
 

@@ -159,7 +159,7 @@ void keep_identity(Pass& p) {
 // The clocks of an operation run from its grant, but stand still during a pause. After a pause, this returns an input in which the times of
 // the operation are moved by the length of the pause. The condition Paused says how long that was; the status that is written now doesn't
 // have it any more, so the times are moved only once. The deadline of a creation is counted from its start.
-std::optional<Input> after_pause(const Input& in) {
+std::optional<MachineInput> after_pause(const MachineInput& in) {
   const auto* paused = reconcile::find_condition(in.machine->status.conditions, api::condition::paused);
   const auto now = std::chrono::floor<std::chrono::seconds>(in.now.wall);
   if (!in.machine->status.operation || !paused || paused->status != ConditionStatus::true_ || paused->last_transition_time >= now)
@@ -175,12 +175,12 @@ std::optional<Input> after_pause(const Input& in) {
   resume(op.drain_start_time);
   resume(op.node_deletion_start_time);
   if (op.type == api::OperationType::create) resume(op.start_time);
-  Input out = in;
+  MachineInput out = in;
   out.machine = std::move(machine);
   return out;
 }
 
-reconcile::Plan plan_active(const Input& in) {
+reconcile::Plan plan_active(const MachineInput& in) {
   Pass p(in);
   assess(p);
   if (!in.cluster) return no_cluster(p);
@@ -203,7 +203,7 @@ reconcile::Plan plan_active(const Input& in) {
 
 namespace {
 
-reconcile::Plan plan_own(const Input& in) {
+reconcile::Plan plan_own(const MachineInput& in) {
   const bool by_cluster = in.cluster && is_paused(*in.cluster);
   if (is_paused(*in.machine) || by_cluster) {
     Pass p(in);
@@ -216,7 +216,7 @@ reconcile::Plan plan_own(const Input& in) {
 }  // namespace
 
 // A pass has only one permit. So what an earlier machine of the same name left behind waits until this machine needs nothing itself.
-reconcile::Plan plan(const Input& in) {
+reconcile::Plan plan(const MachineInput& in) {
   auto out = plan_own(in);
   if (in.remains.empty() || out.permit || !out.actions.empty()) return out;
   auto left = plan_remains(in.remains, std::chrono::floor<std::chrono::seconds>(in.now.wall));

@@ -25,8 +25,8 @@
 
 namespace endstate::machine {
 
-reconcile::Plan plan(const Input& in);
+reconcile::Plan plan(const MachineInput& in);
 // The plan for what machines that are gone left behind in their clusters.
-reconcile::Plan plan_remains(const std::vector<Remains>& remains, WallTime now);
+reconcile::Plan plan_remains(const std::vector<MachineRemains>& remains, WallTime now);
 
 }  // namespace endstate::machine

@@ -260,11 +260,11 @@ void plan_delete(Pass& p) {
 namespace {
 
 // Returns whether the Host was freed without a wipe while the cluster couldn't be seen. Then its assignment must be released now.
-bool was_given_up(const Remains& r) {
+bool was_given_up(const MachineRemains& r) {
   return r.assignment->spec.state == api::AssignmentState::active && r.host && !r.host->spec.consumer_ref && is_marked(*r.host);
 }
 
-Action release_remains(const Remains& r) {
+Action release_remains(const MachineRemains& r) {
   const auto& meta = r.assignment->metadata;
   MergePatch changes;
   changes.set({"spec", "state"}, api::AssignmentState::released)
@@ -280,9 +280,9 @@ Action release_remains(const Remains& r) {
 
 }  // namespace
 
-reconcile::Plan plan_remains(const std::vector<Remains>& remains, WallTime now) {
+reconcile::Plan plan_remains(const std::vector<MachineRemains>& remains, WallTime now) {
   reconcile::Plan out;
-  for (const Remains& r : remains) {
+  for (const MachineRemains& r : remains) {
     const bool given_up = was_given_up(r);
     if (!given_up && !is_wiped(*r.assignment)) continue;
     if (out.permit) {  // a pass has one permit, so the next pass continues with the next machine

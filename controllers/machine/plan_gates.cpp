@@ -222,7 +222,7 @@ std::chrono::seconds until_turn(const Pass& p) {
 // Only kube-controller-manager says that a Node can't be reached. While it is down, the Node of a dead host stays Ready. So if the agent is
 // silent, the kubelet's Lease is read, too. If that has expired, the Node counts as unreachable until the Lease is renewed: a new leader
 // can't know how old it is. A Lease that can't be read changes nothing. Before the status says that the agent is silent, it isn't known how
-// many others are (Input::health).
+// many others are (MachineInput::health).
 void doubt_node(Pass& p, Gate& node) {
   if (node.status != ConditionStatus::true_ || !p.in_service || !p.in.agent_silence || !p.silent() || !is_agent_silent(p.machine)) return;
   const auto wait = until_turn(p);

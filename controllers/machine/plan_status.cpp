@@ -132,13 +132,13 @@ void show_boot(Pass& p) {
   p.status.boot_id = boot;
 }
 
-struct Verdict {
+struct ConditionVerdict {
   ConditionStatus status;
   std::string_view why;
   std::string message;
 };
 
-Verdict readiness(const Pass& p) {
+ConditionVerdict readiness(const Pass& p) {
   const auto no = ConditionStatus::false_;
   const bool deleting = p.status.operation && p.status.operation->type == api::OperationType::delete_;
   if (deleting) return {no, reason::deleting, {}};  // until the deletion is granted, the machine stays in service
@@ -167,7 +167,7 @@ Verdict readiness(const Pass& p) {
 }
 
 void summarize(Pass& p) {
-  const Verdict ready = readiness(p);
+  const ConditionVerdict ready = readiness(p);
   p.condition(api::condition::ready, ready.status, ready.why, ready.message);
   const bool failed = p.status.phase == api::MachinePhase::failed;
   const bool no_package = !p.resolved && p.differs;

@@ -19,7 +19,7 @@ namespace {
 
 namespace write = reconcile::write;
 
-Input with_taints(Input in, std::vector<Taint> taints) {
+MachineInput with_taints(MachineInput in, std::vector<Taint> taints) {
   in.node = changed<Node>(in.node, [&](Node& n) { n.spec.taints = taints; });
   return in;
 }
@@ -36,7 +36,7 @@ bool is_patch(const Action* action, const JsonPatch& expected) {
 }
 
 // Returns the machine's status after a pass.
-api::MachineStatus status_after(const Input& in) {
+api::MachineStatus status_after(const MachineInput& in) {
   const auto out = plan(in);
   const auto* status = out.status ? out.status->status.as<api::MachineStatus>() : nullptr;
   return status ? *status : in.machine->status;
@@ -284,7 +284,7 @@ TEST_CASE("progress is written later, and what matters at once", "[machine]") {
 
 TEST_CASE("what a deleted machine left behind is removed only when its host was released and wiped", "[machine]") {
   const auto in = in_service();
-  Remains r{.cluster = {"default", "c"}, .connection = "", .assignment = in.assignment, .host = in.host, .node = in.node};
+  MachineRemains r{.cluster = {"default", "c"}, .connection = "", .assignment = in.assignment, .host = in.host, .node = in.node};
   CHECK(plan_remains({r}, start).actions.empty());  // Active: a missing Machine alone never wipes a host
   r.assignment = changed<api::HostAssignment>(r.assignment, [](auto& a) { a.spec.state = api::AssignmentState::released; });
   CHECK(plan_remains({r}, start).actions.empty());  // its agent hasn't reported the wipe
@@ -297,7 +297,7 @@ TEST_CASE("what a deleted machine left behind is removed only when its host was 
 }
 
 // An update to rev2 is in progress. The host hasn't done it yet, and the deadline was 10 min ago.
-static Input late_update() {
+static MachineInput late_update() {
   auto in = in_service();
   in.assignment = changed<api::HostAssignment>(in.assignment, [](api::HostAssignment& a) { a.spec.revision = "rev2"; });
   in.machine = changed<api::Machine>(in.machine, [&](api::Machine& m) {

@@ -28,8 +28,8 @@ inline Ref<api::MachinePackageVersion> version(const char* name, api::Disruption
 }
 
 // Returns the input for a machine that is in service and needs nothing.
-inline Input in_service() {
-  Input in;
+inline MachineInput in_service() {
+  MachineInput in;
   in.now = {reconcile::MonoTime(std::chrono::seconds(1000)), start + std::chrono::hours(1)};
   in.agent_silence = std::chrono::seconds(10);
   api::Cluster cluster;

@@ -49,7 +49,7 @@ std::string adoption_question(const std::vector<Ref<api::Machine>>& orphans) {
   return "adopt/" + reconcile::hash_of(all);
 }
 
-Adoption plan_adoption(const Snapshot& s, std::int64_t machines, const Text& event_action, std::size_t room) {
+Adoption plan_adoption(const MachineSetSnapshot& s, std::int64_t machines, const Text& event_action, std::size_t room) {
   Adoption out;
   if (s.orphans.empty()) return out;
   const auto count = static_cast<std::int64_t>(s.orphans.size());
@@ -86,7 +86,7 @@ Adoption plan_adoption(const Snapshot& s, std::int64_t machines, const Text& eve
   return out;
 }
 
-std::vector<Action> adopt_revisions(const Snapshot& s) {
+std::vector<Action> adopt_revisions(const MachineSetSnapshot& s) {
   std::vector<Action> out;
   for (const auto& r : s.orphan_revisions) {
     if (out.size() >= max_actions) break;
@@ -96,7 +96,7 @@ std::vector<Action> adopt_revisions(const Snapshot& s) {
   return out;
 }
 
-std::vector<Action> let_revisions_go(const Snapshot& s) {
+std::vector<Action> let_revisions_go(const MachineSetSnapshot& s) {
   std::vector<Action> out;
   for (const auto& r : s.revisions) {
     if (!r.owned || out.size() >= max_actions) continue;

@@ -47,14 +47,14 @@ struct Adoption {
   std::optional<Problem> problem;  // there are more orphans than the set has room for: none is adopted, and no machine is created
 };
 // Patches the owner reference and the set's label of each orphan, with uid and resourceVersion. At most `room` actions.
-Adoption plan_adoption(const Snapshot& s, std::int64_t machines, const Text& event_action, std::size_t room);
+Adoption plan_adoption(const MachineSetSnapshot& s, std::int64_t machines, const Text& event_action, std::size_t room);
 
 // Adopts the revisions that a deleted set of this name left behind, so that the adopted machines' revisions are known. It must happen
 // before the template is stored, because its name may be taken by one of them.
-std::vector<reconcile::Action> adopt_revisions(const Snapshot& s);
+std::vector<reconcile::Action> adopt_revisions(const MachineSetSnapshot& s);
 
 // Removes the owner reference of the set's revisions when the set is deleted with --cascade=orphan. The garbage collector can't do that for
 // revisions that an older endstate stored with another order of keys (names.hpp: stored_template).
-std::vector<reconcile::Action> let_revisions_go(const Snapshot& s);
+std::vector<reconcile::Action> let_revisions_go(const MachineSetSnapshot& s);
 
 }  // namespace endstate::machine_set

@@ -36,7 +36,7 @@ reconcile::Ref<reconcile::ControllerRevision> left_behind(std::string_view versi
   r->data.raw = reconcile::Text(stored_template(of.template_));
   return r;
 }
-std::vector<const reconcile::Action*> adopted(const Planned& p) {
+std::vector<const reconcile::Action*> adopted(const MachineSetPlan& p) {
   std::vector<const reconcile::Action*> out;
   for (const auto* a : actions_of(p, Verb::merge_patch, "Machine"))
     if (encode_body(*a).find("ownerReferences") != std::string::npos) out.push_back(a);

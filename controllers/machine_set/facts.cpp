@@ -32,14 +32,14 @@ bool is_unreachable(const api::MachineStatus& status, const api::Condition* read
 
 }  // namespace
 
-Facts judge(const Snapshot& s, const Revisions& revisions) {
+Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
   Facts out;
   out.live.reserve(s.machines.size());
   RevisionFinder find_revision(revisions);
   const auto min_ready = api::min_ready(s.set->spec.rollout);
   for (const auto& m : s.machines) {
     const auto& status = m->status;
-    Fact f;
+    MachineFact f;
     f.machine = m.get();
     f.deleting = m->metadata.deleting();
     const auto desired = m->metadata.labels.get(api::label::revision);
@@ -81,7 +81,7 @@ Facts judge(const Snapshot& s, const Revisions& revisions) {
   return out;
 }
 
-Standing standing(const Fact& f, const Text& r, const Window& window) {
+Standing standing(const MachineFact& f, const Text& r, const Window& window) {
   const auto& status = f.machine->status;
   if (f.steady && status.revision == r) return Standing::good;
   if (!f.has_host || (!f.has_node && !window.creations)) return window.creations ? Standing::pending : Standing::ignored;
@@ -106,8 +106,8 @@ Standing standing(const Fact& f, const Text& r, const Window& window) {
   return last->end_time < window.since ? Standing::pending : Standing::failed;
 }
 
-Tally tally_of(const Facts& facts, const Text& revision, const Window& window) {
-  Tally tally;
+RevisionTally tally_of(const Facts& facts, const Text& revision, const Window& window) {
+  RevisionTally tally;
   for (const auto& f : facts.live) {
     if (!(f.revision == revision)) continue;
     ++tally.at;

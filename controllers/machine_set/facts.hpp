@@ -14,7 +14,7 @@
 
 namespace endstate::machine_set {
 
-struct Fact {
+struct MachineFact {
   const api::Machine* machine = nullptr;
   Text revision;  // whose template its spec is; empty: of no known revision (it was edited by hand, or its revision is gone)
   bool deleting = false, delete_first = false, protected_ = false, paused = false;
@@ -31,7 +31,7 @@ struct Fact {
 };
 
 struct Facts {
-  std::vector<Fact> live, deleting;
+  std::vector<MachineFact> live, deleting;
   std::int64_t ready = 0, available = 0, steady = 0;   // of the live ones
   std::int64_t unknown = 0;                            // live ones that were in service, and whose Ready is Unknown for any reason
   std::optional<std::chrono::seconds> next_available;  // when the next one will have been Ready for minReadySeconds
@@ -39,7 +39,7 @@ struct Facts {
   std::int64_t live_count() const { return static_cast<std::int64_t>(live.size()); }
 };
 
-Facts judge(const Snapshot& s, const Revisions& revisions);
+Facts judge(const MachineSetSnapshot& s, const Revisions& revisions);
 
 // How a machine is doing with the revision that it has or is to get.
 enum class Standing : std::uint8_t {
@@ -56,18 +56,18 @@ struct Window {
   bool creations = false;  // type Recreate: a failed creation is a failed attempt too
 };
 // Says how the machine is doing with the revision `r`.
-Standing standing(const Fact& f, const Text& r, const Window& window);
+Standing standing(const MachineFact& f, const Text& r, const Window& window);
 
-// A Tally counts how the live machines that have a revision are doing with it.
-struct Tally {
+// A RevisionTally counts how the live machines that have a revision are doing with it.
+struct RevisionTally {
   std::array<std::int64_t, 6> by_standing{};
-  std::int64_t at = 0;           // machines that have it
-  std::int64_t restarts = 0;     // of their hosts, since they got it
-  const Fact* failed = nullptr;  // the first one, for messages
-  const Fact* lost = nullptr;
+  std::int64_t at = 0;                  // machines that have it
+  std::int64_t restarts = 0;            // of their hosts, since they got it
+  const MachineFact* failed = nullptr;  // the first one, for messages
+  const MachineFact* lost = nullptr;
   std::int64_t operator[](Standing x) const { return by_standing[static_cast<std::size_t>(x)]; }
   std::int64_t counted() const { return at - (*this)[Standing::ignored]; }  // machines that say something about the revision
 };
-Tally tally_of(const Facts& facts, const Text& revision, const Window& window);
+RevisionTally tally_of(const Facts& facts, const Text& revision, const Window& window);
 
 }  // namespace endstate::machine_set

@@ -27,12 +27,12 @@ constexpr std::chrono::milliseconds stale_again{1'000};
 constexpr std::chrono::seconds blind_again{5};           // in case no event says that the cluster can be seen again
 constexpr std::string_view orphan_finalizer = "orphan";  // metav1.FinalizerOrphanDependents: the garbage collector removes owner references
 
-bool is_paused(const Snapshot& s) {
+bool is_paused(const MachineSetSnapshot& s) {
   return s.set->spec.paused.value_or(false) || s.set->metadata.annotations.has(api::annotation::paused) || s.cluster.paused;
 }
 
 // Checks the objects that the spec names, which CEL rules can't see, and the selector, which they should have checked.
-std::optional<Problem> check_references(const Snapshot& s) {
+std::optional<Problem> check_references(const MachineSetSnapshot& s) {
   const auto& spec = s.set->spec;
   const auto cluster = [&](std::string_view reason, const std::string& what) {
     return Problem{reason, "Cluster " + spec.cluster_name.str() + " " + what, "Cluster", spec.cluster_name};
@@ -77,7 +77,7 @@ bool must_be_stored_first(const api::MachineSetStatus& old, const api::MachineSe
          has_analysis_changed(old.rollout->analysis, now.rollout->analysis) || has_audit_changed(old, now);
 }
 
-void write_status(const Snapshot& s, api::MachineSetStatus status, Planned& out, bool at_once = false) {
+void write_status(const MachineSetSnapshot& s, api::MachineSetStatus status, MachineSetPlan& out, bool at_once = false) {
   const auto& set = *s.set;
   const bool changed = !(status == set.status);
   auto& next = out.plan.status.emplace(reconcile::new_status(reconcile::kind_of<api::MachineSet>, set.metadata, status, changed));
@@ -92,8 +92,9 @@ void plan_again(reconcile::Plan& plan, std::optional<std::chrono::seconds> after
 
 // Adds what the API server refused in the last pass, if such writes are still needed. Returns true if the refusal is new: then this pass
 // only reports it, and writes no machine.
-bool report_refusal(const Snapshot& s, const Replicas& replicas, Findings& findings, reconcile::Plan& plan, const Text& about) {
-  Wanted wanted{.creations = replicas.missing > 0, .deletions = replicas.surplus > 0, .edits = false};
+bool report_refusal(const MachineSetSnapshot& s, const ReplicasPlan& replicas, Findings& findings, reconcile::Plan& plan,
+                    const Text& about) {
+  WantedWrites wanted{.creations = replicas.missing > 0, .deletions = replicas.surplus > 0, .edits = false};
   for (const auto& a : plan.actions) {
     if (a.kind != &reconcile::kind_of<api::Machine>) continue;
     (a.get<reconcile::write::Create>() ? wanted.creations : a.get<reconcile::write::Delete>() ? wanted.deletions : wanted.edits) = true;
@@ -124,7 +125,7 @@ void add(reconcile::Plan& plan, std::vector<Action> actions) {
 std::size_t room(const reconcile::Plan& plan) { return max_actions - std::min(max_actions, plan.actions.size()); }
 
 // Returns the rollout as the status has it, for passes that change no machine.
-RolloutPlan unchanged_rollout(const Snapshot& s, const Revisions& revisions) {
+RolloutPlan unchanged_rollout(const MachineSetSnapshot& s, const Revisions& revisions) {
   RolloutPlan rollout;
   if (s.set->status.rollout) {
     rollout.status = *s.set->status.rollout;
@@ -139,8 +140,8 @@ RolloutPlan unchanged_rollout(const Snapshot& s, const Revisions& revisions) {
   return rollout;
 }
 
-Planned stay_paused(const Snapshot& s, const Revisions& revisions, const Facts& facts) {
-  Planned out;
+MachineSetPlan stay_paused(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts) {
+  MachineSetPlan out;
   Findings findings;
   findings.paused = true;
   write_status(s, plan_status(s, revisions, facts, unchanged_rollout(s, revisions), findings).status, out);
@@ -148,16 +149,16 @@ Planned stay_paused(const Snapshot& s, const Revisions& revisions, const Facts& 
 }
 
 // Says whether this pass would change machines if the cluster could be seen.
-bool has_work(const Snapshot& s, const Revisions& revisions, const Facts& facts, const api::RolloutStatus& rollout) {
+bool has_work(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, const api::RolloutStatus& rollout) {
   if (rollout.phase != api::RolloutPhase::complete && rollout.phase != api::RolloutPhase::rolled_back) return true;
   if (!(rollout.revision == revisions.update) || facts.live_count() != api::replicas(s.set->spec)) return true;
-  return std::any_of(facts.live.begin(), facts.live.end(), [&](const Fact& f) { return !(f.revision == revisions.current); });
+  return std::any_of(facts.live.begin(), facts.live.end(), [&](const MachineFact& f) { return !(f.revision == revisions.current); });
 }
 
 // The cluster can't be seen, so no machine is updated, taken back, created or deleted. The rollout doesn't change either, because what is
 // known of its machines is old. What users ask for meanwhile is done when the cluster can be seen again.
-Planned wait_for_sight(const Snapshot& s, const Revisions& revisions, const Facts& facts) {
-  Planned out;
+MachineSetPlan wait_for_sight(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts) {
+  MachineSetPlan out;
   Findings findings;
   findings.blocked = check_references(s);
   auto rollout = unchanged_rollout(s, revisions);
@@ -186,8 +187,8 @@ Planned wait_for_sight(const Snapshot& s, const Revisions& revisions, const Fact
 // Deletes the set's machines, at most max_deleting at a time, and then removes the finalizer. The garbage collector deletes the revisions.
 // This also goes on while the cluster can't be seen: the machine loop waits where it must, and with force-delete the deletion ends even if
 // the cluster never comes back.
-Planned tear_down(const Snapshot& s, const Revisions& revisions, const Facts& facts) {
-  Planned out;
+MachineSetPlan tear_down(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts) {
+  MachineSetPlan out;
   auto& plan = out.plan;
   const auto& meta = s.set->metadata;
   if (!meta.has_finalizer(api::finalizer::machine_set)) return out;
@@ -234,8 +235,8 @@ Planned tear_down(const Snapshot& s, const Revisions& revisions, const Facts& fa
 }
 
 // The API server refuses to store the template as a revision. No machine is made of it, and the status says why.
-Planned report_unrecorded(const Snapshot& s, Revisions revisions) {
-  Planned out;
+MachineSetPlan report_unrecorded(const MachineSetSnapshot& s, Revisions revisions) {
+  MachineSetPlan out;
   auto status = unrecorded_status(s);
   const bool is_new = !(status == s.set->status);
   if (is_new)
@@ -250,8 +251,8 @@ Planned report_unrecorded(const Snapshot& s, Revisions revisions) {
   return out;
 }
 
-Planned plan_machines(const Snapshot& s, Revisions revisions, const Facts& facts) {
-  Planned out;
+MachineSetPlan plan_machines(const MachineSetSnapshot& s, Revisions revisions, const Facts& facts) {
+  MachineSetPlan out;
   auto& plan = out.plan;
   const auto blocked = check_references(s);
   auto rollout = plan_rollout(s, revisions, facts, blocked);
@@ -292,19 +293,19 @@ Planned plan_machines(const Snapshot& s, Revisions revisions, const Facts& facts
 
 }  // namespace
 
-Planned plan_in_full(const Snapshot& s) {
+MachineSetPlan plan_in_full(const MachineSetSnapshot& s) {
   if (!s.fresh) {
-    Planned wait;
+    MachineSetPlan wait;
     wait.plan.again = stale_again;
     return wait;
   }
   if (!s.set->metadata.deleting() && !s.set->metadata.has_finalizer(api::finalizer::machine_set)) {
-    Planned first;
+    MachineSetPlan first;
     first.plan.actions.push_back(add_finalizer(*s.set));
     return first;
   }
   if (!s.set->metadata.deleting() && !is_paused(s) && !s.orphan_revisions.empty()) {
-    Planned first;
+    MachineSetPlan first;
     first.plan.actions = adopt_revisions(s);
     return first;
   }
@@ -312,7 +313,7 @@ Planned plan_in_full(const Snapshot& s) {
   if (!s.set->metadata.deleting() && !is_paused(s) && revisions.is_new()) {
     // The revision is stored before the status names it, so that the status never names one that doesn't exist.
     if (s.refused_revision) return report_unrecorded(s, std::move(revisions));
-    Planned first;
+    MachineSetPlan first;
     first.plan.actions = std::move(revisions.actions);
     return first;
   }
@@ -325,7 +326,7 @@ Planned plan_in_full(const Snapshot& s) {
   return planned;
 }
 
-reconcile::Plan plan(const Snapshot& snapshot) {
+reconcile::Plan plan(const MachineSetSnapshot& snapshot) {
   auto out = plan_in_full(snapshot).plan;
   out.rest = reconcile::rest_after(snapshot.machines.size());
   return out;

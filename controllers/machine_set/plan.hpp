@@ -7,14 +7,14 @@
 
 namespace endstate::machine_set {
 
-reconcile::Plan plan(const Snapshot& snapshot);
+reconcile::Plan plan(const MachineSetSnapshot& snapshot);
 
 // The same with the status as a value, for tests and for the preview of a change. Without a status none is written.
-struct Planned {
+struct MachineSetPlan {
   reconcile::Plan plan;
   std::optional<v1alpha1::MachineSetStatus> status;
 };
-Planned plan_in_full(const Snapshot& snapshot);
+MachineSetPlan plan_in_full(const MachineSetSnapshot& snapshot);
 
 // Counters in the status are written at most so often, so that 2,000 machines that become Ready cost a few status writes, not 2,000.
 inline constexpr std::chrono::milliseconds settle{1'500};

@@ -15,14 +15,14 @@ using reconcile::Verb;
 
 namespace {
 
-bool is(const Planned& p, std::string_view type, bool status, std::string_view reason) {
+bool is(const MachineSetPlan& p, std::string_view type, bool status, std::string_view reason) {
   const auto* c = condition(p, type);
   if (!c) return false;
   INFO(type << ": " << c->reason.view() << ": " << c->message.view());
   CHECK(c->reason == reason);
   return c->status == (status ? ConditionStatus::true_ : ConditionStatus::false_);
 }
-std::vector<std::string> edited(const Planned& p) {
+std::vector<std::string> edited(const MachineSetPlan& p) {
   std::vector<std::string> names;
   for (const auto* a : actions_of(p, Verb::merge_patch, "Machine")) names.push_back(a->name.str());
   return names;
@@ -43,7 +43,7 @@ void finish_edit(Scene& scene, std::string_view name) {
   m.status.revision = m.metadata.labels.get(api::label::revision);
 }
 // Carries out all edits of the plan; they succeed at once.
-void apply_edits(Scene& scene, const Planned& p, std::string_view version) {
+void apply_edits(Scene& scene, const MachineSetPlan& p, std::string_view version) {
   for (const auto& name : edited(p)) {
     take_edit(scene, name, version);
     finish_edit(scene, name);
@@ -464,7 +464,7 @@ TEST_CASE("steps follow each other to the end", "[machine_set]") {
 TEST_CASE("new machines get the current revision until the last step", "[machine_set]") {
   auto scene = with_canary(4, {step_of("canary", {1, false})});
   scene.set.spec.replicas = 6;
-  const auto body_of_new = [](const Planned& p) { return encode_body(*actions_of(p, Verb::create, "Machine").at(0)); };
+  const auto body_of_new = [](const MachineSetPlan& p) { return encode_body(*actions_of(p, Verb::create, "Machine").at(0)); };
   CHECK(body_of_new(scene.pass()).find(revision_for("v1").view()) != std::string::npos);
   scene.set.spec.rollout.steps.clear();
   CHECK(body_of_new(scene.plan()).find(revision_for("v2").view()) != std::string::npos);
@@ -494,7 +494,7 @@ TEST_CASE("a pause for a promotion waits for it", "[machine_set]") {
   const auto rev = revision_for("v2").str();
   const auto& annotations = scene.set.metadata.annotations;
   const auto say = [&](const std::string& value) { scene.set.metadata.annotations.set(api::annotation::promote, Text(value)); };
-  const auto removed = [](const Planned& x) { return actions_of(x, Verb::json_patch, "MachineSet").size() == 1; };
+  const auto removed = [](const MachineSetPlan& x) { return actions_of(x, Verb::json_patch, "MachineSet").size() == 1; };
   SECTION("by its revision") { say(rev); }
   SECTION("by revision and step") { say(rev + "/canary"); }
   SECTION("another revision's is taken off and changes nothing") {
@@ -819,10 +819,10 @@ TEST_CASE("a request that was carried out isn't carried out again when Git puts 
   const auto annotate = [](Scene& scene, std::string_view key, const std::string& value) {
     scene.set.metadata.annotations.set(key, Text(value));
   };
-  const auto warned = [](const Planned& p, std::string_view reason) {
+  const auto warned = [](const MachineSetPlan& p, std::string_view reason) {
     return std::any_of(p.plan.events.begin(), p.plan.events.end(), [&](const auto& e) { return e.warning && e.reason == reason; });
   };
-  const auto taken_off = [](const Planned& p) { return actions_of(p, Verb::json_patch, "MachineSet").size() == 1; };
+  const auto taken_off = [](const MachineSetPlan& p) { return actions_of(p, Verb::json_patch, "MachineSet").size() == 1; };
   const auto r = revision_for("v2").str();
   SECTION("retry") {
     auto scene = with_canary(10, {step_of("canary", {1, false})});
@@ -897,7 +897,7 @@ TEST_CASE("a request that was carried out isn't carried out again when Git puts 
 }
 
 TEST_CASE("only a rollback is marked as one, not the update of a machine that missed a complete rollout", "[machine_set]") {
-  const auto rollbacks = [](const Planned& p) {
+  const auto rollbacks = [](const MachineSetPlan& p) {
     std::size_t n = 0;
     for (const auto* a : actions_of(p, Verb::merge_patch, "Machine"))
       n += encode_body(*a).find("endstate.dev/rollback-to\":\"") != std::string::npos;
@@ -1003,7 +1003,7 @@ TEST_CASE("while its cluster can't be seen a set writes no machine, and goes on 
     scene.cluster.sight = {.seen = !is_blind, .since = began, .why = "connection refused"};
     scene.cluster.gaps = {{began, scene.now}};
   };
-  const auto machine_writes = [](const Planned& x) {
+  const auto machine_writes = [](const MachineSetPlan& x) {
     return actions_of(x, Verb::merge_patch, "Machine").size() + actions_of(x, Verb::create, "Machine").size() +
            actions_of(x, Verb::remove, "Machine").size();
   };

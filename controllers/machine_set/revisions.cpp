@@ -42,7 +42,7 @@ Action raise_number(const api::MachineSet& set, const Revision& r, std::int64_t 
 }
 
 // Returns the text's hash. While another revision, or another owner's object, has that name, a number is added to the text.
-Text free_hash(const Snapshot& s, const std::string& canonical) {
+Text free_hash(const MachineSetSnapshot& s, const std::string& canonical) {
   const auto taken = [&](const Text& hash) {
     const auto name = revision_name(s.set->metadata.name, hash);
     const auto is_same = [&](const Text& t) { return t == name; };
@@ -56,7 +56,7 @@ Text free_hash(const Snapshot& s, const std::string& canonical) {
 
 // Returns the revision that most machines have. It is the best guess for the current revision if the status has none (after a restored
 // backup or an edit by hand), or one that isn't stored and that no machine has.
-Text most_common(const Snapshot& s) {
+Text most_common(const MachineSetSnapshot& s) {
   std::map<std::string_view, std::size_t> counts;
   for (const auto* some : {&s.machines, &s.orphans})  // the machines that the set adopts count as well
     for (const auto& m : *some) ++counts[m->metadata.labels.get(api::label::revision)];
@@ -66,7 +66,7 @@ Text most_common(const Snapshot& s) {
   return best;
 }
 
-bool is_known(const Snapshot& s, const Text& hash) {
+bool is_known(const MachineSetSnapshot& s, const Text& hash) {
   return std::any_of(s.revisions.begin(), s.revisions.end(), [&](const Revision& r) { return r.hash == hash; }) ||
          std::any_of(s.machines.begin(), s.machines.end(),
                      [&](const auto& m) { return m->metadata.labels.get(api::label::revision) == hash.view(); });
@@ -74,7 +74,7 @@ bool is_known(const Snapshot& s, const Text& hash) {
 
 }  // namespace
 
-Revisions plan_revisions(const Snapshot& s) {
+Revisions plan_revisions(const MachineSetSnapshot& s) {
   Revisions out{.all = s.revisions, .update = {}, .current = s.set->status.current_revision, .actions = {}};
   const auto canonical = canonical_template(s.set->spec.template_);
   const auto newest = newest_number(s.revisions);
@@ -102,7 +102,7 @@ Revisions plan_revisions(const Snapshot& s) {
   return out;
 }
 
-std::vector<Action> plan_history_trim(const Snapshot& s, const Revisions& revisions) {
+std::vector<Action> plan_history_trim(const MachineSetSnapshot& s, const Revisions& revisions) {
   const auto limit = static_cast<std::size_t>(api::revision_history_limit(s.set->spec));
   if (s.revisions.size() <= limit) return {};  // saves the look at all machines
   std::unordered_set<std::string_view> used{revisions.update.view(), revisions.current.view()};

@@ -25,9 +25,9 @@ struct Revisions {
 
 // If the template equals an old revision, that one is used again with a higher number, so a rejected revision stays rejected. If two
 // templates have the same (short) hash, the newer one gets another name.
-Revisions plan_revisions(const Snapshot& s);
+Revisions plan_revisions(const MachineSetSnapshot& s);
 
 // Deletes revisions above spec.revisionHistoryLimit, the oldest first, but never the template's, the current one or one that a machine has.
-std::vector<reconcile::Action> plan_history_trim(const Snapshot& s, const Revisions& revisions);
+std::vector<reconcile::Action> plan_history_trim(const MachineSetSnapshot& s, const Revisions& revisions);
 
 }  // namespace endstate::machine_set

@@ -1,4 +1,4 @@
-// Snapshot is everything that the plan of a MachineSet knows. It is immutable, and observe (loop/loop.cpp) fills it.
+// MachineSetSnapshot is everything that the plan of a MachineSet knows. It is immutable, and observe (loop/loop.cpp) fills it.
 #pragma once
 #include <chrono>
 #include <map>
@@ -84,7 +84,7 @@ struct JobSeen {
 };
 
 // A write of a Machine that the API server refused in the last pass, and its message.
-struct RefusedWrite {
+struct RefusedMachineWrite {
   reconcile::Verb verb{};
   Text name;
   std::string message;
@@ -108,7 +108,7 @@ std::vector<Ref<api::MachineSet>> chain_after(const api::MachineSet& set, const 
   return out;
 }
 
-struct Snapshot {
+struct MachineSetSnapshot {
   Ref<api::MachineSet> set;
   ClusterFacts cluster;
   std::vector<Ref<api::Machine>> machines;                           // whose controller is this set (by uid); by key
@@ -124,10 +124,10 @@ struct Snapshot {
   std::vector<Text> free_names;                        // for new machines, in order; at least as many as are missing, or max_actions
   std::vector<Text> taken_revision_names;              // ControllerRevisions that exist and aren't the set's
   std::vector<Ref<api::MetricSource>> metric_sources;  // that the steps' checks name, as far as they exist
-  std::map<std::string, metrics::Answer, std::less<>> answers;        // of the metric sources to the checks, by Query::id
+  std::map<std::string, metrics::MetricAnswer, std::less<>> answers;  // of the metric sources to the checks, by Query::id
   std::map<std::string, JobSeen, std::less<>> jobs;                   // of the probes, by Query::id
   std::map<std::string, reconcile::Error, std::less<>> refused_jobs;  // why the last creation of a Job failed, by its name
-  std::vector<RefusedWrite> refused;                                  // of the last pass
+  std::vector<RefusedMachineWrite> refused;                           // of the last pass
   std::optional<std::string> refused_revision;                        // why the template can't be recorded
   bool fresh = true;      // every cache is synced and its watch is live, so an object that isn't in it doesn't exist
   bool caught_up = true;  // the cache has everything that the old leader wrote to the machines (rollout/catch_up.hpp)

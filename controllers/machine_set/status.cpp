@@ -13,9 +13,10 @@ namespace {
 using api::ConditionStatus, api::RolloutPhase;
 using std::chrono::seconds;
 
-class Writer {
+class MachineSetStatusWriter {
  public:
-  Writer(const Snapshot& s, const Revisions& revisions, const Facts& facts, RolloutPlan rollout, const Findings& findings)
+  MachineSetStatusWriter(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, RolloutPlan rollout,
+                         const Findings& findings)
       : s_(s),
         revisions_(revisions),
         facts_(facts),
@@ -29,8 +30,8 @@ class Writer {
     st.replicas = facts_.total();
     st.ready_replicas = facts_.ready;
     st.available_replicas = facts_.available;
-    st.up_to_date_replicas =
-        std::count_if(facts_.live.begin(), facts_.live.end(), [&](const Fact& f) { return f.settled && f.revision == revisions_.update; });
+    st.up_to_date_replicas = std::count_if(facts_.live.begin(), facts_.live.end(),
+                                           [&](const MachineFact& f) { return f.settled && f.revision == revisions_.update; });
     st.current_revision = rollout_.current;
     st.update_revision = revisions_.update;
     st.rejected_revisions = std::move(rollout_.rejected);
@@ -178,7 +179,7 @@ class Writer {
     reconcile::set_condition(out_.status.conditions, std::move(c), s_.now);
   }
 
-  const Snapshot& s_;
+  const MachineSetSnapshot& s_;
   const Revisions& revisions_;
   const Facts& facts_;
   RolloutPlan rollout_;
@@ -190,8 +191,9 @@ class Writer {
 
 }  // namespace
 
-NewStatus plan_status(const Snapshot& s, const Revisions& revisions, const Facts& facts, RolloutPlan rollout, const Findings& findings) {
-  return Writer(s, revisions, facts, std::move(rollout), findings).run();
+NewStatus plan_status(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, RolloutPlan rollout,
+                      const Findings& findings) {
+  return MachineSetStatusWriter(s, revisions, facts, std::move(rollout), findings).run();
 }
 
 Text selector_text(const api::Labels& match_labels) {

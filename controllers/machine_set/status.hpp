@@ -14,7 +14,7 @@ namespace endstate::machine_set {
 
 struct Findings {                  // what the other plans found
   std::optional<Problem> blocked;  // why no machine may get the template's revision now
-  Replicas replicas;
+  ReplicasPlan replicas;
   Updates updates;
   std::optional<Problem> refusal;  // by the API server: ReplicaFailure
   bool paused = false;             // the set or its cluster is paused
@@ -25,7 +25,8 @@ struct NewStatus {
   api::MachineSetStatus status;
   std::optional<std::chrono::seconds> again;  // a deadline that the status depends on
 };
-NewStatus plan_status(const Snapshot& s, const Revisions& revisions, const Facts& facts, RolloutPlan rollout, const Findings& findings);
+NewStatus plan_status(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, RolloutPlan rollout,
+                      const Findings& findings);
 
 // "a=b,c=d", as the scale subresource wants it.
 Text selector_text(const api::Labels& match_labels);

@@ -107,19 +107,19 @@ struct Scene {
   std::optional<api::MachineSet> after;
   std::vector<Text> unknown_packages, taken_revision_names;
   std::vector<api::MetricSource> metric_sources;
-  std::map<std::string, metrics::Answer, std::less<>> answers;
+  std::map<std::string, metrics::MetricAnswer, std::less<>> answers;
   std::map<std::string, JobSeen, std::less<>> jobs;
   std::map<std::string, reconcile::Error, std::less<>> refused_jobs;
   std::vector<api::Machine> orphans;
   std::vector<reconcile::Ref<reconcile::ControllerRevision>> orphan_revisions;
   bool may_adopt = false;
-  std::vector<RefusedWrite> refused;
+  std::vector<RefusedMachineWrite> refused;
   std::optional<std::string> refused_revision;
   bool fresh = true, caught_up = true;
   WallTime now = epoch + seconds(1000);
 
-  Snapshot snapshot() const {
-    Snapshot s;
+  MachineSetSnapshot snapshot() const {
+    MachineSetSnapshot s;
     s.set = std::make_shared<api::MachineSet>(set);
     s.cluster = cluster;
     s.preflight = preflight;
@@ -150,9 +150,9 @@ struct Scene {
     }
     return s;
   }
-  Planned plan() const { return plan_in_full(snapshot()); }
+  MachineSetPlan plan() const { return plan_in_full(snapshot()); }
   // Makes a plan and stores its status, as if it had been written.
-  Planned pass() {
+  MachineSetPlan pass() {
     auto p = plan();
     if (p.status) set.status = *p.status;
     return p;
@@ -192,13 +192,13 @@ inline api::RolloutStep step_of(std::string_view name, api::IntOrPercent updated
   return s;
 }
 
-inline std::vector<const reconcile::Action*> actions_of(const Planned& p, reconcile::Verb verb, std::string_view kind) {
+inline std::vector<const reconcile::Action*> actions_of(const MachineSetPlan& p, reconcile::Verb verb, std::string_view kind) {
   std::vector<const reconcile::Action*> out;
   for (const auto& a : p.plan.actions)
     if (a.verb() == verb && a.kind->resource->kind == kind) out.push_back(&a);
   return out;
 }
-inline const api::Condition* condition(const Planned& p, std::string_view type) {
+inline const api::Condition* condition(const MachineSetPlan& p, std::string_view type) {
   return p.status ? reconcile::find_condition(p.status->conditions, type) : nullptr;
 }
 

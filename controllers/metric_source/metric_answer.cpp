@@ -24,11 +24,11 @@ std::string clipped(std::string text, std::size_t size) {
   if (text.size() <= size) return text;
   return std::string(cut(text, size)) + "...";
 }
-Answer error(std::string message) { return {.kind = Answer::Kind::error, .message = clipped(std::move(message), max_message)}; }
-Answer no_data(std::string message) { return {.kind = Answer::Kind::no_data, .message = std::move(message)}; }
+MetricAnswer error(std::string message) { return {.kind = MetricAnswer::Kind::error, .message = clipped(std::move(message), max_message)}; }
+MetricAnswer no_data(std::string message) { return {.kind = MetricAnswer::Kind::no_data, .message = std::move(message)}; }
 
 // The format of Go's strconv.FormatFloat(f, 'f', -1): "0.25", "NaN", "+Inf", "-Inf". Other servers also send "1e+10".
-Answer number(const json& sample) {
+MetricAnswer number(const json& sample) {
   if (!sample.is_array() || sample.size() != 2 || !sample[1].is_string()) return error("the answer's sample isn't [time, \"number\"]");
   const auto& text = sample[1].get_ref<const std::string&>();
   std::string_view digits = text;
@@ -37,10 +37,10 @@ Answer number(const json& sample) {
   const auto [end, code] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
   if (code != std::errc() || end != digits.data() + digits.size()) return error("the answer is no number: " + text);
   if (std::isnan(value)) return no_data("the answer is NaN: no number, as of 0 divided by 0");
-  return {.kind = Answer::Kind::number, .value = value, .text = text.substr(0, max_value)};
+  return {.kind = MetricAnswer::Kind::number, .value = value, .text = text.substr(0, max_value)};
 }
 
-Answer read_result(const json& data) {
+MetricAnswer read_result(const json& data) {
   const auto type = reconcile::text_at(data, "resultType");
   const auto it = data.find("result");
   if (it == data.end()) return error("the answer has no data.result: is this a Prometheus server?");
@@ -58,7 +58,7 @@ Answer read_result(const json& data) {
 }
 
 // Returns an error for a body that is not JSON or is truncated. The HTTP status is the best hint then.
-Answer unreadable(int status, std::string_view body) {
+MetricAnswer unreadable(int status, std::string_view body) {
   const auto begin = body.find_first_not_of(" \t\r\n");
   const bool html = begin != std::string_view::npos && body[begin] == '<';
   const std::string check = ": check the MetricSource's spec.prometheus.address";
@@ -73,7 +73,7 @@ Answer unreadable(int status, std::string_view body) {
   return error("the answer is not, or not all of, a JSON text" + check);
 }
 
-Answer read_body(int status, std::string_view body) {
+MetricAnswer read_body(int status, std::string_view body) {
   const auto reply = reconcile::parse_untrusted(body, max_depth);
   if (!reply.is_object()) return unreadable(status, body);
   const auto text = [&](const char* key) { return reconcile::text_at(reply, key); };
@@ -147,8 +147,8 @@ reconcile::Query question(std::string id, const api::MetricSource& source, std::
   return out;
 }
 
-Answer read_answer(const reconcile::Fact& fact) {
-  Answer answer;
+MetricAnswer read_answer(const reconcile::Fact& fact) {
+  MetricAnswer answer;
   if (fact.body)
     answer = read_body(fact.status, *fact.body);
   else if (fact.body.error().reason == reply_too_long)

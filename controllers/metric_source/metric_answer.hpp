@@ -2,7 +2,7 @@
 //
 //   plan.queries.push_back(question(id, source, expand(check.query, {.name_space = "prod", .cluster = "blue"})));
 //   ...next pass...
-//   const Answer answer = read_answer(fact);
+//   const MetricAnswer answer = read_answer(fact);
 #pragma once
 #include <string>
 #include <string_view>
@@ -28,7 +28,7 @@ std::string query_url(std::string_view address, std::string_view query);
 // Returns the query for a plan. The names of Secrets are resolved in the MetricSource's namespace.
 reconcile::Query question(std::string id, const api::MetricSource& source, std::string_view query);
 
-struct Answer {
+struct MetricAnswer {
   enum class Kind : std::uint8_t { number, no_data, error };  // no_data: an empty vector, or NaN
   Kind kind = Kind::error;
   double value = 0;            // for `number`; may be infinite
@@ -39,6 +39,6 @@ struct Answer {
 // Parses an answer of Prometheus' /api/v1/query (https://prometheus.io/docs/prometheus/latest/querying/api/). A scalar, or a vector with
 // exactly one sample, is a number. Anything else (several series, HTML, an error message, a truncated reply, no reply) is an error whose
 // message says what to do.
-Answer read_answer(const reconcile::Fact& fact);
+MetricAnswer read_answer(const reconcile::Fact& fact);
 
 }  // namespace endstate::metrics

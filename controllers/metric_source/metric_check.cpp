@@ -40,31 +40,31 @@ std::string_view sign(CheckOperator op) {
   return "?";
 }
 
-Judged without_data(const api::MetricCheck& check, const std::string& why) {
+JudgedAnswer without_data(const api::MetricCheck& check, const std::string& why) {
   switch (api::on_no_data(check)) {
-    case api::OnNoData::fail: return {Verdict::bad, why + "; onNoData says Fail"};
-    case api::OnNoData::ignore: return {Verdict::good, why + "; onNoData says Ignore"};
+    case api::OnNoData::fail: return {MetricVerdict::bad, why + "; onNoData says Fail"};
+    case api::OnNoData::ignore: return {MetricVerdict::good, why + "; onNoData says Ignore"};
     case api::OnNoData::pause: break;
   }
-  return {Verdict::inconclusive, why};
+  return {MetricVerdict::inconclusive, why};
 }
 
-Judged compare(const api::MetricCheck& check, const Answer& answer) {
+JudgedAnswer compare(const api::MetricCheck& check, const MetricAnswer& answer) {
   const auto threshold = decimal(check.threshold.view());
   const auto failure = check.failure_threshold.empty() ? threshold : decimal(check.failure_threshold.view());
-  if (!threshold || !failure) return {Verdict::error, "threshold or failureThreshold is no decimal number: edit the check"};
+  if (!threshold || !failure) return {MetricVerdict::error, "threshold or failureThreshold is no decimal number: edit the check"};
   const std::string wanted = std::string(sign(check.operator_)) + " " + check.threshold.str();
   const bool good = holds(answer.value, check.operator_, *threshold);
   if (good && std::isinf(answer.value))
-    return {Verdict::error, "the answer is " + answer.text + ": a division by 0; make the query answer a number then"};
-  if (good) return {Verdict::good, answer.text + ", wanted " + wanted};
+    return {MetricVerdict::error, "the answer is " + answer.text + ": a division by 0; make the query answer a number then"};
+  if (good) return {MetricVerdict::good, answer.text + ", wanted " + wanted};
   if (!check.failure_threshold.empty() && holds(answer.value, check.operator_, *failure))
-    return {Verdict::inconclusive, answer.text + ", wanted " + wanted + "; it fails beyond " + check.failure_threshold.str()};
-  return {Verdict::bad, answer.text + ", wanted " + wanted};
+    return {MetricVerdict::inconclusive, answer.text + ", wanted " + wanted + "; it fails beyond " + check.failure_threshold.str()};
+  return {MetricVerdict::bad, answer.text + ", wanted " + wanted};
 }
 
 // Returns false if this answer was already counted.
-bool note(api::CheckStatus& status, const Answer& answer, const Judged& judged) {
+bool note(api::CheckStatus& status, const MetricAnswer& answer, const JudgedAnswer& judged) {
   if (answer.time == status.time) return false;
   status.time = answer.time;
   status.value = answer.text;
@@ -74,13 +74,13 @@ bool note(api::CheckStatus& status, const Answer& answer, const Judged& judged) 
 
 }  // namespace
 
-Judged judge(const api::MetricCheck& check, const Answer& answer) {
+JudgedAnswer judge(const api::MetricCheck& check, const MetricAnswer& answer) {
   switch (answer.kind) {
-    case Answer::Kind::number: return compare(check, answer);
-    case Answer::Kind::no_data: return without_data(check, answer.message);
-    case Answer::Kind::error: break;
+    case MetricAnswer::Kind::number: return compare(check, answer);
+    case MetricAnswer::Kind::no_data: return without_data(check, answer.message);
+    case MetricAnswer::Kind::error: break;
   }
-  return {Verdict::error, answer.message};
+  return {MetricVerdict::error, answer.message};
 }
 
 seconds due_in(const api::MetricCheck& check, const api::CheckStatus& status, reconcile::WallTime now) {
@@ -88,16 +88,16 @@ seconds due_in(const api::MetricCheck& check, const api::CheckStatus& status, re
   return std::max(seconds(0), api::interval(check) - duration_cast<seconds>(now - status.time));
 }
 
-void advance(api::CheckStatus& status, const api::MetricCheck& check, const Answer& answer) {
+void advance(api::CheckStatus& status, const api::MetricCheck& check, const MetricAnswer& answer) {
   if (status.result != CheckResult::running) return;
   const auto judged = judge(check, answer);
   if (!note(status, answer, judged)) return;
-  if (judged.verdict != Verdict::error) status.errors = 0;
+  if (judged.verdict != MetricVerdict::error) status.errors = 0;
   switch (judged.verdict) {
-    case Verdict::good: ++status.good; break;
-    case Verdict::bad: ++status.bad; break;
-    case Verdict::inconclusive: ++status.inconclusive; break;
-    case Verdict::error: ++status.errors; break;
+    case MetricVerdict::good: ++status.good; break;
+    case MetricVerdict::bad: ++status.bad; break;
+    case MetricVerdict::inconclusive: ++status.inconclusive; break;
+    case MetricVerdict::error: ++status.errors; break;
   }
   if (status.bad > api::failure_limit(check))
     status.result = CheckResult::failed;
@@ -107,26 +107,26 @@ void advance(api::CheckStatus& status, const api::MetricCheck& check, const Answ
     status.result = CheckResult::passed;
 }
 
-void advance_endless(api::CheckStatus& status, const api::MetricCheck& check, const Answer& answer) {
+void advance_endless(api::CheckStatus& status, const api::MetricCheck& check, const MetricAnswer& answer) {
   const auto judged = judge(check, answer);
   if (!note(status, answer, judged)) return;
   switch (judged.verdict) {
-    case Verdict::good:
+    case MetricVerdict::good:
       ++status.good;
       status.bad = status.inconclusive = status.errors = 0;
       status.result = CheckResult::passed;
       break;
-    case Verdict::bad:
+    case MetricVerdict::bad:
       ++status.bad;
       status.good = status.inconclusive = status.errors = 0;
       if (status.bad > api::failure_limit(check)) status.result = CheckResult::failed;
       break;
-    case Verdict::inconclusive:
+    case MetricVerdict::inconclusive:
       ++status.inconclusive;
       status.good = status.errors = 0;
       if (status.inconclusive > api::inconclusive_limit(check)) status.result = CheckResult::inconclusive;
       break;
-    case Verdict::error:
+    case MetricVerdict::error:
       ++status.errors;
       status.good = 0;
       if (status.errors > api::error_limit(check)) status.result = CheckResult::inconclusive;

@@ -24,11 +24,11 @@ std::string vector_of(const std::string& samples) {
 }
 std::string sample(const std::string& value) { return R"({"metric":{"a":"b"},"value":[1700000000.5,")" + value + R"("]})"; }
 
-Answer number_of(double value, reconcile::WallTime time = start) {
-  return {.kind = Answer::Kind::number, .value = value, .text = std::to_string(value), .time = time};
+MetricAnswer number_of(double value, reconcile::WallTime time = start) {
+  return {.kind = MetricAnswer::Kind::number, .value = value, .text = std::to_string(value), .time = time};
 }
-Answer error_at(reconcile::WallTime time) { return {.kind = Answer::Kind::error, .message = "no answer", .time = time}; }
-Answer nothing_at(reconcile::WallTime time) { return {.kind = Answer::Kind::no_data, .message = "empty", .time = time}; }
+MetricAnswer error_at(reconcile::WallTime time) { return {.kind = MetricAnswer::Kind::error, .message = "no answer", .time = time}; }
+MetricAnswer nothing_at(reconcile::WallTime time) { return {.kind = MetricAnswer::Kind::no_data, .message = "empty", .time = time}; }
 
 MetricCheck check_of(CheckOperator op, std::string_view threshold, std::string_view failure = {}) {
   MetricCheck c;
@@ -63,10 +63,10 @@ TEST_CASE("metric check: a query's words are replaced, and it is percent-encoded
 }
 
 TEST_CASE("metric check: every answer of a server is a number, no data, or an error that says what to do", "[metric_check]") {
-  using enum Answer::Kind;
+  using enum MetricAnswer::Kind;
   struct Row {
     reconcile::Fact fact;
-    Answer::Kind kind;
+    MetricAnswer::Kind kind;
     std::string says;  // the number, or a part of the message
   };
   reconcile::Fact silent;
@@ -120,12 +120,12 @@ TEST_CASE("metric check: every answer of a server is a number, no data, or an er
 }
 
 TEST_CASE("metric check: what an answer means", "[metric_check]") {
-  using enum Verdict;
+  using enum MetricVerdict;
   using enum CheckOperator;
   struct Row {
     MetricCheck check;
     double value;
-    Verdict verdict;
+    MetricVerdict verdict;
   };
   const double inf = std::numeric_limits<double>::infinity();
   const std::vector<Row> table{
@@ -149,7 +149,7 @@ TEST_CASE("metric check: what an answer means", "[metric_check]") {
     INFO(row.value << " against " << row.check.threshold.view() << " / " << row.check.failure_threshold.view());
     CHECK(judge(row.check, number_of(row.value)).verdict == row.verdict);
   }
-  CHECK(judge(check_of(less, "0.05"), {.kind = Answer::Kind::number, .value = 0.2, .text = "0.2"}).message == "0.2, wanted < 0.05");
+  CHECK(judge(check_of(less, "0.05"), {.kind = MetricAnswer::Kind::number, .value = 0.2, .text = "0.2"}).message == "0.2, wanted < 0.05");
   auto check = check_of(less, "1");
   CHECK(judge(check, nothing_at(start)).verdict == inconclusive);
   check.on_no_data = OnNoData::fail;

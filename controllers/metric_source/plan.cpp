@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 constexpr auto period = 60s, period_of_silence = 15s;
 constexpr std::chrono::milliseconds early{5'000};  // an answer is a little younger than the period when the next query is due
 
-struct Line {
+struct SourceCondition {
   ConditionStatus status{};
   std::string_view reason;
   std::string message;
@@ -30,7 +30,7 @@ std::string without_digits(std::string_view message) {
   return out;
 }
 
-Line judge(const Snapshot& s) {
+SourceCondition judge(const MetricSourceSnapshot& s) {
   const auto& status = s.source->status;
   const auto* old = reconcile::find_condition(status.conditions, api::condition::reachable);
   if (!s.answer) {
@@ -39,7 +39,7 @@ Line judge(const Snapshot& s) {
     return {ConditionStatus::unknown, api::reason::progressing, "not asked yet"};
   }
   const auto answer = metrics::read_answer(*s.answer);
-  using Kind = metrics::Answer::Kind;
+  using Kind = metrics::MetricAnswer::Kind;
   if (answer.kind == Kind::number && answer.value == 1) return {ConditionStatus::true_, api::reason::reachable, ""};
   std::string message =
       answer.kind == Kind::error ? answer.message : "vector(1) was answered with something else: is this a Prometheus server?";
@@ -48,7 +48,7 @@ Line judge(const Snapshot& s) {
   return {ConditionStatus::false_, api::reason::not_reachable, std::move(message)};
 }
 
-void set(api::MetricSourceStatus& status, const Snapshot& s, std::string_view type, Line line) {
+void set(api::MetricSourceStatus& status, const MetricSourceSnapshot& s, std::string_view type, SourceCondition line) {
   reconcile::set_condition(status.conditions,
                            {.type = type,
                             .status = line.status,
@@ -61,9 +61,9 @@ void set(api::MetricSourceStatus& status, const Snapshot& s, std::string_view ty
 
 }  // namespace
 
-Planned plan_in_full(const Snapshot& s) {
+MetricSourcePlan plan_in_full(const MetricSourceSnapshot& s) {
   const auto& source = *s.source;
-  Planned out;
+  MetricSourcePlan out;
   if (source.metadata.deleting()) return out;
   const auto reachable = judge(s);
   out.status = source.status;
@@ -86,6 +86,6 @@ Planned plan_in_full(const Snapshot& s) {
   return out;
 }
 
-reconcile::Plan plan(const Snapshot& s) { return plan_in_full(s).plan; }
+reconcile::Plan plan(const MetricSourceSnapshot& s) { return plan_in_full(s).plan; }
 
 }  // namespace endstate::metric_source

@@ -13,17 +13,17 @@ namespace api = endstate::v1alpha1;
 
 inline constexpr std::string_view up_query = "up";  // Query::id
 
-struct Snapshot {
+struct MetricSourceSnapshot {
   reconcile::Ref<api::MetricSource> source;
   std::optional<reconcile::Fact> answer;  // to up_query; nullopt: this process has not asked yet
   reconcile::WallTime now{};
 };
 
-struct Planned {
+struct MetricSourcePlan {
   reconcile::Plan plan;
   api::MetricSourceStatus status;
 };
-Planned plan_in_full(const Snapshot& snapshot);
-reconcile::Plan plan(const Snapshot& snapshot);
+MetricSourcePlan plan_in_full(const MetricSourceSnapshot& snapshot);
+reconcile::Plan plan(const MetricSourceSnapshot& snapshot);
 
 }  // namespace endstate::metric_source

@@ -32,21 +32,21 @@ struct Scene {
     f.status = status;
     answer = f;
   }
-  Planned plan() const {
-    Snapshot s;
+  MetricSourcePlan plan() const {
+    MetricSourceSnapshot s;
     s.source = std::make_shared<api::MetricSource>(source);
     s.answer = answer;
     s.now = now;
     return plan_in_full(s);
   }
-  Planned pass() {
+  MetricSourcePlan pass() {
     auto p = plan();
     source.status = p.status;
     return p;
   }
 };
 
-const api::Condition& condition(const Planned& p, std::string_view type) {
+const api::Condition& condition(const MetricSourcePlan& p, std::string_view type) {
   const auto* c = reconcile::find_condition(p.status.conditions, type);
   REQUIRE(c);
   return *c;

@@ -9,15 +9,15 @@ namespace {
 using reconcile::Action;
 using namespace std::chrono_literals;
 
-Action add_finalizer(const Snapshot& s) {
+Action add_finalizer(const PackageSnapshot& s) {
   return reconcile::write::add_finalizer(*s.kind, *s.metadata, api::finalizer::in_use, "it is in use");
 }
 
-Action remove_finalizer(const Snapshot& s) {
+Action remove_finalizer(const PackageSnapshot& s) {
   return reconcile::write::remove_finalizer(*s.kind, *s.metadata, api::finalizer::in_use, "it is no longer in use");
 }
 
-std::string users_text(const Snapshot& s) {
+std::string users_text(const PackageSnapshot& s) {
   if (s.users == 0) return s.complete ? "it is not in use" : "not known: " + s.unknown;
   const auto& first = s.first_users.front();
   std::string text =
@@ -26,7 +26,7 @@ std::string users_text(const Snapshot& s) {
   return text;
 }
 
-void set(const Snapshot& s, api::PackageVersionStatus& status, std::string_view type, bool value, std::string_view reason,
+void set(const PackageSnapshot& s, api::PackageVersionStatus& status, std::string_view type, bool value, std::string_view reason,
          std::string message) {
   const auto& meta = *s.metadata;
   const auto* old = reconcile::find_condition(s.status->conditions, type);
@@ -40,7 +40,7 @@ void set(const Snapshot& s, api::PackageVersionStatus& status, std::string_view 
   reconcile::set_condition(status.conditions, std::move(c), s.now);
 }
 
-api::PackageVersionStatus package_status(const Snapshot& s) {
+api::PackageVersionStatus package_status(const PackageSnapshot& s) {
   const bool used = s.users > 0 || !s.complete, deleting = s.metadata->deleting();
   const auto in_use = used ? api::reason::in_use : api::reason::not_in_use;
   api::PackageVersionStatus out;
@@ -57,8 +57,8 @@ api::PackageVersionStatus package_status(const Snapshot& s) {
 
 }  // namespace
 
-Planned plan_in_full(const Snapshot& s) {
-  Planned out;
+PackagePlan plan_in_full(const PackageSnapshot& s) {
+  PackagePlan out;
   const auto& meta = *s.metadata;
   const bool held = meta.has_finalizer(api::finalizer::in_use);
   if (s.users > 0 && !held && !meta.deleting())
@@ -75,6 +75,6 @@ Planned plan_in_full(const Snapshot& s) {
   return out;
 }
 
-reconcile::Plan plan(const Snapshot& snapshot) { return plan_in_full(snapshot).plan; }
+reconcile::Plan plan(const PackageSnapshot& snapshot) { return plan_in_full(snapshot).plan; }
 
 }  // namespace endstate::package

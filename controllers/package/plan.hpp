@@ -16,7 +16,7 @@ namespace api = endstate::v1alpha1;
 inline constexpr std::size_t max_users = 100;              // in the status
 inline constexpr std::chrono::milliseconds settle{5'000};  // the status is written at most this often
 
-struct Snapshot {
+struct PackageSnapshot {
   const reconcile::Kind* kind = nullptr;  // of the version
   Ref<reconcile::ObjectMeta> metadata;
   Ref<api::PackageVersionStatus> status;
@@ -30,8 +30,8 @@ struct Snapshot {
 
 // Returns a snapshot of `version` without its users.
 template <class Version>
-Snapshot snapshot_of(const Ref<Version>& version, WallTime now) {
-  Snapshot s;
+PackageSnapshot snapshot_of(const Ref<Version>& version, WallTime now) {
+  PackageSnapshot s;
   s.kind = &reconcile::kind_of<Version>;
   s.metadata = Ref<reconcile::ObjectMeta>(version, &version->metadata);
   s.status = Ref<api::PackageVersionStatus>(version, &version->status);
@@ -39,12 +39,12 @@ Snapshot snapshot_of(const Ref<Version>& version, WallTime now) {
   return s;
 }
 
-reconcile::Plan plan(const Snapshot& snapshot);
+reconcile::Plan plan(const PackageSnapshot& snapshot);
 
-struct Planned {
+struct PackagePlan {
   reconcile::Plan plan;
   std::optional<api::PackageVersionStatus> status;
 };
-Planned plan_in_full(const Snapshot& snapshot);
+PackagePlan plan_in_full(const PackageSnapshot& snapshot);
 
 }  // namespace endstate::package

@@ -25,7 +25,7 @@ struct Scene {
     ++count;
     if (users.size() < max_users) users.push_back({.kind = kind, .name_space = "default", .name = name});
   }
-  Planned plan() const {
+  PackagePlan plan() const {
     auto s = snapshot_of<api::MachinePackageVersion>(std::make_shared<api::MachinePackageVersion>(version), WallTime(seconds(1000)));
     s.users = count;
     s.first_users = users;
@@ -34,7 +34,7 @@ struct Scene {
     return plan_in_full(s);
   }
 };
-bool is(const Planned& p, std::string_view type, bool status, std::string_view reason) {
+bool is(const PackagePlan& p, std::string_view type, bool status, std::string_view reason) {
   const auto* c = p.status ? reconcile::find_condition(p.status->conditions, type) : nullptr;
   if (!c) return false;
   CHECK(c->reason == reason);

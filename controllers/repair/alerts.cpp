@@ -80,7 +80,8 @@ FiringAlerts read_alerts(const v1alpha1::AlertSource& what, const reconcile::Fac
   const auto series = fact.body && fact.status == 200 ? find_series(*fact.body) : json();
   if (!series.is_array()) {
     const auto answer = metrics::read_answer(fact);  // knows what can be wrong with an answer
-    out.error = answer.kind == metrics::Answer::Kind::error ? answer.message : "the answer has no series: the query must select alerts";
+    out.error =
+        answer.kind == metrics::MetricAnswer::Kind::error ? answer.message : "the answer has no series: the query must select alerts";
     return out;
   }
   for (const auto& one : series) {

@@ -63,7 +63,7 @@ bool may_displace(const api::Repair& repair, WallTime now) {
   return now - since >= idle_order * ((1 << orders) / 2);
 }
 
-Tally::Tally(const Snapshot& s, const std::vector<api::Suspect>& suspects) : s_(s), suspects_(suspects) {
+RepairTally::RepairTally(const RepairSnapshot& s, const std::vector<api::Suspect>& suspects) : s_(s), suspects_(suspects) {
   for (const auto& r : s.repairs) {
     const auto* m = s.machine_of(r->spec.subject);
     if (!m) continue;
@@ -85,7 +85,7 @@ Tally::Tally(const Snapshot& s, const std::vector<api::Suspect>& suspects) : s_(
   }
 }
 
-std::optional<api::BlockedBy> Tally::hold(const api::Repair& repair, const api::Machine& machine) const {
+std::optional<api::BlockedBy> RepairTally::hold(const api::Repair& repair, const api::Machine& machine) const {
   if (auto by = by_policy(repair, machine)) return by;
   if (auto by = by_sight()) return by;
   if (auto by = wait_for_alerts(repair, machine)) return by;
@@ -95,7 +95,7 @@ std::optional<api::BlockedBy> Tally::hold(const api::Repair& repair, const api::
   return by_limits(repair, machine);
 }
 
-Tally::Hold Tally::by_policy(const api::Repair& repair, const api::Machine& machine) const {
+RepairTally::Hold RepairTally::by_policy(const api::Repair& repair, const api::Machine& machine) const {
   const Text name = repair.spec.policy_ref ? repair.spec.policy_ref->name : Text();
   const auto at = std::find_if(s_.policies.begin(), s_.policies.end(),
                                [&](const auto& p) { return p->metadata.name == name && !p->metadata.deleting(); });
@@ -112,7 +112,7 @@ Tally::Hold Tally::by_policy(const api::Repair& repair, const api::Machine& mach
   return std::nullopt;
 }
 
-Tally::Hold Tally::by_sight() const {
+RepairTally::Hold RepairTally::by_sight() const {
   const auto name = s_.cluster->metadata.name;
   if (!s_.sight.seen) return blocked_by("Cluster", name, api::reason::connection_lost, "the cluster can't be seen: " + s_.sight.why);
   if (s_.sight.since == WallTime{} || s_.now - s_.sight.since >= sight_settle) return std::nullopt;
@@ -121,7 +121,7 @@ Tally::Hold Tally::by_sight() const {
 }
 
 // A user who wants the repair can see the suspicion, and may know better: some of the machines can be dead for good.
-Tally::Hold Tally::by_scope(const api::Repair& repair, const api::Machine& machine) const {
+RepairTally::Hold RepairTally::by_scope(const api::Repair& repair, const api::Machine& machine) const {
   if (suspects_.empty() || is_by_user(repair)) return std::nullopt;
   const auto* suspect = suspicion_of(member_of(s_, machine), suspects_);
   if (!suspect) return std::nullopt;
@@ -129,7 +129,7 @@ Tally::Hold Tally::by_scope(const api::Repair& repair, const api::Machine& machi
                     "a common cause is suspected: " + describe_suspect(*suspect));
 }
 
-Tally::Hold Tally::by_user(const api::Machine& machine) const {
+RepairTally::Hold RepairTally::by_user(const api::Machine& machine) const {
   const auto& name = machine.metadata.name;
   if (is_paused(machine)) return blocked_by("Machine", name, api::reason::remediation_skipped, "the Machine is paused");
   if (machine.metadata.annotations.has(api::annotation::skip_remediation))
@@ -140,7 +140,7 @@ Tally::Hold Tally::by_user(const api::Machine& machine) const {
   return std::nullopt;
 }
 
-Tally::Hold Tally::by_change(const api::Repair& repair, const api::Machine& machine) const {
+RepairTally::Hold RepairTally::by_change(const api::Repair& repair, const api::Machine& machine) const {
   const auto& name = machine.metadata.name;
   if (machine.metadata.deleting()) return blocked_by("Machine", name, api::reason::deleting, "the Machine is being deleted");
   const auto& op = machine.status.operation;
@@ -153,7 +153,7 @@ Tally::Hold Tally::by_change(const api::Repair& repair, const api::Machine& mach
                     "the rollout judges revision " + set->status.rollout->revision.str() + " by this Machine");
 }
 
-Tally::Hold Tally::by_limits(const api::Repair& repair, const api::Machine& machine) const {
+RepairTally::Hold RepairTally::by_limits(const api::Repair& repair, const api::Machine& machine) const {
   const auto policies = policies_for(machine, s_.policies);
   if (auto by = by_max_unhealthy(policies)) return by;
   if (auto by = by_interval(policies, repair, machine)) return by;
@@ -161,7 +161,7 @@ Tally::Hold Tally::by_limits(const api::Repair& repair, const api::Machine& mach
   return by_active(policies, repair, machine);
 }
 
-Tally::Hold Tally::by_max_unhealthy(const Policies& policies) const {
+RepairTally::Hold RepairTally::by_max_unhealthy(const Policies& policies) const {
   for (const auto& policy : policies) {
     const auto& count = of(*policy);
     const auto limit = limit_of(api::max_unhealthy(policy->spec), count.selected);
@@ -173,7 +173,7 @@ Tally::Hold Tally::by_max_unhealthy(const Policies& policies) const {
   return std::nullopt;
 }
 
-Tally::Hold Tally::by_interval(const Policies& policies, const api::Repair& repair, const api::Machine& machine) const {
+RepairTally::Hold RepairTally::by_interval(const Policies& policies, const api::Repair& repair, const api::Machine& machine) const {
   if (!is_first_order(repair)) return std::nullopt;
   WallTime last{};
   for (const auto& r : s_.repairs)
@@ -186,7 +186,7 @@ Tally::Hold Tally::by_interval(const Policies& policies, const api::Repair& repa
   return std::nullopt;
 }
 
-Tally::Hold Tally::by_active(const Policies& policies, const api::Repair& repair, const api::Machine& machine) const {
+RepairTally::Hold RepairTally::by_active(const Policies& policies, const api::Repair& repair, const api::Machine& machine) const {
   const bool has_place = busy_.contains(&machine), is_idle = has_place && keeps_idle_place(repair, machine, s_.now);
   for (const auto& policy : policies) {
     const auto& count = of(*policy);
@@ -200,7 +200,7 @@ Tally::Hold Tally::by_active(const Policies& policies, const api::Repair& repair
   return std::nullopt;
 }
 
-std::optional<api::BlockedBy> Tally::forbid_repair(const api::Repair& repair, const api::Machine& machine) const {
+std::optional<api::BlockedBy> RepairTally::forbid_repair(const api::Repair& repair, const api::Machine& machine) const {
   if (!is_first_order(repair)) return std::nullopt;
   std::int64_t recent = 0;
   for (const auto& r : s_.repairs) recent += was_treated_by(machine, *r) && s_.now - r->status.end_time < tries_window;
@@ -215,7 +215,7 @@ std::optional<api::BlockedBy> Tally::forbid_repair(const api::Repair& repair, co
   return std::nullopt;
 }
 
-std::optional<api::BlockedBy> Tally::forbid_replacement(const api::Machine& machine) const {
+std::optional<api::BlockedBy> RepairTally::forbid_replacement(const api::Machine& machine) const {
   const auto refuse = [&](std::string_view why) {
     return blocked_by("Machine", machine.metadata.name, api::reason::not_replaceable, "the Machine can't be replaced: " + std::string(why));
   };
@@ -243,24 +243,24 @@ std::optional<api::BlockedBy> Tally::forbid_replacement(const api::Machine& mach
   return std::nullopt;
 }
 
-void Tally::add_order(const api::Machine& machine) {
+void RepairTally::add_order(const api::Machine& machine) {
   if (!busy_.insert(&machine).second) return;
   for (auto& [policy, count] : counts_) count.active += api::matches(policy->spec.selector, machine.metadata.labels);
 }
 
-void Tally::add_waiting(const Text& policy, const api::Repair& repair, const api::Machine& machine) {
+void RepairTally::add_waiting(const Text& policy, const api::Repair& repair, const api::Machine& machine) {
   const int more = busy_.contains(&machine) ? -1 : may_displace(repair, s_.now) ? 1 : 0;
   for (auto& [known, count] : counts_)
     if (known->metadata.name == policy) count.waiting = std::max<std::int64_t>(0, count.waiting + more);
 }
 
-const PolicyCount& Tally::of(const api::RepairPolicy& policy) const {
+const PolicyCount& RepairTally::of(const api::RepairPolicy& policy) const {
   static const PolicyCount none{};
   const auto at = counts_.find(&policy);
   return at == counts_.end() ? none : at->second;
 }
 
-const api::MachineSet* Tally::set_of(const api::Machine& machine) const {
+const api::MachineSet* RepairTally::set_of(const api::Machine& machine) const {
   const auto* owner = machine.metadata.controller();
   if (!owner) return nullptr;
   const auto at = std::find_if(s_.sets.begin(), s_.sets.end(), [&](const auto& set) { return set->metadata.uid == owner->uid; });

@@ -1,4 +1,4 @@
-// What holds a Repair back from its next order. Tally counts once a pass what the limits need, and each order that is given counts at
+// What holds a Repair back from its next order. RepairTally counts once a pass what the limits need, and each order that is given counts at
 // once, so that one pass can't exceed them. Pure.
 //
 // In this order; the first that applies is reported:
@@ -40,9 +40,9 @@ struct PolicyCount {
 // order yet it does so at once, and to others after 1, 2, 4 ... 64 minutes.
 bool may_displace(const api::Repair& repair, WallTime now);
 
-class Tally {
+class RepairTally {
  public:
-  Tally(const Snapshot& s, const std::vector<api::Suspect>& suspects);
+  RepairTally(const RepairSnapshot& s, const std::vector<api::Suspect>& suspects);
 
   // Returns what holds the next order of this Repair back, or nullopt if it may be given.
   std::optional<api::BlockedBy> hold(const api::Repair& repair, const api::Machine& machine) const;
@@ -71,7 +71,7 @@ class Tally {
   Hold by_active(const Policies& policies, const api::Repair& repair, const api::Machine& machine) const;
   const api::MachineSet* set_of(const api::Machine& machine) const;
 
-  const Snapshot& s_;
+  const RepairSnapshot& s_;
   const std::vector<api::Suspect>& suspects_;
   std::map<const api::RepairPolicy*, PolicyCount> counts_;
   std::set<const api::Machine*> busy_;  // those that are counted as active

@@ -34,18 +34,18 @@ struct HoldScene : Scene {
   template <class F>
   std::string ask(F question) {
     const auto s = snapshot();
-    const Tally tally(s, suspects);
+    const RepairTally tally(s, suspects);
     const auto by = question(tally, *s.machine_of(repair.spec.subject));
     return by ? by->reason.str() : "";
   }
   std::string held() {
-    return ask([&](const Tally& t, const api::Machine& m) { return t.hold(repair, m); });
+    return ask([&](const RepairTally& t, const api::Machine& m) { return t.hold(repair, m); });
   }
   std::string forbidden() {
-    return ask([&](const Tally& t, const api::Machine& m) { return t.forbid_repair(repair, m); });
+    return ask([&](const RepairTally& t, const api::Machine& m) { return t.forbid_repair(repair, m); });
   }
   std::string not_replaced() {
-    return ask([&](const Tally& t, const api::Machine& m) { return t.forbid_replacement(m); });
+    return ask([&](const RepairTally& t, const api::Machine& m) { return t.forbid_replacement(m); });
   }
   // A Repair of that Machine that has rebooted it and ended a while ago.
   void add_ended(std::size_t i, std::chrono::seconds ago) {
@@ -244,7 +244,7 @@ TEST_CASE("limits of all policies that select a machine hold, and a percentage i
   SECTION("an order of the same pass counts") {
     s.repairs.clear();
     const auto snapshot = s.snapshot();
-    Tally tally(snapshot, s.suspects);
+    RepairTally tally(snapshot, s.suspects);
     const auto& m = *snapshot.machine_of(s.repair.spec.subject);
     CHECK_FALSE(tally.hold(s.repair, m));
     tally.add_order(*snapshot.machines[7]);

@@ -55,13 +55,13 @@ bool only_numbers_differ(const std::vector<api::Suspect>& before, const std::vec
 }
 
 // Plans the part of the Cluster's status, and an event for each new suspicion.
-void report_suspects(const Snapshot& s, const std::vector<api::Suspect>& all, reconcile::Plan& plan) {
+void report_suspects(const RepairSnapshot& s, const std::vector<api::Suspect>& all, reconcile::Plan& plan) {
   const auto now = cut_suspects(all);
   const auto& cluster = *s.cluster;
   const auto& before = cluster.status.suspects;
   const auto* old = reconcile::find_condition(cluster.status.conditions, api::condition::common_fault);
   if (now.empty() && before.empty() && !old) return;
-  StatusPart part{.suspects = now, .conditions = {}};
+  ClusterRepairStatus part{.suspects = now, .conditions = {}};
   if (!now.empty())
     part.conditions = {{.type = api::condition::common_fault,
                         .status = api::ConditionStatus::true_,
@@ -84,7 +84,7 @@ void report_suspects(const Snapshot& s, const std::vector<api::Suspect>& all, re
 // ---- the cases ----
 
 // Records what endstate does by itself for a Hosted control plane.
-std::vector<CaseWrites> follow_control_plane(const Snapshot& s, std::optional<std::chrono::microseconds>& again) {
+std::vector<CaseWrites> follow_control_plane(const RepairSnapshot& s, std::optional<std::chrono::microseconds>& again) {
   const auto& cluster = *s.cluster;
   if (reconcile::is_false(cluster.status.conditions, api::condition::control_plane_ready)) reconcile::look_again(again, planes_period);
   std::vector<CaseWrites> out;
@@ -105,7 +105,7 @@ std::vector<CaseWrites> follow_control_plane(const Snapshot& s, std::optional<st
 // While the Cluster is paused, out of sight or being deleted, nothing is ordered, and steps in progress stand still. But users are heard:
 // to acknowledge or cancel a Repair, nobody needs to see its machine. In a paused Cluster a Repair that waits is Held for 24 hours at most,
 // as everywhere. The signs there are those from before the pause, so a recovery since then is seen afterwards.
-std::vector<CaseWrites> stand_still(const Snapshot& s, std::optional<std::chrono::microseconds>& again) {
+std::vector<CaseWrites> stand_still(const RepairSnapshot& s, std::optional<std::chrono::microseconds>& again) {
   const bool is_only_paused = s.sight.seen && !s.cluster->metadata.deleting();
   std::vector<CaseWrites> out;
   for (const auto& r : s.repairs) {
@@ -136,9 +136,9 @@ struct NewCase {
 
 class CasePlanner {
  public:
-  explicit CasePlanner(const Snapshot& s) : s_(s) {}
+  explicit CasePlanner(const RepairSnapshot& s) : s_(s) {}
 
-  Planned run() {
+  ClusterRepairPlan run() {
     out_.suspects = s_.cluster->status.suspects;
     if (!s_.fresh) {
       look(std::chrono::seconds(5));
@@ -161,7 +161,7 @@ class CasePlanner {
   void look(std::chrono::microseconds after) { reconcile::look_again(again_, after); }
 
   // Only an ill Machine, or one that a user wants to have repaired, needs the counts of all Machines.
-  Tally& tally() {
+  RepairTally& tally() {
     if (!tally_) tally_.emplace(s_, out_.suspects);
     return *tally_;
   }
@@ -403,9 +403,9 @@ class CasePlanner {
     out_.plan.actions.push_back(std::move(action));
   }
 
-  const Snapshot& s_;
-  Planned out_;
-  std::optional<Tally> tally_;
+  const RepairSnapshot& s_;
+  ClusterRepairPlan out_;
+  std::optional<RepairTally> tally_;
   std::vector<OpenCase> open_;                // of Machines, when the pass began
   std::map<Text, const api::Repair*> first_;  // of these by name, for each uid of a Machine
   std::set<Text> with_repair_;                // uids of Machines that have an open Repair after this pass
@@ -419,8 +419,8 @@ class CasePlanner {
 
 }  // namespace
 
-reconcile::Plan plan(const Snapshot& s) { return plan_in_full(s).plan; }
+reconcile::Plan plan(const RepairSnapshot& s) { return plan_in_full(s).plan; }
 
-Planned plan_in_full(const Snapshot& s) { return CasePlanner(s).run(); }
+ClusterRepairPlan plan_in_full(const RepairSnapshot& s) { return CasePlanner(s).run(); }
 
 }  // namespace endstate::repair

@@ -21,32 +21,32 @@
 namespace endstate::repair {
 
 // Returns no orders and no new Repairs while the Cluster is out of sight, paused or being deleted. But users can acknowledge and cancel.
-reconcile::Plan plan(const Snapshot& s);
+reconcile::Plan plan(const RepairSnapshot& s);
 
 // The state of a Machine's case after the pass, for the CLI and for tests.
-struct Decision {
+struct RepairDecision {
   Text machine, policy, rule;
   bool is_new = false;       // the Repair doesn't exist yet: `status` and `ordered` say what the next pass will do
   api::RepairStatus status;  // as it is written
   bool ordered = false;      // this pass gives an order
 };
-struct Planned {
+struct ClusterRepairPlan {
   reconcile::Plan plan;
   std::vector<api::Suspect> suspects;
-  std::vector<Decision> decisions;  // of Machines that have an open Repair or get one; by name
+  std::vector<RepairDecision> decisions;  // of Machines that have an open Repair or get one; by name
 };
-Planned plan_in_full(const Snapshot& s);
+ClusterRepairPlan plan_in_full(const RepairSnapshot& s);
 
 // The part of a Cluster's status that belongs to this loop. All other fields are the cluster loop's and the add-on loop's.
-struct StatusPart {
+struct ClusterRepairStatus {
   std::vector<api::Suspect> suspects;
   std::vector<reconcile::Condition> conditions;
-  friend bool operator==(const StatusPart&, const StatusPart&) = default;
+  friend bool operator==(const ClusterRepairStatus&, const ClusterRepairStatus&) = default;
 };
-consteval auto describe(const StatusPart*) {
+consteval auto describe(const ClusterRepairStatus*) {
   return reconcile::object("The part of a Cluster's status about common faults.",
-                           reconcile::field<&StatusPart::suspects>("suspects", "The groups of Machines that are suspected."),
-                           reconcile::field<&StatusPart::conditions>("conditions", "CommonFault."));
+                           reconcile::field<&ClusterRepairStatus::suspects>("suspects", "The groups of Machines that are suspected."),
+                           reconcile::field<&ClusterRepairStatus::conditions>("conditions", "CommonFault."));
 }
 
 }  // namespace endstate::repair

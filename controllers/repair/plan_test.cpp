@@ -25,7 +25,7 @@ std::string held(Scene& scene, std::size_t i) {
   const auto* status = status_of(scene, i);
   return status && status->blocked_by ? status->blocked_by->reason.str() : "";
 }
-std::vector<std::string> metrics_of(const Planned& p) {
+std::vector<std::string> metrics_of(const ClusterRepairPlan& p) {
   std::vector<std::string> out;
   for (const auto& m : p.plan.metrics) {
     out.push_back(std::string(m.name) + "{" + m.value.str() + "}");
@@ -592,7 +592,7 @@ TEST_CASE("cases that need a person don't keep other machines from being repaire
   }
   scene.break_machine(1'000);
   const auto p = scene.plan();
-  const auto created = std::count_if(p.decisions.begin(), p.decisions.end(), [](const Decision& d) { return d.is_new; });
+  const auto created = std::count_if(p.decisions.begin(), p.decisions.end(), [](const RepairDecision& d) { return d.is_new; });
   CHECK(created == (row.is_full ? 0 : 1));
   REQUIRE(p.plan.events.size() == (row.is_full ? 1U : 0U));
   if (row.is_full) CHECK(p.plan.events[0].reason == reason::too_many_unhealthy);

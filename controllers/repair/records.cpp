@@ -66,7 +66,8 @@ std::optional<PlaneCase> lost_member(const api::Cluster& cluster, WallTime now) 
   const auto* ready = plane_condition(cluster);
   if (!ready || (!is_member_replaced(*ready) && !is_member_missing(cluster, *ready, now))) return std::nullopt;
   const auto since = api::etcd_unready_since(cluster.status.control_plane);
-  return PlaneCase{hosted::suffix(hosted::Part::etcd), since == WallTime{} ? ready->last_transition_time : since, ready->message.str()};
+  return PlaneCase{hosted::suffix(hosted::ControlPlanePart::etcd), since == WallTime{} ? ready->last_transition_time : since,
+                   ready->message.str()};
 }
 
 std::vector<PlaneCase> plane_cases(const api::Cluster& cluster, WallTime now) {
@@ -143,7 +144,7 @@ api::RepairStatus control_plane_status(const api::Repair& repair, const api::Clu
   auto course = hear_user(c);
   auto& status = course.status;
   if (is_final(status.phase)) return status;
-  const bool is_etcd = repair.spec.subject.name == hosted::suffix(hosted::Part::etcd);
+  const bool is_etcd = repair.spec.subject.name == hosted::suffix(hosted::ControlPlanePart::etcd);
   const auto* ready = plane_condition(cluster);
   const bool replaced = ready && is_member_replaced(*ready);
   const bool etcd_well = !replaced && api::etcd_unready_since(cluster.status.control_plane) == WallTime{};

@@ -1,5 +1,5 @@
-// Snapshot is everything that is known of one Cluster when its repairs are planned. It is immutable, and observe (loop/loop.cpp) fills it.
-// `kubectl endstate repair start --dry-run` and `kubectl endstate diff` of a RepairPolicy fill it, too.
+// RepairSnapshot is everything that is known of one Cluster when its repairs are planned. It is immutable, and observe (loop/loop.cpp)
+// fills it. `kubectl endstate repair start --dry-run` and `kubectl endstate diff` of a RepairPolicy fill it, too.
 #pragma once
 #include <algorithm>
 #include <chrono>
@@ -46,7 +46,7 @@ struct HostCounts {
   std::size_t free = 0, used = 0, quarantined = 0, promised = 0;
 };
 
-struct Snapshot {
+struct RepairSnapshot {
   Ref<api::Cluster> cluster;  // never null
   // Of the Cluster's connection. A meta cluster that can't be seen is out of sight, too: all Machines are there.
   reconcile::Sight sight{.seen = true};

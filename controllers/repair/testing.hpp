@@ -143,7 +143,7 @@ struct Scene {
         std::count_if(repairs.begin(), repairs.end(), [](const auto& r) { return !is_final(r.status.phase) && r.status.order; }));
   }
 
-  Snapshot snapshot() const {
+  RepairSnapshot snapshot() const {
     const auto by_name = [](const auto& a, const auto& b) { return a->metadata.name < b->metadata.name; };
     const auto copy = [&]<class T>(const std::vector<T>& from) {
       std::vector<Ref<T>> out;
@@ -151,7 +151,7 @@ struct Scene {
       std::sort(out.begin(), out.end(), by_name);
       return out;
     };
-    Snapshot s;
+    RepairSnapshot s;
     s.cluster = std::make_shared<api::Cluster>(cluster);
     s.sight = sight;
     s.gaps = gaps;
@@ -172,10 +172,10 @@ struct Scene {
     s.now = now;
     return s;
   }
-  Planned plan() const { return plan_in_full(snapshot()); }
+  ClusterRepairPlan plan() const { return plan_in_full(snapshot()); }
 
   // Makes a plan and carries it out; at most `most` of its writes, as if the operator was killed then.
-  Planned pass(std::size_t most = 1000) {
+  ClusterRepairPlan pass(std::size_t most = 1000) {
     auto out = plan();
     auto actions = out.plan.actions;
     std::stable_sort(actions.begin(), actions.end(), [](const auto& a, const auto& b) { return a.stage < b.stage; });
@@ -185,7 +185,7 @@ struct Scene {
       write(a);
     }
     if (most > 0 && out.plan.status && out.plan.status->changed) {
-      const auto* part = out.plan.status->status.as<StatusPart>();
+      const auto* part = out.plan.status->status.as<ClusterRepairStatus>();
       cluster.status.suspects = part->suspects;
       std::erase_if(cluster.status.conditions, [](const auto& c) { return c.type == api::condition::common_fault; });
       cluster.status.conditions.insert(cluster.status.conditions.end(), part->conditions.begin(), part->conditions.end());

@@ -116,8 +116,8 @@ struct GuardScene {
         }
     domains.store(snapshot.ledger);
   }
-  guard::Snapshot snapshot;
-  guard::Fleet fleet;
+  guard::GuardSnapshot snapshot;
+  guard::GuardedFleet fleet;
   std::vector<reconcile::PermitRequest> requests;
 };
 
@@ -185,7 +185,7 @@ struct RepairScene {
                               .message = {},
                               .since = snapshot.now - ago});
   }
-  repair::Snapshot snapshot;
+  repair::RepairSnapshot snapshot;
 };
 
 double heap_mib() {
@@ -194,7 +194,7 @@ double heap_mib() {
 }
 
 // Returns the memory that a pass needs: for the pointers that it observes, for its diagnosis and for its plan, all at the same time.
-double memory_of_pass(const repair::Snapshot& snapshot) {
+double memory_of_pass(const repair::RepairSnapshot& snapshot) {
   const auto before = heap_mib();
   const auto observed = snapshot;
   const auto planned = repair::plan_in_full(observed);

@@ -100,8 +100,8 @@ double TableWorld::share_updated() const {
   return static_cast<double>(set_->status.up_to_date_replicas) / static_cast<double>(rows_.size());
 }
 
-machine_set::Snapshot TableWorld::set_snapshot() const {
-  machine_set::Snapshot s;
+machine_set::MachineSetSnapshot TableWorld::set_snapshot() const {
+  machine_set::MachineSetSnapshot s;
   s.set = set_;
   s.cluster.found = true;
   s.machines.reserve(rows_.size());
@@ -111,8 +111,8 @@ machine_set::Snapshot TableWorld::set_snapshot() const {
   return s;
 }
 
-guard::Snapshot TableWorld::guard_snapshot() const {
-  guard::Snapshot s;
+guard::GuardSnapshot TableWorld::guard_snapshot() const {
+  guard::GuardSnapshot s;
   s.cluster = cluster_->metadata.key();
   s.budgets = budgets_;
   s.machines.reserve(rows_.size());
@@ -180,8 +180,8 @@ void TableWorld::hosts(Row& row) {
 
 // ---- the machine loop ----
 
-machine::Input TableWorld::input(const Row& row) const {
-  machine::Input in;
+machine::MachineInput TableWorld::input(const Row& row) const {
+  machine::MachineInput in;
   in.now = now_;
   in.machine = row.machine;
   in.cluster = cluster_;

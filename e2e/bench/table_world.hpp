@@ -45,14 +45,14 @@ class TableWorld {
   bool complete() const;
   double share_updated() const;  // of the machines
 
-  machine_set::Snapshot set_snapshot() const;
-  guard::Snapshot guard_snapshot() const;
+  machine_set::MachineSetSnapshot set_snapshot() const;
+  guard::GuardSnapshot guard_snapshot() const;
   reconcile::PermitRequest request(std::size_t machine) const;  // for an update to a revision that no machine has
   const Writes& writes() const { return writes_; }
   std::chrono::nanoseconds time() const { return now_.mono - start_.mono; }
 
  private:
-  machine::Input input(const Row& row) const;
+  machine::MachineInput input(const Row& row) const;
   void hosts(Row& row);
   void pass(Row& row);
   void ask();

@@ -35,7 +35,7 @@ TEST_CASE("a real API server accepts the built-in add-on, and applying it again 
     const auto second = ask(env, apply);
     REQUIRE(second);
     // Others may write the status of a CRD or a policy meanwhile.
-    if (o.phase == Phase::access) CHECK((*first)["metadata"]["resourceVersion"] == (*second)["metadata"]["resourceVersion"]);
+    if (o.phase == AddonPhase::access) CHECK((*first)["metadata"]["resourceVersion"] == (*second)["metadata"]["resourceVersion"]);
     CHECK((*first)["metadata"].value("generation", 0) == (*second)["metadata"].value("generation", 0));
     CHECK((*second)["metadata"]["labels"]["endstate.dev/addon"] == "endstate");
   }

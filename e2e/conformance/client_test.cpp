@@ -101,7 +101,7 @@ struct Run {
 // A relay between a client and the API server. It can cut all connections, or freeze the open ones.
 class Forwarder {
  public:
-  explicit Forwarder(const Endpoint& to) : to_(to), server_([this](int socket) { forward(socket); }) {}
+  explicit Forwarder(const ServerEndpoint& to) : to_(to), server_([this](int socket) { forward(socket); }) {}
   int port() const { return server_.port(); }
   int accepted() const { return server_.accepted(); }
   void cut() { server_.drop_all(); }
@@ -147,7 +147,7 @@ class Forwarder {
     }
     return true;
   }
-  const Endpoint to_;
+  const ServerEndpoint to_;
   std::atomic<int> generation_{0};
   std::atomic<bool> stopped_{false};
   test::LoopbackServer server_;

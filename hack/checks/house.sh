@@ -3,6 +3,7 @@
 #
 #   folders   each folder with sources or scripts has at most 25 files (README.md and CMakeLists.txt not counted), and a README.md
 #   classes   no class has more than 300 lines: its definition and its functions in the .cpp files of the same folder together
+#   names     no two classes, structs or enums at the top level have the same name, whatever their namespaces (tests and their helpers may)
 #   circles   no header includes, directly or not, one that includes it; a header and its .cpp count as one unit. The same holds for the
 #             folders of the programs
 #   tests     each case has a tag that names its area
@@ -46,6 +47,15 @@ big=$(
     END { for (name in lines) if (lines[name] > max) print name ", " lines[name] " lines" }'
 )
 [[ -z $big ]] || complain_each "a class with more than $max_class lines: give a duty of its own a class" <<<"$big"
+
+# Only what isn't nested begins at the beginning of a line. Declarations, specializations and `struct Outer::Impl` don't match.
+twice=$(
+  sources | grep -vE '_test\.cpp$|testing|/test_[^/]*$' |
+    xargs grep -HoP '^(template <.*> )?(class|struct|enum class|enum) (\[\[\w+\]\] )?\K\w+(?=( final)?( \{| : |$))' |
+    awk -F: '{ count[$2]++; files[$2] = files[$2] " " $1 } END { for (name in count) if (count[name] > 1) print name ":" files[name] }' |
+    sort
+)
+[[ -z $twice ]] || complain_each "a name of several types (say in the name what each is for: ClusterSnapshot)" <<<"$twice"
 
 # Pairs "unit unit-that-it-includes"; tsort names the members of each loop that it finds.
 circles=$(

@@ -9,7 +9,7 @@
 namespace reconcile {
 namespace {
 
-struct Usage {
+struct CacheUsage {
   std::size_t objects = 0, bytes = 0;
 };
 
@@ -21,7 +21,7 @@ struct Excessive {
 
 // Returns the connection that must be dropped: `cluster` if it exceeds its own limits, the largest one if all together exceed theirs.
 std::optional<Excessive> find_excessive(const Caches::Entries& entries, const CachesOptions& options, const std::string& cluster) {
-  std::map<std::string_view, Usage> all;
+  std::map<std::string_view, CacheUsage> all;
   for (const auto& [slot, e] : entries) {
     if (e->cluster.empty()) continue;
     auto& usage = all[e->cluster];

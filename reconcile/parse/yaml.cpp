@@ -92,10 +92,10 @@ std::string plain(const YAML::Mark& mark, std::string_view text) {
 }
 
 // Writes JSON while yaml-cpp parses. There is no tree, so the memory used exceeds the input only by the quotes and expanded aliases.
-class Writer final : public YAML::EventHandler {
+class YamlToJsonWriter final : public YAML::EventHandler {
  public:
   enum class Manner : std::uint8_t { strict, lenient };
-  explicit Writer(Manner manner) : lenient_(manner == Manner::lenient) {}
+  explicit YamlToJsonWriter(Manner manner) : lenient_(manner == Manner::lenient) {}
   void OnDocumentStart(const YAML::Mark&) override {
     out_.clear();
     anchors_.clear();
@@ -201,7 +201,7 @@ tl::unexpected<Error> refuse(const YAML::Mark& mark, const std::string& message)
   return fail(Code::invalid, "YAML: " + where + message);
 }
 
-Result<std::vector<std::string>> read(std::string_view yaml, Writer::Manner manner = Writer::Manner::strict) {
+Result<std::vector<std::string>> read(std::string_view yaml, YamlToJsonWriter::Manner manner = YamlToJsonWriter::Manner::strict) {
   if (yaml.size() > max_bytes) return fail(Code::invalid, "YAML: longer than " + std::to_string(max_bytes >> 20) + " MiB");
   std::vector<std::string> out;
   try {
@@ -209,11 +209,11 @@ Result<std::vector<std::string>> read(std::string_view yaml, Writer::Manner mann
     // document marker inside a quoted scalar, so one is appended.
     std::istringstream stream(std::string(yaml).append(yaml.ends_with('\n') ? "...\n" : ""));
     YAML::Parser parser(stream);
-    Writer writer(manner);
+    YamlToJsonWriter writer(manner);
     while (parser.HandleNextDocument(writer)) {
       if (out.size() == max_documents) return fail(Code::invalid, "YAML: more than " + std::to_string(max_documents) + " documents");
       out.push_back(writer.json());
-      if (manner == Writer::Manner::lenient) break;  // the first one only
+      if (manner == YamlToJsonWriter::Manner::lenient) break;  // the first one only
     }
   } catch (const YamlRefused& refused) {
     return refuse(refused.mark, refused.message);
@@ -297,7 +297,7 @@ Result<std::vector<std::string>> yaml_documents_to_json(std::string_view yaml) {
 }
 
 Result<std::string> yaml_config_to_json(std::string_view yaml) {
-  auto documents = read(yaml, Writer::Manner::lenient);
+  auto documents = read(yaml, YamlToJsonWriter::Manner::lenient);
   if (!documents) return fail(std::move(documents.error()));
   if (documents->empty()) return std::string("null");
   auto value = nlohmann::json::parse(documents->front(), nullptr, false);  // at most max_depth levels

@@ -244,8 +244,8 @@ Result<void> read_user(const json& user, const json& cluster, const MaterialRead
 
 }  // namespace
 
-Result<Endpoint> parse_server(std::string_view server) {
-  Endpoint out;
+Result<ServerEndpoint> parse_server(std::string_view server) {
+  ServerEndpoint out;
   const bool http = server.rfind("http://", 0) == 0;
   if (server.rfind("https://", 0) != 0 && !http) return fail(Code::invalid, "must be a URL that starts with https://");
   out.tls = !http;

@@ -64,11 +64,11 @@ struct Credentials {
 };
 
 // The parts of Credentials::server.
-struct Endpoint {
+struct ServerEndpoint {
   bool tls = true, loopback = false;
   std::string host{}, port{}, path{};  // host: without the brackets of IPv6; path: "" or "/prefix"
 };
-Result<Endpoint> parse_server(std::string_view server);
+Result<ServerEndpoint> parse_server(std::string_view server);
 
 // Reads the files (at most 1 MiB each) and checks their contents: the PEM must parse, the key must match its certificate, and the token
 // must be a single line.

@@ -41,7 +41,7 @@ std::optional<api::Prefetch> prefetch_of(const api::HostAssignment& assignment) 
 
 }  // namespace
 
-Agent::Agent(reconcile::Env& env, Engine& engine, AgentOptions options, reconcile::Log log, Emit emit)
+HostAgent::HostAgent(reconcile::Env& env, Engine& engine, AgentOptions options, reconcile::Log log, Emit emit)
     : env_(env),
       engine_(engine),
       options_(std::move(options)),
@@ -59,15 +59,15 @@ Agent::Agent(reconcile::Env& env, Engine& engine, AgentOptions options, reconcil
               .measured_clock = [this](auto ahead) { engine_.measured_clock(ahead); }},
              log_) {}
 
-void Agent::start() { work(); }
+void HostAgent::start() { work(); }
 
-void Agent::follow() {
+void HostAgent::follow() {
   reflector_ =
       std::make_unique<reconcile::Reflector>(env_, store_, pool_, own_assignment(options_.host_uid), reconcile::ReflectorHooks{}, log_);
   reflector_->start();
 }
 
-void Agent::leave() {
+void HostAgent::leave() {
   if (reflector_) left_ = env_.now().mono;
   reflector_.reset();
   store_.replace(reconcile::Store::Batch(store_));
@@ -75,14 +75,14 @@ void Agent::leave() {
   report_timer_.reset();
 }
 
-std::chrono::nanoseconds Agent::silence() const {
+std::chrono::nanoseconds HostAgent::silence() const {
   const auto now = env_.now().mono;
   return reflector_ ? reflector_->lag(now) : now - left_;
 }
 
 // ---- the HostAssignment ----
 
-void Agent::on_assignment(const api::HostAssignment* assignment) {
+void HostAgent::on_assignment(const api::HostAssignment* assignment) {
   if (assignment == nullptr) {  // there is nothing to report to; the host stays as it is
     log_(Level::warning, "the HostAssignment is gone: the host is kept as it is", {});
     assigned_ = false;
@@ -115,7 +115,7 @@ void Agent::on_assignment(const api::HostAssignment* assignment) {
 }
 
 // Continues with the status that an earlier agent has reported, until this agent has a report of its own.
-void Agent::take_up(const api::HostAssignmentStatus& status) {
+void HostAgent::take_up(const api::HostAssignmentStatus& status) {
   status_ = status;
   const auto free = status.capacity.get(free_disk_key);
   std::from_chars(free.data(), free.data() + free.size(), reported_free_);
@@ -123,7 +123,7 @@ void Agent::take_up(const api::HostAssignmentStatus& status) {
 
 // ---- the work ----
 
-void Agent::work() {
+void HostAgent::work() {
   if (working_) {
     work_again_ = true;
     return;
@@ -138,7 +138,7 @@ void Agent::work() {
   });
 }
 
-void Agent::on_round(Round round) {
+void HostAgent::on_round(Round round) {
   const auto done = std::move(job_);  // on_round() may be running inside this job: it must live until the end
   working_ = false;
   ++rounds_;
@@ -177,13 +177,13 @@ void Agent::on_round(Round round) {
 
 // Returns the free space to report. The value changes only when the free space has changed by an eighth: otherwise every container that
 // writes a log would cause a report.
-std::string Agent::free_disk(std::uint64_t bytes) {
+std::string HostAgent::free_disk(std::uint64_t bytes) {
   const auto changed = bytes > reported_free_ ? bytes - reported_free_ : reported_free_ - bytes;
   if (changed > reported_free_ / 8) reported_free_ = bytes;
   return std::to_string(reported_free_);
 }
 
-void Agent::make_report(const Round& round) {
+void HostAgent::make_report(const Round& round) {
   const auto now = env_.now().wall;
   if (round.error) {
     // The reported states of packages stay as they are last known. The condition says that the agent can't work on the host.
@@ -218,12 +218,12 @@ void Agent::make_report(const Round& round) {
   send_report();
 }
 
-void Agent::report_cluster_info(const api::ClusterInfoReport& info) {
+void HostAgent::report_cluster_info(const api::ClusterInfoReport& info) {
   status_.cluster_info = info;
   send_report();
 }
 
-void Agent::send_report() {
+void HostAgent::send_report() {
   if (!assigned_ || !has_status_ || report_call_ || report_timer_) return;
   // Encoded once: the text is compared, sent, and kept as what the API server then has.
   auto status = reconcile::encode(status_);

@@ -1,5 +1,5 @@
-// Agent runs the Engine with the desired state from an API server. It watches the HostAssignment of its host, and writes only that object's
-// status and a Lease.
+// HostAgent runs the Engine with the desired state from an API server. It watches the HostAssignment of its host, and writes only that
+// object's status and a Lease.
 //
 // The engine works on the Env's worker thread, so the Lease is renewed even while a hook takes an hour. If there is no API server or no
 // HostAssignment, the agent keeps the host in the last desired state, without a time limit.
@@ -29,13 +29,13 @@ struct AgentOptions {
   std::chrono::seconds lease_period{60};                       // between two renewals, +/- 10 %; the Lease expires after three periods
 };
 
-class Agent {
+class HostAgent {
  public:
   // `emit` is called for each event of a package while there is a HostAssignment. If it is null, events are only logged.
   using Emit = std::function<void(const PackageEvent& event, const Text& assignment_uid)>;
-  Agent(reconcile::Env& env, Engine& engine, AgentOptions options, reconcile::Log log, Emit emit = nullptr);
-  Agent(const Agent&) = delete;
-  Agent& operator=(const Agent&) = delete;
+  HostAgent(reconcile::Env& env, Engine& engine, AgentOptions options, reconcile::Log log, Emit emit = nullptr);
+  HostAgent(const HostAgent&) = delete;
+  HostAgent& operator=(const HostAgent&) = delete;
   void start();  // begins to keep the last desired state, without waiting for an API server
   // Watches the HostAssignment over the connection "". Must be called again when that connection has been replaced.
   void follow();

@@ -27,7 +27,7 @@ struct Rig : Machine {
   std::unique_ptr<FaultHost> fault;
   std::unique_ptr<Engine> engine;
   std::unique_ptr<reconcile::SimEnv> env;
-  std::unique_ptr<Agent> agent;
+  std::unique_ptr<HostAgent> agent;
   std::vector<std::string> events, watched;
   std::map<std::string, int> sent;
   std::string report;   // body of the last write of the status
@@ -47,8 +47,8 @@ struct Rig : Machine {
     AgentOptions options{.host_uid = "h-uid", .identity = "h1", .version = "1"};
     options.system = system;
     options.watch = [this](const std::vector<std::string>& paths) { watched = paths; };
-    agent = std::make_unique<Agent>(*env, *engine, std::move(options), reconcile::no_log(),
-                                    [this](const PackageEvent& event, const Text&) { events.push_back(event.reason); });
+    agent = std::make_unique<HostAgent>(*env, *engine, std::move(options), reconcile::no_log(),
+                                        [this](const PackageEvent& event, const Text&) { events.push_back(event.reason); });
     agent->start();
     agent->follow();
   }

@@ -42,7 +42,7 @@ std::string read_all(std::istream& in) {
 
 }  // namespace
 
-int enrol_command(const CommandLine& options, const reconcile::Log& log) {
+int enrol_command(const AgentCommandLine& options, const reconcile::Log& log) {
   std::ifstream file;
   if (options.enrol != "-") file.open(options.enrol, std::ios::binary);
   if (options.enrol != "-" && !file) return exit_with("can't read " + options.enrol, 2);

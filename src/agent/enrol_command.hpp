@@ -6,6 +6,6 @@
 namespace endstate::agent {
 
 // Returns the exit code. 0: the host has enrolled. 1: it has not enrolled yet, and the reason is on stderr. 2: the input can't be used.
-int enrol_command(const CommandLine& options, const reconcile::Log& log);
+int enrol_command(const AgentCommandLine& options, const reconcile::Log& log);
 
 }  // namespace endstate::agent

@@ -158,7 +158,7 @@ TEST_CASE("a damaged version to roll back to is staged again, or replaced by a n
   b.settle(b.app("1", "g1"));
   const auto bad = b.app("2", "g2", service + slow_probe);
   // Stops when the new version is being probed, and then damages the old one.
-  while (!find_slot(b.engine->journal(), "app")->attempt || find_slot(b.engine->journal(), "app")->attempt->phase != Phase::probe)
+  while (!find_slot(b.engine->journal(), "app")->attempt || find_slot(b.engine->journal(), "app")->attempt->phase != InstallPhase::probe)
     b.engine->round(bad, b.now());
   b.damage_good();
   SECTION("its artifact is still on the disk") {

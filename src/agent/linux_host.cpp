@@ -40,7 +40,7 @@ std::string single_blanks(const std::string& text) {
   return out;
 }
 
-class LinuxHost final : public Host {
+class LinuxHost final : public HostSystem {
  public:
   LinuxHost(LinuxHostOptions options, std::unique_ptr<Services> services)
       : tree_(std::move(options.root), options.durable),
@@ -154,7 +154,7 @@ class LinuxHost final : public Host {
     if (const auto why = unit_output(unit); !why.empty()) done.error().message += "; " + why;
     return done;
   }
-  Result<Ended> run(const Command& command) override { return run_(command); }
+  Result<Ended> run(const HostCommand& command) override { return run_(command); }
   Result<int> http_status(const std::string& url, std::chrono::milliseconds timeout) override {
     return http_status_of(url, timeout, cancelled_);
   }
@@ -165,17 +165,17 @@ class LinuxHost final : public Host {
  private:
   PackageTool& tool(PackageFormat format) { return format == PackageFormat::deb ? *dpkg_ : *rpm_; }
 
-  Tree tree_;
+  FileTree tree_;
   std::unique_ptr<Services> services_;
   std::string modprobe_, program_;
   Cancelled cancelled_;
-  Run run_ = [this](const Command& c) { return services_ ? services_->run(c, cancelled_) : run_command(c, cancelled_); };
+  Run run_ = [this](const HostCommand& c) { return services_ ? services_->run(c, cancelled_) : run_command(c, cancelled_); };
   std::unique_ptr<PackageTool> dpkg_ = dpkg_tool(tree_, run_, cancelled_), rpm_ = rpm_tool(tree_, run_);
 };
 
 }  // namespace
 
-std::unique_ptr<Host> linux_host(LinuxHostOptions options, std::unique_ptr<Services> services) {
+std::unique_ptr<HostSystem> linux_host(LinuxHostOptions options, std::unique_ptr<Services> services) {
   return std::make_unique<LinuxHost>(std::move(options), std::move(services));
 }
 

@@ -1,4 +1,4 @@
-// LinuxHost implements Host for the machine itself, or for a folder that stands for a machine.
+// LinuxHost implements HostSystem for the machine itself, or for a folder that stands for a machine.
 #pragma once
 #include <atomic>
 #include <memory>
@@ -16,6 +16,6 @@ struct LinuxHostOptions {
   bool durable = true;    // false: nothing is flushed to the disk, for tests that simulate no loss of power
 };
 
-std::unique_ptr<Host> linux_host(LinuxHostOptions options, std::unique_ptr<Services> services);
+std::unique_ptr<HostSystem> linux_host(LinuxHostOptions options, std::unique_ptr<Services> services);
 
 }  // namespace endstate::agent

@@ -27,7 +27,7 @@ std::int64_t peak_memory() {  // bytes; anonymous and mapped (proc(5))
 
 struct Place {
   Folder folder;
-  std::unique_ptr<Host> host = linux_host({.root = folder.path()}, nullptr);  // durable, as on a real host
+  std::unique_ptr<HostSystem> host = linux_host({.root = folder.path()}, nullptr);  // durable, as on a real host
   std::string at(const std::string& path) const { return folder.path() + path; }
 };
 

@@ -33,7 +33,7 @@ int refuse(const std::string& why) {
 // Members are destroyed in reverse order, so a member is declared after those that it refers to.
 class Program {
  public:
-  Program(const CommandLine& options, std::optional<reconcile::Credentials> credentials, reconcile::Log log)
+  Program(const AgentCommandLine& options, std::optional<reconcile::Credentials> credentials, reconcile::Log log)
       : options_(options),
         log_(std::move(log)),
         host_(linux_host({.root = options.root},
@@ -89,7 +89,7 @@ class Program {
       events_.emit({.api_version = "endstate.dev/v1alpha1", .kind = "HostAssignment", .key = {{}, uid}, .uid = assignment},
                    {.warning = event.warning, .reason = Text(event.reason), .action = "Converge", .note = event.note});
     };
-    agent_ = std::make_unique<Agent>(env_, engine_, std::move(options), log_, emit);
+    agent_ = std::make_unique<HostAgent>(env_, engine_, std::move(options), log_, emit);
     files_ = std::make_unique<FileWatch>(options_.root, [this] { env_.post([this] { agent_->look(); }); });
     agent_->start();
     watchdog_ = std::make_unique<Watchdog>(
@@ -135,9 +135,10 @@ class Program {
     stop();
   }
 
-  const CommandLine& options_;
+  const AgentCommandLine& options_;
   reconcile::Log log_;
-  std::unique_ptr<Host> host_, identity_host_;  // two, because a Host may be used by one thread only: host_ is used by the worker thread
+  std::unique_ptr<HostSystem> host_,
+      identity_host_;  // two, because a HostSystem may be used by one thread only: host_ is used by the worker thread
   Identity identity_;
   Engine engine_;
   reconcile::CurlEnv env_;
@@ -146,7 +147,7 @@ class Program {
   std::optional<EnrolmentFile> file_;
   std::string began_with_;  // certificate 1 as it was on the disk at the start; empty: none
   std::unique_ptr<FileWatch> files_;
-  std::unique_ptr<Agent> agent_;
+  std::unique_ptr<HostAgent> agent_;
   std::unique_ptr<Enrolment> enrolment_;
   NewEnrolment new_enrolment_{env_, identity_, options_.certificate_life, log_};
   std::unique_ptr<Watchdog> watchdog_;
@@ -154,7 +155,7 @@ class Program {
   bool begins_again_ = false;
 };
 
-int run(const CommandLine& options, bool& begins_again) {
+int run(const AgentCommandLine& options, bool& begins_again) {
   const auto log = endstate::stderr_log(options.log_level);
   for (const auto& name : options.unknown_options)
     log(reconcile::Level::warning, "an option in the file of --config is not known to this version of the agent, and is ignored",
@@ -185,7 +186,7 @@ int main(int argc, char** argv) {
   const auto parsed = parse_command_line(argc, argv);
   if (const auto* code = std::get_if<int>(&parsed)) return *code;
   bool begins_again = false;
-  const int code = run(std::get<CommandLine>(parsed), begins_again);
+  const int code = run(std::get<AgentCommandLine>(parsed), begins_again);
   if (!begins_again) return code;
   endstate::agent::begin_again(argv);
   return 1;  // the supervisor (systemd) starts the agent again

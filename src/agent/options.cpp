@@ -47,8 +47,8 @@ std::string goarch(const std::string& machine) {
   return machine;
 }
 
-std::variant<CommandLine, int> parse_command_line(int argc, const char* const* argv) {
-  CommandLine c;
+std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* const* argv) {
+  AgentCommandLine c;
   std::string level = "info", services = "systemd", uid;
   std::vector<std::string> mirrors;
   std::int64_t lease_seconds = c.agent.lease_period.count(), certificate_seconds = c.certificate_life.count(),

@@ -8,7 +8,7 @@
 
 namespace endstate::agent {
 
-struct CommandLine {
+struct AgentCommandLine {
   std::string kubeconfig, context;  // if kubeconfig is empty, the host enrols (enrolment.hpp)
   std::string enrol;                // file with the output of `kubectl endstate enrol`, or "-" for stdin: enrol and exit
   std::chrono::seconds enrol_timeout{300};
@@ -25,7 +25,7 @@ struct CommandLine {
 };
 
 // Returns the options, or an exit code if the program must end now: 0 after --help and --version, 2 after an error message on stderr.
-std::variant<CommandLine, int> parse_command_line(int argc, const char* const* argv);
+std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* const* argv);
 
 // Converts the machine name of uname(2) to a GOARCH: "x86_64" to "amd64".
 std::string goarch(const std::string& machine);

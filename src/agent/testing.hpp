@@ -60,9 +60,9 @@ std::unique_ptr<Services> booked_services(std::shared_ptr<UnitBook> book);
 struct Killed {};  // thrown when the simulated machine loses power
 
 // Counts the calls that change something (steps), and simulates a loss of power or a full disk at a chosen step.
-class FaultHost final : public Host {
+class FaultHost final : public HostSystem {
  public:
-  explicit FaultHost(std::unique_ptr<Host> host) : host_(std::move(host)) {}
+  explicit FaultHost(std::unique_ptr<HostSystem> host) : host_(std::move(host)) {}
 
   int steps = 0;                     // steps so far
   int kill_before = -1;              // power is lost before the step with this number (from 0)
@@ -151,7 +151,7 @@ class FaultHost final : public Host {
   Result<void> unit_job(const std::string& unit, UnitJob job) override {
     return change("job " + unit, false, [&] { return host_->unit_job(unit, job); });
   }
-  Result<Ended> run(const Command& command) override {
+  Result<Ended> run(const HostCommand& command) override {
     return change("run " + command.argv.front(), false, [&] { return host_->run(command); });
   }
   Result<int> http_status(const std::string& url, std::chrono::milliseconds timeout) override {
@@ -185,7 +185,7 @@ class FaultHost final : public Host {
     }
     return result;
   }
-  std::unique_ptr<Host> host_;
+  std::unique_ptr<HostSystem> host_;
   bool dead_ = false;
 };
 

@@ -8,7 +8,7 @@ namespace {
 
 using reconcile::Level, reconcile::Ref;
 
-constexpr auto pods_by_node = reconcile::index<Pod>("node", [](const Pod& p, auto& emit) { emit(p.spec.node_name); });
+constexpr auto pods_by_node = reconcile::index<KubeletPod>("node", [](const KubeletPod& p, auto& emit) { emit(p.spec.node_name); });
 
 template <class T>
 const T* as(const Ref<void>& object) {
@@ -54,7 +54,7 @@ void Fleet::start() {
   hosts_watch_ = add(reconcile::kind_of<v1alpha1::Host>, {.name_space = options_.inventory.name_space}, handler(this, &Fleet::on_host));
   assignments_watch_ = add(reconcile::kind_of<Assignment>, {.cluster = options_.business}, handler(this, &Fleet::on_assignment));
   nodes_watch_ = add(reconcile::kind_of<SeenNode>, {.cluster = options_.business}, handler(this, &Fleet::on_node));
-  pods_watch_ = add(reconcile::kind_of<Pod>, {.cluster = options_.business, .selector = "fieldSelector=spec.nodeName%21%3D"},
+  pods_watch_ = add(reconcile::kind_of<KubeletPod>, {.cluster = options_.business, .selector = "fieldSelector=spec.nodeName%21%3D"},
                     handler(this, &Fleet::on_pod));
   for (auto& w : watches_) w->reflector.start();
   for (std::uint32_t i = 0; i < models_.hosts.size(); ++i) apply_faults(i);
@@ -120,7 +120,7 @@ void Fleet::saw_assignment(std::uint32_t index, const Assignment* assignment) {
   if (!old_name.empty()) by_node_.erase(old_name);
   by_node_[host.node_name()] = index;
   if (const auto node = nodes_watch_->store.get({}, host.node_name())) host.saw_node(*as<SeenNode>(node), env_.now());
-  for (const auto& pod : pods_watch_->store.by_index(pods_by_node, host.node_name())) on_pod(nullptr, as<Pod>(pod));
+  for (const auto& pod : pods_watch_->store.by_index(pods_by_node, host.node_name())) on_pod(nullptr, as<KubeletPod>(pod));
 }
 
 void Fleet::on_node(const SeenNode* before, const SeenNode* after) {
@@ -135,7 +135,7 @@ void Fleet::on_node(const SeenNode* before, const SeenNode* after) {
   runner_.kick(found->second);
 }
 
-void Fleet::on_pod(const Pod* before, const Pod* after) {
+void Fleet::on_pod(const KubeletPod* before, const KubeletPod* after) {
   if (!was_synced_) return;
   const auto& uid = (after != nullptr ? after : before)->metadata.uid;
   const auto known = pod_ids_.find(uid);

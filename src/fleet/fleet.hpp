@@ -93,7 +93,7 @@ class Fleet {
   void on_assignment(const Assignment* before, const Assignment* after);
   void on_node(const SeenNode* before, const SeenNode* after);
   void on_package(const PackageNote* before, const PackageNote* after);
-  void on_pod(const Pod* before, const Pod* after);
+  void on_pod(const KubeletPod* before, const KubeletPod* after);
   void on_synced();
   void saw_assignment(std::uint32_t index, const Assignment* assignment);
   std::optional<std::uint32_t> index_of(const v1alpha1::Host& host) const;

@@ -110,15 +110,15 @@ struct Rig {
   }
   void bind_pod(const std::string& pod, std::size_t index, const std::string& more = {}) {
     must({.verb = Verb::create,
-          .resource = &reconcile::resource_of<Pod>,
+          .resource = &reconcile::resource_of<KubeletPod>,
           .name_space = "default",
           .body = R"({"apiVersion":"v1","kind":"Pod","metadata":{"name":")" + pod + R"("},"spec":{"nodeName":")" + name(index) +
                   R"(","containers":[{"name":"c","image":"i"}])" + more + R"(},"status":{"phase":"Pending"}})"});
   }
   std::string pod_phase(const std::string& pod) {
-    const auto json = server.get(reconcile::resource_of<Pod>, "default", pod);
+    const auto json = server.get(reconcile::resource_of<KubeletPod>, "default", pod);
     if (!json) return "gone";
-    auto p = reconcile::decode<Pod>(*json, pool);
+    auto p = reconcile::decode<KubeletPod>(*json, pool);
     REQUIRE(p);
     return p->status.phase.str();
   }

@@ -22,7 +22,7 @@ int wrong(const reconcile::Error& error) {
   return 2;
 }
 
-int run(const endstate::fleet::CommandLine& options) {
+int run(const endstate::fleet::FleetCommandLine& options) {
   auto credentials = reconcile::default_credentials(options.kubeconfig, options.context);
   if (!credentials) return wrong(credentials.error());
 
@@ -65,5 +65,5 @@ int main(int argc, char** argv) {
   endstate::block_stop_signals();
   const auto parsed = endstate::fleet::parse_command_line(argc, argv);
   if (const auto* code = std::get_if<int>(&parsed)) return *code;
-  return run(std::get<endstate::fleet::CommandLine>(parsed));
+  return run(std::get<endstate::fleet::FleetCommandLine>(parsed));
 }

@@ -8,8 +8,8 @@
 
 namespace endstate::fleet {
 
-std::variant<CommandLine, int> parse_command_line(int argc, const char* const* argv) {
-  CommandLine c;
+std::variant<FleetCommandLine, int> parse_command_line(int argc, const char* const* argv) {
+  FleetCommandLine c;
   auto& f = c.fleet;
   f.settings.agent_version = std::string(version);
   std::string level = "info";

@@ -8,7 +8,7 @@
 
 namespace endstate::fleet {
 
-struct CommandLine {
+struct FleetCommandLine {
   std::string kubeconfig{};           // "": the pod's own ServiceAccount
   std::string business_kubeconfig{};  // a file; "": the meta cluster is also the business cluster
   std::string context{};              // of the kubeconfig; "": its current one
@@ -18,6 +18,6 @@ struct CommandLine {
 };
 
 // Returns the options, or an exit code if the program must end now: 0 after --help and --version, 2 after an error message on stderr.
-std::variant<CommandLine, int> parse_command_line(int argc, const char* const* argv);
+std::variant<FleetCommandLine, int> parse_command_line(int argc, const char* const* argv);
 
 }  // namespace endstate::fleet

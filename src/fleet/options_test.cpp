@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 namespace {
 
 struct Outcome {
-  std::variant<CommandLine, int> parsed;
+  std::variant<FleetCommandLine, int> parsed;
   std::string output;  // on stderr
 };
 Outcome parse(std::vector<const char*> words) {
@@ -31,7 +31,7 @@ TEST_CASE("options have the given values or their defaults", "[fleet]") {
                             "--racks",         "3",          "--seed",  "9",    "--delay-scale", "0.5",
                             "--lease-seconds", "5",          "--fault", "Slow", "--fault",       "InstallFails,package=a",
                             "--http-address",  "127.0.0.1:1"});
-  const auto& c = std::get<CommandLine>(given.parsed);
+  const auto& c = std::get<FleetCommandLine>(given.parsed);
   CHECK(c.kubeconfig == "k");
   CHECK(c.fleet.hosts == 7);
   CHECK(c.fleet.inventory.name_space == "lab");
@@ -44,8 +44,8 @@ TEST_CASE("options have the given values or their defaults", "[fleet]") {
   CHECK(c.http_address == "127.0.0.1:1");
 
   const auto none = parse({});
-  CHECK(std::get<CommandLine>(none.parsed).fleet.hosts == 100);
-  CHECK(std::get<CommandLine>(none.parsed).fleet.settings.lease_period == 60s);
+  CHECK(std::get<FleetCommandLine>(none.parsed).fleet.hosts == 100);
+  CHECK(std::get<FleetCommandLine>(none.parsed).fleet.settings.lease_period == 60s);
 }
 
 TEST_CASE("wrong options cause one line on stderr and exit code 2", "[fleet]") {

@@ -37,10 +37,10 @@ void version_changed(const View& view, std::string_view, const api::ClusterPacka
 
 struct AddonsLoop::Read {
   std::once_flag once;
-  std::vector<Manifest> manifests;
-  std::vector<Addon> addons;
+  std::vector<AddonManifest> manifests;
+  std::vector<ParsedAddon> addons;
 
-  const std::vector<Addon>& get(Kinds& kinds) {
+  const std::vector<ParsedAddon>& get(Kinds& kinds) {
     std::call_once(once, [&] {
       addons = read_manifests(manifests, kinds);
       manifests.clear();
@@ -65,7 +65,7 @@ std::shared_ptr<AddonsLoop::Read> AddonsLoop::of(const View& view, const api::Cl
 const reconcile::Kind& AddonsLoop::kind() const { return kind_of<api::Cluster>; }
 
 std::function<reconcile::Plan()> AddonsLoop::observe(const reconcile::Snapshot& given, const Key& key) const {
-  Snapshot s;
+  AddonsSnapshot s;
   s.cluster = given.view.get<api::Cluster>("", key.name_space, key.name);
   if (!s.cluster || !is_hosted(*s.cluster)) return nullptr;
   const auto version = given.view.get<api::ClusterPackageVersion>("", {}, package_of(*s.cluster));
@@ -75,7 +75,7 @@ std::function<reconcile::Plan()> AddonsLoop::observe(const reconcile::Snapshot& 
   s.now = given.now;
   return [s = std::move(s), read = of(given.view, *version), kinds = kinds_]() mutable {
     s.kinds = kinds.get();
-    s.addons = std::shared_ptr<const std::vector<Addon>>(read, &read->get(*kinds));
+    s.addons = std::shared_ptr<const std::vector<ParsedAddon>>(read, &read->get(*kinds));
     return plan(s);
   };
 }

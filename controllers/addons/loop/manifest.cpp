@@ -68,36 +68,36 @@ std::string text_of(const json& object, const char* field) {
   return it != object.end() && it->is_string() ? it->get<std::string>() : std::string();
 }
 
-struct Refusal {
+struct RefusedKind {
   std::string_view group, kind, why;
 };
 constexpr std::array refusals{
-    Refusal{"", "List", "write the List's items as documents of their own"},
-    Refusal{"", "Pod", "a Pod comes back from nothing: write a Deployment or a DaemonSet"},
-    Refusal{"", "Node", "Nodes are the kubelets' and the machine loop's"},
-    Refusal{"", "Event", "Events are written by programs"},
-    Refusal{"apps", "ControllerRevision", "ControllerRevisions are written by controllers"},
-    Refusal{"coordination.k8s.io", "Lease", "Leases are held by programs"},
-    Refusal{"endstate.dev", "HostAssignment", "HostAssignments are the machine loop's"},
+    RefusedKind{"", "List", "write the List's items as documents of their own"},
+    RefusedKind{"", "Pod", "a Pod comes back from nothing: write a Deployment or a DaemonSet"},
+    RefusedKind{"", "Node", "Nodes are the kubelets' and the machine loop's"},
+    RefusedKind{"", "Event", "Events are written by programs"},
+    RefusedKind{"apps", "ControllerRevision", "ControllerRevisions are written by controllers"},
+    RefusedKind{"coordination.k8s.io", "Lease", "Leases are held by programs"},
+    RefusedKind{"endstate.dev", "HostAssignment", "HostAssignments are the machine loop's"},
 };
 
-Phase phase_of(const WantedObject& o) {
+AddonPhase phase_of(const WantedObject& o) {
   static constexpr std::array<std::string_view, 3> foundation{"Namespace", "CustomResourceDefinition", "PriorityClass"};
   static constexpr std::array<std::string_view, 6> access{"ServiceAccount",     "Role",     "ClusterRole", "RoleBinding",
                                                           "ClusterRoleBinding", "ConfigMap"};
   const auto in = [&](const auto& list) { return std::find(list.begin(), list.end(), o.kind) != list.end(); };
-  if (in(foundation)) return Phase::foundation;
-  if (in(access)) return Phase::access;
+  if (in(foundation)) return AddonPhase::foundation;
+  if (in(access)) return AddonPhase::access;
   // Objects that check writes come last, because their servers may not run yet.
-  return o.kind.ends_with("WebhookConfiguration") || o.kind == "APIService" ? Phase::admission : Phase::workload;
+  return o.kind.ends_with("WebhookConfiguration") || o.kind == "APIService" ? AddonPhase::admission : AddonPhase::workload;
 }
 
 class ManifestReader {
  public:
   explicit ManifestReader(Kinds& kinds) : kinds_(kinds) {}
 
-  Addon read(const Manifest& manifest) {
-    Addon out{.name = manifest.name, .hash = reconcile::hash_of(manifest.yaml), .objects = {}, .error = {}};
+  ParsedAddon read(const AddonManifest& manifest) {
+    ParsedAddon out{.name = manifest.name, .hash = reconcile::hash_of(manifest.yaml), .objects = {}, .error = {}};
     if (!manifest.builtin && manifest.name == api::builtin_addon)
       out.error = "the name " + manifest.name + " is endstate's own: give it another";
     for (const auto& document : split(manifest.yaml)) {
@@ -111,7 +111,7 @@ class ManifestReader {
   }
 
  private:
-  std::string take(const Document& document, Addon& addon) {
+  std::string take(const Document& document, ParsedAddon& addon) {
     const auto text = reconcile::yaml_to_json(document.text);
     if (!text) return text.error().message;
     auto object = json::parse(*text, nullptr, false);
@@ -162,7 +162,7 @@ class ManifestReader {
   }
 
  public:
-  void place(Addon& addon) {
+  void place(ParsedAddon& addon) {
     for (auto& o : addon.objects) {
       if (!o.place)
         if (const auto it = defined_.find(o.group_kind()); it != defined_.end())
@@ -178,14 +178,14 @@ class ManifestReader {
  private:
   Kinds& kinds_;
   std::set<std::string> seen_;
-  std::map<GroupKind, Place> defined_;
+  std::map<GroupKind, KindLocation> defined_;
 };
 
 }  // namespace
 
-std::vector<Addon> read_manifests(const std::vector<Manifest>& manifests, Kinds& kinds) {
+std::vector<ParsedAddon> read_manifests(const std::vector<AddonManifest>& manifests, Kinds& kinds) {
   ManifestReader reader(kinds);
-  std::vector<Addon> out;
+  std::vector<ParsedAddon> out;
   out.reserve(manifests.size());
   for (const auto& m : manifests) out.push_back(reader.read(m));
   for (auto& addon : out) reader.place(addon);

@@ -17,11 +17,11 @@
 
 namespace endstate::addons {
 
-struct Manifest {
+struct AddonManifest {
   std::string name, yaml;
   bool builtin = false;
 };
 // Returns the add-ons in the same order. A CRD in one of them defines the URL of its kind for all of them.
-std::vector<Addon> read_manifests(const std::vector<Manifest>& manifests, Kinds& kinds);
+std::vector<ParsedAddon> read_manifests(const std::vector<AddonManifest>& manifests, Kinds& kinds);
 
 }  // namespace endstate::addons

@@ -8,11 +8,11 @@ using namespace endstate::addons;
 
 namespace {
 
-Addon read(std::string yaml) {
+ParsedAddon read(std::string yaml) {
   Kinds kinds;
   return read_manifests({{"dns", std::move(yaml)}}, kinds).front();
 }
-bool says(const Addon& a, std::string_view what) {
+bool says(const ParsedAddon& a, std::string_view what) {
   INFO(a.error);
   return a.objects.empty() && a.error.find(what) != std::string::npos;
 }
@@ -48,7 +48,7 @@ data:
   INFO(addons[0].error);
   REQUIRE(addons[0].objects.size() == 3);
   const auto& [space, deployment, map] = std::tie(addons[0].objects[0], addons[0].objects[1], addons[0].objects[2]);
-  CHECK((space.phase == Phase::foundation && deployment.phase == Phase::workload && map.phase == Phase::access));
+  CHECK((space.phase == AddonPhase::foundation && deployment.phase == AddonPhase::workload && map.phase == AddonPhase::access));
   CHECK((!space.place->resource->namespaced && deployment.place->resource->plural == "deployments"));
   CHECK(
       deployment.body ==

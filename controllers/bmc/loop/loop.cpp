@@ -11,7 +11,7 @@
 namespace endstate::bmc {
 namespace {
 
-void read_machine(const reconcile::Snapshot& given, Snapshot& s) {
+void read_machine(const reconcile::Snapshot& given, BmcSnapshot& s) {
   const auto* claim = claim_of(*s.host);
   if (!claim) return;
   s.machine = given.view.get<api::Machine>("", claim->name_space, claim->name);
@@ -46,7 +46,7 @@ std::vector<reconcile::Source> BmcLoop::sources() const {
 }
 
 std::function<reconcile::Plan()> BmcLoop::observe(const reconcile::Snapshot& given, const reconcile::Key& key) const {
-  Snapshot s;
+  BmcSnapshot s;
   s.host = given.view.get<api::Host>("", key.name_space, key.name);
   if (s.host) read_machine(given, s);
   s.ranges = ranges_;

@@ -41,7 +41,7 @@ const reconcile::Kind& ClusterLoop::kind() const { return kind_of<api::Cluster>;
 
 std::function<reconcile::Plan()> ClusterLoop::observe(const reconcile::Snapshot& given, const Key& key) const {
   const auto& view = given.view;
-  Snapshot s;
+  ClusterSnapshot s;
   s.cluster = view.get<api::Cluster>("", key.name_space, key.name);
   if (!s.cluster) {  // a user removed the finalizer by hand: close the connection
     return [id = key.str()] {

@@ -59,7 +59,7 @@ constexpr reconcile::Index nodes_by_address = reconcile::index<reconcile::Node>(
 
 // ---- observe ----
 
-void add_requests(const View& view, const std::string& connection, const std::string& subject, Input& in) {
+void add_requests(const View& view, const std::string& connection, const std::string& subject, EnrolmentInput& in) {
   for (auto& r : view.by_index<CertificateSigningRequest>(connection, requests_by_subject, subject))
     in.requests.push_back({.connection = connection, .object = std::move(r), .facts = {}, .problem = {}});
 }
@@ -67,10 +67,10 @@ void add_requests(const View& view, const std::string& connection, const std::st
 // Keeps the pending requests, the oldest first, because the first of two requests with the same token gets the certificate. Also keeps the
 // latest approved requests, which show that a token was used. Denied requests are dropped, so that a host can't crowd out its good requests
 // with bad ones.
-void keep(std::vector<Request>& all) {
-  const auto made = [](const Request& r) { return r.object->metadata.creation_timestamp.value_or(WallTime{}); };
-  std::stable_sort(all.begin(), all.end(), [&](const Request& a, const Request& b) { return made(a) < made(b); });
-  std::vector<Request> waiting, approved;
+void keep(std::vector<EnrolmentRequest>& all) {
+  const auto made = [](const EnrolmentRequest& r) { return r.object->metadata.creation_timestamp.value_or(WallTime{}); };
+  std::stable_sort(all.begin(), all.end(), [&](const EnrolmentRequest& a, const EnrolmentRequest& b) { return made(a) < made(b); });
+  std::vector<EnrolmentRequest> waiting, approved;
   for (auto& r : all) {
     if (is_pending(*r.object)) {
       if (waiting.size() < max_requests) waiting.push_back(std::move(r));
@@ -84,7 +84,7 @@ void keep(std::vector<Request>& all) {
 }
 
 // Reads the answer to the last query for the policy that keeps agents apart.
-void read_isolation(const reconcile::Snapshot& s, Input& in) {
+void read_isolation(const reconcile::Snapshot& s, EnrolmentInput& in) {
   const auto fact = s.memory.facts.find(isolation_query);
   if (fact == s.memory.facts.end()) return;
   if (const auto& body = fact->second.body; body) {
@@ -118,7 +118,7 @@ AddressOwner who_has(const reconcile::Snapshot& s, const std::string& connection
 }
 
 // Reads what decides about the certificates of the Host's Node: our own records, and other owners of its name and address.
-void read_node(const reconcile::Snapshot& s, const api::Machine& machine, const api::Cluster& cluster, Input& in) {
+void read_node(const reconcile::Snapshot& s, const api::Machine& machine, const api::Cluster& cluster, EnrolmentInput& in) {
   const auto& name = in.assignment->spec.node_name;
   in.seen = cluster_sight(s, in.connection).seen && s.view.synced<reconcile::Node>(in.connection);
   if (machine.status.host_ref) in.host_ref = machine.status.host_ref->uid;
@@ -131,7 +131,7 @@ void read_node(const reconcile::Snapshot& s, const api::Machine& machine, const 
   in.address = who_has(s, in.connection, cluster, *in.host, name, api_server);
 }
 
-void read_roles(const reconcile::Snapshot& s, Input& in) {
+void read_roles(const reconcile::Snapshot& s, EnrolmentInput& in) {
   const auto name = names::role(in.host->metadata.uid);
   in.sees_roles = s.view.synced<reconcile::ClusterRole>(in.connection) && s.view.synced<reconcile::ClusterRoleBinding>(in.connection);
   if (!in.sees_roles) return;
@@ -140,7 +140,7 @@ void read_roles(const reconcile::Snapshot& s, Input& in) {
 }
 
 // A claim counts only if it names a Machine in the Host's own namespace, whatever else the claim or a business cluster says.
-void read_claim(const reconcile::Snapshot& s, Input& in) {
+void read_claim(const reconcile::Snapshot& s, EnrolmentInput& in) {
   const auto* consumer = claim_of(*in.host);
   if (!consumer) return;
   in.unseen = true;
@@ -169,7 +169,7 @@ void read_claim(const reconcile::Snapshot& s, Input& in) {
   in.kubeconfig_secret = plane.kubeconfig_secret ? plane.kubeconfig_secret->name.str() : cluster->metadata.name.str() + "-kubeconfig";
 }
 
-void read_facts(Input& in) {
+void read_facts(EnrolmentInput& in) {
   for (auto& r : in.requests) {
     auto facts = read_request(r.object->spec.request);
     if (facts)
@@ -260,9 +260,9 @@ std::vector<reconcile::Ref<T>> left_of(const View& view, const Key& key, const a
 }
 std::function<reconcile::Plan()> observe_remains(const reconcile::Snapshot& s, const Key& key, const api::Host* host) {
   if (!s.view.synced<api::Host>("")) return nullptr;
-  Remains remains{.secrets = left_of<Secret>(s.view, key, host),
-                  .roles = left_of<reconcile::Role>(s.view, key, host),
-                  .bindings = left_of<reconcile::RoleBinding>(s.view, key, host)};
+  HostRemains remains{.secrets = left_of<Secret>(s.view, key, host),
+                      .roles = left_of<reconcile::Role>(s.view, key, host),
+                      .bindings = left_of<reconcile::RoleBinding>(s.view, key, host)};
   if (remains.empty()) return nullptr;
   return [remains = std::move(remains)] { return plan_remains(remains); };
 }
@@ -272,7 +272,7 @@ std::function<reconcile::Plan()> observe_remains(const reconcile::Snapshot& s, c
 const reconcile::Kind& EnrolmentLoop::kind() const { return kind_of<api::Host>; }
 
 std::function<reconcile::Plan()> EnrolmentLoop::observe(const reconcile::Snapshot& s, const Key& key) const {
-  Input in;
+  EnrolmentInput in;
   in.now = s.now;
   in.host = s.view.get<api::Host>("", key.name_space, key.name);
   if (!s.view.synced<Secret>("") || !s.view.synced<CertificateSigningRequest>("")) return nullptr;

@@ -26,7 +26,7 @@ std::string lack_of_room(const reconcile::View& view, const Key& of, const api::
   if (Room(view.list<api::ChangeBudget>(""), domains).is_enough()) return {};
   const auto cluster = view.get<api::Cluster>("", of.name_space, of.name);
   if (!cluster) return {};
-  Snapshot s;
+  GuardSnapshot s;
   add_budgets(s, view, *cluster);
   return Room(s.budgets, domains).lack(budget);
 }
@@ -82,9 +82,9 @@ std::vector<api::LedgerChecks> LedgerGuard::checks(const Key& cluster) const {
 
 void LedgerGuard::answered(const Key& cluster, std::vector<api::LedgerChecks> checks) { book(cluster).set_checks(std::move(checks)); }
 
-Usage LedgerGuard::usage(const Key& cluster, const api::ChangeBudget& budget) {
+BudgetUsage LedgerGuard::usage(const Key& cluster, const api::ChangeBudget& budget) {
   const auto& fleet = fleets_.of(cluster);
-  Usage out;
+  BudgetUsage out;
   for (const auto& limit : budget.spec.limits) out.in_flight.push_back(fleet.under_way(bits(limit.operations)));
   out.too_wide = lack_of_room(view_, cluster, budget, fleet.domains());
   return out;

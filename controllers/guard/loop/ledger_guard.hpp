@@ -78,7 +78,7 @@ class LedgerGuard final : public reconcile::Guard, public CheckBook {
 
   std::vector<v1alpha1::LedgerChecks> checks(const reconcile::Key& cluster) const override;
   void answered(const reconcile::Key& cluster, std::vector<v1alpha1::LedgerChecks> checks) override;
-  Usage usage(const reconcile::Key& cluster, const v1alpha1::ChangeBudget& budget);
+  BudgetUsage usage(const reconcile::Key& cluster, const v1alpha1::ChangeBudget& budget);
 
   // Returns the kinds that must be cached, for ManagerOptions::also_watch.
   static std::vector<reconcile::Source> sources();

@@ -130,7 +130,7 @@ void LedgerBook::decide(const api::Cluster& cluster) {
 }
 
 // Returns what to decide by when looking for room. Nothing is stored then.
-std::optional<Snapshot> LedgerBook::look(const api::Cluster& cluster) const {
+std::optional<GuardSnapshot> LedgerBook::look(const api::Cluster& cluster) const {
   if (call_ || !copy_.ledger()) return std::nullopt;
   return copy_.snapshot(cluster);
 }

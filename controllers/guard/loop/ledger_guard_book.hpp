@@ -52,7 +52,7 @@ class LedgerBook {
   void begin();
   void round();
   void decide(const v1alpha1::Cluster& cluster);
-  std::optional<Snapshot> look(const v1alpha1::Cluster& cluster) const;
+  std::optional<GuardSnapshot> look(const v1alpha1::Cluster& cluster) const;
 
   void create(const v1alpha1::Cluster& cluster);
   void read();

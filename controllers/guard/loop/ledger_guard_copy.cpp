@@ -37,7 +37,7 @@ const api::LedgerGrant* find_grant(const api::GuardLedger& ledger, const Text& i
 
 }  // namespace
 
-void add_budgets(Snapshot& snapshot, const reconcile::View& view, const api::Cluster& cluster) {
+void add_budgets(GuardSnapshot& snapshot, const reconcile::View& view, const api::Cluster& cluster) {
   for (auto& budget : view.list<api::ChangeBudget>("")) {
     if (auto part = unreadable_part(*budget); !part.empty()) {
       if (may_select(budget->spec.cluster_selector, cluster.metadata.labels))
@@ -66,7 +66,7 @@ std::optional<std::vector<Verdict>> LedgerCopy::known_verdicts(const std::vector
   return verdicts;
 }
 
-bool LedgerCopy::is_stored(const PermitRequest& request, const Text& id, const Fleet& fleet, reconcile::WallTime now) const {
+bool LedgerCopy::is_stored(const PermitRequest& request, const Text& id, const GuardedFleet& fleet, reconcile::WallTime now) const {
   if (!ledger_ || !own_ || distrust_) return false;
   const auto* grant = find_grant(*ledger_, id);
   if (!grant || (next_ && !find_grant(*next_, id)) || state_of(*grant, fleet, now) != GrantState::pending) return false;
@@ -83,9 +83,10 @@ reconcile::Sight LedgerCopy::sight_of(const api::Cluster& cluster) const {
   return context_.view.sight(connection);
 }
 
-Snapshot LedgerCopy::snapshot(const api::Cluster& cluster) const {
+GuardSnapshot LedgerCopy::snapshot(const api::Cluster& cluster) const {
   const auto now = context_.env.now().wall;
-  Snapshot s{.cluster = context_.cluster, .fleet = &context_.fleets.of(context_.cluster), .ledger = ledger_->status, .checks = checks_};
+  GuardSnapshot s{
+      .cluster = context_.cluster, .fleet = &context_.fleets.of(context_.cluster), .ledger = ledger_->status, .checks = checks_};
   add_budgets(s, context_.view, cluster);
   add_undecodable(s, cluster);
   s.seen = context_.fleets.seen();
@@ -101,7 +102,7 @@ Snapshot LedgerCopy::snapshot(const api::Cluster& cluster) const {
 }
 
 // Adds the budgets that the caches can't decode. The last version that could be decoded is outdated, so it is removed.
-void LedgerCopy::add_undecodable(Snapshot& snapshot, const api::Cluster& cluster) const {
+void LedgerCopy::add_undecodable(GuardSnapshot& snapshot, const api::Cluster& cluster) const {
   for (const auto& object : context_.fleets.unreadable_budgets()) {
     std::erase_if(snapshot.budgets, [&](const auto& b) { return b->metadata.name == object.key.name; });
     const auto head = reconcile::decode<BudgetHead>(object.text, context_.pool, reconcile::UnknownWords::kept);

@@ -20,7 +20,7 @@
 namespace endstate::guard {
 
 // Adds the ChangeBudgets that select the cluster, as far as they can be read.
-void add_budgets(Snapshot& snapshot, const reconcile::View& view, const v1alpha1::Cluster& cluster);
+void add_budgets(GuardSnapshot& snapshot, const reconcile::View& view, const v1alpha1::Cluster& cluster);
 
 class LedgerCopy {
  public:
@@ -36,7 +36,7 @@ class LedgerCopy {
   // others.
   std::optional<std::vector<reconcile::Verdict>> known_verdicts(const std::vector<reconcile::PermitRequest>& requests) const;
   // Returns what to decide by. Only to be called if a ledger is known.
-  Snapshot snapshot(const v1alpha1::Cluster& cluster) const;
+  GuardSnapshot snapshot(const v1alpha1::Cluster& cluster) const;
 
   // ---- reading ----
   // Forgets the ledger, because it belongs to one Cluster: another Cluster of the same name has another account.
@@ -65,9 +65,10 @@ class LedgerCopy {
   void change_leader();            // this process leads now, or leads no more
 
  private:
-  bool is_stored(const reconcile::PermitRequest& request, const reconcile::Text& id, const Fleet& fleet, reconcile::WallTime now) const;
+  bool is_stored(const reconcile::PermitRequest& request, const reconcile::Text& id, const GuardedFleet& fleet,
+                 reconcile::WallTime now) const;
   reconcile::Sight sight_of(const v1alpha1::Cluster& cluster) const;
-  void add_undecodable(Snapshot& snapshot, const v1alpha1::Cluster& cluster) const;
+  void add_undecodable(GuardSnapshot& snapshot, const v1alpha1::Cluster& cluster) const;
   bool is_new(const v1alpha1::Cluster& cluster) const;
 
   const BookContext& context_;

@@ -55,7 +55,7 @@ void Fleets::follow(reconcile::Caches& caches) {
   compare_later();
 }
 
-const Fleet& Fleets::of(const Key& cluster) {
+const GuardedFleet& Fleets::of(const Key& cluster) {
   if (is_following()) return fleets_[cluster];
   scratch_ = count(objects(cluster));
   return scratch_;

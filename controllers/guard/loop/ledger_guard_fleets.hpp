@@ -1,6 +1,6 @@
-// Fleets has a Fleet (fleet.hpp) for each cluster, and updates it with each change in the caches. A new leader counts from zero. Every
-// minute a worker counts from zero as well, and compares. A difference is a bug: it is reported (guard_recount_mismatches_total), and the
-// new counts are used.
+// Fleets has a GuardedFleet (fleet.hpp) for each cluster, and updates it with each change in the caches. A new leader counts from zero.
+// Every minute a worker counts from zero as well, and compares. A difference is a bug: it is reported (guard_recount_mismatches_total), and
+// the new counts are used.
 //
 // To be used on the Env's thread only.
 #pragma once
@@ -28,7 +28,7 @@ class Fleets {
   void follow(reconcile::Caches& caches);
   bool is_following() const { return caches_ != nullptr; }
 
-  const Fleet& of(const reconcile::Key& cluster);
+  const GuardedFleet& of(const reconcile::Key& cluster);
   void recount(const reconcile::Key& cluster);  // from zero, now
   // Called when something in the cluster has changed, so there may be room for refused requests.
   std::function<void(const reconcile::Key& cluster)> on_change{};
@@ -58,8 +58,8 @@ class Fleets {
   reconcile::Metrics& metrics_;
   reconcile::Log log_;
   reconcile::Caches* caches_ = nullptr;
-  std::map<reconcile::Key, Fleet> fleets_;
-  Fleet scratch_;
+  std::map<reconcile::Key, GuardedFleet> fleets_;
+  GuardedFleet scratch_;
   reconcile::Key next_{};  // the cluster that is compared next
   reconcile::Handle timer_, job_;
 };

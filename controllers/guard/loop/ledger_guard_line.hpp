@@ -1,5 +1,5 @@
 // Refused requests wait in a line until there is room. Invitations calls on_room for the first ones, as many as there is room for, so that
-// loops needn't repeat their requests all the time. Line keeps the requests.
+// loops needn't repeat their requests all the time. WaitingLine keeps the requests.
 #pragma once
 #include <chrono>
 #include <cstddef>
@@ -21,7 +21,7 @@
 namespace endstate::guard {
 
 // The oldest requests come first. The length is limited: requests without a place must be repeated by their loops.
-class Line {
+class WaitingLine {
  public:
   // Returns false if there is no place.
   bool add(const reconcile::PermitRequest& request) {
@@ -65,7 +65,7 @@ class Line {
 class Invitations {
  public:
   // Returns what to decide by, or nullopt if the ledger is unknown or is being written now.
-  using Look = std::function<std::optional<Snapshot>(const v1alpha1::Cluster&)>;
+  using Look = std::function<std::optional<GuardSnapshot>(const v1alpha1::Cluster&)>;
   // Loops repeat a request that waits in the line after this time.
   static constexpr std::chrono::milliseconds wait{30'000};
 
@@ -84,7 +84,7 @@ class Invitations {
 
   const BookContext& context_;
   Look look_;
-  Line line_;
+  WaitingLine line_;
   std::vector<std::pair<reconcile::PermitRequest, reconcile::MonoTime>> invited_;  // with the time until which room is kept for them
   reconcile::MonoTime look_at_{};
   reconcile::Handle timer_;

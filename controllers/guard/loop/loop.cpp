@@ -89,7 +89,7 @@ std::function<reconcile::Plan()> BudgetLoop::observe(const reconcile::Snapshot& 
     const auto of = cluster->metadata.key();
     if (in.budget->spec.breaker && in.missing.empty())
       in.missing = missing_source(*in.budget, of, sources_of(snapshot.view, *in.budget, of));
-    auto usage = count_ ? count_(of, *in.budget) : Usage();
+    auto usage = count_ ? count_(of, *in.budget) : BudgetUsage();
     in.accounts.push_back({.cluster = of,
                            .ledger = snapshot.view.get<api::GuardLedger>("", of.name_space, of.name),
                            .in_flight = std::move(usage.in_flight),

@@ -8,14 +8,14 @@
 namespace endstate::guard {
 
 // How much of a budget is used in one cluster, for users.
-struct Usage {
+struct BudgetUsage {
   std::vector<std::int64_t> in_flight;  // for each limit of the budget
   std::string too_wide;                 // why the cluster's ledger doesn't count the whole budget (room.hpp); empty: it does
 };
 
 class BudgetLoop final : public reconcile::Loop {
  public:
-  using Counter = std::function<Usage(const reconcile::Key& cluster, const v1alpha1::ChangeBudget& budget)>;
+  using Counter = std::function<BudgetUsage(const reconcile::Key& cluster, const v1alpha1::ChangeBudget& budget)>;
   explicit BudgetLoop(Counter count = {}) : count_(std::move(count)) {}
   std::string_view name() const override { return "budget"; }
   const reconcile::Kind& kind() const override;

@@ -11,7 +11,7 @@ namespace api = v1alpha1;
 
 namespace {
 
-constexpr std::array all_places{Place::windows, Place::domain_windows, Place::breaker};
+constexpr std::array all_places{LedgerSection::windows, LedgerSection::domain_windows, LedgerSection::breaker};
 
 std::size_t windows_of(const api::ChangeBudget& budget, bool of_cluster) {
   std::size_t n = 0;
@@ -20,17 +20,17 @@ std::size_t windows_of(const api::ChangeBudget& budget, bool of_cluster) {
   return n;
 }
 
-std::size_t needs(Place place, const api::ChangeBudget& budget) {
-  return place == Place::breaker ? (budget.spec.breaker ? 1 : 0) : windows_of(budget, place == Place::windows);
+std::size_t needs(LedgerSection place, const api::ChangeBudget& budget) {
+  return place == LedgerSection::breaker ? (budget.spec.breaker ? 1 : 0) : windows_of(budget, place == LedgerSection::windows);
 }
 
 }  // namespace
 
 Room::Room(const std::vector<reconcile::Ref<api::ChangeBudget>>& budgets, std::size_t domains)
     : domains_(std::max<std::size_t>(1, domains)) {
-  const auto fits = [this](Place place, std::size_t n) {
-    if (place == Place::domain_windows) return n <= max_domain_windows && n * domains_ <= max_domain_rows;
-    return n <= (place == Place::windows ? max_windows : max_breakers);
+  const auto fits = [this](LedgerSection place, std::size_t n) {
+    if (place == LedgerSection::domain_windows) return n <= max_domain_windows && n * domains_ <= max_domain_rows;
+    return n <= (place == LedgerSection::windows ? max_windows : max_breakers);
   };
   for (const auto place : all_places) {
     std::size_t used = 0;
@@ -49,16 +49,16 @@ bool Room::is_enough() const {
   return std::all_of(without_.begin(), without_.end(), [](const auto& budgets) { return budgets.empty(); });
 }
 
-std::string Room::why_not(Place place) const {
+std::string Room::why_not(LedgerSection place) const {
   switch (place) {
-    case Place::windows:
+    case LedgerSection::windows:
       return "its windows of scope Cluster, and those of the budgets before it by name, are more than " + std::to_string(max_windows) +
              ": use fewer of them";
-    case Place::domain_windows:
+    case LedgerSection::domain_windows:
       return "its windows of scope FailureDomain, those of budgets before it by name included, times the " + std::to_string(domains_) +
              " failure domains of this cluster are more than " + std::to_string(max_domain_rows) + ", or the windows more than " +
              std::to_string(max_domain_windows) + ": use fewer of them, or scope Cluster";
-    case Place::breaker: break;
+    case LedgerSection::breaker: break;
   }
   return std::to_string(max_breakers) +
          " budgets before it by name have a breaker, and a cluster's account holds no more: take its breaker away, or put several budgets "

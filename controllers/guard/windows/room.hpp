@@ -18,23 +18,23 @@ namespace endstate::guard {
 inline constexpr std::size_t max_windows = 256;  // of scope Cluster; each may have 61 buckets
 inline constexpr std::size_t max_breakers = 64;  // as documented for GuardLedgerStatus::breakers and ::checks
 
-enum class Place : std::uint8_t { windows, domain_windows, breaker };  // domain_windows: windows of scope FailureDomain
+enum class LedgerSection : std::uint8_t { windows, domain_windows, breaker };  // domain_windows: windows of scope FailureDomain
 
 class Room {
  public:
   // `budgets` are those that select the cluster, sorted by name. `domains` is the number of its failure domains.
   Room(const std::vector<reconcile::Ref<v1alpha1::ChangeBudget>>& budgets, std::size_t domains);
 
-  bool has(Place place, const v1alpha1::ChangeBudget& budget) const { return !without(place).contains(budget.metadata.name); }
+  bool has(LedgerSection place, const v1alpha1::ChangeBudget& budget) const { return !without(place).contains(budget.metadata.name); }
   // Returns whether all budgets fit, and therefore any subset of them too.
   bool is_enough() const;
   // Explains why a budget doesn't fit, and what to do about it.
-  std::string why_not(Place place) const;
+  std::string why_not(LedgerSection place) const;
   // Returns the explanation for the first place that this budget lacks, or "" if it fits completely.
   std::string lack(const v1alpha1::ChangeBudget& budget) const;
 
  private:
-  const std::set<reconcile::Text>& without(Place place) const { return without_[static_cast<std::size_t>(place)]; }
+  const std::set<reconcile::Text>& without(LedgerSection place) const { return without_[static_cast<std::size_t>(place)]; }
 
   std::size_t domains_;
   std::array<std::set<reconcile::Text>, 3> without_;

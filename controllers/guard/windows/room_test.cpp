@@ -35,9 +35,9 @@ TEST_CASE("budgets get their places in order of their names, and a smaller one m
   w.budget("d").spec.breaker = api::Breaker{};
   const Room room({w.budgets.begin(), w.budgets.end()}, 3);
   CHECK_FALSE(room.is_enough());
-  CHECK((room.has(Place::windows, *w.budgets[1]) && room.lack(*w.budgets[1]).empty()));
+  CHECK((room.has(LedgerSection::windows, *w.budgets[1]) && room.lack(*w.budgets[1]).empty()));
   CHECK(room.lack(*w.budgets[2]).find("more than 256") != std::string::npos);
-  CHECK((room.has(Place::domain_windows, *w.budgets[2]) && room.lack(*w.budgets[3]).empty()));
+  CHECK((room.has(LedgerSection::domain_windows, *w.budgets[2]) && room.lack(*w.budgets[3]).empty()));
   w.budgets.erase(w.budgets.begin());
   CHECK(Room({w.budgets.begin(), w.budgets.end()}, 3).is_enough());
 }

@@ -40,11 +40,11 @@ std::optional<WallTime> WindowCounts::oldest_ends(const Window& w) const {
   return found->buckets.front().start + bucket_width(w.duration);
 }
 
-bool WindowCounts::is_asked_for(const Text& budget, const Text& limit, std::chrono::seconds duration, Place place) const {
+bool WindowCounts::is_asked_for(const Text& budget, const Text& limit, std::chrono::seconds duration, LedgerSection place) const {
   for (const auto& b : budgets_) {
     if (!(b->metadata.name == budget) || !room_.has(place, *b)) continue;
     for (const auto& l : b->spec.limits)
-      if (l.name == limit && (api::scope(l) == api::LimitScope::cluster) == (place == Place::windows))
+      if (l.name == limit && (api::scope(l) == api::LimitScope::cluster) == (place == LedgerSection::windows))
         return std::any_of(l.windows.begin(), l.windows.end(), [&](const auto& w) { return w.duration == duration; });
   }
   return false;
@@ -52,11 +52,11 @@ bool WindowCounts::is_asked_for(const Text& budget, const Text& limit, std::chro
 
 // The counts of deleted budgets and limits are kept, so that deleting and creating a budget again doesn't empty its windows. But the length
 // of the lists is limited, and the windows of existing budgets need their places.
-void WindowCounts::make_room(Place place) {
+void WindowCounts::make_room(LedgerSection place) {
   const auto asked = [&](const Text& budget, const Text& limit, std::chrono::seconds duration) {
     return is_asked_for(budget, limit, duration, place);
   };
-  if (place == Place::windows)
+  if (place == LedgerSection::windows)
     std::erase_if(ledger_.windows, [&](const auto& w) { return !asked(w.budget, w.limit, w.duration); });
   else
     domains_.keep(asked, has_machines_);
@@ -66,11 +66,11 @@ void WindowCounts::count(const Window& w, WallTime at, std::int64_t operations) 
   if (!w.whole_cluster) {
     const auto add = [&] { return domains_.add(w.budget->metadata.name, w.limit->name, w.duration, w.domain, at, operations); };
     if (add()) return;
-    make_room(Place::domain_windows);
+    make_room(LedgerSection::domain_windows);
     add();  // fails only for a domain that has no machines yet
     return;
   }
-  if (ledger_.windows.size() >= max_windows && find(w) == ledger_.windows.cend()) make_room(Place::windows);
+  if (ledger_.windows.size() >= max_windows && find(w) == ledger_.windows.cend()) make_room(LedgerSection::windows);
   const auto place = static_cast<std::size_t>(find(w) - ledger_.windows.cbegin());
   if (place == ledger_.windows.size())
     ledger_.windows.push_back({.budget = w.budget->metadata.name, .limit = w.limit->name, .domain = {}, .duration = w.duration});

@@ -27,7 +27,7 @@ class WindowCounts {
     std::chrono::seconds duration{};
     reconcile::Text domain;  // empty with scope Cluster
     bool whole_cluster = true;
-    Place place() const { return whole_cluster ? Place::windows : Place::domain_windows; }
+    LedgerSection place() const { return whole_cluster ? LedgerSection::windows : LedgerSection::domain_windows; }
   };
 
   // `budgets` are those that select the cluster. `has_machines` returns whether there are any in a failure domain.
@@ -44,8 +44,8 @@ class WindowCounts {
   void store();  // packs the windows; must be called before the ledger is written
 
  private:
-  bool is_asked_for(const reconcile::Text& budget, const reconcile::Text& limit, std::chrono::seconds duration, Place place) const;
-  void make_room(Place place);
+  bool is_asked_for(const reconcile::Text& budget, const reconcile::Text& limit, std::chrono::seconds duration, LedgerSection place) const;
+  void make_room(LedgerSection place);
   std::vector<v1alpha1::LedgerWindow>::const_iterator find(const Window& window) const;
 
   v1alpha1::GuardLedgerStatus& ledger_;

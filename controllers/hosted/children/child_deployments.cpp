@@ -9,7 +9,7 @@ namespace {
 constexpr int manager_port = 10257, scheduler_port = 10259;
 
 // A new pod must be available before an old one is removed: one replica at a time, and never fewer than desired.
-Child deployment(const Site& s, const PartVersion& version, const PodSketch& pod) {
+ChildObject deployment(const Site& s, const PartVersion& version, const PodSketch& pod) {
   const auto part = suffix(pod.part);
   auto meta = metadata(s, s.child(part), part);
   meta.annotations.set(v1alpha1::annotation::package_version, version.package);
@@ -113,9 +113,9 @@ void probe(PodSketch& pod, int port) {
 
 }  // namespace
 
-Child api_server(const Site& s, const PartVersion& version) {
+ChildObject api_server(const Site& s, const PartVersion& version) {
   PodSketch pod;
-  pod.part = Part::api_server;
+  pod.part = ControlPlanePart::api_server;
   pod.flags = api_server_flags(s);
   pod.files = {{"ca", "ca.crt", "ca.crt"},
                {"etcd", "ca.crt", "etcd-ca.crt"},
@@ -137,9 +137,9 @@ Child api_server(const Site& s, const PartVersion& version) {
   return deployment(s, version, pod);
 }
 
-Child controller_manager(const Site& s, const PartVersion& version) {
+ChildObject controller_manager(const Site& s, const PartVersion& version) {
   PodSketch pod;
-  pod.part = Part::controller_manager;
+  pod.part = ControlPlanePart::controller_manager;
   pod.flags = controller_manager_flags(s);
   pod.files = client_files("controller-manager");
   pod.files.push_back({"ca", "tls.crt", "signer.crt"});
@@ -150,9 +150,9 @@ Child controller_manager(const Site& s, const PartVersion& version) {
   return deployment(s, version, pod);
 }
 
-Child scheduler(const Site& s, const PartVersion& version) {
+ChildObject scheduler(const Site& s, const PartVersion& version) {
   PodSketch pod;
-  pod.part = Part::scheduler;
+  pod.part = ControlPlanePart::scheduler;
   pod.flags = {"--authentication-kubeconfig=" + key_path("kubeconfig"),
                "--authorization-kubeconfig=" + key_path("kubeconfig"),
                "--client-ca-file=" + key_path("ca.crt"),
@@ -166,12 +166,12 @@ Child scheduler(const Site& s, const PartVersion& version) {
   return deployment(s, version, pod);
 }
 
-Child workload(const Site& site, Part part, const PartVersion& version) {
+ChildObject workload(const Site& site, ControlPlanePart part, const PartVersion& version) {
   switch (part) {
-    case Part::etcd: return etcd(site, version);
-    case Part::api_server: return api_server(site, version);
-    case Part::controller_manager: return controller_manager(site, version);
-    case Part::scheduler: break;
+    case ControlPlanePart::etcd: return etcd(site, version);
+    case ControlPlanePart::api_server: return api_server(site, version);
+    case ControlPlanePart::controller_manager: return controller_manager(site, version);
+    case ControlPlanePart::scheduler: break;
   }
   return scheduler(site, version);
 }

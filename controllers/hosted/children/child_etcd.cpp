@@ -60,7 +60,7 @@ Object volume_claim(const Site& s) {
   if (!s.storage_class.empty()) spec["storageClassName"] = s.storage_class;
   return {{"apiVersion", "v1"},
           {"kind", "PersistentVolumeClaim"},
-          {"metadata", {{"name", "data"}, {"labels", selector(s, suffix(Part::etcd))}}},
+          {"metadata", {{"name", "data"}, {"labels", selector(s, suffix(ControlPlanePart::etcd))}}},
           {"spec", spec}};
 }
 
@@ -71,9 +71,9 @@ std::int64_t etcd_quota(const std::string& size) {
   return volume && volume->nanos > 0 ? std::min<std::int64_t>(volume->whole() / 5 * 4, std::int64_t{8} << 30) : 0;
 }
 
-Child etcd(const Site& s, const PartVersion& version) {
+ChildObject etcd(const Site& s, const PartVersion& version) {
   PodSketch pod;
-  pod.part = Part::etcd;
+  pod.part = ControlPlanePart::etcd;
   pod.flags = flags(s);
   pod.files = {{"etcd", "ca.crt", "ca.crt"}};
   add_pair(pod.files, "etcd-server", "server");
@@ -98,13 +98,13 @@ Child etcd(const Site& s, const PartVersion& version) {
                      {{"name", "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL"}, {"value", "5s"}}};
   pod.memory = "256Mi";
   const auto name = s.child("etcd");
-  auto meta = metadata(s, name, suffix(Part::etcd));
+  auto meta = metadata(s, name, suffix(ControlPlanePart::etcd));
   meta.annotations.set(v1alpha1::annotation::package_version, version.package);
   return child(
       reconcile::kind_of<reconcile::StatefulSet>, std::move(meta),
       {{"replicas", s.members},
        {"serviceName", name},
-       {"selector", {{"matchLabels", selector(s, suffix(Part::etcd))}}},
+       {"selector", {{"matchLabels", selector(s, suffix(ControlPlanePart::etcd))}}},
        // Parallel: a member is ready only when there is a quorum, so members can't wait for one another. Updates still go one by one.
        {"podManagementPolicy", "Parallel"},
        {"updateStrategy", {{"type", "RollingUpdate"}}},

@@ -40,7 +40,7 @@ std::string fit_volumes(Object& spec, const Object& there) {
 
 }  // namespace
 
-Fitted fit(const Child& wanted, const reconcile::Json& found) {
+Fitted fit(const ChildObject& wanted, const reconcile::Json& found) {
   const bool claim = wanted.kind == &reconcile::kind_of<reconcile::PersistentVolumeClaim>;
   if (!claim && wanted.kind != &reconcile::kind_of<reconcile::StatefulSet>) return {wanted, {}};
   const auto there = Object::parse(found.raw.view(), nullptr, false);
@@ -50,7 +50,7 @@ Fitted fit(const Child& wanted, const reconcile::Json& found) {
   return {{wanted.kind, wanted.metadata, {spec.dump()}}, std::move(lost)};
 }
 
-std::string mark_of(const Child& wanted, const reconcile::ObjectMeta& there) {
+std::string mark_of(const ChildObject& wanted, const reconcile::ObjectMeta& there) {
   const auto version = there.generation ? std::to_string(*there.generation) : "v" + there.resource_version.str();
   return std::string(child_mark) + std::string(wanted.kind->resource->plural) + "/" + wanted.metadata.name + "/" +
          reconcile::hash_of(reconcile::encode(wanted)) + "/" + version;

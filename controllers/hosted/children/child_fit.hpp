@@ -9,15 +9,15 @@
 namespace endstate::cluster {
 
 struct Fitted {
-  Child child;
+  ChildObject child;
   std::string lost;  // the requested change that can't be made, for people; empty: none
 };
-Fitted fit(const Child& wanted, const reconcile::Json& there);
+Fitted fit(const ChildObject& wanted, const reconcile::Json& there);
 
 // A mark identifies an apply by what was sent and by the version of the object. If the apply has succeeded and the object still differs,
 // another writer (such as a mutating webhook) has changed it, and the same apply would be repeated for ever without effect.
 inline constexpr std::string_view child_mark = "child/";
-std::string mark_of(const Child& wanted, const reconcile::ObjectMeta& there);
+std::string mark_of(const ChildObject& wanted, const reconcile::ObjectMeta& there);
 // Adds the mark of an apply that has succeeded after those in `applied`. Only the newest mark of each object is kept: an object that went
 // to another version and back must be written again, though its generation may be the same (annotations don't increase it).
 void remember(std::set<std::string, std::less<>>& applied, std::string_view mark);

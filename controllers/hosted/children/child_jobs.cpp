@@ -51,7 +51,7 @@ Object pod(const Site& s, const JobSketch& job) {
 
 }  // namespace
 
-Child etcd_job(const Site& s, const JobSketch& job) {
+ChildObject etcd_job(const Site& s, const JobSketch& job) {
   auto meta = metadata(s, job.name, job_component);
   meta.annotations.set(api::annotation::etcd_operation, job.operation);
   for (const auto& [key, value] : job.annotations) meta.annotations.set(key, value);
@@ -60,14 +60,14 @@ Child etcd_job(const Site& s, const JobSketch& job) {
 }
 
 // It has no owner, so that garbage collection never deletes snapshots. The teardown of a Cluster with all its data deletes it explicitly.
-Child snapshot_claim(const Site& s) {
+ChildObject snapshot_claim(const Site& s) {
   Object spec{{"accessModes", {"ReadWriteOnce"}}, {"resources", {{"requests", {{"storage", s.snapshots.size}}}}}};
   if (!s.snapshots.storage_class.empty()) spec["storageClassName"] = s.snapshots.storage_class;
   return child(reconcile::kind_of<reconcile::PersistentVolumeClaim>, metadata(s, s.child("etcd-snapshots"), job_component, false), spec);
 }
 
-Child job_policy(const Site& s) {
-  const Object to{{"podSelector", {{"matchLabels", selector(s, suffix(Part::etcd))}}}};
+ChildObject job_policy(const Site& s) {
+  const Object to{{"podSelector", {{"matchLabels", selector(s, suffix(ControlPlanePart::etcd))}}}};
   return child(reconcile::kind_of<reconcile::NetworkPolicy>, metadata(s, s.child(job_component), job_component),
                {{"podSelector", {{"matchLabels", selector(s, job_component)}}},
                 {"policyTypes", Object::array({"Ingress", "Egress"})},

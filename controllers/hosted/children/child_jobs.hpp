@@ -24,9 +24,9 @@ struct JobSketch {
   int retries = 0;
   std::chrono::seconds limit{120};  // for the whole Job
 };
-Child etcd_job(const Site& site, const JobSketch& sketch);
-Child snapshot_claim(const Site& site);
-Child job_policy(const Site& site);  // NetworkPolicy: the Jobs reach etcd, and nothing reaches them
+ChildObject etcd_job(const Site& site, const JobSketch& sketch);
+ChildObject snapshot_claim(const Site& site);
+ChildObject job_policy(const Site& site);  // NetworkPolicy: the Jobs reach etcd, and nothing reaches them
 
 // The command line of etcdctl as a client of these members, given by their ordinals.
 std::vector<std::string> etcdctl(const Site& site, const std::vector<std::int64_t>& members, std::vector<std::string> words);

@@ -7,7 +7,7 @@ namespace {
 
 Object tcp(std::string_view name, int number) { return {{"name", name}, {"port", number}, {"targetPort", number}, {"protocol", "TCP"}}; }
 
-Child service(const Site& s, std::string_view name, std::string_view component, const Object& spec) {
+ChildObject service(const Site& s, std::string_view name, std::string_view component, const Object& spec) {
   return child(reconcile::kind_of<reconcile::Service>, metadata(s, name, component), spec);
 }
 
@@ -27,25 +27,25 @@ Object api_service_ports(const Site& s) {
   for (const int port : s.former_ports) all.push_back(https("https-" + std::to_string(port), port));
   return all;
 }
-Object from(const Site& s, Part part) { return {{"podSelector", {{"matchLabels", selector(s, suffix(part))}}}}; }
+Object from(const Site& s, ControlPlanePart part) { return {{"podSelector", {{"matchLabels", selector(s, suffix(part))}}}}; }
 
 Object etcd_callers(const Site& s) {
   const Object jobs{{"podSelector", {{"matchLabels", selector(s, job_component)}}}};
-  auto out =
-      Object::array({{{"from", Object::array({from(s, Part::api_server), jobs})}, {"ports", Object::array({policy_port(2379)})}},
-                     {{"from", Object::array({from(s, Part::etcd)})}, {"ports", Object::array({policy_port(2379), policy_port(2380)})}}});
+  auto out = Object::array(
+      {{{"from", Object::array({from(s, ControlPlanePart::api_server), jobs})}, {"ports", Object::array({policy_port(2379)})}},
+       {{"from", Object::array({from(s, ControlPlanePart::etcd)})}, {"ports", Object::array({policy_port(2379), policy_port(2380)})}}});
   if (!s.network.metrics_from.empty())
     out.push_back({{"from", Object::parse(s.network.metrics_from)}, {"ports", Object::array({policy_port(etcd_metrics_port)})}});
   return out;
 }
 
 // Who may call the pods of a component. The kubelet's probes are not subject to policies.
-Object callers(const Site& s, Part part) {
+Object callers(const Site& s, ControlPlanePart part) {
   switch (part) {
-    case Part::etcd: return etcd_callers(s);
-    case Part::api_server: return {{{"ports", api_ports(s)}}};  // from anywhere, with credentials
-    case Part::controller_manager:
-    case Part::scheduler: break;
+    case ControlPlanePart::etcd: return etcd_callers(s);
+    case ControlPlanePart::api_server: return {{{"ports", api_ports(s)}}};  // from anywhere, with credentials
+    case ControlPlanePart::controller_manager:
+    case ControlPlanePart::scheduler: break;
   }
   return Object::array();
 }
@@ -60,7 +60,7 @@ Object blocks(const std::vector<std::string>& ranges) {
 // none of these opens an address here. Kubelets have the same port everywhere, and authenticate their own API server by its certificate.
 // DNS is needed only for what the operator's flags allow.
 Object called_by_api_server(const Site& s) {
-  auto out = Object::array({{{"to", Object::array({from(s, Part::etcd)})}, {"ports", Object::array({policy_port(2379)})}}});
+  auto out = Object::array({{{"to", Object::array({from(s, ControlPlanePart::etcd)})}, {"ports", Object::array({policy_port(2379)})}}});
   Object kubelets{{"ports", Object::array({policy_port(10250)})}};
   if (!s.network.hosts.empty()) kubelets["to"] = blocks(s.network.hosts);
   out.push_back(std::move(kubelets));
@@ -71,32 +71,33 @@ Object called_by_api_server(const Site& s) {
 }
 
 // Whom the pods of a component may call.
-Object called(const Site& s, Part part) {
-  if (part == Part::api_server) return called_by_api_server(s);
-  if (part == Part::etcd) return {{{"to", Object::array({from(s, Part::etcd)})}, {"ports", Object::array({policy_port(2380)})}}};
-  return {{{"to", Object::array({from(s, Part::api_server)})}, {"ports", api_ports(s)}}};
+Object called(const Site& s, ControlPlanePart part) {
+  if (part == ControlPlanePart::api_server) return called_by_api_server(s);
+  if (part == ControlPlanePart::etcd)
+    return {{{"to", Object::array({from(s, ControlPlanePart::etcd)})}, {"ports", Object::array({policy_port(2380)})}}};
+  return {{{"to", Object::array({from(s, ControlPlanePart::api_server)})}, {"ports", api_ports(s)}}};
 }
 
-Child policy(const Site& s, Part part) {
+ChildObject policy(const Site& s, ControlPlanePart part) {
   Object spec{{"podSelector", {{"matchLabels", selector(s, suffix(part))}}},
               {"policyTypes", Object::array({"Ingress"})},
               {"ingress", callers(s, part)}};
-  if (part != Part::api_server || !s.former_egress) {
+  if (part != ControlPlanePart::api_server || !s.former_egress) {
     spec["policyTypes"].push_back("Egress");
     spec["egress"] = called(s, part);
   }
   return child(reconcile::kind_of<reconcile::NetworkPolicy>, metadata(s, s.child(suffix(part)), suffix(part)), spec);
 }
 
-Child budget(const Site& s, Part part) {
+ChildObject budget(const Site& s, ControlPlanePart part) {
   return child(reconcile::kind_of<reconcile::PodDisruptionBudget>, metadata(s, s.child(suffix(part)), suffix(part)),
                {{"maxUnavailable", 1}, {"selector", {{"matchLabels", selector(s, suffix(part))}}}});
 }
 
 }  // namespace
 
-std::vector<Child> services(const Site& s) {
-  std::vector<Child> all;
+std::vector<ChildObject> services(const Site& s) {
+  std::vector<ChildObject> all;
   const auto api_server = s.child("apiserver"), etcd = s.child("etcd");
   all.push_back(service(s, api_server, "apiserver",
                         {{"type", "ClusterIP"}, {"selector", selector(s, "apiserver")}, {"ports", api_service_ports(s)}}));
@@ -118,8 +119,8 @@ std::vector<Child> services(const Site& s) {
   return all;
 }
 
-std::vector<Child> guards(const Site& s) {
-  std::vector<Child> all;
+std::vector<ChildObject> guards(const Site& s) {
+  std::vector<ChildObject> all;
   for (const auto part : all_parts) {
     all.push_back(policy(s, part));
     all.push_back(budget(s, part));

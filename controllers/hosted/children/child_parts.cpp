@@ -12,7 +12,7 @@ namespace {
 
 constexpr int user = 65532;  // "nonroot" of distroless images; any number but 0 would do
 
-std::string_view program(Part part) {
+std::string_view program(ControlPlanePart part) {
   constexpr std::string_view names[] = {"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"};
   return names[static_cast<std::size_t>(part)];
 }
@@ -40,16 +40,16 @@ Object preferred(const Site& site, std::string_view component, const char* topol
 
 // Replicas prefer different nodes, so that a small meta cluster can still run a control plane. Members of etcd require them unless they may
 // share one: a node that fails with two of three members takes the cluster down.
-Object affinity(const Site& site, Part part) {
+Object affinity(const Site& site, ControlPlanePart part) {
   const auto component = suffix(part);
-  if (!site.former_pods && part == Part::etcd && site.members_apart)
+  if (!site.former_pods && part == ControlPlanePart::etcd && site.members_apart)
     return {{"podAntiAffinity", {{"requiredDuringSchedulingIgnoredDuringExecution", Object::array({term(site, component, host)})}}}};
   auto terms = Object::array({preferred(site, component, host, 100)});
   if (site.former_pods) terms.push_back(preferred(site, component, zone, 50));
   return {{"podAntiAffinity", {{"preferredDuringSchedulingIgnoredDuringExecution", terms}}}};
 }
 // Spreads pods evenly over zones, but never leaves one Pending for it. A pod without this has the former template (former.hpp).
-Object spread(const Site& site, Part part) {
+Object spread(const Site& site, ControlPlanePart part) {
   return Object::array({{{"maxSkew", 1},
                          {"topologyKey", zone},
                          {"whenUnsatisfiable", "ScheduleAnyway"},
@@ -161,7 +161,7 @@ reconcile::ObjectMeta metadata(const Site& site, std::string_view name, std::str
   return out;
 }
 
-Child child(const reconcile::Kind& kind, reconcile::ObjectMeta meta, const Object& spec) {
+ChildObject child(const reconcile::Kind& kind, reconcile::ObjectMeta meta, const Object& spec) {
   return {.kind = &kind, .metadata = std::move(meta), .spec = {spec.dump()}};
 }
 

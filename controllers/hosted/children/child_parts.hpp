@@ -19,7 +19,7 @@ std::string key_path(std::string_view file);
 void add_pair(std::vector<KeyFile>& files, std::string_view secret, std::string_view path);
 
 reconcile::ObjectMeta metadata(const Site& site, std::string_view name, std::string_view component, bool owned = true);
-Child child(const reconcile::Kind& kind, reconcile::ObjectMeta meta, const Object& spec);
+ChildObject child(const reconcile::Kind& kind, reconcile::ObjectMeta meta, const Object& spec);
 Object object_of(const reconcile::Labels& labels);  // also of quantities
 Object selector(const Site& site, std::string_view component);
 
@@ -30,7 +30,7 @@ Object pod_security();
 Object container_security();
 
 struct PodSketch {
-  Part part{};
+  ControlPlanePart part{};
   std::vector<std::string> flags;
   std::vector<KeyFile> files;
   Object ports, startup, liveness, readiness, mounts = Object::array(), volumes = Object::array(), environment = Object::array();

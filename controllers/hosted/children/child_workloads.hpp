@@ -10,9 +10,9 @@ inline constexpr int etcd_metrics_port = 2382;
 // with an alarm, before its disk is full, and there is room for a snapshot and for defragmentation. 0: etcd's default.
 std::int64_t etcd_quota(const std::string& size);
 
-Child etcd(const Site& site, const PartVersion& version);
-Child api_server(const Site& site, const PartVersion& version);
-Child controller_manager(const Site& site, const PartVersion& version);
-Child scheduler(const Site& site, const PartVersion& version);
+ChildObject etcd(const Site& site, const PartVersion& version);
+ChildObject api_server(const Site& site, const PartVersion& version);
+ChildObject controller_manager(const Site& site, const PartVersion& version);
+ChildObject scheduler(const Site& site, const PartVersion& version);
 
 }  // namespace endstate::cluster

@@ -26,9 +26,9 @@ struct PartVersion {
   std::string trust;  // hash of the CA bundles that its programs read only when they start
 };
 
-std::vector<Child> services(const Site& site);                            // need no address
-std::vector<Child> guards(const Site& site);                              // PodDisruptionBudgets, NetworkPolicies
-Child workload(const Site& site, Part part, const PartVersion& version);  // needs the addresses
+std::vector<ChildObject> services(const Site& site);                                        // need no address
+std::vector<ChildObject> guards(const Site& site);                                          // PodDisruptionBudgets, NetworkPolicies
+ChildObject workload(const Site& site, ControlPlanePart part, const PartVersion& version);  // needs the addresses
 
 // Labels that every child carries; `component` is "etcd", "apiserver", ...
 reconcile::Labels child_labels(const Site& site, std::string_view component);

@@ -28,16 +28,16 @@ Site site(std::int64_t replicas = 3) {
   return s;
 }
 PartVersion version() { return {.package = "v1.34.4-r1", .component = {.image = "k/x:1", .args = {}, .resources = {}}, .trust = "t1"}; }
-json spec(const Child& c) { return json::parse(c.spec.raw.view()); }
-std::vector<std::string> flags(const Child& c) { return spec(c)["template"]["spec"]["containers"][0]["args"]; }
+json spec(const ChildObject& c) { return json::parse(c.spec.raw.view()); }
+std::vector<std::string> flags(const ChildObject& c) { return spec(c)["template"]["spec"]["containers"][0]["args"]; }
 bool has(const std::vector<std::string>& list, const std::string& text) { return std::find(list.begin(), list.end(), text) != list.end(); }
-std::string flag(const Child& c, const std::string& name) {
+std::string flag(const ChildObject& c, const std::string& name) {
   for (const auto& f : flags(c))
     if (f.starts_with(name + "=")) return f.substr(name.size() + 1);
   return {};
 }
 // Which Secret's key a container finds under a path.
-std::map<std::string, std::string> files(const Child& c) {
+std::map<std::string, std::string> files(const ChildObject& c) {
   std::map<std::string, std::string> out;
   const auto object = spec(c);
   for (const auto& volume : object["template"]["spec"]["volumes"])
@@ -47,7 +47,7 @@ std::map<std::string, std::string> files(const Child& c) {
           out[item["path"]] = source["secret"]["name"].get<std::string>() + "/" + item["key"].get<std::string>();
   return out;
 }
-std::vector<Child> everything(const Site& s) {
+std::vector<ChildObject> everything(const Site& s) {
   auto all = services(s);
   for (auto& c : guards(s)) all.push_back(std::move(c));
   for (const auto part : all_parts) all.push_back(workload(s, part, version()));
@@ -98,11 +98,11 @@ TEST_CASE("workloads have the specs that earlier versions of endstate wrote, to 
   auto v = version();
   v.component.args = {"--v=2"};
   v.component.resources.requests = {{"cpu", "1"}, {"memory", "1Gi"}};
-  const auto hash = [&](Part part) { return reconcile::hash_of(workload(s, part, v).spec.raw); };
-  CHECK(hash(Part::etcd) == known_etcd);
-  CHECK(hash(Part::api_server) == known_api_server);
-  CHECK(hash(Part::controller_manager) == known_controller_manager);
-  CHECK(hash(Part::scheduler) == known_scheduler);
+  const auto hash = [&](ControlPlanePart part) { return reconcile::hash_of(workload(s, part, v).spec.raw); };
+  CHECK(hash(ControlPlanePart::etcd) == known_etcd);
+  CHECK(hash(ControlPlanePart::api_server) == known_api_server);
+  CHECK(hash(ControlPlanePart::controller_manager) == known_controller_manager);
+  CHECK(hash(ControlPlanePart::scheduler) == known_scheduler);
 }
 
 TEST_CASE("pods run without privileges, and each with the keys that it needs alone", "[hosted]") {
@@ -119,14 +119,14 @@ TEST_CASE("pods run without privileges, and each with the keys that it needs alo
     CHECK(box["securityContext"]["capabilities"]["drop"] == json{"ALL"});
     for (const auto* probe : {"startupProbe", "livenessProbe", "readinessProbe"}) CHECK(box[probe]["httpGet"].contains("port"));
     CHECK(box["resources"]["requests"].contains("memory"));
-    const auto* apart =
-        part == Part::etcd ? "requiredDuringSchedulingIgnoredDuringExecution" : "preferredDuringSchedulingIgnoredDuringExecution";
+    const auto* apart = part == ControlPlanePart::etcd ? "requiredDuringSchedulingIgnoredDuringExecution"
+                                                       : "preferredDuringSchedulingIgnoredDuringExecution";
     CHECK(pod["affinity"]["podAntiAffinity"][apart].size() == 1);
     CHECK(pod["topologySpreadConstraints"][0]["whenUnsatisfiable"] == "ScheduleAnyway");
     // A CA's key is where CSRs are signed, and nowhere else.
     for (const auto& [path, source] : files(c)) {
       const bool ca_key = source == "hz-a-ca/tls.key" || source == "hz-a-etcd/tls.key" || source == "hz-a-proxy/tls.key";
-      CHECK(ca_key == (part == Part::controller_manager && path == "signer.key"));
+      CHECK(ca_key == (part == ControlPlanePart::controller_manager && path == "signer.key"));
     }
     // Every file that a flag names is mounted.
     const auto mounted = files(c);
@@ -137,7 +137,7 @@ TEST_CASE("pods run without privileges, and each with the keys that it needs alo
 
 TEST_CASE("etcd: stable names, an address each, Parallel, a quota below the volume's size", "[hosted]") {
   const auto s = site();
-  const auto c = workload(s, Part::etcd, version());
+  const auto c = workload(s, ControlPlanePart::etcd, version());
   CHECK(flag(c, "--initial-cluster") == "$(INITIAL_CLUSTER)");  // from its pod's annotation: without it, an empty volume is refused
   const auto environment = spec(c)["template"]["spec"]["containers"][0]["env"];
   CHECK(environment[1]["name"] == "INITIAL_CLUSTER");
@@ -153,20 +153,20 @@ TEST_CASE("etcd: stable names, an address each, Parallel, a quota below the volu
   for (const auto& row : {Row{"10Gi", "8589934592"}, Row{"5Gi", "4294967296"}, Row{"500Mi", "419430400"}, Row{"1Ti", "8589934592"}}) {
     auto t = s;
     t.storage_size = row.size;
-    CHECK(flag(workload(t, Part::etcd, version()), "--quota-backend-bytes") == row.quota);
+    CHECK(flag(workload(t, ControlPlanePart::etcd, version()), "--quota-backend-bytes") == row.quota);
   }
 }
 
 TEST_CASE("the API server finds every member, and advertises an address only if it has one", "[hosted]") {
   auto s = site();
-  auto c = workload(s, Part::api_server, version());
+  auto c = workload(s, ControlPlanePart::api_server, version());
   CHECK(flag(c, "--etcd-servers") ==
         "https://hz-a-etcd-0.hz-a-etcd.prod.svc:2379,https://hz-a-etcd-1.hz-a-etcd.prod.svc:2379,https://"
         "hz-a-etcd-2.hz-a-etcd.prod.svc:2379");
   CHECK(flag(c, "--advertise-address") == "10.96.7.1");
   CHECK(flag(c, "--service-cluster-ip-range") == "10.112.0.0/16");
   s.endpoint = "api.example.com";
-  c = workload(s, Part::api_server, version());
+  c = workload(s, ControlPlanePart::api_server, version());
   CHECK(flag(c, "--advertise-address").empty());
   CHECK(has(flags(c), "--endpoint-reconciler-type=none"));
 }
@@ -180,7 +180,7 @@ TEST_CASE("a flag of the package wins over ours, whole", "[hosted]") {
 
 TEST_CASE("only what changed restarts", "[hosted]") {
   const auto templates = [](const Site& s, const PartVersion& v) {
-    std::map<Part, std::string> out;
+    std::map<ControlPlanePart, std::string> out;
     for (const auto part : all_parts) out[part] = spec(workload(s, part, v))["template"].dump();
     return out;
   };
@@ -242,7 +242,7 @@ TEST_CASE("a Hosted API server calls its etcd, kubelets, and what the operator's
   REQUIRE(callers.size() == 3);
   CHECK(callers[2]["from"][0]["namespaceSelector"]["matchLabels"]["name"] == "monitoring");
   CHECK(callers[2]["ports"] == json::parse(R"([{"port": 2382, "protocol": "TCP"}])"));
-  CHECK(flag(workload(s, Part::etcd, version()), "--listen-metrics-urls") == "http://0.0.0.0:2381,https://0.0.0.0:2382");
+  CHECK(flag(workload(s, ControlPlanePart::etcd, version()), "--listen-metrics-urls") == "http://0.0.0.0:2381,https://0.0.0.0:2382");
   const auto leaves = wanted_leaves(s, "f1");
   CHECK(std::any_of(leaves.begin(), leaves.end(),
                     [](const auto& w) { return w.spec.name == "etcd-metrics" && w.spec.ca == CaName::etcd && !w.spec.server; }));

@@ -25,7 +25,7 @@ namespace endstate::cluster {
 using reconcile::Ref;
 
 // A write of the last pass that the API server refused.
-struct RefusedWrite {
+struct RefusedChildWrite {
   const reconcile::Resource* resource = nullptr;
   std::string name, message;
 };
@@ -34,7 +34,7 @@ struct RefusedWrite {
 struct HostedFacts {
   bool synced = false;  // every cache of these kinds has synced: what isn't here doesn't exist
   std::map<std::string, Ref<v1alpha1::ClusterPackageVersion>, std::less<>> packages;
-  std::vector<Child> children;                                         // all but workloads and Secrets
+  std::vector<ChildObject> children;                                   // all but workloads and Secrets
   std::map<std::string, reconcile::Workload, std::less<>> workloads;   // by name
   std::map<std::string, Ref<reconcile::Secret>, std::less<>> secrets;  // by name without the cluster's
   std::array<CaState, std::size(all_cas)> cas;
@@ -45,7 +45,7 @@ struct HostedFacts {
   std::map<std::string, std::string, std::less<>> logs;  // of Jobs' steps (job_facts.hpp), by the id of their query
   HostedNetwork network;                                 // the operator's flags
   std::string endpoint_holder;                           // site.hpp
-  std::vector<RefusedWrite> refused_writes;
+  std::vector<RefusedChildWrite> refused_writes;
   std::set<std::string, std::less<>> applied;              // marks of applies that succeeded (child_fit.hpp)
   std::map<std::string, std::string, std::less<>> events;  // lists of Events, by the id of their query
   bool nodes_known = false;                                // of the business cluster, looked at only while another version is wanted

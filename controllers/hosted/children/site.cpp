@@ -9,12 +9,12 @@ namespace endstate::cluster {
 
 namespace api = v1alpha1;
 
-const api::Component& component(const api::Components& all, Part part) {
+const api::Component& component(const api::Components& all, ControlPlanePart part) {
   switch (part) {
-    case Part::etcd: return all.etcd;
-    case Part::api_server: return all.kube_api_server;
-    case Part::controller_manager: return all.kube_controller_manager;
-    case Part::scheduler: break;
+    case ControlPlanePart::etcd: return all.etcd;
+    case ControlPlanePart::api_server: return all.kube_api_server;
+    case ControlPlanePart::controller_manager: return all.kube_controller_manager;
+    case ControlPlanePart::scheduler: break;
   }
   return all.kube_scheduler;
 }

@@ -16,19 +16,20 @@
 
 namespace endstate::cluster {
 
-enum class Part : std::uint8_t { etcd, api_server, controller_manager, scheduler };
-inline constexpr Part all_parts[] = {Part::etcd, Part::api_server, Part::controller_manager, Part::scheduler};
+enum class ControlPlanePart : std::uint8_t { etcd, api_server, controller_manager, scheduler };
+inline constexpr ControlPlanePart all_parts[] = {ControlPlanePart::etcd, ControlPlanePart::api_server, ControlPlanePart::controller_manager,
+                                                 ControlPlanePart::scheduler};
 // The suffix of the children's names: "<cluster>-apiserver".
-constexpr std::string_view suffix(Part part) {
+constexpr std::string_view suffix(ControlPlanePart part) {
   constexpr std::string_view names[] = {"etcd", "apiserver", "controller-manager", "scheduler"};
   return names[static_cast<std::size_t>(part)];
 }
 // The name in a ClusterPackageVersion and in status.
-constexpr std::string_view component_name(Part part) {
+constexpr std::string_view component_name(ControlPlanePart part) {
   constexpr std::string_view names[] = {"etcd", "kubeAPIServer", "kubeControllerManager", "kubeScheduler"};
   return names[static_cast<std::size_t>(part)];
 }
-const v1alpha1::Component& component(const v1alpha1::Components& all, Part part);
+const v1alpha1::Component& component(const v1alpha1::Components& all, ControlPlanePart part);
 
 // A StatefulSet's pods carry "<its name>-<hash>" in a label of 63 characters, a Deployment is "<cluster>-controller-manager".
 inline constexpr std::size_t max_hosted_name = 40;

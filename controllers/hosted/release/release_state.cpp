@@ -89,7 +89,8 @@ bool ReleaseState::is_older(std::string_view a, std::string_view b) const {
 }
 
 std::vector<std::size_t> ReleaseState::order(const Packages& now, const std::string& to) const {
-  constexpr auto manager = static_cast<std::size_t>(Part::controller_manager), scheduler = static_cast<std::size_t>(Part::scheduler);
+  constexpr auto manager = static_cast<std::size_t>(ControlPlanePart::controller_manager),
+                 scheduler = static_cast<std::size_t>(ControlPlanePart::scheduler);
   std::vector<std::size_t> out;
   const auto add = [&](std::initializer_list<std::size_t> some, bool newer) {
     for (const auto i : some)

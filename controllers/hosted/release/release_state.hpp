@@ -23,7 +23,8 @@ bool is_done(const v1alpha1::UpgradeStep& step);
 class ReleaseState {
  public:
   static constexpr std::size_t parts = std::size(all_parts);
-  static constexpr auto etcd = static_cast<std::size_t>(Part::etcd), api_server = static_cast<std::size_t>(Part::api_server);
+  static constexpr auto etcd = static_cast<std::size_t>(ControlPlanePart::etcd),
+                        api_server = static_cast<std::size_t>(ControlPlanePart::api_server);
   using Packages = std::array<std::string, parts>;  // a package version for each part
 
   explicit ReleaseState(const ReleaseInput& in) : in_(in) {}

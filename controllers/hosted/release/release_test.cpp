@@ -23,7 +23,7 @@ namespace {
 // Simulates the meta cluster: a part needs some time for a new version, and some versions never become healthy.
 struct World {
   ReleaseInput in;
-  std::set<std::pair<std::string, Part>> broken;
+  std::set<std::pair<std::string, ControlPlanePart>> broken;
   std::vector<std::string> history;
   ReleaseDecision last;
   bool guard_refuses = false;  // refuses everything except rollbacks
@@ -101,7 +101,7 @@ TEST_CASE("a new control plane gets the wanted version in all parts at once, and
   CHECK(done.end->result == ReleaseResult::complete);
   // The reference may be changed during the creation.
   World other;
-  other.broken.insert({"v1.33.1", Part::etcd});
+  other.broken.insert({"v1.33.1", ControlPlanePart::etcd});
   other.settle(3);
   other.in.wanted = "v1.34.4";
   other.settle(3);
@@ -130,7 +130,7 @@ TEST_CASE("a release: one part after the other, each when the one before is done
 TEST_CASE("a part that isn't healthy delays the next one until its deadline", "[hosted][release]") {
   auto w = running("v1.33.1");
   w.in.wanted = "v1.34.4";
-  w.broken.insert({"v1.34.4", Part::api_server});
+  w.broken.insert({"v1.34.4", ControlPlanePart::api_server});
   w.pass(), w.tick(), w.pass(), w.tick();
   const auto started = w.in.now;
   while (w.in.now - started < 250s) {
@@ -141,7 +141,8 @@ TEST_CASE("a part that isn't healthy delays the next one until its deadline", "[
 }
 
 TEST_CASE("a broken version is rejected and rolled back automatically until the reference is changed", "[hosted][release]") {
-  const auto part = GENERATE(Part::etcd, Part::api_server, Part::controller_manager, Part::scheduler);
+  const auto part =
+      GENERATE(ControlPlanePart::etcd, ControlPlanePart::api_server, ControlPlanePart::controller_manager, ControlPlanePart::scheduler);
   const bool says_so = GENERATE(true, false);
   auto w = running("v1.33.1");
   w.add("v1.34.4", "v1.34.4", "r/etcd:3.6.4", {"--emulated-version=1.33"});  // it can be rolled back whichever part fails
@@ -172,7 +173,7 @@ TEST_CASE("a broken version is rejected and rolled back automatically until the 
 TEST_CASE("a rejection is stored before anything is rolled back", "[hosted][release]") {
   auto w = running("v1.33.1");
   w.in.wanted = "v1.34.4";
-  w.broken.insert({"v1.34.4", Part::etcd});
+  w.broken.insert({"v1.34.4", ControlPlanePart::etcd});
   w.pass();
   w.tick();
   w.pass();  // starts the step's deadline
@@ -189,7 +190,7 @@ TEST_CASE("with onFailure Pause, a failed release stops where it is until the re
   auto w = running("v1.33.1");
   w.in.pause_on_failure = true;
   w.in.wanted = "v1.34.4";
-  w.broken.insert({"v1.34.4", Part::api_server});
+  w.broken.insert({"v1.34.4", ControlPlanePart::api_server});
   w.settle(100);
   CHECK(w.packages() == "v1.34.4 v1.34.4 v1.33.1 v1.33.1 ");
   CHECK(w.last.problem->reason == reason::release_failed);
@@ -247,7 +248,7 @@ TEST_CASE("minor versions are upgraded one at a time, through the newest patch r
 TEST_CASE("a release through several versions that fails returns to the last completed version", "[hosted][release]") {
   auto w = running("v1.32.1");
   w.in.wanted = "v1.34.4";
-  w.broken.insert({"v1.34.4", Part::api_server});
+  w.broken.insert({"v1.34.4", ControlPlanePart::api_server});
   w.settle();
   CHECK(w.all("v1.33.10"));
   CHECK(w.in.rejected == "v1.34.4");
@@ -359,14 +360,14 @@ TEST_CASE("etcd isn't downgraded once all its members were upgraded by a minor v
   w.settle(5);
   w.in.wanted = "v1.34.4";
   SECTION("all members were up when the API server failed") {
-    w.broken.insert({"v1.34.4", Part::api_server});
+    w.broken.insert({"v1.34.4", ControlPlanePart::api_server});
     w.settle();
     CHECK(w.packages() == "v1.34.4 old old old ");
     CHECK(w.last.phase == ReleasePhase::steady);
     CHECK(w.in.rejected == "v1.34.4");
   }
   SECTION("a member failed") {
-    w.broken.insert({"v1.34.4", Part::etcd});
+    w.broken.insert({"v1.34.4", ControlPlanePart::etcd});
     w.settle();
     CHECK(w.packages() == "old old old old ");
   }
@@ -394,7 +395,7 @@ TEST_CASE("the deadline of a step starts when it is applied, so a step that may 
     CHECK(w.in.rejected.empty());
   }
   SECTION("a part that was changed and doesn't become healthy is still rolled back") {
-    w.broken.insert({"v1.34.4", Part::api_server});
+    w.broken.insert({"v1.34.4", ControlPlanePart::api_server});
     w.pass(), w.tick(), w.pass(), w.tick();
     w.guard_refuses = true;  // rollbacks are never delayed
     const auto begun = w.in.now;
@@ -419,7 +420,7 @@ TEST_CASE("a pause extends a step's deadline, and a part's own failure counts on
   auto w = running("v1.33.1");
   w.in.patience = 200s;
   w.in.wanted = "v1.34.4";
-  w.broken.insert({"v1.34.4", Part::etcd});
+  w.broken.insert({"v1.34.4", ControlPlanePart::etcd});
   w.pass(), w.tick();
   w.in.parts[0].failure = "ProgressDeadlineExceeded";
   CHECK(w.pass().rejected.empty());
@@ -428,7 +429,7 @@ TEST_CASE("a pause extends a step's deadline, and a part's own failure counts on
 }
 
 TEST_CASE("after the API server's upgrade to a newer minor version there is no rollback; a user must decide", "[hosted][release]") {
-  const auto part = GENERATE(Part::controller_manager, Part::scheduler);
+  const auto part = GENERATE(ControlPlanePart::controller_manager, ControlPlanePart::scheduler);
   const auto i = static_cast<std::size_t>(part);
   auto w = running("v1.33.1");
   w.add("mended", "v1.34.5");
@@ -470,7 +471,7 @@ TEST_CASE("after the API server's upgrade to a newer minor version there is no r
     CHECK_FALSE(w.last.problem);
   }
   SECTION("the reference is changed to a version whose API server fails: it returns to the last healthy one, not further") {
-    w.broken.insert({"mended", Part::api_server});
+    w.broken.insert({"mended", ControlPlanePart::api_server});
     w.in.wanted = "mended";
     w.settle(100);
     CHECK(w.in.parts[1].package == "v1.34.4");
@@ -506,29 +507,29 @@ TEST_CASE("downgrades and rollbacks use the reverse order", "[hosted][release]")
     CHECK(w.in.current == "v1.33.1");
   }
   SECTION("a failure of the last part") {
-    w.broken.insert({"emulating", Part::scheduler});
+    w.broken.insert({"emulating", ControlPlanePart::scheduler});
     w.in.wanted = "emulating";
     CHECK(order() == std::vector<std::string>{n + o + o + o, n + n + o + o, n + n + n + o, n + n + n + n, n + n + n + o, n + n + o + o,
                                               n + o + o + o, o + o + o + o});
   }
   SECTION("a failure of the API server: it is rolled back first, because nothing after it was changed") {
-    w.broken.insert({"emulating", Part::api_server});
+    w.broken.insert({"emulating", ControlPlanePart::api_server});
     w.in.wanted = "emulating";
     CHECK(order() == std::vector<std::string>{n + o + o + o, n + n + o + o, n + o + o + o, o + o + o + o});
   }
   SECTION("a failed downgrade is rolled back, the API server first") {
     w.in.wanted = "emulating";
     w.settle(20);
-    w.broken.insert({"v1.33.1", Part::api_server});
+    w.broken.insert({"v1.33.1", ControlPlanePart::api_server});
     w.in.wanted = "v1.33.1";
     CHECK(order() == std::vector<std::string>{n + n + n + o, n + n + o + o, n + o + o + o, n + n + o + o, n + n + n + o, n + n + n + n});
     CHECK(w.in.rejected == "v1.33.1");
   }
   SECTION("a part that doesn't become healthy in a rollback delays the next one only until its deadline") {
-    w.broken.insert({"emulating", Part::scheduler});
+    w.broken.insert({"emulating", ControlPlanePart::scheduler});
     w.in.wanted = "emulating";
     while (w.in.rejected.empty()) w.pass(), w.tick();
-    w.broken.insert({"v1.33.1", Part::scheduler});
+    w.broken.insert({"v1.33.1", ControlPlanePart::scheduler});
     w.settle(60);
     CHECK(w.packages() == o + o + o + o);
     CHECK(w.last.phase == ReleasePhase::rolling_back);
@@ -583,7 +584,7 @@ TEST_CASE("no release to a minor version that doesn't work with the cluster's ku
   }
   SECTION("the cluster can't be seen during a release: its steps can still fail") {
     w.in.wanted = "v1.34.4";
-    w.broken.insert({"v1.34.4", Part::api_server});
+    w.broken.insert({"v1.34.4", ControlPlanePart::api_server});
     w.pass(), w.tick(), w.pass();
     w.in.kubelets.known = false;
     w.settle(60);
@@ -664,7 +665,7 @@ TEST_CASE("etcd isn't downgraded while a member restarts, nor by a later release
   w.in.wanted = "old";
   w.settle(5);
   w.in.wanted = "v1.34.4";
-  w.broken.insert({"v1.34.4", Part::api_server});
+  w.broken.insert({"v1.34.4", ControlPlanePart::api_server});
   w.settle();
   REQUIRE(w.packages() == "v1.34.4 old old old ");
   w.in.parts[0].settled = false;
@@ -698,7 +699,8 @@ struct Rules {
   void look(const World& w) {
     const auto version = [&](std::size_t i) { return w.in.versions.at(w.in.parts[i].package); };
     for (const auto& s : w.in.steps)
-      if (s.component == component_name(Part::api_server) && s.state == api::PlanStepState::done && w.in.parts[1].package == s.to)
+      if (s.component == component_name(ControlPlanePart::api_server) && s.state == api::PlanStepState::done &&
+          w.in.parts[1].package == s.to)
         floor = std::max(floor, *behaves_as(version(1)));
     REQUIRE(*version(1).kubernetes >= floor);
     for (const std::size_t i : {2, 3}) {

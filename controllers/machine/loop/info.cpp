@@ -46,7 +46,7 @@ std::optional<WallTime> heartbeat(const reconcile::Snapshot& s) {
 
 }  // namespace
 
-void MachineLoop::read_info(const reconcile::Snapshot& s, Input& in) const {
+void MachineLoop::read_info(const reconcile::Snapshot& s, MachineInput& in) const {
   if (!in.cluster || in.connection.empty() || !in.sight.seen || !s.connection) return;
   const auto state = s.connection(in.connection);
   auto& info = infos_[in.connection];

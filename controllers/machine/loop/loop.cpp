@@ -63,7 +63,7 @@ Result<std::vector<Condition>> parse_conditions(std::string_view text) {
   return out;
 }
 
-void read_config_maps(const Snapshot& s, Input& in) {
+void read_config_maps(const Snapshot& s, MachineInput& in) {
   auto maps = s.view.by_index<ConfigMap>("", conditions_by_machine, in.machine->metadata.key().str());
   for (std::size_t i = 0; i < std::min(maps.size(), max_config_maps); ++i) {
     const ConfigMap& map = *maps[i];
@@ -77,7 +77,7 @@ void read_config_maps(const Snapshot& s, Input& in) {
     in.external.push_back({maps[max_config_maps]->metadata.name, fail(Code::invalid, "more than 16 condition ConfigMaps for one machine")});
 }
 
-void read_sight(const Snapshot& s, Input& in) {
+void read_sight(const Snapshot& s, MachineInput& in) {
   if (!in.cluster) return;
   in.connection = connection_of(*in.cluster);
   in.sight = cluster_sight(s, in.connection);
@@ -88,7 +88,7 @@ void read_sight(const Snapshot& s, Input& in) {
                      (in.sight.why.empty() ? "" : ": " + in.sight.why);
 }
 
-void read_host(const Snapshot& s, Input& in) {
+void read_host(const Snapshot& s, MachineInput& in) {
   const auto& uid = in.machine->metadata.uid;
   const auto& name_space = in.machine->metadata.name_space;
   auto hosts = s.view.by_index<api::Host>("", hosts_by_consumer, path(name_space, uid));
@@ -116,7 +116,7 @@ void read_host(const Snapshot& s, Input& in) {
   if (auto found = s.view.by_index<api::Host>("", hosts_by_uid, path(name_space, former)); !found.empty()) in.former_host = found.front();
 }
 
-Text node_name(const Input& in) {
+Text node_name(const MachineInput& in) {
   if (in.host) return in.host->metadata.name;
   if (in.assignment) return in.assignment->spec.node_name;
   return in.machine->status.host_ref ? in.machine->status.host_ref->name : Text();
@@ -130,7 +130,7 @@ bool was_silent(const api::Machine& m) {
 
 // An agent can't be silent while its API server is away. After that, it has the full time again to renew its Lease. But one that was silent
 // before stays so until it has renewed it: a new leader would count it as alive for minutes, and its repair as a success.
-void read_lease(const Snapshot& s, const Lease& lease, Input& in) {
+void read_lease(const Snapshot& s, const Lease& lease, MachineInput& in) {
   const std::chrono::nanoseconds unchanged = s.now.mono - s.view.seen<Lease>(in.connection, api::system_namespace, lease.metadata.name);
   std::chrono::nanoseconds silence = unchanged - s.view.lag<Lease>(in.connection);
   in.agent_lasts = std::clamp<std::chrono::seconds>(lease.spec.lease_duration.value_or(agent_fresh), agent_fresh, agent_longest);
@@ -143,7 +143,7 @@ void read_lease(const Snapshot& s, const Lease& lease, Input& in) {
   in.agent_silence = std::max(silence, std::chrono::nanoseconds(0));
 }
 
-void read_node(const Snapshot& s, Input& in) {
+void read_node(const Snapshot& s, MachineInput& in) {
   if (!in.cluster) return;  // its connection isn't known, and "" would be the meta cluster
   if (const Text name = node_name(in); !name.empty()) in.node = s.view.get<Node>(in.connection, {}, name);
   if (in.node && in.node->metadata.annotations.has(api::annotation::owned)) {
@@ -159,7 +159,7 @@ void read_node(const Snapshot& s, Input& in) {
 }
 
 // Only pods of DaemonSets are read, because a drain doesn't evict them. A user who may create such pods can close nodes with them.
-void read_gate_pods(const Snapshot& s, Input& in) {
+void read_gate_pods(const Snapshot& s, MachineInput& in) {
   if (!in.node || !s.view.synced<GatePod>(in.connection) || s.view.lag<GatePod>(in.connection) > max_lag) return;
   for (const auto& pod : s.view.by_index<GatePod>(in.connection, gate_pods_by_node, in.node->metadata.name)) {
     const auto* owner = pod->metadata.controller();
@@ -186,7 +186,7 @@ std::optional<Result<AttachedTo>> read_node_volumes(const Snapshot& s) {
   return decode<AttachedTo>(*fact->second.body, pool);
 }
 
-void read_drain(const Snapshot& s, Input& in) {
+void read_drain(const Snapshot& s, MachineInput& in) {
   const auto& op = in.machine->status.operation;
   if (!op) return;
   in.pods = listed<DrainPod>(s, pods_query);
@@ -203,7 +203,7 @@ void read_drain(const Snapshot& s, Input& in) {
   }
 }
 
-void read_packages(const Snapshot& s, Input& in) {
+void read_packages(const Snapshot& s, MachineInput& in) {
   for (const auto& slot : in.machine->spec.packages)
     in.packages.push_back({slot.name, slot.version_ref.name, s.view.get<api::MachinePackageVersion>("", {}, slot.version_ref.name)});
 }
@@ -213,7 +213,7 @@ std::string group_of(const api::Machine& m) {
   return m.spec.cluster_name.str() + "/" + std::string(set);
 }
 
-bool left_behind(const Snapshot& s, const Input& in, const api::Host& host) {
+bool left_behind(const Snapshot& s, const MachineInput& in, const api::Host& host) {
   return s.view.get<api::HostAssignment>(in.connection, {}, host.metadata.uid) != nullptr;
 }
 
@@ -226,13 +226,13 @@ Key key_of(std::string_view text) {
 
 // Collects what machines of that name have left in the cluster, except the machine with `uid`. Returns false if something is left, but the
 // cluster can't be seen now.
-bool read_remains(const Snapshot& s, const Key& key, const api::Cluster& cluster, std::string_view uid, std::vector<Remains>& out) {
+bool read_remains(const Snapshot& s, const Key& key, const api::Cluster& cluster, std::string_view uid, std::vector<MachineRemains>& out) {
   const std::string connection = connection_of(cluster);
   const auto left = s.view.by_index<api::HostAssignment>(connection, assignments_by_name, key.str());
   for (const auto& a : left) {
     if (a->spec.machine_uid == uid || !(a->metadata.labels.get(api::label::cluster_name) == cluster.metadata.name.view())) continue;
     if (!s.view.sight(connection).seen) return false;
-    Remains r{.cluster = cluster.metadata.key(), .connection = connection, .assignment = a, .host = {}, .node = {}};
+    MachineRemains r{.cluster = cluster.metadata.key(), .connection = connection, .assignment = a, .host = {}, .node = {}};
     // Only Hosts of the same namespace are looked up: what a business cluster reports must not end the quarantine of another namespace's
     // Host.
     const auto hosts = s.view.by_index<api::Host>("", hosts_by_uid, path(key.name_space, a->metadata.name));
@@ -255,7 +255,7 @@ constexpr reconcile::Index hosts_by_consumer_name = reconcile::index<api::Host>(
 
 // Looks for a Host whose claim names this Machine, but with another uid. Then the Machine or the Host was created again, and only a person
 // can know what happened to the former one.
-void look_for_namesake(const Snapshot& s, Input& in) {
+void look_for_namesake(const Snapshot& s, MachineInput& in) {
   if (in.candidate) return;
   const auto named = s.view.by_index<api::Host>("", hosts_by_consumer_name, in.machine->metadata.key().str());
   if (named.empty()) return;
@@ -287,7 +287,7 @@ void look_at_hosts(const Snapshot& s, const Text& name_space, HostPool& pool) {
 }
 }  // namespace
 
-void MachineLoop::choose_host(const Snapshot& s, Input& in) const {
+void MachineLoop::choose_host(const Snapshot& s, MachineInput& in) const {
   const auto& name_space = in.machine->metadata.name_space;
   const auto& pinned = in.machine->spec.host_name;
   if (in.former_host && claimable(*in.former_host) && in.assignment) {
@@ -353,7 +353,7 @@ constexpr std::chrono::seconds kubelet_lasts{40};  // the Lease of a kubelet, un
 // A kubelet lives if its Lease has changed between two reads. Nothing else proves it: the Lease has the time of the host's clock, and that
 // may be wrong or have been changed. kube-controller-manager decides in the same way (pkg/controller/nodelifecycle). While the API server
 // is away, no Lease can be renewed.
-void MachineLoop::read_kubelet_lease(const Snapshot& s, Input& in) const {
+void MachineLoop::read_kubelet_lease(const Snapshot& s, MachineInput& in) const {
   const Key key = in.machine->metadata.key();
   if (!in.agent_silence || *in.agent_silence <= in.agent_lasts) {
     renewals_.erase(key);
@@ -374,7 +374,7 @@ void MachineLoop::read_kubelet_lease(const Snapshot& s, Input& in) const {
 }
 
 // Remembers when the API server refused something, so that it isn't tried again at once, however often the machine is looked at.
-void MachineLoop::read_refusals(const Snapshot& s, Input& in) const {
+void MachineLoop::read_refusals(const Snapshot& s, MachineInput& in) const {
   const Key key = in.machine->metadata.key();
   const bool fresh =
       std::any_of(s.memory.failures.begin(), s.memory.failures.end(), [](const auto& f) { return f.resource && is_refusal(f.error); });
@@ -422,7 +422,7 @@ bool is_source_unheard(const View& view, const repair::AlertBook& book, const Te
 }
 }  // namespace
 
-void MachineLoop::read_alerts(const Snapshot& s, Input& in) const {
+void MachineLoop::read_alerts(const Snapshot& s, MachineInput& in) const {
   if (!alerts_) return;
   const auto& m = *in.machine;
   const auto name_space = m.metadata.name_space.str();
@@ -443,7 +443,7 @@ void MachineLoop::read_alerts(const Snapshot& s, Input& in) const {
 }
 
 std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) const {
-  Input in;
+  MachineInput in;
   in.now = s.now;
   in.machine = s.view.get<api::Machine>("", key.name_space, key.name);
   if (!in.machine) {
@@ -491,7 +491,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
 // For a machine that is gone: it may have left something in any cluster of its namespace.
 std::function<Plan()> MachineLoop::observe_remains(const Snapshot& s, const Key& key) const {
   if (!s.view.synced<api::Machine>("") || !s.view.synced<api::Host>("")) return nullptr;
-  std::vector<Remains> remains;
+  std::vector<MachineRemains> remains;
   bool blind = false;
   for (const auto& cluster : s.view.list<api::Cluster>("", key.name_space)) blind = !read_remains(s, key, *cluster, {}, remains) || blind;
   if (remains.empty() && !blind) return nullptr;

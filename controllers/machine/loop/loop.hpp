@@ -56,12 +56,12 @@ class MachineLoop final : public reconcile::Loop {
   };
   mutable std::map<reconcile::Key, Renewal> renewals_;  // only of machines whose agent is silent
 
-  void read_kubelet_lease(const reconcile::Snapshot& snapshot, Input& in) const;
-  void read_refusals(const reconcile::Snapshot& snapshot, Input& in) const;
-  void read_info(const reconcile::Snapshot& snapshot, Input& in) const;
-  void read_alerts(const reconcile::Snapshot& snapshot, Input& in) const;
-  static void read_evidence(const reconcile::Snapshot& snapshot, Input& in);
-  void choose_host(const reconcile::Snapshot& snapshot, Input& in) const;
+  void read_kubelet_lease(const reconcile::Snapshot& snapshot, MachineInput& in) const;
+  void read_refusals(const reconcile::Snapshot& snapshot, MachineInput& in) const;
+  void read_info(const reconcile::Snapshot& snapshot, MachineInput& in) const;
+  void read_alerts(const reconcile::Snapshot& snapshot, MachineInput& in) const;
+  static void read_evidence(const reconcile::Snapshot& snapshot, MachineInput& in);
+  void choose_host(const reconcile::Snapshot& snapshot, MachineInput& in) const;
   ClusterHealth health_of(const reconcile::Snapshot& snapshot, const api::Machine& machine) const;
   std::function<reconcile::Plan()> observe_remains(const reconcile::Snapshot& snapshot, const reconcile::Key& key) const;
 };

@@ -135,8 +135,8 @@ class RepairWorld {
   reconcile::Plan last;
 
  private:
-  Input input() const {
-    Input in = known_;
+  MachineInput input() const {
+    MachineInput in = known_;
     in.now = {reconcile::MonoTime(now.time_since_epoch()), now};
     in.machine = std::make_shared<api::Machine>(machine);
     in.host = std::make_shared<api::Host>(host);
@@ -245,7 +245,7 @@ class RepairWorld {
     boots += alive;
   }
 
-  const Input known_ = in_service();
+  const MachineInput known_ = in_service();
   std::optional<reconcile::Refused> refused_;
   reconcile::MonoTime refused_at_{};
 };

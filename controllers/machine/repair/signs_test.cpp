@@ -87,7 +87,7 @@ struct Patient {
   }
   const Signs& signs() const { return in.machine->status.signs; }
 
-  Input in;
+  MachineInput in;
   decltype(reconcile::Plan::again) again;
 };
 

@@ -48,7 +48,7 @@ std::string counts(const api::CheckStatus& c) {
 
 class StepAnalysis {
  public:
-  StepAnalysis(const Snapshot& s, const api::RolloutStep& step, const Text& revision, bool edited, api::AnalysisStatus& status)
+  StepAnalysis(const MachineSetSnapshot& s, const api::RolloutStep& step, const Text& revision, bool edited, api::AnalysisStatus& status)
       : s_(s), step_(step), revision_(revision), edited_(edited), st_(status) {}
 
   AnalysisPlan run() {
@@ -185,7 +185,7 @@ class StepAnalysis {
     conclude(Result::running, api::reason::analyzing, open);
   }
 
-  const Snapshot& s_;
+  const MachineSetSnapshot& s_;
   const api::RolloutStep& step_;
   const Text& revision_;
   const bool edited_;
@@ -204,7 +204,7 @@ bool has_analysis(const api::RolloutStep& step) {
 
 bool has_begun(const std::optional<api::AnalysisStatus>& status) { return status && status->start_time != WallTime{}; }
 
-AnalysisPlan advance_analysis(const Snapshot& s, const api::RolloutStep& step, const Text& revision, bool edited,
+AnalysisPlan advance_analysis(const MachineSetSnapshot& s, const api::RolloutStep& step, const Text& revision, bool edited,
                               api::AnalysisStatus& status) {
   return StepAnalysis(s, step, revision, edited, status).run();
 }

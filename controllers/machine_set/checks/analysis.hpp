@@ -34,7 +34,7 @@ bool has_analysis(const api::RolloutStep& step);                   // checks or 
 bool has_begun(const std::optional<api::AnalysisStatus>& status);  // the checks and probes, not only the health
 
 // Goes on with the analysis in one pass. `edited` says that the steps have changed since the status was written.
-AnalysisPlan advance_analysis(const Snapshot& s, const api::RolloutStep& step, const Text& revision, bool edited,
+AnalysisPlan advance_analysis(const MachineSetSnapshot& s, const api::RolloutStep& step, const Text& revision, bool edited,
                               api::AnalysisStatus& status);
 
 // Starts Inconclusive checks again, because a user asked for it. Returns false if there were none.

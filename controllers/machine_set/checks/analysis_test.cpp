@@ -10,7 +10,7 @@
 using namespace endstate::machine_set;
 using namespace endstate::machine_set::testing;
 using api::CheckResult, api::ConditionStatus, api::RolloutPhase;
-using endstate::metrics::Answer;
+using endstate::metrics::MetricAnswer;
 using reconcile::Verb;
 
 namespace {
@@ -52,7 +52,7 @@ struct World : Scene {
     take(pass());
   }
   // Carries out the plan's edits; the machines are available at once.
-  void take(const Planned& p) {
+  void take(const MachineSetPlan& p) {
     for (const auto* a : actions_of(p, Verb::merge_patch, "Machine"))
       for (auto& m : machines)
         if (m.metadata.name == a->name) {
@@ -74,8 +74,8 @@ struct World : Scene {
     throw std::logic_error("no canary");
   }
   // Makes passes and answers queries for `length`, as the runtime does. An empty `number` means that no answer comes.
-  Planned go(seconds length, const std::string& number) {
-    Planned last;
+  MachineSetPlan go(seconds length, const std::string& number) {
+    MachineSetPlan last;
     for (const auto end = now + length; now < end; now += seconds(1)) {
       last = pass();
       take(last);
@@ -83,8 +83,8 @@ struct World : Scene {
       for (const auto& q : last.plan.queries) {
         if (!q.http) continue;
         ++asked;
-        Answer a{.kind = Answer::Kind::error, .message = "connection refused", .time = now + seconds(1)};
-        if (!number.empty()) a = {.kind = Answer::Kind::number, .value = std::stod(number), .text = number, .time = now + seconds(1)};
+        MetricAnswer a{.kind = MetricAnswer::Kind::error, .message = "connection refused", .time = now + seconds(1)};
+        if (!number.empty()) a = {.kind = MetricAnswer::Kind::number, .value = std::stod(number), .text = number, .time = now + seconds(1)};
         answers[q.id] = a;
       }
     }
@@ -101,14 +101,14 @@ api::Analysis with(std::vector<api::MetricCheck> checks, std::vector<api::JobPro
   a.probes = std::move(probes);
   return a;
 }
-bool is(const Planned& p, std::string_view type, bool status, std::string_view reason) {
+bool is(const MachineSetPlan& p, std::string_view type, bool status, std::string_view reason) {
   const auto* c = condition(p, type);
   REQUIRE(c);
   INFO(type << ": " << c->reason.view() << ": " << c->message.view());
   CHECK(c->reason == reason);
   return c->status == (status ? ConditionStatus::true_ : ConditionStatus::false_);
 }
-const reconcile::Action* job_action(const Planned& p, Verb verb) {
+const reconcile::Action* job_action(const MachineSetPlan& p, Verb verb) {
   const auto all = actions_of(p, verb, "Job");
   return all.empty() ? nullptr : all.front();
 }

@@ -57,7 +57,7 @@ std::string change_text(const Revision* from, const Revision& to) {
 }
 
 std::int64_t permits_seen(const Facts& facts, const Text& revision, WallTime since) {
-  const auto granted = [&](const Fact& f) {
+  const auto granted = [&](const MachineFact& f) {
     const auto& st = f.machine->status;
     if (st.operation && st.operation->revision == revision && !st.operation->id.empty()) return true;
     const auto& last = st.last_operation;

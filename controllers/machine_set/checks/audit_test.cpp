@@ -24,7 +24,7 @@ void grant(api::Machine& m, std::string_view version, WallTime when) {
   m.status.last_operation = api::LastOperation{
       .id = "g", .type = api::OperationType::update, .revision = revision_for(version), .start_time = when, .end_time = when};
 }
-std::size_t apply_edits(Scene& scene, const Planned& p, std::string_view version) {
+std::size_t apply_edits(Scene& scene, const MachineSetPlan& p, std::string_view version) {
   const auto edits = actions_of(p, Verb::merge_patch, "Machine");
   for (const auto* a : edits)
     for (auto& m : scene.machines)
@@ -35,12 +35,12 @@ const api::ChangeRecord& last(const Scene& scene) {
   REQUIRE_FALSE(scene.set.status.history.empty());
   return scene.set.status.history.back();
 }
-std::string event_note(const Planned& p, std::string_view reason) {
+std::string event_note(const MachineSetPlan& p, std::string_view reason) {
   for (const auto& e : p.plan.events)
     if (e.reason == reason) return e.note.str();
   return {};
 }
-bool asks_who(const Planned& p) {
+bool asks_who(const MachineSetPlan& p) {
   return std::any_of(p.plan.queries.begin(), p.plan.queries.end(), [](const auto& q) { return q.id == editor_question; });
 }
 std::string long_text(std::size_t bytes) { return std::string(bytes, 'm'); }

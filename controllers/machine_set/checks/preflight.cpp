@@ -80,7 +80,7 @@ Found failed(std::string why, std::string_view kind, const Text& name) {
 
 class Checker {
  public:
-  Checker(const Snapshot& s, const Revision* from, const Revision& to) : s_(s), in_(*s.preflight), to_(to) {
+  Checker(const MachineSetSnapshot& s, const Revision* from, const Revision& to) : s_(s), in_(*s.preflight), to_(to) {
     for (const auto& p : in_.packages)
       if (names(to, p->metadata.name) && !(from && names(*from, p->metadata.name))) new_.push_back(p.get());
   }
@@ -220,14 +220,14 @@ class Checker {
     if (!in_.ledger) return {.message = "the Cluster has no account yet: the guard decides machine by machine"};
     const auto requests = permit_requests();
     if (requests.empty()) return {.message = "no machine is there to disturb"};
-    guard::Snapshot dry{.cluster = {s_.set->metadata.name_space, s_.set->spec.cluster_name},
-                        .budgets = in_.budgets,
-                        .machines = in_.cluster_machines,
-                        .ledger = in_.ledger->status,
-                        .zones = in_.zones,
-                        .own = true,  // whether the ledger can be trusted, the guard finds out when it is asked
-                        .break_glass = s_.cluster.break_glass,
-                        .now = s_.now};
+    guard::GuardSnapshot dry{.cluster = {s_.set->metadata.name_space, s_.set->spec.cluster_name},
+                             .budgets = in_.budgets,
+                             .machines = in_.cluster_machines,
+                             .ledger = in_.ledger->status,
+                             .zones = in_.zones,
+                             .own = true,  // whether the ledger can be trusted, the guard finds out when it is asked
+                             .break_glass = s_.cluster.break_glass,
+                             .now = s_.now};
     guard::set_unreadable_apart(dry);
     const auto decision = guard::decide(dry, requests);
     const reconcile::Refused* no = nullptr;
@@ -295,14 +295,14 @@ class Checker {
     return {.message = std::to_string(looked_at) + " hosts have " + std::to_string(need) + " bytes free" + unknown};
   }
 
-  const Snapshot& s_;
+  const MachineSetSnapshot& s_;
   const PreflightInput& in_;
   const Revision& to_;
   std::vector<const api::MachinePackageVersion*> new_;
 };
 
 // Reads the annotation that skips checks.
-void read_skips(const Snapshot& s, Preflight& out) {
+void read_skips(const MachineSetSnapshot& s, Preflight& out) {
   auto rest = s.set->metadata.annotations.get(api::annotation::skip_preflight);
   while (!rest.empty()) {
     const auto comma = rest.find(',');
@@ -346,7 +346,7 @@ Problem problem_of(const std::vector<std::pair<PreflightCheck, Found>>& found) {
 
 }  // namespace
 
-Preflight plan_preflight(const Snapshot& s, const Revision* from, const Revision& to) {
+Preflight plan_preflight(const MachineSetSnapshot& s, const Revision* from, const Revision& to) {
   Preflight out;
   read_skips(s, out);
   std::optional<Checker> checker;

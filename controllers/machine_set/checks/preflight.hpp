@@ -39,7 +39,7 @@ struct Preflight {
 };
 
 // `from` is the revision before; if it is null, all versions of `to` are new.
-Preflight plan_preflight(const Snapshot& s, const Revision* from, const Revision& to);
+Preflight plan_preflight(const MachineSetSnapshot& s, const Revision* from, const Revision& to);
 
 std::string preflight_check_names();  // "ArtifactsReachable, VersionSkew, ..."
 

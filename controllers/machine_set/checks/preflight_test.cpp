@@ -435,7 +435,7 @@ TEST_CASE("no machine is touched before the pre-flight is passed, and it heals b
   CHECK(has(condition(p, "Stalled")->message, "VersionSkew"));
   CHECK(p.status->rollout->blocked_by->kind == "MachinePackageVersion");
   CHECK(p.plan.again <= std::chrono::milliseconds(preflight_again));
-  const auto warned = [](const Planned& x) {
+  const auto warned = [](const MachineSetPlan& x) {
     return std::count_if(x.plan.events.begin(), x.plan.events.end(),
                          [](const auto& e) { return e.reason == api::reason::preflight_failed; });
   };

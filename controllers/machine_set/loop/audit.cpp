@@ -17,20 +17,20 @@ struct Owned {
   OwnedSpec spec;
 };
 consteval auto describe(const Owned*) { return object("What one manager wrote.", field<&Owned::spec>("f:spec", "Of spec.")); }
-struct Manager {
+struct ManagedFieldsEntry {
   Text manager, subresource;
   std::optional<WallTime> time;
   Owned fields;
 };
-consteval auto describe(const Manager*) {
-  return object("Who wrote what, and when last.", field<&Manager::manager>("manager", "Who."),
-                field<&Manager::subresource>("subresource", "By which subresource."), field<&Manager::time>("time", "When."),
-                field<&Manager::fields>("fieldsV1", "What."));
+consteval auto describe(const ManagedFieldsEntry*) {
+  return object("Who wrote what, and when last.", field<&ManagedFieldsEntry::manager>("manager", "Who."),
+                field<&ManagedFieldsEntry::subresource>("subresource", "By which subresource."),
+                field<&ManagedFieldsEntry::time>("time", "When."), field<&ManagedFieldsEntry::fields>("fieldsV1", "What."));
 }
 struct EditedMeta {
   Text uid;
   std::optional<std::int64_t> generation;
-  std::vector<Manager> managed_fields;
+  std::vector<ManagedFieldsEntry> managed_fields;
 };
 consteval auto describe(const EditedMeta*) {
   return object("Its metadata.", field<&EditedMeta::uid>("uid", "Its uid."),

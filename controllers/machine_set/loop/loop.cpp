@@ -29,7 +29,7 @@ using reconcile::ControllerRevision, reconcile::Enqueue, reconcile::Key, reconci
 
 // ---- observe ----
 
-void read_packages(const View& view, Snapshot& s) {
+void read_packages(const View& view, MachineSetSnapshot& s) {
   for (const auto& slot : s.set->spec.template_.spec.packages) {
     const auto& name = slot.version_ref.name;
     if (view.get<api::MachinePackageVersion>("", {}, name)) continue;
@@ -39,7 +39,7 @@ void read_packages(const View& view, Snapshot& s) {
 }
 
 // A name is free if no Machine of the namespace has it, whichever set the Machine belongs to.
-void choose_names(const View& view, Snapshot& s) {
+void choose_names(const View& view, MachineSetSnapshot& s) {
   const auto& meta = s.set->metadata;
   const auto replicas = api::replicas(s.set->spec);
   const auto most = replicas + std::max<std::int64_t>(0, api::scaled(api::max_surge(s.set->spec.rollout), replicas, true));
@@ -53,7 +53,7 @@ void choose_names(const View& view, Snapshot& s) {
   }
 }
 
-void read_orphans(const View& view, Snapshot& s) {
+void read_orphans(const View& view, MachineSetSnapshot& s) {
   const auto& set = *s.set;
   for (auto& m : view.by_index<api::Machine>("", machines_without_owner, path(set.metadata.name_space, set.spec.cluster_name)))
     if (may_be_adopted(set, *m)) s.orphans.push_back(std::move(m));
@@ -67,7 +67,7 @@ void read_orphans(const View& view, Snapshot& s) {
 }
 
 // This also reads whether the cluster is in sight, so the runtime plans the set again when that changes.
-void read_cluster(const reconcile::Snapshot& given, Snapshot& s) {
+void read_cluster(const reconcile::Snapshot& given, MachineSetSnapshot& s) {
   const auto cluster = given.view.get<api::Cluster>("", s.set->metadata.name_space, s.set->spec.cluster_name);
   if (!cluster) return;
   const auto connection = connection_of(*cluster);
@@ -84,7 +84,7 @@ bool asks(const api::MachineSet& set, std::string_view source) {
   return false;
 }
 
-void read_metric_sources(const View& view, Snapshot& s) {
+void read_metric_sources(const View& view, MachineSetSnapshot& s) {
   for (const auto& step : s.set->spec.rollout.steps) {
     if (!step.analysis) continue;
     for (const auto& check : step.analysis->checks) {
@@ -97,7 +97,7 @@ void read_metric_sources(const View& view, Snapshot& s) {
   }
 }
 
-void read_refused_jobs(const reconcile::Memory& memory, Snapshot& s) {
+void read_refused_jobs(const reconcile::Memory& memory, MachineSetSnapshot& s) {
   for (const auto& failure : memory.failures)
     if (failure.verb == reconcile::Verb::create && failure.resource == kind_of<reconcile::Job>.resource)
       s.refused_jobs.emplace(failure.key.name.str(), failure.error);
@@ -109,7 +109,7 @@ bool is_refusal(const reconcile::Error& e) {
   if (e.code == Code::forbidden || e.code == Code::invalid) return true;
   return (e.code == Code::unavailable || e.code == Code::maybe_done) && e.reason == "InternalError";  // "failed calling webhook ..."
 }
-void read_refusals(const reconcile::Memory& memory, Snapshot& s) {
+void read_refusals(const reconcile::Memory& memory, MachineSetSnapshot& s) {
   for (const auto& failure : memory.failures) {
     if (!failure.resource || !is_refusal(failure.error)) continue;
     if (failure.resource == kind_of<api::Machine>.resource)
@@ -129,7 +129,7 @@ std::string job_of_question(std::string_view id, std::string_view prefix) {
 }
 
 // Reads the answers to queries. This runs on the worker.
-void read_facts(const std::vector<std::pair<std::string, reconcile::Fact>>& facts, Snapshot& s) {
+void read_facts(const std::vector<std::pair<std::string, reconcile::Fact>>& facts, MachineSetSnapshot& s) {
   for (const auto& [id, fact] : facts) {
     if (id == editor_question && fact.body) s.editor = last_editor(*fact.body, *s.set);
     if (id.starts_with("adopt/") && fact.body && id == adoption_question(s.orphans)) {
@@ -156,7 +156,7 @@ void read_facts(const std::vector<std::pair<std::string, reconcile::Fact>>& fact
 }
 
 // Finds names of revisions that other objects have already. Our watch only shows objects with our label, so a failed creation tells us.
-void read_taken_names(const reconcile::Memory& memory, Snapshot& s) {
+void read_taken_names(const reconcile::Memory& memory, MachineSetSnapshot& s) {
   for (const auto& failure : memory.failures)
     if (failure.error.code == reconcile::Code::exists && failure.resource == kind_of<ControllerRevision>.resource)
       s.taken_revision_names.push_back(failure.key.name);
@@ -265,7 +265,7 @@ const reconcile::Kind& MachineSetLoop::kind() const { return kind_of<api::Machin
 
 std::function<reconcile::Plan()> MachineSetLoop::observe(const reconcile::Snapshot& given, const Key& key) const {
   const auto& view = given.view;
-  Snapshot s;
+  MachineSetSnapshot s;
   s.set = view.get<api::MachineSet>("", key.name_space, key.name);
   if (!s.set) return nullptr;
   s.now = std::chrono::floor<std::chrono::seconds>(given.now.wall);

@@ -24,7 +24,7 @@ void read_answers(const reconcile::Memory& memory, PreflightInput& in) {
   }
 }
 
-void read_budgets(const View& view, const Snapshot& s, PreflightInput& in) {
+void read_budgets(const View& view, const MachineSetSnapshot& s, PreflightInput& in) {
   const auto& name_space = s.set->metadata.name_space;
   const auto& name = s.set->spec.cluster_name;
   const auto cluster = view.get<api::Cluster>("", name_space, name);
@@ -37,7 +37,7 @@ void read_budgets(const View& view, const Snapshot& s, PreflightInput& in) {
   if (!in.budgets.empty() && in.ledger) in.cluster_machines = view.by_index<api::Machine>("", machines_by_cluster, path(name_space, name));
 }
 
-void read_hosts(const View& view, const Snapshot& s, PreflightInput& in) {
+void read_hosts(const View& view, const MachineSetSnapshot& s, PreflightInput& in) {
   const bool sized = std::any_of(in.packages.begin(), in.packages.end(), [](const auto& p) {
     const auto& artifacts = p->spec.install.artifacts;
     return std::any_of(artifacts.begin(), artifacts.end(), [](const api::Artifact& a) { return a.size.has_value(); });
@@ -52,7 +52,7 @@ void read_hosts(const View& view, const Snapshot& s, PreflightInput& in) {
 
 }  // namespace
 
-void read_preflight(const View& view, const reconcile::Memory& memory, Snapshot& s) {
+void read_preflight(const View& view, const reconcile::Memory& memory, MachineSetSnapshot& s) {
   if (!preflight_is_near(*s.set)) return;
   auto& in = s.preflight.emplace();
   in.known = view.synced<api::ChangeBudget>("") && view.synced<api::GuardLedger>("") && view.synced<api::Host>("");

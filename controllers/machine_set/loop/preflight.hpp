@@ -7,6 +7,6 @@
 namespace endstate::machine_set {
 
 // Fills s.preflight, but only while a pre-flight is near, because that takes O(machines). s.set and s.machines must be set.
-void read_preflight(const reconcile::View& view, const reconcile::Memory& memory, Snapshot& s);
+void read_preflight(const reconcile::View& view, const reconcile::Memory& memory, MachineSetSnapshot& s);
 
 }  // namespace endstate::machine_set

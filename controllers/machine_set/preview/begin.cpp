@@ -111,7 +111,7 @@ PreviewWorld begin_world(const PreviewInput& in) {
   return w;
 }
 
-void adopt(PreviewWorld& w, const Fact& fact) {
+void adopt(PreviewWorld& w, const MachineFact& fact) {
   auto& machine = w.machines.at(fact.machine->metadata.name);
   machine.unresponsive = fact.paused || (fact.has_host && !fact.reachable);
   const auto& m = *machine.object;

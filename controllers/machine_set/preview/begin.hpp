@@ -11,7 +11,7 @@ namespace endstate::machine_set {
 PreviewWorld begin_world(const PreviewInput& in);
 
 // Lets the machine go on with what is under way or waits already, because no plan will ask for it again. It must be one of the world's.
-void adopt(PreviewWorld& world, const Fact& fact);
+void adopt(PreviewWorld& world, const MachineFact& fact);
 
 // Returns how long an analysis takes when every answer is good: its checks run side by side, and so do its probes.
 std::chrono::seconds analysis_time(const api::Analysis& analysis);

@@ -53,16 +53,16 @@ reconcile::PermitRequest request_of(const PreviewWorld& w, const PreviewMachine&
           .lasts = api::machine_timeout(w.set.spec.rollout) + api::drain_timeout(m.spec.deletion) + seconds(600)};
 }
 
-guard::Snapshot guard_snapshot(const PreviewWorld& w) {
-  guard::Snapshot s{.cluster = {w.set.metadata.name_space, w.set.spec.cluster_name},
-                    .budgets = w.in.budgets,
-                    .machines = w.in.others,
-                    .ledger = w.ledger.value_or(api::GuardLedgerStatus{}),
-                    .checks = checks_of(w),
-                    .zones = w.in.zones,
-                    .own = w.own_ledger,
-                    .break_glass = w.in.cluster.break_glass,
-                    .now = w.now};
+guard::GuardSnapshot guard_snapshot(const PreviewWorld& w) {
+  guard::GuardSnapshot s{.cluster = {w.set.metadata.name_space, w.set.spec.cluster_name},
+                         .budgets = w.in.budgets,
+                         .machines = w.in.others,
+                         .ledger = w.ledger.value_or(api::GuardLedgerStatus{}),
+                         .checks = checks_of(w),
+                         .zones = w.in.zones,
+                         .own = w.own_ledger,
+                         .break_glass = w.in.cluster.break_glass,
+                         .now = w.now};
   guard::set_unreadable_apart(s);
   if (!w.own_ledger && !w.in.ledger_trusted) s.distrust = guard::Distrust{api::reason::ledger_missing, "it was missing"};
   for (const auto& [name, machine] : w.machines) s.machines.push_back(machine.object);
@@ -82,7 +82,7 @@ void refuse_machine(const PreviewWorld& w, PreviewMachine& machine, const reconc
 }
 
 // Returns how many of these machines began their work. `requests` has one of each, in the same order.
-std::size_t decide_some(PreviewWorld& w, const guard::Snapshot& s, const std::vector<PreviewMachine*>& machines,
+std::size_t decide_some(PreviewWorld& w, const guard::GuardSnapshot& s, const std::vector<PreviewMachine*>& machines,
                         const std::vector<reconcile::PermitRequest>& requests, std::vector<PreviewRefusal>& refusals) {
   auto decision = guard::decide(s, requests);
   w.ledger = std::move(decision.ledger);

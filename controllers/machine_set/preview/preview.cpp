@@ -116,7 +116,7 @@ class PreviewSimulation {
   }
 
   // Stores the status that the plan wants, does what it wants, and notes what happened. Returns whether something changed.
-  bool take(const Planned& planned) {
+  bool take(const MachineSetPlan& planned) {
     bool moved = !planned.plan.actions.empty();
     if (planned.status) {
       auto& status = world_.set.status;

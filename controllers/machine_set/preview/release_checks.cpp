@@ -113,7 +113,7 @@ bool PreviewChecks::is_held() const {
   return why != nullptr && why->reason == api::reason::preflight_failed;
 }
 
-std::optional<reconcile::Refused> PreviewChecks::refusal(const Snapshot& s) const {
+std::optional<reconcile::Refused> PreviewChecks::refusal(const MachineSetSnapshot& s) const {
   const auto& status = world_.set.status;
   const auto revisions = plan_revisions(s);
   const auto* to = revisions.find(status.update_revision);
@@ -150,7 +150,7 @@ void PreviewChecks::hold(const reconcile::Refused& why, WallTime at, std::int64_
 
 // Returns the first moment, to the second, at which no budget refuses. It is not after the next machine is done, because that may change
 // the answer, nor past the preview's end. A gap in the refusals that is shorter than the time between two looks may be missed.
-WallTime PreviewChecks::opens_at(Snapshot s, std::int64_t machines) {
+WallTime PreviewChecks::opens_at(MachineSetSnapshot s, std::int64_t machines) {
   constexpr auto second = seconds(1);
   auto end = std::max<WallTime>(world_.now + second, world_.in.now + bounds_.length + second);
   if (const auto due = world_.next_due()) end = std::clamp<WallTime>(*due, world_.now + second, end);

@@ -31,9 +31,9 @@ class PreviewChecks {
   void report(const api::PreflightStatus& check, const Preflight& all);
   void refuse(api::PreflightCheck check);
   bool is_held() const;
-  std::optional<reconcile::Refused> refusal(const Snapshot& s) const;
+  std::optional<reconcile::Refused> refusal(const MachineSetSnapshot& s) const;
   void hold(const reconcile::Refused& why, WallTime at, std::int64_t machines);
-  WallTime opens_at(Snapshot s, std::int64_t machines);
+  WallTime opens_at(MachineSetSnapshot s, std::int64_t machines);
 
   const PreviewBounds& bounds_;
   PreviewWorld& world_;

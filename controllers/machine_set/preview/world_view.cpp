@@ -13,7 +13,7 @@
 namespace endstate::machine_set {
 namespace {
 
-void find_unknown_packages(const PreviewWorld& w, Snapshot& s) {
+void find_unknown_packages(const PreviewWorld& w, MachineSetSnapshot& s) {
   if (!w.in.packages) return;
   for (const auto& slot : w.set.spec.template_.spec.packages) {
     const auto& name = slot.version_ref.name;
@@ -22,7 +22,7 @@ void find_unknown_packages(const PreviewWorld& w, Snapshot& s) {
   }
 }
 
-void find_free_names(const PreviewWorld& w, Snapshot& s) {
+void find_free_names(const PreviewWorld& w, MachineSetSnapshot& s) {
   const auto replicas = api::replicas(w.set.spec);
   const auto most = replicas + std::max<std::int64_t>(0, api::scaled(api::max_surge(w.set.spec.rollout), replicas, true));
   const auto missing = std::clamp<std::int64_t>(most - static_cast<std::int64_t>(w.machines.size()), 0, max_actions);
@@ -34,7 +34,7 @@ void find_free_names(const PreviewWorld& w, Snapshot& s) {
 }
 
 // The loop gathers the same (controllers/machine_set/loop/preflight.cpp), but nothing can ask artifacts' addresses here.
-void gather_preflight(const PreviewWorld& w, Snapshot& s) {
+void gather_preflight(const PreviewWorld& w, MachineSetSnapshot& s) {
   auto& out = s.preflight.emplace();
   if (w.in.packages)
     for (const auto& slot : w.set.spec.template_.spec.packages)
@@ -89,8 +89,8 @@ std::vector<api::LedgerChecks> checks_of(const PreviewWorld& w) {
   return out;
 }
 
-Snapshot snapshot_of(const PreviewWorld& w, bool with_preflight) {
-  Snapshot s;
+MachineSetSnapshot snapshot_of(const PreviewWorld& w, bool with_preflight) {
+  MachineSetSnapshot s;
   s.set = std::make_shared<api::MachineSet>(w.set);
   s.cluster = w.in.cluster;
   s.cluster.paused = false;

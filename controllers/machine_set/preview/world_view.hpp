@@ -13,6 +13,6 @@ namespace endstate::machine_set {
 std::vector<api::LedgerChecks> checks_of(const PreviewWorld& world);
 
 // What the pre-flight reads is in it while a pre-flight is near, or if `with_preflight` asks for it.
-Snapshot snapshot_of(const PreviewWorld& world, bool with_preflight = false);
+MachineSetSnapshot snapshot_of(const PreviewWorld& world, bool with_preflight = false);
 
 }  // namespace endstate::machine_set

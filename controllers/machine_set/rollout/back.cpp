@@ -151,7 +151,7 @@ void reject_update(RolloutState& r, std::string_view reason, const std::string& 
   go_back(r);
 }
 
-void reject_for_failures(RolloutState& r, const Tally& tally) {
+void reject_for_failures(RolloutState& r, const RevisionTally& tally) {
   const auto& machine = *tally.failed->machine;
   const auto& last = *machine.status.last_operation;
   std::string text = "machine " + machine.metadata.name.str() + " failed";

@@ -12,13 +12,13 @@ using reconcile::Verb;
 
 namespace {
 
-std::vector<std::string> edited(const Planned& p) {
+std::vector<std::string> edited(const MachineSetPlan& p) {
   std::vector<std::string> names;
   for (const auto* a : actions_of(p, Verb::merge_patch, "Machine")) names.push_back(a->name.str());
   return names;
 }
 // Carries out all edits of the plan; they succeed at once.
-void apply_edits(Scene& scene, const Planned& p, std::string_view version) {
+void apply_edits(Scene& scene, const MachineSetPlan& p, std::string_view version) {
   for (const auto& name : edited(p))
     for (auto& m : scene.machines)
       if (m.metadata.name == name) {

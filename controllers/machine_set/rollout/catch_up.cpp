@@ -4,7 +4,7 @@
 
 namespace endstate::machine_set {
 
-std::optional<reconcile::Plan> catch_up(const Snapshot& s, const reconcile::Plan& plan) {
+std::optional<reconcile::Plan> catch_up(const MachineSetSnapshot& s, const reconcile::Plan& plan) {
   const auto& kind = reconcile::kind_of<api::Machine>;
   const bool writes = std::any_of(plan.actions.begin(), plan.actions.end(), [&](const auto& a) { return a.kind == &kind; });
   // Without machines in the cache no machine can be disturbed. New machines get the names that the old leader gave them, so most of them

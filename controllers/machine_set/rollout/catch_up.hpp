@@ -16,6 +16,6 @@ namespace endstate::machine_set {
 using endstate::seen_version, endstate::caught_up;
 
 // Returns what must be done before `plan`; nullopt if `plan` may be carried out.
-std::optional<reconcile::Plan> catch_up(const Snapshot& s, const reconcile::Plan& plan);
+std::optional<reconcile::Plan> catch_up(const MachineSetSnapshot& s, const reconcile::Plan& plan);
 
 }  // namespace endstate::machine_set

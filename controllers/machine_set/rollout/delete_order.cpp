@@ -5,11 +5,11 @@
 
 namespace endstate::machine_set {
 
-std::vector<const Fact*> delete_order(const Facts& facts, const Revisions& revisions, const RolloutPlan& rollout) {
+std::vector<const MachineFact*> delete_order(const Facts& facts, const Revisions& revisions, const RolloutPlan& rollout) {
   struct Ranked {
     std::uint8_t rank;  // lower goes first
     WallTime created;
-    const Fact* fact;
+    const MachineFact* fact;
   };
   const bool forward = rollout.direction == RolloutPlan::Direction::forward;
   const auto age_of_revision = [&](const Text& r) -> std::uint8_t {
@@ -31,7 +31,7 @@ std::vector<const Fact*> delete_order(const Facts& facts, const Revisions& revis
     if (a.created != b.created) return a.created > b.created;
     return a.fact->machine->metadata.name.view() > b.fact->machine->metadata.name.view();
   });
-  std::vector<const Fact*> out;
+  std::vector<const MachineFact*> out;
   out.reserve(all.size());
   for (const auto& r : all) out.push_back(r.fact);
   return out;

@@ -14,6 +14,6 @@ namespace endstate::machine_set {
 //
 // Machines that a rollout has updated are the last ones, even if they are unhealthy: an unhealthy canary shows that the revision is bad,
 // and the count that a step has reached must not fall because a user scales the set.
-std::vector<const Fact*> delete_order(const Facts& facts, const Revisions& revisions, const RolloutPlan& rollout);
+std::vector<const MachineFact*> delete_order(const Facts& facts, const Revisions& revisions, const RolloutPlan& rollout);
 
 }  // namespace endstate::machine_set

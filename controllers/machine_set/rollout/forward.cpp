@@ -65,7 +65,7 @@ bool has_no_machine(const RolloutState& r) {
 // ---- the machines of a step ----
 
 // Judges the health of the updated machines, which counts from the beginning of the step.
-bool is_health_good(RolloutState& r, const Step& step, const Tally& tally) {
+bool is_health_good(RolloutState& r, const ResolvedStep& step, const RevisionTally& tally) {
   if (!step.spec || !step.spec->analysis || !step.spec->analysis->health) return true;
   auto& analysis = r.plan.status.analysis;
   if (!analysis) analysis.emplace();
@@ -86,7 +86,7 @@ bool are_updates_refused(const RolloutState& r) {
 }
 
 // Returns false if the state of the machines has paused the rollout or rejected the revision.
-bool may_go_on(RolloutState& r, const Step& step, const Tally& tally) {
+bool may_go_on(RolloutState& r, const ResolvedStep& step, const RevisionTally& tally) {
   if (tally[Standing::failed] > step.max_failed) {
     reject_for_failures(r, tally);
     return false;
@@ -111,10 +111,10 @@ bool may_go_on(RolloutState& r, const Step& step, const Tally& tally) {
 bool has_candidates(const RolloutState& r) {
   if (api::type(r.rollout) == api::RolloutType::recreate) return true;
   return std::any_of(r.facts.live.begin(), r.facts.live.end(),
-                     [&](const Fact& f) { return !(f.revision == r.update) && f.reachable && !f.paused; });
+                     [&](const MachineFact& f) { return !(f.revision == r.update) && f.reachable && !f.paused; });
 }
 
-bool is_step_reached(const RolloutState& r, const Step& step, const Tally& tally) {
+bool is_step_reached(const RolloutState& r, const ResolvedStep& step, const RevisionTally& tally) {
   const auto& plan = r.plan;
   if (step.last && r.is_creation_refused()) return false;
   if (tally[Standing::pending] > 0 || plan.excess > 0) return false;
@@ -127,7 +127,7 @@ bool is_step_reached(const RolloutState& r, const Step& step, const Tally& tally
 
 // ---- the end of a step ----
 
-bool is_analysis_over(RolloutState& r, const Step& step) {
+bool is_analysis_over(RolloutState& r, const ResolvedStep& step) {
   auto& plan = r.plan;
   auto& analysis = plan.status.analysis;
   if (!analysis) analysis.emplace();
@@ -146,7 +146,7 @@ bool is_analysis_over(RolloutState& r, const Step& step) {
 
 // Says whether the pause and the analysis of a step are over. They begin when its machines are available. A promotion ends the pause, and
 // another one ends the analysis (requests.cpp: end_wait).
-bool is_gate_open(RolloutState& r, const Step& step) {
+bool is_gate_open(RolloutState& r, const ResolvedStep& step) {
   const bool promoted = r.plan.status.promoted_step == step.name;
   if (!step.spec || (promoted && !has_begun(r.plan.status.analysis))) return true;
   if (step.spec->pause && !promoted && !is_pause_over(r, step)) return false;
@@ -175,7 +175,7 @@ bool leave_step(RolloutState& r, std::size_t index) {
 // ---- a step ----
 
 // Sets how many machines may be updated. `shrinks` means that the step may also take the revision from machines.
-void allow_updates(RolloutState& r, const Step& step, const Tally& tally, std::int64_t target, bool shrinks) {
+void allow_updates(RolloutState& r, const ResolvedStep& step, const RevisionTally& tally, std::int64_t target, bool shrinks) {
   auto& plan = r.plan;
   // A machine that is ignored takes no place in a step: another one is updated as well. A partition counts all machines.
   const auto places = step.last ? r.facts.live_count() : target;

@@ -13,7 +13,7 @@ namespace {
 using std::chrono::seconds;
 
 // Says whether the sets that this one waits for wait for this one. If none of them is Complete, no rollout of them would ever begin.
-bool waits_in_a_ring(const Snapshot& s) {
+bool waits_in_a_ring(const MachineSetSnapshot& s) {
   if (!s.after) return false;
   const auto is_through = [](const Ref<api::MachineSet>& set) {
     return !set->status.rollout || set->status.rollout->phase == api::RolloutPhase::complete;
@@ -24,7 +24,7 @@ bool waits_in_a_ring(const Snapshot& s) {
          std::none_of(s.after_that.begin(), s.after_that.end(), is_through);
 }
 
-std::string ring_text(const Snapshot& s) {
+std::string ring_text(const MachineSetSnapshot& s) {
   if (s.after_that.empty())
     return "this set and MachineSet " + s.after->metadata.name.str() + " wait for each other: take rollout.after out of one of them";
   std::string names = s.after->metadata.name.str();
@@ -33,7 +33,7 @@ std::string ring_text(const Snapshot& s) {
 }
 
 // Returns nothing if the other set is Complete and has our version in every slot that both have.
-std::optional<Problem> waits_for_set(const Snapshot& s) {
+std::optional<Problem> waits_for_set(const MachineSetSnapshot& s) {
   const auto& after = s.set->spec.rollout.after;
   if (!after) return std::nullopt;
   const auto& name = after->name;
@@ -98,7 +98,7 @@ void pause_rollout(RolloutState& r, Problem problem, bool needs_person) {
   (needs_person ? plan.stalled : plan.waiting) = std::move(problem);
 }
 
-void pause_for_lost_hosts(RolloutState& r, const Tally& tally) {
+void pause_for_lost_hosts(RolloutState& r, const RevisionTally& tally) {
   const auto& name = tally.lost->machine->metadata.name;
   pause_rollout(r,
                 {api::reason::machines_lost,
@@ -116,7 +116,7 @@ bool may_begin(RolloutState& r) {
   return passes_preflight(r);
 }
 
-bool is_pause_over(RolloutState& r, const Step& step) {
+bool is_pause_over(RolloutState& r, const ResolvedStep& step) {
   const auto& pause = *step.spec->pause;
   const auto waited = r.s.since(r.plan.status.pause_start_time);
   const bool promotion = pause.type == api::PauseType::promotion;

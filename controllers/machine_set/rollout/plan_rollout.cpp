@@ -14,7 +14,7 @@ namespace endstate::machine_set {
 namespace {
 
 // Returns the plan as the last pass left it in the status.
-RolloutPlan stored_rollout(const Snapshot& s, const Revisions& revisions) {
+RolloutPlan stored_rollout(const MachineSetSnapshot& s, const Revisions& revisions) {
   const auto& status = s.set->status;
   RolloutPlan plan;
   plan.status = status.rollout.value_or(api::RolloutStatus{});
@@ -60,7 +60,7 @@ void choose_direction(RolloutState& r, bool asked_to_reject) {
 
 }  // namespace
 
-void skip_pause(const Snapshot& s, api::RolloutStatus& st) {
+void skip_pause(const MachineSetSnapshot& s, api::RolloutStatus& st) {
   const auto* paused = reconcile::find_condition(s.set->status.conditions, api::condition::paused);
   if (!paused || paused->status != api::ConditionStatus::true_ || paused->last_transition_time > s.now) return;
   const auto pause = elapsed(paused->last_transition_time, s.now, {});  // the whole time counts, whether the cluster was seen or not
@@ -71,7 +71,8 @@ void skip_pause(const Snapshot& s, api::RolloutStatus& st) {
     if (p.start_time != WallTime{} && p.end_time == WallTime{}) p.start_time += pause;
 }
 
-RolloutPlan plan_rollout(const Snapshot& s, const Revisions& revisions, const Facts& facts, const std::optional<Problem>& blocked) {
+RolloutPlan plan_rollout(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts,
+                         const std::optional<Problem>& blocked) {
   const auto& rollout = s.set->spec.rollout;
   const auto replicas = api::replicas(s.set->spec);
   RolloutState r{.s = s,

@@ -17,9 +17,10 @@ namespace endstate::machine_set {
 
 // Moves the rollout's times if the set or its cluster was paused until now, because that time doesn't count. The stored condition Paused
 // says when the pause began. A new status doesn't have that condition, so it must have the moved times.
-void skip_pause(const Snapshot& s, api::RolloutStatus& st);
+void skip_pause(const MachineSetSnapshot& s, api::RolloutStatus& st);
 
 // `blocked` says why no machine may get the update revision now (an unknown package, the cluster). It never blocks a rollback.
-RolloutPlan plan_rollout(const Snapshot& s, const Revisions& revisions, const Facts& facts, const std::optional<Problem>& blocked);
+RolloutPlan plan_rollout(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts,
+                         const std::optional<Problem>& blocked);
 
 }  // namespace endstate::machine_set

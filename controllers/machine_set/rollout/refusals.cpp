@@ -13,7 +13,7 @@ namespace {
 using api::ConditionStatus;
 using reconcile::Action, reconcile::Verb;
 
-const api::Condition* stored(const Snapshot& s) {
+const api::Condition* stored(const MachineSetSnapshot& s) {
   const auto* c = reconcile::find_condition(s.set->status.conditions, api::condition::replica_failure);
   return c && c->status == ConditionStatus::true_ ? c : nullptr;
 }
@@ -26,7 +26,7 @@ bool is_of(const Action& a, std::string_view reason) {
   return a.kind == &reconcile::kind_of<api::Machine> && reason_of(a.verb()) == reason;
 }
 
-Problem problem(const Snapshot& s, std::string_view reason, std::string_view message) {
+Problem problem(const MachineSetSnapshot& s, std::string_view reason, std::string_view message) {
   return {reason, std::string(cut(message, 1024)), "MachineSet", s.set->metadata.name};
 }
 
@@ -47,9 +47,9 @@ void add_event(const std::vector<Action>& actions, Verb verb, std::string_view r
 
 }  // namespace
 
-std::optional<Problem> refusal_of(const Snapshot& s) {
+std::optional<Problem> refusal_of(const MachineSetSnapshot& s) {
   if (!s.refused.empty()) {
-    const auto first = std::min_element(s.refused.begin(), s.refused.end(), [](const RefusedWrite& a, const RefusedWrite& b) {
+    const auto first = std::min_element(s.refused.begin(), s.refused.end(), [](const RefusedMachineWrite& a, const RefusedMachineWrite& b) {
       return std::pair(a.verb, a.name.view()) < std::pair(b.verb, b.name.view());
     });
     return problem(s, reason_of(first->verb), "machine " + first->name.str() + ": " + first->message);
@@ -58,7 +58,7 @@ std::optional<Problem> refusal_of(const Snapshot& s) {
   return std::nullopt;
 }
 
-std::optional<Problem> remaining_refusal(const Snapshot& s, const Wanted& wanted) {
+std::optional<Problem> remaining_refusal(const MachineSetSnapshot& s, const WantedWrites& wanted) {
   auto refusal = refusal_of(s);
   if (!refusal || !s.refused.empty()) return refusal;
   const bool still = refusal->reason == api::reason::failed_create   ? wanted.creations
@@ -67,12 +67,12 @@ std::optional<Problem> remaining_refusal(const Snapshot& s, const Wanted& wanted
   return still ? refusal : std::nullopt;
 }
 
-WallTime refused_since(const Snapshot& s) {
+WallTime refused_since(const MachineSetSnapshot& s) {
   const auto* c = stored(s);
   return c ? c->last_transition_time : s.now;
 }
 
-bool is_new_refusal(const Snapshot& s, const Problem& refusal) {
+bool is_new_refusal(const MachineSetSnapshot& s, const Problem& refusal) {
   const auto* c = stored(s);
   return !c || !(c->reason == refusal.reason);
 }
@@ -89,7 +89,7 @@ std::vector<reconcile::EventNote> success_events(const std::vector<Action>& acti
   return out;
 }
 
-api::MachineSetStatus unrecorded_status(const Snapshot& s) {
+api::MachineSetStatus unrecorded_status(const MachineSetSnapshot& s) {
   auto status = s.set->status;
   status.observed_generation = s.set->metadata.generation;
   const Text message = cut("the template can't be recorded as a ControllerRevision: " + *s.refused_revision, 1024);

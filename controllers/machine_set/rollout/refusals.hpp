@@ -20,21 +20,21 @@ namespace endstate::machine_set {
 inline constexpr std::chrono::seconds refused_again{15};
 
 // Returns the refused write of the last pass (the first by its machine's name), or what the status still says; nullopt if there is none.
-std::optional<Problem> refusal_of(const Snapshot& s);
+std::optional<Problem> refusal_of(const MachineSetSnapshot& s);
 
-struct Wanted {
+struct WantedWrites {
   bool creations = false, deletions = false, edits = false;  // there are (still) such writes to make
 };
 // Returns the refusal that remains after this pass.
-std::optional<Problem> remaining_refusal(const Snapshot& s, const Wanted& wanted);
+std::optional<Problem> remaining_refusal(const MachineSetSnapshot& s, const WantedWrites& wanted);
 
 // Returns when the status first showed the refusal; now if it doesn't show it yet.
-WallTime refused_since(const Snapshot& s);
+WallTime refused_since(const MachineSetSnapshot& s);
 
 // Returns whether the status doesn't show this kind of refusal yet. Then it is stored and reported by an event before any write is tried
 // again, because the events of a pass with a failed write aren't sent. Another message for the same reason, as webhooks may give, isn't
 // new: the status shows it when it has settled.
-bool is_new_refusal(const Snapshot& s, const Problem& refusal);
+bool is_new_refusal(const MachineSetSnapshot& s, const Problem& refusal);
 
 // Leaves only one write of the refused kind, so that the API server isn't asked 100 times for one answer.
 void try_one(std::vector<reconcile::Action>& actions, std::string_view reason);
@@ -44,6 +44,6 @@ void try_one(std::vector<reconcile::Action>& actions, std::string_view reason);
 std::vector<reconcile::EventNote> success_events(const std::vector<reconcile::Action>& actions, const Text& action);
 
 // Returns the status of a set whose template can't be recorded as a revision.
-api::MachineSetStatus unrecorded_status(const Snapshot& s);
+api::MachineSetStatus unrecorded_status(const MachineSetSnapshot& s);
 
 }  // namespace endstate::machine_set

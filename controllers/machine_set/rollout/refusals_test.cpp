@@ -14,19 +14,19 @@ namespace {
 
 const std::string refusal_text = "machines.endstate.dev \"x\" is forbidden: exceeded quota: q, requested: count/machines.endstate.dev=1";
 
-bool holds(const Planned& p, std::string_view type, std::string_view reason) {
+bool holds(const MachineSetPlan& p, std::string_view type, std::string_view reason) {
   const auto* c = condition(p, type);
   return c && c->status == api::ConditionStatus::true_ && c->reason == reason;
 }
-std::vector<std::string> event_notes(const Planned& p, std::string_view reason) {
+std::vector<std::string> event_notes(const MachineSetPlan& p, std::string_view reason) {
   std::vector<std::string> out;
   for (const auto& e : p.plan.events)
     if (e.reason == reason) out.push_back(e.note.str());
   return out;
 }
-std::size_t count(const Planned& p, Verb verb) { return actions_of(p, verb, "Machine").size(); }
+std::size_t count(const MachineSetPlan& p, Verb verb) { return actions_of(p, verb, "Machine").size(); }
 // All of a verb are refused, as the runtime remembers it.
-void refuse(Scene& scene, const Planned& p, Verb verb) {
+void refuse(Scene& scene, const MachineSetPlan& p, Verb verb) {
   scene.refused.clear();
   for (const auto* a : actions_of(p, verb, "Machine")) scene.refused.push_back({verb, a->name, refusal_text});
 }

@@ -11,11 +11,11 @@
 namespace endstate::machine_set {
 namespace {
 
-bool recreates(const Snapshot& s) { return api::type(s.set->spec.rollout) == api::RolloutType::recreate; }
+bool recreates(const MachineSetSnapshot& s) { return api::type(s.set->spec.rollout) == api::RolloutType::recreate; }
 
 // Returns how many machines Recreate may have above replicas now. While a rollout makes progress, its own deletions bring the number back.
 // While it is paused, only successors that aren't available yet are tolerated, because the machines that they replace are still needed.
-std::int64_t surge(const Snapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout) {
+std::int64_t surge(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout) {
   if (!recreates(s)) return 0;
   const auto& goal = rollout.all_back ? rollout.current : revisions.update;
   std::int64_t old = 0, unsteady = 0;
@@ -29,14 +29,14 @@ std::int64_t surge(const Snapshot& s, const Revisions& revisions, const Facts& f
 }
 
 // Returns how many of the next machines get the revision that Recreate leads to. The others get the revision of new machines.
-std::int64_t count_at_goal(const Snapshot& s, const Facts& facts, const RolloutPlan& rollout) {
+std::int64_t count_at_goal(const MachineSetSnapshot& s, const Facts& facts, const RolloutPlan& rollout) {
   if (!recreates(s)) return 0;
   if (!rollout.all_back) return rollout.need;
-  return std::count_if(facts.live.begin(), facts.live.end(), [&](const Fact& f) { return !(f.revision == rollout.current); });
+  return std::count_if(facts.live.begin(), facts.live.end(), [&](const MachineFact& f) { return !(f.revision == rollout.current); });
 }
 
-void create(const Snapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout, std::int64_t limit,
-            std::int64_t kept, std::size_t room, Replicas& out) {
+void create(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout, std::int64_t limit,
+            std::int64_t kept, std::size_t room, ReplicasPlan& out) {
   const auto missing = limit - facts.total();
   auto at_goal = count_at_goal(s, facts, rollout);
   const auto& goal_revision = rollout.all_back ? rollout.current : revisions.update;
@@ -59,8 +59,8 @@ void create(const Snapshot& s, const Revisions& revisions, const Facts& facts, c
     throw std::logic_error("machine_set: more machines than its cap");
 }
 
-void remove(const Snapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout, std::size_t room,
-            Replicas& out) {
+void remove(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout, std::size_t room,
+            ReplicasPlan& out) {
   const auto in_flight = static_cast<std::int64_t>(facts.deleting.size());
   const auto order = delete_order(facts, revisions, rollout);
   const auto wanted = std::min({out.surplus, std::max<std::int64_t>(0, max_deleting - in_flight), static_cast<std::int64_t>(room)});
@@ -78,7 +78,7 @@ void remove(const Snapshot& s, const Revisions& revisions, const Facts& facts, c
 
 // Machines whose hosts are quarantined are deleted, and the next passes create others as usual. So the set never has more machines than
 // before.
-void replace(const Facts& facts, std::size_t room, Replicas& out) {
+void replace(const Facts& facts, std::size_t room, ReplicasPlan& out) {
   const auto in_flight = static_cast<std::int64_t>(facts.deleting.size());
   auto left = std::min(std::max<std::int64_t>(0, max_deleting - in_flight), static_cast<std::int64_t>(room));
   for (const auto& f : facts.live) {
@@ -93,9 +93,9 @@ void replace(const Facts& facts, std::size_t room, Replicas& out) {
 
 }  // namespace
 
-Replicas plan_replicas(const Snapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout,
-                       const std::optional<Problem>& blocked, std::int64_t kept, std::size_t room) {
-  Replicas out;
+ReplicasPlan plan_replicas(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout,
+                           const std::optional<Problem>& blocked, std::int64_t kept, std::size_t room) {
+  ReplicasPlan out;
   const auto replicas = api::replicas(s.set->spec);
   const auto limit = replicas + surge(s, revisions, facts, rollout);
   const auto may_be_made = limit - kept;

@@ -14,9 +14,9 @@
 
 namespace endstate::machine_set {
 
-struct Replicas {
+struct ReplicasPlan {
   std::vector<reconcile::Action> actions;
-  std::vector<const Fact*> going;  // deleted by this pass: no other plan edits them any more
+  std::vector<const MachineFact*> going;  // deleted by this pass: no other plan edits them any more
   std::int64_t missing = 0, surplus = 0;
   std::optional<Problem> problem;  // why it can't make or delete them
 };
@@ -26,7 +26,7 @@ struct Replicas {
 //
 // `blocked` says why no machine may be created now (no cluster, an unknown package). `kept` places are reserved for machines that are being
 // adopted. At most `room` actions.
-Replicas plan_replicas(const Snapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout,
-                       const std::optional<Problem>& blocked, std::int64_t kept, std::size_t room);
+ReplicasPlan plan_replicas(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout,
+                           const std::optional<Problem>& blocked, std::int64_t kept, std::size_t room);
 
 }  // namespace endstate::machine_set

@@ -10,7 +10,8 @@
 namespace endstate::machine_set {
 namespace {
 
-void done(const Snapshot& s, RolloutPlan& rollout, std::string_view key, bool warning, std::string_view reason, std::string note) {
+void done(const MachineSetSnapshot& s, RolloutPlan& rollout, std::string_view key, bool warning, std::string_view reason,
+          std::string note) {
   rollout.actions.push_back(remove_annotation(*s.set, key));
   rollout.events.push_back({.warning = warning, .reason = reason, .action = event_action(rollout.status), .note = Text(note)});
 }
@@ -24,7 +25,7 @@ std::string repeated_text(std::string_view key, std::string_view value) {
 }
 
 // The rollout starts again: earlier failures don't count, and machines that failed get another attempt (plan_updates asks for it).
-void retry(const Snapshot& s, const Revisions& revisions, RolloutPlan& rollout) {
+void retry(const MachineSetSnapshot& s, const Revisions& revisions, RolloutPlan& rollout) {
   constexpr auto key = api::annotation::retry;
   if (!s.set->metadata.annotations.has(key)) return;
   const auto value = s.set->metadata.annotations.get(key);
@@ -48,8 +49,8 @@ void retry(const Snapshot& s, const Revisions& revisions, RolloutPlan& rollout) 
 }
 
 // Ends what the step waits for: its pause, after which its analysis begins, or else the analysis. is_gate_open (forward.cpp) reads this.
-void end_wait(const std::vector<Step>& steps, WallTime now, api::RolloutStatus& st) {
-  const auto analyzes = [&](const Step& step) { return step.name == st.step && step.spec && has_analysis(*step.spec); };
+void end_wait(const std::vector<ResolvedStep>& steps, WallTime now, api::RolloutStatus& st) {
+  const auto analyzes = [&](const ResolvedStep& step) { return step.name == st.step && step.spec && has_analysis(*step.spec); };
   const bool begins = !has_begun(st.analysis) && std::any_of(steps.begin(), steps.end(), analyzes);
   st.promoted_step = st.step;
   if (begins && !st.analysis) st.analysis.emplace().step = st.step;
@@ -57,7 +58,7 @@ void end_wait(const std::vector<Step>& steps, WallTime now, api::RolloutStatus& 
 }
 
 // A promotion that names a step may come early, and is kept until the rollout reaches that step. One without a step ends the present pause.
-void promote(const Snapshot& s, const Revisions& revisions, const std::vector<Step>& steps, RolloutPlan& rollout) {
+void promote(const MachineSetSnapshot& s, const Revisions& revisions, const std::vector<ResolvedStep>& steps, RolloutPlan& rollout) {
   constexpr auto key = api::annotation::promote;
   if (!s.set->metadata.annotations.has(key)) return;
   auto& st = rollout.status;
@@ -69,7 +70,7 @@ void promote(const Snapshot& s, const Revisions& revisions, const std::vector<St
     return ignored("no rollout of revision " + std::string(asked.revision) + " is under way");
   if (rollout.handled.promote == handled_value(value)) return ignored(repeated_text(key, value));
   const auto index_of = [&](std::string_view name) {
-    return std::find_if(steps.begin(), steps.end(), [&](const Step& step) { return step.name == name; }) - steps.begin();
+    return std::find_if(steps.begin(), steps.end(), [&](const ResolvedStep& step) { return step.name == name; }) - steps.begin();
   };
   if (!asked.step.empty() && !(st.step == asked.step)) {
     const auto at = index_of(asked.step);
@@ -90,13 +91,13 @@ void promote(const Snapshot& s, const Revisions& revisions, const std::vector<St
 
 }  // namespace
 
-Request parse_request(std::string_view value) {
+RolloutRequest parse_request(std::string_view value) {
   value = value.substr(0, value.find('@'));
   const auto slash = value.find('/');
   return {value.substr(0, slash), slash == std::string_view::npos ? std::string_view() : value.substr(slash + 1)};
 }
 
-bool apply_requests(const Snapshot& s, const Revisions& revisions, const std::vector<Step>& steps, RolloutPlan& rollout) {
+bool apply_requests(const MachineSetSnapshot& s, const Revisions& revisions, const std::vector<ResolvedStep>& steps, RolloutPlan& rollout) {
   retry(s, revisions, rollout);
   promote(s, revisions, steps, rollout);
   constexpr auto key = api::annotation::reject;

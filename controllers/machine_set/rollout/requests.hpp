@@ -12,13 +12,13 @@
 
 namespace endstate::machine_set {
 
-struct Request {
+struct RolloutRequest {
   std::string_view revision, step;  // step may be empty
 };
 // Reads "<revision>[/<step>][@<anything>]". What follows the @ only makes the value a new one, so that the same request can be repeated.
-Request parse_request(std::string_view value);
+RolloutRequest parse_request(std::string_view value);
 
 // Applies retry and promote to the rollout. Returns whether the user asks to reject the update revision.
-bool apply_requests(const Snapshot& s, const Revisions& revisions, const std::vector<Step>& steps, RolloutPlan& rollout);
+bool apply_requests(const MachineSetSnapshot& s, const Revisions& revisions, const std::vector<ResolvedStep>& steps, RolloutPlan& rollout);
 
 }  // namespace endstate::machine_set

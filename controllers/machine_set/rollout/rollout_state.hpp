@@ -21,21 +21,21 @@
 namespace endstate::machine_set {
 
 struct RolloutState {
-  const Snapshot& s;
+  const MachineSetSnapshot& s;
   const api::Rollout& rollout;
   const Revisions& revisions;
   const Text& update;  // the revision of the template
   const Facts& facts;
   const std::optional<Problem>& blocked;  // why nothing may get the update revision now
   const std::int64_t replicas;
-  const std::vector<Step> steps;
+  const std::vector<ResolvedStep> steps;
   const std::optional<Problem> refusal;  // why the API server refuses writes of machines
   RolloutPlan plan;                      // what is decided so far; it begins as the last pass left it
   bool steps_edited = false;             // a user has edited the steps since the last pass
 
   // ---- questions ----
 
-  Tally count(const Text& revision) const {
+  RevisionTally count(const Text& revision) const {
     return tally_of(facts, revision,
                     {.since = plan.status.start_time,
                      .lost_since = plan.status.step_start_time,
@@ -43,7 +43,7 @@ struct RolloutState {
   }
   // Counts the machines that don't have the current revision.
   std::int64_t count_off() const {
-    return std::count_if(facts.live.begin(), facts.live.end(), [&](const Fact& f) { return !(f.revision == plan.current); });
+    return std::count_if(facts.live.begin(), facts.live.end(), [&](const MachineFact& f) { return !(f.revision == plan.current); });
   }
   // Says whether machines are missing because the API server refuses to create them.
   bool is_creation_refused() const { return refusal && refusal->reason == api::reason::failed_create && facts.live_count() < replicas; }
@@ -60,7 +60,7 @@ struct RolloutState {
     plan.status.phase = phase;
     plan.status.start_time = plan.status.last_progress_time = s.now;
   }
-  void set_counts(const Tally& tally, std::int64_t target) {
+  void set_counts(const RevisionTally& tally, std::int64_t target) {
     auto& st = plan.status;
     st.updated = tally[Standing::good];
     st.failed = tally[Standing::failed];
@@ -94,16 +94,16 @@ void go_back(RolloutState& r);          // takes the update revision, which is r
 // Rejects the update revision and begins the way back. `by_hand` means that a person asked for it; then spec.rollout.onFailure doesn't
 // matter.
 void reject_update(RolloutState& r, std::string_view reason, const std::string& what, bool by_hand);
-void reject_for_failures(RolloutState& r, const Tally& tally);
+void reject_for_failures(RolloutState& r, const RevisionTally& tally);
 
 // ---- pause.cpp ----
 
 // Pauses the rollout. `needs_person` means that it can't go on by itself.
 void pause_rollout(RolloutState& r, Problem problem, bool needs_person);
-void pause_for_lost_hosts(RolloutState& r, const Tally& tally);
+void pause_for_lost_hosts(RolloutState& r, const RevisionTally& tally);
 // Says whether the first machine may get the revision. If another set or a pre-flight check is in the way, this pauses the rollout.
 bool may_begin(RolloutState& r);
 // Says whether the pause of a step is over. If it isn't, this pauses the rollout; if no one promoted it in time, this rejects the revision.
-bool is_pause_over(RolloutState& r, const Step& step);
+bool is_pause_over(RolloutState& r, const ResolvedStep& step);
 
 }  // namespace endstate::machine_set

@@ -210,7 +210,7 @@ class World {
     if (chance(50) && !seen.empty()) behind_ = seen;  // an empty cache may cost one machine too many (catch_up.hpp)
     hosts();
   }
-  Planned plan() {
+  MachineSetPlan plan() {
     record();
     if (chance(10)) behind_.reset();  // the watch has caught up by itself
     scene_.caught_up = caught_up_;
@@ -233,7 +233,7 @@ class World {
     past_.push_back(scene_.machines);
     if (past_.size() > 8) past_.erase(past_.begin());
   }
-  void store(const Planned& p) {
+  void store(const MachineSetPlan& p) {
     ++writes_;
     const auto& old = scene_.set.status;
     // A rejection is only forgotten after a retry, or because there are too many.

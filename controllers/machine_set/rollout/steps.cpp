@@ -29,8 +29,8 @@ Text implied_name(const api::Rollout& rollout) {
 
 }  // namespace
 
-std::vector<Step> resolve_steps(const api::Rollout& rollout, std::int64_t replicas) {
-  std::vector<Step> out;
+std::vector<ResolvedStep> resolve_steps(const api::Rollout& rollout, std::int64_t replicas) {
+  std::vector<ResolvedStep> out;
   std::int64_t reached = 0, tolerated = 0;
   api::IntOrPercent max_failed{};
   for (const auto& s : rollout.steps) {
@@ -53,7 +53,7 @@ std::vector<Step> resolve_steps(const api::Rollout& rollout, std::int64_t replic
 
 std::string hash_of_steps(const api::Rollout& rollout) { return reconcile::hash_of(reconcile::encode(rollout.steps)); }
 
-std::size_t locate_step(const std::vector<Step>& steps, const Text& name, std::int64_t reached) {
+std::size_t locate_step(const std::vector<ResolvedStep>& steps, const Text& name, std::int64_t reached) {
   for (std::size_t i = 0; i < steps.size(); ++i)
     if (steps[i].name == name) return i;
   std::size_t at = 0;

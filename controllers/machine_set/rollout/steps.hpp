@@ -7,7 +7,7 @@
 
 namespace endstate::machine_set {
 
-struct Step {
+struct ResolvedStep {
   Text name;
   std::int64_t target = 0;  // so many machines have the new revision at its end
   // If more machines have failed since the rollout began, the revision is rejected. It is never less than in an earlier step, because
@@ -20,13 +20,13 @@ struct Step {
 // Returns at least one step. Counts round up and never fall. A share under 100% is at least one machine, and leaves at least one out. A
 // last step of all machines is implied; it is called "rest", or "all" if the spec has no steps. With a partition it leaves that many
 // machines out, and its `last` is false.
-std::vector<Step> resolve_steps(const api::Rollout& rollout, std::int64_t replicas);
+std::vector<ResolvedStep> resolve_steps(const api::Rollout& rollout, std::int64_t replicas);
 
 std::string hash_of_steps(const api::Rollout& rollout);
 
 // Returns the index of the step that a rollout is at: the step of that name. If an edit has removed it, that is the last step whose target
 // is reached already, else the first one. So an edit of the steps never takes a machine back, and never skips a pause that is still ahead.
-std::size_t locate_step(const std::vector<Step>& steps, const Text& name, std::int64_t reached);
+std::size_t locate_step(const std::vector<ResolvedStep>& steps, const Text& name, std::int64_t reached);
 
 // maxUnavailable as a count: floor, at least 1 unless the user says 0.
 std::int64_t allowed_unavailable(const api::Rollout& rollout, std::int64_t replicas);

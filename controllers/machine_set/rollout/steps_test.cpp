@@ -10,7 +10,7 @@ using namespace endstate::machine_set::testing;
 
 namespace {
 
-std::vector<std::int64_t> targets(const std::vector<Step>& steps) {
+std::vector<std::int64_t> targets(const std::vector<ResolvedStep>& steps) {
   std::vector<std::int64_t> out;
   for (const auto& s : steps) out.push_back(s.target);
   return out;

@@ -16,9 +16,10 @@
 namespace endstate::machine_set {
 namespace {
 
-std::vector<const Fact*> spread(std::vector<const Fact*> candidates, const Facts& facts, const Text& revision, std::size_t count) {
+std::vector<const MachineFact*> spread(std::vector<const MachineFact*> candidates, const Facts& facts, const Text& revision,
+                                       std::size_t count) {
   struct Domain {
-    std::vector<const Fact*> machines;
+    std::vector<const MachineFact*> machines;
     std::size_t next = 0;
     std::int64_t at = 0;
   };
@@ -30,7 +31,7 @@ std::vector<const Fact*> spread(std::vector<const Fact*> candidates, const Facts
   using Turn = std::tuple<std::int64_t, std::string_view>;
   std::priority_queue<Turn, std::vector<Turn>, std::greater<>> turns;
   for (const auto& [name, domain] : domains) turns.emplace(domain.at, name);
-  std::vector<const Fact*> out;
+  std::vector<const MachineFact*> out;
   while (!turns.empty() && out.size() < count) {
     const auto name = std::get<1>(turns.top());
     turns.pop();
@@ -41,7 +42,7 @@ std::vector<const Fact*> spread(std::vector<const Fact*> candidates, const Facts
   return out;
 }
 
-std::int64_t update_order(const Fact& f) {
+std::int64_t update_order(const MachineFact& f) {
   const auto text = f.machine->metadata.annotations.get(api::annotation::update_order);
   auto order = std::numeric_limits<std::int64_t>::max();
   std::int64_t value = 0;
@@ -51,8 +52,8 @@ std::int64_t update_order(const Fact& f) {
 }
 
 template <class Key>
-std::vector<const Fact*> by_key(std::vector<const Fact*> candidates, const Key& key) {
-  std::vector<std::pair<decltype(key(*candidates[0])), const Fact*>> keyed;
+std::vector<const MachineFact*> by_key(std::vector<const MachineFact*> candidates, const Key& key) {
+  std::vector<std::pair<decltype(key(*candidates[0])), const MachineFact*>> keyed;
   keyed.reserve(candidates.size());
   for (const auto* f : candidates) keyed.emplace_back(key(*f), f);
   std::stable_sort(keyed.begin(), keyed.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
@@ -62,8 +63,8 @@ std::vector<const Fact*> by_key(std::vector<const Fact*> candidates, const Key& 
 
 class Updater {
  public:
-  Updater(const Snapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout,
-          const std::vector<const Fact*>& going, std::size_t room)
+  Updater(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout,
+          const std::vector<const MachineFact*>& going, std::size_t room)
       : s_(s), revisions_(revisions), facts_(facts), rollout_(rollout), going_(going.begin(), going.end()), left_(room) {
     const auto replicas = api::replicas(s.set->spec);
     allowed_ = allowed_unavailable(s.set->spec.rollout, replicas);
@@ -93,15 +94,15 @@ class Updater {
   // More machines are Unknown than may be unavailable. Then the cluster has a problem, or endstate can't see it well, and no single machine
   // is to blame. Any update would be a guess, so this pass makes none.
   void wait_until_known() {
-    const bool is_blind = std::any_of(facts_.live.begin(), facts_.live.end(), [](const Fact& f) { return f.has_node && f.unseen; });
+    const bool is_blind = std::any_of(facts_.live.begin(), facts_.live.end(), [](const MachineFact& f) { return f.has_node && f.unseen; });
     out_.actions.clear();
     out_.held = Problem{is_blind ? api::reason::waiting_for_connection : api::reason::max_unavailable,
                         "how " + std::to_string(facts_.unknown) + " machines are is Unknown, and rollout.maxUnavailable allows " +
                             std::to_string(allowed_) + ": nothing is changed before that is known",
                         is_blind ? Text("Cluster") : Text("MachineSet"), is_blind ? s_.set->spec.cluster_name : s_.set->metadata.name};
   }
-  bool stays(const Fact& f) const { return !going_.contains(&f); }
-  bool goes_back(const Fact& f) const {
+  bool stays(const MachineFact& f) const { return !going_.contains(&f); }
+  bool goes_back(const MachineFact& f) const {
     if (rollout_.all_back) return !(f.revision == rollout_.current);
     if (f.revision == rollout_.current || f.revision == revisions_.update) return false;  // need and excess decide about these
     return !f.revision.empty() && rollout_.is_rejected(f.revision);
@@ -109,7 +110,7 @@ class Updater {
 
   // The machine failed at the update revision before this rollout began, and the revision is tried again (by a retry, or because the
   // template names it again). So the machine needs another attempt.
-  bool failed_before(const Fact& f) const {
+  bool failed_before(const MachineFact& f) const {
     const auto& last = f.machine->status.last_operation;
     return f.revision == revisions_.update && !f.in_flight && !f.settled && last && last->revision == f.revision &&
            (last->result == api::OperationResult::failed || last->result == api::OperationResult::lost) &&
@@ -129,12 +130,12 @@ class Updater {
   void edit_back() {
     const auto* current = revisions_.find(rollout_.current);
     if (!current) return;
-    std::vector<const Fact*> candidates;
+    std::vector<const MachineFact*> candidates;
     for (const auto& f : facts_.live)
       if (goes_back(f) && stays(f)) candidates.push_back(&f);
     for (const auto* f : take_back_excess()) candidates.push_back(f);
     // Unavailable machines come first, because they take no room. Paused ones come last, because they would take room and not get on.
-    candidates = by_key(std::move(candidates), [](const Fact& f) { return (f.steady || f.unseen ? 1 : 0) + (f.paused ? 2 : 0); });
+    candidates = by_key(std::move(candidates), [](const MachineFact& f) { return (f.steady || f.unseen ? 1 : 0) + (f.paused ? 2 : 0); });
     for (const auto* f : candidates) {
       if (!take(*f)) continue;
       edit(*f, *current, is_rollback(*f), "it goes back to revision " + current->hash.str());
@@ -143,7 +144,7 @@ class Updater {
 
   // Says whether an edit to the current revision is a rollback: the machine's revision was rejected, its change was reverted, or the
   // partition was raised. Other machines only catch up with a complete rollout (they missed it, were edited by hand or were adopted).
-  bool is_rollback(const Fact& f) const {
+  bool is_rollback(const MachineFact& f) const {
     if (!rollout_.all_back || rollout_.is_rejected(f.revision)) return true;
     for (auto change = rollout_.history.rbegin(); change != rollout_.history.rend(); ++change) {
       if (change->result == api::ChangeResult::complete) return false;
@@ -153,12 +154,12 @@ class Updater {
   }
 
   // The partition was raised. Unavailable machines go back first.
-  std::vector<const Fact*> take_back_excess() const {
+  std::vector<const MachineFact*> take_back_excess() const {
     if (rollout_.excess <= 0 || rollout_.all_back) return {};
-    std::vector<const Fact*> at;
+    std::vector<const MachineFact*> at;
     for (const auto& f : facts_.live)
       if (f.revision == revisions_.update && stays(f)) at.push_back(&f);
-    at = by_key(std::move(at), [](const Fact& f) { return f.steady || f.unseen ? 1 : 0; });
+    at = by_key(std::move(at), [](const MachineFact& f) { return f.steady || f.unseen ? 1 : 0; });
     at.resize(std::min(at.size(), static_cast<std::size_t>(rollout_.excess)));
     return at;
   }
@@ -177,8 +178,8 @@ class Updater {
 
   // Canaries are available machines, because others would say nothing about the revision. Later steps begin with unavailable ones: they
   // take no room, and the new revision may repair them. Then come machines of an abandoned revision. Unresponsive ones are last.
-  std::vector<const Fact*> forward_order() const {
-    std::vector<const Fact*> unavailable, abandoned, available, unseen, unresponsive;
+  std::vector<const MachineFact*> forward_order() const {
+    std::vector<const MachineFact*> unavailable, abandoned, available, unseen, unresponsive;
     bool pending = false;
     for (const auto& f : facts_.live) {
       if (f.revision == revisions_.update) pending = pending || !f.steady;
@@ -198,8 +199,8 @@ class Updater {
       abandoned.resize(std::min<std::size_t>(abandoned.size(), 1));
       available.resize(std::min<std::size_t>(available.size(), 1));
     }
-    std::vector<const Fact*> out;
-    const auto add = [&](const std::vector<const Fact*>& some) { out.insert(out.end(), some.begin(), some.end()); };
+    std::vector<const MachineFact*> out;
+    const auto add = [&](const std::vector<const MachineFact*>& some) { out.insert(out.end(), some.begin(), some.end()); };
     if (rollout_.first_step) {
       abandoned.insert(abandoned.end(), available.begin(), available.end());
       add(pick_order(std::move(abandoned), facts_, pick, revisions_.update, count));
@@ -220,15 +221,15 @@ class Updater {
     const bool back = rollout_.all_back;
     if (!back && !is_forward()) return;
     const auto& goal = back ? rollout_.current : revisions_.update;
-    std::vector<const Fact*> old;
+    std::vector<const MachineFact*> old;
     for (const auto& f : facts_.live)
       if (!(f.revision == goal) && stays(f) && !f.protected_) old.push_back(&f);
     const auto replicas = api::replicas(s_.set->spec);
     auto removable = static_cast<std::int64_t>(old.size()) - (back ? 0 : std::max<std::int64_t>(0, replicas - rollout_.quota));
     if (back) {
-      old = by_key(std::move(old), [](const Fact& f) { return f.steady || f.unseen ? 1 : 0; });
+      old = by_key(std::move(old), [](const MachineFact& f) { return f.steady || f.unseen ? 1 : 0; });
     } else {
-      std::vector<const Fact*> unavailable, available;
+      std::vector<const MachineFact*> unavailable, available;
       for (const auto* f : old) (f->steady || f->unseen ? available : unavailable).push_back(f);
       available = pick_order(std::move(available), facts_, api::pick(s_.set->spec.rollout), goal, max_actions);
       old = std::move(unavailable);
@@ -250,7 +251,7 @@ class Updater {
   }
 
   // Takes one of this pass's actions for the machine, and room in maxUnavailable if it is available now. Returns false if none is left.
-  bool take(const Fact& f) {
+  bool take(const MachineFact& f) {
     asked_ = true;
     if (left_ == 0) return false;
     // An unseen machine counts as unavailable already, but may in fact work. So it takes no further room, and is updated only while
@@ -273,22 +274,22 @@ class Updater {
     const auto& goal = rollout_.all_back ? rollout_.current : revisions_.update;
     if (!under_way_)  // counted once, because this is called for each machine that can't be updated
       under_way_ = std::count_if(facts_.live.begin(), facts_.live.end(),
-                                 [&](const Fact& f) { return f.revision == goal && f.reachable && !f.steady; });
+                                 [&](const MachineFact& f) { return f.revision == goal && f.reachable && !f.steady; });
     return *under_way_;
   }
 
-  void edit(const Fact& f, const Revision& to, bool back, std::string why) {
+  void edit(const MachineFact& f, const Revision& to, bool back, std::string why) {
     const auto* from = revisions_.find(f.machine->metadata.labels.get(api::label::revision));
     // This is still true when it is written: the write carries the machine's resourceVersion, and fails if the machine has changed since.
     const bool was_unavailable = !f.steady && !f.ready && !f.unseen;
     out_.actions.push_back(edit_machine(*s_.set, *f.machine, from, to, was_unavailable, back, std::move(why)));
   }
 
-  const Snapshot& s_;
+  const MachineSetSnapshot& s_;
   const Revisions& revisions_;
   const Facts& facts_;
   const RolloutPlan& rollout_;
-  const std::unordered_set<const Fact*> going_;
+  const std::unordered_set<const MachineFact*> going_;
   std::size_t left_;
   std::int64_t allowed_ = 0, room_ = 0;
   std::optional<std::int64_t> under_way_;
@@ -298,21 +299,21 @@ class Updater {
 
 }  // namespace
 
-std::vector<const Fact*> pick_order(std::vector<const Fact*> candidates, const Facts& facts, api::Pick pick, const Text& revision,
-                                    std::size_t count) {
+std::vector<const MachineFact*> pick_order(std::vector<const MachineFact*> candidates, const Facts& facts, api::Pick pick,
+                                           const Text& revision, std::size_t count) {
   if (candidates.empty()) return candidates;
   switch (pick) {
     case api::Pick::spread: return spread(std::move(candidates), facts, revision, count);
     case api::Pick::random:  // the same order in every pass, because it follows from the machine and the revision
       return by_key(std::move(candidates),
-                    [&](const Fact& f) { return reconcile::hash_of(f.machine->metadata.uid.str() + "/" + revision.str()); });
-    case api::Pick::by_annotation: return by_key(std::move(candidates), [](const Fact& f) { return update_order(f); });
+                    [&](const MachineFact& f) { return reconcile::hash_of(f.machine->metadata.uid.str() + "/" + revision.str()); });
+    case api::Pick::by_annotation: return by_key(std::move(candidates), [](const MachineFact& f) { return update_order(f); });
   }
   return candidates;
 }
 
-Updates plan_updates(const Snapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout,
-                     const std::vector<const Fact*>& going, std::size_t room) {
+Updates plan_updates(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout,
+                     const std::vector<const MachineFact*>& going, std::size_t room) {
   return Updater(s, revisions, facts, rollout, going, room).run();
 }
 

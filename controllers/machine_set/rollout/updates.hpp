@@ -21,12 +21,12 @@ struct Updates {
 //
 // A machine counts as unavailable from the write that changes its desired revision on, whether its own loop has begun or not. One that is
 // unavailable already takes no further room. `going`: machines that this pass deletes anyway. At most `room` actions.
-Updates plan_updates(const Snapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout,
-                     const std::vector<const Fact*>& going, std::size_t room);
+Updates plan_updates(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout,
+                     const std::vector<const MachineFact*>& going, std::size_t room);
 
 // Sorts available machines by rollout.pick; those that are updated first come first. Pick::spread counts how many machines of each failure
 // domain have `revision` already, and returns at most `count`.
-std::vector<const Fact*> pick_order(std::vector<const Fact*> candidates, const Facts& facts, api::Pick pick, const Text& revision,
-                                    std::size_t count);
+std::vector<const MachineFact*> pick_order(std::vector<const MachineFact*> candidates, const Facts& facts, api::Pick pick,
+                                           const Text& revision, std::size_t count);
 
 }  // namespace endstate::machine_set

@@ -18,7 +18,7 @@ const reconcile::Kind& MetricSourceLoop::kind() const { return reconcile::kind_o
 std::vector<reconcile::Source> MetricSourceLoop::sources() const { return {reconcile::source<api::MetricSource>(itself)}; }
 
 std::function<reconcile::Plan()> MetricSourceLoop::observe(const reconcile::Snapshot& given, const reconcile::Key& key) const {
-  Snapshot s;
+  MetricSourceSnapshot s;
   s.source = given.view.get<api::MetricSource>("", key.name_space, key.name);
   if (!s.source) return nullptr;
   s.now = std::chrono::floor<std::chrono::seconds>(given.now.wall);

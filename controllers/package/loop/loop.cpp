@@ -40,7 +40,7 @@ bool is_way_back(const View& view, const ControllerRevision& r) {
 
 class Users {
  public:
-  Users(const View& view, Snapshot& s) : view_(view), s_(s) {}
+  Users(const View& view, PackageSnapshot& s) : view_(view), s_(s) {}
   template <class T>
   void add(const T& object) {
     ++s_.users;
@@ -62,10 +62,10 @@ class Users {
   }
 
   const View& view_;
-  Snapshot& s_;
+  PackageSnapshot& s_;
 };
 
-void read(const View& view, Snapshot& s) {
+void read(const View& view, PackageSnapshot& s) {
   Users users(view, s);
   users.add_all<api::MachineSet>("", sets_by_package);
   for (const auto& r : view.by_index<ControllerRevision>("", revisions_by_package, s.metadata->name))

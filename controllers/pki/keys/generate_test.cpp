@@ -95,9 +95,9 @@ TEST_CASE("every leaf can be generated, is as requested, and is trusted for its 
     CHECK((facts.common_name == spec.common_name && facts.organization == spec.organization));
     CHECK((facts.dns_names == spec.dns_names && facts.addresses == spec.addresses));
     CHECK((facts.server == spec.server && facts.client == spec.client && facts.key_type == type));
-    CHECK(verify(leaf.get("tls.crt"), cas[spec.ca].get("ca.crt"), spec.server ? Usage::server : Usage::client, now));
+    CHECK(verify(leaf.get("tls.crt"), cas[spec.ca].get("ca.crt"), spec.server ? ExtendedKeyUsage::server : ExtendedKeyUsage::client, now));
     CHECK_FALSE(verify(leaf.get("tls.crt"), cas[spec.ca == CaName::etcd ? CaName::cluster : CaName::etcd].get("ca.crt"),
-                       spec.server ? Usage::server : Usage::client, now));
+                       spec.server ? ExtendedKeyUsage::server : ExtendedKeyUsage::client, now));
     if (!wanted.made_for.empty()) CHECK(leaf.object["metadata"]["annotations"][std::string(api::annotation::made_for)] == wanted.made_for);
   }
 }
@@ -123,7 +123,7 @@ TEST_CASE("a CA through trust, switch and retire: its leaves are trusted as long
   leaf.write(made(step(KeyStep::make_leaf, CaName::cluster, nullptr, "scheduler"), {ca.object.dump()}));
   const auto old_leaf = leaf.get("tls.crt"), old_key = ca.get("tls.key");
   const auto trusted = [&](const std::string& certificate) {
-    return verify(certificate, ca.get("ca.crt"), Usage::client, now).has_value();
+    return verify(certificate, ca.get("ca.crt"), ExtendedKeyUsage::client, now).has_value();
   };
 
   const auto trust = step(KeyStep::trust, CaName::cluster, &ca);

@@ -38,8 +38,8 @@ TEST_CASE("an operator gets a kubeconfig with a certificate of its own name, whi
   const auto key = reconcile::from_base64(user["client-key-data"].get<std::string>());
   REQUIRE((certificate && key));
   CHECK(fits({*certificate, *key}));
-  CHECK(verify(*certificate, ca->certificate, Usage::client, now));
-  CHECK_FALSE(verify(*certificate, ca->certificate, Usage::client, now + own_certificate_lifetime + 1min));
+  CHECK(verify(*certificate, ca->certificate, ExtendedKeyUsage::client, now));
+  CHECK_FALSE(verify(*certificate, ca->certificate, ExtendedKeyUsage::client, now + own_certificate_lifetime + 1min));
   const auto facts = read_certificates(*certificate);
   REQUIRE(facts);
   CHECK(facts->at(0).common_name == "endstate:operator:endstate-operator-7c9d8b6f5-x2k4p");

@@ -330,7 +330,7 @@ bool fits(const KeyPair& pair) {
   return key && other && EVP_PKEY_eq(key.get(), other.get()) == 1;
 }
 
-Result<void> verify(std::string_view leaf, std::string_view trusted, Usage usage, WallTime at) {
+Result<void> verify(std::string_view leaf, std::string_view trusted, ExtendedKeyUsage usage, WallTime at) {
   const auto x = read_certificate(leaf);
   if (!x) return broken("the certificate can't be read");
   const auto cas = read_all(trusted);
@@ -343,7 +343,7 @@ Result<void> verify(std::string_view leaf, std::string_view trusted, Usage usage
   if (X509_STORE_CTX_init(context.get(), store.get(), x.get(), nullptr) != 1) return broken("no verification");
   auto* const rules = X509_STORE_CTX_get0_param(context.get());
   X509_VERIFY_PARAM_set_time(rules, std::chrono::system_clock::to_time_t(std::chrono::floor<seconds>(at)));
-  X509_VERIFY_PARAM_set_purpose(rules, usage == Usage::server ? X509_PURPOSE_SSL_SERVER : X509_PURPOSE_SSL_CLIENT);
+  X509_VERIFY_PARAM_set_purpose(rules, usage == ExtendedKeyUsage::server ? X509_PURPOSE_SSL_SERVER : X509_PURPOSE_SSL_CLIENT);
   X509_VERIFY_PARAM_set_flags(rules, X509_V_FLAG_X509_STRICT | X509_V_FLAG_CHECK_SS_SIGNATURE);
   if (X509_verify_cert(context.get()) == 1) return {};
   const int why = X509_STORE_CTX_get_error(context.get());

@@ -37,9 +37,9 @@ reconcile::Result<std::vector<std::string>> read_public_keys(std::string_view pe
 // Returns whether the private key belongs to the (first) certificate or to the public key.
 bool fits(const KeyPair& pair);
 
-enum class Usage : std::uint8_t { server, client };
+enum class ExtendedKeyUsage : std::uint8_t { server, client };
 // Verifies a leaf with OpenSSL at the given time, with a bundle of trusted CAs: chain, validity and usage.
-reconcile::Result<void> verify(std::string_view leaf, std::string_view trusted, Usage usage, WallTime at);
+reconcile::Result<void> verify(std::string_view leaf, std::string_view trusted, ExtendedKeyUsage usage, WallTime at);
 
 reconcile::Result<std::string> from_base64(std::string_view text);
 

@@ -110,22 +110,22 @@ TEST_CASE("verify() accepts valid certificates only", "[pki]") {
   const auto admin = make_leaf(ca, client(), KeyType::ecdsa, now).value();
   struct Row {
     std::string what, certificate, trusted;
-    Usage usage;
+    ExtendedKeyUsage usage;
     WallTime at;
     bool good;
   };
   const auto end = now + leaf_lifetime;
   const Row rows[] = {
-      {"a server", leaf.certificate, ca.certificate, Usage::server, now, true},
-      {"a server is no client", leaf.certificate, ca.certificate, Usage::client, now, false},
-      {"a client", admin.certificate, ca.certificate, Usage::client, now, true},
-      {"a client is no server", admin.certificate, ca.certificate, Usage::server, now, false},
-      {"another CA of the same name", leaf.certificate, other.certificate, Usage::server, now, false},
-      {"a bundle of both", leaf.certificate, other.certificate + ca.certificate, Usage::server, now, true},
-      {"a clock that is five minutes behind", leaf.certificate, ca.certificate, Usage::server, now - backdate, true},
-      {"a clock that is further behind", leaf.certificate, ca.certificate, Usage::server, now - backdate - 1s, false},
-      {"its last second", leaf.certificate, ca.certificate, Usage::server, end - 1s, true},
-      {"after its end", leaf.certificate, ca.certificate, Usage::server, end + 1s, false},
+      {"a server", leaf.certificate, ca.certificate, ExtendedKeyUsage::server, now, true},
+      {"a server is no client", leaf.certificate, ca.certificate, ExtendedKeyUsage::client, now, false},
+      {"a client", admin.certificate, ca.certificate, ExtendedKeyUsage::client, now, true},
+      {"a client is no server", admin.certificate, ca.certificate, ExtendedKeyUsage::server, now, false},
+      {"another CA of the same name", leaf.certificate, other.certificate, ExtendedKeyUsage::server, now, false},
+      {"a bundle of both", leaf.certificate, other.certificate + ca.certificate, ExtendedKeyUsage::server, now, true},
+      {"a clock that is five minutes behind", leaf.certificate, ca.certificate, ExtendedKeyUsage::server, now - backdate, true},
+      {"a clock that is further behind", leaf.certificate, ca.certificate, ExtendedKeyUsage::server, now - backdate - 1s, false},
+      {"its last second", leaf.certificate, ca.certificate, ExtendedKeyUsage::server, end - 1s, true},
+      {"after its end", leaf.certificate, ca.certificate, ExtendedKeyUsage::server, end + 1s, false},
   };
   for (const auto& row : rows) {
     INFO(row.what);
@@ -148,7 +148,7 @@ TEST_CASE("a leaf can't sign, and a CA made by another CA's leaf isn't trusted",
   const auto ca = make_ca("hz-a", KeyType::ecdsa, now).value();
   const auto leaf = make_leaf(ca, server(), KeyType::ecdsa, now).value();
   const auto forged = make_leaf(leaf, client(), KeyType::ecdsa, now).value();
-  CHECK_FALSE(verify(forged.certificate, ca.certificate + leaf.certificate, Usage::client, now));
+  CHECK_FALSE(verify(forged.certificate, ca.certificate + leaf.certificate, ExtendedKeyUsage::client, now));
 }
 
 TEST_CASE("names are stored literally and can't inject another name", "[pki]") {

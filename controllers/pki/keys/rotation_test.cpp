@@ -222,7 +222,7 @@ class World {
   }
 
   // ---- connections between programs ----
-  void meets(const std::string& what, const std::string& certificate, const std::string& trusted, Usage usage) {
+  void meets(const std::string& what, const std::string& certificate, const std::string& trusted, ExtendedKeyUsage usage) {
     if (!good_.contains(certificate + trusted)) {
       INFO(what);
       REQUIRE(verify(certificate, trusted, usage, in_.now));
@@ -232,17 +232,17 @@ class World {
   void look(const std::string& secret) {
     INFO("while " << secret << " is replaced, after " << steps_ << " steps");
     for (const auto& a : servers_) {
-      meets("controller manager to API server", a.serving, manager_.root_ca, Usage::server);
-      meets("API server to controller manager", manager_.certificate, a.client_ca, Usage::client);
+      meets("controller manager to API server", a.serving, manager_.root_ca, ExtendedKeyUsage::server);
+      meets("API server to controller manager", manager_.certificate, a.client_ca, ExtendedKeyUsage::client);
       for (const auto& h : hosts_) {
         if (h.died) continue;
-        meets("kubelet to API server", a.serving, h.trusts, Usage::server);
-        meets("API server to kubelet", h.certificate, a.client_ca, Usage::client);
-        meets("API server to a kubelet that serves", h.serving, a.kubelet_ca, Usage::server);
-        meets("serving kubelet to API server", a.kubelet_client, h.trusts, Usage::client);
+        meets("kubelet to API server", a.serving, h.trusts, ExtendedKeyUsage::server);
+        meets("API server to kubelet", h.certificate, a.client_ca, ExtendedKeyUsage::client);
+        meets("API server to a kubelet that serves", h.serving, a.kubelet_ca, ExtendedKeyUsage::server);
+        meets("serving kubelet to API server", a.kubelet_client, h.trusts, ExtendedKeyUsage::client);
       }
       for (const auto& p : pods_) {
-        meets("pod to API server", a.serving, p.trusts, Usage::server);
+        meets("pod to API server", a.serving, p.trusts, ExtendedKeyUsage::server);
         REQUIRE(std::count(a.verifies.begin(), a.verifies.end(), p.token) == 1);
       }
     }

@@ -19,7 +19,7 @@ constexpr std::array without_hosts{SuspectScope::zone, SuspectScope::rack, Suspe
 
 struct ShareCount {
   std::int64_t ill = 0, machines = 0;
-  void add(const Member& m) {
+  void add(const DiagnosisMember& m) {
     ill += m.ill;
     machines += m.machines;
   }
@@ -63,10 +63,10 @@ bool is_wider(const Suspect& a, const Suspect& b) {
 
 class ShareTest {
  public:
-  ShareTest(std::vector<Member>& members, const std::vector<Suspect>& before, WallTime now, const std::vector<api::BlindGap>& gaps)
+  ShareTest(std::vector<DiagnosisMember>& members, const std::vector<Suspect>& before, WallTime now, const std::vector<api::BlindGap>& gaps)
       : members_(members), before_(before), now_(now), gaps_(gaps), explained_(members.size(), false) {}
 
-  Diagnosis run(const std::function<void(std::vector<Member>&)>& add_versions) {
+  Diagnosis run(const std::function<void(std::vector<DiagnosisMember>&)>& add_versions) {
     for (const auto& m : members_) total_.add(m);
     rest_ = total_;
     test_cluster();
@@ -96,7 +96,7 @@ class ShareTest {
   }
 
   // Healthy Machines that were one member may have several versions, so the members are others then.
-  void read_versions(const std::function<void(std::vector<Member>&)>& add_versions) {
+  void read_versions(const std::function<void(std::vector<DiagnosisMember>&)>& add_versions) {
     add_versions(members_);
     explained_.assign(members_.size(), false);
     rest_ = total_;
@@ -172,7 +172,7 @@ class ShareTest {
     return true;
   }
 
-  std::vector<Member>& members_;
+  std::vector<DiagnosisMember>& members_;
   const std::vector<Suspect>& before_;
   const WallTime now_;
   const std::vector<api::BlindGap>& gaps_;
@@ -197,14 +197,14 @@ std::string name_group(const Suspect& s) {
 
 }  // namespace
 
-Diagnosis diagnose(const Snapshot& s) {
+Diagnosis diagnose(const RepairSnapshot& s) {
   return diagnose(members_of(s), s.cluster->status.suspects, s.now, s.gaps,
-                  [&s](std::vector<Member>& members) { members = members_with_versions(s); });
+                  [&s](std::vector<DiagnosisMember>& members) { members = members_with_versions(s); });
 }
 
-Diagnosis diagnose(std::vector<Member> members, const std::vector<api::Suspect>& before, WallTime now,
-                   const std::vector<api::BlindGap>& gaps, const std::function<void(std::vector<Member>&)>& add_versions) {
-  const auto ill = std::count_if(members.begin(), members.end(), [](const Member& m) { return m.ill; });
+Diagnosis diagnose(std::vector<DiagnosisMember> members, const std::vector<api::Suspect>& before, WallTime now,
+                   const std::vector<api::BlindGap>& gaps, const std::function<void(std::vector<DiagnosisMember>&)>& add_versions) {
+  const auto ill = std::count_if(members.begin(), members.end(), [](const DiagnosisMember& m) { return m.ill; });
   if (ill < fewest_ill && before.empty()) return {};
   return ShareTest(members, before, now, gaps).run(add_versions);
 }
@@ -220,7 +220,7 @@ std::vector<api::Suspect> cut_suspects(std::vector<api::Suspect> all) {
   return all;
 }
 
-const api::Suspect* suspicion_of(const Member& member, const std::vector<api::Suspect>& suspects) {
+const api::Suspect* suspicion_of(const DiagnosisMember& member, const std::vector<api::Suspect>& suspects) {
   for (const auto& s : suspects) {
     if (s.scope == SuspectScope::cluster) return &s;
     if (place_of(s.scope) >= scopes) continue;  // a newer version wrote it

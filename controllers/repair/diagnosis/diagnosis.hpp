@@ -36,19 +36,19 @@ struct Diagnosis {
   std::vector<api::Suspect> suspects;           // all of them: the widest scope first, then those with the most ill Machines
   std::optional<std::chrono::seconds> again{};  // when a suspicion can end, if nothing changes until then
 };
-Diagnosis diagnose(const Snapshot& s);
+Diagnosis diagnose(const RepairSnapshot& s);
 // `before` are the suspicions that are stored. If fewer than 3 members are ill and nothing was suspected, it costs one pass over them.
 // `add_versions` gives all members their kernel and agent, and may replace the members for that; null: they have them. All Hosts must be
 // read for it, so it is called only if these versions could explain something: at least 3 ill members belong to no other suspected group.
-Diagnosis diagnose(std::vector<Member> members, const std::vector<api::Suspect>& before, WallTime now,
-                   const std::vector<api::BlindGap>& gaps, const std::function<void(std::vector<Member>&)>& add_versions = {});
+Diagnosis diagnose(std::vector<DiagnosisMember> members, const std::vector<api::Suspect>& before, WallTime now,
+                   const std::vector<api::BlindGap>& gaps, const std::function<void(std::vector<DiagnosisMember>&)>& add_versions = {});
 
 // Returns those that Cluster.status.suspects has room for. Those that it has already stay, so that it doesn't change in each pass. The
 // others hold repairs, too, but begin anew in each pass.
 std::vector<api::Suspect> cut_suspects(std::vector<api::Suspect> all);
 
 // Returns the widest suspicion that concerns the member, or null.
-const api::Suspect* suspicion_of(const Member& member, const std::vector<api::Suspect>& suspects);
+const api::Suspect* suspicion_of(const DiagnosisMember& member, const std::vector<api::Suspect>& suspects);
 // "17 of the 20 machines of rack a/r12 are ill, and 3 of the other 980": for conditions, events and the CLI.
 std::string describe_suspect(const api::Suspect& suspect);
 

@@ -14,8 +14,8 @@ namespace {
 const WallTime now = epoch + std::chrono::hours(100);
 
 // 1,000 machines in 10 zones of 10 racks, 10 in each rack. Every tenth machine has the revision r2, every seventh another kernel.
-std::vector<Member> fleet() {
-  std::vector<Member> out;
+std::vector<DiagnosisMember> fleet() {
+  std::vector<DiagnosisMember> out;
   for (int i = 0; i < 1000; ++i) {
     const std::string zone = "z" + std::to_string(i / 100);
     out.push_back(
@@ -25,7 +25,7 @@ std::vector<Member> fleet() {
   }
   return out;
 }
-void make_ill(std::vector<Member>& members, int first, int count, int step = 1, std::chrono::seconds apart = 1s) {
+void make_ill(std::vector<DiagnosisMember>& members, int first, int count, int step = 1, std::chrono::seconds apart = 1s) {
   for (int i = 0; i < count; ++i) {
     auto& m = members.at(static_cast<std::size_t>(first + i * step));
     m.ill = true;
@@ -179,7 +179,7 @@ TEST_CASE("versions are only read if they could explain something", "[repair]") 
   auto members = fleet();
   int read = 0;
   const auto found = [&](const std::vector<Suspect>& before) {
-    return names(diagnose(members, before, now, {}, [&](std::vector<Member>&) { ++read; }));
+    return names(diagnose(members, before, now, {}, [&](std::vector<DiagnosisMember>&) { ++read; }));
   };
   for (const int rack : {120, 350, 990}) make_ill(members, rack, 10);
   make_ill(members, 500, 2);

@@ -24,7 +24,7 @@ struct TraitsHash {
 
 class MemberReader {
  public:
-  explicit MemberReader(const Snapshot& s) : s_(s) {}
+  explicit MemberReader(const RepairSnapshot& s) : s_(s) {}
 
   // Without a host, kernel and agent are empty.
   void add(const api::Machine& m, const api::Host* host) {
@@ -46,7 +46,7 @@ class MemberReader {
     member.values = {Text(), zone_of(domain), has_rack ? domain : Text(), revision, agent.kernel_version, agent.version};
   }
 
-  std::vector<Member> take() { return std::move(members_); }
+  std::vector<DiagnosisMember> take() { return std::move(members_); }
 
  private:
   // The status has none after a failed update: then the revision that the Machine should have is to blame.
@@ -61,12 +61,12 @@ class MemberReader {
     return at->second;
   }
 
-  const Snapshot& s_;
+  const RepairSnapshot& s_;
   const api::Agent no_agent_;
   std::unordered_set<Text> desired_;
   std::unordered_map<Text, Text> zones_;                         // by failure domain
   std::unordered_map<Traits, std::size_t, TraitsHash> healthy_;  // the places of the healthy members
-  std::vector<Member> members_;
+  std::vector<DiagnosisMember> members_;
 };
 
 // Has the parts of the Machine fetched that add() reads. Machines are spread over the memory, and to wait for each takes longest of all.
@@ -80,7 +80,7 @@ void prefetch(const api::Machine& m) {
 
 using Hosts = std::unordered_map<Text, const api::Host*>;  // by the uid of the Machine
 
-Hosts all_hosts(const Snapshot& s) {
+Hosts all_hosts(const RepairSnapshot& s) {
   Hosts out;
   out.reserve(s.other_hosts.size() + s.hosts.size());
   for (const auto& host : s.other_hosts)
@@ -89,7 +89,7 @@ Hosts all_hosts(const Snapshot& s) {
   return out;
 }
 
-std::vector<Member> read_members(const Snapshot& s, const Hosts& hosts) {
+std::vector<DiagnosisMember> read_members(const RepairSnapshot& s, const Hosts& hosts) {
   constexpr std::size_t ahead = 8;
   MemberReader reader(s);
   for (std::size_t i = 0; i < s.machines.size(); ++i) {
@@ -104,10 +104,10 @@ std::vector<Member> read_members(const Snapshot& s, const Hosts& hosts) {
 
 }  // namespace
 
-std::vector<Member> members_of(const Snapshot& s) { return read_members(s, {}); }
-std::vector<Member> members_with_versions(const Snapshot& s) { return read_members(s, all_hosts(s)); }
+std::vector<DiagnosisMember> members_of(const RepairSnapshot& s) { return read_members(s, {}); }
+std::vector<DiagnosisMember> members_with_versions(const RepairSnapshot& s) { return read_members(s, all_hosts(s)); }
 
-Member member_of(const Snapshot& s, const api::Machine& machine) {
+DiagnosisMember member_of(const RepairSnapshot& s, const api::Machine& machine) {
   MemberReader reader(s);
   reader.add(machine, s.host_of(machine.metadata.uid));
   return reader.take().front();

@@ -10,7 +10,7 @@ namespace endstate::repair {
 inline constexpr std::size_t scopes = 6;  // values of api::SuspectScope
 
 // One ill Machine, or all healthy ones with the same values: most Machines of a rack are one member, so the test has few to compare.
-struct Member {
+struct DiagnosisMember {
   bool ill = false;
   WallTime since{};                 // when it turned ill; zero if it isn't
   std::array<Text, scopes> values;  // by SuspectScope; an empty one belongs to no group. That of the cluster isn't used.
@@ -18,9 +18,9 @@ struct Member {
 };
 
 // Machines that are being created or deleted are left out. Kernel and agent are empty, because all Hosts must be read for them.
-std::vector<Member> members_of(const Snapshot& s);
-std::vector<Member> members_with_versions(const Snapshot& s);
+std::vector<DiagnosisMember> members_of(const RepairSnapshot& s);
+std::vector<DiagnosisMember> members_with_versions(const RepairSnapshot& s);
 // The same for one Machine that is ill or has an open Repair, with kernel and agent.
-Member member_of(const Snapshot& s, const api::Machine& machine);
+DiagnosisMember member_of(const RepairSnapshot& s, const api::Machine& machine);
 
 }  // namespace endstate::repair

@@ -14,7 +14,7 @@ TEST_CASE("healthy machines with the same values are one member, ill ones are ne
   scene.machine(2).status.revision = "r2";
   scene.hosts[11].status.agent->kernel_version = "6.6";
   const auto s = scene.snapshot();
-  const auto counts = [](const std::vector<Member>& members) {
+  const auto counts = [](const std::vector<DiagnosisMember>& members) {
     std::vector<std::int64_t> out;
     for (const auto& m : members) out.push_back(m.machines);
     return out;

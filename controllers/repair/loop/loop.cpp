@@ -101,7 +101,7 @@ bool is_named_by_host(const api::Repair& r) {
 }
 
 // Adds the Hosts of ill Machines and open cases, and all of the namespace if Machines may have to be compared by them.
-void add_hosts(const View& view, Snapshot& s) {
+void add_hosts(const View& view, RepairSnapshot& s) {
   const auto& name_space = s.cluster->metadata.name_space;
   const auto add = [&](const Text& machine_uid) {
     for (auto& host : view.by_index<api::Host>("", hosts_by_consumer, path(name_space, machine_uid)))
@@ -121,7 +121,7 @@ void add_hosts(const View& view, Snapshot& s) {
 }
 
 // Adds the Hosts that still name a Repair whose Machine has gone. This runs on the worker, because a namespace may have 10,000 Hosts.
-void find_left_behind(Snapshot& s) {
+void find_left_behind(RepairSnapshot& s) {
   for (const auto& r : s.repairs) {
     if (!is_named_by_host(*r) || s.hosts.contains(r->spec.subject.uid)) continue;
     for (const auto& host : s.other_hosts)
@@ -142,7 +142,7 @@ std::vector<reconcile::Source> RepairLoop::sources() const {
 
 std::function<reconcile::Plan()> RepairLoop::observe(const reconcile::Snapshot& given, const Key& key) const {
   const auto& view = given.view;
-  Snapshot s;
+  RepairSnapshot s;
   s.cluster = view.get<api::Cluster>("", key.name_space, key.name);
   if (!s.cluster) return nullptr;  // its Repairs go with it, because it owns them
   s.now = std::chrono::floor<std::chrono::seconds>(given.now.wall);

@@ -80,14 +80,14 @@ void add_events(const Case& c, const std::vector<Note>& notes, std::vector<recon
 std::chrono::microseconds positive(std::chrono::microseconds time) { return std::max(time, std::chrono::microseconds(0)); }
 
 // Returns the time since the Machine had had its signs for as long as the rule asks for. There is one sign for each trigger of the rule.
-std::chrono::microseconds applied_for(const Snapshot& s, const api::RepairRule& rule, const std::vector<api::MachineSign>& signs) {
+std::chrono::microseconds applied_for(const RepairSnapshot& s, const api::RepairRule& rule, const std::vector<api::MachineSign>& signs) {
   auto out = std::chrono::microseconds::max();
   for (std::size_t i = 0; i < signs.size(); ++i)
     out = std::min<std::chrono::microseconds>(out, s.since(counts_since(rule.when[i], signs[i])) - api::lasts(rule.when[i]));
   return positive(out);
 }
 // Returns the rule that led to the Repair, or null if it was deleted or got other triggers since then.
-const api::RepairRule* rule_behind(const Snapshot& s, const api::RepairSpec& repair) {
+const api::RepairRule* rule_behind(const RepairSnapshot& s, const api::RepairSpec& repair) {
   for (const auto& policy : s.policies) {
     if (!repair.policy_ref || !(policy->metadata.name == repair.policy_ref->name)) continue;
     for (const auto& rule : policy->spec.rules)
@@ -98,7 +98,8 @@ const api::RepairRule* rule_behind(const Snapshot& s, const api::RepairSpec& rep
 
 // What a pass has changed in a Repair. Times of repairs that users have asked for say nothing about faults, and those of a Repair that was
 // opened after a day of suspicion say nothing about endstate.
-void add_metrics(const Snapshot& s, const api::Repair& repair, const api::RepairStatus& now, std::vector<reconcile::MetricNote>& out) {
+void add_metrics(const RepairSnapshot& s, const api::Repair& repair, const api::RepairStatus& now,
+                 std::vector<reconcile::MetricNote>& out) {
   const auto& before = repair.status;
   const bool is_fault = repair.spec.requested_by.empty() && repair.spec.subject.kind == api::RepairSubjectKind::machine;
   const bool was_suspected = now.blocked_by && now.blocked_by->reason == api::reason::held_too_long;
@@ -133,7 +134,7 @@ void add_metrics(const Snapshot& s, const api::Repair& repair, const api::Repair
 
 // Returns whether an ended Repair is still needed, because without it the same one would be created again: its Machine still has the sign
 // that it began with, or the annotation by which a user asked for it.
-bool is_needed(const Snapshot& s, const api::Repair& repair) {
+bool is_needed(const RepairSnapshot& s, const api::Repair& repair) {
   const auto* machine = s.machine_of(repair.spec.subject);
   if (!machine) return false;
   if (!repair.spec.requested_by.empty()) return repair.spec.requested_by == request_of(*machine);
@@ -157,7 +158,7 @@ CaseWrites open_case(const api::Cluster& cluster, api::Repair& repair) {
   return out;
 }
 
-reconcile::MetricNote detection_time(const Snapshot& s, const Match& match) {
+reconcile::MetricNote detection_time(const RepairSnapshot& s, const Match& match) {
   return {.name = "repair_detect_seconds",
           .help = "Time from the moment at which a rule applied to the creation of the Repair.",
           .label = "rule",
@@ -165,7 +166,7 @@ reconcile::MetricNote detection_time(const Snapshot& s, const Match& match) {
           .duration = applied_for(s, *match.rule, match.signs)};
 }
 
-CaseWrites update_case(const Snapshot& s, const Case& c, const Course& course, bool orders) {
+CaseWrites update_case(const RepairSnapshot& s, const Case& c, const Course& course, bool orders) {
   const auto& repair = c.repair;
   const auto& status = course.status;
   CaseWrites out;
@@ -187,7 +188,7 @@ CaseWrites update_case(const Snapshot& s, const Case& c, const Course& course, b
   return out;
 }
 
-std::vector<CaseWrites> answer_requests(const Snapshot& s) {
+std::vector<CaseWrites> answer_requests(const RepairSnapshot& s) {
   std::vector<CaseWrites> out;
   for (const auto& r : s.repairs) {
     const auto& request = r->spec.requested_by;
@@ -208,7 +209,7 @@ std::vector<CaseWrites> answer_requests(const Snapshot& s) {
   return out;
 }
 
-std::vector<CaseWrites> delete_outdated(const Snapshot& s) {
+std::vector<CaseWrites> delete_outdated(const RepairSnapshot& s) {
   std::vector<CaseWrites> out;
   for (const auto& r : outdated(s.repairs, s.now))
     if (!is_needed(s, *r))

@@ -20,18 +20,18 @@ struct CaseWrites {
 // Creates the Repair, and makes the Cluster its owner.
 CaseWrites open_case(const api::Cluster& cluster, api::Repair& repair);
 // Returns the time since the Machine had had its signs for as long as the rule asks for.
-reconcile::MetricNote detection_time(const Snapshot& s, const Match& match);
+reconcile::MetricNote detection_time(const RepairSnapshot& s, const Match& match);
 
 // Brings the Repair to its new status. The Host is written first: it must be quarantined before its Machine is deleted, and an annotation
 // that is left behind would stay. Without a change there are no writes.
-CaseWrites update_case(const Snapshot& s, const Case& c, const Course& course, bool orders);
+CaseWrites update_case(const RepairSnapshot& s, const Case& c, const Course& course, bool orders);
 
 // Takes the annotation by which a user has asked for a repair off the Machines whose Repair has ended. If it stayed, only that Repair would
 // show that the request was answered, and the Machine would be repaired again as soon as somebody deletes it. A text that was carried out
 // before is taken off, too, and the event says why.
-std::vector<CaseWrites> answer_requests(const Snapshot& s);
+std::vector<CaseWrites> answer_requests(const RepairSnapshot& s);
 
 // Deletes Repairs that ended long ago (records.hpp). One without which the same case would be opened again is kept.
-std::vector<CaseWrites> delete_outdated(const Snapshot& s);
+std::vector<CaseWrites> delete_outdated(const RepairSnapshot& s);
 
 }  // namespace endstate::repair

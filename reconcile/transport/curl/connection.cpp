@@ -9,7 +9,7 @@ constexpr int looks_a_reading = 6;  // files are read if they seem to have chang
 
 }  // namespace
 
-bool Connection::replace(Credentials with, Endpoint at, Secrets loaded) {
+bool Connection::replace(Credentials with, ServerEndpoint at, Secrets loaded) {
   const bool elsewhere = credentials.server != with.server || (secrets && secrets->ca_pem != loaded.ca_pem);
   credentials = std::move(with);
   endpoint = std::move(at);

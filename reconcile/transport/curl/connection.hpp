@@ -17,7 +17,7 @@ namespace reconcile::curl {
 struct Connection {
   std::string id;
   Credentials credentials;
-  Endpoint endpoint;
+  ServerEndpoint endpoint;
   std::shared_ptr<const Secrets> secrets;  // null if they can't be read; `secrets_error` then contains the error
   Error secrets_error{};
   std::string signature;
@@ -31,7 +31,7 @@ struct Connection {
   std::function<void(WallTime date, MonoTime sent, MonoTime received)> dated;
 
   // Replaces the credentials. Returns whether running calls must end, because they go to another server or trust another CA.
-  bool replace(Credentials with, Endpoint at, Secrets loaded);
+  bool replace(Credentials with, ServerEndpoint at, Secrets loaded);
   // Reads the files of the credentials again if they may have changed. They are looked at once in each `interval`, or now by `force`.
   void refresh(MonoTime now, std::chrono::milliseconds interval, bool force);
 };

@@ -96,7 +96,7 @@ void set_route(Transfer& t) {
     set(easy, CURLOPT_OPENSOCKETDATA, &t);
     return;
   }
-  const Endpoint& e = t.connection->endpoint;
+  const ServerEndpoint& e = t.connection->endpoint;
   const Credentials& c = t.connection->credentials;
   const bool renamed = !c.tls_server_name.empty() && c.tls_server_name != e.host;
   const std::string host = bracketed(e.host) + ":" + e.port;
@@ -146,7 +146,7 @@ void set_request(Transfer& t, const CurlEnvOptions& options) {
   header("Expect:");  // don't wait for a 100 Continue
   if (t.connection) {
     header("Accept: application/json");
-    const Endpoint& e = t.connection->endpoint;
+    const ServerEndpoint& e = t.connection->endpoint;
     if (t.connect_to) header("Host: " + bracketed(e.host) + ":" + e.port);
   }
   if (!t.secrets->token.empty()) header("Authorization: Bearer " + t.secrets->token);

@@ -30,11 +30,11 @@ Ending finish(SlotRecord& record) {
 
 void fail_attempt(SlotRecord& record, const reconcile::Error& error, const PackageIdentity& version) {
   const auto before = record.failure && record.failure->version == version ? record.failure->attempts : 0;
-  record.failure = Failure{.order = record.attempt->order,
-                           .version = version,
-                           .reason = error.reason.empty() ? Text(reason::install_failed) : Text(error.reason),
-                           .message = reconcile::cut(error.message, 900),
-                           .attempts = before + 1};
+  record.failure = PackageFailure{.order = record.attempt->order,
+                                  .version = version,
+                                  .reason = error.reason.empty() ? Text(reason::install_failed) : Text(error.reason),
+                                  .message = reconcile::cut(error.message, 900),
+                                  .attempts = before + 1};
 }
 
 }  // namespace
@@ -43,9 +43,9 @@ bool is_stuck(const Attempt& a) { return a.tries >= stuck_after || a.starts > ma
 
 Ending advance(SlotRecord& record) {
   auto& a = *record.attempt;
-  const bool last = a.phase == Phase::probe || (a.to.empty() && a.phase == Phase::finish);
+  const bool last = a.phase == InstallPhase::probe || (a.to.empty() && a.phase == InstallPhase::finish);
   if (last) return finish(record);
-  a.phase = static_cast<Phase>(static_cast<std::uint8_t>(a.phase) + 1);
+  a.phase = static_cast<InstallPhase>(static_cast<std::uint8_t>(a.phase) + 1);
   a.tries = 0;
   return Ending::goes_on;
 }
@@ -56,14 +56,15 @@ bool give_up(SlotRecord& record, const reconcile::Error& error, int tries, const
     case Work::install:
     case Work::update:
       fail_attempt(record, error, version);
-      if (a.phase == Phase::prepare)
+      if (a.phase == InstallPhase::prepare)
         record.attempt.reset();
       else
-        record.attempt = Attempt{.work = Work::revert, .phase = Phase::change, .to = record.good, .order = a.order, .restart = true};
+        record.attempt = Attempt{.work = Work::revert, .phase = InstallPhase::change, .to = record.good, .order = a.order, .restart = true};
       return true;
     case Work::repair: record.attempt.reset(); return true;
     case Work::revert: {
-      const bool files = a.phase == Phase::change;  // the files must be restored, but the old version's service may have been broken before
+      const bool files =
+          a.phase == InstallPhase::change;  // the files must be restored, but the old version's service may have been broken before
       if (files || tries < max_revert_tries) return false;
       if (record.failure)
         record.failure->message =
@@ -72,7 +73,7 @@ bool give_up(SlotRecord& record, const reconcile::Error& error, int tries, const
       return true;
     }
     case Work::remove:
-      if (a.phase == Phase::change || a.phase == Phase::start || tries < max_revert_tries) return false;
+      if (a.phase == InstallPhase::change || a.phase == InstallPhase::start || tries < max_revert_tries) return false;
       (void)advance(record);  // a hook that always fails must not keep a host from being released
       return true;
   }

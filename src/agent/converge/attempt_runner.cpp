@@ -11,13 +11,13 @@ namespace {
 
 OwnVersion own_version(const Seen& seen, bool confirmed) { return {seen.agent_generation, seen.trial, confirmed}; }
 
-std::string name_of_version(const Manifest* manifest) {
+std::string name_of_version(const PackageManifest* manifest) {
   return manifest == nullptr ? std::string("nothing") : manifest->version.name.str();
 }
 
 }  // namespace
 
-Result<void> AttemptRunner::begin(const Step& step) {
+Result<void> AttemptRunner::begin(const ConvergeStep& step) {
   auto next = engine_.journal;
   auto* record = find_slot(next, step.slot);
   if (record == nullptr) {
@@ -35,16 +35,16 @@ Result<void> AttemptRunner::begin(const Step& step) {
   return engine_.save(next);
 }
 
-Result<void> AttemptRunner::run_phase(const Step& step) {
+Result<void> AttemptRunner::run_phase(const ConvergeStep& step) {
   auto next = engine_.journal;
   auto& record = *find_slot(next, step.slot);
   auto& memory = engine_.memory[step.slot.str()];
   Result<void> done;
   switch (record.attempt->phase) {
-    case Phase::prepare:
-    case Phase::finish: done = run_hooks(engine_.host, context_of(record, seen_)); break;
-    case Phase::change: done = change_over(engine_.host, record, seen_, [&] { return engine_.save(next); }); break;
-    case Phase::start:
+    case InstallPhase::prepare:
+    case InstallPhase::finish: done = run_hooks(engine_.host, context_of(record, seen_)); break;
+    case InstallPhase::change: done = change_over(engine_.host, record, seen_, [&] { return engine_.save(next); }); break;
+    case InstallPhase::start:
       if (record.slot == agent_slot) {
         auto other = enter_version(record, own_version(seen_, engine_.confirmed));
         out_.begin_again = other && *other;
@@ -58,7 +58,7 @@ Result<void> AttemptRunner::run_phase(const Step& step) {
       }
       memory.up_since.reset();
       break;
-    case Phase::probe: {
+    case InstallPhase::probe: {
       auto wait = probe_slot(record, memory);
       if (wait && *wait) {
         memory.not_before = now_.mono + **wait;

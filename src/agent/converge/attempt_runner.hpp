@@ -11,8 +11,8 @@ class AttemptRunner {
   // For one step. `seen` must be up to date; `out` gets the events, and whether another version of the agent must run.
   AttemptRunner(EngineState& engine, const Seen& seen, Now now, Round& out) : engine_(engine), seen_(seen), now_(now), out_(out) {}
 
-  Result<void> begin(const Step& step);
-  Result<void> run_phase(const Step& step);
+  Result<void> begin(const ConvergeStep& step);
+  Result<void> run_phase(const ConvergeStep& step);
 
  private:
   Result<std::optional<std::chrono::nanoseconds>> probe_slot(const SlotRecord& record, SlotMemory& memory);

@@ -17,7 +17,7 @@ Error refused(std::string message) { return {Code::invalid, std::move(message), 
 
 class Changing {
  public:
-  Changing(Host& host, SlotRecord& record, const Seen& seen, const std::function<Result<void>()>& save)
+  Changing(HostSystem& host, SlotRecord& record, const Seen& seen, const std::function<Result<void>()>& save)
       : host_(host), record_(record), seen_(seen), save_(save) {}
 
   Result<void> run() {
@@ -64,7 +64,7 @@ class Changing {
     return {};
   }
 
-  static Result<api::MachinePackageVersionSpec> spec_of(const Manifest& manifest) {
+  static Result<api::MachinePackageVersionSpec> spec_of(const PackageManifest& manifest) {
     reconcile::Pool pool;
     // Unknown values are accepted, because a newer agent may have left this version, and it must be possible to revert or remove it. A
     // desired version has been decoded strictly before (target.cpp).
@@ -248,12 +248,12 @@ class Changing {
     return {};
   }
 
-  Host& host_;
+  HostSystem& host_;
   SlotRecord& record_;
   const Seen& seen_;
   const std::function<Result<void>()>& save_;
-  std::vector<const Manifest*> all_;  // all staged versions of the slot
-  const Manifest* to_ = nullptr;
+  std::vector<const PackageManifest*> all_;  // all staged versions of the slot
+  const PackageManifest* to_ = nullptr;
   api::MachinePackageVersionSpec spec_;
   std::set<std::string_view> wanted_;
   std::map<std::string_view, std::uint32_t, std::less<>> folders_;  // that the new version names, with their modes
@@ -262,7 +262,7 @@ class Changing {
 
 }  // namespace
 
-Result<void> change_over(Host& host, SlotRecord& record, const Seen& seen, const std::function<Result<void>()>& save) {
+Result<void> change_over(HostSystem& host, SlotRecord& record, const Seen& seen, const std::function<Result<void>()>& save) {
   return Changing(host, record, seen, save).run();
 }
 

@@ -12,6 +12,6 @@
 namespace endstate::agent {
 
 // `save` stores `record`. It is called before each change that can only be undone with the record. `seen` must be up to date.
-Result<void> change_over(Host& host, SlotRecord& record, const Seen& seen, const std::function<Result<void>()>& save);
+Result<void> change_over(HostSystem& host, SlotRecord& record, const Seen& seen, const std::function<Result<void>()>& save);
 
 }  // namespace endstate::agent

@@ -12,7 +12,7 @@ namespace endstate::agent {
 namespace {
 
 // The units that are reported with their packages.
-std::vector<std::string> package_units(const Seen& seen, const Target& target) {
+std::vector<std::string> package_units(const Seen& seen, const HostTarget& target) {
   std::vector<std::string> units;
   for (const auto& [slot, is] : seen.slots)
     if (!is.unit_name.empty()) units.push_back(is.unit_name);
@@ -21,7 +21,7 @@ std::vector<std::string> package_units(const Seen& seen, const Target& target) {
   return units;
 }
 
-std::string memory_key(const Step& step) {
+std::string memory_key(const ConvergeStep& step) {
   if (step.what == Do::request) return "request " + step.request;
   if (step.what == Do::sweep) return "sweep";
   if (step.what == Do::reserve) return "reserve";
@@ -58,7 +58,7 @@ Result<void> Engine::load(Now now) {
     auto& a = *r.attempt;
     ++a.starts;
     // The host may have been down since then, so the service must be checked and started again.
-    if (a.phase > Phase::start) a.phase = Phase::start;
+    if (a.phase > InstallPhase::start) a.phase = InstallPhase::start;
     // A Revert or a Remove is never given up. But if the agent or the host dies in it again and again, it is delayed, so that the host has
     // time for other work.
     const bool for_ever = a.work == Work::revert || a.work == Work::remove;
@@ -135,7 +135,7 @@ Round Engine::round(const std::optional<Order>& order, Now now) {
   out.order = state_.journal.order;
   out.boot_id = seen->boot_id;
   out.free_bytes = seen->free_bytes;
-  const auto target = state_.journal.order ? target_of(*state_.journal.order, state_.journal.machine_uid, settings_.arch) : Target{};
+  const auto target = state_.journal.order ? target_of(*state_.journal.order, state_.journal.machine_uid, settings_.arch) : HostTarget{};
   out.plan = plan({.now = now, .journal = state_.journal, .target = target, .seen = *seen, .memory = state_.memory});
   const auto& trouble = health_.look(package_units(*seen, target), now);
   out.plan.conditions.insert(out.plan.conditions.end(), trouble.begin(), trouble.end());
@@ -149,7 +149,7 @@ Round Engine::round(const std::optional<Order>& order, Now now) {
   }
   if (!out.plan.step) return out;
   out.did = true;
-  const Step step = *out.plan.step;
+  const ConvergeStep step = *out.plan.step;
   const auto key = memory_key(step);
   if (auto done = perform(step, target, *seen, now, out); done) {
     const auto memory = state_.memory.find(key);
@@ -170,7 +170,7 @@ void Engine::remember(const std::string& who, const Error& error, Now now) {
   m.last_error = error;
 }
 
-Result<void> Engine::perform(const Step& step, const Target& target, const Seen& seen, Now now, Round& out) {
+Result<void> Engine::perform(const ConvergeStep& step, const HostTarget& target, const Seen& seen, Now now, Round& out) {
   switch (step.what) {
     case Do::fetch:
     case Do::prefetch:
@@ -195,7 +195,7 @@ Result<void> Engine::perform(const Step& step, const Target& target, const Seen&
 
 // Records the start of the work in the journal and removes the record at its end. If the agent dies in between, for example because it
 // needs too much memory, the record remains and counts.
-Result<void> Engine::prepare(const Step& step, const Target& target) {
+Result<void> Engine::prepare(const ConvergeStep& step, const HostTarget& target) {
   auto next = state_.journal;
   const auto is_this = [&](const Preparation& p) { return p.what == step.preparing; };
   const auto at = std::find_if(next.preparations.begin(), next.preparations.end(), is_this);
@@ -212,7 +212,7 @@ Result<void> Engine::prepare(const Step& step, const Target& target) {
   return done;
 }
 
-Result<void> Engine::abandon(const Step& step, Round& out) {
+Result<void> Engine::abandon(const ConvergeStep& step, Round& out) {
   auto next = state_.journal;
   if (find_slot(next, step.slot) == nullptr) next.slots.push_back(SlotRecord{.slot = step.slot});
   find_slot(next, step.slot)->failure = step.failure;
@@ -225,7 +225,7 @@ Result<void> Engine::abandon(const Step& step, Round& out) {
 
 // ---- the rest ----
 
-Result<void> Engine::sweep(const Step& step) {
+Result<void> Engine::sweep(const ConvergeStep& step) {
   for (const auto& path : step.paths)
     if (auto gone = state_.host.remove_tree(state_path(path)); !gone) return gone;
   return {};

@@ -1,5 +1,5 @@
 // Engine brings the host into its desired state. Each round looks at the host, plans, and does one step. The engine owns the journal and
-// does everything through a Host. Blocking; may be used by one thread at a time.
+// does everything through a HostSystem. Blocking; may be used by one thread at a time.
 //
 //   Engine engine(host, settings);
 //   auto round = engine.round(order, now);     // order: from the HostAssignment; nullopt: not known (yet)
@@ -17,13 +17,13 @@ namespace endstate::agent {
 
 struct EngineSettings {
   std::string arch = "amd64";  // a GOARCH
-  Sources sources;
+  ArtifactSources sources;
   std::size_t reserve = std::size_t{4} << 20U;  // size of the file that is deleted when the disk is full
 };
 
 class Engine {
  public:
-  Engine(Host& host, EngineSettings settings)
+  Engine(HostSystem& host, EngineSettings settings)
       : state_{.host = host}, settings_(std::move(settings)), observer_(host), health_(host, [this] { return clock_offset(); }) {}
 
   Round round(const std::optional<Order>& order, Now now);
@@ -38,15 +38,15 @@ class Engine {
   Result<void> load(Now now);
   Result<std::optional<Order>> understand(const Order& order, Round& out) const;
   Result<void> take(const Order& order);
-  Result<void> perform(const Step& step, const Target& target, const Seen& seen, Now now, Round& out);
-  Result<void> prepare(const Step& step, const Target& target);
-  Result<void> abandon(const Step& step, Round& out);
-  Result<void> sweep(const Step& step);
+  Result<void> perform(const ConvergeStep& step, const HostTarget& target, const Seen& seen, Now now, Round& out);
+  Result<void> prepare(const ConvergeStep& step, const HostTarget& target);
+  Result<void> abandon(const ConvergeStep& step, Round& out);
+  Result<void> sweep(const ConvergeStep& step);
   Result<void> forget();
   void remember(const std::string& who, const Error& error, Now now);
 
   // engine_requests.cpp. `next` is a copy of the journal, and `r` is the request in it.
-  Result<void> request(const Step& step, const Seen& seen, Now now);
+  Result<void> request(const ConvergeStep& step, const Seen& seen, Now now);
   Result<void> reboot(RequestRecord& r, const Journal& next, const Seen& seen, Now now);
   Result<void> restart(RequestRecord& r, const Journal& next, const Seen& seen);
   Result<void> recover(RequestRecord& r, Journal& next, const Seen& seen);
@@ -59,7 +59,7 @@ class Engine {
   EngineState state_;
   EngineSettings settings_;
   Observer observer_;
-  Health health_;
+  HealthMonitor health_;
   bool loaded_ = false;
   static constexpr std::int64_t not_measured = INT64_MIN;
   std::atomic<std::int64_t> clock_ahead_{not_measured};  // milliseconds

@@ -27,7 +27,7 @@ Result<void> restart_units(const EngineState& state, const RequestRecord& r, con
     if (slot == seen.slots.end() || slot->second.unit_name.empty()) continue;
     any = true;
     auto asked = record;
-    asked.attempt = Attempt{.work = Work::repair, .phase = Phase::start, .to = record.good, .order = r.id, .restart = true};
+    asked.attempt = Attempt{.work = Work::repair, .phase = InstallPhase::start, .to = record.good, .order = r.id, .restart = true};
     if (auto done = start_service(state.host, context_of(asked, seen)); !done) return done;
   }
   if (any || all) return {};
@@ -41,7 +41,7 @@ Result<void> restart_units(const EngineState& state, const RequestRecord& r, con
 Result<void> discard_copies(const EngineState& state, const std::string& arch, const std::string& generation, const Seen& seen) {
   const auto at = seen.generations.find(generation);
   if (at == seen.generations.end()) return {};
-  const Manifest& manifest = *at->second.manifest;
+  const PackageManifest& manifest = *at->second.manifest;
   const auto slot = seen.slots.find(manifest.slot.view());
   for (const auto& [id, other] : seen.generations) {
     const bool in_effect = id == generation || (slot != seen.slots.end() && slot->second.current == id);
@@ -57,7 +57,7 @@ Result<void> discard_copies(const EngineState& state, const std::string& arch, c
 
 }  // namespace
 
-Result<void> Engine::request(const Step& step, const Seen& seen, Now now) {
+Result<void> Engine::request(const ConvergeStep& step, const Seen& seen, Now now) {
   auto next = state_.journal;
   auto& r = *std::find_if(next.requests.begin(), next.requests.end(), [&](const auto& x) { return x.id == step.request; });
   switch (r.type) {

@@ -44,12 +44,12 @@ struct SlotMemory {
 using Memory = std::map<std::string, SlotMemory, std::less<>>;
 
 enum class Do : std::uint8_t { fetch, prefetch, stage, begin, drop, phase, sweep, reserve, request, forget, abandon };
-struct Step {
+struct ConvergeStep {
   Do what{};
   Text slot{};
   Text generation{};                        // stage: id of the new generation
   std::optional<Attempt> attempt{};         // begin
-  std::optional<Failure> failure{};         // begin, abandon: to be stored in the slot's record
+  std::optional<PackageFailure> failure{};  // begin, abandon: to be stored in the slot's record
   std::string request{};                    // request: its id
   std::optional<api::Artifact> artifact{};  // fetch, prefetch
   std::optional<TargetSlot> of{};           // stage: the version to stage, if it isn't the desired one
@@ -58,15 +58,15 @@ struct Step {
   std::string why{};                        // for the log
 };
 
-struct Input {
+struct ConvergeInput {
   Now now;
   const Journal& journal;
-  const Target& target;
+  const HostTarget& target;
   const Seen& seen;
   const Memory& memory;
 };
-struct Plan {
-  std::optional<Step> step;
+struct ConvergePlan {
+  std::optional<ConvergeStep> step;
   MonoTime again{};  // if there is no step: when to plan again
   std::vector<api::PackageReport> packages;
   std::vector<api::RequestReport> requests;

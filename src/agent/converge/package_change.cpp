@@ -53,7 +53,7 @@ const PackageBefore* PackageChange::before(const SystemPackage& package) const {
 
 // Returns whether the installed package belongs to the slot: a staged generation has this version, or the good one has this package.
 bool PackageChange::is_ours(const SystemPackage& package, std::string_view version) const {
-  return std::any_of(context_.all.begin(), context_.all.end(), [&](const Manifest* m) {
+  return std::any_of(context_.all.begin(), context_.all.end(), [&](const PackageManifest* m) {
     return m->system && is_same(*m->system, package) && (m->system->version == version || m == context_.good);
   });
 }

@@ -10,7 +10,7 @@ namespace endstate::agent {
 class PackageChange {
  public:
   // `seen` must be up to date. `save` stores `record`.
-  PackageChange(Host& host, SlotRecord& record, const Seen& seen, const std::function<Result<void>()>& save)
+  PackageChange(HostSystem& host, SlotRecord& record, const Seen& seen, const std::function<Result<void>()>& save)
       : host_(host), record_(record), seen_(seen), save_(save), context_(context_of(record, seen)) {}
 
   // Installs the package of the new version, if it has one. To be called before the links are created: if the package installs a file at
@@ -25,7 +25,7 @@ class PackageChange {
   const PackageBefore* before(const SystemPackage& package) const;
   bool is_ours(const SystemPackage& package, std::string_view version) const;
 
-  Host& host_;
+  HostSystem& host_;
   SlotRecord& record_;
   const Seen& seen_;
   const std::function<Result<void>()>& save_;

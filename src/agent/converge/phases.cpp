@@ -11,7 +11,7 @@ namespace {
 
 using Wait = std::optional<std::chrono::nanoseconds>;
 
-Result<api::MachinePackageVersionSpec> spec_of(const Manifest& manifest) {
+Result<api::MachinePackageVersionSpec> spec_of(const PackageManifest& manifest) {
   reconcile::Pool pool;
   return reconcile::decode<api::MachinePackageVersionSpec>(manifest.spec.raw, pool, reconcile::UnknownWords::kept);  // as in change.cpp
 }
@@ -31,8 +31,8 @@ std::vector<std::string> argv_of(const std::vector<Text>& command) {
   return argv;
 }
 
-std::optional<api::HookPoint> hook_point(Work work, Phase phase) {
-  const bool before = phase == Phase::prepare;
+std::optional<api::HookPoint> hook_point(Work work, InstallPhase phase) {
+  const bool before = phase == InstallPhase::prepare;
   switch (work) {
     case Work::install: return before ? api::HookPoint::pre_install : api::HookPoint::post_install;
     case Work::update: return before ? api::HookPoint::pre_update : api::HookPoint::post_update;
@@ -52,7 +52,7 @@ std::vector<const api::Hook*> hooks_of(const api::MachinePackageVersionSpec& spe
   return hooks;
 }
 
-Result<void> run_hook(Host& host, const api::Hook& hook) {
+Result<void> run_hook(HostSystem& host, const api::Hook& hook) {
   auto ended = host.run({.argv = argv_of(hook.command), .timeout = timeout(hook)});
   if (!ended && ended.error().code == Code::cancelled) return fail(ended.error());
   if (on_failure(hook) == api::HookFailure::ignore) return {};
@@ -65,19 +65,19 @@ Result<void> run_hook(Host& host, const api::Hook& hook) {
   return {};
 }
 
-Result<void> run_hooks_at(Host& host, const api::MachinePackageVersionSpec& spec, api::HookPoint point) {
+Result<void> run_hooks_at(HostSystem& host, const api::MachinePackageVersionSpec& spec, api::HookPoint point) {
   for (const auto* hook : hooks_of(spec, point))
     if (auto ran = run_hook(host, *hook); !ran) return ran;
   return {};
 }
 
-bool has_units(const Manifest& manifest) {
+bool has_units(const PackageManifest& manifest) {
   if (manifest.system) return true;  // its units are in the folders of the distribution
   return std::any_of(manifest.entries.begin(), manifest.entries.end(),
                      [](const ManifestEntry& e) { return e.path.view().find("/systemd/system/") != std::string_view::npos; });
 }
 
-Result<Wait> probe_service(Host& host, const std::string& unit, SlotMemory& memory, MonoTime now) {
+Result<Wait> probe_service(HostSystem& host, const std::string& unit, SlotMemory& memory, MonoTime now) {
   auto info = host.unit(unit);
   if (!info) return fail(info.error());
   if (info->state == UnitState::active) {
@@ -93,7 +93,7 @@ Result<Wait> probe_service(Host& host, const std::string& unit, SlotMemory& memo
                   unit + (failed ? " has failed: " : " doesn't come up: ") + info->detail + (output.empty() ? "" : "; " + output)));
 }
 
-Result<std::string> ask(Host& host, const api::Probe& probe) {  // empty: the probe has succeeded
+Result<std::string> ask(HostSystem& host, const api::Probe& probe) {  // empty: the probe has succeeded
   if (!probe.http_url.empty()) {
     auto status = host.http_status(probe.http_url.str(), timeout(probe));
     if (!status && status.error().code == Code::cancelled) return fail(status.error());
@@ -120,7 +120,7 @@ PhaseContext context_of(const SlotRecord& record, const Seen& seen) {
   return context;
 }
 
-Result<void> run_hooks(Host& host, const PhaseContext& context) {
+Result<void> run_hooks(HostSystem& host, const PhaseContext& context) {
   const auto& attempt = *context.record.attempt;
   const auto point = hook_point(attempt.work, attempt.phase);
   const auto* of = attempt.work == Work::remove ? context.good : context.to;
@@ -133,7 +133,7 @@ Result<void> run_hooks(Host& host, const PhaseContext& context) {
 namespace {
 
 // Returns the job that makes the service run the new version, or nullopt if none is needed.
-std::optional<UnitJob> job_for(const api::Service& service, UnitState state, const Attempt& attempt) {
+std::optional<UnitJob> job_for(const api::PackageService& service, UnitState state, const Attempt& attempt) {
   // The earlier version's service may be failing and waiting for its next automatic restart.
   if (state != UnitState::active) return attempt.restart ? UnitJob::restart : UnitJob::start;
   if (!attempt.restart) return std::nullopt;
@@ -148,8 +148,8 @@ std::optional<UnitJob> job_for(const api::Service& service, UnitState state, con
 
 }  // namespace
 
-Result<void> start_service(Host& host, const PhaseContext& context) {
-  if (std::any_of(context.all.begin(), context.all.end(), [](const Manifest* m) { return has_units(*m); }))
+Result<void> start_service(HostSystem& host, const PhaseContext& context) {
+  if (std::any_of(context.all.begin(), context.all.end(), [](const PackageManifest* m) { return has_units(*m); }))
     if (auto reloaded = host.reload_units(); !reloaded) return reloaded;
   if (context.to == nullptr) return {};
   auto spec = spec_of(*context.to);
@@ -182,7 +182,7 @@ Result<Wait> confirm_version(const SlotRecord& record, const OwnVersion& own) {
   return Wait(std::chrono::seconds(1));  // no limit here, because the watchdog ends a trial that takes too long
 }
 
-Result<Wait> probe(Host& host, const PhaseContext& context, SlotMemory& memory, MonoTime now) {
+Result<Wait> probe(HostSystem& host, const PhaseContext& context, SlotMemory& memory, MonoTime now) {
   if (context.to == nullptr) return Wait();
   auto spec = spec_of(*context.to);
   if (!spec) return fail(spec.error());

@@ -11,9 +11,9 @@ namespace endstate::agent {
 // The input that all phases of a slot need.
 struct PhaseContext {
   const SlotRecord& record;
-  const Manifest* to = nullptr;      // the version to install; null: the package is removed
-  const Manifest* good = nullptr;    // the last good version; null: none
-  std::vector<const Manifest*> all;  // all staged versions of the slot
+  const PackageManifest* to = nullptr;      // the version to install; null: the package is removed
+  const PackageManifest* good = nullptr;    // the last good version; null: none
+  std::vector<const PackageManifest*> all;  // all staged versions of the slot
 };
 // The version of the running agent, and the current trial (own_version.hpp).
 struct OwnVersion {
@@ -28,9 +28,9 @@ Result<std::optional<std::chrono::nanoseconds>> confirm_version(const SlotRecord
 
 PhaseContext context_of(const SlotRecord& record, const Seen& seen);
 
-Result<void> run_hooks(Host& host, const PhaseContext& context);  // of the phases Prepare and Finish
-Result<void> start_service(Host& host, const PhaseContext& context);
+Result<void> run_hooks(HostSystem& host, const PhaseContext& context);  // of the phases Prepare and Finish
+Result<void> start_service(HostSystem& host, const PhaseContext& context);
 // Checks the service and the probes once. Returns nullopt if all is well, or the time to wait before the next check.
-Result<std::optional<std::chrono::nanoseconds>> probe(Host& host, const PhaseContext& context, SlotMemory& memory, MonoTime now);
+Result<std::optional<std::chrono::nanoseconds>> probe(HostSystem& host, const PhaseContext& context, SlotMemory& memory, MonoTime now);
 
 }  // namespace endstate::agent

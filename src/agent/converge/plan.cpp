@@ -13,10 +13,10 @@ namespace {
 
 class Planning {
  public:
-  explicit Planning(const Input& in) : in_(in), again_(in.now.mono + look_period) {}
+  explicit Planning(const ConvergeInput& in) : in_(in), again_(in.now.mono + look_period) {}
 
-  Plan run() {
-    Plan out;
+  ConvergePlan run() {
+    ConvergePlan out;
     if (in_.journal.order) {
       out.step = next();
       report(in_, out);
@@ -28,7 +28,7 @@ class Planning {
   }
 
  private:
-  std::optional<Step> next() {
+  std::optional<ConvergeStep> next() {
     for (const auto& record : in_.journal.slots)
       if (record.attempt) return go_on(record);
     if (auto step = do_requests()) return step;
@@ -43,36 +43,36 @@ class Planning {
 
   // ---- an attempt that is under way ----
 
-  std::optional<Step> go_on(const SlotRecord& record) {
+  std::optional<ConvergeStep> go_on(const SlotRecord& record) {
     const auto& a = *record.attempt;
     const bool forward = a.work == Work::install || a.work == Work::update;
     const auto* t = is_wiping(in_) ? nullptr : in_.target.find(record.slot);
     if (t == nullptr && a.work != Work::remove) return begin(record.slot, Work::remove, {}, {}, true, "it is not wanted any more");
     const bool superseded = t != nullptr && manifest_key(in_, a.to) != t->key;
-    if (superseded && forward && a.phase == Phase::prepare) return drop(record, "another version is wanted");
+    if (superseded && forward && a.phase == InstallPhase::prepare) return drop(record, "another version is wanted");
     if (superseded && forward) return begin(record.slot, Work::revert, record.good, {}, true, "another version is wanted");
     // Installing a new agent version restarts the agent several times, so the limit is higher for its slot. The starts of a trial are also
     // counted by the first version (own_version.hpp).
     const auto limit = record.slot == agent_slot ? 2 * max_starts + max_trial_starts : max_starts;
     if (forward && a.starts > limit) {
       auto step = begin(record.slot, Work::revert, record.good, a.order, true, "it was begun too often");
-      step.failure = Failure{.order = a.order,
-                             .version = version_of(a.to),
-                             .reason = reason::interrupted,
-                             .message = "the agent or the host died " + std::to_string(limit) + " times while it was installed"};
+      step.failure = PackageFailure{.order = a.order,
+                                    .version = version_of(a.to),
+                                    .reason = reason::interrupted,
+                                    .message = "the agent or the host died " + std::to_string(limit) + " times while it was installed"};
       return step;
     }
     if (a.work == Work::revert)
       if (auto step = find_another_way(record, t)) return step;
     if (waits(record.slot)) return std::nullopt;
-    return Step{.what = Do::phase,
-                .slot = record.slot,
-                .why = std::string(reconcile::name_of(a.work)) + ", " + std::string(reconcile::name_of(a.phase))};
+    return ConvergeStep{.what = Do::phase,
+                        .slot = record.slot,
+                        .why = std::string(reconcile::name_of(a.work)) + ", " + std::string(reconcile::name_of(a.phase))};
   }
 
   // If the version to restore is damaged, or the Revert is stuck, a newer order replaces it. Without one, a damaged version is staged
   // again.
-  std::optional<Step> find_another_way(const SlotRecord& record, const TargetSlot* wanted) {
+  std::optional<ConvergeStep> find_another_way(const SlotRecord& record, const TargetSlot* wanted) {
     const auto& a = *record.attempt;
     const auto generation = in_.seen.generations.find(a.to.view());
     const bool damaged = !a.to.empty() && (generation == in_.seen.generations.end() || !generation->second.damage.empty());
@@ -94,34 +94,34 @@ class Planning {
 
   // ---- requests ----
 
-  std::optional<Step> do_requests() {
+  std::optional<ConvergeStep> do_requests() {
     for (const auto& r : in_.journal.requests) {
       if (r.state != api::RequestState::pending && r.state != api::RequestState::running) continue;
       if (is_running_wipe(r)) continue;                                              // wipe() continues it
       if (is_recovery(r) && !end_of_recovery(in_.journal, in_.memory, r)) continue;  // get_ready() and repair() continue it
       if (waits("request " + r.id.str())) return std::nullopt;
-      return Step{.what = Do::request, .slot = r.slot, .request = r.id.str(), .why = std::string(reconcile::name_of(r.type))};
+      return ConvergeStep{.what = Do::request, .slot = r.slot, .request = r.id.str(), .why = std::string(reconcile::name_of(r.type))};
     }
     return std::nullopt;
   }
 
   // ---- removing ----
 
-  std::optional<Step> wipe() {
+  std::optional<ConvergeStep> wipe() {
     if (!in_.journal.slots.empty()) return remove(in_.journal.slots.back());
     const bool owned = !in_.journal.machine_uid.empty();
     const bool asked = std::any_of(in_.journal.requests.begin(), in_.journal.requests.end(), is_running_wipe);
-    if (owned || asked) return Step{.what = Do::forget, .why = "nothing is left"};
+    if (owned || asked) return ConvergeStep{.what = Do::forget, .why = "nothing is left"};
     return tidy();
   }
 
-  std::optional<Step> remove_unwanted() {
+  std::optional<ConvergeStep> remove_unwanted() {
     for (auto r = in_.journal.slots.rbegin(); r != in_.journal.slots.rend(); ++r)
       if (in_.target.find(r->slot) == nullptr) return remove(*r);
     return std::nullopt;
   }
 
-  std::optional<Step> remove(const SlotRecord& record) {
+  std::optional<ConvergeStep> remove(const SlotRecord& record) {
     if (waits(record.slot)) return std::nullopt;
     return begin(record.slot, Work::remove, {}, {}, true, "it is not wanted any more");
   }
@@ -132,7 +132,7 @@ class Planning {
     return !t.error && !is_good(in_, t) && !has_failed(in_, t);
   }
 
-  std::optional<Step> get_ready() {
+  std::optional<ConvergeStep> get_ready() {
     for (const auto& t : in_.target.slots) {
       const auto damaged = is_good(in_, t) && is_damaged(in_, t) && !repairs_used_up(t.slot);
       if (!is_wanted_now(t) && !damaged) continue;
@@ -143,18 +143,18 @@ class Planning {
 
   // Returns the next step to a complete generation of `t`, or nullopt if there is one or the slot must wait. `again`: it was installed
   // before.
-  std::optional<Step> get(const TargetSlot& t, bool again = false) {
+  std::optional<ConvergeStep> get(const TargetSlot& t, bool again = false) {
     if (!staged_generation(in_, t).empty() || waits(t.slot)) return std::nullopt;
-    Step step{.what = Do::stage, .slot = t.slot, .why = t.version.name.str()};
+    ConvergeStep step{.what = Do::stage, .slot = t.slot, .why = t.version.name.str()};
     step.preparing = again ? Text("again " + t.key.str()) : t.order;
     if (starts_of(step.preparing) >= max_starts) {
       if (again) return std::nullopt;
       step.what = Do::abandon;
-      step.failure = Failure{.order = t.order,
-                             .version = t.version,
-                             .reason = reason::interrupted,
-                             .message = "the agent or the host died " + std::to_string(max_starts) +
-                                        " times while it was fetched and unpacked: it may need more memory than the agent has"};
+      step.failure = PackageFailure{.order = t.order,
+                                    .version = t.version,
+                                    .reason = reason::interrupted,
+                                    .message = "the agent or the host died " + std::to_string(max_starts) +
+                                               " times while it was fetched and unpacked: it may need more memory than the agent has"};
       return step;
     }
     if (again) step.of = t;
@@ -181,7 +181,7 @@ class Planning {
     }
   }
 
-  std::optional<Step> bring_in() {
+  std::optional<ConvergeStep> bring_in() {
     for (const auto& t : in_.target.slots) {
       if (!is_wanted_now(t)) continue;
       const auto to = staged_generation(in_, t);
@@ -221,7 +221,7 @@ class Planning {
   }
 
   // Also repairs a version that is no longer the desired one: it stays in use until the desired one can be installed.
-  std::optional<Step> repair() {
+  std::optional<ConvergeStep> repair() {
     for (const auto& record : in_.journal.slots) {
       const auto what = drift_of(in_, record);
       if (what.empty() || repairs_used_up(record.slot) || waits(record.slot)) continue;
@@ -252,34 +252,36 @@ class Planning {
 
   // ---- prefetching ----
 
-  std::optional<Step> prefetch() {
+  std::optional<ConvergeStep> prefetch() {
     for (const auto& a : in_.target.prefetch) {
       const Text key(prefetch_key(a));
       if (!in_.seen.blobs.contains(a.sha256.view()) && !waits(key.view()) && starts_of(key) < max_starts)
-        return Step{.what = Do::prefetch, .artifact = a, .preparing = key, .why = a.url.str()};
+        return ConvergeStep{.what = Do::prefetch, .artifact = a, .preparing = key, .why = a.url.str()};
     }
     return std::nullopt;
   }
 
   // ---- cleaning up ----
 
-  std::optional<Step> tidy() {
+  std::optional<ConvergeStep> tidy() {
     auto paths = unneeded_paths(in_);
-    if (!paths.empty() && !waits("sweep")) return Step{.what = Do::sweep, .paths = std::move(paths), .why = "nothing needs it"};
+    if (!paths.empty() && !waits("sweep")) return ConvergeStep{.what = Do::sweep, .paths = std::move(paths), .why = "nothing needs it"};
     if (!in_.seen.reserve && in_.seen.free_bytes > reserve_above && !waits("reserve"))
-      return Step{.what = Do::reserve, .why = "for a rollback on a full disk"};
+      return ConvergeStep{.what = Do::reserve, .why = "for a rollback on a full disk"};
     return std::nullopt;
   }
 
   // ---- helpers ----
 
-  Step begin(const Text& slot, Work work, const Text& to, const Text& order, bool restart, std::string why) const {
-    const auto phase = work == Work::revert || work == Work::repair ? Phase::change : Phase::prepare;
-    Step step{.what = Do::begin, .slot = slot, .why = std::move(why)};
+  ConvergeStep begin(const Text& slot, Work work, const Text& to, const Text& order, bool restart, std::string why) const {
+    const auto phase = work == Work::revert || work == Work::repair ? InstallPhase::change : InstallPhase::prepare;
+    ConvergeStep step{.what = Do::begin, .slot = slot, .why = std::move(why)};
     step.attempt = Attempt{.work = work, .phase = phase, .to = to, .order = order, .restart = restart};
     return step;
   }
-  static Step drop(const SlotRecord& record, std::string why) { return {.what = Do::drop, .slot = record.slot, .why = std::move(why)}; }
+  static ConvergeStep drop(const SlotRecord& record, std::string why) {
+    return {.what = Do::drop, .slot = record.slot, .why = std::move(why)};
+  }
 
   PackageIdentity version_of(const Text& generation) const {
     const auto at = in_.seen.generations.find(generation.view());
@@ -294,7 +296,7 @@ class Planning {
   }
   void wait_until(MonoTime when) { again_ = std::min(again_, std::max(when, in_.now.mono + std::chrono::milliseconds(100))); }
 
-  const Input& in_;
+  const ConvergeInput& in_;
   MonoTime again_;
 };
 
@@ -305,6 +307,6 @@ std::chrono::nanoseconds backoff_after(int failures) {
   return backoff(failures, first_backoff, last_backoff);
 }
 
-Plan plan(const Input& in) { return Planning(in).run(); }
+ConvergePlan plan(const ConvergeInput& in) { return Planning(in).run(); }
 
 }  // namespace endstate::agent

@@ -21,7 +21,7 @@
 
 namespace endstate::agent {
 
-Plan plan(const Input& in);
+ConvergePlan plan(const ConvergeInput& in);
 
 std::chrono::nanoseconds backoff_after(int failures);
 

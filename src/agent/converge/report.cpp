@@ -12,7 +12,7 @@ namespace {
 using State = api::PackageState;
 using reconcile::Condition, reconcile::ConditionStatus;
 
-const SlotMemory* memory_of(const Input& in, std::string_view who) {
+const SlotMemory* memory_of(const ConvergeInput& in, std::string_view who) {
   const auto at = in.memory.find(who);
   return at == in.memory.end() ? nullptr : &at->second;
 }
@@ -23,14 +23,14 @@ void set_state(api::PackageReport& r, State state, std::string_view why = {}, st
   r.message = reconcile::cut(message, 1000);
 }
 
-std::optional<PackageIdentity> actual_of(const Input& in, const SlotRecord* record) {
+std::optional<PackageIdentity> actual_of(const ConvergeInput& in, const SlotRecord* record) {
   if (record == nullptr || record->good.empty()) return std::nullopt;
   const auto at = in.seen.generations.find(record->good.view());
   if (at == in.seen.generations.end()) return std::nullopt;
   return at->second.manifest->version;
 }
 
-void of_failure(api::PackageReport& r, const Failure& failure) {
+void of_failure(api::PackageReport& r, const PackageFailure& failure) {
   if (failure.again)
     set_state(r, State::pending, failure.reason, failure.message.str() + "; it is tried once more");
   else
@@ -38,7 +38,7 @@ void of_failure(api::PackageReport& r, const Failure& failure) {
   r.attempts = failure.attempts;
 }
 
-void of_attempt(api::PackageReport& r, const Input& in, const SlotRecord& record) {
+void of_attempt(api::PackageReport& r, const ConvergeInput& in, const SlotRecord& record) {
   const auto& a = *record.attempt;
   if (a.work == Work::remove) return set_state(r, State::applying, reason::removing);
   if (a.work == Work::revert && record.failure) {
@@ -49,7 +49,7 @@ void of_attempt(api::PackageReport& r, const Input& in, const SlotRecord& record
     return;
   }
   if (a.work == Work::repair) return set_state(r, State::drifted, reason::drifted, "it is being put right");
-  set_state(r, a.phase == Phase::probe ? State::probing : State::applying);
+  set_state(r, a.phase == InstallPhase::probe ? State::probing : State::applying);
   r.attempts = 1;
 }
 
@@ -57,7 +57,7 @@ void of_attempt(api::PackageReport& r, const Input& in, const SlotRecord& record
 bool is_hopeless(const SlotMemory& slot) { return slot.last_error->code == Code::invalid || slot.failures >= fetch_tries; }
 
 // The version is not installed yet, and has not changed anything.
-void of_preparation(api::PackageReport& r, const Input& in, const TargetSlot& t) {
+void of_preparation(api::PackageReport& r, const ConvergeInput& in, const TargetSlot& t) {
   const auto* memory = memory_of(in, t.slot.view());
   if (memory != nullptr && memory->last_error) {
     const auto& e = *memory->last_error;
@@ -71,7 +71,7 @@ void of_preparation(api::PackageReport& r, const Input& in, const TargetSlot& t)
   set_state(r, State::waiting, reason::waiting_for_package, unmet);
 }
 
-void of_good(api::PackageReport& r, const Input& in, const SlotRecord& record) {
+void of_good(api::PackageReport& r, const ConvergeInput& in, const SlotRecord& record) {
   r.attempts = 1;
   auto drift = drift_of(in, record);
   if (!drift.empty()) {
@@ -88,7 +88,7 @@ void of_good(api::PackageReport& r, const Input& in, const SlotRecord& record) {
   set_state(r, State::ready);
 }
 
-api::PackageReport report_of(const Input& in, const TargetSlot& t) {
+api::PackageReport report_of(const ConvergeInput& in, const TargetSlot& t) {
   api::PackageReport r;
   r.name = t.slot;
   const auto* record = find_slot(in.journal, t.slot);
@@ -115,7 +115,7 @@ Condition condition(std::string_view type, bool good, std::string_view why, std:
   return c;
 }
 
-const api::PackageReport* find_report(const Plan& out, const Input& in, std::string_view slot, std::string_view package) {
+const api::PackageReport* find_report(const ConvergePlan& out, const ConvergeInput& in, std::string_view slot, std::string_view package) {
   for (const auto& r : out.packages)
     if (r.name == slot) return &r;
   for (const auto& t : in.target.slots)
@@ -127,14 +127,14 @@ const api::PackageReport* find_report(const Plan& out, const Input& in, std::str
 
 // A service goes on running while its package waits or is repaired. So a package counts as not running only if it isn't installed, or if
 // its unit isn't active.
-bool runs(const Input& in, const api::PackageReport& r) {
+bool runs(const ConvergeInput& in, const api::PackageReport& r) {
   if (!r.actual || r.reason == reason::removing) return false;
   const auto seen = in.seen.slots.find(r.name.view());
   if (seen == in.seen.slots.end() || !seen->second.unit) return true;
   return seen->second.unit->state == UnitState::active;
 }
 
-void prefetch_condition(const Input& in, Plan& out) {
+void prefetch_condition(const ConvergeInput& in, ConvergePlan& out) {
   const auto add = [&](bool there, std::string_view why, std::string_view message) {
     out.conditions.push_back(condition(api::prefetch::condition, there, why, reconcile::cut(message, 1000)));
   };
@@ -153,7 +153,7 @@ void prefetch_condition(const Input& in, Plan& out) {
 
 // The simulator's hosts report the same. If there is no slot for the runtime, it is ready when all packages run. If there is none for the
 // network, it is ready with the runtime.
-void conditions(const Input& in, Plan& out) {
+void conditions(const ConvergeInput& in, ConvergePlan& out) {
   if (in.journal.order->spec.state == api::AssignmentState::released) {
     if (in.journal.slots.empty() && in.journal.machine_uid.empty())
       out.conditions.push_back(condition("Wiped", true, "Released", "nothing of the machine is left on the host"));
@@ -176,7 +176,7 @@ void conditions(const Input& in, Plan& out) {
 }  // namespace
 
 bool is_running_wipe(const RequestRecord& r) { return r.type == api::RequestType::wipe && r.state == api::RequestState::running; }
-bool is_wiping(const Input& in) {
+bool is_wiping(const ConvergeInput& in) {
   return in.target.wipe || std::any_of(in.journal.requests.begin(), in.journal.requests.end(), is_running_wipe);
 }
 
@@ -193,37 +193,39 @@ std::optional<Result<void>> end_of_recovery(const Journal& journal, const Memory
   return std::nullopt;
 }
 
-Text manifest_key(const Input& in, const Text& generation) {
+Text manifest_key(const ConvergeInput& in, const Text& generation) {
   const auto at = in.seen.generations.find(generation.view());
   return at == in.seen.generations.end() ? Text() : at->second.manifest->key;
 }
 
-bool is_good(const Input& in, const TargetSlot& t) {
+bool is_good(const ConvergeInput& in, const TargetSlot& t) {
   const auto* record = find_slot(in.journal, t.slot);
   return record != nullptr && !record->good.empty() && manifest_key(in, record->good) == t.key;
 }
 
-bool is_damaged(const Input& in, const TargetSlot& t) {
+bool is_damaged(const ConvergeInput& in, const TargetSlot& t) {
   const auto* record = find_slot(in.journal, t.slot);
   if (record == nullptr) return false;
   const auto at = in.seen.generations.find(record->good.view());
   return at != in.seen.generations.end() && !at->second.damage.empty();
 }
 
-bool has_failed(const Input& in, const TargetSlot& t) {
+bool has_failed(const ConvergeInput& in, const TargetSlot& t) {
   const auto* record = find_slot(in.journal, t.slot);
   if (record == nullptr || !record->failure || record->failure->order != t.order) return false;
   return !record->failure->again || *record->failure->again > in.now.wall;
 }
-bool is_given_up(const Input& in, const TargetSlot& t) { return has_failed(in, t) && !find_slot(in.journal, t.slot)->failure->again; }
+bool is_given_up(const ConvergeInput& in, const TargetSlot& t) {
+  return has_failed(in, t) && !find_slot(in.journal, t.slot)->failure->again;
+}
 
-Text staged_generation(const Input& in, const TargetSlot& t) {
+Text staged_generation(const ConvergeInput& in, const TargetSlot& t) {
   for (const auto& [id, generation] : in.seen.generations)
     if (generation.manifest->key == t.key && generation.damage.empty()) return Text(id);
   return {};
 }
 
-std::string unmet_requirement(const Input& in, const TargetSlot& t) {
+std::string unmet_requirement(const ConvergeInput& in, const TargetSlot& t) {
   for (const auto& r : t.spec.requires_) {
     const auto other = std::find_if(in.target.slots.begin(), in.target.slots.end(),
                                     [&](const TargetSlot& o) { return o.spec.package_name == r.package_name; });
@@ -235,7 +237,7 @@ std::string unmet_requirement(const Input& in, const TargetSlot& t) {
   return {};
 }
 
-std::string drift_of(const Input& in, const SlotRecord& record) {
+std::string drift_of(const ConvergeInput& in, const SlotRecord& record) {
   const auto generation = in.seen.generations.find(record.good.view());
   const auto at = in.seen.slots.find(record.slot.view());
   if (record.good.empty() || generation == in.seen.generations.end() || at == in.seen.slots.end()) return {};
@@ -256,7 +258,7 @@ std::string drift_of(const Input& in, const SlotRecord& record) {
   return {};
 }
 
-std::optional<TargetSlot> again_of(const Input& in, const Text& generation) {
+std::optional<TargetSlot> again_of(const ConvergeInput& in, const Text& generation) {
   const auto at = in.seen.generations.find(generation.view());
   if (at == in.seen.generations.end()) return std::nullopt;
   return target_again(*at->second.manifest, *in.journal.order, in.target.arch);
@@ -269,7 +271,7 @@ std::size_t recent_repairs(const SlotRecord& record, WallTime now) {
 
 std::string prefetch_key(const api::Artifact& artifact) { return "prefetch " + artifact.sha256.str(); }
 
-void report(const Input& in, Plan& out) {
+void report(const ConvergeInput& in, ConvergePlan& out) {
   if (!is_wiping(in))
     for (const auto& t : in.target.slots)
       if (t.slot != machine_files_slot) out.packages.push_back(report_of(in, t));

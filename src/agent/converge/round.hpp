@@ -14,7 +14,7 @@ struct PackageEvent {
 };
 
 struct Round {
-  Plan plan;                   // made before the step was done
+  ConvergePlan plan;           // made before the step was done
   bool begin_again = false;    // another version of the agent must run: this process must end and start it
   bool did = false;            // a step was done or has failed, so the next round may find something new
   std::optional<Error> error;  // the host could not be examined; the plan is empty
@@ -28,7 +28,7 @@ struct Round {
 
 // Shared by the engine and its AttemptRunner.
 struct EngineState {
-  Host& host;
+  HostSystem& host;
   Journal journal{};  // as it is on the disk
   Memory memory{};
   std::atomic<bool> confirmed{false};  // Engine::confirm() was called

@@ -10,7 +10,7 @@ namespace endstate::agent {
 namespace {
 
 // Creates the folders of `path` below `base`, which must exist.
-Result<void> make_way(Host& host, const std::string& base, const std::string& path) {
+Result<void> make_way(HostSystem& host, const std::string& base, const std::string& path) {
   for (std::size_t end = path.find('/', 1); end != std::string::npos; end = path.find('/', end + 1))
     if (auto made = host.make_folder(base + path.substr(0, end), 0755); !made) return made;
   return {};
@@ -19,7 +19,7 @@ Result<void> make_way(Host& host, const std::string& base, const std::string& pa
 std::string in_mebibytes(std::uint64_t bytes) { return std::to_string((bytes + (std::uint64_t{1} << 20U) - 1) >> 20U) + " MiB"; }
 
 // Fails unless `bytes` more fit on the disk while to_keep_free() stays free.
-Result<void> must_have_room(Host& host, std::uint64_t bytes, const std::string& what) {
+Result<void> must_have_room(HostSystem& host, std::uint64_t bytes, const std::string& what) {
   auto disk = host.disk_space(state_path("blobs"));
   if (!disk) return fail(disk.error());
   const auto keep = to_keep_free(*disk);
@@ -33,7 +33,7 @@ Result<void> must_have_room(Host& host, std::uint64_t bytes, const std::string& 
 
 class Staging {
  public:
-  Staging(Host& host, const TargetSlot& slot, const std::string& id, std::string_view arch)
+  Staging(HostSystem& host, const TargetSlot& slot, const std::string& id, std::string_view arch)
       : host_(host), slot_(slot), part_(part_path(id)), root_(part_ + "/root"), arch_(arch) {}
 
   Result<void> run(const std::string& whole) {
@@ -123,7 +123,7 @@ class Staging {
   }
 
   Result<void> write_manifest() {
-    Manifest manifest;
+    PackageManifest manifest;
     manifest.slot = slot_.slot;
     manifest.key = slot_.key;
     manifest.version = slot_.version;
@@ -142,7 +142,7 @@ class Staging {
     return host_.write(part_ + "/manifest.json", reconcile::encode(manifest), 0600);
   }
 
-  Host& host_;
+  HostSystem& host_;
   const TargetSlot& slot_;
   std::string part_, root_;
   std::string_view arch_;
@@ -153,7 +153,7 @@ class Staging {
 
 // `part` is the partial download of an earlier try. It is already on the disk, so only the rest needs space. If that doesn't fit, `part` is
 // deleted.
-Result<void> must_have_room_for(Host& host, const std::string& part, std::uint64_t size) {
+Result<void> must_have_room_for(HostSystem& host, const std::string& part, std::uint64_t size) {
   auto there = host.look(part);
   if (!there) return fail(there.error());
   const auto has = *there ? std::min((*there)->size, size) : 0;
@@ -165,7 +165,7 @@ Result<void> must_have_room_for(Host& host, const std::string& part, std::uint64
 
 }  // namespace
 
-Result<void> fetch_artifact(Host& host, const api::Artifact& artifact, const Sources& sources) {
+Result<void> fetch_artifact(HostSystem& host, const api::Artifact& artifact, const ArtifactSources& sources) {
   auto urls = addresses_of(artifact.url.str(), sources);
   if (!urls) return fail(urls.error());
   const auto size = static_cast<std::uint64_t>(artifact.size.value_or(0));
@@ -182,7 +182,7 @@ Result<void> fetch_artifact(Host& host, const api::Artifact& artifact, const Sou
                      .ca = sources.ca});
 }
 
-Result<void> stage(Host& host, const TargetSlot& slot, const std::string& id, std::string_view arch) {
+Result<void> stage(HostSystem& host, const TargetSlot& slot, const std::string& id, std::string_view arch) {
   return Staging(host, slot, id, arch).run(generation_path(id, {}));
 }
 

@@ -9,9 +9,9 @@ namespace endstate::agent {
 // nodefs.available).
 constexpr std::uint64_t to_keep_free(const DiskSpace& disk) { return disk.size / 10; }
 
-Result<void> fetch_artifact(Host& host, const api::Artifact& artifact, const Sources& sources);
+Result<void> fetch_artifact(HostSystem& host, const api::Artifact& artifact, const ArtifactSources& sources);
 // Stages generation `id`. First deletes what an earlier try left behind. The generation gets its name only when it is complete and on the
 // disk.
-Result<void> stage(Host& host, const TargetSlot& slot, const std::string& id, std::string_view arch);
+Result<void> stage(HostSystem& host, const TargetSlot& slot, const std::string& id, std::string_view arch);
 
 }  // namespace endstate::agent

@@ -7,7 +7,7 @@
 namespace endstate::agent {
 namespace {
 
-bool is_needed(const Input& in, const std::string& id, const GenerationSeen& generation) {
+bool is_needed(const ConvergeInput& in, const std::string& id, const GenerationSeen& generation) {
   for (const auto& r : in.journal.slots)
     if (r.good == id || r.previous == id || (r.attempt && r.attempt->to == id)) return true;
   const auto slot = in.seen.slots.find(generation.manifest->slot.view());
@@ -21,12 +21,12 @@ bool is_needed(const Input& in, const std::string& id, const GenerationSeen& gen
 
 // A generation may be in use although its manifest can't be read, for example because a newer agent wrote it. It is kept until it is
 // replaced.
-bool is_in_effect(const Input& in, std::string_view generation) {
+bool is_in_effect(const ConvergeInput& in, std::string_view generation) {
   return std::any_of(in.journal.slots.begin(), in.journal.slots.end(),
                      [&](const SlotRecord& r) { return r.good == generation || (r.attempt && r.attempt->to == generation); });
 }
 
-bool is_blob_needed(const Input& in, std::string_view sha) {
+bool is_blob_needed(const ConvergeInput& in, std::string_view sha) {
   const auto& to_come = in.target.prefetch;
   if (std::any_of(to_come.begin(), to_come.end(), [&](const auto& a) { return a.sha256 == sha; })) return true;
   return std::any_of(in.target.slots.begin(), in.target.slots.end(), [&](const TargetSlot& t) {
@@ -40,7 +40,7 @@ bool is_blob_needed(const Input& in, std::string_view sha) {
 
 }  // namespace
 
-std::vector<std::string> unneeded_paths(const Input& in) {
+std::vector<std::string> unneeded_paths(const ConvergeInput& in) {
   std::vector<std::string> paths;
   for (const auto& [id, generation] : in.seen.generations)
     if (!is_needed(in, id, generation)) paths.push_back("generations/" + id);

@@ -8,6 +8,6 @@
 namespace endstate::agent {
 
 // Returns the generations, artifacts and unfinished files that nothing will need any more, as paths relative to the state folder.
-std::vector<std::string> unneeded_paths(const Input& in);
+std::vector<std::string> unneeded_paths(const ConvergeInput& in);
 
 }  // namespace endstate::agent

@@ -51,7 +51,7 @@ bool is_almost_full(const DiskSpace& disk, bool was) { return disk.free < disk.s
 
 }  // namespace
 
-const std::vector<v1alpha1::Condition>& Health::look(const std::vector<std::string>& own_units, reconcile::Now now) {
+const std::vector<v1alpha1::Condition>& HealthMonitor::look(const std::vector<std::string>& own_units, reconcile::Now now) {
   if (looked_ && now.mono - *looked_ < health_period) return conditions_;
   if (!looked_) memory_ = stored_ = read_health_memory(host_);
   looked_ = now.mono;
@@ -65,7 +65,7 @@ const std::vector<v1alpha1::Condition>& Health::look(const std::vector<std::stri
   return conditions_;
 }
 
-void Health::add(std::string_view type, const std::string& message) {
+void HealthMonitor::add(std::string_view type, const std::string& message) {
   v1alpha1::Condition c;
   c.type = type;
   c.status = v1alpha1::ConditionStatus::true_;
@@ -74,7 +74,7 @@ void Health::add(std::string_view type, const std::string& message) {
   conditions_.push_back(std::move(c));
 }
 
-void Health::look_at_units(const std::vector<std::string>& own_units) {
+void HealthMonitor::look_at_units(const std::vector<std::string>& own_units) {
   auto failed = host_.failed_units();
   if (!failed) return;
   std::erase_if(*failed, [&](const std::string& unit) {
@@ -84,7 +84,7 @@ void Health::look_at_units(const std::vector<std::string>& own_units) {
   if (!failed->empty()) add(reason::unit_failed, "failed: " + first_names(*failed));
 }
 
-void Health::look_at_disks() {
+void HealthMonitor::look_at_disks() {
   const auto list = host_.read("/proc/self/mountinfo", max_mount_list);
   if (!list) return;
   std::vector<reconcile::Text> writable, full, lost;
@@ -105,7 +105,7 @@ void Health::look_at_disks() {
 }
 
 // Returns how often a process was killed, or might have been, because its own cgroup had reached its limit. nullopt: not known.
-std::optional<std::int64_t> Health::limits_reached() {
+std::optional<std::int64_t> HealthMonitor::limits_reached() {
   const std::string folder = "/sys/fs/cgroup";
   const auto names = host_.list(folder);
   std::optional<std::int64_t> sum;
@@ -118,7 +118,7 @@ std::optional<std::int64_t> Health::limits_reached() {
   return sum;
 }
 
-void Health::look_at_memory(reconcile::MonoTime now) {
+void HealthMonitor::look_at_memory(reconcile::MonoTime now) {
   const auto text = host_.read("/proc/vmstat", 65'536);
   const auto kills = text ? number_of(*text, "oom_kill") : std::nullopt;
   const auto limits = limits_reached();  // read later: a limit is counted before the kill that follows from it
@@ -132,7 +132,7 @@ void Health::look_at_memory(reconcile::MonoTime now) {
 }
 
 // An agent that has just started hasn't measured the clock yet. Until then it counts as an earlier agent has found it.
-void Health::look_at_clock() {
+void HealthMonitor::look_at_clock() {
   if (const auto ahead = clock_offset_()) {
     const bool is_off = std::chrono::abs(*ahead) > (memory_.clock.empty() ? clock_begins : clock_ends);
     memory_.clock = !is_off ? "" : *ahead > 0ms ? "ahead of" : "behind";

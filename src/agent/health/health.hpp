@@ -1,4 +1,4 @@
-// Health looks for trouble of the host that no package reports: units that have failed, file systems that are full or have become
+// HealthMonitor looks for trouble of the host that no package reports: units that have failed, file systems that are full or have become
 // read-only, processes that the kernel has killed, and a wrong clock. Each is a condition that exists only while there is trouble, so that
 // a healthy host reports nothing and its status doesn't change. For the same reason no message has a number that changes all the time.
 //
@@ -30,10 +30,10 @@ namespace endstate::agent {
 
 inline constexpr std::chrono::seconds health_period{60};
 
-class Health {
+class HealthMonitor {
  public:
   // `clock_offset` returns how far the host's clock is ahead of the API server's, or nullopt if that isn't known.
-  Health(Host& host, std::function<std::optional<std::chrono::milliseconds>()> clock_offset)
+  HealthMonitor(HostSystem& host, std::function<std::optional<std::chrono::milliseconds>()> clock_offset)
       : host_(host), clock_offset_(std::move(clock_offset)) {}
 
   // Returns the conditions of the moment, sorted by type. Within health_period it returns the last ones again. `own_units` are the units of
@@ -48,7 +48,7 @@ class Health {
   std::optional<std::int64_t> limits_reached();
   void add(std::string_view type, const std::string& message);  // the reason is the same word
 
-  Host& host_;
+  HostSystem& host_;
   std::function<std::optional<std::chrono::milliseconds>()> clock_offset_;
   std::optional<reconcile::MonoTime> looked_;
   std::vector<v1alpha1::Condition> conditions_;

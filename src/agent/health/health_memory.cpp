@@ -14,7 +14,7 @@ constexpr const char* health_memory_path = "/run/endstate/health.json";
 
 }  // namespace
 
-HealthMemory read_health_memory(Host& host) {
+HealthMemory read_health_memory(HostSystem& host) {
   const auto text = host.read(health_memory_path, max_health_memory);
   if (!text) return {};
   reconcile::Pool pool;
@@ -22,7 +22,7 @@ HealthMemory read_health_memory(Host& host) {
   return memory ? std::move(*memory) : HealthMemory();
 }
 
-Result<void> write_health_memory(Host& host, const HealthMemory& memory) {
+Result<void> write_health_memory(HostSystem& host, const HealthMemory& memory) {
   for (const auto* folder : {"/run", "/run/endstate"})
     if (auto made = host.make_folder(folder, 0755); !made) return made;
   return host.write(health_memory_path, reconcile::encode(memory), 0600);

@@ -32,7 +32,7 @@ consteval auto describe(const HealthMemory*) {
                            field<&S::clock>("clock", "How the clock differs from the API server's."));
 }
 
-HealthMemory read_health_memory(Host& host);  // empty if there is none, or if it can't be read
-Result<void> write_health_memory(Host& host, const HealthMemory& memory);
+HealthMemory read_health_memory(HostSystem& host);  // empty if there is none, or if it can't be read
+Result<void> write_health_memory(HostSystem& host, const HealthMemory& memory);
 
 }  // namespace endstate::agent

@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 struct Patient : Machine {
   std::unique_ptr<FaultHost> fault = host();
   std::optional<std::chrono::milliseconds> ahead = 0ms;
-  Health health{*fault, [this] { return ahead; }};
+  HealthMonitor health{*fault, [this] { return ahead; }};
 
   Patient() {
     fault->disk = DiskSpace{.free = 500, .size = 1000};
@@ -162,7 +162,7 @@ TEST_CASE("what an agent has found outlives its restart, but not a boot of the h
   p.fault->disk = DiskSpace{.free = 120, .size = 1000};  // it wouldn't begin, and doesn't end
   p.ahead.reset();                                       // the next agent hasn't measured the clock yet
   const auto restarted = [&] {
-    Health next(*p.fault, [&] { return p.ahead; });
+    HealthMonitor next(*p.fault, [&] { return p.ahead; });
     std::string types;
     for (const auto& c : next.look({}, p.now())) types += (types.empty() ? "" : " ") + c.type.str();
     return types;

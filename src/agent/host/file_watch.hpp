@@ -33,7 +33,7 @@ class FileWatch {
   void run();
   bool read_events();
 
-  Tree tree_;
+  FileTree tree_;
   std::function<void()> changed_;
   std::chrono::milliseconds calm_;
   Fd notify_, stop_;

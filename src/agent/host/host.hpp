@@ -1,5 +1,5 @@
-// Host is the narrow interface through which the agent does everything on its machine. A test can therefore stop the work between any two
-// steps (FaultHost in src/agent/testing.hpp), or replace the machine by a folder with services that are only recorded.
+// HostSystem is the narrow interface through which the agent does everything on its machine. A test can therefore stop the work between any
+// two steps (FaultHost in src/agent/testing.hpp), or replace the machine by a folder with services that are only recorded.
 //
 // Paths are absolute paths on the machine; an implementation may prefix them with another folder (linux_host.hpp). If a call that changes
 // something was interrupted at any point, it can be repeated: it cleans up what the interrupted call left behind.
@@ -10,7 +10,7 @@
 // An error's message names the operation and its object; Error::reason is one of reasons.hpp. Code::unavailable: a retry may succeed (the
 // network, a full disk). Code::invalid: a retry fails until the desired state changes. Code::cancelled: cancel() was called.
 //
-// A Host may be used by one thread only, except for cancel() and signs_of_life().
+// A HostSystem may be used by one thread only, except for cancel() and signs_of_life().
 #pragma once
 #include <chrono>
 #include <cstdint>
@@ -64,7 +64,7 @@ struct Fetch {
 };
 
 // With systemd a command has its own memory limit and rights, not those of the agent (transient_unit.hpp).
-struct Command {
+struct HostCommand {
   std::vector<std::string> argv;              // run without a shell
   std::chrono::milliseconds timeout{60'000};  // after this the command is killed, with all processes that it started
   std::size_t keep = 1024;                    // how many bytes of its output are returned
@@ -76,7 +76,7 @@ struct Command {
 struct Ended {
   int code = 0;  // exit code, or 128 + n if signal n ended it
   bool timed_out = false;
-  std::string output{};  // the last Command::keep bytes of stdout and stderr
+  std::string output{};  // the last HostCommand::keep bytes of stdout and stderr
 };
 
 // A package of the distribution.
@@ -99,9 +99,9 @@ struct UnitInfo {
 };
 enum class UnitJob : std::uint8_t { start, stop, restart, reload };
 
-class Host {
+class HostSystem {
  public:
-  virtual ~Host() = default;
+  virtual ~HostSystem() = default;
 
   // ---- reading ----
   // Returns nullopt if nothing is at `path`. Doesn't follow a link at its end.
@@ -152,7 +152,7 @@ class Host {
   virtual Result<void> reload_units() = 0;  // must be called after unit files have changed
   // Starts the job and waits for its end, for a bounded time. If a unit doesn't start, the error includes its unit_output().
   virtual Result<void> unit_job(const std::string& unit, UnitJob job) = 0;
-  virtual Result<Ended> run(const Command& command) = 0;  // fails only if the command could not be started, or was cancelled
+  virtual Result<Ended> run(const HostCommand& command) = 0;  // fails only if the command could not be started, or was cancelled
   // For probes. The API allows only loopback addresses in their URLs.
   virtual Result<int> http_status(const std::string& url, std::chrono::milliseconds timeout) = 0;
   virtual Result<void> reboot() = 0;  // only requests the reboot

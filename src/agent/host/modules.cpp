@@ -18,7 +18,7 @@ std::string underscored(std::string name) {
 }
 
 // Most built-in modules have no folder in /sys/module, but kmod lists them (one line each: kernel/net/bridge/br_netfilter.ko).
-bool is_built_in(const Tree& tree, const std::string& name) {
+bool is_built_in(const FileTree& tree, const std::string& name) {
   utsname kernel{};
   if (::uname(&kernel) != 0) return false;
   const auto list =
@@ -29,16 +29,16 @@ bool is_built_in(const Tree& tree, const std::string& name) {
 
 }  // namespace
 
-Result<bool> module_is_loaded(const Tree& tree, const std::string& name) {
+Result<bool> module_is_loaded(const FileTree& tree, const std::string& name) {
   const auto known = underscored(name);
   auto folder = tree.look("/sys/module/" + known);
   if (!folder) return fail(folder.error());
   return folder->has_value() || is_built_in(tree, known);
 }
 
-Result<void> load_kernel_module(const Tree& tree, const std::string& modprobe, const std::string& name,
+Result<void> load_kernel_module(const FileTree& tree, const std::string& modprobe, const std::string& name,
                                 const std::vector<std::string>& parameters, const Run& run) {
-  Command command{.argv = {modprobe, "--", name}, .timeout = load_limit};
+  HostCommand command{.argv = {modprobe, "--", name}, .timeout = load_limit};
   command.argv.insert(command.argv.end(), parameters.begin(), parameters.end());
   auto ended = run(command);
   const auto failed = [&](const std::string& why) {

@@ -5,9 +5,9 @@
 namespace endstate::agent {
 
 // Returns whether the module is loaded or built into the kernel. Its name may be written with "-" or "_".
-Result<bool> module_is_loaded(const Tree& tree, const std::string& name);
+Result<bool> module_is_loaded(const FileTree& tree, const std::string& name);
 // Waits for the end of `modprobe` (the program to run), at most 30 s.
-Result<void> load_kernel_module(const Tree& tree, const std::string& modprobe, const std::string& name,
+Result<void> load_kernel_module(const FileTree& tree, const std::string& modprobe, const std::string& name,
                                 const std::vector<std::string>& parameters, const Run& run);
 
 }  // namespace endstate::agent

@@ -30,7 +30,7 @@ std::string last_words(const std::string& output) {
   return text;
 }
 
-std::vector<std::string> environment_of(const Command& command) {
+std::vector<std::string> environment_of(const HostCommand& command) {
   std::vector<std::string> environment{search_path, "LANG=C.UTF-8", "HOME=/root"};
   environment.insert(environment.end(), command.environment.begin(), command.environment.end());
   return environment;
@@ -73,7 +73,7 @@ std::string Output::rest() {
   return std::move(said_);
 }
 
-Result<Ended> run_command(const Command& command, const Cancelled& cancelled) {
+Result<Ended> run_command(const HostCommand& command, const Cancelled& cancelled) {
   if (command.argv.empty()) return fail(Error{Code::invalid, "a command without a program", {}, std::string(reason::install_failed)});
   Output output(command.keep);
   if (auto opened = output.open(command.argv.front()); !opened) return fail(opened.error());

@@ -6,13 +6,13 @@
 
 namespace endstate::agent {
 
-using Run = std::function<Result<Ended>(const Command&)>;  // like Host::run
+using Run = std::function<Result<Ended>(const HostCommand&)>;  // like HostSystem::run
 
 std::string last_words(const std::string& output);  // the last 300 bytes at most, in one line without control characters
-Result<Ended> run_command(const Command& command, const Cancelled& cancelled);
+Result<Ended> run_command(const HostCommand& command, const Cancelled& cancelled);
 
 // Returns the whole environment of a command, which has nothing of the agent's own.
-std::vector<std::string> environment_of(const Command& command);
+std::vector<std::string> environment_of(const HostCommand& command);
 
 // Reads the output of a command through a pipe and keeps its last `keep` bytes.
 class Output {

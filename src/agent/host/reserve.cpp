@@ -5,7 +5,7 @@
 
 namespace endstate::agent {
 
-Result<void> write_with_reserve(Host& host, const std::string& path, const std::string& content, std::uint32_t mode) {
+Result<void> write_with_reserve(HostSystem& host, const std::string& path, const std::string& content, std::uint32_t mode) {
   auto written = host.write(path, content, mode);
   if (written || written.error().reason != reason::disk_full) return written;
   if (auto gone = host.remove(state_path("reserve")); !gone) return gone;

@@ -5,7 +5,7 @@
 
 namespace endstate::agent {
 
-// As Host::write(). If the disk is full, it deletes the reserve and tries again.
-Result<void> write_with_reserve(Host& host, const std::string& path, const std::string& content, std::uint32_t mode);
+// As HostSystem::write(). If the disk is full, it deletes the reserve and tries again.
+Result<void> write_with_reserve(HostSystem& host, const std::string& path, const std::string& content, std::uint32_t mode);
 
 }  // namespace endstate::agent

@@ -6,7 +6,7 @@
 
 namespace endstate::agent {
 
-SystemInfo system_info(Host& host) {
+SystemInfo system_info(HostSystem& host) {
   SystemInfo info;
   if (const auto kernel = host.sysctl("kernel.osrelease")) info.kernel = reconcile::cut(*kernel, 128);
   const auto uuid = host.read("/sys/class/dmi/id/product_uuid", 64);  // machines without DMI don't have it

@@ -11,6 +11,6 @@ struct SystemInfo {
   std::string kernel;  // the release: "6.1.0-37-amd64"
 };
 
-SystemInfo system_info(Host& host);
+SystemInfo system_info(HostSystem& host);
 
 }  // namespace endstate::agent

@@ -129,17 +129,17 @@ Result<std::string> sha256_of(int fd, const std::string& path) {
   return hex;
 }
 
-Tree::Tree(std::string root, bool durable)
+FileTree::FileTree(std::string root, bool durable)
     : root_(std::move(root)), durable_(durable), base_(::open(root_.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC)) {}
 
-Result<Fd> Tree::open_folder(const std::string& path) const {
+Result<Fd> FileTree::open_folder(const std::string& path) const {
   if (!base_) return fail(file_error(ENOENT, "open", root_));
   Fd folder(open_resolved(base_.get(), path, O_RDONLY | O_DIRECTORY, inside));
   if (!folder) return fail(file_error(errno, "open", path));
   return folder;
 }
 
-Result<Fd> Tree::open_own_folder(const std::string& path) const {
+Result<Fd> FileTree::open_own_folder(const std::string& path) const {
   if (!base_) return fail(file_error(ENOENT, "open", root_));
   for (std::size_t end = path.find('/', 1);; end = path.find('/', end + 1)) {
     const auto part = path.substr(0, end);
@@ -150,7 +150,7 @@ Result<Fd> Tree::open_own_folder(const std::string& path) const {
   }
 }
 
-Result<Tree::Place> Tree::place_of(const std::string& path) const {
+Result<FileTree::Place> FileTree::place_of(const std::string& path) const {
   const auto slash = path.rfind('/');
   if (path.empty() || path.front() != '/' || slash + 1 == path.size())
     return fail(Error{Code::invalid, "'" + path + "' is no absolute path of a file", {}, std::string(reason::install_failed)});
@@ -159,7 +159,7 @@ Result<Tree::Place> Tree::place_of(const std::string& path) const {
   return Place{std::move(*folder), path.substr(slash + 1)};
 }
 
-Result<std::optional<FileInfo>> Tree::look(const std::string& path) const {
+Result<std::optional<FileInfo>> FileTree::look(const std::string& path) const {
   const auto slash = path.rfind('/');
   if (!base_) return fail(file_error(ENOENT, "open", root_));
   const Fd folder(open_resolved(base_.get(), slash == 0 ? "/" : path.substr(0, slash), O_PATH | O_DIRECTORY, inside));
@@ -182,14 +182,14 @@ Result<std::optional<FileInfo>> Tree::look(const std::string& path) const {
   return std::optional(std::move(info));
 }
 
-Result<Fd> Tree::open_file(const std::string& path) const {
+Result<Fd> FileTree::open_file(const std::string& path) const {
   if (!base_) return fail(file_error(ENOENT, "open", root_));
   Fd file(open_resolved(base_.get(), path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK, inside));
   if (!file) return fail(file_error(errno, "open", path));
   return file;
 }
 
-Result<std::string> Tree::read(const std::string& path, std::size_t max_bytes) const {
+Result<std::string> FileTree::read(const std::string& path, std::size_t max_bytes) const {
   auto file = open_file(path);
   if (!file) return fail(file.error());
   std::string content;
@@ -206,7 +206,7 @@ Result<std::string> Tree::read(const std::string& path, std::size_t max_bytes) c
   }
 }
 
-Result<std::vector<std::string>> Tree::list(const std::string& folder) const {
+Result<std::vector<std::string>> FileTree::list(const std::string& folder) const {
   auto fd = open_folder(folder);
   std::vector<std::string> names;
   if (!fd && fd.error().code == Code::not_found) return names;
@@ -221,7 +221,7 @@ Result<std::vector<std::string>> Tree::list(const std::string& folder) const {
   return names;
 }
 
-Result<void> Tree::make_folder(const std::string& path, std::uint32_t mode) const {
+Result<void> FileTree::make_folder(const std::string& path, std::uint32_t mode) const {
   auto place = place_of(path);
   if (!place) return fail(place.error());
   if (::mkdirat(place->folder.get(), place->name.c_str(), mode) == 0) {
@@ -236,7 +236,7 @@ Result<void> Tree::make_folder(const std::string& path, std::uint32_t mode) cons
 }
 
 // The rename is atomic: before it the old file is there, after it the new one.
-Result<void> Tree::settle(const Place& place, const std::string& temporary, const std::string& path) const {
+Result<void> FileTree::settle(const Place& place, const std::string& temporary, const std::string& path) const {
   if (::renameat(place.folder.get(), temporary.c_str(), place.folder.get(), place.name.c_str()) != 0) {
     const auto error = errno;
     ::unlinkat(place.folder.get(), temporary.c_str(), 0);
@@ -246,7 +246,7 @@ Result<void> Tree::settle(const Place& place, const std::string& temporary, cons
   return {};
 }
 
-Result<void> Tree::make_file(const std::string& path, std::uint32_t mode, const std::function<Result<void>(int)>& fill) const {
+Result<void> FileTree::make_file(const std::string& path, std::uint32_t mode, const std::function<Result<void>(int)>& fill) const {
   auto place = place_of(path);
   if (!place) return fail(place.error());
   const auto temporary = temporary_of(place->name);
@@ -263,11 +263,11 @@ Result<void> Tree::make_file(const std::string& path, std::uint32_t mode, const 
   return settle(*place, temporary, path);
 }
 
-Result<void> Tree::write(const std::string& path, std::string_view content, std::uint32_t mode) const {
+Result<void> FileTree::write(const std::string& path, std::string_view content, std::uint32_t mode) const {
   return make_file(path, mode, [&](int file) { return write_all(file, content, path); });
 }
 
-Result<void> Tree::link(const std::string& path, const std::string& target) const {
+Result<void> FileTree::link(const std::string& path, const std::string& target) const {
   auto place = place_of(path);
   if (!place) return fail(place.error());
   const auto temporary = temporary_of(place->name);
@@ -276,7 +276,7 @@ Result<void> Tree::link(const std::string& path, const std::string& target) cons
   return settle(*place, temporary, path);
 }
 
-Result<void> Tree::copy(const std::string& from, const std::string& to) const {
+Result<void> FileTree::copy(const std::string& from, const std::string& to) const {
   auto info = look(from);
   if (!info) return fail(info.error());
   if (*info && (*info)->kind == FileKind::link) return link(to, (*info)->target);
@@ -293,7 +293,7 @@ Result<void> Tree::copy(const std::string& from, const std::string& to) const {
   });
 }
 
-Result<void> Tree::set_mode(const std::string& folder, std::uint32_t mode) const {
+Result<void> FileTree::set_mode(const std::string& folder, std::uint32_t mode) const {
   auto place = place_of(folder);
   if (!place) return fail(place.error());
   const Fd there(open_resolved(place->folder.get(), place->name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW, 0));
@@ -301,7 +301,7 @@ Result<void> Tree::set_mode(const std::string& folder, std::uint32_t mode) const
   return {};
 }
 
-Result<void> Tree::rename(const std::string& from, const std::string& to) const {
+Result<void> FileTree::rename(const std::string& from, const std::string& to) const {
   auto old_place = place_of(from);
   if (!old_place) return fail(old_place.error());
   auto new_place = place_of(to);
@@ -313,7 +313,7 @@ Result<void> Tree::rename(const std::string& from, const std::string& to) const 
   return {};
 }
 
-Result<void> Tree::remove(const std::string& path) const {
+Result<void> FileTree::remove(const std::string& path) const {
   auto place = place_of(path);
   if (!place) {
     if (place.error().code == Code::not_found) return {};
@@ -328,13 +328,13 @@ Result<void> Tree::remove(const std::string& path) const {
   return {};
 }
 
-Result<void> Tree::overwrite(const std::string& path, std::string_view content) const {
+Result<void> FileTree::overwrite(const std::string& path, std::string_view content) const {
   const Fd file(open_resolved(base_.get(), path, O_WRONLY | O_TRUNC | O_NOFOLLOW, inside));
   if (!file) return fail(file_error(errno, "write", path));
   return write_all(file.get(), content, path);
 }
 
-Result<void> Tree::sync(const std::string& folder) const {
+Result<void> FileTree::sync(const std::string& folder) const {
   if (!durable_) return {};
   auto fd = open_folder(folder);
   if (!fd) return fail(fd.error());

@@ -1,4 +1,4 @@
-// Tree does file operations below a folder that stands for "/" ("/" itself on a real host).
+// FileTree does file operations below a folder that stands for "/" ("/" itself on a real host).
 //
 // No operation leaves the folder: links on the way are resolved as if the folder were the root (openat2(2), RESOLVE_IN_ROOT). A change is
 // refused if another user could race it: each folder on the way must belong to root or to the agent's user, and must not be writable by
@@ -42,9 +42,9 @@ Result<void> write_all(int fd, std::string_view bytes, const std::string& path);
 Result<std::string> sha256_of(int fd, const std::string& path);
 Result<void> copy_all(int from, int to, const std::string& path);  // starts at the current offsets of both
 
-class Tree {
+class FileTree {
  public:
-  Tree(std::string root, bool durable);
+  FileTree(std::string root, bool durable);
 
   bool durable() const { return durable_; }
   std::string outside(const std::string& path) const { return root_ == "/" ? path : root_ + path; }  // the path as other programs see it

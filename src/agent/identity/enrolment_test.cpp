@@ -265,8 +265,8 @@ TEST_CASE("if the enrolment of a host is killed at any step, it ends when the sa
     INFO((enrolled ? "an enrolled" : "a new") << " host, killed before step " << step);
     const Machine m;
     if (enrolled) make_enrolled(m, enrolment_of("a", 1, ""));
-    std::string approved;                    // a token is valid for one key only
-    const auto enrol = [&](Host& machine) {  // like `endstate-agent --enrol`
+    std::string approved;                          // a token is valid for one key only
+    const auto enrol = [&](HostSystem& machine) {  // like `endstate-agent --enrol`
       Identity identity(machine);
       if (has_used(identity, brought, m.wall)) return;
       const auto name = begin_enrolment(identity, brought, m.wall);

@@ -83,8 +83,8 @@ inline constexpr const char* new_enrolment_file = "new.json";
 
 class Identity {
  public:
-  explicit Identity(Host& host) : host_(host) {}
-  Host& host() const { return host_; }
+  explicit Identity(HostSystem& host) : host_(host) {}
+  HostSystem& host() const { return host_; }
 
   Result<std::optional<EnrolmentFile>> enrolment(const std::string& name = enrolment_file) const;
   Result<void> store(const EnrolmentFile& file, const std::string& name = enrolment_file);
@@ -103,7 +103,7 @@ class Identity {
  private:
   Result<std::string> read(const std::string& path) const;
   Result<void> write(const std::string& name, const std::string& text);
-  Host& host_;
+  HostSystem& host_;
 };
 
 std::string public_part(const std::string& token);  // the half of a one-time token that is no secret

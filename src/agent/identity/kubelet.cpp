@@ -184,7 +184,7 @@ Result<void> Kubelet::forget(const Server& server) {
   return *leads ? host_.remove(std::string(kubeconfig)) : Result<void>();  // last, because it names the cluster of the rest
 }
 
-Result<void> restart_kubelet(Host& host, const Journal& journal) {
+Result<void> restart_kubelet(HostSystem& host, const Journal& journal) {
   std::string unit = "kubelet.service";
   if (journal.order)
     for (const auto& package : journal.order->spec.packages) {

@@ -14,7 +14,7 @@ namespace endstate::agent {
 
 class Kubelet {
  public:
-  explicit Kubelet(Host& host) : host_(host) {}
+  explicit Kubelet(HostSystem& host) : host_(host) {}
 
   // Returns whether its kubeconfig has the address, the proxy and the TLS server name of `server`. The CAs don't matter, because they are
   // in a file of the agent. If there is no kubeconfig, the result is true.
@@ -41,11 +41,11 @@ class Kubelet {
   Result<std::string> read(const std::string& path) const;  // follows one link; "" if there is no file
   Result<std::vector<std::string>> issuer(std::string_view name, const std::string& ca) const;
   Result<bool> is_of(const Server& server) const;  // whether its kubeconfig has the address of `server`
-  Host& host_;
+  HostSystem& host_;
 };
 
 // Restarts the service of the package `kubelet`, or kubelet.service if there is no such package. Does nothing if the service isn't running.
 // Blocking.
-Result<void> restart_kubelet(Host& host, const Journal& journal);
+Result<void> restart_kubelet(HostSystem& host, const Journal& journal);
 
 }  // namespace endstate::agent

@@ -29,7 +29,7 @@ bool can_connect(const addrinfo& to, std::chrono::milliseconds limit) {
 
 }  // namespace
 
-Endpoint endpoint_of(std::string_view url) {
+HostAndPort endpoint_of(std::string_view url) {
   const auto scheme = url.find("://");
   if (scheme == std::string_view::npos) return {};
   const std::string usual = url.starts_with("https") ? "443" : "80";
@@ -42,7 +42,7 @@ Endpoint endpoint_of(std::string_view url) {
   return {std::string(host), colon == std::string_view::npos ? usual : std::string(url.substr(colon + 1))};
 }
 
-bool is_reachable(const Endpoint& endpoint, std::chrono::milliseconds limit) {
+bool is_reachable(const HostAndPort& endpoint, std::chrono::milliseconds limit) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;

@@ -6,13 +6,13 @@
 
 namespace endstate::agent {
 
-struct Endpoint {
+struct HostAndPort {
   std::string host, port;
-  friend bool operator==(const Endpoint&, const Endpoint&) = default;
+  friend bool operator==(const HostAndPort&, const HostAndPort&) = default;
 };
 // Parses "https://host:port/path". Without a port, that of the scheme is used. The host is empty if `url` is no URL.
-Endpoint endpoint_of(std::string_view url);
+HostAndPort endpoint_of(std::string_view url);
 // Takes at most `limit` for each of the first 4 addresses, and the time to resolve the name.
-bool is_reachable(const Endpoint& endpoint, std::chrono::milliseconds limit);
+bool is_reachable(const HostAndPort& endpoint, std::chrono::milliseconds limit);
 
 }  // namespace endstate::agent

@@ -28,7 +28,7 @@ bool is_left_out(const std::vector<PathFilter>& filters, const std::string& path
 
 class Dpkg final : public PackageTool {
  public:
-  Dpkg(const Tree& tree, Run run, const Cancelled& cancelled) : tree_(tree), run_(std::move(run)), cancelled_(cancelled) {}
+  Dpkg(const FileTree& tree, Run run, const Cancelled& cancelled) : tree_(tree), run_(std::move(run)), cancelled_(cancelled) {}
 
   Result<PackageFileInfo> read(const std::string& file) override {
     auto said = run_package_tool(
@@ -169,14 +169,14 @@ class Dpkg final : public PackageTool {
     return 0;
   }
 
-  const Tree& tree_;
+  const FileTree& tree_;
   Run run_;
   const Cancelled& cancelled_;
 };
 
 }  // namespace
 
-std::unique_ptr<PackageTool> dpkg_tool(const Tree& tree, Run run, const Cancelled& cancelled) {
+std::unique_ptr<PackageTool> dpkg_tool(const FileTree& tree, Run run, const Cancelled& cancelled) {
   return std::make_unique<Dpkg>(tree, std::move(run), cancelled);
 }
 

@@ -15,13 +15,13 @@ Result<void> fetch_into(const Fetch& what, const std::string& part, const Cancel
 Result<int> http_status_of(const std::string& url, std::chrono::milliseconds timeout, const Cancelled& cancelled);
 
 // The places from which artifacts may come. A prefix covers only what is below it: "https://a.example/x" is read as "https://a.example/x/".
-struct Sources {
+struct ArtifactSources {
   std::vector<std::string> allowed{};                          // prefixes of allowed URLs; empty: none is allowed
   std::vector<std::pair<std::string, std::string>> mirrors{};  // prefix -> its replacement; tried first, in this order
   std::string netrc{}, ca{};                                   // as in Fetch
 };
 // Returns the addresses to try for `url`: its mirrors, then itself. Fails if one of them is not allowed. Pure.
-Result<std::vector<std::string>> addresses_of(const std::string& url, const Sources& sources);
+Result<std::vector<std::string>> addresses_of(const std::string& url, const ArtifactSources& sources);
 
 // Fails unless a netrc(5) file is safe to use: only root (or the agent's user) may read it, and each name and password is for one host. A
 // "default" or "macdef" is refused, because it would be sent to any host.

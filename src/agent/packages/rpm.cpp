@@ -9,7 +9,7 @@ namespace {
 
 class Rpm final : public PackageTool {
  public:
-  Rpm(const Tree& tree, Run run) : tree_(tree), run_(std::move(run)) {}
+  Rpm(const FileTree& tree, Run run) : tree_(tree), run_(std::move(run)) {}
 
   Result<PackageFileInfo> read(const std::string& file) override {
     const std::string format = ">%{NAME}\\n>%{EVR}\\n>%{ARCH}\\n";
@@ -91,12 +91,12 @@ class Rpm final : public PackageTool {
     return {};
   }
 
-  const Tree& tree_;
+  const FileTree& tree_;
   Run run_;
 };
 
 }  // namespace
 
-std::unique_ptr<PackageTool> rpm_tool(const Tree& tree, Run run) { return std::make_unique<Rpm>(tree, std::move(run)); }
+std::unique_ptr<PackageTool> rpm_tool(const FileTree& tree, Run run) { return std::make_unique<Rpm>(tree, std::move(run)); }
 
 }  // namespace endstate::agent

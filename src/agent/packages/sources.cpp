@@ -33,7 +33,7 @@ bool is_plain(std::string_view url) {
 
 }  // namespace
 
-Result<std::vector<std::string>> addresses_of(const std::string& url, const Sources& sources) {
+Result<std::vector<std::string>> addresses_of(const std::string& url, const ArtifactSources& sources) {
   std::vector<std::string> all;
   for (const auto& [from, to] : sources.mirrors)
     if (url.starts_with(as_folder(from))) all.push_back(as_folder(to) + url.substr(as_folder(from).size()));

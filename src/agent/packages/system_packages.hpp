@@ -1,7 +1,7 @@
 // Installs packages of the distribution with its own tools, dpkg(1) and rpm(8). Private to linux_host.cpp. Blocking.
 //
-// If the root is not "/", the tools work on that root (--root). cancel() never interrupts them (Command::finishes): they run until they end
-// or reach their own time limit. If the host dies meanwhile, the package is incomplete afterwards, and install() repairs it.
+// If the root is not "/", the tools work on that root (--root). cancel() never interrupts them (HostCommand::finishes): they run until they
+// end or reach their own time limit. If the host dies meanwhile, the package is incomplete afterwards, and install() repairs it.
 #pragma once
 #include <memory>
 
@@ -25,8 +25,8 @@ class PackageTool {
   virtual Result<void> install(const std::string& file) = 0;
   virtual Result<void> remove(const std::string& name) = 0;  // also removes its configuration; rpm keeps a changed file as .rpmsave
 };
-std::unique_ptr<PackageTool> dpkg_tool(const Tree& tree, Run run, const Cancelled& cancelled);
-std::unique_ptr<PackageTool> rpm_tool(const Tree& tree, Run run);
+std::unique_ptr<PackageTool> dpkg_tool(const FileTree& tree, Run run, const Cancelled& cancelled);
+std::unique_ptr<PackageTool> rpm_tool(const FileTree& tree, Run run);
 
 // Helpers for both tools.
 Error package_error(std::string message);

@@ -339,7 +339,7 @@ TEST_CASE("a host that loses power while a Debian package is updated ends in one
         s.sources.allowed.push_back("file://" + shop.shop.path());
         return s;
       }();
-      const auto settle = [&](Host& host, const Order& order) {
+      const auto settle = [&](HostSystem& host, const Order& order) {
         Engine engine(host, settings);
         return static_cast<Machine&>(b).settle(engine, order);
       };

@@ -10,13 +10,13 @@ namespace {
 
 constexpr std::size_t longest_line = 400;
 
-struct Rule {
+struct RedactionRule {
   const char* pattern;
   bool any_case = true;
 };
 // The first group of a match is kept, the rest is replaced.
 #define SECRET "(?:pass(?:word|wd|phrase)|secret|token|api[_-]?key|private[_-]?key|credential|authorization)[\\w.-]*"
-constexpr Rule rules[] = {
+constexpr RedactionRule rules[] = {
     {"(://)[^/\\s@]*(?=@)"},                         // https://name:password@host
     {"(authorization[\"']?\\s*[=:]\\s*).*"},         // Authorization: Basic ...
     {"(bearer\\s+)[^\\s\"',]+"},                     //

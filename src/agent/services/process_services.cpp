@@ -148,7 +148,7 @@ class Processes final : public Services {
     return tree_.write(record(name), std::to_string(*pid) + " " + birth_of(*pid) + "\n", 0600);
   }
 
-  Tree tree_;
+  FileTree tree_;
 };
 
 }  // namespace

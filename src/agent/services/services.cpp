@@ -6,7 +6,7 @@ namespace endstate::agent {
 
 Result<std::vector<std::string>> Services::failed_units() { return std::vector<std::string>(); }
 
-Result<Ended> Services::run(const Command& command, const Cancelled& cancelled) { return run_command(command, cancelled); }
+Result<Ended> Services::run(const HostCommand& command, const Cancelled& cancelled) { return run_command(command, cancelled); }
 
 std::string Services::last_output(const std::string&) { return {}; }
 

@@ -95,7 +95,7 @@ class Systemd final : public Services {
     return {};
   }
 
-  Result<Ended> run(const Command& command, const Cancelled& cancelled) override {
+  Result<Ended> run(const HostCommand& command, const Cancelled& cancelled) override {
     return run_as_unit(bus_, command, memory_percent_, cancelled);
   }
 

@@ -23,7 +23,7 @@ bool has_systemd() {
   WARN("not root, or no systemd: nothing was tested");
   return false;
 }
-Result<Ended> shell(Services& services, const std::string& script, Command command = {}) {
+Result<Ended> shell(Services& services, const std::string& script, HostCommand command = {}) {
   command.argv = {"/bin/sh", "-c", script};
   return services.run(command, Cancelled());
 }

@@ -92,9 +92,9 @@ class Properties {
   int error_ = 0;
 };
 
-class Running {
+class RunningUnit {
  public:
-  Running(SystemdBus& bus, const Command& command, int memory_percent, const Cancelled& cancelled)
+  RunningUnit(SystemdBus& bus, const HostCommand& command, int memory_percent, const Cancelled& cancelled)
       : bus_(bus),
         command_(command),
         memory_percent_(memory_percent),
@@ -230,7 +230,7 @@ class Running {
   }
 
   SystemdBus& bus_;
-  const Command& command_;
+  const HostCommand& command_;
   int memory_percent_;
   const Cancelled& cancelled_;
   std::string unit_, path_;
@@ -238,9 +238,9 @@ class Running {
 
 }  // namespace
 
-Result<Ended> run_as_unit(SystemdBus& bus, const Command& command, int memory_percent, const Cancelled& cancelled) {
+Result<Ended> run_as_unit(SystemdBus& bus, const HostCommand& command, int memory_percent, const Cancelled& cancelled) {
   if (command.argv.empty()) return fail(Error{Code::invalid, "a command without a program", {}, std::string(reason::install_failed)});
-  return Running(bus, command, memory_percent, cancelled).run();
+  return RunningUnit(bus, command, memory_percent, cancelled).run();
 }
 
 }  // namespace endstate::agent

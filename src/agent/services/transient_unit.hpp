@@ -2,7 +2,7 @@
 // agent's own unit, and neither ends with the other (docs/decisions/0008-the-agent.md). Blocking. Private to systemd.cpp.
 //
 //   endstate-hook.service      hooks, probes, modprobe: what a dead agent left running is killed before the next command starts
-//   endstate-package.service   Command::finishes: dpkg and rpm go on without the agent, and the next such command waits for their end
+//   endstate-package.service   HostCommand::finishes: dpkg and rpm go on without the agent, and the next such command waits for their end
 //
 // Both are in system-endstate.slice, where an administrator may set limits for all of them. A command that uses more than its share of the
 // host's memory is killed. If the host runs out of memory, the kernel kills it before the agent, the container runtime and the kubelet. If
@@ -14,6 +14,6 @@
 namespace endstate::agent {
 
 // `memory_percent`: how much of the host's memory the command may use.
-Result<Ended> run_as_unit(SystemdBus& bus, const Command& command, int memory_percent, const Cancelled& cancelled);
+Result<Ended> run_as_unit(SystemdBus& bus, const HostCommand& command, int memory_percent, const Cancelled& cancelled);
 
 }  // namespace endstate::agent

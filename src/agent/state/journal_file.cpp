@@ -30,7 +30,7 @@ Result<Journal> parse_journal(std::string_view text) {
 
 // A newer agent that was reverted may have left a journal that this agent can't read. During its trial it changed nothing else, so the copy
 // from before the trial is still correct.
-Result<Journal> read_journal(Host& host) {
+Result<Journal> read_journal(HostSystem& host) {
   auto text = host.read(journal_path(), max_journal);
   if (!text && text.error().code == Code::not_found) return Journal();
   if (!text) return fail(text.error());
@@ -46,10 +46,10 @@ Result<Journal> read_journal(Host& host) {
   return fail(Code::invalid, journal_path() + " can't be read: " + journal.error().message + "; nothing is touched until it can");
 }
 
-Result<void> write_journal(Host& host, const Journal& journal) {
+Result<void> write_journal(HostSystem& host, const Journal& journal) {
   return write_with_reserve(host, journal_path(), reconcile::encode(journal), 0600);
 }
 
-Result<void> copy_journal(Host& host) { return host.copy(journal_path(), journal_before_path()); }
+Result<void> copy_journal(HostSystem& host) { return host.copy(journal_path(), journal_before_path()); }
 
 }  // namespace endstate::agent

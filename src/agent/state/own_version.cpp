@@ -22,7 +22,7 @@ namespace {
 constexpr const char* launched_by = "ENDSTATE_AGENT_LAUNCHER";  // environment variable of a launched version: the path of the first one
 constexpr std::string_view generations = "/generations/";
 
-std::optional<Trial> read_trial(const Tree& tree) {
+std::optional<Trial> read_trial(const FileTree& tree) {
   auto text = tree.read(trial_path(), 4096);
   if (!text) return std::nullopt;
   reconcile::Pool pool;
@@ -30,16 +30,16 @@ std::optional<Trial> read_trial(const Tree& tree) {
   if (!trial) return std::nullopt;
   return std::move(*trial);
 }
-Result<void> write_trial(const Tree& tree, const Trial& trial) { return tree.write(trial_path(), reconcile::encode(trial), 0600); }
+Result<void> write_trial(const FileTree& tree, const Trial& trial) { return tree.write(trial_path(), reconcile::encode(trial), 0600); }
 
-Text current_generation(const Tree& tree) {
+Text current_generation(const FileTree& tree) {
   const auto info = tree.look(current_path(agent_slot));
   if (!info || !*info || (*info)->kind != FileKind::link) return {};
   return Text((*info)->target.substr((*info)->target.rfind('/') + 1));
 }
 
 // The order matters. If the process dies between the two steps, the trial is marked as failed, and the next start completes the way back.
-void go_back(const Tree& tree, Trial trial, const std::string& why) {
+void go_back(const FileTree& tree, Trial trial, const std::string& why) {
   if (trial.failed.empty()) trial.failed = Text(why);
   (void)write_trial(tree, trial);  // may fail on a full disk: going back is more important than the reason
   (void)(trial.back.empty() ? tree.remove(current_path(agent_slot))
@@ -73,7 +73,7 @@ bool is_command(char** argv) {
 
 // Returns the API server of this host's cluster, or the proxy to it. Returns nullopt if the host has not enrolled, because the address is
 // then not known here.
-std::optional<Endpoint> api_server(const Tree& tree) {
+std::optional<HostAndPort> api_server(const FileTree& tree) {
   auto text = tree.read(state_path("identity/cluster.json"), std::size_t{1} << 20U);
   if (!text) return std::nullopt;
   reconcile::Pool pool;
@@ -85,7 +85,7 @@ std::optional<Endpoint> api_server(const Tree& tree) {
 
 // Waits until the trial is over, the agent has ended (its next start is counted), or the limit is reached. Only time in which this host can
 // reach the API server counts, because without it no agent could be confirmed.
-void watch(const Tree& tree, const Trial& trial, int agent, std::chrono::milliseconds limit) {
+void watch(const FileTree& tree, const Trial& trial, int agent, std::chrono::milliseconds limit) {
   using Clock = std::chrono::steady_clock;
   const auto server = api_server(tree);
   auto before = Clock::now();
@@ -119,7 +119,7 @@ void watch(const Tree& tree, const Trial& trial, int agent, std::chrono::millise
 }
 
 // The watchdog is a grandchild, so that no process has to wait for it. systemd kills it with the agent.
-void start_watchdog(const Tree& tree, const Trial& trial, std::chrono::milliseconds limit) {
+void start_watchdog(const FileTree& tree, const Trial& trial, std::chrono::milliseconds limit) {
   const auto agent = static_cast<int>(::syscall(SYS_pidfd_open, ::getpid(), 0));
   const pid_t child = ::fork();
   if (child == 0) {
@@ -143,12 +143,12 @@ Text generation_of_program(std::string_view program) {
   return Text(id.substr(0, id.find('/')));
 }
 
-void take_back(const Tree& tree, const Trial& trial, const std::string& why) {
+void take_back(const FileTree& tree, const Trial& trial, const std::string& why) {
   const auto now = read_trial(tree);
   if (now && now->to == trial.to && current_generation(tree) == trial.to) go_back(tree, *now, why);
 }
 
-Start choose_start(const Tree& tree) {
+Start choose_start(const FileTree& tree) {
   auto current = current_generation(tree);
   auto trial = read_trial(tree);
   if (trial && trial->to == current && !current.empty()) {
@@ -174,7 +174,7 @@ Start choose_start(const Tree& tree) {
 
 void become_current(char** argv, std::chrono::milliseconds limit) {
   if (::getenv(launched_by) != nullptr || is_command(argv)) return;  // NOLINT(concurrency-mt-unsafe): before any thread
-  const Tree tree(root_of(argv), true);
+  const FileTree tree(root_of(argv), true);
   for (int tries = 0; tries < 2; ++tries) {
     const auto start = choose_start(tree);
     if (start.program.empty()) return;

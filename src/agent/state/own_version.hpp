@@ -46,9 +46,9 @@ struct Start {
   std::string program{};  // path on the host; empty: the first version itself is the agent
   std::optional<Trial> trial{};
 };
-Start choose_start(const Tree& tree);
+Start choose_start(const FileTree& tree);
 // Restores the version before the one on trial, if `trial` is still the current trial.
-void take_back(const Tree& tree, const Trial& trial, const std::string& why);
+void take_back(const FileTree& tree, const Trial& trial, const std::string& why);
 
 // To be called first in main(). Returns only if this program itself must be the agent.
 void become_current(char** argv, std::chrono::milliseconds limit = trial_limit);

@@ -34,7 +34,7 @@ struct Fleet : Machine {
   bool bad = false;  // the version on trial ends at once when it is started
 
   Fleet() { start(); }
-  Tree tree() const { return {disk.path(), false}; }
+  FileTree tree() const { return {disk.path(), false}; }
   void start() {
     for (int tries = 0; tries < 10; ++tries) {
       const auto start = choose_start(tree());
@@ -230,7 +230,7 @@ TEST_CASE("specs that the agent's own package can't have", "[agent][own]") {
 // With real processes: a child of this test is the first version, and executes a program of the package.
 TEST_CASE("the first version starts the one on trial, and rolls it back if it hangs or can't run", "[agent][own][process]") {
   Folder folder;
-  const Tree tree(folder.path(), false);
+  const FileTree tree(folder.path(), false);
   const auto install = [&](const std::string& generation, const std::string& program) {
     put(folder.path() + agent_program(generation), program);
     ::chmod((folder.path() + agent_program(generation)).c_str(), 0755);

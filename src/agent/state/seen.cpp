@@ -32,7 +32,7 @@ bool is_kept(const Journal& journal, const std::string& path) {
 
 }  // namespace
 
-Result<std::string> damage_of(Host& host, const std::string& id, const Manifest& manifest) {
+Result<std::string> damage_of(HostSystem& host, const std::string& id, const PackageManifest& manifest) {
   for (const auto& e : manifest.entries) {
     auto info = host.look(generation_path(id, "root" + e.path.str()));
     if (!info) return fail(info.error());
@@ -82,14 +82,14 @@ Result<void> Observer::look_at_generations(Seen& seen) {
       auto text =
           id.ends_with(".part") ? Result<std::string>(std::string()) : host_.read(generation_path(id, "manifest.json"), max_manifest);
       reconcile::Pool pool;
-      auto manifest =
-          text && !text->empty() ? reconcile::decode<Manifest>(*text, pool, UnknownWords::kept) : Result<Manifest>(fail(Code::invalid, ""));
+      auto manifest = text && !text->empty() ? reconcile::decode<PackageManifest>(*text, pool, UnknownWords::kept)
+                                             : Result<PackageManifest>(fail(Code::invalid, ""));
       if (!manifest) {
         manifests_.erase(id);
         seen.leftovers.insert("generations/" + id);
         continue;
       }
-      known = std::make_shared<const Manifest>(std::move(*manifest));
+      known = std::make_shared<const PackageManifest>(std::move(*manifest));
     }
     seen.generations[id].manifest = known;
   }
@@ -138,7 +138,7 @@ Result<void> Observer::look_at_slot(const SlotRecord& record, Seen& seen) {
   if (*current && (*current)->kind == FileKind::link) slot.current = Text((*current)->target.substr((*current)->target.rfind('/') + 1));
   const auto generation = seen.generations.find(record.good.view());
   if (generation == seen.generations.end()) return {};
-  const Manifest& manifest = *generation->second.manifest;
+  const PackageManifest& manifest = *generation->second.manifest;
   reconcile::Pool pool;
   // A newer agent may have staged this version. What this agent doesn't know of it is not checked.
   const auto spec = reconcile::decode<api::MachinePackageVersionSpec>(manifest.spec.raw, pool, UnknownWords::kept);
@@ -214,7 +214,7 @@ std::vector<std::string> Observer::owned_paths(const Journal& journal) const {
   return paths;
 }
 
-Result<std::optional<Trial>> read_trial(Host& host) {
+Result<std::optional<Trial>> read_trial(HostSystem& host) {
   auto text = host.read(trial_path(), 4096);
   if (!text && text.error().code == Code::not_found) return std::optional<Trial>();
   if (!text) return fail(text.error());

@@ -12,7 +12,7 @@
 namespace endstate::agent {
 
 struct GenerationSeen {
-  std::shared_ptr<const Manifest> manifest;  // never null
+  std::shared_ptr<const PackageManifest> manifest;  // never null
   // The first file that isn't as it was staged; only checked for generations in use. One that a request has condemned is damaged, too.
   std::string damage;
 };
@@ -41,13 +41,13 @@ struct Seen {
 };
 
 // Returns the first file of a generation that isn't as it was staged, or "" if there is none.
-Result<std::string> damage_of(Host& host, const std::string& id, const Manifest& manifest);
+Result<std::string> damage_of(HostSystem& host, const std::string& id, const PackageManifest& manifest);
 
-Result<std::optional<Trial>> read_trial(Host& host);
+Result<std::optional<Trial>> read_trial(HostSystem& host);
 
 class Observer {
  public:
-  explicit Observer(Host& host) : host_(host) {}
+  explicit Observer(HostSystem& host) : host_(host) {}
   // Also creates the state folders. An error means that the state of the host is unknown.
   Result<Seen> look(const Journal& journal);
   // Returns the files that packages own, on the host and in their generations. If one of them changes, the next look() finds the drift.
@@ -61,8 +61,8 @@ class Observer {
   Result<std::string> package_off(const std::string& id, const SystemPackage& package);
   Result<std::string> look_at_package(const std::string& id, const SystemPackage& package, std::int64_t stamp);
 
-  Host& host_;
-  std::map<std::string, std::shared_ptr<const Manifest>, std::less<>> manifests_;  // a cache: a generation never changes
+  HostSystem& host_;
+  std::map<std::string, std::shared_ptr<const PackageManifest>, std::less<>> manifests_;  // a cache: a generation never changes
   // The state of a distribution package when its own tool last found it correct, by generation.
   struct Verified {
     std::int64_t stamp = 0;

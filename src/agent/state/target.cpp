@@ -191,12 +191,12 @@ Variables variables_of(const api::HostAssignmentSpec& spec, std::string_view arc
   return {{"arch", std::string(arch)}, {"machineUID", spec.machine_uid.str()}, {"nodeName", spec.node_name.str()}};
 }
 
-const TargetSlot* Target::find(std::string_view slot) const {
+const TargetSlot* HostTarget::find(std::string_view slot) const {
   const auto at = std::find_if(slots.begin(), slots.end(), [&](const TargetSlot& t) { return t.slot == slot; });
   return at == slots.end() ? nullptr : &*at;
 }
 
-std::optional<TargetSlot> target_again(const Manifest& manifest, const Order& order, std::string_view arch) {
+std::optional<TargetSlot> target_again(const PackageManifest& manifest, const Order& order, std::string_view arch) {
   if (manifest.slot == machine_files_slot) return std::nullopt;
   api::ResolvedPackage package;
   package.name = manifest.slot;
@@ -208,8 +208,8 @@ std::optional<TargetSlot> target_again(const Manifest& manifest, const Order& or
   return t;
 }
 
-Target target_of(const Order& order, std::string_view machine_uid, std::string_view arch) {
-  Target target{.arch = std::string(arch)};
+HostTarget target_of(const Order& order, std::string_view machine_uid, std::string_view arch) {
+  HostTarget target{.arch = std::string(arch)};
   const bool other = !machine_uid.empty() && order.spec.machine_uid != machine_uid;
   target.wipe = order.spec.state == api::AssignmentState::released || other;
   if (target.wipe) return target;

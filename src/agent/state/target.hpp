@@ -1,4 +1,4 @@
-// Target is the desired state of the host, computed from an Order. Pure.
+// HostTarget is the desired state of the host, computed from an Order. Pure.
 #pragma once
 #include <map>
 
@@ -25,7 +25,7 @@ struct TargetSlot {
   std::optional<Error> error;             // why the package can't be used at all
 };
 
-struct Target {
+struct HostTarget {
   std::string arch;   // GOARCH of this machine
   bool wipe = false;  // remove everything: the host was released, or its disk belongs to another Machine
   std::vector<TargetSlot> slots;
@@ -37,10 +37,10 @@ struct Target {
 inline constexpr std::string_view machine_files_slot = "_files";
 
 // `arch` is a GOARCH. `machine_uid` is the Machine that owns the disk.
-Target target_of(const Order& order, std::string_view machine_uid, std::string_view arch);
+HostTarget target_of(const Order& order, std::string_view machine_uid, std::string_view arch);
 // Returns what is needed to stage an installed version again. Returns nullopt for the machine's own files, and if the spec can't be used
 // any more.
-std::optional<TargetSlot> target_again(const Manifest& manifest, const Order& order, std::string_view arch);
+std::optional<TargetSlot> target_again(const PackageManifest& manifest, const Order& order, std::string_view arch);
 Variables variables_of(const api::HostAssignmentSpec& spec, std::string_view arch);
 
 }  // namespace endstate::agent

@@ -44,7 +44,7 @@ TEST_CASE("variables are replaced, and other text with a dollar sign stays as it
 }
 
 TEST_CASE("the schema accepts a unit's name as systemd escapes it, but no path", "[agent][target]") {
-  const auto schema = nlohmann::json::parse(reconcile::schema(reconcile::type_of<api::Service>));
+  const auto schema = nlohmann::json::parse(reconcile::schema(reconcile::type_of<api::PackageService>));
   const std::regex pattern(schema["properties"]["unit"]["pattern"].get<std::string>());
   for (const std::string name : {"kubelet.service", R"(var-lib-my\x2ddata.mount)", "getty@tty1.service"})
     CHECK(std::regex_match(name, pattern));
@@ -127,28 +127,28 @@ TEST_CASE("an attempt ends with the new version, or goes back as far as it has c
   SlotRecord r{.slot = "app", .good = "g1", .previous = "g0"};
   const reconcile::Error error{Code::invalid, "it broke", {}, "HookFailed"};
   SECTION("it succeeds") {
-    r.attempt = Attempt{.work = Work::update, .phase = Phase::prepare, .to = "g2", .order = "o"};
+    r.attempt = Attempt{.work = Work::update, .phase = InstallPhase::prepare, .to = "g2", .order = "o"};
     for (int i = 0; i < 4; ++i) CHECK(advance(r) == Ending::goes_on);
     CHECK(advance(r) == Ending::done);
     CHECK(r.good == "g2");
     CHECK(r.previous == "g1");
   }
   SECTION("it fails before the first change") {
-    r.attempt = Attempt{.work = Work::update, .phase = Phase::prepare, .to = "g2", .order = "o"};
+    r.attempt = Attempt{.work = Work::update, .phase = InstallPhase::prepare, .to = "g2", .order = "o"};
     CHECK(give_up(r, error, 1, {"app-2", "u", "d"}));
     CHECK_FALSE(r.attempt);
     CHECK(r.failure->reason == "HookFailed");
     CHECK(r.good == "g1");
   }
   SECTION("it fails after the first change") {
-    r.attempt = Attempt{.work = Work::update, .phase = Phase::probe, .to = "g2", .order = "o"};
+    r.attempt = Attempt{.work = Work::update, .phase = InstallPhase::probe, .to = "g2", .order = "o"};
     CHECK(give_up(r, error, 1, {"app-2", "u", "d"}));
     REQUIRE(r.attempt);
     CHECK(r.attempt->work == Work::revert);
     CHECK(r.attempt->to == "g1");
-    CHECK(r.attempt->phase == Phase::change);
+    CHECK(r.attempt->phase == InstallPhase::change);
     CHECK_FALSE(give_up(r, error, 100, {}));  // the old files must be restored, however long it takes
-    r.attempt->phase = Phase::start;
+    r.attempt->phase = InstallPhase::start;
     CHECK_FALSE(give_up(r, error, 1, {}));
     CHECK(give_up(r, error, max_revert_tries, {}));
     CHECK_FALSE(r.attempt);
@@ -156,11 +156,11 @@ TEST_CASE("an attempt ends with the new version, or goes back as far as it has c
     CHECK(r.failure->attempts == 1);
   }
   SECTION("a removal ends although its hooks fail") {
-    r.failure = Failure{.order = "o"};
-    r.attempt = Attempt{.work = Work::remove, .phase = Phase::prepare};
+    r.failure = PackageFailure{.order = "o"};
+    r.attempt = Attempt{.work = Work::remove, .phase = InstallPhase::prepare};
     CHECK_FALSE(give_up(r, error, 1, {}));
     CHECK(give_up(r, error, max_revert_tries, {}));
-    CHECK(r.attempt->phase == Phase::change);
+    CHECK(r.attempt->phase == InstallPhase::change);
     CHECK_FALSE(give_up(r, error, 100, {}));
     CHECK(advance(r) == Ending::goes_on);
     CHECK(advance(r) == Ending::goes_on);
@@ -175,8 +175,8 @@ TEST_CASE("the agent's command line is read, and refused if a flag is missing or
   };
   const auto good = parse({"--kubeconfig", "/k", "--host-uid", "u", "--allow-url", "https://a/", "--allow-url", "https://b/", "--mirror",
                            "https://a/=https://b/m", "--lease-seconds", "10", "--services", "process"});
-  REQUIRE(std::holds_alternative<CommandLine>(good));
-  const auto& c = std::get<CommandLine>(good);
+  REQUIRE(std::holds_alternative<AgentCommandLine>(good));
+  const auto& c = std::get<AgentCommandLine>(good);
   CHECK(c.agent.host_uid == "u");
   CHECK(c.agent.lease_period == std::chrono::seconds(10));
   CHECK(c.engine.sources.allowed.size() == 2);
@@ -195,8 +195,8 @@ TEST_CASE("options in the file of --config that this version doesn't know are ig
   put(file, "lease-seconds = 10\nallow-ulr = [\"https://a/\"]\n[other]\nlog-level = \"debug\"\n");
   const std::vector<const char*> args{"endstate-agent", "--config", file.c_str()};
   const auto parsed = parse_command_line(static_cast<int>(args.size()), args.data());
-  REQUIRE(std::holds_alternative<CommandLine>(parsed));
-  const auto& c = std::get<CommandLine>(parsed);
+  REQUIRE(std::holds_alternative<AgentCommandLine>(parsed));
+  const auto& c = std::get<AgentCommandLine>(parsed);
   CHECK(c.agent.lease_period == std::chrono::seconds(10));
   CHECK(c.log_level == reconcile::Level::info);
   CHECK(c.unknown_options == std::vector<std::string>{"allow-ulr", "other.log-level"});

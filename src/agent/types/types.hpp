@@ -70,7 +70,7 @@ consteval auto describe(const SystemPackage*) {
                 field<&S::changed>("changed", "changed is the st_mtim of the package file in nanoseconds."));
 }
 
-struct Manifest {
+struct PackageManifest {
   Text slot, key;  // key: identifies what it was staged from (TargetSlot::key)
   PackageIdentity version;
   reconcile::JsonOf<api::MachinePackageVersionSpec> spec;
@@ -78,8 +78,8 @@ struct Manifest {
   std::vector<ManifestFolder> folders;  // sorted by path; a folder that already exists on the host is not changed
   std::optional<SystemPackage> system;
 };
-consteval auto describe(const Manifest*) {
-  using S = Manifest;
+consteval auto describe(const PackageManifest*) {
+  using S = PackageManifest;
   return object("Manifest describes a staged version of a package.", field<&S::slot>("slot", ""),
                 field<&S::key>("key", "key identifies what the version was staged from."),
                 field<&S::version>("version", "version identifies the MachinePackageVersion."),
@@ -111,12 +111,12 @@ consteval auto describe(const Work*) { return names("The kind of work on a slot.
 
 // The phases of an attempt, in order. An interrupted phase is repeated from its beginning. Prepare: run the hooks before the change.
 // Change: switch files, links and sysctls. Start: start the service. Finish: run the hooks after the change. Probe: check the result.
-enum class Phase : std::uint8_t { prepare, change, start, finish, probe };
-consteval auto describe(const Phase*) { return names("The phase of the work.", "Prepare", "Change", "Start", "Finish", "Probe"); }
+enum class InstallPhase : std::uint8_t { prepare, change, start, finish, probe };
+consteval auto describe(const InstallPhase*) { return names("The phase of the work.", "Prepare", "Change", "Start", "Finish", "Probe"); }
 
 struct Attempt {
   Work work{};
-  Phase phase{};
+  InstallPhase phase{};
   Text to;                  // the generation to install; empty: remove the package
   Text order;               // TargetSlot::order of the desired version, or of a Repair the id of its request; empty: nobody asked for it
   std::int64_t starts = 1;  // number of agent processes that have worked on it; limited, because the work may kill the agent
@@ -137,16 +137,16 @@ consteval auto describe(const Attempt*) {
 // A user or a repair wants it, so the service is restarted in any case, and a package of the distribution is installed again.
 inline bool is_requested(const Attempt& attempt) { return attempt.work == Work::repair && !attempt.order.empty(); }
 
-struct Failure {
+struct PackageFailure {
   Text order;
   PackageIdentity version;
   Text reason, message;
   std::int64_t attempts = 1;
   std::optional<WallTime> again;  // when the agent tries once more without a new order; unset: never
-  friend bool operator==(const Failure&, const Failure&) = default;
+  friend bool operator==(const PackageFailure&, const PackageFailure&) = default;
 };
-consteval auto describe(const Failure*) {
-  using S = Failure;
+consteval auto describe(const PackageFailure*) {
+  using S = PackageFailure;
   return object("Failure is a version that failed. It isn't tried again for the same order.",
                 field<&S::order>("order", "order identifies the order that asked for the version."), field<&S::version>("version", ""),
                 field<&S::reason>("reason", ""), field<&S::message>("message", "message explains the reason."),
@@ -189,7 +189,7 @@ struct SlotRecord {
   Text slot;
   Text good, previous;  // generations: the last one that was Ready, and the one before it
   std::optional<Attempt> attempt;
-  std::optional<Failure> failure;
+  std::optional<PackageFailure> failure;
   std::vector<Text> folders;  // that the agent created for this slot, in the order of creation
   std::vector<Displaced> displaced;
   std::vector<SysctlBefore> sysctls;

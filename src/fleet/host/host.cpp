@@ -18,7 +18,7 @@ constexpr std::string_view inventory_manager = "endstate-fleet-inventory";
 
 constexpr bool is_lease(Topic topic) { return topic == Topic::agent_lease || topic == Topic::node_lease; }
 
-Call inventory_call(const HostFacts& facts) {
+Call inventory_call(const SimulatedHostFacts& facts) {
   v1alpha1::Host host;
   host.metadata.name = facts.name;
   host.metadata.name_space = facts.name_space;
@@ -57,7 +57,8 @@ Call enrolment_call(const Platform& platform) {
 
 }  // namespace
 
-HostModel::HostModel(HostFacts facts, std::shared_ptr<const Settings> settings) : platform_(std::move(facts), std::move(settings)) {}
+HostModel::HostModel(SimulatedHostFacts facts, std::shared_ptr<const Settings> settings)
+    : platform_(std::move(facts), std::move(settings)) {}
 
 // ---- objects of the API server ----
 

@@ -53,7 +53,7 @@ inline constexpr std::string_view host_state_names[] = {"unregistered", "free", 
 
 class HostModel {
  public:
-  HostModel(HostFacts facts, std::shared_ptr<const Settings> settings);
+  HostModel(SimulatedHostFacts facts, std::shared_ptr<const Settings> settings);
 
   // The objects in the API server; null: the object doesn't exist. A Host or a Node is ignored while the watch has not caught up with our
   // last write of it.
@@ -73,7 +73,7 @@ class HostModel {
   void done(Topic topic, const reconcile::Result<void>& result, const Reply& reply, Now now);
   void put_back(Topic topic);  // the write was not sent, or that isn't known: it is wanted again at once
 
-  const HostFacts& facts() const { return platform_.facts; }
+  const SimulatedHostFacts& facts() const { return platform_.facts; }
   const Text& uid() const { return platform_.uid; }                      // of the Host; empty before it is registered
   const std::string& node_name() const { return kubelet_.node_name(); }  // empty before the first HostAssignment
   const Packages& packages() const { return platform_.packages; }

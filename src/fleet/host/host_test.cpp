@@ -28,8 +28,8 @@ AgentPackage package(std::string_view slot, std::string_view name, std::string_v
 
 struct ReadNode {  // a Node that the kubelet has written, as others read it
   reconcile::ObjectMeta metadata;
-  NodeSpec spec;
-  NodeStatus status;
+  KubeletNodeSpec spec;
+  KubeletNodeStatus status;
 };
 consteval auto describe(const ReadNode*) {
   return reconcile::object("Node.", reconcile::field<&ReadNode::metadata>("metadata", ""), reconcile::field<&ReadNode::spec>("spec", ""),
@@ -39,7 +39,7 @@ consteval auto describe(const ReadNode*) {
 // A host, and a minimal API server that stores what is written and shows it to the host.
 struct Rig {
   std::shared_ptr<Settings> settings = std::make_shared<Settings>();
-  HostFacts facts = host_facts({}, 0);
+  SimulatedHostFacts facts = host_facts({}, 0);
   std::unique_ptr<HostModel> host;
   reconcile::Pool pool;
   Now now{MonoTime{} + 1h, reconcile::WallTime(1'764'000'000s)};
@@ -217,7 +217,7 @@ struct Rig {
     REQUIRE(host->state() == HostState::ready);
     writes.clear();
   }
-  const NodeCondition& ready() const {
+  const KubeletNodeCondition& ready() const {
     for (const auto& c : node->status.conditions)
       if (c.type == "Ready") return c;
     throw std::logic_error("no Ready condition");
@@ -586,7 +586,7 @@ TEST_CASE("KernelDeadlock is a condition of a Node that is Ready all the same", 
   const auto deadlock = [&] {
     for (const auto& c : rig.node->status.conditions)
       if (c.type == "KernelDeadlock") return c;
-    return NodeCondition{};
+    return KubeletNodeCondition{};
   };
   CHECK(deadlock().type.empty());
   rig.fault("KernelDeadlock");

@@ -26,13 +26,13 @@ constexpr std::array<Size, 3> sizes{{{"S2", "32", "128Gi", "480Gi"}, {"M2", "64"
 
 }  // namespace
 
-HostFacts host_facts(const Inventory& inventory, std::uint32_t index) {
+SimulatedHostFacts host_facts(const Inventory& inventory, std::uint32_t index) {
   Random random(inventory.seed * 1'000'003 + index);
   const auto racks = std::max<std::uint32_t>(inventory.racks, 1);
   const auto rack = index % racks;  // hosts with consecutive numbers are in different racks
   const auto& size = sizes[random.next() % sizes.size()];
   const auto number = index + 1;
-  HostFacts f;
+  SimulatedHostFacts f;
   f.index = index;
   f.name_space = inventory.name_space;
   f.name = inventory.prefix + padded(number, 4);

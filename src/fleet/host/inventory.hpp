@@ -17,7 +17,7 @@ struct Inventory {
   std::uint64_t seed = 1;
 };
 
-struct HostFacts {
+struct SimulatedHostFacts {
   std::uint32_t index = 0;  // index counts from 0, the name from 1
   std::string name_space, name, address, idc, rack, serial_number, model;
   std::string_view kernel;  // its release
@@ -25,7 +25,7 @@ struct HostFacts {
   std::uint64_t seed = 0;   // for its Random
 };
 
-HostFacts host_facts(const Inventory& inventory, std::uint32_t index);
+SimulatedHostFacts host_facts(const Inventory& inventory, std::uint32_t index);
 // Returns the address of a host's `number`th pod. The last octet repeats after 253 pods.
 std::string pod_address(std::uint32_t host_index, std::uint32_t number);
 // Returns an id in UUID form that depends only on the arguments, for machine ids, boot ids and container ids.

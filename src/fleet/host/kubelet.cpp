@@ -131,9 +131,9 @@ void KubeletModel::node_written(const Platform& host, std::uint64_t sent, const 
 
 // ---- its writes ----
 
-NodeStatus KubeletModel::status(const Platform& host, Now now) const {
+KubeletNodeStatus KubeletModel::status(const Platform& host, Now now) const {
   const bool ready = node_is_ready(host);
-  NodeStatus s;
+  KubeletNodeStatus s;
   s.capacity = host.facts.capacity;
   s.capacity.erase("endstate.dev/free-disk");  // a value of the agent, which a kubelet doesn't know
   s.allocatable = s.capacity;

@@ -52,7 +52,7 @@ class KubeletModel {
   void node_gone(Platform& host, Now now);
 
  private:
-  NodeStatus status(const Platform& host, Now now) const;
+  KubeletNodeStatus status(const Platform& host, Now now) const;
 
   std::string node_name_;
   Text version_;

@@ -25,10 +25,10 @@ struct Settings {  // of all hosts
 };
 
 struct Platform {
-  Platform(HostFacts f, std::shared_ptr<const Settings> s)
+  Platform(SimulatedHostFacts f, std::shared_ptr<const Settings> s)
       : facts(std::move(f)), settings(std::move(s)), random(facts.seed), boot_id(uuid_of(facts.seed, "boot")) {}
 
-  HostFacts facts;
+  SimulatedHostFacts facts;
   std::shared_ptr<const Settings> settings;
   Text uid;  // of the Host; empty before it is registered
   Random random;

@@ -12,10 +12,10 @@ namespace endstate::fleet {
 using namespace std::chrono_literals;
 using reconcile::Call, reconcile::Code, reconcile::ConditionStatus, reconcile::Verb;
 
-PodModel::PodModel(const HostFacts& host, std::uint32_t number, std::shared_ptr<const Settings> settings)
+PodModel::PodModel(const SimulatedHostFacts& host, std::uint32_t number, std::shared_ptr<const Settings> settings)
     : host_(host.index), number_(number), host_address_(host.address), random_(host.seed + number + 1), settings_(std::move(settings)) {}
 
-void PodModel::saw(const Pod& pod) {
+void PodModel::saw(const KubeletPod& pod) {
   name_space_ = pod.metadata.name_space;
   name_ = pod.metadata.name;
   uid_ = pod.metadata.uid;
@@ -78,7 +78,7 @@ Call PodModel::take(Now now) {
 
 Call PodModel::remove_call() const {
   return {.verb = Verb::remove,
-          .resource = &reconcile::resource_of<Pod>,
+          .resource = &reconcile::resource_of<KubeletPod>,
           .name_space = name_space_.str(),
           .name = name_.str(),
           .body = reconcile::delete_options(uid_, {}, {}, 0s)};
@@ -104,12 +104,12 @@ Call PodModel::status_call(Now now) const {
   s.conditions.push_back({.type = "Ready", .status = ready, .last_transition_time = since});
   s.conditions.push_back({.type = "ContainersReady", .status = ready, .last_transition_time = since});
   for (const auto& c : spec_.containers) {
-    ContainerStatus status{.name = c.name,
-                           .image = c.image,
-                           .image_id = Text("sim://" + c.image.str()),
-                           .container_id = Text("containerd://" + uuid_of(host_ + 1, uid_.str() + c.name.str(), number_)),
-                           .ready = runs,
-                           .started = runs};
+    KubeletContainerStatus status{.name = c.name,
+                                  .image = c.image,
+                                  .image_id = Text("sim://" + c.image.str()),
+                                  .container_id = Text("containerd://" + uuid_of(host_ + 1, uid_.str() + c.name.str(), number_)),
+                                  .ready = runs,
+                                  .started = runs};
     if (runs)
       status.state.running = Running{started};
     else
@@ -118,7 +118,7 @@ Call PodModel::status_call(Now now) const {
     s.container_statuses.push_back(std::move(status));
   }
   return {.verb = Verb::apply,
-          .resource = &reconcile::resource_of<Pod>,
+          .resource = &reconcile::resource_of<KubeletPod>,
           .name_space = name_space_.str(),
           .name = name_.str(),
           .subresource = "status",

@@ -22,9 +22,9 @@ inline constexpr std::string_view pod_phase_names[] = {"Pending", "Running", "Su
 class PodModel {
  public:
   // `number`: how many pods the host had before; determines the address.
-  PodModel(const HostFacts& host, std::uint32_t number, std::shared_ptr<const Settings> settings);
+  PodModel(const SimulatedHostFacts& host, std::uint32_t number, std::shared_ptr<const Settings> settings);
 
-  void saw(const Pod& pod);
+  void saw(const KubeletPod& pod);
   void advance(Now now);              // to be called only while the kubelet runs
   MonoTime next(MonoTime now) const;  // later than `now`; max(): nothing to do before the next event
   bool wants(MonoTime now) const;     // at most one write at a time
@@ -47,7 +47,7 @@ class PodModel {
   Random random_;
   std::shared_ptr<const Settings> settings_;
   Text name_space_, name_, uid_;
-  PodSpec spec_;
+  KubeletPodSpec spec_;
   bool of_job_ = false;
   std::int64_t exit_code_ = 0;
   PodPhase phase_{}, reported_{};

@@ -8,8 +8,8 @@ using reconcile::Code, reconcile::MonoTime, reconcile::Result, reconcile::Verb;
 
 namespace {
 
-Pod pod(std::string_view owner_kind = {}) {
-  Pod p;
+KubeletPod pod(std::string_view owner_kind = {}) {
+  KubeletPod p;
   p.metadata.name = "web-1";
   p.metadata.name_space = "shop";
   p.metadata.uid = "u-1";
@@ -26,7 +26,7 @@ Pod pod(std::string_view owner_kind = {}) {
 
 struct Rig {
   std::shared_ptr<Settings> settings = std::make_shared<Settings>();
-  HostFacts host = host_facts({}, 3);
+  SimulatedHostFacts host = host_facts({}, 3);
   PodModel model{host, 5, settings};
   Now now{MonoTime{}, reconcile::WallTime(1'700'000'000s)};
   void to(std::chrono::nanoseconds after) {

@@ -1,8 +1,9 @@
 // The objects that the fleet reads and writes, as an agent and a kubelet see them. The watches decode only fields that are described here.
 //
 // Kubernetes' own types come from reconcile/kube/core.hpp where they fit. A type is declared again here for one of two reasons:
-//   - The fleet keeps such an object for each host or pod (SeenNode, Pod). It has only the fields that a kubelet reads, to save memory.
-//   - A kubelet writes fields that no loop reads (NodeStatus, PodStatus), or writes them in another order (NodeSpec).
+//   - The fleet keeps such an object for each host or pod (SeenNode, KubeletPod). It has only the fields that a kubelet reads, to save
+//   memory.
+//   - A kubelet writes fields that no loop reads (KubeletNodeStatus, KubeletPodStatus), or writes them in another order (KubeletNodeSpec).
 // Their fields have no descriptions here, because Kubernetes describes them (k8s.io/api/core/v1/types.go).
 #pragma once
 #include <optional>
@@ -87,54 +88,54 @@ constexpr Resource resource(const PackageNote*) { return resource(static_cast<co
 
 // ---- Node ----
 
-struct NodeCondition {
+struct KubeletNodeCondition {
   Text type, status, reason, message;
   WallTime last_heartbeat_time{}, last_transition_time{};
-  friend bool operator==(const NodeCondition&, const NodeCondition&) = default;
+  friend bool operator==(const KubeletNodeCondition&, const KubeletNodeCondition&) = default;
 };
-consteval auto describe(const NodeCondition*) {
-  using S = NodeCondition;
+consteval auto describe(const KubeletNodeCondition*) {
+  using S = KubeletNodeCondition;
   return object("core/v1 NodeCondition.", field<&S::type>("type", ""), field<&S::status>("status", ""), field<&S::reason>("reason", ""),
                 field<&S::message>("message", ""), field<&S::last_heartbeat_time>("lastHeartbeatTime", ""),
                 field<&S::last_transition_time>("lastTransitionTime", ""));
 }
-struct NodeInfo {
+struct KubeletNodeInfo {
   Text architecture, boot_id, container_runtime_version, kernel_version, kubelet_version, machine_id, operating_system, os_image,
       system_uuid;
-  friend bool operator==(const NodeInfo&, const NodeInfo&) = default;
+  friend bool operator==(const KubeletNodeInfo&, const KubeletNodeInfo&) = default;
 };
-consteval auto describe(const NodeInfo*) {
-  using S = NodeInfo;
+consteval auto describe(const KubeletNodeInfo*) {
+  using S = KubeletNodeInfo;
   return object("core/v1 NodeSystemInfo.", field<&S::architecture>("architecture", ""), field<&S::boot_id>("bootID", ""),
                 field<&S::container_runtime_version>("containerRuntimeVersion", ""), field<&S::kernel_version>("kernelVersion", ""),
                 field<&S::kubelet_version>("kubeletVersion", ""), field<&S::machine_id>("machineID", ""),
                 field<&S::operating_system>("operatingSystem", ""), field<&S::os_image>("osImage", ""),
                 field<&S::system_uuid>("systemUUID", ""));
 }
-struct NodeStatus {
+struct KubeletNodeStatus {
   Labels capacity, allocatable;
-  std::vector<NodeCondition> conditions;
+  std::vector<KubeletNodeCondition> conditions;
   std::vector<NodeAddress> addresses;
-  NodeInfo node_info;
-  friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
+  KubeletNodeInfo node_info;
+  friend bool operator==(const KubeletNodeStatus&, const KubeletNodeStatus&) = default;
 };
-consteval auto describe(const NodeStatus*) {
-  using S = NodeStatus;
+consteval auto describe(const KubeletNodeStatus*) {
+  using S = KubeletNodeStatus;
   return object("core/v1 NodeStatus.", field<&S::capacity>("capacity", ""), field<&S::allocatable>("allocatable", ""),
                 field<&S::conditions>("conditions", ""), field<&S::addresses>("addresses", ""), field<&S::node_info>("nodeInfo", ""));
 }
-struct NodeSpec {
+struct KubeletNodeSpec {
   Text provider_id;
   std::vector<Taint> taints;
-  friend bool operator==(const NodeSpec&, const NodeSpec&) = default;
+  friend bool operator==(const KubeletNodeSpec&, const KubeletNodeSpec&) = default;
 };
-consteval auto describe(const NodeSpec*) {
-  return object("core/v1 NodeSpec.", field<&NodeSpec::provider_id>("providerID", ""), field<&NodeSpec::taints>("taints", ""));
+consteval auto describe(const KubeletNodeSpec*) {
+  return object("core/v1 NodeSpec.", field<&KubeletNodeSpec::provider_id>("providerID", ""), field<&KubeletNodeSpec::taints>("taints", ""));
 }
 struct NewNode {  // as a kubelet creates it
   ObjectMeta metadata;
-  NodeSpec spec;
-  NodeStatus status;
+  KubeletNodeSpec spec;
+  KubeletNodeStatus status;
 };
 consteval auto describe(const NewNode*) {
   return object("core/v1 Node, as its kubelet creates it.", field<&NewNode::metadata>("metadata", ""), field<&NewNode::spec>("spec", ""),
@@ -182,15 +183,15 @@ constexpr Resource resource(const SeenNode*) { return {"", "v1", "nodes", "Node"
 
 // ---- Pod ----
 
-struct PodSpec {
+struct KubeletPodSpec {
   Text node_name, restart_policy;
   std::optional<bool> host_network;
   std::optional<std::int64_t> termination_grace_period_seconds;
   std::vector<PodContainer> containers;
-  friend bool operator==(const PodSpec&, const PodSpec&) = default;
+  friend bool operator==(const KubeletPodSpec&, const KubeletPodSpec&) = default;
 };
-consteval auto describe(const PodSpec*) {
-  using S = PodSpec;
+consteval auto describe(const KubeletPodSpec*) {
+  using S = KubeletPodSpec;
   return object("core/v1 PodSpec.", field<&S::node_name>("nodeName", ""), field<&S::restart_policy>("restartPolicy", ""),
                 field<&S::host_network>("hostNetwork", ""),
                 field<&S::termination_grace_period_seconds>("terminationGracePeriodSeconds", ""), field<&S::containers>("containers", ""));
@@ -202,17 +203,17 @@ struct SeenPodStatus {
 consteval auto describe(const SeenPodStatus*) {
   return object("core/v1 PodStatus, as a kubelet reads it.", field<&SeenPodStatus::phase>("phase", ""));
 }
-struct Pod {
+struct KubeletPod {
   ObjectMeta metadata;
-  PodSpec spec;
+  KubeletPodSpec spec;
   SeenPodStatus status;
-  friend bool operator==(const Pod&, const Pod&) = default;
+  friend bool operator==(const KubeletPod&, const KubeletPod&) = default;
 };
-consteval auto describe(const Pod*) {
-  return object("core/v1 Pod, as a kubelet reads it.", field<&Pod::metadata>("metadata", ""), field<&Pod::spec>("spec", ""),
-                field<&Pod::status>("status", ""));
+consteval auto describe(const KubeletPod*) {
+  return object("core/v1 Pod, as a kubelet reads it.", field<&KubeletPod::metadata>("metadata", ""), field<&KubeletPod::spec>("spec", ""),
+                field<&KubeletPod::status>("status", ""));
 }
-constexpr Resource resource(const Pod*) { return {"", "v1", "pods", "Pod"}; }
+constexpr Resource resource(const KubeletPod*) { return {"", "v1", "pods", "Pod"}; }
 
 struct PodIp {
   Text ip;
@@ -228,42 +229,42 @@ consteval auto describe(const TerminatedState*) {
   return object("core/v1 ContainerStateTerminated.", field<&S::exit_code>("exitCode", ""), field<&S::reason>("reason", ""),
                 field<&S::started_at>("startedAt", ""), field<&S::finished_at>("finishedAt", ""));
 }
-struct ContainerState {
+struct KubeletContainerState {
   std::optional<Running> running{};
   std::optional<TerminatedState> terminated{};
 };
-consteval auto describe(const ContainerState*) {
-  return object("core/v1 ContainerState.", field<&ContainerState::running>("running", ""),
-                field<&ContainerState::terminated>("terminated", ""));
+consteval auto describe(const KubeletContainerState*) {
+  return object("core/v1 ContainerState.", field<&KubeletContainerState::running>("running", ""),
+                field<&KubeletContainerState::terminated>("terminated", ""));
 }
-struct ContainerStatus {
+struct KubeletContainerStatus {
   Text name{}, image{}, image_id{}, container_id{};
   bool ready = false, started = false;
   std::int64_t restart_count = 0;
-  ContainerState state{};
+  KubeletContainerState state{};
 };
-consteval auto describe(const ContainerStatus*) {
-  using S = ContainerStatus;
+consteval auto describe(const KubeletContainerStatus*) {
+  using S = KubeletContainerStatus;
   return object("core/v1 ContainerStatus.", field<&S::name>("name", ""), field<&S::image>("image", ""), field<&S::image_id>("imageID", ""),
                 field<&S::container_id>("containerID", ""), field<&S::ready>("ready", ""), field<&S::started>("started", ""),
                 field<&S::restart_count>("restartCount", ""), field<&S::state>("state", ""));
 }
-struct PodStatus {
+struct KubeletPodStatus {
   Text phase, host_ip, pod_ip;
   std::vector<PodIp> pod_ips;
   WallTime start_time{};
   std::vector<PodCondition> conditions;
-  std::vector<ContainerStatus> container_statuses;
+  std::vector<KubeletContainerStatus> container_statuses;
 };
-consteval auto describe(const PodStatus*) {
-  using S = PodStatus;
+consteval auto describe(const KubeletPodStatus*) {
+  using S = KubeletPodStatus;
   return object("core/v1 PodStatus, as a kubelet writes it.", field<&S::phase>("phase", ""), field<&S::host_ip>("hostIP", ""),
                 field<&S::pod_ip>("podIP", ""), field<&S::pod_ips>("podIPs", ""), field<&S::start_time>("startTime", ""),
                 field<&S::conditions>("conditions", ""), field<&S::container_statuses>("containerStatuses", ""));
 }
 struct PodReport {  // as a kubelet writes its status
   ObjectMeta metadata;
-  PodStatus status;
+  KubeletPodStatus status;
 };
 consteval auto describe(const PodReport*) {
   return object("core/v1 Pod, as a kubelet writes its status.", field<&PodReport::metadata>("metadata", ""),

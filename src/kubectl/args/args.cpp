@@ -90,14 +90,14 @@ void add_target(CLI::App& app, Raw& raw, const char* what) { app.add_option("tar
 
 // Reads NAME or KIND/NAME. Without a kind, it is the only one of `kinds`, or empty if there are several. Returns nullopt if the word is
 // neither, or of another kind.
-std::optional<Target> read_name(const std::string& word, const std::vector<std::string>& kinds) {
+std::optional<ObjectArg> read_name(const std::string& word, const std::vector<std::string>& kinds) {
   if (word.find('/') != std::string::npos) return parse_target({word}, kinds);
   if (word.empty()) return std::nullopt;
-  return Target{kinds.size() == 1 ? kinds.front() : std::string(), word};
+  return ObjectArg{kinds.size() == 1 ? kinds.front() : std::string(), word};
 }
 
 using Make = std::function<std::variant<Args, int>()>;
-struct Command {
+struct Subcommand {
   CLI::App* app;
   Make make;
 };
@@ -142,34 +142,34 @@ class Builder {
     return app;
   }
 
-  void verb(CLI::App& parent, Verb verb, const char* name, const char* what, const char* codes) {
+  void verb(CLI::App& parent, RolloutVerb verb, const char* name, const char* what, const char* codes) {
     auto* app = sub(parent, name, what, codes);
     add_target(*app, raw_, "machineset/NAME");
-    if (verb != Verb::status && verb != Verb::history)
+    if (verb != RolloutVerb::status && verb != RolloutVerb::history)
       app->add_option("--dry-run", raw_.dry_run,
                       "none; client: only prints what would be sent; server: the API server checks it, and stores nothing")
           ->check(CLI::IsMember({"none", "client", "server"}))
           ->capture_default_str();
     switch (verb) {
-      case Verb::status:
+      case RolloutVerb::status:
         app->add_flag("--watch,-w,!--no-watch", raw_.rollout.watch, "Follow it until it is over; --watch=false: one look")
             ->capture_default_str();
         app->add_option("--timeout", raw_.timeout, "Give up after this, e.g. 10m; 0s: never")->capture_default_str();
         break;
-      case Verb::history:
+      case RolloutVerb::history:
         app->add_option("--revision", raw_.rollout.revision, "All of one revision")->check(CLI::Range(1L, 1'000'000'000L));
         break;
-      case Verb::promote:
+      case RolloutVerb::promote:
         app->add_option("--step", raw_.rollout.step, "Which step's end; may be ahead of time. Absent: the one that waits now");
         break;
-      case Verb::undo:
+      case RolloutVerb::undo:
         app->add_option("--to-revision", raw_.rollout.revision, "Which revision; absent: the one before")
             ->check(CLI::Range(1L, 1'000'000'000L));
         app->add_flag("--force", raw_.rollout.force, "Even to a revision that was rejected");
         break;
       default: break;
     }
-    if (verb == Verb::history || verb == Verb::status)
+    if (verb == RolloutVerb::history || verb == RolloutVerb::status)
       app->add_option("-o,--output", raw_.rollout.output, "json; absent: for people")->check(CLI::IsMember({"json"}));
     commands_.push_back({app, [this, verb]() -> std::variant<Args, int> {
                            auto args = raw_.rollout;
@@ -188,14 +188,15 @@ class Builder {
   void rollout() {
     auto* app = app_.add_subcommand("rollout", "Follows and controls the rollout of a MachineSet");
     app->require_subcommand(1);
-    verb(*app, Verb::status, "status", "Follows a rollout until it ends", codes_of_status);
-    verb(*app, Verb::history, "history", "Lists the changes of the set: when, by whom, and with which result", codes_of_one);
-    verb(*app, Verb::pause, "pause", "Stops all work on the set until it is resumed (annotation endstate.dev/paused)", codes_of_verb);
-    verb(*app, Verb::resume, "resume", "Ends a pause", codes_of_verb);
-    verb(*app, Verb::promote, "promote", "Continues a rollout that waits at the end of a step", codes_of_verb);
-    verb(*app, Verb::retry, "retry", "Tries a rejected revision again", codes_of_verb);
-    verb(*app, Verb::undo, "undo", "Restores the template of an earlier revision", codes_of_verb);
-    verb(*app, Verb::abort, "abort", "Rejects the revision that is being rolled out: its machines go back", codes_of_verb);
+    verb(*app, RolloutVerb::status, "status", "Follows a rollout until it ends", codes_of_status);
+    verb(*app, RolloutVerb::history, "history", "Lists the changes of the set: when, by whom, and with which result", codes_of_one);
+    verb(*app, RolloutVerb::pause, "pause", "Stops all work on the set until it is resumed (annotation endstate.dev/paused)",
+         codes_of_verb);
+    verb(*app, RolloutVerb::resume, "resume", "Ends a pause", codes_of_verb);
+    verb(*app, RolloutVerb::promote, "promote", "Continues a rollout that waits at the end of a step", codes_of_verb);
+    verb(*app, RolloutVerb::retry, "retry", "Tries a rejected revision again", codes_of_verb);
+    verb(*app, RolloutVerb::undo, "undo", "Restores the template of an earlier revision", codes_of_verb);
+    verb(*app, RolloutVerb::abort, "abort", "Rejects the revision that is being rolled out: its machines go back", codes_of_verb);
   }
 
   void diff() {
@@ -383,12 +384,12 @@ class Builder {
 
   CLI::App& app_;
   Raw raw_;
-  std::vector<Command> commands_;
+  std::vector<Subcommand> commands_;
 };
 
 }  // namespace
 
-std::optional<Target> parse_target(const std::vector<std::string>& words, const std::vector<std::string>& kinds) {
+std::optional<ObjectArg> parse_target(const std::vector<std::string>& words, const std::vector<std::string>& kinds) {
   std::string kind, name;
   if (words.size() == 2) {
     kind = words[0];
@@ -408,7 +409,7 @@ std::optional<Target> parse_target(const std::vector<std::string>& words, const 
   if (name.empty() || name.find('/') != std::string::npos) return std::nullopt;
   for (const auto& k : kind_names())
     if (std::find(kinds.begin(), kinds.end(), k.kind) != kinds.end() && std::find(k.names.begin(), k.names.end(), kind) != k.names.end())
-      return Target{k.kind, name};
+      return ObjectArg{k.kind, name};
   return std::nullopt;
 }
 

@@ -23,16 +23,16 @@ struct Common {
   std::chrono::seconds request_timeout{30};
 };
 
-struct Target {
+struct ObjectArg {
   std::string kind, name;  // kind: MachineSet, Cluster, Machine
 };
 
-enum class Verb : std::uint8_t { status, history, pause, resume, promote, retry, undo, abort };
+enum class RolloutVerb : std::uint8_t { status, history, pause, resume, promote, retry, undo, abort };
 enum class DryRun : std::uint8_t { none, client, server };
 
 struct RolloutArgs {
-  Verb verb{};
-  Target target;
+  RolloutVerb verb{};
+  ObjectArg target;
   bool watch = true;                     // status
   std::chrono::seconds timeout{0};       // status; 0: no limit
   std::optional<std::int64_t> revision;  // history --revision, undo --to-revision
@@ -43,7 +43,7 @@ struct RolloutArgs {
 };
 struct DiffArgs {
   std::vector<std::string> files;
-  std::optional<Target> target;
+  std::optional<ObjectArg> target;
   std::optional<std::int64_t> to_revision;
   std::string output;  // "", wide, json
   bool all = false;    // list the names of all machines
@@ -51,10 +51,10 @@ struct DiffArgs {
   std::optional<std::chrono::seconds> machine_time;
 };
 struct DescribeArgs {
-  Target target;
+  ObjectArg target;
 };
 struct KubeconfigArgs {
-  Target target;
+  ObjectArg target;
   std::string output;  // a file; "": standard output
 };
 struct EnrolArgs {
@@ -74,7 +74,7 @@ struct RepairArgs {
   std::string output;             // list: "", json
 };
 struct RightsArgs {
-  Target target;
+  ObjectArg target;
 };
 struct DoctorArgs {};
 struct LeaderArgs {
@@ -106,6 +106,6 @@ CommandNames command_names();
 
 // Parses "machineset/workers", or a kind and a name as two words. A kind may be given by its name, plural or short name, as in kubectl.
 // Returns nullopt if the kind is none of `kinds`.
-std::optional<Target> parse_target(const std::vector<std::string>& words, const std::vector<std::string>& kinds);
+std::optional<ObjectArg> parse_target(const std::vector<std::string>& words, const std::vector<std::string>& kinds);
 
 }  // namespace endstate::kubectl

@@ -70,14 +70,14 @@ TEST_CASE("rollout's verbs and flags are read", "[args]") {
   CHECK(status.args().common.name_space == "prod");
   CHECK(status.args().common.kubeconfig == "k");
   const auto& s = std::get<RolloutArgs>(status.args().command);
-  CHECK(s.verb == Verb::status);
+  CHECK(s.verb == RolloutVerb::status);
   CHECK(s.watch);
   CHECK(s.timeout == std::chrono::minutes(10));
   CHECK_FALSE(std::get<RolloutArgs>(parse({"rollout", "status", "ems/w", "--watch=false"}).args().command).watch);
   const auto undo = parse({"rollout", "undo", "machineset", "w", "--to-revision", "3", "--dry-run=server", "--force"});
   REQUIRE(undo.code() == -1);
   const auto& u = std::get<RolloutArgs>(undo.args().command);
-  CHECK(u.verb == Verb::undo);
+  CHECK(u.verb == RolloutVerb::undo);
   CHECK(u.revision == 3);
   CHECK(u.force);
   CHECK(u.dry_run == DryRun::server);

@@ -9,7 +9,7 @@ namespace endstate::kubectl {
 inline constexpr std::string_view field_manager = "kubectl-endstate";  // of all that the plugin writes
 
 // One write, or the reason why nothing is written.
-struct Decision {
+struct WriteDecision {
   enum class What : std::uint8_t { write, nothing, refused } what{};
   std::string message;      // one line: what was done, or why not
   std::string body{};       // set if `what` is `write`

@@ -56,13 +56,13 @@ std::vector<char*> pointers(std::vector<std::string>& texts) {
 }
 
 // A child process and the read end of its output pipe. The destructor kills the process and waits for it.
-struct Child {
+struct ChildProcess {
   pid_t pid = -1;
   int output = -1;
-  Child() = default;
-  Child(const Child&) = delete;
-  Child& operator=(const Child&) = delete;
-  ~Child() {
+  ChildProcess() = default;
+  ChildProcess(const ChildProcess&) = delete;
+  ChildProcess& operator=(const ChildProcess&) = delete;
+  ~ChildProcess() {
     if (output >= 0) ::close(output);
     if (pid <= 0) return;
     ::kill(pid, SIGKILL);
@@ -70,7 +70,7 @@ struct Child {
   }
 };
 
-int start(const ExecPlugin& plugin, bool interactive, Child& child) {
+int start(const ExecPlugin& plugin, bool interactive, ChildProcess& child) {
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return errno;
   child.output = ends[0];
@@ -96,30 +96,30 @@ int start(const ExecPlugin& plugin, bool interactive, Child& child) {
   return error;
 }
 
-enum class Failure : std::uint8_t { none, late, too_much, broken };
+enum class ExecFailure : std::uint8_t { none, late, too_much, broken };
 
-Failure read_all(Child& child, Clock::time_point until, std::size_t limit, std::string& out) {
+ExecFailure read_all(ChildProcess& child, Clock::time_point until, std::size_t limit, std::string& out) {
   std::array<char, 4096> piece{};
   for (;;) {
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now());
-    if (left <= 0ms) return Failure::late;
+    if (left <= 0ms) return ExecFailure::late;
     pollfd ready{child.output, POLLIN, 0};
     if (const int n = ::poll(&ready, 1, static_cast<int>(left.count())); n < 0 && errno != EINTR)
-      return Failure::broken;
+      return ExecFailure::broken;
     else if (n <= 0)
       continue;
     const auto got = ::read(child.output, piece.data(), piece.size());
     if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return Failure::broken;
-    if (got == 0) return Failure::none;
+    if (got < 0) return ExecFailure::broken;
+    if (got == 0) return ExecFailure::none;
     out.append(piece.data(), static_cast<std::size_t>(got));
     OPENSSL_cleanse(piece.data(), piece.size());
-    if (out.size() > limit) return Failure::too_much;
+    if (out.size() > limit) return ExecFailure::too_much;
   }
 }
 
 // Returns the exit status, or nullopt if the process is still running at `until`.
-std::optional<int> wait_for(Child& child, Clock::time_point until) {
+std::optional<int> wait_for(ChildProcess& child, Clock::time_point until) {
   for (;; std::this_thread::sleep_for(5ms)) {
     int status = 0;
     if (::waitpid(child.pid, &status, WNOHANG) == child.pid) {
@@ -157,15 +157,15 @@ class ExecSource final : public reconcile::CredentialSource {
     const bool terminal = ::isatty(0) == 1;
     if (plugin_.interactive_mode == "Always" && !terminal) return failure("needs a terminal (interactiveMode: Always), and there is none");
     const auto until = Clock::now() + limits_.timeout;
-    Child child;
+    ChildProcess child;
     std::string output;
     if (const int error = start(plugin_, terminal && plugin_.interactive_mode != "Never", child); error != 0)
       return failure(std::string("can't be run: ") + std::strerror(error));
     const auto read = read_all(child, until, limits_.output, output);
     const auto wiped = std::shared_ptr<std::string>(&output, [](std::string* text) { OPENSSL_cleanse(text->data(), text->size()); });
-    if (read == Failure::too_much) return failure("returned more than " + std::to_string(limits_.output) + " bytes");
-    if (read == Failure::broken) return failure("can't be read");
-    const auto status = read == Failure::none ? wait_for(child, until) : std::nullopt;
+    if (read == ExecFailure::too_much) return failure("returned more than " + std::to_string(limits_.output) + " bytes");
+    if (read == ExecFailure::broken) return failure("can't be read");
+    const auto status = read == ExecFailure::none ? wait_for(child, until) : std::nullopt;
     if (!status)
       return failure("has not ended within " + std::to_string(std::chrono::duration_cast<std::chrono::seconds>(limits_.timeout).count()) +
                      " s");

@@ -16,14 +16,14 @@ using nlohmann::json;
 using reconcile::Code, reconcile::fail, reconcile::Result, reconcile::text_at;
 namespace fs = std::filesystem;
 
-Result<void> take(const json& object, const std::string& where, std::vector<Manifest>& out) {
+Result<void> take(const json& object, const std::string& where, std::vector<ManifestDocument>& out) {
   if (!object.is_object()) return fail(Code::invalid, where + ": a document is not an object");
   if (text_at(object, "kind") == "List" && object.contains("items") && object["items"].is_array()) {
     for (const auto& item : object["items"])
       if (auto done = take(item, where, out); !done) return done;
     return {};
   }
-  Manifest m{.where = where, .api_version = text_at(object, "apiVersion"), .kind = text_at(object, "kind"), .json = object.dump()};
+  ManifestDocument m{.where = where, .api_version = text_at(object, "apiVersion"), .kind = text_at(object, "kind"), .json = object.dump()};
   if (const auto meta = object.find("metadata"); meta != object.end() && meta->is_object()) {
     m.name = text_at(*meta, "name");
     m.name_space = text_at(*meta, "namespace");
@@ -35,7 +35,7 @@ Result<void> take(const json& object, const std::string& where, std::vector<Mani
   return {};
 }
 
-Result<void> read(std::istream& in, const std::string& where, std::vector<Manifest>& out) {
+Result<void> read(std::istream& in, const std::string& where, std::vector<ManifestDocument>& out) {
   const std::string text((std::istreambuf_iterator<char>(in)), std::istreambuf_iterator<char>());
   const auto documents = reconcile::yaml_documents_to_json(text);
   if (!documents) return fail(Code::invalid, where + ": " + documents.error().message);
@@ -49,7 +49,7 @@ bool is_manifest(const fs::path& file) {
   return ext == ".yaml" || ext == ".yml" || ext == ".json";
 }
 
-Result<void> read_file(const fs::path& file, std::vector<Manifest>& out) {
+Result<void> read_file(const fs::path& file, std::vector<ManifestDocument>& out) {
   std::ifstream in(file, std::ios::binary);
   if (!in) return fail(Code::invalid, "can't read " + file.string());
   return read(in, file.string(), out);
@@ -57,8 +57,8 @@ Result<void> read_file(const fs::path& file, std::vector<Manifest>& out) {
 
 }  // namespace
 
-Result<std::vector<Manifest>> read_manifests(const std::vector<std::string>& names, std::istream& standard_input) {
-  std::vector<Manifest> out;
+Result<std::vector<ManifestDocument>> read_manifests(const std::vector<std::string>& names, std::istream& standard_input) {
+  std::vector<ManifestDocument> out;
   for (const auto& name : names) {
     if (name == "-") {
       if (auto done = read(standard_input, "standard input", out); !done) return fail(std::move(done.error()));

@@ -8,13 +8,13 @@
 
 namespace endstate::kubectl {
 
-struct Manifest {
+struct ManifestDocument {
   std::string where;  // the file name, for messages
   std::string api_version, kind, name, name_space;
   std::string json;
 };
 inline constexpr std::size_t max_manifests = 1'000;
 
-reconcile::Result<std::vector<Manifest>> read_manifests(const std::vector<std::string>& names, std::istream& standard_input);
+reconcile::Result<std::vector<ManifestDocument>> read_manifests(const std::vector<std::string>& names, std::istream& standard_input);
 
 }  // namespace endstate::kubectl

@@ -16,8 +16,9 @@ namespace {
 namespace api = v1alpha1;
 using reconcile::Code;
 
-void print(const Session& s, const World& world, Tree tree, const reconcile::ObjectMeta& about) {
-  auto events = s.client.list<Event>(about.name_space, reconcile::encode_query({{"fieldSelector", "regarding.uid=" + about.uid.str()}}));
+void print(const Session& s, const World& world, TextTree tree, const reconcile::ObjectMeta& about) {
+  auto events =
+      s.client.list<ListedEvent>(about.name_space, reconcile::encode_query({{"fieldSelector", "regarding.uid=" + about.uid.str()}}));
   if (events)
     add_events(std::move(*events), s.client.now(), tree);
   else

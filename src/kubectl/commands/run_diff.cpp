@@ -25,7 +25,7 @@ using reconcile::Code, reconcile::Error, reconcile::Kind, reconcile::Result;
 using std::chrono::seconds;
 
 // An object that the user would apply: its current state, and the state that would be stored.
-struct Wanted {
+struct ObjectToApply {
   const Kind* kind = nullptr;
   std::string name_space, name, before, after;  // JSON; `before` is empty if the object would be created
   std::vector<Change> changes;
@@ -112,7 +112,8 @@ class Differ {
     if (auto error = preview_sets()) return s_.fail(*error);
     preview_policies();
     print();
-    return std::any_of(wanted_.begin(), wanted_.end(), [](const Wanted& w) { return w.is_change(); }) ? exit_code::no : exit_code::good;
+    return std::any_of(wanted_.begin(), wanted_.end(), [](const ObjectToApply& w) { return w.is_change(); }) ? exit_code::no
+                                                                                                             : exit_code::good;
   }
 
  private:
@@ -139,10 +140,10 @@ class Differ {
     return std::nullopt;
   }
 
-  std::optional<Stop> take(const Manifest& m, const Kind& kind) {
-    Wanted w{.kind = &kind,
-             .name_space = kind.resource->namespaced ? (m.name_space.empty() ? s_.name_space : m.name_space) : "",
-             .name = m.name};
+  std::optional<Stop> take(const ManifestDocument& m, const Kind& kind) {
+    ObjectToApply w{.kind = &kind,
+                    .name_space = kind.resource->namespaced ? (m.name_space.empty() ? s_.name_space : m.name_space) : "",
+                    .name = m.name};
     auto live = get(w);
     if (!live && live.error().code != Code::not_found) return Stop{m.where + ": " + live.error().message, exit_code::server};
     const std::string manifest = kind.resource->namespaced ? with_namespace(m.json, w.name_space) : m.json;
@@ -161,7 +162,7 @@ class Differ {
 
   // Replaces the set's template by that of a revision.
   std::optional<Stop> take_revision() {
-    Wanted w{.kind = &reconcile::kind_of<api::MachineSet>, .name_space = s_.name_space, .name = args_.target->name};
+    ObjectToApply w{.kind = &reconcile::kind_of<api::MachineSet>, .name_space = s_.name_space, .name = args_.target->name};
     auto live = get(w);
     if (!live) return Stop{live.error().message, exit_code::server};
     w.before = std::move(*live);
@@ -178,13 +179,13 @@ class Differ {
     return add(std::move(w));
   }
 
-  Result<std::string> get(const Wanted& w) {
+  Result<std::string> get(const ObjectToApply& w) {
     return s_.client.send({.verb = reconcile::Verb::get, .resource = w.kind->resource, .name_space = w.name_space, .name = w.name});
   }
 
   // Sends the write as a server-side dry run, which stores nothing. If the user has no right to write the object, the locally merged result
   // is used.
-  std::optional<Stop> dry_run(Wanted& w, reconcile::Call call, const std::string& where) {
+  std::optional<Stop> dry_run(ObjectToApply& w, reconcile::Call call, const std::string& where) {
     call.resource = w.kind->resource;
     call.name_space = w.name_space;
     if (call.verb != reconcile::Verb::create) call.name = w.name;
@@ -203,9 +204,10 @@ class Differ {
     return std::nullopt;
   }
 
-  std::optional<Stop> add(Wanted w) {
-    const auto twice = std::find_if(wanted_.begin(), wanted_.end(),
-                                    [&](const Wanted& o) { return o.kind == w.kind && o.name == w.name && o.name_space == w.name_space; });
+  std::optional<Stop> add(ObjectToApply w) {
+    const auto twice = std::find_if(wanted_.begin(), wanted_.end(), [&](const ObjectToApply& o) {
+      return o.kind == w.kind && o.name == w.name && o.name_space == w.name_space;
+    });
     if (twice != wanted_.end()) return Stop{w.title() + " is in the files twice", exit_code::usage};
     if (!w.before.empty()) w.changes = changes_between(w.before, w.after);
     wanted_.push_back(std::move(w));
@@ -213,7 +215,7 @@ class Differ {
   }
 
   // Returns null if the set isn't in the files.
-  const Wanted* find_set(const reconcile::Key& key) const {
+  const ObjectToApply* find_set(const reconcile::Key& key) const {
     for (const auto& w : wanted_)
       if (w.kind == &reconcile::kind_of<api::MachineSet> && key.name == w.name && key.name_space == w.name_space) return &w;
     return nullptr;
@@ -382,7 +384,7 @@ class Differ {
   };
   const Session& s_;
   const DiffArgs& args_;
-  std::vector<Wanted> wanted_;
+  std::vector<ObjectToApply> wanted_;
   Overrides files_;
   std::vector<OffsetPreview> previews_;
   std::vector<PolicyPreview> policies_;

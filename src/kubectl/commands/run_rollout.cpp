@@ -84,7 +84,7 @@ int history(const Session& s, const RolloutArgs& args) {
   return exit_code::good;
 }
 
-reconcile::Result<std::string> send(const Session& s, const RolloutArgs& args, const Decision& decision) {
+reconcile::Result<std::string> send(const Session& s, const RolloutArgs& args, const WriteDecision& decision) {
   return s.client.send(
       {.verb = decision.json_patch ? reconcile::Verb::json_patch : reconcile::Verb::merge_patch,
        .resource = &reconcile::resource_of<api::MachineSet>,
@@ -100,14 +100,14 @@ int write(const Session& s, const RolloutArgs& args) {
     const auto set = s.client.get<api::MachineSet>(s.name_space, args.target.name);
     if (!set) return s.fail(set.error());
     std::vector<Recorded> revisions;
-    if (args.verb == Verb::undo) {
+    if (args.verb == RolloutVerb::undo) {
       auto all = revisions_of(s, **set);
       if (!all) return s.fail(all.error());
       revisions = std::move(*all);
     }
     const auto decision = decide(args, **set, revisions);
-    if (decision.what == Decision::What::refused) return s.fail(decision.message, exit_code::no);
-    if (decision.what == Decision::What::nothing) {
+    if (decision.what == WriteDecision::What::refused) return s.fail(decision.message, exit_code::no);
+    if (decision.what == WriteDecision::What::nothing) {
       s.out << plain(decision.message) << "; nothing to do\n";
       return exit_code::good;
     }
@@ -134,8 +134,8 @@ int write(const Session& s, const RolloutArgs& args) {
 
 int run_rollout(const Session& session, const RolloutArgs& args) {
   switch (args.verb) {
-    case Verb::status: return status(session, args);
-    case Verb::history: return history(session, args);
+    case RolloutVerb::status: return status(session, args);
+    case RolloutVerb::history: return history(session, args);
     default: return write(session, args);
   }
 }

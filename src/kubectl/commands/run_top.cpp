@@ -99,14 +99,14 @@ class Top {
     timer_ = env_.at(env_.now().mono + top_.interval, [this] { look(); });
   }
 
-  Fleet fleet() const {
+  TopInput fleet() const {
     const reconcile::View& view = caches_;
-    Fleet f{.clusters = view.list<api::Cluster>(""),
-            .sets = view.list<api::MachineSet>(""),
-            .machines = view.list<api::Machine>(""),
-            .budgets = view.list<api::ChangeBudget>(""),
-            .repairs = repair_summary(view.list<api::Repair>("")),
-            .errors = {}};
+    TopInput f{.clusters = view.list<api::Cluster>(""),
+               .sets = view.list<api::MachineSet>(""),
+               .machines = view.list<api::Machine>(""),
+               .budgets = view.list<api::ChangeBudget>(""),
+               .repairs = repair_summary(view.list<api::Repair>("")),
+               .errors = {}};
     for (const auto& s : caches_.states()) {
       if (s.synced && s.error.empty()) continue;
       f.errors.push_back(std::string(s.kind->resource->plural) + (s.synced ? " may be old: " : " can't be read: ") +

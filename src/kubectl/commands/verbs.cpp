@@ -12,14 +12,14 @@ namespace {
 
 namespace api = v1alpha1;
 using reconcile::MergePatch, reconcile::Text, reconcile::Value;
-using What = Decision::What;
+using What = WriteDecision::What;
 
 // Returns a patch that applies only to exactly the version of the set that was read.
 MergePatch patch_of(const api::MachineSet& set) {
   return MergePatch().set({"metadata", "uid"}, set.metadata.uid).set({"metadata", "resourceVersion"}, set.metadata.resource_version);
 }
 
-Decision annotate(const api::MachineSet& set, std::string_view key, Value value, std::string message) {
+WriteDecision annotate(const api::MachineSet& set, std::string_view key, Value value, std::string message) {
   return {What::write, std::move(message), patch_of(set).set({"metadata", "annotations", std::string(key)}, std::move(value)).json()};
 }
 
@@ -38,13 +38,13 @@ bool is_requested(const api::MachineSet& set, std::string_view key, const std::s
   return requested.substr(0, requested.find('@')) == value && !(handled == requested);
 }
 
-Decision pause(const api::MachineSet& set) {
+WriteDecision pause(const api::MachineSet& set) {
   if (is_paused_by_annotation(set)) return {What::nothing, name_of_set(set) + " is paused already"};
   if (set.spec.paused.value_or(false)) return {What::nothing, name_of_set(set) + " is paused already, by its spec.paused"};
   return annotate(set, api::annotation::paused, "kubectl endstate rollout pause", name_of_set(set) + " paused");
 }
 
-Decision resume(const api::MachineSet& set) {
+WriteDecision resume(const api::MachineSet& set) {
   const bool by_spec = set.spec.paused.value_or(false), by_annotation = is_paused_by_annotation(set);
   if (!by_spec && !by_annotation) return {What::nothing, name_of_set(set) + " isn't paused"};
   auto patch = patch_of(set);
@@ -62,7 +62,7 @@ bool under_way(const api::MachineSet& set) {
          !rejection(set, st.update_revision);
 }
 
-Decision promote(const api::MachineSet& set, const std::string& step) {
+WriteDecision promote(const api::MachineSet& set, const std::string& step) {
   const auto& st = set.status;
   if (!under_way(set)) return {What::refused, "no rollout of " + name_of_set(set) + " is under way: there is nothing to promote"};
   const auto& rollout = *st.rollout;
@@ -89,7 +89,7 @@ Decision promote(const api::MachineSet& set, const std::string& step) {
                   "step " + at + " of revision " + st.update_revision.str() + " promoted");
 }
 
-Decision retry(const api::MachineSet& set) {
+WriteDecision retry(const api::MachineSet& set) {
   const auto& revision = set.status.update_revision;
   const auto* stalled = reconcile::find_condition(set.status.conditions, api::condition::stalled);
   const bool unclear = stalled && stalled->status == api::ConditionStatus::true_ && stalled->reason == api::reason::analysis_inconclusive;
@@ -99,7 +99,7 @@ Decision retry(const api::MachineSet& set) {
                   "revision " + revision.str() + " is tried again");
 }
 
-Decision abort(const api::MachineSet& set) {
+WriteDecision abort(const api::MachineSet& set) {
   const auto& st = set.status;
   const auto& revision = st.update_revision;
   const bool moving =
@@ -114,7 +114,7 @@ Decision abort(const api::MachineSet& set) {
                   "revision " + revision.str() + " aborted: its machines go back to " + st.current_revision.str());
 }
 
-Decision undo(const RolloutArgs& args, const api::MachineSet& set, const std::vector<Recorded>& revisions) {
+WriteDecision undo(const RolloutArgs& args, const api::MachineSet& set, const std::vector<Recorded>& revisions) {
   const auto found = undo_target(set, revisions, args.revision);
   if (!found) return {What::refused, found.error().message};
   const auto& to = **found;
@@ -135,17 +135,17 @@ Decision undo(const RolloutArgs& args, const api::MachineSet& set, const std::ve
 
 }  // namespace
 
-Decision decide(const RolloutArgs& args, const api::MachineSet& set, const std::vector<Recorded>& revisions) {
+WriteDecision decide(const RolloutArgs& args, const api::MachineSet& set, const std::vector<Recorded>& revisions) {
   if (set.metadata.deleting()) return {What::refused, name_of_set(set) + " is being deleted"};
   switch (args.verb) {
-    case Verb::pause: return pause(set);
-    case Verb::resume: return resume(set);
-    case Verb::promote: return promote(set, args.step);
-    case Verb::retry: return retry(set);
-    case Verb::abort: return abort(set);
-    case Verb::undo: return undo(args, set, revisions);
-    case Verb::status:
-    case Verb::history: break;
+    case RolloutVerb::pause: return pause(set);
+    case RolloutVerb::resume: return resume(set);
+    case RolloutVerb::promote: return promote(set, args.step);
+    case RolloutVerb::retry: return retry(set);
+    case RolloutVerb::abort: return abort(set);
+    case RolloutVerb::undo: return undo(args, set, revisions);
+    case RolloutVerb::status:
+    case RolloutVerb::history: break;
   }
   return {What::refused, "not a verb that writes"};
 }

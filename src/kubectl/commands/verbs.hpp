@@ -13,6 +13,6 @@
 namespace endstate::kubectl {
 
 // The patch contains the uid and the resourceVersion.
-Decision decide(const RolloutArgs& args, const v1alpha1::MachineSet& set, const std::vector<Recorded>& revisions);
+WriteDecision decide(const RolloutArgs& args, const v1alpha1::MachineSet& set, const std::vector<Recorded>& revisions);
 
 }  // namespace endstate::kubectl

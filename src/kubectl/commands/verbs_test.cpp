@@ -11,7 +11,7 @@
 using namespace endstate::kubectl;
 using reconcile::Text;
 namespace api = endstate::v1alpha1;
-using What = Decision::What;
+using What = WriteDecision::What;
 using Verdict = Progress::Verdict;
 
 namespace {
@@ -67,7 +67,7 @@ void reject(api::MachineSet& set, std::string_view revision) {
   set.status.rejected_revisions.push_back({.revision = revision, .step = "canary", .reason = "PackageFailed", .message = "exit 1"});
 }
 
-Decision decide_on(Verb verb, const api::MachineSet& set, RolloutArgs args = {}) {
+WriteDecision decide_on(RolloutVerb verb, const api::MachineSet& set, RolloutArgs args = {}) {
   args.verb = verb;
   return decide(args, set, both());
 }
@@ -77,82 +77,82 @@ const std::string precondition = R"({"metadata":{"uid":"u","resourceVersion":"7"
 
 TEST_CASE("pause adds an annotation, resume removes it", "[verbs]") {
   auto set = under_way();
-  auto decision = decide_on(Verb::pause, set);
+  auto decision = decide_on(RolloutVerb::pause, set);
   CHECK(decision.what == What::write);
   CHECK(decision.body == precondition + R"(,"annotations":{"endstate.dev/paused":"kubectl endstate rollout pause"}}})");
-  CHECK(decide_on(Verb::resume, set).what == What::nothing);
+  CHECK(decide_on(RolloutVerb::resume, set).what == What::nothing);
   set.metadata.annotations.set(api::annotation::paused, "x");
-  CHECK(decide_on(Verb::pause, set).what == What::nothing);
-  decision = decide_on(Verb::resume, set);
+  CHECK(decide_on(RolloutVerb::pause, set).what == What::nothing);
+  decision = decide_on(RolloutVerb::resume, set);
   CHECK(decision.body == precondition + R"(,"annotations":{"endstate.dev/paused":null}}})");
 }
 
 TEST_CASE("a pause by the spec is recognized, and resume says that the files must be changed too", "[verbs]") {
   auto set = under_way();
   set.spec.paused = true;
-  CHECK(decide_on(Verb::pause, set).what == What::nothing);
-  const auto decision = decide_on(Verb::resume, set);
+  CHECK(decide_on(RolloutVerb::pause, set).what == What::nothing);
+  const auto decision = decide_on(RolloutVerb::resume, set);
   CHECK(decision.body == precondition + R"(},"spec":{"paused":null}})");
   CHECK(decision.message.find("files") != std::string::npos);
 }
 
 TEST_CASE("promote names revision and step", "[verbs]") {
   auto set = under_way();
-  CHECK(decide_on(Verb::promote, set).what == What::refused);  // the step isn't waiting
-  CHECK(decide_on(Verb::promote, set).message.find("--step canary") != std::string::npos);
+  CHECK(decide_on(RolloutVerb::promote, set).what == What::refused);  // the step isn't waiting
+  CHECK(decide_on(RolloutVerb::promote, set).message.find("--step canary") != std::string::npos);
   RolloutArgs args;
   args.step = "half";
-  CHECK(decide_on(Verb::promote, set, args).body == precondition + R"(,"annotations":{"endstate.dev/promote":"new/half"}}})");
+  CHECK(decide_on(RolloutVerb::promote, set, args).body == precondition + R"(,"annotations":{"endstate.dev/promote":"new/half"}}})");
   args.step = "nowhere";
-  CHECK(decide_on(Verb::promote, set, args).message.find("canary, half, rest") != std::string::npos);
+  CHECK(decide_on(RolloutVerb::promote, set, args).message.find("canary, half, rest") != std::string::npos);
   rolling_out(set, "WaitingForPromotion");
-  CHECK(decide_on(Verb::promote, set).body == precondition + R"(,"annotations":{"endstate.dev/promote":"new/canary"}}})");
+  CHECK(decide_on(RolloutVerb::promote, set).body == precondition + R"(,"annotations":{"endstate.dev/promote":"new/canary"}}})");
   set.metadata.annotations.set(api::annotation::promote, "new/canary");
-  CHECK(decide_on(Verb::promote, set).what == What::nothing);
+  CHECK(decide_on(RolloutVerb::promote, set).what == What::nothing);
   set.status.rollout->step = "half";
   args.step = "canary";
-  CHECK(decide_on(Verb::promote, set, args).what == What::nothing);  // that step is over
-  CHECK(decide_on(Verb::promote, complete()).what == What::refused);
+  CHECK(decide_on(RolloutVerb::promote, set, args).what == What::nothing);  // that step is over
+  CHECK(decide_on(RolloutVerb::promote, complete()).what == What::refused);
 }
 
 TEST_CASE("abort and retry write only if there is something to reject or to repeat", "[verbs]") {
   auto set = under_way();
-  CHECK(decide_on(Verb::abort, set).body == precondition + R"(,"annotations":{"endstate.dev/reject":"new"}}})");
-  CHECK(decide_on(Verb::retry, set).what == What::nothing);
-  CHECK(decide_on(Verb::abort, complete()).what == What::refused);
+  CHECK(decide_on(RolloutVerb::abort, set).body == precondition + R"(,"annotations":{"endstate.dev/reject":"new"}}})");
+  CHECK(decide_on(RolloutVerb::retry, set).what == What::nothing);
+  CHECK(decide_on(RolloutVerb::abort, complete()).what == What::refused);
   reject(set, "new");
   set.status.rollout->phase = api::RolloutPhase::rolling_back;
-  CHECK(decide_on(Verb::abort, set).what == What::nothing);
-  CHECK(decide_on(Verb::retry, set).body == precondition + R"(,"annotations":{"endstate.dev/retry":"new"}}})");
+  CHECK(decide_on(RolloutVerb::abort, set).what == What::nothing);
+  CHECK(decide_on(RolloutVerb::retry, set).body == precondition + R"(,"annotations":{"endstate.dev/retry":"new"}}})");
   set.status.rollout->phase = api::RolloutPhase::paused;  // more machines than onFailure.maxMachines: a user must decide
-  CHECK(decide_on(Verb::abort, set).what == What::write);
+  CHECK(decide_on(RolloutVerb::abort, set).what == What::write);
 }
 
 TEST_CASE("a request that was handled before is made again with a unique value", "[verbs]") {
   auto set = under_way();
   rolling_out(set, "WaitingForPromotion");
   set.status.handled = {.promote = "new/canary", .reject = "new", .retry = "new@3"};
-  CHECK(decide_on(Verb::promote, set).body == precondition + R"(,"annotations":{"endstate.dev/promote":"new/canary@7"}}})");
-  CHECK(decide_on(Verb::abort, set).body == precondition + R"(,"annotations":{"endstate.dev/reject":"new@7"}}})");
+  CHECK(decide_on(RolloutVerb::promote, set).body == precondition + R"(,"annotations":{"endstate.dev/promote":"new/canary@7"}}})");
+  CHECK(decide_on(RolloutVerb::abort, set).body == precondition + R"(,"annotations":{"endstate.dev/reject":"new@7"}}})");
   set.metadata.annotations.set(api::annotation::promote, "new/canary");  // a GitOps tool has restored it
-  CHECK(decide_on(Verb::promote, set).what == What::write);
+  CHECK(decide_on(RolloutVerb::promote, set).what == What::write);
   set.metadata.annotations.set(api::annotation::promote, "new/canary@7");
-  CHECK(decide_on(Verb::promote, set).what == What::nothing);
+  CHECK(decide_on(RolloutVerb::promote, set).what == What::nothing);
   reject(set, "new");
-  CHECK(decide_on(Verb::retry, set).body == precondition + R"(,"annotations":{"endstate.dev/retry":"new@7"}}})");
+  CHECK(decide_on(RolloutVerb::retry, set).body == precondition + R"(,"annotations":{"endstate.dev/retry":"new@7"}}})");
 }
 
 TEST_CASE("an analysis without a clear answer can be tried again", "[verbs]") {
   auto set = under_way();
-  CHECK(decide_on(Verb::retry, set).what == What::nothing);
+  CHECK(decide_on(RolloutVerb::retry, set).what == What::nothing);
   reconcile::set_condition(set.status.conditions,
                            {.type = "Stalled", .status = api::ConditionStatus::true_, .reason = "AnalysisInconclusive"}, {});
-  CHECK(decide_on(Verb::retry, set).body == precondition + R"(,"annotations":{"endstate.dev/retry":"new"}}})");
+  CHECK(decide_on(RolloutVerb::retry, set).body == precondition + R"(,"annotations":{"endstate.dev/retry":"new"}}})");
 }
 
 TEST_CASE("undo restores exactly the recorded template, and only if the set has not changed", "[verbs]") {
   const auto set = under_way();
-  const auto decision = decide_on(Verb::undo, set);
+  const auto decision = decide_on(RolloutVerb::undo, set);
   CHECK(decision.what == What::write);
   CHECK(decision.json_patch);
   CHECK(decision.body ==
@@ -161,10 +161,10 @@ TEST_CASE("undo restores exactly the recorded template, and only if the set has 
             canonical("old") + "}]");
   RolloutArgs args;
   args.revision = 2;
-  CHECK(decide_on(Verb::undo, set, args).what == What::nothing);
+  CHECK(decide_on(RolloutVerb::undo, set, args).what == What::nothing);
   args.revision = 9;
-  CHECK(decide_on(Verb::undo, set, args).what == What::refused);
-  CHECK(decide_on(Verb::undo, set, args).message.find("1, 2") != std::string::npos);
+  CHECK(decide_on(RolloutVerb::undo, set, args).what == What::refused);
+  CHECK(decide_on(RolloutVerb::undo, set, args).message.find("1, 2") != std::string::npos);
 }
 
 TEST_CASE("undo to a rejected revision needs --force", "[verbs]") {
@@ -172,11 +172,11 @@ TEST_CASE("undo to a rejected revision needs --force", "[verbs]") {
   reject(set, "old");
   RolloutArgs args;
   args.revision = 1;
-  CHECK(decide_on(Verb::undo, set, args).what == What::refused);
-  CHECK(decide_on(Verb::undo, set, args).message.find("exit 1") != std::string::npos);
+  CHECK(decide_on(RolloutVerb::undo, set, args).what == What::refused);
+  CHECK(decide_on(RolloutVerb::undo, set, args).message.find("exit 1") != std::string::npos);
   args.force = true;
-  CHECK(decide_on(Verb::undo, set, args).what == What::write);
-  CHECK(decide_on(Verb::undo, set).what == What::refused);  // a rejected revision is never chosen by default
+  CHECK(decide_on(RolloutVerb::undo, set, args).what == What::write);
+  CHECK(decide_on(RolloutVerb::undo, set).what == What::refused);  // a rejected revision is never chosen by default
 }
 
 TEST_CASE("only the revisions of the set are returned", "[verbs]") {

@@ -32,13 +32,13 @@ constexpr std::size_t few_changes = 20;  // of a policy; the others are counted
 
 // What the operator's plan has decided about each Machine, and what it suspects in the end.
 struct Settled {
-  std::map<Text, repair::Decision> decisions;
+  std::map<Text, repair::RepairDecision> decisions;
   std::map<Text, std::string> skipped;  // WhatIf::skipped
   std::vector<api::Suspect> suspects;
 };
 
 // Adds the Repairs that a plan creates, as the API server would store them. Returns whether there were any.
-bool add_created(const reconcile::Plan& plan, repair::Snapshot& s) {
+bool add_created(const reconcile::Plan& plan, repair::RepairSnapshot& s) {
   bool any = false;
   for (const auto& action : plan.actions) {
     const auto* create = action.get<reconcile::write::Create>();
@@ -58,7 +58,7 @@ bool add_created(const reconcile::Plan& plan, repair::Snapshot& s) {
 }
 
 // Stores the new status of a Repair. Returns whether it differs.
-bool store_status(const repair::Decision& decision, repair::Snapshot& s) {
+bool store_status(const repair::RepairDecision& decision, repair::RepairSnapshot& s) {
   if (decision.is_new) return false;  // the next pass writes its status
   for (auto& r : s.repairs) {
     const bool is_it = r->spec.subject.kind == api::RepairSubjectKind::machine && r->spec.subject.name == decision.machine;
@@ -80,7 +80,7 @@ machine::Contact contact_with(const api::Machine& m) {
 }
 
 // Ends an order that nobody can carry out, as the machine loop does at once. Returns why, or "" if somebody can.
-std::string refuse_order(const repair::Decision& decision, repair::Snapshot& s) {
+std::string refuse_order(const repair::RepairDecision& decision, repair::RepairSnapshot& s) {
   if (!decision.ordered || decision.is_new || !decision.status.order) return {};
   const auto& order = *decision.status.order;
   const auto at = std::find_if(s.machines.begin(), s.machines.end(), [&](const auto& m) { return m->metadata.name == decision.machine; });
@@ -101,7 +101,7 @@ std::string refuse_order(const repair::Decision& decision, repair::Snapshot& s) 
 
 // Plans again and again at the same moment, until nothing changes any more. An order that was given stays the decision: afterwards the
 // Repair only waits for its Machine. If nobody can carry it out, the Repair goes on, and another decision follows.
-Settled settle(repair::Snapshot& s) {
+Settled settle(repair::RepairSnapshot& s) {
   Settled out;
   for (int pass = 0; pass < max_passes; ++pass) {
     auto planned = repair::plan_in_full(s);
@@ -126,7 +126,7 @@ Settled settle(repair::Snapshot& s) {
   return out;
 }
 
-Ref<api::Machine> find_machine(const repair::Snapshot& s, std::string_view name) {
+Ref<api::Machine> find_machine(const repair::RepairSnapshot& s, std::string_view name) {
   for (const auto& m : s.machines)
     if (m->metadata.name == name) return m;
   return nullptr;
@@ -139,7 +139,7 @@ api::OperationType operation_for(api::RepairStepType step) {
 }
 
 // Returns the permit for which the machine loop asks before it carries out the order (controllers/machine/repair).
-reconcile::PermitRequest permit_for(const repair::Snapshot& s, const api::Machine& m, const api::RepairOrder& order) {
+reconcile::PermitRequest permit_for(const repair::RepairSnapshot& s, const api::Machine& m, const api::RepairOrder& order) {
   const auto revision = order.step == api::RepairStepType::replace ? Text() : order.id;
   return machine_permit(m, s.host_of(m.metadata.uid), operation_name(operation_for(order.step)), revision, 0, s.now);
 }
@@ -184,7 +184,7 @@ std::map<std::string, WhatIf> results_of(const RepairWorld& world, const Settled
 }
 
 // Returns why the Cluster's Machines would get no Repair, also if a user asked for it.
-std::optional<api::BlockedBy> reason_for_none(const repair::Snapshot& s) {
+std::optional<api::BlockedBy> reason_for_none(const repair::RepairSnapshot& s) {
   const auto by_cluster = [&](std::string_view reason, std::string message) {
     return api::BlockedBy{
         .kind = "Cluster", .name = s.cluster->metadata.key().str(), .reason = reason, .message = std::move(message), .since = s.now};
@@ -196,7 +196,7 @@ std::optional<api::BlockedBy> reason_for_none(const repair::Snapshot& s) {
 }
 
 // Changes the objects as `repair start` and then the machine loop do.
-void ask_for_repair(repair::Snapshot& s, const std::string& machine, const std::string& rule) {
+void ask_for_repair(repair::RepairSnapshot& s, const std::string& machine, const std::string& rule) {
   for (auto& m : s.machines) {
     if (!(m->metadata.name == machine)) continue;
     auto asked = std::make_shared<api::Machine>(*m);
@@ -220,8 +220,8 @@ bool is_same(const WhatIf& a, const WhatIf& b) {
 
 }  // namespace
 
-repair::Snapshot snapshot_of(const Ref<api::Cluster>& cluster, const RepairObjects& objects, WallTime now) {
-  repair::Snapshot s;
+repair::RepairSnapshot snapshot_of(const Ref<api::Cluster>& cluster, const RepairObjects& objects, WallTime now) {
+  repair::RepairSnapshot s;
   s.cluster = cluster;
   s.now = std::chrono::floor<std::chrono::seconds>(now);
   const auto facts = machine_set::facts_of(*cluster, s.now);

@@ -23,11 +23,11 @@ struct RepairObjects {
   std::vector<reconcile::Ref<v1alpha1::Host>> hosts;
 };
 // Returns what the operator's plan sees of one Cluster. Whether the cluster is in sight is known only from the Cluster's own status.
-repair::Snapshot snapshot_of(const reconcile::Ref<v1alpha1::Cluster>& cluster, const RepairObjects& objects, reconcile::WallTime now);
+repair::RepairSnapshot snapshot_of(const reconcile::Ref<v1alpha1::Cluster>& cluster, const RepairObjects& objects, reconcile::WallTime now);
 
 struct RepairWorld {
-  repair::Snapshot repairs;
-  guard::Snapshot permits;  // of the same Cluster: what the guard decides by
+  repair::RepairSnapshot repairs;
+  guard::GuardSnapshot permits;  // of the same Cluster: what the guard decides by
 };
 
 // What would happen to one Machine now.

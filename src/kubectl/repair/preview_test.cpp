@@ -218,7 +218,7 @@ struct Scene {
     const auto machine = caches.get<api::Machine>("", "prod", name);
     const auto repairs = caches.all<api::Repair>();
     const auto decision = start_repair(*machine, caches.all<api::RepairPolicy>(), open_repair_in(repairs, *machine), rule);
-    REQUIRE(decision.what == Decision::What::write);
+    REQUIRE(decision.what == WriteDecision::What::write);
     edit(name, [&](api::Machine& m) {
       m.metadata.annotations.set(api::annotation::remediate_machine, start_value(m, rule));
       m.status.signs.push_back(

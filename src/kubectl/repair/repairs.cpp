@@ -58,7 +58,7 @@ std::string order_text(const api::RepairOrder& order, WallTime now) {
   return "done " + age(order.end_time, now) + " ago; its signs must go now";
 }
 
-void add_steps(const api::Repair& r, WallTime now, Tree& root) {
+void add_steps(const api::Repair& r, WallTime now, TextTree& root) {
   const auto& st = r.status;
   if (r.spec.workflow.empty()) return;
   auto& steps = root.add("steps");
@@ -72,7 +72,7 @@ void add_steps(const api::Repair& r, WallTime now, Tree& root) {
   }
 }
 
-void add_tries(const api::Repair& r, WallTime now, Tree& root) {
+void add_tries(const api::Repair& r, WallTime now, TextTree& root) {
   const auto& all = r.status.history;
   if (all.empty()) return;
   auto& node = root.add("what was tried");
@@ -83,10 +83,10 @@ void add_tries(const api::Repair& r, WallTime now, Tree& root) {
   }
 }
 
-Tree tree_of_case(const api::Repair& r, WallTime now) {
+TextTree tree_of_case(const api::Repair& r, WallTime now) {
   const auto& st = r.status;
-  Tree root{"Repair " + r.metadata.name.str() + ": " + std::string(name_of(st.phase)) + " for " +
-            age(st.phase_time == WallTime{} ? start_of(r) : st.phase_time, now)};
+  TextTree root{"Repair " + r.metadata.name.str() + ": " + std::string(name_of(st.phase)) + " for " +
+                age(st.phase_time == WallTime{} ? start_of(r) : st.phase_time, now)};
   if (!r.spec.rule.empty())
     root.add("by rule " + r.spec.rule.str() + (r.spec.policy_ref ? " of RepairPolicy " + r.spec.policy_ref->name.str() : "") +
              (r.spec.requested_by.empty() ? "" : ", because a user asked for it"));
@@ -130,11 +130,11 @@ std::string repair_table(const std::vector<Ref<api::Repair>>& repairs, WallTime 
 }
 
 std::string case_text(const api::Machine& machine, const api::Repair* repair, WallTime now) {
-  std::vector<Tree> first;
+  std::vector<TextTree> first;
   for (const auto& s : machine.status.signs)
     if (s.source != api::SignSource::user) first.push_back({sign_text(s, now)});
   if (repair == nullptr && first.empty()) return {};
-  Tree root = repair ? tree_of_case(*repair, now) : Tree{"What is wrong with it (no Repair is open)"};
+  TextTree root = repair ? tree_of_case(*repair, now) : TextTree{"What is wrong with it (no Repair is open)"};
   if (first.empty())
     first.push_back({"has no signs" + (repair->status.well_time == WallTime{} ? "" : " for " + age(repair->status.well_time, now))});
   root.below.insert(root.below.begin(), first.begin(), first.end());

@@ -15,29 +15,30 @@ namespace {
 
 namespace api = v1alpha1;
 using reconcile::MergePatch, reconcile::name_of, reconcile::Ref;
-using What = Decision::What;
+using What = WriteDecision::What;
 
 constexpr std::size_t most_rules = 16;  // in a message; the others are counted
 
 std::string name_of_repair(const api::Repair& r) { return "repair/" + r.metadata.name.str(); }
 
-Decision annotate_object(const reconcile::ObjectMeta& meta, std::string_view annotation, const std::string& value, std::string message) {
+WriteDecision annotate_object(const reconcile::ObjectMeta& meta, std::string_view annotation, const std::string& value,
+                              std::string message) {
   MergePatch patch;
   patch.set({"metadata", "uid"}, meta.uid).set({"metadata", "annotations", std::string(annotation)}, value);
   return {What::write, std::move(message), patch.json()};
 }
 
 // Returns why nothing can be asked of the Repair any more, or nullopt.
-std::optional<Decision> refuse_ended(const api::Repair& r) {
+std::optional<WriteDecision> refuse_ended(const api::Repair& r) {
   if (!is_final(r.status.phase)) return std::nullopt;
-  return Decision{What::refused, name_of_repair(r) + " has ended: " + std::string(name_of(r.status.phase))};
+  return WriteDecision{What::refused, name_of_repair(r) + " has ended: " + std::string(name_of(r.status.phase))};
 }
 
 // A Repair of a control plane's replica gives no orders.
-std::optional<Decision> refuse_record(const api::Repair& r) {
+std::optional<WriteDecision> refuse_record(const api::Repair& r) {
   if (r.spec.subject.kind != api::RepairSubjectKind::control_plane_replica) return std::nullopt;
-  return Decision{What::refused, name_of_repair(r) + " only records what endstate does for the control plane of cluster " +
-                                     r.spec.cluster_name.str() + ": it has no steps"};
+  return WriteDecision{What::refused, name_of_repair(r) + " only records what endstate does for the control plane of cluster " +
+                                          r.spec.cluster_name.str() + ": it has no steps"};
 }
 
 std::string state_of(const api::Repair& r) {
@@ -70,8 +71,8 @@ std::string start_value(const api::Machine& machine, const std::string& rule) {
   return (rule.empty() ? "kubectl endstate repair start" : rule) + "@" + machine.metadata.resource_version.str();
 }
 
-Decision start_repair(const api::Machine& machine, const std::vector<Ref<api::RepairPolicy>>& policies, const api::Repair* open,
-                      const std::string& rule) {
+WriteDecision start_repair(const api::Machine& machine, const std::vector<Ref<api::RepairPolicy>>& policies, const api::Repair* open,
+                           const std::string& rule) {
   const auto name = "machine/" + machine.metadata.name.str();
   if (machine.metadata.deleting()) return {What::refused, name + " is being deleted"};
   if (!was_in_service(machine)) return {What::refused, name + " has not been in service yet: there is nothing to repair"};
@@ -91,14 +92,14 @@ Decision start_repair(const api::Machine& machine, const std::vector<Ref<api::Re
       "repair of " + name + " requested, by rule " + match->rule->name.str() + " of RepairPolicy " + match->policy->metadata.name.str());
 }
 
-Decision acknowledge_repair(const api::Repair& r, const std::string& text) {
+WriteDecision acknowledge_repair(const api::Repair& r, const std::string& text) {
   if (auto no = refuse_ended(r)) return *no;
   if (r.metadata.annotations.get(api::annotation::acknowledge) == text)
     return {What::nothing, name_of_repair(r) + " is acknowledged already"};
   return annotate_object(r.metadata, api::annotation::acknowledge, text, name_of_repair(r) + " acknowledged");
 }
 
-Decision release_repair(const api::Repair& r, const std::string& text) {
+WriteDecision release_repair(const api::Repair& r, const std::string& text) {
   if (auto no = refuse_ended(r)) return *no;
   if (auto no = refuse_record(r)) return *no;
   if (r.status.phase == api::RepairPhase::running)
@@ -113,7 +114,7 @@ Decision release_repair(const api::Repair& r, const std::string& text) {
                          name_of_repair(r) + " released: " + after_release(r.status));
 }
 
-Decision cancel_repair(const api::Repair& r, const std::string& text) {
+WriteDecision cancel_repair(const api::Repair& r, const std::string& text) {
   if (auto no = refuse_ended(r)) return *no;
   if (auto no = refuse_record(r)) return *no;
   if (r.metadata.annotations.has(api::annotation::cancel))
@@ -122,7 +123,7 @@ Decision cancel_repair(const api::Repair& r, const std::string& text) {
                          name_of_repair(r) + " cancelled" + (r.status.order ? ": the machine still finishes the present step" : ""));
 }
 
-Decision release_host(const api::Host& host) {
+WriteDecision release_host(const api::Host& host) {
   const auto name = "host/" + host.metadata.name.str();
   if (!is_quarantined(host)) {
     const std::string waits(host.metadata.annotations.get(api::annotation::hardware_repair));

@@ -20,14 +20,14 @@ namespace endstate::kubectl {
 std::string start_value(const v1alpha1::Machine& machine, const std::string& rule);
 // `policies` are all of the Machine's namespace, and `open` is the Machine's open Repair, or null. It is refused if no rule would be used,
 // or another one than `rule` names. Nothing is written while `open` is Running. In any other phase the operator ends it for the request.
-Decision start_repair(const v1alpha1::Machine& machine, const std::vector<reconcile::Ref<v1alpha1::RepairPolicy>>& policies,
-                      const v1alpha1::Repair* open, const std::string& rule);
+WriteDecision start_repair(const v1alpha1::Machine& machine, const std::vector<reconcile::Ref<v1alpha1::RepairPolicy>>& policies,
+                           const v1alpha1::Repair* open, const std::string& rule);
 
-Decision acknowledge_repair(const v1alpha1::Repair& repair, const std::string& text);
-Decision release_repair(const v1alpha1::Repair& repair, const std::string& text);
-Decision cancel_repair(const v1alpha1::Repair& repair, const std::string& text);
+WriteDecision acknowledge_repair(const v1alpha1::Repair& repair, const std::string& text);
+WriteDecision release_repair(const v1alpha1::Repair& repair, const std::string& text);
+WriteDecision cancel_repair(const v1alpha1::Repair& repair, const std::string& text);
 
 // Ends the quarantine of a Host. The patch is for the subresource `status`. It has the resourceVersion, because it replaces all conditions.
-Decision release_host(const v1alpha1::Host& host);
+WriteDecision release_host(const v1alpha1::Host& host);
 
 }  // namespace endstate::kubectl

@@ -9,7 +9,7 @@
 using namespace endstate::kubectl;
 using reconcile::Ref;
 namespace api = endstate::v1alpha1;
-using What = Decision::What;
+using What = WriteDecision::What;
 
 namespace {
 
@@ -112,7 +112,7 @@ TEST_CASE("ack, release and cancel: one annotation each, and nothing for what ha
 
 TEST_CASE("release: the same text is sent again only with another end, because the operator carries it out once", "[repair]") {
   auto r = open_repair(api::RepairPhase::needs_human);
-  const auto value = [](const Decision& d) { return d.body.substr(d.body.find("release\":")); };
+  const auto value = [](const WriteDecision& d) { return d.body.substr(d.body.find("release\":")); };
   CHECK(value(release_repair(r, "new disk")) == R"(release":"new disk"}}})");
   r.metadata.annotations.set(api::annotation::release, "new disk");
   CHECK(release_repair(r, "new disk").what == What::nothing);  // the operator hasn't taken it up yet

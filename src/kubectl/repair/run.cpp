@@ -54,10 +54,10 @@ Result<void> send_request(const Session& s, const RepairArgs& args, const reconc
 }
 
 // Prints what was decided, after its write was sent if there was one.
-int print_decision(const Session& s, const RepairArgs& args, const Decision& decision) {
-  if (decision.what == Decision::What::refused) return s.fail(plain(decision.message), exit_code::no);
+int print_decision(const Session& s, const RepairArgs& args, const WriteDecision& decision) {
+  if (decision.what == WriteDecision::What::refused) return s.fail(plain(decision.message), exit_code::no);
   s.out << plain(decision.message);
-  if (decision.what == Decision::What::nothing)
+  if (decision.what == WriteDecision::What::nothing)
     s.out << "; nothing to do";
   else if (args.dry_run != DryRun::none)
     s.out << (args.dry_run == DryRun::server ? " (server dry run: nothing is stored)" : " (client dry run: nothing was sent)");
@@ -83,17 +83,17 @@ int request_repair(const Session& s, const RepairArgs& args) {
   const auto repairs = s.client.list<api::Repair>(s.name_space);
   if (!repairs) return s.fail(repairs.error());
   const auto decision = start_repair(**machine, *policies, open_repair_in(*repairs, **machine), args.rule);
-  if (decision.what == Decision::What::write)
+  if (decision.what == WriteDecision::What::write)
     if (const auto done = send_request<api::Machine>(s, args, (*machine)->metadata, decision.body); !done) return s.fail(done.error());
   const int code = print_decision(s, args, decision);
-  return decision.what == Decision::What::write && args.dry_run != DryRun::none ? print_preview(s, args) : code;
+  return decision.what == WriteDecision::What::write && args.dry_run != DryRun::none ? print_preview(s, args) : code;
 }
 
 int steer_repair(const Session& s, const RepairArgs& args, const api::Repair& repair) {
   const auto decision = args.verb == RepairVerb::ack       ? acknowledge_repair(repair, args.text)
                         : args.verb == RepairVerb::release ? release_repair(repair, args.text)
                                                            : cancel_repair(repair, args.text);
-  if (decision.what == Decision::What::write)
+  if (decision.what == WriteDecision::What::write)
     if (const auto done = send_request<api::Repair>(s, args, repair.metadata, decision.body); !done) return s.fail(done.error());
   return print_decision(s, args, decision);
 }
@@ -106,7 +106,7 @@ int end_quarantine(const Session& s, const RepairArgs& args) {
                     exit_code::server);
     if (!host) return s.fail(host.error());
     const auto decision = release_host(**host);
-    if (decision.what != Decision::What::write) return print_decision(s, args, decision);
+    if (decision.what != WriteDecision::What::write) return print_decision(s, args, decision);
     const auto done = send_request<api::Host>(s, args, (*host)->metadata, decision.body, "status");
     if (done && !args.text.empty()) s.err << "note: a Host keeps no reason, so yours isn't stored\n";
     if (done) return print_decision(s, args, decision);

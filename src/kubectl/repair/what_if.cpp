@@ -39,16 +39,16 @@ Result<RepairObjects> read_objects(Client& client, const std::string& name_space
 }
 
 // Reads what the guard decides by, except for the HostAssignments, which only the cluster's own API server has.
-guard::Snapshot read_permits(World& world, const repair::Snapshot& s) {
+guard::GuardSnapshot read_permits(World& world, const repair::RepairSnapshot& s) {
   const auto& cluster = *s.cluster;
-  guard::Snapshot out{.cluster = cluster.metadata.key(),
-                      .budgets = world.budgets(cluster),
-                      .object = s.cluster,
-                      .machines = s.machines,
-                      .break_glass = is_glass_broken(cluster, s.now),
-                      .sight = s.sight,
-                      .gaps = s.gaps,
-                      .now = s.now};
+  guard::GuardSnapshot out{.cluster = cluster.metadata.key(),
+                           .budgets = world.budgets(cluster),
+                           .object = s.cluster,
+                           .machines = s.machines,
+                           .break_glass = is_glass_broken(cluster, s.now),
+                           .sight = s.sight,
+                           .gaps = s.gaps,
+                           .now = s.now};
   for (const auto& m : s.machines)
     if (const auto host = s.hosts.find(m->metadata.uid); host != s.hosts.end()) out.hosts.push_back(host->second);
   const auto ledger = world.ledger(cluster, !out.budgets.empty(), s.now);

@@ -57,7 +57,7 @@ std::string machine_line(const api::Machine& m, WallTime now) {
 }
 
 // Shows the machine's operation, what blocks it, and the conditions that add something to Ready.
-void add_problems(const api::Machine& m, WallTime now, Tree& node) {
+void add_problems(const api::Machine& m, WallTime now, TextTree& node) {
   const auto& st = m.status;
   if (is_paused(m)) node.add("is paused by hand");
   if (st.operation) node.add(operation_text(*st.operation, now));
@@ -86,7 +86,7 @@ std::string signs_of(const api::Machine& m) {
   return out;
 }
 
-void add_machines(const Refs<api::Machine>& machines, WallTime now, Tree& node) {
+void add_machines(const Refs<api::Machine>& machines, WallTime now, TextTree& node) {
   auto& all = node.add("machines: " + (machines.empty() ? std::string("none") : phases_of(machines)));
   std::size_t shown = 0, more = 0;
   for (const auto& m : machines) {
@@ -104,7 +104,7 @@ void add_machines(const Refs<api::Machine>& machines, WallTime now, Tree& node) 
 
 // ---- sets ----
 
-void add_analysis(const api::AnalysisStatus& a, WallTime now, Tree& node) {
+void add_analysis(const api::AnalysisStatus& a, WallTime now, TextTree& node) {
   auto& all = node.add("analysis of step " + a.step.str() + ", since " + age(a.start_time, now) + ": " + std::to_string(a.unhealthy) +
                        " unhealthy, " + std::to_string(a.restarts) + " restarts");
   for (const auto& c : a.checks)
@@ -115,7 +115,7 @@ void add_analysis(const api::AnalysisStatus& a, WallTime now, Tree& node) {
     all.add("probe " + p.name.str() + " " + std::string(name_of(p.result)) + (p.message.empty() ? "" : ": " + p.message.str()));
 }
 
-void add_rollout(const api::MachineSet& set, WallTime now, Tree& root) {
+void add_rollout(const api::MachineSet& set, WallTime now, TextTree& root) {
   const auto progress = progress_of(set);
   auto& node = root.add("rollout " + progress.line);
   const auto& st = set.status;
@@ -154,7 +154,7 @@ std::string change_line(const api::ChangeRecord& c, WallTime now) {
 }
 
 void add_conditions(const std::vector<api::Condition>& conditions, std::initializer_list<std::string_view> which, WallTime now,
-                    Tree& node) {
+                    TextTree& node) {
   for (const auto type : which)
     if (const auto* c = reconcile::find_condition(conditions, type)) node.add(condition_text(*c, now));
 }
@@ -186,8 +186,8 @@ std::string phases_of(const Refs<api::Machine>& machines) {
   return out;
 }
 
-Tree tree_of_budget(const api::ChangeBudget& budget, const std::string& cluster, WallTime now) {
-  Tree node{"ChangeBudget " + budget.metadata.name.str()};
+TextTree tree_of_budget(const api::ChangeBudget& budget, const std::string& cluster, WallTime now) {
+  TextTree node{"ChangeBudget " + budget.metadata.name.str()};
   if (budget.spec.max_unavailable) node.text += ": maxUnavailable " + share_text(*budget.spec.max_unavailable);
   for (const auto& l : budget.spec.limits) {
     std::string line = "limit " + l.name.str() + " of";
@@ -226,8 +226,8 @@ Tree tree_of_budget(const api::ChangeBudget& budget, const std::string& cluster,
   return node;
 }
 
-Tree tree_of(const api::MachineSet& set, const Refs<api::Machine>& machines, const Refs<api::ChangeBudget>& budgets, WallTime now) {
-  Tree root{set_line(set)};
+TextTree tree_of(const api::MachineSet& set, const Refs<api::Machine>& machines, const Refs<api::ChangeBudget>& budgets, WallTime now) {
+  TextTree root{set_line(set)};
   if (set.metadata.deleting()) root.add("is being deleted for " + age(*set.metadata.deletion_timestamp, now));
   add_conditions(set.status.conditions, {api::condition::ready, api::condition::stalled, api::condition::replica_failure}, now, root);
   add_rollout(set, now, root);
@@ -242,11 +242,11 @@ Tree tree_of(const api::MachineSet& set, const Refs<api::Machine>& machines, con
   return root;
 }
 
-Tree tree_of(const api::Cluster& cluster, const Refs<api::MachineSet>& sets, const Refs<api::Machine>& machines,
-             const Refs<api::ChangeBudget>& budgets, const api::GuardLedger* ledger, WallTime now,
-             const std::vector<reconcile::Workload>* workloads) {
-  Tree root{"Cluster " + cluster.metadata.key().str() + ": " + std::string(name_of(cluster.status.phase)) +
-            (cluster.status.control_plane.version.empty() ? "" : ", Kubernetes " + cluster.status.control_plane.version.str())};
+TextTree tree_of(const api::Cluster& cluster, const Refs<api::MachineSet>& sets, const Refs<api::Machine>& machines,
+                 const Refs<api::ChangeBudget>& budgets, const api::GuardLedger* ledger, WallTime now,
+                 const std::vector<reconcile::Workload>* workloads) {
+  TextTree root{"Cluster " + cluster.metadata.key().str() + ": " + std::string(name_of(cluster.status.phase)) +
+                (cluster.status.control_plane.version.empty() ? "" : ", Kubernetes " + cluster.status.control_plane.version.str())};
   if (cluster.metadata.deleting()) root.add("is being deleted for " + age(*cluster.metadata.deletion_timestamp, now));
   if (is_paused(cluster)) root.add("is paused by hand: nothing of it is touched");
   add_conditions(cluster.status.conditions,
@@ -279,8 +279,8 @@ Tree tree_of(const api::Cluster& cluster, const Refs<api::MachineSet>& sets, con
   return root;
 }
 
-Tree tree_of(const api::Machine& m, const api::Host* host, WallTime now) {
-  Tree root{"Machine " + m.metadata.key().str() + ": " + std::string(name_of(m.status.phase))};
+TextTree tree_of(const api::Machine& m, const api::Host* host, WallTime now) {
+  TextTree root{"Machine " + m.metadata.key().str() + ": " + std::string(name_of(m.status.phase))};
   if (m.metadata.deleting()) root.add("is being deleted for " + age(*m.metadata.deletion_timestamp, now));
   const auto set = m.metadata.labels.get(api::label::set_name);
   root.add("cluster " + m.spec.cluster_name.str() + (set.empty() ? std::string(", of no set") : ", of MachineSet " + std::string(set)));

@@ -21,15 +21,15 @@ using Refs = std::vector<reconcile::Ref<T>>;
 inline constexpr std::size_t max_machines = 20;  // how many machines with problems are listed; the others are counted
 
 // `budgets` are those that select the set's cluster.
-Tree tree_of(const v1alpha1::MachineSet& set, const Refs<v1alpha1::Machine>& machines, const Refs<v1alpha1::ChangeBudget>& budgets,
-             reconcile::WallTime now);
-Tree tree_of(const v1alpha1::Cluster& cluster, const Refs<v1alpha1::MachineSet>& sets, const Refs<v1alpha1::Machine>& machines,
-             const Refs<v1alpha1::ChangeBudget>& budgets, const v1alpha1::GuardLedger* ledger, reconcile::WallTime now,
-             const std::vector<reconcile::Workload>* workloads = nullptr);  // of a Hosted cluster (describe_hosted.hpp)
-Tree tree_of(const v1alpha1::Machine& machine, const v1alpha1::Host* host, reconcile::WallTime now);
+TextTree tree_of(const v1alpha1::MachineSet& set, const Refs<v1alpha1::Machine>& machines, const Refs<v1alpha1::ChangeBudget>& budgets,
+                 reconcile::WallTime now);
+TextTree tree_of(const v1alpha1::Cluster& cluster, const Refs<v1alpha1::MachineSet>& sets, const Refs<v1alpha1::Machine>& machines,
+                 const Refs<v1alpha1::ChangeBudget>& budgets, const v1alpha1::GuardLedger* ledger, reconcile::WallTime now,
+                 const std::vector<reconcile::Workload>* workloads = nullptr);  // of a Hosted cluster (describe_hosted.hpp)
+TextTree tree_of(const v1alpha1::Machine& machine, const v1alpha1::Host* host, reconcile::WallTime now);
 
 // Returns a budget's usage by a cluster, its breaker and its schedules.
-Tree tree_of_budget(const v1alpha1::ChangeBudget& budget, const std::string& cluster, reconcile::WallTime now);
+TextTree tree_of_budget(const v1alpha1::ChangeBudget& budget, const std::string& cluster, reconcile::WallTime now);
 // Returns what holds an object up, such as "held by ChangeBudget default for 1m30s: WindowFull: 2 of 2".
 std::string blocked_text(const v1alpha1::BlockedBy& by, reconcile::WallTime now);
 // Returns the number of machines by phase, such as "Running 95, Updating 3, Failed 2".

@@ -23,7 +23,7 @@ std::int64_t replicas_of(const reconcile::Workload& w) {
   return spec.is_object() ? spec.value("replicas", std::int64_t{1}) : 1;
 }
 
-void add_components(const std::vector<reconcile::Workload>* workloads, Tree& node) {
+void add_components(const std::vector<reconcile::Workload>* workloads, TextTree& node) {
   if (!workloads) return;
   for (const auto* const name : {"etcd", "apiserver", "controller-manager", "scheduler"}) {
     const auto w = std::find_if(workloads->begin(), workloads->end(),
@@ -43,7 +43,7 @@ void add_components(const std::vector<reconcile::Workload>* workloads, Tree& nod
 std::string mib(std::int64_t bytes) { return std::to_string((bytes + (1 << 19)) >> 20) + " MiB"; }
 
 // Shows what etcd's members reported, the snapshots that are kept, and the replicas that were recently recreated.
-void add_etcd(const api::Cluster& cluster, WallTime now, Tree& root) {
+void add_etcd(const api::Cluster& cluster, WallTime now, TextTree& root) {
   const auto& plane = cluster.status.control_plane;
   if (plane.etcd) {
     auto& node = root.add("etcd: " + counted(static_cast<std::int64_t>(plane.etcd->members.size()), "member") + " answered " +
@@ -59,7 +59,7 @@ void add_etcd(const api::Cluster& cluster, WallTime now, Tree& root) {
     root.add(r.component.str() + ": replicas were recreated " + std::to_string(r.count) + " times, last " + age(r.time, now) + " ago");
 }
 
-void add_release(const api::Cluster& cluster, WallTime now, Tree& root) {
+void add_release(const api::Cluster& cluster, WallTime now, TextTree& root) {
   const auto& steps = cluster.status.control_plane.upgrade_plan;
   const bool over = std::all_of(steps.begin(), steps.end(), [](const auto& s) { return s.state == api::PlanStepState::done; });
   if (over) return;
@@ -71,7 +71,7 @@ void add_release(const api::Cluster& cluster, WallTime now, Tree& root) {
   }
 }
 
-void add_certificates(const api::Cluster& cluster, WallTime now, Tree& root) {
+void add_certificates(const api::Cluster& cluster, WallTime now, TextTree& root) {
   auto all = cluster.status.control_plane.certificates;
   std::erase_if(all, [](const auto& c) { return c.not_after == WallTime{}; });  // signing keys don't expire
   if (all.empty()) return;
@@ -84,7 +84,7 @@ void add_certificates(const api::Cluster& cluster, WallTime now, Tree& root) {
 }
 
 // The condition CertificatesReady explains why a rotation waits.
-void add_rotations(const api::Cluster& cluster, WallTime now, Tree& root) {
+void add_rotations(const api::Cluster& cluster, WallTime now, TextTree& root) {
   for (const auto& r : cluster.status.control_plane.rotations) {
     std::string line = r.name.str() + " is being replaced: " + std::string(name_of(r.stage));
     if (r.start_time != WallTime{}) line += " since " + age(r.start_time, now);
@@ -94,7 +94,7 @@ void add_rotations(const api::Cluster& cluster, WallTime now, Tree& root) {
   }
 }
 
-void add_addons(const api::Cluster& cluster, Tree& root) {
+void add_addons(const api::Cluster& cluster, TextTree& root) {
   if (cluster.status.addons.empty()) return;
   auto& node = root.add("add-ons");
   for (const auto& a : cluster.status.addons)
@@ -102,7 +102,7 @@ void add_addons(const api::Cluster& cluster, Tree& root) {
              (a.message.empty() ? "" : ": " + a.message.str()));
 }
 
-void add_releases(const api::Cluster& cluster, WallTime now, Tree& root) {
+void add_releases(const api::Cluster& cluster, WallTime now, TextTree& root) {
   const auto& all = cluster.status.history;
   if (all.empty()) return;
   auto& node = root.add("recent releases");
@@ -119,7 +119,7 @@ void add_releases(const api::Cluster& cluster, WallTime now, Tree& root) {
 
 }  // namespace
 
-void add_control_plane(const api::Cluster& cluster, const std::vector<reconcile::Workload>* workloads, WallTime now, Tree& root) {
+void add_control_plane(const api::Cluster& cluster, const std::vector<reconcile::Workload>* workloads, WallTime now, TextTree& root) {
   if (cluster.spec.control_plane.type != api::ControlPlaneType::hosted) return;
   const auto& plane = cluster.status.control_plane;
   std::string line =

@@ -10,6 +10,6 @@ namespace endstate::kubectl {
 
 // `workloads` are the cluster's Deployments and StatefulSet, or null if the user has no right to read them.
 void add_control_plane(const v1alpha1::Cluster& cluster, const std::vector<reconcile::Workload>* workloads, reconcile::WallTime now,
-                       Tree& root);
+                       TextTree& root);
 
 }  // namespace endstate::kubectl

@@ -81,7 +81,7 @@ bool has(const std::string& text, std::string_view what) {
 }  // namespace
 
 TEST_CASE("a hosted cluster's tree: components, the release, certificates, add-ons, history", "[describe]") {
-  Tree root{"Cluster"};
+  TextTree root{"Cluster"};
   const std::vector<reconcile::Workload> workloads{workload("etcd", 3, "r/etcd:3.6.4"),
                                                    workload("apiserver", 2, "r/kube-apiserver:v1.34.4")};
   add_control_plane(cluster(), &workloads, now, root);
@@ -109,10 +109,10 @@ TEST_CASE("a hosted cluster's tree: components, the release, certificates, add-o
 }
 
 TEST_CASE("without rights to its workloads the tree says so; an External cluster has no such branches", "[describe]") {
-  Tree root{"Cluster"};
+  TextTree root{"Cluster"};
   add_control_plane(cluster(), nullptr, now, root);
   has(draw(root), "can't be read with your rights");
-  Tree none{"Cluster"};
+  TextTree none{"Cluster"};
   auto external = cluster();
   external.spec.control_plane.type = api::ControlPlaneType::external;
   add_control_plane(external, nullptr, now, none);

@@ -201,12 +201,12 @@ TEST_CASE("top: the fleet on one screen", "[top]") {
   c.metadata.name_space = "default";
   auto busy = machine("b", api::MachinePhase::updating, api::ConditionStatus::false_, "Progressing");
   busy.status.operation = api::Operation{.id = "g", .type = api::OperationType::update};
-  const Fleet fleet{.clusters = {ref(c)},
-                    .sets = {ref(a_set())},
-                    .machines = {ref(machine("a", api::MachinePhase::running, api::ConditionStatus::true_, "Ready")), ref(busy)},
-                    .budgets = {ref(a_budget())},
-                    .repairs = "1 repair is held",
-                    .errors = {"hosts can't be read: forbidden"}};
+  const TopInput fleet{.clusters = {ref(c)},
+                       .sets = {ref(a_set())},
+                       .machines = {ref(machine("a", api::MachinePhase::running, api::ConditionStatus::true_, "Ready")), ref(busy)},
+                       .budgets = {ref(a_budget())},
+                       .repairs = "1 repair is held",
+                       .errors = {"hosts can't be read: forbidden"}};
   const auto text = fleet_text(fleet, now);
   CHECK(has(text, "clusters 1  sets 1  machines 2  ready 1  unavailable 1  under way Update:1"));
   CHECK(has(text, "! hosts can't be read: forbidden"));
@@ -231,11 +231,11 @@ TEST_CASE("top: a machine whose phase and operation only a newer operator knows 
   api::Cluster c;
   c.metadata.name = "hz-a";
   c.metadata.name_space = "default";
-  const Fleet fleet{.clusters = {ref(c)},
-                    .sets = {},
-                    .machines = {ref(machine("a", api::MachinePhase::running, api::ConditionStatus::true_, "Ready")), ref(*newer)},
-                    .budgets = {},
-                    .errors = {}};
+  const TopInput fleet{.clusters = {ref(c)},
+                       .sets = {},
+                       .machines = {ref(machine("a", api::MachinePhase::running, api::ConditionStatus::true_, "Ready")), ref(*newer)},
+                       .budgets = {},
+                       .errors = {}};
   CHECK(has(fleet_text(fleet, now), "machines 2  ready 1  unavailable 0  under way -"));
   const auto json = fleet_json(fleet);
   CHECK(has(json, R"("machines":2,"ready":1,"unavailable":0)"));

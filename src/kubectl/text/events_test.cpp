@@ -10,14 +10,14 @@ using std::chrono::seconds;
 
 namespace {
 
-Ref<Event> read(const std::string& json) {
+Ref<ListedEvent> read(const std::string& json) {
   reconcile::Pool pool;
-  auto e = reconcile::decode<Event>(json, pool);
+  auto e = reconcile::decode<ListedEvent>(json, pool);
   if (!e) throw std::runtime_error(e.error().message);
-  return std::make_shared<const Event>(std::move(*e));
+  return std::make_shared<const ListedEvent>(std::move(*e));
 }
 // Contains more fields than are shown, as the answer of a real API server does.
-Ref<Event> event(const std::string& reason, const std::string& time, const std::string& more = "") {
+Ref<ListedEvent> event(const std::string& reason, const std::string& time, const std::string& more = "") {
   return read(R"({"kind":"Event","apiVersion":"events.k8s.io/v1","metadata":{"name":"workers.1","namespace":"default"},"action":"Rollout",)"
               R"("deprecatedSource":{},"deprecatedFirstTimestamp":null,"deprecatedLastTimestamp":null,"note":"details","eventTime":")" +
               time + "\",\"type\":\"Normal\",\"reason\":\"" + reason + "\"" + more + "}");
@@ -27,7 +27,7 @@ const WallTime now = *reconcile::parse_rfc3339("2026-11-25T22:00:00Z");
 }  // namespace
 
 TEST_CASE("events are listed with the newest first, and how often they happened", "[kubectl]") {
-  Tree root{"MachineSet default/workers"};
+  TextTree root{"MachineSet default/workers"};
   add_events(
       {event("StepStarted", "2026-11-25T21:58:00.289704Z"),
        event("PreflightFailed", "2026-11-25T21:00:00.000000Z", R"(,"series":{"count":7,"lastObservedTime":"2026-11-25T21:59:30.000000Z"})"),
@@ -43,10 +43,10 @@ TEST_CASE("events are listed with the newest first, and how often they happened"
 }
 
 TEST_CASE("of many events ten are listed and the others are counted; without events nothing is added", "[kubectl]") {
-  Tree root{"x"};
+  TextTree root{"x"};
   add_events({}, now, root);
   CHECK(root.below.empty());
-  std::vector<Ref<Event>> many(25, event("StepStarted", "2026-11-25T21:58:00.289704Z"));
+  std::vector<Ref<ListedEvent>> many(25, event("StepStarted", "2026-11-25T21:58:00.289704Z"));
   add_events(many, now, root);
   REQUIRE(root.below.size() == 1);
   REQUIRE(root.below[0].below.size() == max_events + 1);

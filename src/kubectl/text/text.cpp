@@ -11,7 +11,7 @@ std::size_t width(std::string_view text) {
       std::count_if(text.begin(), text.end(), [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }));
 }
 
-void draw_below(const Tree& tree, const std::string& margin, std::string& out) {
+void draw_below(const TextTree& tree, const std::string& margin, std::string& out) {
   for (std::size_t i = 0; i < tree.below.size(); ++i) {
     const bool last = i + 1 == tree.below.size();
     out += margin + (last ? "└── " : "├── ") + plain(tree.below[i].text) + "\n";
@@ -40,7 +40,7 @@ std::string table(const std::vector<std::vector<std::string>>& rows) {
   return out;
 }
 
-std::string draw(const Tree& tree) {
+std::string draw(const TextTree& tree) {
   std::string out = plain(tree.text) + "\n";
   draw_below(tree, "", out);
   return out;

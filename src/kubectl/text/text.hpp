@@ -13,15 +13,15 @@ namespace endstate::kubectl {
 std::string table(const std::vector<std::vector<std::string>>& rows);
 
 // A line, and the lines below it.
-struct Tree {
+struct TextTree {
   std::string text;
-  std::vector<Tree> below{};
-  Tree& add(std::string line) {
+  std::vector<TextTree> below{};
+  TextTree& add(std::string line) {
     below.push_back({std::move(line)});
     return below.back();
   }
 };
-std::string draw(const Tree& tree);
+std::string draw(const TextTree& tree);
 
 // Returns an age such as "3m20s", or "-" if the time is unknown.
 std::string age(reconcile::WallTime since, reconcile::WallTime now);

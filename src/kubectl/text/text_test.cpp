@@ -11,7 +11,7 @@ TEST_CASE("columns are as wide as their widest cell", "[text]") {
 }
 
 TEST_CASE("a tree is drawn with a line for each node", "[text]") {
-  Tree root{"set"};
+  TextTree root{"set"};
   root.add("one").add("deeper");
   root.add("two");
   CHECK(draw(root) == "set\n├── one\n│   └── deeper\n└── two\n");

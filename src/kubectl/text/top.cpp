@@ -42,7 +42,7 @@ struct Count {
   }
 };
 
-std::map<std::string, Count> count(const Fleet& fleet) {
+std::map<std::string, Count> count(const TopInput& fleet) {
   std::map<std::string, Count> out;
   for (const auto& m : fleet.machines) out[m->metadata.name_space.str() + "/" + m->spec.cluster_name.str()].add(*m);
   return out;
@@ -52,7 +52,7 @@ std::string zero(std::int64_t n) { return n == 0 ? "-" : std::to_string(n); }
 
 std::string share(const api::IntOrPercent& v) { return std::to_string(v.value) + (v.percent ? "%" : ""); }
 
-std::string clusters_text(const Fleet& fleet, const std::map<std::string, Count>& counts) {
+std::string clusters_text(const TopInput& fleet, const std::map<std::string, Count>& counts) {
   std::vector<std::vector<std::string>> rows{{"CLUSTER", "READY", "VERSION", "MACHINES", "READY", "UNAVAILABLE"}};
   for (std::size_t p = 0; p < phases; ++p) {
     std::string name(name_of(static_cast<api::MachinePhase>(p)));
@@ -77,7 +77,7 @@ std::string clusters_text(const Fleet& fleet, const std::map<std::string, Count>
   return table(rows);
 }
 
-std::string sets_text(const Fleet& fleet) {
+std::string sets_text(const TopInput& fleet) {
   std::vector<std::vector<std::string>> rows{
       {"MACHINESET", "DESIRED", "AVAILABLE", "UP-TO-DATE", "ROLLOUT", "STEP", "PROGRESS", "HELD BY"}};
   for (const auto& s : fleet.sets) {
@@ -100,7 +100,7 @@ std::string sets_text(const Fleet& fleet) {
   return table(rows);
 }
 
-std::string budgets_text(const Fleet& fleet) {
+std::string budgets_text(const TopInput& fleet) {
   std::vector<std::vector<std::string>> rows{{"BUDGET", "CLUSTER", "LIMIT", "UNDER WAY", "WINDOWS", "BREAKER"}};
   for (const auto& b : fleet.budgets) {
     const auto breaker = [&](const reconcile::Text& cluster) {
@@ -196,7 +196,7 @@ reconcile::Json by_name(const std::array<std::int64_t, n>& counts) {
 
 }  // namespace
 
-std::string fleet_text(const Fleet& fleet, WallTime now) {
+std::string fleet_text(const TopInput& fleet, WallTime now) {
   const auto counts = count(fleet);
   Count total;
   for (const auto& [name, n] : counts) {
@@ -234,7 +234,7 @@ std::string fit(const std::string& text, std::size_t lines, std::size_t columns)
   return out;
 }
 
-std::string fleet_json(const Fleet& fleet) {
+std::string fleet_json(const TopInput& fleet) {
   const auto counts = count(fleet);
   FleetReport out{.errors = fleet.errors};
   for (const auto& c : fleet.clusters) {

@@ -8,7 +8,7 @@
 
 namespace endstate::kubectl {
 
-struct Fleet {
+struct TopInput {
   Refs<v1alpha1::Cluster> clusters;
   Refs<v1alpha1::MachineSet> sets;
   Refs<v1alpha1::Machine> machines;
@@ -17,9 +17,9 @@ struct Fleet {
   std::vector<std::string> errors{};  // the kinds that can't be read, with the reason
 };
 
-std::string fleet_text(const Fleet& fleet, reconcile::WallTime now);
+std::string fleet_text(const TopInput& fleet, reconcile::WallTime now);
 // Cuts the text to a number of lines and columns; 0 means no limit. The last line then says how many lines were left out.
 std::string fit(const std::string& text, std::size_t lines, std::size_t columns);
-std::string fleet_json(const Fleet& fleet);
+std::string fleet_json(const TopInput& fleet);
 
 }  // namespace endstate::kubectl
