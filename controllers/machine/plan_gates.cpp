@@ -223,7 +223,7 @@ std::chrono::seconds until_turn(const Pass& p) {
 // silent, the kubelet's Lease is read, too. If that has expired, the Node counts as unreachable until the Lease is renewed: a new leader
 // can't know how old it is. A Lease that can't be read changes nothing. Before the status says that the agent is silent, it isn't known how
 // many others are (MachineInput::health).
-void doubt_node(Pass& p, Gate& node) {
+void check_kubelet_lease(Pass& p, Gate& node) {
   if (node.status != ConditionStatus::true_ || !p.in_service || !p.in.agent_silence || !p.silent() || !is_agent_silent(p.machine)) return;
   const auto wait = until_turn(p);
   if (wait == wait.zero())
@@ -258,7 +258,7 @@ void judge_gates(Pass& p) {
   read_node(p, required, reports);
   read_gate_pods(p, required, reports);
   p.gates = {agent_gate(p), packages_gate(p), node_gate(p)};
-  doubt_node(p, p.gates.back());
+  check_kubelet_lease(p, p.gates.back());
   for (const Text& type : required) {
     if (const Gate* g = reports.find(type))
       p.gates.push_back(*g);

@@ -92,12 +92,12 @@ std::vector<CaseWrites> follow_control_plane(const RepairSnapshot& s, std::optio
   for (const auto& r : s.repairs) {
     if (r->spec.subject.kind != api::RepairSubjectKind::control_plane_replica || is_final(r->status.phase)) continue;
     const Case c{.repair = *r, .machine = nullptr, .host = nullptr, .gaps = s.gaps, .now = s.now};
-    Course course(c);
-    course.status = control_plane_status(*r, cluster, s.now);
-    const auto& by = course.status.blocked_by;
-    if (course.status.phase == RepairPhase::needs_human && r->status.phase != RepairPhase::needs_human && by)
-      course.notes.push_back({.warning = true, .reason = by->reason, .action = "CallPerson", .text = by->message.str()});
-    out.push_back(update_case(s, c, course, false));
+    RepairProgress progress(c);
+    progress.status = control_plane_status(*r, cluster, s.now);
+    const auto& by = progress.status.blocked_by;
+    if (progress.status.phase == RepairPhase::needs_human && r->status.phase != RepairPhase::needs_human && by)
+      progress.notes.push_back({.warning = true, .reason = by->reason, .action = "CallPerson", .text = by->message.str()});
+    out.push_back(update_case(s, c, progress, false));
   }
   return out;
 }
@@ -113,11 +113,11 @@ std::vector<CaseWrites> stand_still(const RepairSnapshot& s, std::optional<std::
     const bool waits = is_only_paused && subject.kind == api::RepairSubjectKind::machine && r->status.phase != RepairPhase::running;
     if (is_final(r->status.phase) || (!waits && r->status.start_time == WallTime{})) continue;  // no pass has looked at the latter yet
     const Case c{.repair = *r, .machine = s.machine_of(subject), .host = s.host_of(subject.uid), .gaps = s.gaps, .now = s.now};
-    auto course = waits ? advance(c) : hear_user(c);
-    if (course.due)
-      hold(c, course, blocked_by("Cluster", s.cluster->metadata.name, api::reason::remediation_skipped, "the Cluster is paused"));
-    if (course.again) reconcile::look_again(again, *course.again);
-    out.push_back(update_case(s, c, course, false));
+    auto progress = waits ? advance(c) : hear_user(c);
+    if (progress.due)
+      hold(c, progress, blocked_by("Cluster", s.cluster->metadata.name, api::reason::remediation_skipped, "the Cluster is paused"));
+    if (progress.again) reconcile::look_again(again, *progress.again);
+    out.push_back(update_case(s, c, progress, false));
   }
   return out;
 }
@@ -189,7 +189,7 @@ class CasePlanner {
   // The time of the first sign, also before the status has it.
   WallTime first_seen(const api::Repair& repair) const {
     const Case c{.repair = repair, .machine = nullptr, .host = nullptr, .gaps = s_.gaps, .now = s_.now};
-    return Course(c).status.start_time;
+    return RepairProgress(c).status.start_time;
   }
 
   // The machine loop takes the orders of a Machine's first open Repair by name (common/repairs.hpp). The Repairs are sorted like that.
@@ -210,45 +210,45 @@ class CasePlanner {
     const auto& uid = repair.spec.subject.uid;
     const auto* machine = s_.machine_of(repair.spec.subject);
     const Case c{.repair = repair, .machine = machine, .host = s_.host_of(uid), .gaps = s_.gaps, .now = s_.now};
-    auto course = advance(c);
+    auto progress = advance(c);
     bool orders = false;
-    if (const auto* first = first_.at(uid); course.due && first != &repair)
-      hold(c, course, blocked_by("Repair", first->metadata.name, api::reason::repairs_limited, "another Repair of the Machine is open"));
-    else if (machine && gives_way(repair, course.status, *machine))
-      end_case(c, course, RepairPhase::cancelled, "a user has asked for another repair of the Machine");
+    if (const auto* first = first_.at(uid); progress.due && first != &repair)
+      hold(c, progress, blocked_by("Repair", first->metadata.name, api::reason::repairs_limited, "another Repair of the Machine is open"));
+    else if (machine && gives_way(repair, progress.status, *machine))
+      end_case(c, progress, RepairPhase::cancelled, "a user has asked for another repair of the Machine");
     else
-      orders = decide(c, course);
-    if (!is_final(course.status.phase)) {
+      orders = decide(c, progress);
+    if (!is_final(progress.status.phase)) {
       with_repair_.insert(uid);
-      at_work_ += course.status.phase != RepairPhase::needs_human;
+      at_work_ += progress.status.phase != RepairPhase::needs_human;
       suspected_ += machine && suspicion_about(*machine);
     }
-    if (course.again) look(*course.again);
-    decided(repair, course.status, false, orders);
-    add(update_case(s_, c, course, orders));
+    if (progress.again) look(*progress.again);
+    decided(repair, progress.status, false, orders);
+    add(update_case(s_, c, progress, orders));
   }
 
   // Asks the limits about each step that is due, and about an order that the Machine hasn't begun. Returns whether an order was given.
-  bool decide(const Case& c, Course& course) {
+  bool decide(const Case& c, RepairProgress& progress) {
     auto seen = c.repair;  // as it is now: a user may just have released it
-    while (course.due) {
-      const auto step = *course.due;
-      const bool was_ordered = course.status.order.has_value();
-      seen.status = course.status;
+    while (progress.due) {
+      const auto step = *progress.due;
+      const bool was_ordered = progress.status.order.has_value();
+      seen.status = progress.status;
       if (auto why = tally().forbid_repair(seen, *c.machine)) {
-        call_person(c, course, std::move(*why));
+        call_person(c, progress, std::move(*why));
       } else if (auto by = tally().hold(seen, *c.machine)) {
         look(holds_period);  // it may end by time alone, or by a change that wakes nobody: such as new Machines, of which fewer are ill
         if (by->reason == api::reason::repairs_limited) tally().add_waiting(by->name, seen, *c.machine);
         const auto* suspect = by->reason == api::reason::scope_suspected ? suspicion_about(*c.machine) : nullptr;
         if (suspect) by->since = suspect->start_time;
-        hold(c, course, std::move(*by));
+        hold(c, progress, std::move(*by));
       } else if (was_ordered) {
-        give_order(c, course);  // it stays as it is
+        give_order(c, progress);  // it stays as it is
       } else if (auto objection = forbid_step(step, *c.machine)) {
-        call_person(c, course, std::move(*objection));
+        call_person(c, progress, std::move(*objection));
       } else {
-        give_order(c, course);
+        give_order(c, progress);
         if (step == api::RepairStepType::isolate) continue;
         tally().add_order(*c.machine);
         if (step == api::RepairStepType::replace && c.host && !is_quarantined(*c.host)) tally().add_quarantine();
@@ -341,9 +341,9 @@ class CasePlanner {
   void preview(const NewCase& one) {
     const auto& machine = *one.machine;
     const Case c{.repair = one.repair, .machine = &machine, .host = s_.host_of(machine.metadata.uid), .gaps = s_.gaps, .now = s_.now};
-    auto course = advance(c);
-    const bool orders = decide(c, course);
-    decided(one.repair, course.status, true, orders);
+    auto progress = advance(c);
+    const bool orders = decide(c, progress);
+    decided(one.repair, progress.status, true, orders);
   }
 
   bool is_known(const Text& name) const {

@@ -141,8 +141,8 @@ std::vector<api::Repair> control_plane_repairs(const api::Cluster& cluster, cons
 api::RepairStatus control_plane_status(const api::Repair& repair, const api::Cluster& cluster, WallTime now) {
   const std::vector<api::BlindGap> no_gaps;  // control planes are in the meta cluster
   const Case c{.repair = repair, .machine = nullptr, .host = nullptr, .gaps = no_gaps, .now = now};
-  auto course = hear_user(c);
-  auto& status = course.status;
+  auto progress = hear_user(c);
+  auto& status = progress.status;
   if (is_final(status.phase)) return status;
   const bool is_etcd = repair.spec.subject.name == hosted::suffix(hosted::ControlPlanePart::etcd);
   const auto* ready = plane_condition(cluster);
@@ -150,15 +150,15 @@ api::RepairStatus control_plane_status(const api::Repair& repair, const api::Clu
   const bool etcd_well = !replaced && api::etcd_unready_since(cluster.status.control_plane) == WallTime{};
   if (is_plane_ready(cluster) || (is_etcd && etcd_well)) {
     status.well_time = now;
-    end_case(c, course, RepairPhase::recovered, is_etcd ? "all members of etcd are ready again" : "the control plane is ready again");
+    end_case(c, progress, RepairPhase::recovered, is_etcd ? "all members of etcd are ready again" : "the control plane is ready again");
   } else if (status.phase == RepairPhase::needs_human) {
     return status;  // until it is ready
   } else if (is_etcd && ready && is_member_missing(cluster, *ready, now)) {
-    call_person(c, course,
+    call_person(c, progress,
                 blocked_by("Cluster", cluster.metadata.name, api::reason::escalated,
                            "a member of etcd is missing, and its pod is never deleted by force: " + ready->message.str()));
   } else {
-    hold(c, course, blocked_by("Cluster", cluster.metadata.name, api::reason::repairing, "endstate repairs the control plane by itself"));
+    hold(c, progress, blocked_by("Cluster", cluster.metadata.name, api::reason::repairing, "endstate repairs the control plane by itself"));
   }
   return status;
 }

@@ -188,15 +188,15 @@ std::string list_types(const std::vector<api::MachineSign>& signs) {
 // Flapping isn't among them, because it begins anew with each step (controllers/machine/repair).
 std::chrono::microseconds looks_back(const Case& c) {
   auto others = c.repair.spec.signs;
-  const auto told = std::erase_if(others, [](const api::MachineSign& sign) { return sign.type == "OutOfMemory"; });
-  return told > 0 && !has_any(*c.machine, others) ? memory_sign_lasts : std::chrono::microseconds(0);
+  const auto memory_signs = std::erase_if(others, [](const api::MachineSign& sign) { return sign.type == "OutOfMemory"; });
+  return memory_signs > 0 && !has_any(*c.machine, others) ? memory_sign_lasts : std::chrono::microseconds(0);
 }
 
-// ---- the course ----
+// ---- the progress ----
 
 class CaseWalk {
  public:
-  CaseWalk(const Case& c, Course& out) : c_(c), out_(out), st_(out.status) {}
+  CaseWalk(const Case& c, RepairProgress& out) : c_(c), out_(out), st_(out.status) {}
 
   void run() {
     if (!hear_user()) return;
@@ -481,30 +481,30 @@ class CaseWalk {
   }
 
   const Case& c_;
-  Course& out_;
+  RepairProgress& out_;
   api::RepairStatus& st_;
 };
 
-void keep_held(const Case& c, Course& course, api::BlockedBy by) {
-  auto& status = course.status;
-  course.due.reset();
-  if (is_held_too_long(c, status)) return call_person(c, course, too_long(c, by.message));
+void keep_held(const Case& c, RepairProgress& progress, api::BlockedBy by) {
+  auto& status = progress.status;
+  progress.due.reset();
+  if (is_held_too_long(c, status)) return call_person(c, progress, too_long(c, by.message));
   enter(c, status, RepairPhase::held);
   block(c, status, std::move(by));
-  reconcile::look_again(course.again, held_longest - (c.now - status.phase_time));
+  reconcile::look_again(progress.again, held_longest - (c.now - status.phase_time));
   summarize(c, status);
 }
 
 // If the Machine says why it hasn't begun, this is shown. Its set carries out Replace, so it knows nothing of that.
-void keep_order(const Case& c, Course& course) {
-  const auto step = course.status.order->step;
+void keep_order(const Case& c, RepairProgress& progress) {
+  const auto step = progress.status.order->step;
   const auto& by = c.machine->status.blocked_by;
-  keep_held(c, course, by && step != RepairStepType::replace ? *by : wait_for_turn(c, step));
+  keep_held(c, progress, by && step != RepairStepType::replace ? *by : wait_for_turn(c, step));
 }
 
 }  // namespace
 
-Course::Course(const Case& c) : status(c.repair.status) {
+RepairProgress::RepairProgress(const Case& c) : status(c.repair.status) {
   status.observed_generation = c.repair.metadata.generation;
   correct_numbers(c, status);
   if (status.start_time != WallTime{}) return;
@@ -513,32 +513,32 @@ Course::Course(const Case& c) : status(c.repair.status) {
     if (sign.since != WallTime{}) status.start_time = std::min(status.start_time, sign.since);
 }
 
-Course hear_user(const Case& c) {
-  Course out(c);
+RepairProgress hear_user(const Case& c) {
+  RepairProgress out(c);
   CaseWalk(c, out).hear_user();
   summarize(c, out.status);
   return out;
 }
 
-Course advance(const Case& c) {
-  Course out(c);
+RepairProgress advance(const Case& c) {
+  RepairProgress out(c);
   CaseWalk(c, out).run();
   summarize(c, out.status);
   return out;
 }
 
-void give_order(const Case& c, Course& course) {
-  auto& status = course.status;
+void give_order(const Case& c, RepairProgress& progress) {
+  auto& status = progress.status;
   const auto* step = step_of(c, status);
-  if (!course.due || !c.machine || (!step && !status.order))
+  if (!progress.due || !c.machine || (!step && !status.order))
     throw std::logic_error("no order of Repair " + c.repair.metadata.key().str() + " is due");
-  course.due.reset();
-  if (status.order) return keep_order(c, course);
+  progress.due.reset();
+  if (status.order) return keep_order(c, progress);
   if (step->step == RepairStepType::isolate) {
     status.isolated = true;
     record_try(c, status, StepResult::succeeded, "");
     next_step(status);
-    CaseWalk(c, course).go_on();
+    CaseWalk(c, progress).go_on();
     return summarize(c, status);
   }
   // The status may have been edited, but no id may be used twice.
@@ -548,18 +548,18 @@ void give_order(const Case& c, Course& course) {
   ++status.orders;
   status.order = make_order(c, status, *step);
   const auto what = std::string(reconcile::name_of(step->step)) + (step->slot.empty() ? "" : " of " + step->slot.str());
-  course.notes.push_back(
+  progress.notes.push_back(
       {.warning = false,
        .reason = api::reason::repairing,
        .action = reconcile::name_of(step->step),
        .text = what + " is ordered, try " + std::to_string(status.attempt + 1) + " of " + std::to_string(api::tries(*step))});
-  keep_held(c, course, wait_for_turn(c, step->step));
+  keep_held(c, progress, wait_for_turn(c, step->step));
 }
 
-void hold(const Case& c, Course& course, api::BlockedBy by) {
-  course.status.order.reset();
-  if (by.since != WallTime{} && c.now - by.since >= held_longest) return call_person(c, course, too_long(c, by.message));
-  keep_held(c, course, std::move(by));
+void hold(const Case& c, RepairProgress& progress, api::BlockedBy by) {
+  progress.status.order.reset();
+  if (by.since != WallTime{} && c.now - by.since >= held_longest) return call_person(c, progress, too_long(c, by.message));
+  keep_held(c, progress, std::move(by));
 }
 
 std::optional<api::BlockedBy> wait_for_alerts(const api::Repair& repair, const api::Machine& machine) {
@@ -575,22 +575,22 @@ std::optional<api::BlockedBy> wait_for_alerts(const api::Repair& repair, const a
                     "nobody can say whether the alert " + unheard->type.str() + " still fires, because its source doesn't answer");
 }
 
-void call_person(const Case& c, Course& course, api::BlockedBy why) {
+void call_person(const Case& c, RepairProgress& progress, api::BlockedBy why) {
   if (c.machine && why.reason != api::reason::held_too_long)
-    if (auto by = wait_for_alerts(c.repair, *c.machine)) return hold(c, course, std::move(*by));
-  auto& status = course.status;
-  course.due.reset();
+    if (auto by = wait_for_alerts(c.repair, *c.machine)) return hold(c, progress, std::move(*by));
+  auto& status = progress.status;
+  progress.due.reset();
   if (status.order) record_try(c, status, StepResult::skipped, why.message);
   status.order.reset();
   enter(c, status, RepairPhase::needs_human);
-  course.notes.push_back({.warning = true, .reason = why.reason, .action = "CallPerson", .text = why.message.str()});
+  progress.notes.push_back({.warning = true, .reason = why.reason, .action = "CallPerson", .text = why.message.str()});
   block(c, status, std::move(why));
   summarize(c, status);
 }
 
-void end_case(const Case& c, Course& course, api::RepairPhase phase, std::string_view why) {
-  CaseWalk(c, course).end(phase, why);
-  summarize(c, course.status);
+void end_case(const Case& c, RepairProgress& progress, api::RepairPhase phase, std::string_view why) {
+  CaseWalk(c, progress).end(phase, why);
+  summarize(c, progress.status);
 }
 
 api::BlockedBy blocked_by(std::string_view kind, std::string_view name, std::string_view why, std::string_view message) {

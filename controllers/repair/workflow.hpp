@@ -1,5 +1,5 @@
-// The course of one Repair: from its stored status and its Machine to the new status. Pure, and all state is stored, so an operator that is
-// killed at any point goes on from there.
+// The progress of one Repair: from its stored status and its Machine to the new status. Pure, and all state is stored, so an operator that
+// is killed at any point goes on from there.
 //
 //   Held         waits: blockedBy says for what. The next order is due, or was given and isn't permitted yet
 //   Running      the Machine carries out the order (its operation has the order's id as revision), or its signs must go now
@@ -42,8 +42,8 @@ struct Note {  // an event about the Repair, and about its Machine
   std::string text;
 };
 
-struct Course {
-  explicit Course(const Case& c);
+struct RepairProgress {
+  explicit RepairProgress(const Case& c);
 
   api::RepairStatus status;
   // The step for which an order is due, or was given and isn't begun yet: plan.cpp asks what holds it (holds.hpp), and then calls
@@ -55,29 +55,29 @@ struct Course {
 
 // Only does what doesn't depend on how the Machine is: a user may acknowledge and cancel the Repair, also while the Cluster can't be seen.
 // The Repair also ends if its Machine is gone.
-Course hear_user(const Case& c);
+RepairProgress hear_user(const Case& c);
 
 // Goes on as far as possible without a new order. Steps that touch nothing (Reopen, HardwareRepair, Escalate) are done at once.
-Course advance(const Case& c);
+RepairProgress advance(const Case& c);
 
 // Gives the order for the step that is due. Its id is "<first 8 digits of the Repair's uid>-<number>": no other order ever has it. Isolate
 // is done at once instead, and then the next step may be due. It is due like an order, because a Node without new pods is touched, too. An
 // order that isn't begun yet stays as it is.
-void give_order(const Case& c, Course& course);
+void give_order(const Case& c, RepairProgress& progress);
 // The Repair stays Held, and an order that isn't begun yet is taken back. A hold keeps the time at which it began as long as its reason is
 // the same. After 24 hours in the phase Held a person must decide, and at once if `by.since` is as long ago: then the Machine was held
 // before it had a Repair.
-void hold(const Case& c, Course& course, api::BlockedBy by);
+void hold(const Case& c, RepairProgress& progress, api::BlockedBy by);
 // Returns what the Repair waits for if nobody can say whether its Machine is still ill: only alerts are left of the signs that led to it,
 // and their source doesn't answer. A repair that a user has asked for goes on.
 std::optional<api::BlockedBy> wait_for_alerts(const api::Repair& repair, const api::Machine& machine);
 // A person must decide: with an event, and with the annotation on the Host if that person must work on the hardware. But if nobody can say
 // whether the Machine is still ill, the Repair is Held first, and the person is called after 24 hours.
-void call_person(const Case& c, Course& course, api::BlockedBy why);
+void call_person(const Case& c, RepairProgress& progress, api::BlockedBy why);
 
 // The Repair ends in that phase, which must be a final one. An order that the Machine has begun is finished by the machine loop, and then
 // nothing follows.
-void end_case(const Case& c, Course& course, api::RepairPhase phase, std::string_view why);
+void end_case(const Case& c, RepairProgress& progress, api::RepairPhase phase, std::string_view why);
 
 // Returns a BlockedBy whose time isn't set yet: hold() and call_person() do that. The message is cut to the length that the API allows.
 api::BlockedBy blocked_by(std::string_view kind, std::string_view name, std::string_view why, std::string_view message);

@@ -46,16 +46,16 @@ struct Patient {
 
   void pass() {
     const Case c{.repair = repair, .machine = exists ? &machine : nullptr, .host = &host, .gaps = gaps, .now = now};
-    auto course = advance(c);
-    while (course.due) {
+    auto progress = advance(c);
+    while (progress.due) {
       if (held_by)
-        hold(c, course, *held_by);
+        hold(c, progress, *held_by);
       else
-        give_order(c, course);
+        give_order(c, progress);
     }
-    notes = course.notes;
-    again = course.again;
-    repair.status = course.status;
+    notes = progress.notes;
+    again = progress.again;
+    repair.status = progress.status;
     if (status().phase == RepairPhase::held) REQUIRE(status().blocked_by);
     REQUIRE(status().conditions.size() == 3);
     REQUIRE(reconcile::is_true(status().conditions, "Stalled") == (status().phase == RepairPhase::needs_human));

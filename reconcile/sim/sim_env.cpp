@@ -135,7 +135,7 @@ Handle SimEnv::call(Call call, std::function<void(std::string_view)> frame, std:
     inside(world_.now() + std::min<std::chrono::nanoseconds>(x->call.timeout, 10s), [this, weak = std::weak_ptr(x)] {
       if (const auto held = weak.lock()) finish(held, fail(Code::unavailable, "connect: timed out"));
     });
-  else if (world_.chance(faults_.refused))
+  else if (world_.with_probability(faults_.refused))
     finish(x, fail(Code::unavailable, "connection refused"));
   else if (x->call.verb == Verb::watch)
     send_watch(x);
@@ -158,9 +158,10 @@ void SimEnv::finish(const std::shared_ptr<Exchange>& x, Result<void> result) {
 void SimEnv::send(const std::shared_ptr<Exchange>& x) {
   const bool write = x->call.verb != Verb::get && x->call.verb != Verb::list;
   const Error lost{write ? Code::maybe_done : Code::unavailable, "the connection broke"};
-  const bool request_lost = world_.chance(faults_.request_lost), reply_lost = world_.chance(faults_.reply_lost);
+  const bool request_lost = world_.with_probability(faults_.request_lost), reply_lost = world_.with_probability(faults_.reply_lost);
   if (request_lost) return finish(x, fail(lost));
-  if (world_.chance(faults_.throttled)) return finish(x, fail(Error{Code::throttled, "too many requests", 1s, "TooManyRequests"}));
+  if (world_.with_probability(faults_.throttled))
+    return finish(x, fail(Error{Code::throttled, "too many requests", 1s, "TooManyRequests"}));
   if (frozen_.contains(x->call.cluster)) no_reply(x, lost);
   // A call that was sent can't be cancelled: it arrives even if its sender is dead or has dropped the handle.
   const auto slow = slow_.find(x->call.cluster);
@@ -210,7 +211,7 @@ void SimEnv::open_watch(const std::shared_ptr<Exchange>& x, SimServer& server) {
   const auto deliver = [this, process = process_, weak = std::weak_ptr(x)](std::string frame) {
     const auto to = weak.lock();
     if (!to || !process->is_alive() || to->silent || to->over) return;
-    if (world_.chance(faults_.watch_cut)) {
+    if (world_.with_probability(faults_.watch_cut)) {
       to->silent = true;
       return finish(to, fail(Code::unavailable, "the watch was cut"));
     }

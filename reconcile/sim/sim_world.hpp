@@ -27,7 +27,7 @@ class SimWorld {
   MonoTime now() const { return now_; }
   WallTime wall() const;   // starts at 2026-11-23T00:00:00Z
   std::uint64_t random();  // SplitMix64 over the seed
-  bool chance(int per_mille) { return per_mille > 0 && static_cast<int>(random() % 1000) < per_mille; }
+  bool with_probability(int per_mille) { return per_mille > 0 && static_cast<int>(random() % 1000) < per_mille; }
   std::chrono::nanoseconds between(std::chrono::nanoseconds low, std::chrono::nanoseconds high);
 
   void post(MonoTime when, std::function<void()> task);  // tasks for the same time run in the order in which they were posted

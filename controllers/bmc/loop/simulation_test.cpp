@@ -48,7 +48,7 @@ class Device {
 
   Result<HttpAnswer> answer(const HttpCall& call) {
     settle();
-    if (call.method != "DELETE" && world_.chance(busy)) return HttpAnswer{503, "busy", {{"retry-after", "2"}}};
+    if (call.method != "DELETE" && world_.with_probability(busy)) return HttpAnswer{503, "busy", {{"retry-after", "2"}}};
     const std::string path = call.url.substr(call.url.find("/redfish"));
     if (path.starts_with("/redfish/v1/SessionService/Sessions")) return session(call);
     if (!is_known(call)) return HttpAnswer{401, "", {}};
@@ -61,7 +61,7 @@ class Device {
     if (refuses && on == is_on()) return HttpAnswer{409, "", {}};
     if (on != is_on() && !next_) change(on, world_.between(1s, 20s));
     if (after_request) after_request();
-    if (world_.chance(lost)) return reconcile::fail(Code::maybe_done, "the reply was lost");
+    if (world_.with_probability(lost)) return reconcile::fail(Code::maybe_done, "the reply was lost");
     return HttpAnswer{202, "", {}};
   }
 

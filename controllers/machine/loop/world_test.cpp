@@ -356,7 +356,7 @@ void TestWorld::step(std::chrono::seconds by) {
     const auto key = std::string(a->metadata.annotations.get(api::annotation::machine));
     if (const auto slash = key.find('/'); slash != std::string::npos) names.insert(key.substr(slash + 1));
   }
-  for (const auto& name : names) pass(name, world.chance(deaths_per_mille) ? static_cast<int>(world.random() % 4) : -1);
+  for (const auto& name : names) pass(name, world.with_probability(deaths_per_mille) ? static_cast<int>(world.random() % 4) : -1);
   world.run_for(by);
 }
 

@@ -29,8 +29,8 @@ const MachineSign* find_sign(const Signs& all, std::string_view type) {
 // An alert may have the same name.
 bool is_flapping(const MachineSign& s) { return s.source == SignSource::probe && s.type == api::sign::flapping; }
 // Returns whether the sign says that something is wrong now.
-bool is_trouble(const MachineSign& s) { return s.source != SignSource::user && !is_flapping(s); }
-bool has_trouble(const Signs& all) { return std::any_of(all.begin(), all.end(), is_trouble); }
+bool is_failure(const MachineSign& s) { return s.source != SignSource::user && !is_flapping(s); }
+bool has_failure(const Signs& all) { return std::any_of(all.begin(), all.end(), is_failure); }
 
 // `known` is the stored sign of the same type, or null. A change of the status doesn't begin a new sign: its Repair is known by `since`.
 void set_times(MachineSign& sign, const MachineSign* known, WallTime now) {
@@ -176,9 +176,9 @@ void keep_signs(Signs seen, WallTime now, api::MachineStatus& status, const std:
   const Signs before = std::exchange(status.signs, {});
   auto& recoveries = status.recoveries;
   const auto is_old = [&](WallTime t) { return elapsed(t, now, gaps) >= flapping_in; };
-  const bool is_ill = has_trouble(seen), flapped = std::any_of(before.begin(), before.end(), is_flapping);
+  const bool is_ill = has_failure(seen), flapped = std::any_of(before.begin(), before.end(), is_flapping);
   const bool was_repaired = flapped && recoveries.empty();  // what ends now was there before the step had ended, so it doesn't count
-  if (!is_ill && has_trouble(before) && !was_repaired) {
+  if (!is_ill && has_failure(before) && !was_repaired) {
     std::erase_if(recoveries, is_old);
     if (recoveries.size() >= flapping_after) recoveries.erase(recoveries.begin());
     recoveries.push_back(now);
@@ -219,7 +219,7 @@ void judge_signs(Pass& p) {
   if (!was_in_service(p.machine) || (lock && !is_repair(*lock))) return;
   keep_signs(SignFinder(p).find(), p.now, p.status, p.in.gaps);
   const auto& signs = p.status.signs;
-  if (p.status.recoveries.empty() || has_trouble(signs) || std::none_of(signs.begin(), signs.end(), is_flapping)) return;
+  if (p.status.recoveries.empty() || has_failure(signs) || std::none_of(signs.begin(), signs.end(), is_flapping)) return;
   if (const auto left = p.left(p.status.recoveries.back(), flapping_in); left > left.zero()) p.again(left);  // then Flapping ends
 }
 

@@ -29,13 +29,13 @@ class World {
     scene_.set = set_of(pick(1, 12), "v0");
     scene_.now = epoch;
     auto& rollout = scene_.set.spec.rollout;
-    if (chance(25)) {
+    if (with_probability(25)) {
       rollout.type = api::RolloutType::recreate;
       rollout.max_surge = api::IntOrPercent{pick(0, 2), false};
     }
-    if (chance(50)) rollout.max_unavailable = api::IntOrPercent{pick(1, 4), false};
-    if (chance(20)) rollout.pick = chance(50) ? api::Pick::random : api::Pick::by_annotation;
-    if (chance(30)) rollout.min_ready = seconds(pick(1, 20));
+    if (with_probability(50)) rollout.max_unavailable = api::IntOrPercent{pick(1, 4), false};
+    if (with_probability(20)) rollout.pick = with_probability(50) ? api::Pick::random : api::Pick::by_annotation;
+    if (with_probability(30)) rollout.min_ready = seconds(pick(1, 20));
     edit_steps();
   }
 
@@ -76,7 +76,7 @@ class World {
     random_ ^= random_ << 17;
     return random_;
   }
-  bool chance(std::uint64_t percent) { return next() % 100 < percent; }
+  bool with_probability(std::uint64_t percent) { return next() % 100 < percent; }
   std::int64_t pick(std::int64_t low, std::int64_t high) {
     return low + static_cast<std::int64_t>(next() % static_cast<std::uint64_t>(high - low + 1));
   }
@@ -86,7 +86,7 @@ class World {
     auto& rollout = scene_.set.spec.rollout;
     rollout.steps.clear();
     rollout.partition.reset();
-    if (chance(15) && rollout.type.value_or(api::RolloutType::in_place) == api::RolloutType::in_place) {
+    if (with_probability(15) && rollout.type.value_or(api::RolloutType::in_place) == api::RolloutType::in_place) {
       rollout.partition = pick(0, 4);
       return;
     }
@@ -94,13 +94,13 @@ class World {
     for (std::int64_t i = pick(0, 3); i > 0; --i) {
       at = std::min<std::int64_t>(100, at + pick(5, 60));
       auto s = step_of(std::string(1, static_cast<char>('a' + pick(0, 5))) + std::to_string(i), {at, true});
-      if (chance(30)) s.updated = {std::max<std::int64_t>(1, at / 10), false};
-      if (chance(40)) {
+      if (with_probability(30)) s.updated = {std::max<std::int64_t>(1, at / 10), false};
+      if (with_probability(40)) {
         s.pause = api::Pause{};
-        s.pause->type = chance(50) ? api::PauseType::duration : api::PauseType::promotion;
+        s.pause->type = with_probability(50) ? api::PauseType::duration : api::PauseType::promotion;
         if (s.pause->type == api::PauseType::duration) s.pause->seconds = seconds(pick(1, 60));
       }
-      if (chance(10)) s.max_failed = api::IntOrPercent{pick(0, 2), false};
+      if (with_probability(10)) s.max_failed = api::IntOrPercent{pick(0, 2), false};
       rollout.steps.push_back(s);
     }
   }
@@ -120,18 +120,18 @@ class World {
       case 7: annotate(api::annotation::reject, scene_.set.status.update_revision); break;
       case 8: {
         auto& on_failure = scene_.set.spec.rollout.on_failure;
-        on_failure.action = chance(50) ? api::FailureAction::pause : api::FailureAction::rollback;
+        on_failure.action = with_probability(50) ? api::FailureAction::pause : api::FailureAction::rollback;
         break;
       }
-      case 9: scene_.cluster.ready = chance(50) ? api::ConditionStatus::false_ : api::ConditionStatus::true_; break;
-      case 10: scene_.set.spec.paused = chance(50); break;
+      case 9: scene_.cluster.ready = with_probability(50) ? api::ConditionStatus::false_ : api::ConditionStatus::true_; break;
+      case 10: scene_.set.spec.paused = with_probability(50); break;
       case 11: cut(!cut_); break;
       default:
         if (!scene_.machines.empty()) {
           auto& m = scene_.machines[next() % scene_.machines.size()];
-          if (chance(30))
+          if (with_probability(30))
             m.metadata.deletion_timestamp = scene_.now;  // kubectl delete machine
-          else if (chance(50))
+          else if (with_probability(50))
             m.metadata.annotations.set(api::annotation::delete_machine, "");
           else
             m.spec.packages[0].version_ref.name = "by-hand";
@@ -154,26 +154,28 @@ class World {
   void promote() {
     const auto* c = reconcile::find_condition(scene_.set.status.conditions, api::condition::rolling_out);
     const bool waits = c && (c->reason == api::reason::waiting_for_promotion || c->reason == api::reason::machines_lost);
-    if (!scene_.set.metadata.annotations.has(api::annotation::promote) && scene_.set.status.rollout && (calm_ ? waits : chance(20)))
+    if (!scene_.set.metadata.annotations.has(api::annotation::promote) && scene_.set.status.rollout &&
+        (calm_ ? waits : with_probability(20)))
       annotate(api::annotation::promote, scene_.set.status.rollout->revision);
   }
   void annotate(std::string_view key, const Text& revision) {
     std::string value = revision.str();
-    if (chance(40) && key == api::annotation::promote) value += "/" + scene_.set.status.rollout->step.str();
-    if (calm_ || chance(50)) value += "@" + std::to_string(++requests_);  // a new request; otherwise it may have been carried out before
+    if (with_probability(40) && key == api::annotation::promote) value += "/" + scene_.set.status.rollout->step.str();
+    if (calm_ || with_probability(50))
+      value += "@" + std::to_string(++requests_);  // a new request; otherwise it may have been carried out before
     if (!revision.empty()) scene_.set.metadata.annotations.set(key, Text(value));
   }
 
   // ---- the runtime: it writes the status first, then the actions, and may crash after any of them ----
   void turn(bool may_crash) {
     // The editor is known some passes later, and the facts for the pre-flight may be missing for some time.
-    scene_.editor = chance(50) ? std::nullopt : std::optional(Editor{.manager = "somebody", .time = scene_.now});
-    scene_.preflight->known = chance(80);
+    scene_.editor = with_probability(50) ? std::nullopt : std::optional(Editor{.manager = "somebody", .time = scene_.now});
+    scene_.preflight->known = with_probability(80);
     look();
     const auto p = plan();
     const bool changed = p.plan.status && p.plan.status->changed;
     if (p.plan.actions.empty() && !changed) ++idle_;
-    std::size_t steps_left = may_crash && chance(30) ? static_cast<std::size_t>(pick(0, 3)) : 1000;
+    std::size_t steps_left = may_crash && with_probability(30) ? static_cast<std::size_t>(pick(0, 3)) : 1000;
     const auto live = [&] { return steps_left > 0 && steps_left-- > 0; };
     if (changed && p.plan.status->first) {
       if (!live()) return crash();
@@ -197,7 +199,7 @@ class World {
           if (!live()) return crash();
           if (!act(a)) return hosts();
         }
-    if (changed && !p.plan.status->first && live() && chance(80)) store(p);
+    if (changed && !p.plan.status->first && live() && with_probability(80)) store(p);
     hosts();
   }
 
@@ -207,12 +209,12 @@ class World {
     caught_up_ = false;
     record();
     const auto& seen = past_[next() % past_.size()];
-    if (chance(50) && !seen.empty()) behind_ = seen;  // an empty cache may cost one machine too many (catch_up.hpp)
+    if (with_probability(50) && !seen.empty()) behind_ = seen;  // an empty cache may cost one machine too many (catch_up.hpp)
     hosts();
   }
   MachineSetPlan plan() {
     record();
-    if (chance(10)) behind_.reset();  // the watch has caught up by itself
+    if (with_probability(10)) behind_.reset();  // the watch has caught up by itself
     scene_.caught_up = caught_up_;
     if (!behind_) return scene_.plan();
     std::swap(scene_.machines, *behind_);
@@ -428,14 +430,14 @@ class World {
   void hosts() {
     scene_.now += seconds(pick(0, 15));
     if (cut_) return lose_sight();
-    std::erase_if(scene_.machines, [&](const api::Machine& m) { return m.metadata.deleting() && chance(50); });
+    std::erase_if(scene_.machines, [&](const api::Machine& m) { return m.metadata.deleting() && with_probability(50); });
     for (auto& m : scene_.machines) host(m);
   }
   // The machines' status shows that they couldn't be seen for some time.
   void lose_sight() {
     for (auto& m : scene_.machines) {
       const auto* ready = reconcile::find_condition(m.status.conditions, api::condition::ready);
-      if (!ready || !m.status.node_ref || ready->reason == api::reason::connection_lost || !chance(20)) continue;
+      if (!ready || !m.status.node_ref || ready->reason == api::reason::connection_lost || !with_probability(20)) continue;
       truth_.insert_or_assign(m.metadata.uid.str(), *ready);
       set_ready(m, api::ConditionStatus::unknown, api::reason::connection_lost, scene_.now);
     }
@@ -444,28 +446,28 @@ class World {
     auto& st = m.status;
     const auto uid = m.metadata.uid.str();
     if (const auto it = truth_.find(uid); it != truth_.end()) {  // the machine loop updates the machines one after the other
-      if (!chance(40)) return;
+      if (!with_probability(40)) return;
       reconcile::set_condition(st.conditions, it->second, scene_.now);
       truth_.erase(it);
       return;
     }
     if (!st.host_ref) {
-      if (chance(70)) st.host_ref = api::UidRef{"host", {}};
+      if (with_probability(70)) st.host_ref = api::UidRef{"host", {}};
       return;
     }
     if (dead_.contains(uid)) {
-      if (calm_ || chance(10)) {
+      if (calm_ || with_probability(10)) {
         dead_.erase(uid);
         set_ready(m, api::ConditionStatus::false_, "NotReady", scene_.now);
       }
       return;
     }
-    if (!calm_ && chance(1)) {
+    if (!calm_ && with_probability(1)) {
       dead_.insert(uid);
       if (st.operation) end(m, api::OperationResult::lost);
       return set_ready(m, api::ConditionStatus::unknown, api::reason::agent_silent, scene_.now);
     }
-    if (!chance(60)) return;
+    if (!with_probability(60)) return;
     const Text desired = m.metadata.labels.get(api::label::revision);
     const bool retry = m.metadata.annotations.get(api::annotation::retry) == desired.view();
     const bool failed =
@@ -475,7 +477,7 @@ class World {
     if (st.revision == desired) {
       if (!reconcile::is_true(st.conditions, api::condition::ready))
         set_ready(m, api::ConditionStatus::true_, api::reason::ready, scene_.now);
-      else if (!calm_ && chance(1))
+      else if (!calm_ && with_probability(1))
         set_ready(m, api::ConditionStatus::false_, "NotReady", scene_.now);
       return;
     }

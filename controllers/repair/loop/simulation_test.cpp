@@ -35,8 +35,8 @@ class Simulation {
 
   void run(std::chrono::seconds time) {
     for (std::chrono::seconds t{}; t < time; t += 1s) {
-      if (chance(30)) break_one();
-      if (chance(8)) kill_one();
+      if (with_probability(30)) break_one();
+      if (with_probability(8)) kill_one();
       play();
       w_.world.run_for(1s);
     }
@@ -65,7 +65,7 @@ class Simulation {
       if (is_ill(i)) out += RepairWorld::name_of(i) + " is ill, with fate " + std::to_string(static_cast<int>(fate)) + "\n";
     return out;
   }
-  bool chance(int per_mille) { return w_.world.chance(per_mille); }
+  bool with_probability(int per_mille) { return w_.world.with_probability(per_mille); }
 
   // A killed process never runs again; it is kept, because its calls may still arrive.
   void lead(const std::string& name) {
@@ -110,7 +110,7 @@ class Simulation {
   // its Machine begins it all the same.
   void begin_orders() {
     for (const auto& [name, order] : w_.due_orders()) {
-      const int refusal = chance(200) ? static_cast<int>(w_.world.random() % 300) : 0;
+      const int refusal = with_probability(200) ? static_cast<int>(w_.world.random() % 300) : 0;
       const auto [left, is_new] = refusals_.try_emplace(name + "/" + order["id"].get<std::string>(), refusal);
       if (is_new && refusal > 0) w_.refuse_order(name);
       if (left->second-- > 0) continue;
@@ -136,8 +136,8 @@ class Simulation {
     for (auto& [i, fate] : fates_) {
       const auto name = RepairWorld::name_of(i);
       if (w_.get<api::Machine>(name).contains("/status/operation"_json_pointer)) {
-        if (chance(100)) end(name, fate);
-      } else if (fate == Fate::passes && chance(15) && is_ill(i)) {
+        if (with_probability(100)) end(name, fate);
+      } else if (fate == Fate::passes && with_probability(15) && is_ill(i)) {
         w_.set_ill(i, false);
       }
     }
@@ -145,7 +145,7 @@ class Simulation {
   void end(const std::string& name, Fate fate) {
     const auto step = step_of(name);
     const bool heals = (fate == Fate::restart && !step.empty()) || (fate == Fate::reboot && step == "Reboot");
-    w_.end_order(name, heals, heals || !chance(200) ? "Succeeded" : "Failed");
+    w_.end_order(name, heals, heals || !with_probability(200) ? "Succeeded" : "Failed");
   }
   // The step that the Machine carries out. Its Repair may have taken the order back.
   std::string step_of(const std::string& name) const { return w_.get<api::Machine>(name)["status"]["operation"].value("step", ""); }

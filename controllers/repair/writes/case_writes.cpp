@@ -166,9 +166,9 @@ reconcile::MetricNote detection_time(const RepairSnapshot& s, const Match& match
           .duration = applied_for(s, *match.rule, match.signs)};
 }
 
-CaseWrites update_case(const RepairSnapshot& s, const Case& c, const Course& course, bool orders) {
+CaseWrites update_case(const RepairSnapshot& s, const Case& c, const RepairProgress& progress, bool orders) {
   const auto& repair = c.repair;
-  const auto& status = course.status;
+  const auto& status = progress.status;
   CaseWrites out;
   out.orders = orders;
   if (c.host) {
@@ -183,7 +183,7 @@ CaseWrites update_case(const RepairSnapshot& s, const Case& c, const Course& cou
     out.actions.push_back(std::move(action));
   }
   if (out.actions.empty()) return out;
-  add_events(c, course.notes, out.events);
+  add_events(c, progress.notes, out.events);
   add_metrics(s, repair, status, out.metrics);
   return out;
 }

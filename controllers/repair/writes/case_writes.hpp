@@ -24,7 +24,7 @@ reconcile::MetricNote detection_time(const RepairSnapshot& s, const Match& match
 
 // Brings the Repair to its new status. The Host is written first: it must be quarantined before its Machine is deleted, and an annotation
 // that is left behind would stay. Without a change there are no writes.
-CaseWrites update_case(const RepairSnapshot& s, const Case& c, const Course& course, bool orders);
+CaseWrites update_case(const RepairSnapshot& s, const Case& c, const RepairProgress& progress, bool orders);
 
 // Takes the annotation by which a user has asked for a repair off the Machines whose Repair has ended. If it stayed, only that Repair would
 // show that the request was answered, and the Machine would be repaired again as soon as somebody deletes it. A text that was carried out

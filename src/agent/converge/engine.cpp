@@ -137,8 +137,8 @@ Round Engine::round(const std::optional<Order>& order, Now now) {
   out.free_bytes = seen->free_bytes;
   const auto target = state_.journal.order ? target_of(*state_.journal.order, state_.journal.machine_uid, settings_.arch) : HostTarget{};
   out.plan = plan({.now = now, .journal = state_.journal, .target = target, .seen = *seen, .memory = state_.memory});
-  const auto& trouble = health_.look(package_units(*seen, target), now);
-  out.plan.conditions.insert(out.plan.conditions.end(), trouble.begin(), trouble.end());
+  const auto& host_conditions = health_.look(package_units(*seen, target), now);
+  out.plan.conditions.insert(out.plan.conditions.end(), host_conditions.begin(), host_conditions.end());
   if (!out.not_understood.empty()) {
     reconcile::Condition c;
     c.type = "HostWorkable";

@@ -1,12 +1,12 @@
-// HealthMonitor looks for trouble of the host that no package reports: units that have failed, file systems that are full or have become
-// read-only, processes that the kernel has killed, and a wrong clock. Each is a condition that exists only while there is trouble, so that
+// HealthMonitor looks for problems of the host that no package reports: units that have failed, file systems that are full or have become
+// read-only, processes that the kernel has killed, and a wrong clock. Each is a condition that exists only while the problem does, so that
 // a healthy host reports nothing and its status doesn't change. For the same reason no message has a number that changes all the time.
 //
 //   UnitFailed          a service or a mount that belongs to no package and to no pod has failed; the message names at most 5
 //   DiskAlmostFull      a local file system is 90% full; it ends below 85%
 //   FilesystemReadOnly  a local file system was mounted for writing and is read-only now
 //   OutOfMemory         the host ran out of memory within the last 10 minutes, and the kernel killed a process. A container that reaches
-//                       its own limit is no trouble of the host. Needs cgroup v2
+//                       its own limit is no problem of the host. Needs cgroup v2
 //   ClockOff            the clock differs from the API server's by more than 30 seconds; it ends below 10
 //
 // To be used by one thread at a time. A look costs about 1 ms, and is taken once a minute. What an earlier agent has seen since the host's
@@ -37,7 +37,7 @@ class HealthMonitor {
       : host_(host), clock_offset_(std::move(clock_offset)) {}
 
   // Returns the conditions of the moment, sorted by type. Within health_period it returns the last ones again. `own_units` are the units of
-  // the installed packages, which are reported there. Something that can't be read is left out, and not reported as trouble.
+  // the installed packages, which are reported there. Something that can't be read is left out, and not reported as a problem.
   const std::vector<v1alpha1::Condition>& look(const std::vector<std::string>& own_units, reconcile::Now now);
 
  private:

@@ -444,7 +444,7 @@ TEST_CASE("an agent and an operator that are killed at any moment, on a network 
             if (kills < 12 && r.world.now() >= next) {
               ++kills;
               next = r.world.now() + std::chrono::milliseconds(r.world.random() % 4000);
-              if (r.world.chance(300)) {
+              if (r.world.with_probability(300)) {
                 r.op->env.kill();
                 r.op.reset();
                 r.start_operator(faults);

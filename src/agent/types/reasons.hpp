@@ -21,7 +21,7 @@ inline constexpr std::string_view waiting_for_package = "WaitingForPackage";
 inline constexpr std::string_view removing = "Removing";
 inline constexpr std::string_view drifted = "Drifted";
 inline constexpr std::string_view drift_contested = "DriftContested";
-// Trouble of the host itself (health.hpp).
+// Problems of the host itself (health.hpp).
 inline constexpr std::string_view clock_off = "ClockOff";
 inline constexpr std::string_view disk_almost_full = "DiskAlmostFull";
 inline constexpr std::string_view filesystem_read_only = "FilesystemReadOnly";

@@ -18,7 +18,7 @@ const v1alpha1::Repair* open_repair_in(const std::vector<reconcile::Ref<v1alpha1
 // A table with NAME, SUBJECT, FAULT, PHASE, STEP, SINCE and WAITS FOR.
 std::string repair_table(const std::vector<reconcile::Ref<v1alpha1::Repair>>& repairs, reconcile::WallTime now);
 
-// The signs of a Machine and the course of its Repair, as `describe machine` shows them. "" if it has neither. `repair` may be null.
+// The signs of a Machine and the progress of its Repair, as `describe machine` shows them. "" if it has neither. `repair` may be null.
 std::string case_text(const v1alpha1::Machine& machine, const v1alpha1::Repair* repair, reconcile::WallTime now);
 
 // "3 repairs need a person, 2 run, 11 are held (9 ScopeSuspected, 2 WindowFull)", or "" if there is none.
