@@ -55,11 +55,15 @@ const Pod* pod_of(const HostedFacts& facts, const Job& job) {
   return newest;
 }
 
-std::string waiting_of(const Pod& pod) {
+const reconcile::Waiting* stuck_container(const Pod& pod) {
   for (const auto* list : {&pod.status.init_container_statuses, &pod.status.container_statuses})
     for (const auto& c : *list)
-      if (const auto& w = c.state.waiting; w && w->reason != "PodInitializing" && w->reason != "ContainerCreating")
-        return w->reason.str() + (w->message.empty() ? "" : ": " + w->message.str());
+      if (const auto& w = c.state.waiting; w && w->reason != "PodInitializing" && w->reason != "ContainerCreating") return &*w;
+  return nullptr;
+}
+
+std::string waiting_of(const Pod& pod) {
+  if (const auto* w = stuck_container(pod)) return w->reason.str() + (w->message.empty() ? "" : ": " + w->message.str());
   for (const auto& c : pod.status.conditions)
     if (c.type == "PodScheduled" && c.status == ConditionStatus::false_) return c.message.str();
   return {};

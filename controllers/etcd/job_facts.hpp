@@ -21,6 +21,8 @@ const reconcile::Pod* pod_of(const HostedFacts& facts, const reconcile::Job& job
 std::string last_line(std::string_view text);  // at most 512 characters
 // Returns why a Job failed, for users: the last output of its container, or Kubernetes' message if there is none.
 std::string failure_of(const HostedFacts& facts, const reconcile::Job& job);
+// Returns the state of the first container that waits for another reason than its normal start, or null.
+const reconcile::Waiting* stuck_container(const reconcile::Pod& pod);
 // Returns why a pod doesn't start (a missing volume, image or node), or "" if no reason is known.
 std::string waiting_of(const reconcile::Pod& pod);
 

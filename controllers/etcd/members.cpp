@@ -278,8 +278,9 @@ std::string place_in(const nlohmann::json& pods) {
 // Returns whether only another pod can help this one, which has a node: its image can't be pulled, its container can't be created, or it
 // has too little memory. If it crashes for another reason, its disk or its data is probably at fault.
 bool needs_other_pod(const Pod& pod) {
-  const auto why = waiting_of(pod);
-  if (!why.empty() && !why.starts_with("CrashLoopBackOff")) return true;
+  const auto* stuck = stuck_container(pod);
+  const bool crashes = stuck && stuck->reason == "CrashLoopBackOff";
+  if (!crashes && !waiting_of(pod).empty()) return true;
   const auto* c = container(pod);
   return c && !c->state.running && c->last_state.terminated && c->last_state.terminated->reason == "OOMKilled";
 }

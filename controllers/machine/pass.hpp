@@ -115,6 +115,9 @@ struct Pass : MachineDraft {
   std::string_view forced() const;
   bool silent() const { return !in.agent_silence || *in.agent_silence > in.agent_lasts; }
   bool seen() const { return in.cluster && in.sight.seen; }
+  // Every machine has these gates, in the order in which judge_gates() adds them. They must not be read before it has run.
+  const Gate& packages_ready() const { return gates[1]; }
+  const Gate& node_ready() const { return gates[2]; }
   const Gate& worst() const { return gates[worst_gate]; }
   std::string key() const { return machine.metadata.key().str(); }
 };

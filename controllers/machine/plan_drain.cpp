@@ -52,7 +52,7 @@ bool came_back(const DrainPod& pod, const Drain& d) {
   return pod.controller() && pod.metadata.creation_timestamp && *pod.metadata.creation_timestamp > d.start && tolerates_isolation(pod);
 }
 
-bool is_unreachable(const Pass& p) { return p.gates[2].status == ConditionStatus::unknown; }
+bool is_unreachable(const Pass& p) { return p.node_ready().status == ConditionStatus::unknown; }
 
 using Pods = std::vector<Ref<DrainPod>>;
 struct Left {

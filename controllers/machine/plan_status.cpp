@@ -151,7 +151,7 @@ ConditionVerdict readiness(const Pass& p) {
                                 : reason::package_not_found,
             p.status.blocked_by ? p.status.blocked_by->message.str()
             : p.gates.empty()   ? std::string()
-                                : p.gates[1].message.str()};
+                                : p.packages_ready().message.str()};
   const auto& op = p.status.operation;
   if (op && op->type != api::OperationType::create) return {no, reason::progressing, title_of(*op)};
   if (p.gates_status == ConditionStatus::true_) {
@@ -179,7 +179,7 @@ void summarize(Pass& p) {
                                  : failed && last && !last->reason.empty() && !p.status.blocked_by ? last->reason.view()
                                                                                                    : ready.why;
     p.condition(api::condition::stalled, ConditionStatus::true_, why,
-                package ? p.gates[1].message.view() : std::string_view(ready.message));
+                package ? p.packages_ready().message.view() : std::string_view(ready.message));
   } else {
     p.condition(api::condition::stalled, ConditionStatus::false_, reason::not_stalled);
   }

@@ -78,7 +78,7 @@ void begin_update(Pass& p) {
 
 void fail_if_late(Pass& p, const api::Operation& op) {
   if (p.node_is == NodeIs::ours && (node_waits(p), node_refusal(p))) return fail_for_node(p, op);  // it can't be closed for the drain
-  const bool lost = p.silent() || p.gates[2].status == ConditionStatus::unknown;
+  const bool lost = p.silent() || p.node_ready().status == ConditionStatus::unknown;
   end_operation(p, op, lost ? api::OperationResult::lost : api::OperationResult::failed,
                 lost ? reason::host_lost : reason::machine_timed_out,
                 p.worst().type.str() + " is not True at the deadline: " + p.worst().message.str());
@@ -89,7 +89,7 @@ void fail_if_late(Pass& p, const api::Operation& op) {
 bool wait_for_gates(Pass& p, const api::Operation& op) {
   p.status.phase = api::MachinePhase::updating;
   if (!p.packages.failed.empty()) {
-    end_operation(p, op, api::OperationResult::failed, reason::package_failed, p.gates[1].message);
+    end_operation(p, op, api::OperationResult::failed, reason::package_failed, p.packages_ready().message);
     p.status.phase = api::MachinePhase::failed;
     return true;
   }

@@ -71,7 +71,7 @@ bool wait_by_node(Pass& p, std::chrono::nanoseconds left) {
 bool volumes_detached(Pass& p) {
   // There is no use in waiting if the node can't be reached, or if pods were left there, because then the volumes aren't detached.
   const auto* drained = find_condition(p.status.conditions, api::condition::drained);
-  const bool unreachable = p.silent() || p.gates[2].status == ConditionStatus::unknown;
+  const bool unreachable = p.silent() || p.node_ready().status == ConditionStatus::unknown;
   if (!p.in_service || p.node_is != NodeIs::ours || is_drain_skipped(p) || unreachable || !drained ||
       drained->status != ConditionStatus::true_)
     return true;

@@ -37,9 +37,7 @@ void read_frame(Reading& r, std::string_view frame) {
     r.body.assign(frame);
     return;
   }
-  // The list's own metadata is the last frame: {"metadata":{...}}, without a name.
-  const bool last = frame.starts_with("{\"metadata\":{") && frame.find("\"name\"") == std::string_view::npos;
-  if (last) {
+  if (is_list_end(frame)) {
     r.body.append("],").append(frame.substr(1));
     return;
   }

@@ -73,8 +73,7 @@ struct Listing : std::enable_shared_from_this<Listing> {
 
   void take(std::string_view frame) {
     if (broken) return;
-    // The last frame is the list's own metadata. Unlike an object, it has no name.
-    if (frame.starts_with("{\"metadata\":{") && frame.find("\"name\"") == std::string_view::npos) {
+    if (is_list_end(frame)) {
       if (const auto end = decode<ListEnd>(frame, pool)) next = end->metadata.continue_.str();
       return;
     }
@@ -122,6 +121,10 @@ struct Listing : std::enable_shared_from_this<Listing> {
 };
 
 }  // namespace
+
+bool is_list_end(std::string_view frame) {
+  return frame.starts_with("{\"metadata\":{") && frame.find("\"name\"") == std::string_view::npos;
+}
 
 Handle list_items(Reader& env, Pool& pool, const Query& query, std::function<void(Result<Items>)> done) {
   const auto listing = std::make_shared<Listing>(env, pool, query, std::move(done));

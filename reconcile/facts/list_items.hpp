@@ -7,6 +7,7 @@
 #pragma once
 #include <cstddef>
 #include <functional>
+#include <string_view>
 #include <vector>
 
 #include "reconcile/base/env.hpp"
@@ -18,6 +19,9 @@ constexpr std::size_t max_items = 4'096, max_item_bytes = 16u << 20;  // of one 
 constexpr int max_pages = 32;
 
 using Items = std::vector<Ref<void>>;
+
+// Returns whether this is the last frame of a list: the list's own metadata, {"metadata":{...}}. Unlike an object, it has no name.
+bool is_list_end(std::string_view frame);
 
 // `done` is called once, never from inside this call. It gets all items in the API server's order, or the reason why they aren't complete.
 // If one item can't be decoded, the whole list fails: a missing item must not look like a deleted one. Dropping the handle cancels the

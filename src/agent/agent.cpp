@@ -225,19 +225,20 @@ void HostAgent::report_cluster_info(const api::ClusterInfoReport& info) {
 
 void HostAgent::send_report() {
   if (!assigned_ || !has_status_ || report_call_ || report_timer_) return;
-  // Encoded once: the text is compared, sent, and kept as what the API server then has.
+  // The text is compared, and kept as what the API server then has.
   auto status = reconcile::encode(status_);
   if (status == reported_) return engine_.confirm();
-  reconcile::ObjectMeta metadata;
-  metadata.name = options_.host_uid;
-  metadata.uid = assignment_uid_;
+  api::HostAssignment report;
+  report.metadata.name = options_.host_uid;
+  report.metadata.uid = assignment_uid_;
+  report.status = status_;
   Call call{.verb = Verb::apply,
             .resource = &reconcile::resource_of<api::HostAssignment>,
             .name = options_.host_uid.str(),
             .subresource = "status",
             .query = reconcile::apply_query(field_manager),
-            .body = R"({"apiVersion":"endstate.dev/v1alpha1","kind":"HostAssignment","metadata":)" + reconcile::encode(metadata) +
-                    R"(,"status":)" + status + "}"};
+            .body = reconcile::encode_object("endstate.dev/v1alpha1", "HostAssignment", reconcile::type_of<api::HostAssignment>, &report,
+                                             "spec")};
   sending_ = std::move(status);
   report_call_ = env_.call(
       std::move(call), [](std::string_view) {},

@@ -65,7 +65,7 @@ bool is_for_machine(RepairStep step) {
 bool awaits_agent(const Pass& p, const api::RepairOrder& order) {
   if (order.step == RepairStep::reinstall) return false;
   if (order.step == RepairStep::evict && order.after != api::AfterEviction::out_of_service) return false;
-  return !p.silent() && *p.in.agent_silence > p.in.agent_lasts / 3 && p.gates[2].status == ConditionStatus::unknown;
+  return !p.silent() && *p.in.agent_silence > p.in.agent_lasts / 3 && p.node_ready().status == ConditionStatus::unknown;
 }
 
 api::Operation lock_for(const Pass& p, const api::RepairOrder& order, bool by_bmc) {
@@ -158,7 +158,7 @@ std::optional<OrderEnd> reported_by_bmc(const Pass& p, const api::Operation& op,
 
 // Returns whether the Node is Ready again after a reboot. Until the kubelet of this boot has reported, the Node shows how it was before.
 bool is_node_back(const Pass& p) {
-  if (p.gates[2].status != ConditionStatus::true_) return false;
+  if (p.node_ready().status != ConditionStatus::true_) return false;
   const auto& agent = p.assignment->status.agent;
   const auto& seen = p.in.node->status.node_info.boot_id;
   return !agent || agent->boot_id.empty() || seen.empty() || seen == agent->boot_id;
@@ -245,7 +245,7 @@ bool begin_repair(Pass& p) {
     return false;
   }
   if (!p.refused_wait && !has_newest_evidence(p)) return false;
-  const Contact contact{.agent_silent = p.silent(), .node_ready = p.gates[2].status};
+  const Contact contact{.agent_silent = p.silent(), .node_ready = p.node_ready().status};
   const bool by_bmc = needs_bmc(*order, contact), evicts = order->step == RepairStep::evict;
   if (const auto no = refusal_of(*order, contact, *p.in.host)) {
     refuse_order(p, *order, no->reason, no->message);
