@@ -553,9 +553,9 @@ TEST_CASE("a change of etcd waits until all members are ready, unless it may be 
 }
 
 TEST_CASE("repeated data loss and a crashing operator never cost the quorum, nor let a member vote without its data", "[hosted][etcd]") {
-  for (unsigned seed = 1; seed <= reconcile::seeds(40); ++seed) {
+  reconcile::for_seeds(40, [&](std::uint64_t seed) {
     Etcd e(seed % 2 == 0 ? 3 : 5);
-    Random random(seed * 2654435761u);
+    Random random(static_cast<unsigned>(seed) * 2654435761u);
     INFO("seed " << seed);
     for (int i = 0; i < 150; ++i) {
       // More than half of the members always keep their data, because otherwise nothing is done (EtcdDataLost).
@@ -577,7 +577,7 @@ TEST_CASE("repeated data loss and a crashing operator never cost the quorum, nor
     e.settle(300);
     UNSCOPED_INFO(e.story());
     CHECK(e.whole());
-  }
+  });
 }
 
 TEST_CASE("sizes are queried on schedule; half-empty members are defragmented once, the leader last", "[hosted][etcd]") {

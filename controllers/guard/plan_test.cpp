@@ -53,7 +53,7 @@ TEST_CASE("a grant by which nothing has begun for a while counts from when it is
 
 TEST_CASE("a window limits what begins in it, however long the guard takes, and even if the operator is killed in between", "[guard]") {
   constexpr std::int64_t most = 5;
-  for (std::uint64_t seed = 1; seed <= reconcile::seeds(200); ++seed) {
+  reconcile::for_seeds(200, [&](std::uint64_t seed) {
     INFO("seed " << seed);
     std::mt19937_64 random(seed);
     const auto up_to = [&](std::uint64_t n) { return std::chrono::milliseconds(random() % n); };
@@ -84,7 +84,7 @@ TEST_CASE("a window limits what begins in it, however long the guard takes, and 
         const auto in_it = std::count_if(begun.begin(), begun.end(), [&](auto t) { return t <= begun[i] && t > begun[i] - length; });
         REQUIRE(in_it <= max);
       }
-  }
+  });
 }
 
 TEST_CASE("such a grant is refused where there is no room for it any more", "[guard]") {

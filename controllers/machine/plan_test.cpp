@@ -470,7 +470,7 @@ TEST_CASE("an update that has succeeded while the operator was away isn't late",
   CHECK_FALSE(has_timed_out(status));
 }
 
-TEST_CASE("a pass is cheap", "[machine][.bench]") {
+TEST_CASE("a pass over a machine in service plans no action, and its time is printed", "[machine][.bench]") {
   const auto in = in_service();
   const auto from = std::chrono::steady_clock::now();
   for (int i = 0; i < 10'000; ++i) REQUIRE(plan(in).actions.empty());

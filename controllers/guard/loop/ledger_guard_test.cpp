@@ -828,7 +828,7 @@ TEST_CASE("creations one after the other, 40 a second, cost about a write a seco
 }
 
 TEST_CASE("two rivals over a bad network never spend one window twice", "[ledger]") {
-  for (std::uint64_t seed = 1; seed <= reconcile::seeds(60); ++seed) {
+  reconcile::for_seeds(60, [&](std::uint64_t seed) {
     World w(seed);
     w.cluster();
     w.machines(30);
@@ -849,9 +849,9 @@ TEST_CASE("two rivals over a bad network never spend one window twice", "[ledger
     INFO("seed " << seed);
     REQUIRE(w.world.run_until([&] { return open == 0; }, 10min));
     CHECK(granted <= 10);
-    if (!w.server.get(reconcile::resource_of<api::GuardLedger>, "prod", "hz")) continue;
+    if (!w.server.get(reconcile::resource_of<api::GuardLedger>, "prod", "hz")) return;
     // What was granted is in the ledger; what was stored but whose answer was lost is there too, and counts.
     CHECK(static_cast<int>(w.ledger().status.grants.size()) >= granted);
     CHECK(w.ledger().status.grants.size() <= 10);
-  }
+  });
 }

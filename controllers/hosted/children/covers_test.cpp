@@ -4,7 +4,7 @@
 
 using endstate::cluster::covers;
 
-TEST_CASE("what is wanted is there already, or not", "[covers]") {
+TEST_CASE("an object covers the desired one if it has all desired values, even if the API server has added others", "[covers]") {
   struct Row {
     const char *found, *wanted;
     bool good;
