@@ -18,7 +18,9 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -27,6 +29,7 @@
 #include "reconcile/cache/caches.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/kube/kind.hpp"
+#include "reconcile/run/lease.hpp"
 #include "reconcile/run/manager.hpp"
 #include "reconcile/sim/seeds.hpp"
 #include "reconcile/sim/sim_api.hpp"
@@ -136,21 +139,32 @@ struct LoopWorld {
 using Loops = std::vector<const reconcile::Loop*>;
 
 // A process of the operator that runs only these loops. It begins with manager.start(), and its guard grants everything unless the test
-// closes it.
+// closes it. It always leads, unless it is given a Lease to compete for.
 struct OperatorProcess {
+  reconcile::Log log;
   reconcile::SimEnv env;
   reconcile::Caches caches;
   reconcile::toy::ToyGuard guard;
   reconcile::Metrics metrics{"test"};
+  std::unique_ptr<reconcile::Leadership> lease;  // null: it always leads
   reconcile::Manager manager;
 
   OperatorProcess(reconcile::SimWorld& world, reconcile::SimApi& server, Loops loops,
-                  reconcile::ManagerOptions options = {.program = "endstate"}, reconcile::SimFaults faults = {})
-      : env(world, "op", faults),
-        caches(env, reconcile::seed_log("op")),
+                  reconcile::ManagerOptions options = {.program = "endstate"}, reconcile::SimFaults faults = {},
+                  const std::optional<reconcile::LeaseOptions>& election = {})
+      : log(reconcile::seed_log(election ? election->identity : "op")),
+        env(world, "op", faults),
+        caches(env, log),
         guard(env),
-        manager(env, caches, guard, std::move(loops), std::move(options), metrics, reconcile::seed_log("op")) {
+        lease(election ? std::make_unique<reconcile::Leadership>(env, *election, log) : nullptr),
+        manager(env, caches, guard, std::move(loops), with_lease(std::move(options), lease.get()), metrics, log) {
     env.serve("", server);
+  }
+
+ private:
+  static reconcile::ManagerOptions with_lease(reconcile::ManagerOptions options, reconcile::Leadership* leadership) {
+    options.lease = leadership;
+    return options;
   }
 };
 

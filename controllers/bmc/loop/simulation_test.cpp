@@ -11,17 +11,14 @@
 #include "controllers/bmc/loop/loop.hpp"
 #include "controllers/bmc/redfish.hpp"
 #include "controllers/guard/loop/disruptive.hpp"
+#include "controllers/testing/loop_world.hpp"
 #include "reconcile/kube/secret.hpp"
-#include "reconcile/run/manager.hpp"
-#include "reconcile/sim/seeds.hpp"
-#include "reconcile/sim/sim_api.hpp"
-#include "reconcile/sim/toy.hpp"
 
 using namespace endstate;
 using namespace std::chrono_literals;
 using nlohmann::json;
-using reconcile::Code, reconcile::HttpAnswer, reconcile::HttpCall, reconcile::MonoTime, reconcile::resource_of, reconcile::Result,
-    reconcile::SimApi, reconcile::SimEnv, reconcile::SimWorld, reconcile::Verb;
+using reconcile::Code, reconcile::HttpAnswer, reconcile::HttpCall, reconcile::MonoTime, reconcile::Result, reconcile::SimApi,
+    reconcile::SimWorld;
 namespace api = v1alpha1;
 
 namespace {
@@ -115,34 +112,23 @@ class Device {
 };
 
 struct Operator {
-  SimEnv env;
-  reconcile::Caches caches;
-  reconcile::toy::ToyGuard guard;
-  reconcile::Metrics metrics{"endstate"};
-  bmc::BmcLoop loop;
-  reconcile::Manager manager;
+  bmc::BmcLoop loop;  // what it remembers is gone with its process
+  endstate::testing::OperatorProcess process;
   Operator(SimWorld& world, SimApi& server, Device& device, bool powers, reconcile::SimFaults faults)
-      : env(world, "operator", faults),
-        caches(env, reconcile::seed_log("operator")),
-        guard(env),
-        loop(powers ? std::vector<std::string>{"10.1.0.0/16"} : std::vector<std::string>()),
-        manager(env, caches, guard, {&loop}, {.program = "endstate", .disruptive = guard::disruptive}, metrics,
-                reconcile::seed_log("operator")) {
-    env.serve("", server);
-    env.on_http = [&device](const HttpCall& call) { return device.answer(call); };
-    manager.start();
+      : loop(powers ? std::vector<std::string>{"10.1.0.0/16"} : std::vector<std::string>()),
+        process(world, server, {&loop}, {.program = "endstate", .disruptive = guard::disruptive}, faults) {
+    process.env.on_http = [&device](const HttpCall& call) { return device.answer(call); };
+    process.manager.start();
   }
 };
 
-struct Rig {
-  SimWorld world;
-  SimApi server{world};
+struct Rig : endstate::testing::LoopWorld {
   Device device{world};
   std::unique_ptr<Operator> op;
   bool dies = false;  // the operator was killed, and the next one must start
   reconcile::SimFaults faults;
 
-  explicit Rig(std::uint64_t seed = 1) : world(seed) {
+  explicit Rig(std::uint64_t seed = 1) : LoopWorld(seed) {
     const json login{{"username", "cm9vdA=="}, {"password", "cA=="}};  // root, p
     create<reconcile::SecretData>({{"metadata", {{"name", "bmc"}}}, {"data", login}});
     create<api::Cluster>({{"metadata", {{"name", "blue"}}}, {"spec", {{"controlPlane", {{"type", "External"}}}}}});
@@ -156,24 +142,7 @@ struct Rig {
                          {"consumerRef", {{"kind", "Machine"}, {"namespace", "default"}, {"name", "m1"}, {"uid", uid}}}}}});
     patch_machine({{"hostRef", {{"name", "h1"}}}, {"nodeRef", {{"name", "h1"}}}});
   }
-  template <class T>
-  void create(json body) {
-    body["apiVersion"] = reconcile::api_version(resource_of<T>);
-    body["kind"] = resource_of<T>.kind;
-    REQUIRE(server.request({.verb = Verb::create, .resource = &resource_of<T>, .name_space = "default", .body = body.dump()}));
-  }
-  template <class T>
-  json object(const std::string& name) const {
-    return json::parse(server.get(resource_of<T>, "default", name).value_or("{}"));
-  }
-  void patch_machine(const json& status) {
-    REQUIRE(server.request({.verb = Verb::merge_patch,
-                            .resource = &resource_of<api::Machine>,
-                            .name_space = "default",
-                            .name = "m1",
-                            .subresource = "status",
-                            .body = json{{"status", status}}.dump()}));
-  }
+  void patch_machine(const json& status) { patch<api::Machine>("m1", {{"status", status}}, "status"); }
   void agent(bool silent) {
     json alive{{"type", "AgentAlive"}, {"lastTransitionTime", reconcile::format_rfc3339(world.wall())}};
     alive["status"] = silent ? "Unknown" : "True";
@@ -192,11 +161,11 @@ struct Rig {
     const int deadly = static_cast<int>(seed % 4);  // the operator dies after this request; 0: it lives
     device.after_request = [this, deadly, requests = 0]() mutable {
       if (++requests != deadly) return;
-      op->env.kill();
+      op->process.env.kill();
       dies = true;
     };
     start();
-    op->env.http_takes = std::chrono::seconds(seed % 4);
+    op->process.env.http_takes = std::chrono::seconds(seed % 4);
   }
   // Locks the Machine for a step that a BMC must carry out.
   void lock(const std::string& id, const std::string& step) {
@@ -326,11 +295,7 @@ TEST_CASE("bmc loop: a password that ends while the host is off", "[bmc]") {
   CHECK(r.bmc()["reason"] == "BmcRefused");
   CHECK_FALSE(r.bmc().contains("result"));
   SECTION("its Secret gets the new one in time") {
-    REQUIRE(r.server.request({.verb = Verb::merge_patch,
-                              .resource = &resource_of<reconcile::SecretData>,
-                              .name_space = "default",
-                              .name = "bmc",
-                              .body = json{{"data", {{"password", "bg=="}}}}.dump()}));
+    r.patch<reconcile::SecretData>("bmc", {{"data", {{"password", "bg=="}}}});
     CHECK(r.result_of("op-1") == "Done");
     CHECK(r.device.is_on());
   }

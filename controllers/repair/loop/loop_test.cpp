@@ -46,8 +46,8 @@ TEST_CASE("a Machine is repaired from its first sign to the end", "[repair]") {
   CHECK(w.count("Running") == 1);
   w.end_order("m-103", true);
   CHECK(w.until([&] { return w.count("Recovered") == 1; }, 30s));
-  CHECK(op.metrics.text().find("endstate_repairs_ended_total{phase=\"Recovered\"} 1") != std::string::npos);
-  const auto policy = w.get<api::RepairPolicy>("p");
+  CHECK(op.metrics.text().find("test_repairs_ended_total{phase=\"Recovered\"} 1") != std::string::npos);
+  const auto policy = w.object<api::RepairPolicy>("p");
   CHECK(policy["status"]["machines"] == 10);
   CHECK(policy["status"]["unhealthy"] == 0);
 }
@@ -85,7 +85,7 @@ TEST_CASE("a rack breaks: the Cluster says so until it is well again", "[repair]
     w.patch<api::Machine>(RepairWorld::name_of(i), {{"status", {{"failureDomain", "a/broken"}}}}, "status");
     w.set_ill(i, true);
   }
-  const auto cluster = [&] { return w.get<api::Cluster>("blue"); };
+  const auto cluster = [&] { return w.object<api::Cluster>("blue"); };
   REQUIRE(w.until([&] { return cluster().contains("/status/suspects"_json_pointer); }, 10s));
   CHECK(cluster()["status"]["suspects"][0]["value"] == "a/broken");
   CHECK(cluster()["status"]["conditions"][0]["type"] == "CommonFault");
@@ -102,7 +102,7 @@ TEST_CASE("a Machine is replaced: its Host is quarantined first", "[repair]") {
                               {{"clusterName", "blue"},
                                {"selector", {{"matchLabels", {{"pool", "web"}}}}},
                                {"template", {{"spec", {{"packages", json::array()}}}}}}}});
-  const std::string set_uid = w.get<api::MachineSet>("web")["metadata"]["uid"];
+  const std::string set_uid = w.object<api::MachineSet>("web")["metadata"]["uid"];
   const json owner{
       {"apiVersion", "endstate.dev/v1alpha1"}, {"kind", "MachineSet"}, {"name", "web"}, {"uid", set_uid}, {"controller", true}};
   w.patch<api::Machine>("m-100", {{"metadata", {{"ownerReferences", json::array({owner})}}}});
@@ -118,8 +118,8 @@ TEST_CASE("a Machine is replaced: its Host is quarantined first", "[repair]") {
   w.world.run_for(5s);
   const std::string repair = w.all<api::Repair>()[0]["metadata"]["name"];
   w.patch<api::Repair>(repair, {{"metadata", {{"annotations", {{"endstate.dev/release", "a host was added"}}}}}});
-  REQUIRE(w.until([&] { return w.get<api::Repair>(repair).contains("/status/order"_json_pointer); }, 20s));
-  CHECK(w.get<api::Host>("h-m-100")["status"]["conditions"][0]["type"] == "Quarantined");
+  REQUIRE(w.until([&] { return w.object<api::Repair>(repair).contains("/status/order"_json_pointer); }, 20s));
+  CHECK(w.object<api::Host>("h-m-100")["status"]["conditions"][0]["type"] == "Quarantined");
   w.remove<api::Machine>("m-100");
   CHECK(w.until([&] { return w.count("Replaced") == 1; }, 20s));
 }
@@ -153,7 +153,7 @@ TEST_CASE("firing alerts of a Prometheus reach the Machines that they name", "[r
 
   is_up = false;  // a machine isn't well only because its Prometheus is silent
   const auto stalled = [&] {
-    const auto policy = w.get<api::RepairPolicy>("p");
+    const auto policy = w.object<api::RepairPolicy>("p");
     for (const auto& c : policy.value("/status/conditions"_json_pointer, json::array()))
       if (c["type"] == "Stalled") return c["status"] == "True";
     return false;
@@ -179,7 +179,7 @@ TEST_CASE("an alert for a machine that doesn't exist is reported by its policy, 
     if (++asked > 1) machines.push_back("a" + std::to_string(asked));
     return alerts_firing_for(machines);
   };
-  const auto policy = [&] { return w.get<api::RepairPolicy>("p"); };
+  const auto policy = [&] { return w.object<api::RepairPolicy>("p"); };
   const auto is_reported = [&] {
     for (const auto& c : policy().value("/status/conditions"_json_pointer, json::array()))
       if (c["type"] == "Ready") return c["status"] == "True" && c.value("message", "").ends_with("for example h1:9100");

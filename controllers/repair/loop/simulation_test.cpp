@@ -80,7 +80,7 @@ class Simulation {
   }
 
   bool is_ill(int i) const {
-    return !w_.get<api::Machine>(RepairWorld::name_of(i)).value("/status/signs"_json_pointer, json::array()).empty();
+    return !w_.object<api::Machine>(RepairWorld::name_of(i)).value("/status/signs"_json_pointer, json::array()).empty();
   }
   bool is_in_repair(int i) const {
     const auto repairs = w_.all<api::Repair>();
@@ -97,7 +97,8 @@ class Simulation {
 
   void break_one() {
     const int i = static_cast<int>(w_.world.random() % machine_count);
-    if (w_.get<api::Machine>(RepairWorld::name_of(i)).contains("/status/operation"_json_pointer) || is_ill(i) || count_ill() >= max_ill ||
+    if (w_.object<api::Machine>(RepairWorld::name_of(i)).contains("/status/operation"_json_pointer) || is_ill(i) ||
+        count_ill() >= max_ill ||
         is_in_repair(i))  // what breaks again before its Repair has ended counts as not healed, and may need a person
       return;
     auto fate = static_cast<Fate>(w_.world.random() % 4);
@@ -135,7 +136,7 @@ class Simulation {
     begin_orders();
     for (auto& [i, fate] : fates_) {
       const auto name = RepairWorld::name_of(i);
-      if (w_.get<api::Machine>(name).contains("/status/operation"_json_pointer)) {
+      if (w_.object<api::Machine>(name).contains("/status/operation"_json_pointer)) {
         if (with_probability(100)) end(name, fate);
       } else if (fate == Fate::passes && with_probability(15) && is_ill(i)) {
         w_.set_ill(i, false);
@@ -148,7 +149,7 @@ class Simulation {
     w_.end_order(name, heals, heals || !with_probability(200) ? "Succeeded" : "Failed");
   }
   // The step that the Machine carries out. Its Repair may have taken the order back.
-  std::string step_of(const std::string& name) const { return w_.get<api::Machine>(name)["status"]["operation"].value("step", ""); }
+  std::string step_of(const std::string& name) const { return w_.object<api::Machine>(name)["status"]["operation"].value("step", ""); }
 
   // Counts the Machines that have an order, and those that carry one out.
   void check_limit() {

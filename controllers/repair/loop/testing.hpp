@@ -16,87 +16,37 @@
 #include "controllers/guard/loop/disruptive.hpp"
 #include "controllers/repair/loop/loop.hpp"
 #include "controllers/repair/loop/policy_loop.hpp"
-#include "reconcile/run/manager.hpp"
-#include "reconcile/sim/seeds.hpp"
-#include "reconcile/sim/sim_api.hpp"
-#include "reconcile/sim/toy.hpp"
+#include "controllers/testing/loop_world.hpp"
 
 namespace endstate::repair::testing {
 
 using nlohmann::json;
 namespace api = endstate::v1alpha1;
 
-struct Operator {
-  reconcile::SimEnv env;
-  reconcile::Caches caches;
-  reconcile::toy::ToyGuard guard;
-  reconcile::Metrics metrics{"endstate"};
+// What each operator has in its own memory. It is a base of Operator, so that it outlives the manager.
+struct RepairLoops {
   std::vector<std::string> alerted;  // names whose alerts have changed
   AlertBook book{[this](const std::string&, const std::string& name) { alerted.push_back(name); }};
   RepairLoop repairs;
   RepairPolicyLoop policies{book};
-  reconcile::Leadership lease;
-  reconcile::Manager manager;
+};
 
+struct Operator : RepairLoops, endstate::testing::OperatorProcess {
   Operator(reconcile::SimWorld& world, reconcile::SimApi& server, const std::string& name, reconcile::SimFaults faults = {})
-      : env(world, name, faults),
-        caches(env, reconcile::seed_log(name), {}),
-        guard(env),
-        lease(env, {.name_space = "sys", .name = "op", .identity = name}, reconcile::seed_log(name)),
-        manager(env, caches, guard, {&repairs, &policies},
-                {.program = "endstate", .instance = name, .lease = &lease, .disruptive = endstate::guard::disruptive}, metrics,
-                reconcile::seed_log(name)) {
-    env.serve("", server);
+      : OperatorProcess(world, server, {&repairs, &policies},
+                        {.program = "endstate", .instance = name, .disruptive = endstate::guard::disruptive}, faults,
+                        reconcile::LeaseOptions{.name_space = "sys", .name = "op", .identity = name}) {
     manager.start();
-    lease.start([this](bool leading) { manager.lead(leading); });
+    lease->start([this](bool leading) { manager.lead(leading); });
   }
 };
 
-struct RepairWorld {
-  reconcile::SimWorld world;
-  reconcile::SimApi server{world};
-
-  explicit RepairWorld(std::uint64_t seed, int machines = 10) : world(seed) {
+struct RepairWorld : endstate::testing::LoopWorld {
+  explicit RepairWorld(std::uint64_t seed, int machines = 10) : LoopWorld(seed) {
     create<api::Cluster>({{"metadata", {{"name", "blue"}}}, {"spec", {{"controlPlane", {{"type", "External"}}}}}});
     for (int i = 0; i < machines; ++i) add_machine(i);
   }
   static std::string name_of(int i) { return "m-" + std::to_string(100 + i); }
-
-  template <class T>
-  void create(json object) {
-    const auto& resource = reconcile::resource_of<T>;
-    object["apiVersion"] = reconcile::api_version(resource);
-    object["kind"] = resource.kind;
-    const auto made =
-        server.request({.verb = reconcile::Verb::create, .resource = &resource, .name_space = "default", .body = object.dump()});
-    REQUIRE(made);
-  }
-  template <class T>
-  void patch(const std::string& name, const json& body, const std::string& subresource = {}) {
-    const auto done = server.request({.verb = reconcile::Verb::merge_patch,
-                                      .resource = &reconcile::resource_of<T>,
-                                      .name_space = "default",
-                                      .name = name,
-                                      .subresource = subresource,
-                                      .body = body.dump()});
-    REQUIRE(done);
-  }
-  template <class T>
-  void remove(const std::string& name) {
-    const auto done =
-        server.request({.verb = reconcile::Verb::remove, .resource = &reconcile::resource_of<T>, .name_space = "default", .name = name});
-    REQUIRE(done);
-  }
-  template <class T>
-  json get(const std::string& name) const {
-    return json::parse(server.get(reconcile::resource_of<T>, "default", name).value_or("{}"));
-  }
-  template <class T>
-  std::vector<json> all() const {
-    std::vector<json> out;
-    for (const auto& text : server.list(reconcile::resource_of<T>)) out.push_back(json::parse(text));
-    return out;
-  }
 
   // A Machine in service, with its Host. Each is in another rack.
   void add_machine(int i) {
@@ -109,7 +59,7 @@ struct RepairWorld {
         {{"status",
           {{"phase", "Running"}, {"nodeRef", ref}, {"hostRef", ref}, {"revision", "r1"}, {"failureDomain", "a/r" + std::to_string(i)}}}},
         "status");
-    const std::string uid = get<api::Machine>(name)["metadata"]["uid"];
+    const std::string uid = object<api::Machine>(name)["metadata"]["uid"];
     const json claim{{"kind", "Machine"}, {"namespace", "default"}, {"name", name}, {"uid", uid}};
     create<api::Host>({{"metadata", {{"name", host}}}, {"spec", {{"address", "10.0.0.1"}, {"consumerRef", claim}}}});
     patch<api::Host>(host, {{"status", {{"phase", "Ready"}}}}, "status");
@@ -135,7 +85,7 @@ struct RepairWorld {
       const auto order = r.value("/status/order"_json_pointer, json::object());
       if (!order.contains("id") || order["step"] == "Replace") continue;
       const std::string name = r["spec"]["subject"]["name"];
-      const auto machine = get<api::Machine>(name);
+      const auto machine = object<api::Machine>(name);
       const auto status = machine.value("status", json::object());
       if (!machine.contains("metadata") || status.contains("operation") ||
           status.value("/lastOperation/revision"_json_pointer, "") == order["id"])
@@ -164,7 +114,7 @@ struct RepairWorld {
   }
   // Ends the order of that Machine. If it heals, the signs are gone, too.
   void end_order(const std::string& name, bool heals, const std::string& result = "Succeeded") {
-    const auto operation = get<api::Machine>(name)["status"]["operation"];
+    const auto operation = object<api::Machine>(name)["status"]["operation"];
     const json last{{"id", "g"},
                     {"type", "Repair"},
                     {"revision", operation["revision"]},
@@ -176,13 +126,8 @@ struct RepairWorld {
     patch<api::Machine>(name, {{"status", status}}, "status");
   }
 
-  bool until(const std::function<bool()>& done, std::chrono::seconds limit) {
-    for (std::chrono::seconds t{}; t < limit; t += std::chrono::seconds(1)) {
-      if (done()) return true;
-      world.run_for(std::chrono::seconds(1));
-    }
-    return done();
-  }
+  // Also checks before the first second, because `done` may play the machine loop.
+  bool until(const std::function<bool()>& done, std::chrono::seconds limit) { return done() || LoopWorld::until(done, limit); }
   std::size_t count(const std::string& phase) const {
     const auto repairs = all<api::Repair>();
     return static_cast<std::size_t>(
