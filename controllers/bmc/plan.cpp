@@ -52,17 +52,24 @@ bool is_final(const reconcile::Error& error) {
 // Returns whether the BMC has refused to change the power, as many do if it has the wanted state already.
 bool is_refusal(const reconcile::Error& error) { return error.http_status == 400 || error.http_status == 409; }
 
-// Returns why no BMC can be at that address, or "". The runtime checks the address of each connection by --bmc-ranges, also that of a name.
-// But only the snapshot has the networks of the Host's own Cluster.
-std::string refused_address(const BmcSnapshot& s) {
-  if (!s.cluster || !s.cluster->spec.cluster_network) return {};
-  const auto address = host_in(s.host->spec.bmc->address);
+// Returns the networks of the pods and Services of the Host's Cluster. Each request takes them to the runtime, which resolves names and
+// checks the address of each connection.
+std::vector<std::string> cluster_networks(const BmcSnapshot& s) {
+  std::vector<std::string> out;
+  if (!s.cluster || !s.cluster->spec.cluster_network) return out;
   const auto& network = *s.cluster->spec.cluster_network;
   for (const auto* blocks : {&network.pods.cidr_blocks, &network.services.cidr_blocks})
-    for (const auto& block : *blocks)
-      if (in_range(block, address) && !is_allowed(address, s.ranges, {block.str()}))
-        return "the address " + std::string(address) + " is in " + block.str() +
-               ", a network of the cluster's pods or Services: --bmc-ranges must name a part of that network if a BMC is really there";
+    for (const auto& block : *blocks) out.push_back(block.str());
+  return out;
+}
+
+// Returns why no BMC can be at that IP address, or "". The runtime would refuse it, too, but doesn't know what the network is for.
+std::string refused_address(const BmcSnapshot& s) {
+  const auto address = host_in(s.host->spec.bmc->address);
+  for (const auto& block : cluster_networks(s))
+    if (in_range(block, address) && !is_allowed(address, s.ranges, {block}))
+      return "the address " + std::string(address) + " is in " + block +
+             ", a network of the cluster's pods or Services: --bmc-ranges must name a part of that network if a BMC is really there";
   return {};
 }
 
@@ -112,6 +119,7 @@ class PowerPlanner {
   const reconcile::Fact* ask(std::string_view path, milliseconds period, milliseconds retry) {
     reconcile::Query query;
     query.http = request(host_, "GET", path);
+    query.http->reserved = cluster_networks(s_);
     query.id = query.http->url;
     const auto known = s_.facts.find(query.id);
     const bool is_bad = known != s_.facts.end() && (!known->second.body || known->second.status != 200);
@@ -284,7 +292,7 @@ class PowerPlanner {
     if (installs && !prepare_installation(op, system)) return;
     action->stage = 1;
     action->mark = mark_of(op, type) + std::to_string(accepted(s_, op, type).count + 1);
-    out_.actions.push_back(std::move(*action));
+    send(std::move(*action));
     // The request that the machine loop has made for this operation, so it has the same id.
     out_.permit = machine_permit(*s_.machine, &host_, operation_name(op), op.revision, op.attempt, op.start_time);
     out_.permit->forced = is_forced;
@@ -306,6 +314,11 @@ class PowerPlanner {
     return type == on || count > 0 ? urgent(out) : out;
   }
 
+  void send(reconcile::Action request) {
+    std::get<reconcile::write::HttpRequest>(request.operation).to.reserved = cluster_networks(s_);
+    out_.actions.push_back(std::move(request));
+  }
+
   // The site's installer finds the token in the Host's namespace, and the Host enrols with it. The annotation has the same value each time,
   // so the same request makes no second token.
   bool prepare_installation(const api::Operation& op, const System& system) {
@@ -314,7 +327,7 @@ class PowerPlanner {
       give_up(reason::bmc_refused, "the BMC can't make the Host boot from the network (Pxe)");
       return false;
     }
-    out_.actions.push_back(std::move(*boot));
+    send(std::move(*boot));
     const auto wanted = api::enrolment::wanted;
     if (!(host_.metadata.annotations.get(wanted) == op.id.view()))
       out_.actions.push_back(reconcile::write::annotate(kind_of<api::Host>, host_.metadata, wanted, op.id, "it enrols again"));

@@ -534,6 +534,28 @@ TEST_CASE("bmc: an address in the networks of the Host's own cluster isn't calle
   CHECK(r.plan.queries.size() == 2);
 }
 
+TEST_CASE("bmc: each request names the networks of the Host's cluster, so that a name can't lead into them", "[bmc]") {
+  Rig r(Step::reinstall);
+  auto cluster = std::make_shared<api::Cluster>();
+  auto& network = cluster->spec.cluster_network.emplace();
+  network.pods.cidr_blocks = {"10.128.0.0/14"};
+  network.services.cidr_blocks = {"10.96.0.0/16"};
+  r.s.cluster = cluster;
+  const std::vector<std::string> both{"10.128.0.0/14", "10.96.0.0/16"};
+  r.reads("On");
+  REQUIRE(r.sends() == "ForceOff");
+  r.pass_time(10s);
+  r.reads("Off");
+  REQUIRE(r.sends() == "On");
+  std::vector<std::vector<std::string>> read, written;
+  for (const auto& query : r.plan.queries)
+    if (query.http) read.push_back(query.http->reserved);
+  for (const auto& action : r.plan.actions)
+    if (const auto* request = action.get<reconcile::write::HttpRequest>()) written.push_back(request->to.reserved);
+  CHECK(read == std::vector(1, both));
+  CHECK(written == std::vector(2, both));  // the boot device, and the power
+}
+
 TEST_CASE("bmc: a BMC that doesn't answer is asked until the operation's deadline", "[bmc]") {
   Rig r;
   const bool busy = GENERATE(true, false);

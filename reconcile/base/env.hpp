@@ -53,11 +53,12 @@ struct HttpCall {
   std::string bearer_token{}, ca_pem{};
   std::size_t max_bytes = 1 << 20;  // a longer reply is Code::invalid
   std::chrono::milliseconds timeout{10'000};
-  std::string username{}, password{};  // basic authentication; sent like a token only by https, or within this host
-  std::vector<HttpHeader> headers{};   // further ones; they may contain secrets, too
-  std::vector<std::string> keep{};     // names of headers that are returned in HttpAnswer::headers, in lower case
-  bool verify = true;                  // false: the server's certificate is not checked
-  bool inside = false;                 // the address is checked by CurlEnvOptions::may_connect, and no proxy is used
+  std::string username{}, password{};   // basic authentication; sent like a token only by https, or within this host
+  std::vector<HttpHeader> headers{};    // further ones; they may contain secrets, too
+  std::vector<std::string> keep{};      // names of headers that are returned in HttpAnswer::headers, in lower case
+  bool verify = true;                   // false: the server's certificate is not checked
+  bool inside = false;                  // the address is checked by CurlEnvOptions::may_connect, and no proxy is used
+  std::vector<std::string> reserved{};  // with `inside`: networks in CIDR notation that may_connect gets together with each address
 };
 // The server's answer, even if its status is an error: only the caller knows what the status means. Redirects are not followed.
 struct HttpAnswer {

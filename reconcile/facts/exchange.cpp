@@ -84,6 +84,7 @@ class HttpExchange {
     call.timeout = query_.timeout;
     call.verify = query_.verify;
     call.inside = query_.inside;
+    call.reserved = query_.reserved;
     return call;
   }
   void send() {

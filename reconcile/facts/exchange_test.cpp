@@ -40,6 +40,7 @@ struct World {
     HttpQuery q{.method = method, .url = "https://bmc:443/redfish/v1/x"};
     q.login = HttpLogin{"ns", "bmc", "https://bmc:443/redfish/v1/SessionService/Sessions"};
     q.inside = true;
+    q.reserved = {"10.96.0.0/12"};
     return q;
   }
   void send(const HttpQuery& query, HttpBody body = {}) {
@@ -79,6 +80,7 @@ TEST_CASE("exchange: a login is read at each use and sent with the request", "[e
   CHECK(call.body == "{}");
   CHECK(call.content_type == "application/json");
   CHECK(call.inside);
+  CHECK(call.reserved == std::vector<std::string>(1, "10.96.0.0/12"));
   CHECK(call.verify);
   REQUIRE(call.headers.size() == 1);
   CHECK(call.headers[0].name == "If-Match");

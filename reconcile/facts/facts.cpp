@@ -67,6 +67,7 @@ std::size_t query_hash_of(const HttpQuery& q) {
     text.append(*ref ? "\n" + (*ref)->name_space + "/" + (*ref)->name + "/" + (*ref)->key : "\n-");
   text.append(q.login ? "\n" + q.login->name_space + "/" + q.login->name + "/" + q.login->session_url : "\n-");
   text.append(q.verify ? "\nverified" : "\n-").append(q.inside ? "\ninside" : "\n-");
+  for (const auto& network : q.reserved) text.append(" ").append(network);
   return std::hash<std::string>{}(text);
 }
 

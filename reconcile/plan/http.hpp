@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace reconcile {
 
@@ -34,6 +35,9 @@ struct HttpQuery {
   std::optional<HttpLogin> login{};
   bool verify = true;   // false: any certificate is accepted
   bool inside = false;  // the address must be in a range that the program allows (CurlEnvOptions::may_connect)
+  // With `inside`: networks in CIDR notation in which the plan expects no such server. A plan can't resolve names, so may_connect gets
+  // these together with each address.
+  std::vector<std::string> reserved{};
 };
 
 // Error::reason of a request that was not sent. If the server has refused a write::HttpRequest, Error::http_status says how.

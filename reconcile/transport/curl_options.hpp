@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "reconcile/base/time.hpp"
 
@@ -30,9 +31,10 @@ struct CurlEnvOptions {
   int max_http_in_flight = 8;              // http() calls per authority (host:port) on the wire
   int max_http_queued = 256;  // http() calls per authority that wait, reads at most for max_http_wait; further calls: Code::unavailable
   std::chrono::milliseconds max_http_wait{120'000};
-  // Decides about each address that an http() call with `inside` connects to, after its name was resolved: "10.0.0.7" or "fd00::7". Null:
-  // such calls are refused.
-  std::function<bool(const std::string& address)> may_connect{};
+  // Decides about each address that an http() call with `inside` connects to, after its name was resolved: "10.0.0.7" or "fd00::7".
+  // `reserved` is that of the call. Null: such calls are refused.
+  using MayConnect = std::function<bool(const std::string& address, const std::vector<std::string>& reserved)>;
+  MayConnect may_connect{};
   int max_connections = 128;  // TCP connections to one server; two are enough with HTTP/2
   std::chrono::milliseconds connect_timeout{10'000};
   std::chrono::milliseconds file_interval{10'000};  // between checks of credential files; every 6th time they are read anyway

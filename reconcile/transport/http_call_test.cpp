@@ -156,13 +156,15 @@ TEST_CASE("http: a name that leads outside of the allowed ranges is not called",
   Server server(good);
   std::vector<std::string> asked;
   bool allowed = false;
-  CurlEnv env({.may_connect = [&](const std::string& address) {
+  CurlEnv env({.may_connect = [&](const std::string& address, const std::vector<std::string>& reserved) {
     asked.push_back(address);
+    CHECK(reserved == std::vector<std::string>(1, "10.96.0.0/12"));
     return allowed && address == "127.0.0.1";
   }});
   HttpCall call{.url = server.url("/x", "localhost")};
   call.verify = false;
   call.inside = true;
+  call.reserved = {"10.96.0.0/12"};
   const auto refused = fetch(env, call);
   REQUIRE_FALSE(refused);
   CHECK(refused.error().code == Code::invalid);
@@ -178,7 +180,7 @@ TEST_CASE("http: the address of a connection that another call has opened is che
   Server server(good);
   std::vector<std::string> asked;
   bool allowed = true;
-  CurlEnv env({.may_connect = [&](const std::string& address) {
+  CurlEnv env({.may_connect = [&](const std::string& address, const auto&) {
     asked.push_back(address);
     return allowed;
   }});
@@ -224,7 +226,7 @@ TEST_CASE("http: a device that refuses passwords gets a session", "[http]") {
   meta.origin = "test";
   meta.ca.text = certificates().ca.certificate_pem();
   meta.token.text = "token";
-  CurlEnv env({.may_connect = [](const std::string& address) { return address == "127.0.0.1"; }}, meta);
+  CurlEnv env({.may_connect = [](const std::string& address, const auto&) { return address == "127.0.0.1"; }}, meta);
   HttpQuery query{.method = "POST", .url = device.url("/reset")};
   query.login = HttpLogin{"ns", "bmc", device.url("/sessions")};
   query.verify = false;

@@ -87,12 +87,15 @@ std::variant<OperatorOptions, int> parse_options(int argc, const char* const* ar
   return o;
 }
 
-std::function<bool(const std::string& address)> is_in_ranges(std::vector<std::string> ranges, std::string_view api_server) {
+reconcile::CurlEnvOptions::MayConnect is_in_ranges(std::vector<std::string> ranges, std::string_view api_server) {
   if (ranges.empty()) return nullptr;
   std::vector<std::string> own;
   if (const auto address = canonical_address(bmc::host_in(api_server)))
     own.push_back(*address + (address->find(':') == std::string::npos ? "/32" : "/128"));
-  return [ranges = std::move(ranges), own = std::move(own)](const std::string& address) { return bmc::is_allowed(address, ranges, own); };
+  return [ranges = std::move(ranges), own = std::move(own)](const std::string& address, std::vector<std::string> reserved) {
+    reserved.insert(reserved.end(), own.begin(), own.end());
+    return bmc::is_allowed(address, ranges, reserved);
+  };
 }
 
 }  // namespace endstate

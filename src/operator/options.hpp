@@ -1,6 +1,5 @@
 // The operator's command line. Wrong input results in a one-line message and exit code 2.
 #pragma once
-#include <functional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -8,6 +7,7 @@
 
 #include "controllers/hosted/children/hosted_network.hpp"
 #include "reconcile/base/log.hpp"
+#include "reconcile/transport/curl_options.hpp"
 
 namespace endstate {
 
@@ -32,6 +32,6 @@ std::variant<OperatorOptions, int> parse_options(int argc, const char* const* ar
 
 // Returns whether --bmc-ranges allows an address (controllers/bmc/ranges.hpp), for CurlEnvOptions::may_connect. Null if there are no
 // ranges. `api_server` is the URL of the meta cluster's API server.
-std::function<bool(const std::string& address)> is_in_ranges(std::vector<std::string> ranges, std::string_view api_server);
+reconcile::CurlEnvOptions::MayConnect is_in_ranges(std::vector<std::string> ranges, std::string_view api_server);
 
 }  // namespace endstate

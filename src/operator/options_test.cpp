@@ -48,7 +48,10 @@ TEST_CASE("--bmc-ranges: only addresses in these ranges may be called", "[operat
   REQUIRE(std::holds_alternative<OperatorOptions>(good));
   const auto& ranges = std::get<OperatorOptions>(good).bmc_ranges;
   REQUIRE(ranges == std::vector<std::string>{"10.1.0.0/16", "fd00:b::/64"});
-  const auto allowed = endstate::is_in_ranges(ranges, "https://10.1.9.9:6443");
+  const auto may_connect = endstate::is_in_ranges(ranges, "https://10.1.9.9:6443");
+  const auto allowed = [&](const std::string& address) { return may_connect(address, {"10.1.8.0/24"}); };
+  CHECK_FALSE(allowed("10.1.8.1"));  // a network of the Host's cluster
+  CHECK(may_connect("10.1.8.1", {}));
   CHECK(allowed("10.1.2.3"));
   CHECK(allowed("::ffff:10.1.2.3"));  // the same address, as an IPv6 socket names it
   CHECK(allowed("fd00:b::7"));

@@ -39,7 +39,7 @@ void Transfer::begin_try(MonoTime now) {
 }
 
 bool Transfer::may_reach(const std::string& address) {
-  if (may_connect(address)) return true;
+  if (may_connect(address, plain.reserved)) return true;
   refused_address = address;
   return false;
 }

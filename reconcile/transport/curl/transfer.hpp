@@ -18,6 +18,7 @@
 #include "reconcile/base/free_by.hpp"
 #include "reconcile/tls/credentials.hpp"
 #include "reconcile/transport/curl/connection.hpp"
+#include "reconcile/transport/curl_options.hpp"
 #include "reconcile/transport/ends.hpp"
 #include "reconcile/transport/frames.hpp"
 #include "reconcile/transport/url.hpp"
@@ -41,7 +42,7 @@ struct Transfer {
   bool read = true, repeatable = false;  // read: changes nothing; repeatable: may be repeated after Retry-After
   HttpCall plain;                        // for http(); without its body
   std::string label;                     // for messages, such as "get nodes n1"
-  std::function<bool(const std::string&)> may_connect;
+  CurlEnvOptions::MayConnect may_connect;
   std::shared_ptr<const Secrets> secrets;
   std::size_t max_body = max_frame;
   std::chrono::milliseconds timeout{};
