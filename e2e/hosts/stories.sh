@@ -239,6 +239,22 @@ story_drift() {
   check "a file, a unit and a sysctl that were changed by hand are put right within 30 s" \
     timed "drift of a file, a unit and a sysctl" case_drift
 }
+# With RestartSec=2 and no start limit, systemd never calls the unit failed.
+story_crash_loop() {
+  local folder=/run/systemd/system/containerd.service.d
+  case_crash_loop() {
+    in_host "h$count" sh -c "mkdir -p $folder &&
+      printf '[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStartPre=/bin/false\n' >$folder/crash.conf &&
+      systemctl daemon-reload && systemctl restart --no-block containerd"
+    until_true 120 reports_crash_loop
+  }
+  reports_crash_loop() { [[ $(kubectl_admin get hostassignments -o json) == *"containerd.service crashes again and again"* ]]; }
+  check "a service that crashes at each start is reported" timed "a crash loop is reported" case_crash_loop
+  in_host "h$count" sh -c "rm -r $folder && systemctl daemon-reload"
+  check "containerd runs again when the cause is gone" until_true 60 in_host "h$count" systemctl is-active containerd
+  check "and its machine is well" until_true 120 running_machines "$count"
+  check "no container was harmed by it" containers_unharmed
+}
 story_kill() {
   case_kill_agent() {
     in_host h1 systemctl kill -s KILL endstate-agent

@@ -49,6 +49,7 @@ struct UnitBook {
   std::map<std::string, int, std::less<>> starts;       // number of starts and restarts
   std::map<std::string, std::string, std::less<>> ran;  // the unit file's text at the last start
   std::set<std::string, std::less<>> broken;            // don't start, whatever their files say
+  std::set<std::string, std::less<>> crashing;          // end after each start, and are restarted by systemd for ever
   std::vector<std::string> log, failed;                 // failed: what failed_units() returns
   std::string last_output;                              // of every unit
   int reboots = 0;

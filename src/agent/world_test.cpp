@@ -117,6 +117,7 @@ class BookedServices final : public Services {
 
   Result<UnitInfo> unit(const std::string& name) override {
     if (book_->unreachable) return fail(Error{Code::unavailable, "systemd doesn't answer", {}, "ServiceFailed"});
+    if (book_->crashing.contains(name)) return UnitInfo{UnitState::starting, "auto-restart after exit-code", true};
     if (book_->active.contains(name)) {
       if (book_->ran[name].find("# never") != std::string::npos) return UnitInfo{UnitState::starting, "start"};
       return UnitInfo{UnitState::active, "running"};

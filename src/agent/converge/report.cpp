@@ -250,8 +250,8 @@ std::string drift_of(const ConvergeInput& in, const SlotRecord& record) {
     case UnitState::failed: return slot.unit_name + " has failed: " + slot.unit->detail;
     case UnitState::inactive: return slot.unit_name + " doesn't run";
     case UnitState::absent: return slot.unit_name + " isn't known to systemd";
-    case UnitState::unknown:
-    case UnitState::starting:  // these states end by themselves
+    case UnitState::starting: return slot.unit->crash_loop ? slot.unit_name + " crashes again and again: " + slot.unit->detail : "";
+    case UnitState::unknown:  // these states end by themselves
     case UnitState::stopping:
     case UnitState::active: return {};
   }

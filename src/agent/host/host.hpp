@@ -95,7 +95,8 @@ struct DiskSpace {
 };
 struct UnitInfo {
   UnitState state{};
-  std::string detail{};  // for users: "auto-restart", "dead", or why the unit failed
+  std::string detail{};     // for users: "auto-restart", "dead", or why the unit failed
+  bool crash_loop = false;  // with `starting`: it has failed several times, and systemd waits before it starts it again
 };
 enum class UnitJob : std::uint8_t { start, stop, restart, reload };
 

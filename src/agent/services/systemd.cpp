@@ -14,6 +14,7 @@ namespace {
 using namespace std::chrono_literals;
 constexpr auto job_limit = 180s;  // longer than systemd's default of 90 s for a start or a stop
 constexpr auto unit_poll = 50ms;
+constexpr std::int64_t crash_loop_restarts = 3;  // since the last start by hand or by the agent
 
 UnitState state_of(std::string_view active, std::string_view load) {
   if (load == "not-found") return UnitState::absent;
@@ -51,8 +52,12 @@ class Systemd final : public Services {
     if (!sub) return fail(sub.error());
     UnitInfo info{state_of(*active, *loaded), *sub};
     if (*loaded == "error" || *loaded == "bad-setting") info = {UnitState::failed, "its unit file can't be read: " + *loaded};
-    if (info.state == UnitState::failed || info.state == UnitState::starting)  // starting: it may be in a restart loop
-      if (const auto end = end_of(name, *path); !end.empty()) info.detail = info.state == UnitState::failed ? end : *sub + " after " + end;
+    if (info.state != UnitState::failed && info.state != UnitState::starting) return info;  // starting: it may be in a crash loop
+    const auto end = end_of(name, *path);
+    if (end.empty()) return info;
+    info.detail = info.state == UnitState::failed ? end : *sub + " after " + end;
+    // With RestartSec=5, as containerd has it, a unit never reaches the default start limit (5 starts in 10 s), so it is never `failed`.
+    info.crash_loop = *sub == "auto-restart" && bus_.number(*path, service_interface, "NRestarts", 'u').value_or(0) >= crash_loop_restarts;
     return info;
   }
 

@@ -134,11 +134,11 @@ Result<std::int64_t> SystemdBus::number(const std::string& path, const char* int
   BusError error;
   std::int64_t value = 0;
   std::int32_t small = 0;
-  void* const out = type == 'i' ? static_cast<void*>(&small) : &value;
+  void* const out = type != 't' ? static_cast<void*>(&small) : &value;
   const int r = sd_bus_get_property_trivial(*to, destination, path.c_str(), interface, property, &error.e, type, out);
   leave_if_closed(r, error.e);
   if (r < 0) return fail(service_error(std::string("systemd doesn't say ") + property + ": " + text_of(error.e)));
-  return type == 'i' ? small : value;
+  return type != 't' ? small : value;
 }
 
 }  // namespace endstate::agent

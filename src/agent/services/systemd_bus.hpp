@@ -24,7 +24,7 @@ class SystemdBus {
   Result<BusMessage> send(const BusMessage& call);
   Result<std::vector<std::string>> failed_units();  // at most max_failed_units
   Result<std::string> text(const std::string& path, const char* interface, const char* property);
-  Result<std::int64_t> number(const std::string& path, const char* interface, const char* property, char type);  // type: 'i' or 't'
+  Result<std::int64_t> number(const std::string& path, const char* interface, const char* property, char type);  // 'i', 'u' or 't'
 
  private:
   Result<sd_bus*> bus();
