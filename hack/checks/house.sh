@@ -1,18 +1,19 @@
 #!/usr/bin/env bash
 # house.sh: checks that the sources stay easy to find one's way in:
 #
-#   folders   each folder with sources or scripts has at most 25 files (README.md and CMakeLists.txt not counted), and a README.md
+#   folders   each folder with sources or scripts has at most 25 files (README.md and CMakeLists.txt not counted), and a README.md of at
+#             most 20 lines
 #   classes   no class has more than 300 lines: its definition and its functions in the .cpp files of the same folder together
 #   names     no two classes, structs or enums at the top level have the same name, whatever their namespaces (tests and their helpers may)
 #   circles   no header includes, directly or not, one that includes it; a header and its .cpp count as one unit. The same holds for the
-#             folders of the programs
+#             folders in src/
 #   tests     each case has a tag that names its area
 #   words     docs/glossary.md has at most 40 terms
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 cd "$ROOT"
-max_files=25 max_class=300 max_terms=40
+max_files=25 max_page=20 max_class=300 max_terms=40
 status=0
 
 sources() { find apis controllers reconcile src -name '*.[ch]pp' | sort; }
@@ -22,7 +23,11 @@ mapfile -t folders < <(find apis controllers e2e hack reconcile src -regex '.*\.
 for folder in "${folders[@]}"; do
   count=$(find "$folder" -maxdepth 1 -type f ! -name README.md ! -name CMakeLists.txt | wc -l)
   ((count <= max_files)) || complain_each "a folder with $count files, $max_files are allowed: give a duty of its own a folder" <<<"$folder"
-  [[ -f $folder/README.md ]] || complain_each "a folder without a README.md that says what it is for" <<<"$folder"
+  if [[ ! -f $folder/README.md ]]; then
+    complain_each "a folder without a README.md that says what it is for" <<<"$folder"
+  elif (($(wc -l <"$folder/README.md") > max_page)); then
+    complain_each "a README.md with more than $max_page lines: move the details to docs/ or to a header" <<<"$folder"
+  fi
 done
 
 # clang-format puts definitions at the beginning of a line and ends them with a brace there, so no parser is needed. A nested class that is
