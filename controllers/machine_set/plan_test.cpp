@@ -444,7 +444,7 @@ TEST_CASE("steps follow each other to the end", "[machine_set]") {
   auto scene = with_canary(10, {step_of("canary", {1, false}), step_of("half", {50, true})});
   std::vector<std::string> seen;
   std::size_t most = 0;
-  for (int i = 0; i < 40 && scene.set.status.rollout->phase != RolloutPhase::complete || i == 0; ++i) {
+  for (int i = 0; (i < 40 && scene.set.status.rollout->phase != RolloutPhase::complete) || i == 0; ++i) {
     const auto p = scene.pass();
     const auto step = scene.set.status.rollout->step.str();
     if (seen.empty() || seen.back() != step) seen.push_back(step);

@@ -112,7 +112,7 @@ void live(std::uint64_t seed, int deaths) {
 TEST_CASE("machines that are created, updated and deleted leave nothing behind", "[machine]") { live(1, 0); }
 
 TEST_CASE("machines leave nothing behind either if the process dies after any of its writes", "[machine]") {
-  for (std::uint64_t seed = 1; seed <= reconcile::seeds(40); ++seed) live(seed, 350);
+  reconcile::for_seeds(40, [](std::uint64_t seed) { live(seed, 350); });
 }
 
 namespace {
@@ -177,5 +177,5 @@ void end(std::uint64_t seed) {
 }  // namespace
 
 TEST_CASE("when a namespace is deleted, all its objects are gone in the end, whatever the order", "[machine]") {
-  for (std::uint64_t seed = 1; seed <= reconcile::seeds(20); ++seed) end(seed);
+  reconcile::for_seeds(20, end);
 }
