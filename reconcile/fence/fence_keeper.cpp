@@ -165,14 +165,14 @@ void FenceKeeper::prove(MonoTime until, std::function<void(Verdict, const std::s
 FenceKeeper::Verdict FenceKeeper::judge(const Result<void>& probe) const {
   if (probe) return Verdict::open;
   const auto answer = read_fence_answer(probe.error(), options_);
-  using Answer = FenceAnswer::Kind;
-  if (answer.kind == Answer::unready) return Verdict::behind;
-  if (answer.kind == Answer::none) return Verdict::unanswered;  // a webhook may refuse the probe, and the policy still be in force
+  using AnswerKind = FenceAnswer::Kind;
+  if (answer.kind == AnswerKind::unready) return Verdict::behind;
+  if (answer.kind == AnswerKind::none) return Verdict::unanswered;  // a webhook may refuse the probe, and the policy still be in force
   // As far as this process knows, it has not taken the fence. But it can be named there, from before or by a write whose reply was lost.
-  if (!taken_) return answer.kind == Answer::in_force ? Verdict::open : Verdict::unrecognised;
+  if (!taken_) return answer.kind == AnswerKind::in_force ? Verdict::open : Verdict::unrecognised;
   const auto seen = answer.generation.value_or(generation_);
   if (seen != generation_) return seen < generation_ ? Verdict::behind : Verdict::other_leader;
-  return answer.kind == Answer::in_force ? Verdict::in_force : Verdict::unrecognised;
+  return answer.kind == AnswerKind::in_force ? Verdict::in_force : Verdict::unrecognised;
 }
 
 void FenceKeeper::keep(std::function<void(const std::string& why)> lost) {
