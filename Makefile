@@ -43,7 +43,7 @@ e2e: ## run long scenarios on a real API server with E2E_HOSTS=1000 simulated ho
 	@hack/setup.sh --without-helm
 	@e2e/run.sh
 
-upgrade: ## upgrade endstate itself from UPGRADE_FROM=<a release's folder or a commit>, and check that this changes none of 200 machines
+upgrade: ## upgrade endstate itself from UPGRADE_FROM=<a release's folder or a commit; needed if no tag v* exists>, and check that this changes none of 200 machines
 	@hack/setup.sh
 	@hack/build.sh release programs
 	@e2e/upgrade/run.sh

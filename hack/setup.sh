@@ -2,7 +2,8 @@
 # setup.sh [--without-helm | --packages [FILE]]: makes a bare Debian 12 able to build, test and run endstate. Does nothing if all is there.
 #
 # Debian packages first (hack/packages.txt), then the Kubernetes binaries (e2e/kubernetes/build.sh): those that their projects publish,
-# where they can be had (ENDSTATE_KUBE_URL and ENDSTATE_ETCD_URL name a mirror; empty: never), else from Go modules; and nothing else.
+# where they can be had (ENDSTATE_KUBE_URL and ENDSTATE_ETCD_URL name a mirror; empty: never), else conda-forge's if micromamba is
+# installed, else from Go modules; and nothing else.
 # --packages: Debian packages alone, which is enough to compile; those of FILE, if one is given.
 set -euo pipefail
 # shellcheck source=hack/lib.sh
