@@ -552,7 +552,7 @@ TEST_CASE("bmc: each request names the networks of the Host's cluster, so that a
     if (query.http) read.push_back(query.http->reserved);
   for (const auto& action : r.plan.actions)
     if (const auto* request = action.get<reconcile::write::HttpRequest>()) written.push_back(request->to.reserved);
-  CHECK(read == std::vector(1, both));
+  CHECK(read == std::vector(2, both));     // the list of systems, and the Host's
   CHECK(written == std::vector(2, both));  // the boot device, and the power
 }
 
