@@ -34,11 +34,10 @@ std::string trim(std::string_view s) {
 std::map<std::string, std::string> parse_query(std::string_view query) {
   std::map<std::string, std::string> out;
   while (!query.empty()) {
-    const auto end = std::min(query.find('&'), query.size());
-    const auto pair = query.substr(0, end);
+    const auto pair = query.substr(0, query.find('&'));
     const auto equals = std::min(pair.find('='), pair.size());
     out[decode_percent(pair.substr(0, equals))] = equals < pair.size() ? decode_percent(pair.substr(equals + 1)) : "";
-    query.remove_prefix(std::min(end + 1, query.size()));
+    query.remove_prefix(std::min(pair.size() + 1, query.size()));
   }
   return out;
 }
