@@ -89,7 +89,7 @@ class Actor::Pass : public std::enable_shared_from_this<Pass> {
         read_back_(shared(), calls_, [this] { end(); }),
         maker_(shared(), calls_),
         sender_(actor.env_, shared(), calls_, read_back_, [this](bool good) { landed(good); }) {}
-  ~Pass() { actor_.reading_.erase(this); }
+  ~Pass() { actor_.reading_.erase(number_); }
   Pass(const Pass&) = delete;
   Pass& operator=(const Pass&) = delete;
 
@@ -227,12 +227,12 @@ class Actor::Pass : public std::enable_shared_from_this<Pass> {
   // Nothing more is written. The pass gives its place back before it reads, because reading may take long.
   void finish() {
     if (read_back_.empty()) return end();
-    actor_.reading_.insert(this);
+    actor_.reading_.emplace(number_, this);
     if (order_.reading) order_.reading();
     read_back_.begin();
   }
   void end() {
-    actor_.reading_.erase(this);
+    actor_.reading_.erase(number_);
     timer_ = actor_.env_.at(actor_.env_.now().mono, [this] {
       calls_.clear();
       std::exchange(done_, nullptr)(std::move(result_));
@@ -240,6 +240,7 @@ class Actor::Pass : public std::enable_shared_from_this<Pass> {
   }
 
   Actor& actor_;
+  const std::uint64_t number_ = actor_.passes_++;
   ActOrder order_;
   std::function<void(ActResult)> done_;
   const Plan& plan_;
@@ -271,8 +272,8 @@ Handle Actor::carry_out(ActOrder order, std::function<void(ActResult)> done) {
 
 void Actor::give_up(const std::string& cluster) {
   const auto passes = reading_;
-  for (auto* pass : passes)
-    if (reading_.contains(pass)) pass->give_up(cluster);
+  for (const auto& [number, pass] : passes)
+    if (reading_.contains(number)) pass->give_up(cluster);
 }
 
 void Actor::ask(PermitRequest request, std::function<void(Result<Verdict>)> answer) {

@@ -29,11 +29,11 @@
 // To be used on the Env's thread only.
 #pragma once
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -67,7 +67,9 @@ class Actor {
   ActorOptions options_;
   Metrics& metrics_;
   Log log_;
-  std::set<Pass*> reading_;  // passes that have finished their writes
+  // Passes that have finished their writes, by their numbers: in the order of their addresses, no seed would replay a simulation.
+  std::map<std::uint64_t, Pass*> reading_;
+  std::uint64_t passes_ = 0;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 
