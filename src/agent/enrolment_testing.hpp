@@ -18,6 +18,7 @@
 #include "controllers/guard/loop/disruptive.hpp"
 #include "controllers/pki/keys/pki.hpp"
 #include "controllers/testing/loop_world.hpp"
+#include "controllers/testing/seeded_keys.hpp"
 #include "reconcile/kube/certificates.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/kube/rbac.hpp"
@@ -227,7 +228,7 @@ inline std::string sign(const std::string& request_base64, reconcile::WallTime n
 
 struct Rig : Machine, endstate::testing::Objects {
   explicit Rig(std::uint64_t seed = 1, const Server& there = {.address = "https://business:6443"})
-      : world(seed), meta(world), business(world) {
+      : keys(seed), world(seed), meta(world), business(world) {
     kubeconfig = token_kubeconfig(there, "operators");
     create<v1alpha1::Cluster>(meta, "default", {{"metadata", {{"name", "own"}}}, {"spec", {{"controlPlane", {{"type", "External"}}}}}});
     json far{{"metadata", {{"name", "far"}}}};
@@ -360,6 +361,7 @@ struct Rig : Machine, endstate::testing::Objects {
     return ::stat(at(file).c_str(), &s) == 0 ? static_cast<int>(s.st_mode & 0777U) : -1;
   }
 
+  endstate::testing::SeededKeys keys;
   SimWorld world;
   SimApi meta, business;
   Net net;

@@ -70,7 +70,8 @@ class FaultHost final : public HostSystem {
   int kill_after = -1;               // power is lost after the step with this number
   std::string kill_at;               // power is lost before the first step whose name begins with this
   int fail_from = -1, fail_to = -1;  // of the steps in [from, to), those that write fail as on a full disk
-  std::optional<DiskSpace> disk;     // returned instead of the real disk space
+  // Returned instead of the real disk space, which is a part of reports and differs from run to run.
+  DiskSpace disk{.free = std::uint64_t{100} << 30U, .size = std::uint64_t{200} << 30U};
   std::vector<std::string> log;
 
   Result<std::optional<FileInfo>> look(const std::string& path) override { return alive(), host_->look(path); }
@@ -94,9 +95,7 @@ class FaultHost final : public HostSystem {
     return alive(), host_->verify_package(format, name);
   }
   Result<std::int64_t> package_stamp(PackageFormat format) override { return alive(), host_->package_stamp(format); }
-  Result<DiskSpace> disk_space(const std::string& path) override {
-    return alive(), disk ? Result<DiskSpace>(*disk) : host_->disk_space(path);
-  }
+  Result<DiskSpace> disk_space(const std::string&) override { return alive(), disk; }
   Result<std::string> boot_id() override { return alive(), host_->boot_id(); }
   Result<std::string> program() override { return alive(), host_->program(); }
   Result<std::string> sha256(const std::string& path) override { return alive(), host_->sha256(path); }

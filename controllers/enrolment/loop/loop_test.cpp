@@ -15,6 +15,7 @@
 #include "controllers/enrolment/testing.hpp"
 #include "controllers/guard/loop/disruptive.hpp"
 #include "controllers/testing/loop_world.hpp"
+#include "controllers/testing/seeded_keys.hpp"
 #include "reconcile/kube/certificates.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/kube/rbac.hpp"
@@ -35,7 +36,7 @@ constexpr std::string_view kubeconfig_text =
     R"({"current-context":"c","contexts":[{"name":"c","context":{"cluster":"c","user":"u"}}],"clusters":[{"name":"c","cluster":{"server":"https://business:6443","certificate-authority-data":"Q0E="}}],"users":[{"name":"u","user":{"token":"operators"}}]})";
 
 struct Rig : endstate::testing::Objects {
-  explicit Rig(std::uint64_t seed = 1) : world(seed), meta(world), business(world) {
+  explicit Rig(std::uint64_t seed = 1) : keys(seed), world(seed), meta(world), business(world) {
     create<api::Cluster>(meta, "default", {{"metadata", {{"name", "own"}}}, {"spec", {{"controlPlane", {{"type", "External"}}}}}});
     create<api::Cluster>(
         meta, "default",
@@ -166,6 +167,7 @@ struct Rig : endstate::testing::Objects {
     return secret(names::hand_over_secret(uid)).value("/metadata/annotations/endstate.dev~1published"_json_pointer, "") == "true";
   }
 
+  endstate::testing::SeededKeys keys;
   SimWorld world;
   SimApi meta, business;
   cluster::ClusterLoop clusters;
@@ -211,6 +213,17 @@ TEST_CASE("a host enrols with a one-time token, and can be claimed", "[enrolment
     r.enrol("w2");
     CHECK(r.decision(r.meta, "first-w2") == "Approved");
   }
+}
+
+TEST_CASE("simulations with the same seed get the same token, so that a failure can be replayed", "[enrolment]") {
+  const auto token_with = [](std::uint64_t seed) {
+    Rig r(seed);
+    r.request_token();
+    REQUIRE(r.world.run_until([&] { return !r.token_user(r.meta).empty(); }, 60s));
+    return r.token_user(r.meta);
+  };
+  CHECK(token_with(1) == token_with(1));
+  CHECK(token_with(1) != token_with(2));
 }
 
 TEST_CASE("a token is valid for one key, for one hour, and for one host", "[enrolment]") {

@@ -126,6 +126,7 @@ TEST_CASE("a host changes to a new address only when its cluster answers there",
 }
 
 TEST_CASE("the CA of a cluster is replaced: both are trusted, then all certificates are renewed, then the old CA goes", "[cluster-info]") {
+  const endstate::testing::SeededKeys keys(0);
   const auto now = SimWorld(1).wall();
   const auto first = cluster::make_ca("first", cluster::KeyType::ecdsa, now).value(),
              second = cluster::make_ca("second", cluster::KeyType::ecdsa, now).value();
@@ -190,6 +191,7 @@ TEST_CASE("a change of the address is reported as done only when the kubelet has
 }
 
 TEST_CASE("while the new CA doesn't sign yet, only a few certificates are requested", "[cluster-info]") {
+  const endstate::testing::SeededKeys keys(0);
   const auto now = SimWorld(1).wall();
   const auto first = cluster::make_ca("first", cluster::KeyType::ecdsa, now).value(),
              second = cluster::make_ca("second", cluster::KeyType::ecdsa, now).value();
@@ -207,6 +209,7 @@ TEST_CASE("while the new CA doesn't sign yet, only a few certificates are reques
 }
 
 TEST_CASE("a kubelet without a new certificate gets its old one back when the change of the CA is reverted", "[cluster-info]") {
+  const endstate::testing::SeededKeys keys(0);
   const auto now = SimWorld(1).wall();
   const auto first = cluster::make_ca("first", cluster::KeyType::ecdsa, now).value(),
              second = cluster::make_ca("second", cluster::KeyType::ecdsa, now).value();

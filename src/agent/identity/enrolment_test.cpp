@@ -59,6 +59,7 @@ void certify_kubelet(Rig& r, const std::string& signer, const std::string& serve
 }  // namespace
 
 TEST_CASE("a released host has no credentials of the cluster any more", "[enrolment]") {
+  const endstate::testing::SeededKeys keys(0);
   const auto ca = cluster::make_ca("c", cluster::KeyType::ecdsa, SimWorld(1).wall()).value();
   Rig r(1, {.address = "https://business:6443", .ca = ca.certificate});
   r.net.ca = r.net.accepted = ca.certificate;
