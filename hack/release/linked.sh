@@ -3,8 +3,11 @@
 # To be sourced after hack/lib.sh.
 
 # shared_libraries PROGRAM: paths that ldd prints: "libx.so => /lib/libx.so (0x...)" and "/lib64/ld-linux-x86-64.so.2 (0x...)". A static
-# program has none.
-shared_libraries() { ldd "$1" 2>/dev/null | grep -oE '/[^ ]+' || true; }
+# program has none. A position-independent Go program still needs the loader, which ldd doesn't print for it.
+shared_libraries() {
+  { ldd "$1" || true; readelf --program-headers "$1" | grep -F 'program interpreter' || true; } 2>/dev/null |
+    { grep -oE '/[^] ]+' || true; } | awk '!seen[$0]++'
+}
 
 # compiled_in PROGRAM: the Debian packages whose code is a part of the program itself: headers, and static libraries
 # (src/agent/CMakeLists.txt).
