@@ -30,13 +30,13 @@ crd_lines() {
 }
 constants() {
   search "$1" -hE '^inline constexpr std::string_view [a-z_0-9]+ = "[^ "]+"' 'apis/*.hpp' 'src/agent/*reasons.hpp' |
-    cut -d '"' -f 2 | sed 's/^/name /'
+    grep -oE '= "[^ "]+"' | cut -d '"' -f 2 | sed 's/^/name /'
 }
 # shellcheck disable=SC2016 # backticks of Markdown
 metrics() { search "$1" -hE '^\| `[a-z_]+`' docs/metrics.md | cut -d '`' -f 2 | sed 's/^/metric /'; }
 flags() {
-  search "$1" -oE '"(-[A-Za-z],)?--[a-z][a-z0-9-]*"' 'src/*/options.cpp' 'src/*/main.cpp' 'src/kubectl/args*.cpp' ':!*_test.cpp' |
-    sed -E 's|^(.*:)?src/([a-z]+)/[^"]*"(.*)"|flag \2 \3|'
+  search "$1" -oE '"(-[A-Za-z],)?--[a-z][a-z0-9-]*([,{][^" ]*)?"' 'src/*/options.cpp' 'src/*/main.cpp' 'src/kubectl/args*.cpp' \
+    ':!*_test.cpp' | sed -E 's|^(.*:)?src/([a-z]+)/[^"]*"(.*)"|flag \2 \3|'
 }
 names() {
   local kind
