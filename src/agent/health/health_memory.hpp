@@ -1,5 +1,5 @@
-// What Health remembers from one look to the next. It is kept in /run/endstate/health.json, because a condition that ended with a restart
-// of the agent would end a repair, too, although nothing was repaired. A boot empties /run, and the host is judged anew.
+// What HealthMonitor remembers from one look to the next. It is kept in /run/endstate/health.json, because a condition that ended with a
+// restart of the agent would end a repair, too, although nothing was repaired. A boot empties /run, and the host is judged anew.
 #pragma once
 #include <chrono>
 #include <cstdint>

@@ -1,5 +1,5 @@
-// Values of PackageReport::reason: why a package is not Ready; and the reasons of Health's conditions, which are also their types. Each has
-// a page docs/runbook/<Reason>.md.
+// Values of PackageReport::reason: why a package is not Ready; and the reasons of HealthMonitor's conditions, which are also their types.
+// Each has a page docs/runbook/<Reason>.md.
 #pragma once
 #include <string_view>
 

@@ -1,8 +1,7 @@
 // The objects that the fleet reads and writes, as an agent and a kubelet see them. The watches decode only fields that are described here.
 //
 // Kubernetes' own types come from reconcile/kube/core.hpp where they fit. A type is declared again here for one of two reasons:
-//   - The fleet keeps such an object for each host or pod (SeenNode, KubeletPod). It has only the fields that a kubelet reads, to save
-//   memory.
+//   - The fleet keeps such an object for each host or pod (SeenNode, KubeletPod). To save memory, it has only what a kubelet reads.
 //   - A kubelet writes fields that no loop reads (KubeletNodeStatus, KubeletPodStatus), or writes them in another order (KubeletNodeSpec).
 // Their fields have no descriptions here, because Kubernetes describes them (k8s.io/api/core/v1/types.go).
 #pragma once
