@@ -111,13 +111,15 @@ TEST_CASE("a request for a slot without a package or a service fails", "[agent][
   CHECK(b.units->starts["app.service"] == 1);
 }
 
-TEST_CASE("a service that systemd restarts for ever is reported, and is Ready again when it stays up", "[agent][requests]") {
+TEST_CASE("a service that systemd restarts for ever is reported but not restarted, and is Ready again when it stays up",
+          "[agent][requests]") {
   Bench b;
   b.units->crashing = {"app.service"};
   b.pass(look_period);
   const auto round = b.settle(b.order);
   CHECK(state_of(round) == State::drifted);
   CHECK_THAT(find_report(round, "app")->message.str(), Contains("app.service crashes again and again: auto-restart after exit-code"));
+  CHECK(b.units->starts["app.service"] == 1);
   b.units->crashing.clear();
   b.pass(look_period);
   CHECK(state_of(b.settle(b.order)) == State::ready);

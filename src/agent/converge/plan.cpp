@@ -224,7 +224,7 @@ class Planning {
   std::optional<ConvergeStep> repair() {
     for (const auto& record : in_.journal.slots) {
       const auto what = drift_of(in_, record);
-      if (what.empty() || repairs_used_up(record.slot) || waits(record.slot)) continue;
+      if (what.empty() || only_crashes(record) || repairs_used_up(record.slot) || waits(record.slot)) continue;
       const auto* t = in_.target.find(record.slot);
       const bool damaged = !in_.seen.generations.at(record.good.str()).damage.empty();
       const bool is_wanted = t != nullptr && is_good(in_, *t);
@@ -241,6 +241,14 @@ class Planning {
       return begin(record.slot, Work::repair, to, request, restart, what);
     }
     return std::nullopt;
+  }
+
+  // Returns whether all of a drifted slot is in place, but its service is in a crash loop. systemd starts it anyway, so a repair would only
+  // use up those of this hour.
+  bool only_crashes(const SlotRecord& record) const {
+    const auto& seen = in_.seen.slots.at(record.slot.str());
+    const bool intact = in_.seen.generations.at(record.good.str()).damage.empty() && seen.current == record.good && seen.off.empty();
+    return intact && seen.unit && seen.unit->crash_loop && recovery_of(record.slot).empty();
   }
 
   // Returns the id of the request to unpack the slot's package again, or "" if there is none.

@@ -15,6 +15,7 @@ using namespace std::chrono_literals;
 constexpr auto job_limit = 180s;  // longer than systemd's default of 90 s for a start or a stop
 constexpr auto unit_poll = 50ms;
 constexpr std::int64_t crash_loop_restarts = 3;  // since the last start by hand or by the agent
+constexpr auto crash_loop_run = 10min;           // after a longer run, a crash is a single one, as for the kubelet's CrashLoopBackOff
 
 UnitState state_of(std::string_view active, std::string_view load) {
   if (load == "not-found") return UnitState::absent;
@@ -56,8 +57,7 @@ class Systemd final : public Services {
     const auto end = end_of(name, *path);
     if (end.empty()) return info;
     info.detail = info.state == UnitState::failed ? end : *sub + " after " + end;
-    // With RestartSec=5, as containerd has it, a unit never reaches the default start limit (5 starts in 10 s), so it is never `failed`.
-    info.crash_loop = *sub == "auto-restart" && bus_.number(*path, service_interface, "NRestarts", 'u').value_or(0) >= crash_loop_restarts;
+    info.crash_loop = *sub == "auto-restart" && has_crashed_often(*path);
     return info;
   }
 
@@ -126,6 +126,14 @@ class Systemd final : public Services {
     const char* path = nullptr;
     if (sd_bus_message_read(reply->get(), "o", &path) < 0) return fail(service_error("systemd doesn't say where " + name + " is"));
     return std::string(path);
+  }
+
+  // With RestartSec=5, as containerd has it, a unit never reaches the default start limit (5 starts in 10 s), so it is never `failed`.
+  // NRestarts alone would also count crashes that are months apart. If the main process wasn't even started, both of its times are 0.
+  bool has_crashed_often(const std::string& path) {
+    const auto number = [&](const char* name, char type) { return bus_.number(path, service_interface, name, type).value_or(0); };
+    const std::chrono::microseconds ran(number("ExecMainExitTimestampMonotonic", 't') - number("ExecMainStartTimestampMonotonic", 't'));
+    return number("NRestarts", 'u') >= crash_loop_restarts && ran < crash_loop_run;
   }
 
   // Returns, for example, "exit-code, ended with 1", or "" if the unit has not failed or that is not known.
