@@ -24,6 +24,7 @@ add_library(endstate_builtin STATIC ${builtin.cpp})  # apart: what is generated 
 folder_sources(files ${loops})
 add_library(endstate_loops STATIC ${files})
 target_link_libraries(endstate_loops PUBLIC endstate_plans endstate_zones endstate_builtin reconcile PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto)
+target_compile_definitions(endstate_loops PRIVATE OPENSSL_NO_FILENAMES)  # with the clone's path in an object, ccache serves no other clone
 
 unit_test(plan_tests FOLDERS ${plans} ../apis/v1alpha1 LINK endstate_plans reconcile_sim)  # and nothing impure: plans are pure
 unit_test(loop_tests FOLDERS ${loops} guard/zones LINK endstate_loops reconcile_sim nlohmann_json::nlohmann_json)

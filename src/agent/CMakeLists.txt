@@ -3,6 +3,7 @@ folder_sources(files ${folders})
 add_library(endstate_agent_parts STATIC ${files})
 target_link_libraries(endstate_agent_parts PUBLIC endstate_apis reconcile endstate_common
   PRIVATE PkgConfig::CURL PkgConfig::SYSTEMD OpenSSL::Crypto CLI11::CLI11)
+target_compile_definitions(endstate_agent_parts PRIVATE OPENSSL_NO_FILENAMES)  # as for endstate_loops
 program(endstate-agent endstate_agent_parts)
 if(NOT ENDSTATE_SANITIZE)
   # A host has next to nothing: libarchive, which is a part of Debian as a static library, too, is a part of the program (the shared one needs
