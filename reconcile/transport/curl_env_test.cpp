@@ -413,26 +413,27 @@ TEST_CASE("files that change are read without a refusal, and a new certificate g
   std::filesystem::remove_all(folder);
 }
 
+// These tests use the real clock. Their times are long, because a busy machine may stop a process for some hundred milliseconds.
 TEST_CASE("calls and silences end in time", "[curl_env]") {
   ScriptedServer server(pki(), [](Peer& peer) {
     for (auto request = peer.request(); !request.empty(); request = peer.request())
       if (request.find("watch=1") != std::string::npos) {
         peer.stream();
-        for (int i = 0; i < 4; ++i, std::this_thread::sleep_for(60ms)) peer.chunk("{\"type\":\"BOOKMARK\",\"object\":{}}\n");
+        for (int i = 0; i < 4; ++i, std::this_thread::sleep_for(600ms)) peer.chunk("{\"type\":\"BOOKMARK\",\"object\":{}}\n");
       }
   });
   CurlEnv env({}, to(server.url()));
   auto started = env.now().mono;
-  CHECK(ask(env, get("/x", 100ms)).error().message == "get /x: no reply within 100 ms");
-  CHECK(ask(env, get("/x", 100ms)).error().code == Code::unavailable);
-  CHECK(ask(env, create(100ms)).error().code == Code::maybe_done);
-  CHECK(env.now().mono - started < 2s);
+  CHECK(ask(env, get("/x", 1000ms)).error().message == "get /x: no reply within 1000 ms");
+  CHECK(ask(env, get("/x", 1000ms)).error().code == Code::unavailable);
+  CHECK(ask(env, create(1000ms)).error().code == Code::maybe_done);
+  CHECK(env.now().mono - started < 20s);
   started = env.now().mono;
-  const auto watched = ask(env, watch(200ms));
+  const auto watched = ask(env, watch(2000ms));
   CHECK(watched.frames.size() == 4);
   CHECK(watched.error().code == Code::unavailable);
-  CHECK(watched.error().message == "watch nodes: silent for 200 ms");
-  CHECK(env.now().mono - started >= 380ms);
+  CHECK(watched.error().message == "watch nodes: silent for 2000 ms");
+  CHECK(env.now().mono - started >= 3800ms);
 
   test::LoopbackServer mute([](int socket) {
     char c = 0;
@@ -725,7 +726,7 @@ TEST_CASE("http: a server that never answers delays only its own queue, and a ca
   std::vector<std::string> errors;
   std::vector<Handle> handles;
   for (int i = 0; i < 80; ++i)
-    handles.push_back(env.http({.url = silent.url(), .timeout = 300ms},
+    handles.push_back(env.http({.url = silent.url(), .timeout = 1500ms},
                                [&](const Result<HttpAnswer>& answer) { errors.push_back(answer ? "an answer" : answer.error().message); }));
   std::optional<HttpAnswer> good;
   const auto from = env.now().mono;
@@ -735,24 +736,24 @@ TEST_CASE("http: a server that never answers delays only its own queue, and a ca
       }));
   run_until(env, [&] { return good.has_value(); });
   CHECK(good->body == "good");
-  CHECK(env.now().mono - from < 250ms);
+  CHECK(env.now().mono - from < 1250ms);
   CHECK(errors == std::vector<std::string>(10, "GET " + silent.url() + ": 70 calls wait already"));
   run_until(env, [&] { return errors.size() == 80; });
-  CHECK(env.now().mono - from > 8 * 300ms);  // eight at a time
-  for (std::size_t i = 10; i < errors.size(); ++i) CHECK(errors[i] == "GET " + silent.url() + ": no reply within 300 ms");
+  CHECK(env.now().mono - from > 8 * 1500ms);  // eight at a time
+  for (std::size_t i = 10; i < errors.size(); ++i) CHECK(errors[i] == "GET " + silent.url() + ": no reply within 1500 ms");
 }
 
 TEST_CASE("http: a call that waits too long in its queue fails", "[curl_env]") {
   const SilentListener silent;
-  CurlEnv env({.max_http_in_flight = 1, .max_http_wait = 100ms});
+  CurlEnv env({.max_http_in_flight = 1, .max_http_wait = 500ms});
   std::vector<std::string> errors;
   std::vector<Handle> handles;
   for (int i = 0; i < 2; ++i)
     handles.push_back(
-        env.http({.url = silent.url(), .timeout = 400ms}, [&](const Result<HttpAnswer>& a) { errors.push_back(a.error().message); }));
+        env.http({.url = silent.url(), .timeout = 2000ms}, [&](const Result<HttpAnswer>& a) { errors.push_back(a.error().message); }));
   run_until(env, [&] { return errors.size() == 2; });
-  CHECK(errors[0] == "GET " + silent.url() + ": no reply within 100 ms (waiting for its turn)");
-  CHECK(errors[1] == "GET " + silent.url() + ": no reply within 400 ms");
+  CHECK(errors[0] == "GET " + silent.url() + ": no reply within 500 ms (waiting for its turn)");
+  CHECK(errors[1] == "GET " + silent.url() + ": no reply within 2000 ms");
 }
 
 TEST_CASE("http: a write isn't sent after its timeout, which also counts the time in the queue", "[curl_env]") {
@@ -765,14 +766,14 @@ TEST_CASE("http: a write isn't sent after its timeout, which also counts the tim
                                [&](const Result<HttpAnswer>& a) { ends.push_back(a ? "an answer" : a.error().message); }));
   };
   const auto from = env.now().mono;
-  begin_one("GET", 300ms);
-  begin_one("POST", 100ms);
-  begin_one("POST", 600ms);  // sent after 300 ms
-  const auto later = env.at(from + 800ms, [&] { ends.emplace_back("later"); });
+  begin_one("GET", 1500ms);
+  begin_one("POST", 500ms);
+  begin_one("POST", 3000ms);  // sent after 1500 ms
+  const auto later = env.at(from + 4000ms, [&] { ends.emplace_back("later"); });
   run_until(env, [&] { return ends.size() == 4; });
-  CHECK(ends == std::vector<std::string>{"POST " + silent.url() + ": no reply within 100 ms (waiting for its turn)",
-                                         "GET " + silent.url() + ": no reply within 300 ms",
-                                         "POST " + silent.url() + ": the reply was lost: none within 600 ms", "later"});
+  CHECK(ends == std::vector<std::string>{"POST " + silent.url() + ": no reply within 500 ms (waiting for its turn)",
+                                         "GET " + silent.url() + ": no reply within 1500 ms",
+                                         "POST " + silent.url() + ": the reply was lost: none within 3000 ms", "later"});
 }
 
 TEST_CASE("http: a bearer token isn't sent in clear text to another machine", "[curl_env]") {

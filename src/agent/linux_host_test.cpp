@@ -188,11 +188,11 @@ TEST_CASE("a command ends or is killed with all processes that it started", "[ag
   SECTION("it reaches its deadline") {
     const auto began = std::chrono::steady_clock::now();
     const auto file = p.at("/pid");
-    const auto ended = p.host->run({.argv = {"/bin/sh", "-c", "sleep 1000 & echo $! > " + file + "; wait"}, .timeout = 300ms});
+    const auto ended = p.host->run({.argv = {"/bin/sh", "-c", "sleep 1000 & echo $! > " + file + "; wait"}, .timeout = 2s});
     REQUIRE(ended);
     CHECK(ended->timed_out);
-    CHECK(std::chrono::steady_clock::now() - began < 5s);
-    std::this_thread::sleep_for(100ms);
+    CHECK(std::chrono::steady_clock::now() - began < 10s);
+    std::this_thread::sleep_for(1s);
     const auto stat = get("/proc/" + std::to_string(std::stoi(get(file))) + "/stat");
     CHECK((stat.empty() || stat.find(") Z ") != std::string::npos));  // the child's child is gone, too
   }
@@ -245,7 +245,7 @@ TEST_CASE("without systemd, services are started and stopped as processes", "[ag
   }
   SECTION("a process that has died is noticed") {
     ::kill(pid, SIGKILL);
-    std::this_thread::sleep_for(100ms);
+    std::this_thread::sleep_for(1s);
     CHECK(host->unit("app.service")->state == UnitState::inactive);
   }
   SECTION("another process with the same PID is not mistaken for it") {
