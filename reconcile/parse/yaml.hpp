@@ -4,6 +4,7 @@
 // These are errors: aliases, merge keys (<<), duplicate keys, keys that aren't scalars, tags other than YAML's own, .inf and .nan, and
 // integers with a leading zero (which some readers take as octal). yes, no, on, off, y and n are strings; only true and false are booleans
 // (YAML 1.2's core schema). The limits are 16 MiB, 100 levels and 1,000 documents. Errors are Code::invalid and contain line and column.
+// If a tab, a non-breaking space or another invisible character is the cause, they name it.
 #pragma once
 #include <functional>
 #include <string>
@@ -27,6 +28,19 @@ Result<std::string> yaml_to_json(std::string_view yaml, const std::function<Resu
 
 // Converts each document that isn't empty.
 Result<std::vector<std::string>> yaml_documents_to_json(std::string_view yaml);
+
+// A key or a value with a character that looks like a space, or like nothing, but is text for YAML: a non-breaking space and its kin.
+struct YamlOddity {
+  std::string scalar;
+  bool is_key = false;
+  std::string message;  // names the line, the column and the character, and says what to do
+};
+struct YamlDocument {
+  std::string json;
+  std::vector<YamlOddity> oddities;  // the first 16
+};
+// The same for readers that know which keys and values they expect, and can so tell whether an oddity is the cause of an error.
+Result<std::vector<YamlDocument>> yaml_documents(std::string_view yaml);
 
 // Converts the first document as client-go reads a kubeconfig (sigs.k8s.io/yaml over go-yaml's Unmarshal, not strict). Further documents
 // are ignored; aliases (*name) and merge keys (<<) are expanded, up to 1 MiB; if a key occurs twice, the last value is used. Everything

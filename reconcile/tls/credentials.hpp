@@ -49,6 +49,14 @@ struct ExecPlugin {
   std::string cluster{};  // JSON for ExecCredential.spec.cluster; empty unless provideClusterInfo is set
 };
 
+// The user as whom requests are made (user.as, as-uid, as-groups and as-user-extra of a kubeconfig). No `user`: the credentials' own.
+struct Impersonation {
+  std::string user{}, uid{};
+  std::vector<std::string> groups{};
+  std::vector<std::pair<std::string, std::string>> extra{};  // a key occurs once for each of its values
+  friend bool operator==(const Impersonation&, const Impersonation&) = default;
+};
+
 struct Credentials {
   std::string server{};           // https://host[:port][/prefix], no trailing slash; http:// only for a loopback address
   std::string proxy_url{};        // http, https or socks5; "": from the environment (HTTPS_PROXY, NO_PROXY), but never for loopback
@@ -60,6 +68,7 @@ struct Credentials {
   Material client_certificate{}, client_key{};  // PEM, both or none
   Material token{};
   std::shared_ptr<CredentialSource> source{};  // null: only the fields above are used
+  Impersonation as{};
   friend bool operator==(const Credentials&, const Credentials&) = default;
 };
 
@@ -81,7 +90,7 @@ std::string files_signature(const Credentials& credentials);
 // unknown fields are ignored.
 // `context`: "" selects the current-context. `folder`: the base of relative file names; if it is "", file names are rejected, because a
 // kubeconfig from a user (in a Secret) must not refer to files of this machine. `plugin`: receives user.exec; if it is null, user.exec is
-// rejected, because a kubeconfig from a user must not start a program.
+// rejected, because a kubeconfig from a user must not start a program, and so is impersonation, which is only for people at a terminal.
 Result<Credentials> parse_kubeconfig(std::string_view yaml, std::string_view context, std::string_view folder, std::string_view origin,
                                      std::optional<ExecPlugin>* plugin = nullptr);
 Result<Credentials> kubeconfig_file(const std::string& file, std::string_view context = {}, std::optional<ExecPlugin>* plugin = nullptr);
