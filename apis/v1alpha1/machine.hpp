@@ -547,6 +547,7 @@ struct Bmc {
   Text address, system_id;
   std::optional<NameRef> secret_ref, ca_ref;
   std::optional<bool> skip_tls_verify;
+  std::optional<std::chrono::seconds> timeout{};
   friend bool operator==(const Bmc&, const Bmc&) = default;
 };
 consteval auto describe(const Bmc*) {
@@ -557,7 +558,8 @@ consteval auto describe(const Bmc*) {
                            "must begin with https://, unless the BMC is on the same host as endstate.",
                            {.required = true, .min_length = 1, .max_length = 512, .pattern = "^https?://[^ /@]+$"}),
       field<&Bmc::system_id>("systemID",
-                             "systemID is the ID of the Host in the BMC's collection of systems. It is required if the BMC has several.",
+                             "systemID is the ID of the Host in the BMC's collection of systems. If it is not set, the system with the "
+                             "Host's serial number or UUID is used. It is required if the BMC has more than 16 systems.",
                              {.max_length = 128, .pattern = "^[-A-Za-z0-9_.]*$"}),
       field<&Bmc::secret_ref>("secretRef",
                               "secretRef refers to a Secret in the same namespace that has the keys `username` and `password`. If it is "
@@ -567,8 +569,11 @@ consteval auto describe(const Bmc*) {
                           "set, the CA certificates of endstate's own system are used."),
       field<&Bmc::skip_tls_verify>("insecureSkipTLSVerify",
                                    "insecureSkipTLSVerify says that the BMC's certificate is not checked. Anyone on the network between "
-                                   "endstate and the BMC can then read the password. Defaults to false."));
+                                   "endstate and the BMC can then read the password. Defaults to false."),
+      field<&Bmc::timeout>("timeoutSeconds", "timeoutSeconds limits how many seconds endstate waits for an answer. Defaults to 60.",
+                           duration(1, 300)));
 }
+inline std::chrono::seconds timeout(const Bmc& bmc) { return bmc.timeout.value_or(std::chrono::seconds(60)); }
 
 struct HostSpec {
   Text address;
@@ -618,6 +623,23 @@ consteval auto describe(const BmcResult*) {
   return names("BmcResult is the result of an operation that a BMC carried out. It is empty while the operation is in progress.", "",
                "Done", "Failed");
 }
+struct BmcCheck {
+  Text reason, message, digest;
+  WallTime time{};
+  friend bool operator==(const BmcCheck&, const BmcCheck&) = default;
+};
+consteval auto describe(const BmcCheck*) {
+  using S = BmcCheck;
+  return object(
+      "BmcCheck is the result of reading the BMC of a Host without changing anything.",
+      field<&S::reason>("reason",
+                        "reason is Ready if the BMC accepts the login, belongs to the Host and offers to switch its power. "
+                        "Otherwise it is a CamelCase word that says what is wrong. docs/runbook has a page for each.",
+                        text(128)),
+      field<&S::message>("message", "message is a human-readable explanation of the reason.", text(1024)),
+      field<&S::digest>("digest", "digest identifies the settings that were checked. If they change, the BMC is checked again.", text(64)),
+      field<&S::time>("time", "time is the time when the check first had this result."));
+}
 struct BmcStatus {
   PowerState power{};
   Text operation_id;
@@ -625,12 +647,17 @@ struct BmcStatus {
   Text reason, message;
   std::optional<std::int64_t> requests{};
   WallTime off_refused_time{}, off_time{}, off_again_time{};
+  std::optional<std::int64_t> boot_requests{};
+  std::optional<bool> network_boot{};
+  WallTime on_due_time{};
+  std::optional<BmcCheck> check{};
   friend bool operator==(const BmcStatus&, const BmcStatus&) = default;
 };
 consteval auto describe(const BmcStatus*) {
   using S = BmcStatus;
   return object(
-      "BmcStatus is what endstate knows from the BMC of a Host. The BMC is asked only while the Host's Machine is not well.",
+      "BmcStatus is what endstate knows from the BMC of a Host. The BMC is asked when its settings have changed, and while "
+      "the Host's Machine is not well.",
       field<&S::power>("power", "power is the power state that the BMC reported last: Unknown, On, Off or Changing.", {.required = true}),
       field<&S::operation_id>("operationID",
                               "operationID is the ID of the Machine's operation that the BMC carries out or carried out "
@@ -652,7 +679,18 @@ consteval auto describe(const BmcStatus*) {
       field<&S::off_time>("offTime", "offTime is the time when the power was first read as Off in that operation."),
       field<&S::off_again_time>("offAgainTime",
                                 "offAgainTime is the time when the power was read as Off again, at least 10 seconds later. Only then the "
-                                "Host counts as switched off."));
+                                "Host counts as switched off."),
+      field<&S::boot_requests>("bootRequests",
+                               "bootRequests counts the requests to set or to take back the boot from the network in that "
+                               "operation. Each is counted before it is sent. If it is not set, there was none.",
+                               counter),
+      field<&S::network_boot>("networkBoot",
+                              "networkBoot is true if the Host is switched on to boot from the network in that operation, and false "
+                              "if that was given up. It is not set before this is decided."),
+      field<&S::on_due_time>("onDueTime",
+                             "onDueTime is the time since which endstate may have switched the Host off, and has to switch it on again. It "
+                             "stays when the operation ends, until the power is read as On."),
+      field<&S::check>("check", "check is the result of the check of spec.bmc. It is not set before the first check."));
 }
 
 struct Agent {
@@ -695,7 +733,7 @@ consteval auto describe(const HostStatus*) {
                        "phase is the phase of the Host, whether a Machine uses it or not: Registered (not enrolled yet), Ready, "
                        "Maintenance or Failed (for example because it was not cleaned up). Only a Ready Host can be claimed."),
       field<&S::agent>("agent", "agent describes the agent on the Host, as it reported itself last."),
-      field<&S::bmc>("bmc", "bmc is what endstate knows from the BMC of the Host. It is not set before the BMC is needed."),
+      field<&S::bmc>("bmc", "bmc is what endstate knows from the BMC of the Host. It is not set before the BMC was asked."),
       field<&S::capacity>("capacity",
                           "capacity holds the resources of the Host as quantities, for example cpu and memory. endstate.dev/free-disk is "
                           "the number of bytes that are free where packages are stored.",
@@ -734,6 +772,7 @@ inline constexpr Column host_columns[] = {
     {"Agent", "string", ".status.agent.version", "The version of the agent on the Host.", 1},
     {"Maintenance", "string", ".spec.maintenance.reason", "Why the Host is in maintenance.", 1},
     {"Serial", "string", ".spec.hardware.serialNumber", "The manufacturer's serial number.", 1},
+    {"BMC", "string", ".status.bmc.check.reason", "The result of the check of the Host's BMC.", 1},
 };
 constexpr Crd crd(const Host*) { return {.singular = "host", .short_name = "eho", .category = category, .columns = host_columns}; }
 

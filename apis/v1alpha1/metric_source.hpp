@@ -4,17 +4,41 @@
 
 namespace endstate::v1alpha1 {
 
+struct QueryHeader {
+  Text name, value;
+  std::optional<NameRef> secret_ref;
+  friend bool operator==(const QueryHeader&, const QueryHeader&) = default;
+};
+consteval auto describe(const QueryHeader*) {
+  using S = QueryHeader;
+  return object("QueryHeader is an HTTP header that is sent with each query.",
+                field<&S::name>("name", "name is the name of the header, for example X-Scope-OrgID.",
+                                {.required = true, .min_length = 1, .max_length = 128, .pattern = "^[-A-Za-z0-9]+$"}),
+                field<&S::value>("value",
+                                 "value is the value of the header, in printable ASCII. Everyone who can read the MetricSource sees it.",
+                                 {.min_length = 1, .max_length = 1024, .pattern = "^[!-~]([ -~]*[!-~])?$"}),
+                field<&S::secret_ref>("secretRef",
+                                      "secretRef refers to a Secret in the same namespace that has the value under the key `token`."))
+      .check("has(self.value) != has(self.secretRef)", "a header needs either value or secretRef")
+      .check("!(self.name.lowerAscii() in ['connection', 'content-length', 'transfer-encoding', 'upgrade'])",
+             "this header belongs to the connection and can't be set: remove it")
+      .check("self.name.lowerAscii() != 'authorization' || !has(self.value)",
+             "credentials don't belong in a MetricSource: put the header's value into a Secret, and set secretRef");
+}
+
 struct Prometheus {
   Text address;
   std::optional<NameRef> secret_ref, ca_ref;
   std::optional<std::chrono::seconds> timeout;
+  std::optional<NameRef> basic_auth_ref{};
+  std::vector<QueryHeader> headers{};
   friend bool operator==(const Prometheus&, const Prometheus&) = default;
 };
 consteval auto describe(const Prometheus*) {
   using S = Prometheus;
   return object("Prometheus describes a Prometheus server, or another server with the same query API.",
                 field<&S::address>("address",
-                                   "address is the base URL of the server, without /api/v1. If secretRef is set, it must begin with "
+                                   "address is the base URL of the server, without /api/v1. If a Secret is used, it must begin with "
                                    "https://, unless the server is on the same host as endstate.",
                                    {.required = true, .min_length = 1, .max_length = 512, .pattern = "^https?://[^ ]+$"}),
                 field<&S::secret_ref>("secretRef",
@@ -24,7 +48,16 @@ consteval auto describe(const Prometheus*) {
                                   "caRef refers to a ConfigMap in the same namespace that has CA certificates under the key `ca.crt`. If "
                                   "it is not set, the CA certificates of endstate's own system are used."),
                 field<&S::timeout>("timeoutSeconds", "timeoutSeconds limits how many seconds endstate waits for an answer. Defaults to 10.",
-                                   duration(1, 60)));
+                                   duration(1, 60)),
+                field<&S::basic_auth_ref>("basicAuthRef",
+                                          "basicAuthRef refers to a Secret in the same namespace that has the keys `username` and "
+                                          "`password`, for basic authentication."),
+                field<&S::headers>("headers", "headers lists further HTTP headers of each query, for example the tenant of Mimir.",
+                                   list(8, "name")))
+      .check(
+          "(has(self.secretRef) ? 1 : 0) + (has(self.basicAuthRef) ? 1 : 0) + "
+          "(has(self.headers) && self.headers.exists(h, h.name.lowerAscii() == 'authorization') ? 1 : 0) <= 1",
+          "set only one of secretRef, basicAuthRef and a header Authorization");
 }
 inline std::chrono::seconds timeout(const Prometheus& p) { return p.timeout.value_or(std::chrono::seconds(10)); }
 

@@ -46,6 +46,7 @@ struct Read {
 
 struct HttpHeader {
   std::string name{}, value{};
+  bool is_secret = true;  // of a request: it is sent like a token, only by https or within this host
 };
 // A plain HTTP request, for what is not a Kubernetes API: Prometheus queries, artifacts, baseboard management controllers.
 struct HttpCall {
@@ -59,6 +60,8 @@ struct HttpCall {
   bool verify = true;                   // false: the server's certificate is not checked
   bool inside = false;                  // the address is checked by CurlEnvOptions::may_connect, and no proxy is used
   std::vector<std::string> reserved{};  // with `inside`: networks in CIDR notation that may_connect gets together with each address
+  // If the request has been sent within `timeout`, its answer is awaited for so much longer.
+  std::chrono::milliseconds longer{0};
 };
 // The server's answer, even if its status is an error: only the caller knows what the status means. Redirects are not followed.
 struct HttpAnswer {

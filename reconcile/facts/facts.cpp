@@ -130,8 +130,8 @@ Handle ask_facts(Reader& env, Pool& pool, const std::vector<Query>& queries, Fac
   return asking->open > 0 ? Handle(asking) : nullptr;
 }
 
-void ask_http(Reader& env, const std::vector<Query>& queries, Facts& facts, PendingQueries& pending,
-              const std::function<void()>& answered) {
+void ask_http(Reader& env, const std::vector<Query>& queries, Facts& facts, PendingQueries& pending, const std::function<void()>& answered,
+              const std::shared_ptr<HttpLogins>&) {
   auto asked_for = within_bounds(queries);
   std::erase_if(asked_for, [](const Query* q) { return !q->http; });
   std::erase_if(pending, [&](const auto& p) {

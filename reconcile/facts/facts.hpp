@@ -11,6 +11,8 @@
 
 namespace reconcile {
 
+class HttpLogins;  // logins.hpp
+
 constexpr std::size_t max_queries = 32, max_lists = 8;  // for one plan; further queries are ignored
 constexpr std::size_t max_fact = 4u << 20;              // bytes; a longer answer is Code::invalid
 
@@ -30,7 +32,8 @@ using PendingQueries = std::map<std::string, PendingQuery, std::less<>>;
 
 // The same for HTTP queries, but the caller doesn't wait for all of them: `answered` is called after each answer, when it is in `facts`. A
 // query that is in progress is not sent again, and is cancelled if `queries` doesn't name it any more. `facts` and `pending` must live as
-// long as each other.
-void ask_http(Reader& env, const std::vector<Query>& queries, Facts& facts, PendingQueries& pending, const std::function<void()>& answered);
+// long as each other. Without `logins`, nothing is known of logins, and nothing is kept.
+void ask_http(Reader& env, const std::vector<Query>& queries, Facts& facts, PendingQueries& pending, const std::function<void()>& answered,
+              const std::shared_ptr<HttpLogins>& logins = {});
 
 }  // namespace reconcile

@@ -22,8 +22,17 @@ struct KeyRef {
 struct HttpLogin {
   std::string name_space{}, name{};
   // If the server answers 401 and this is set, a session is opened there by POST {"UserName", "Password"}. Its header X-Auth-Token is used
-  // for this one exchange, and the session is deleted after it (Redfish, DSP0266 13.3). Empty: basic authentication only.
+  // until no request has needed it for a while, and then the session is deleted (Redfish, DSP0266 13.3). Empty: basic authentication only.
   std::string session_url{};
+  // A password that the server has refused isn't sent to it again for so long, because that could lock the account. The request gets the
+  // same refusal. Another password in the Secret is tried at once.
+  std::chrono::seconds rest_after_refusal{0};
+};
+
+// A further header of a request.
+struct HttpField {
+  std::string name{}, value{};
+  std::optional<KeyRef> secret{};  // the value is in this Secret
 };
 
 struct HttpQuery {
@@ -38,6 +47,8 @@ struct HttpQuery {
   // With `inside`: networks in CIDR notation in which the plan expects no such server. A plan can't resolve names, so may_connect gets
   // these together with each address.
   std::vector<std::string> reserved{};
+  std::vector<HttpField> headers{};
+  bool follow_redirect = false;  // one redirect is followed, if it leads to the same scheme, host and port
 };
 
 // Error::reason of a request that was not sent. If the server has refused a write::HttpRequest, Error::http_status says how.

@@ -67,6 +67,7 @@ struct Fact {
   int status = 0;              // http: the status of the answer; 0 if there was none: `body` is the error, which never contains a token
   std::size_t query_hash = 0;  // for the runtime: an answer to another query with the same id is dropped
   std::string location{};      // http: the header Location
+  std::string etag{};          // http: the header ETag
 };
 
 // A write of the last pass that failed, for the next observe. It is kept in memory only.

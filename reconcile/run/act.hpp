@@ -15,6 +15,8 @@
 
 namespace reconcile {
 
+class HttpLogins;  // facts/logins.hpp
+
 // A condition that the caches must meet before the key is planned again: the cache of that kind has reached `version`, or (`gone_uid`) it
 // has no object with that key and uid any more.
 struct Wait {
@@ -37,10 +39,11 @@ struct ActOrder {
   std::string field_manager{};
   const Kind* kind = nullptr;  // of the loop's own object
   std::shared_ptr<const Plan> plan{};
-  std::int64_t generation = 0;      // of the leadership in which the plan's snapshot was taken; ignored without a lease
-  bool status_due = true;           // false: a status that settles has not differed for long enough
-  Refusals refusals{};              // of the last pass
-  std::function<void()> reading{};  // called when nothing more is written and only reads follow; may be null
+  std::int64_t generation = 0;           // of the leadership in which the plan's snapshot was taken; ignored without a lease
+  bool status_due = true;                // false: a status that settles has not differed for long enough
+  Refusals refusals{};                   // of the last pass
+  std::function<void()> reading{};       // called when nothing more is written and only reads follow; may be null
+  std::shared_ptr<HttpLogins> logins{};  // for write::HttpRequest; null: nothing is known of logins, and nothing is kept
 };
 struct ActResult {
   std::vector<Outcome> failures{};

@@ -34,6 +34,7 @@ struct ManagerShared {
   Log log;
   bool leading = false, synced = false, stopping = false;  // synced: the meta cluster's caches have been filled
   MonoTime led_since{};
+  std::shared_ptr<HttpLogins> logins{};  // of all HTTP requests of the loops
 };
 
 using LoopKey = std::pair<std::size_t, Key>;  // the number of a loop in Runners, and one of its keys
