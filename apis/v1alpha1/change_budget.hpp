@@ -296,7 +296,8 @@ consteval auto describe(const ChangeBudgetStatus*) {
       "ChangeBudgetStatus is a summary of how much of the budget is used. It is updated every 10 seconds at most; the GuardLedgers have "
       "the exact numbers.",
       field<&S::observed_generation>("observedGeneration",
-                                     "observedGeneration is the metadata.generation that this status was computed from.", counter),
+                                     "observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.",
+                                     reported_generation),
       field<&S::usage>("usage", "usage lists the usage of each limit in the first 64 selected Clusters.",
                        {.max_items = 1024, .atomic = true}),
       field<&S::breakers>("breakers",

@@ -784,7 +784,8 @@ consteval auto describe(const ClusterStatus*) {
   return object(
       "ClusterStatus describes the observed state of a Cluster.",
       field<&S::observed_generation>("observedGeneration",
-                                     "observedGeneration is the metadata.generation of the object that this status is based on.", counter),
+                                     "observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.",
+                                     reported_generation),
       field<&S::phase>("phase", "phase is a summary of the Cluster's state for people. Programs should read the conditions instead.",
                        {.required = true}),
       field<&S::control_plane>("controlPlane", "controlPlane describes the observed state of the control plane."),

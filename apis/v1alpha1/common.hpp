@@ -40,6 +40,8 @@ inline constexpr Rules slot_name{.required = true, .min_length = 1, .max_length 
 inline constexpr Rules condition_list{.max_items = 64, .list_key = "type"};
 inline constexpr Rules share{.minimum = 0, .maximum = 100'000, .max_length = 4, .pattern = percent_pattern};  // an IntOrPercent
 inline constexpr Rules counter{.minimum = 0};
+// The observedGeneration of a kind that a loop reports on. For kstatus, and so for Flux, an object without one is ready.
+inline constexpr Rules reported_generation{.minimum = -1, .initial = -1};
 consteval Rules text(std::int64_t max_length) { return {.max_length = max_length}; }
 consteval Rules list(std::int64_t max_items, std::string_view key) { return {.max_items = max_items, .list_key = key}; }
 consteval Rules duration(std::int64_t minimum, std::int64_t maximum) { return {.minimum = minimum, .maximum = maximum}; }

@@ -402,7 +402,8 @@ consteval auto describe(const MachineStatus*) {
   return object(
       "MachineStatus is the observed state of a Machine.",
       field<&S::observed_generation>("observedGeneration",
-                                     "observedGeneration is the metadata.generation that this status was computed from.", counter),
+                                     "observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.",
+                                     reported_generation),
       field<&S::phase>(
           "phase",
           "phase is a summary for people: Pending (has no Host), Provisioning (packages are being installed), Joining (the Node is not "

@@ -651,7 +651,8 @@ consteval auto describe(const MachineSetStatus*) {
   return object(
       "MachineSetStatus is the observed state of a MachineSet.",
       field<&S::observed_generation>("observedGeneration",
-                                     "observedGeneration is the metadata.generation that this status was computed from.", counter),
+                                     "observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.",
+                                     reported_generation),
       field<&S::replicas>("replicas", "replicas is the number of Machines that the set has, including those that are being deleted.",
                           counter),
       field<&S::ready_replicas>("readyReplicas", "readyReplicas is the number of Machines whose condition Ready is True.", counter),

@@ -78,13 +78,15 @@ struct MetricSourceStatus {
 };
 consteval auto describe(const MetricSourceStatus*) {
   using S = MetricSourceStatus;
-  return object("MetricSourceStatus is the observed state of a MetricSource.",
-                field<&S::observed_generation>(
-                    "observedGeneration", "observedGeneration is the metadata.generation that this status was computed from.", counter),
-                field<&S::conditions>("conditions",
-                                      "conditions lists the conditions of the MetricSource: Ready, Reconciling, Stalled and Reachable. "
-                                      "Reachable says whether the server answers. It is checked at least once a minute.",
-                                      condition_list));
+  return object(
+      "MetricSourceStatus is the observed state of a MetricSource.",
+      field<&S::observed_generation>("observedGeneration",
+                                     "observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.",
+                                     reported_generation),
+      field<&S::conditions>("conditions",
+                            "conditions lists the conditions of the MetricSource: Ready, Reconciling, Stalled and Reachable. "
+                            "Reachable says whether the server answers. It is checked at least once a minute.",
+                            condition_list));
 }
 struct MetricSource {
   ObjectMeta metadata;

@@ -304,7 +304,8 @@ consteval auto describe(const PackageVersionStatus*) {
   return object(
       "PackageVersionStatus describes which objects use a package version.",
       field<&S::observed_generation>("observedGeneration",
-                                     "observedGeneration is the metadata.generation of the object that this status is based on.", counter),
+                                     "observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.",
+                                     reported_generation),
       field<&S::in_use_count>(
           "inUseCount", "inUseCount is the number of objects that use the version. A deleted version is kept until this is 0.", counter),
       field<&S::in_use_by>("inUseBy", "inUseBy lists up to 100 of the objects that use the version.", {.max_items = 100, .atomic = true}),

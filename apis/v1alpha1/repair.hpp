@@ -221,7 +221,8 @@ consteval auto describe(const RepairPolicyStatus*) {
   return object(
       "RepairPolicyStatus is the observed state of a RepairPolicy.",
       field<&S::observed_generation>("observedGeneration",
-                                     "observedGeneration is the metadata.generation that this status was computed from.", counter),
+                                     "observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.",
+                                     reported_generation),
       field<&S::machines>("machines", "machines is the number of Machines that the policy selects.", counter),
       field<&S::unhealthy>("unhealthy", "unhealthy is the number of selected Machines that maxUnhealthy counts.", counter),
       field<&S::active>("active", "active is the number of Machines that are being repaired.", counter),
@@ -421,7 +422,8 @@ consteval auto describe(const RepairStatus*) {
   return object(
       "RepairStatus is the observed state of a Repair.",
       field<&S::observed_generation>("observedGeneration",
-                                     "observedGeneration is the metadata.generation that this status was computed from.", counter),
+                                     "observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.",
+                                     reported_generation),
       field<&S::phase>("phase",
                        "phase is the phase of the Repair: Held (blockedBy says by what), Running, NeedsHuman (no step is left, or none is "
                        "allowed), Recovered, Replaced or Cancelled.",

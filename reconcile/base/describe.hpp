@@ -134,6 +134,8 @@ struct Rules {
   bool unique = false;          // a Text whose value is rarely repeated (a resourceVersion): decoded without interning it in the pool
   bool atomic = false;          // x-kubernetes-map-type / list-type: atomic
   std::array<Cel, 3> cel{};     // an entry with an empty rule is unused
+  // For an integer directly in a status: the value that the API server shows while the object has no status.
+  std::optional<std::int64_t> initial{};
 };
 struct Field {
   std::string_view name, doc;

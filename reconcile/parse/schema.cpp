@@ -120,6 +120,18 @@ ordered_json type_schema(const Type& type, const Rules& rules) {
   return {};
 }
 
+// Returns the status of an object that has none, or null if no field has an initial value. The API server validates a default, so a
+// required enum has its first value, which is also what the decoder makes of its absence.
+ordered_json initial_status(const Type& status) {
+  ordered_json out;
+  for (const Field& field : status.fields)
+    if (field.rules.initial) out[std::string(field.name)] = *field.rules.initial;
+  if (out.is_null()) return out;
+  for (const Field& field : status.fields)
+    if (field.rules.required && field.type->kind == TypeKind::names) out[std::string(field.name)] = field.type->names.front();
+  return out;
+}
+
 // A described type has no fields apiVersion and kind, and the API server defines the schema of metadata.
 ordered_json root_schema(const Type& type) {
   auto out = object_schema(type);
@@ -128,6 +140,10 @@ ordered_json root_schema(const Type& type) {
                           {"metadata", {{"type", "object"}}}};
   for (auto& [name, property] : out["properties"].items())
     if (name != "metadata") properties[name] = std::move(property);
+  for (const Field& field : type.fields) {
+    if (field.name != "status") continue;
+    if (auto initial = initial_status(*field.type); !initial.is_null()) properties["status"]["default"] = std::move(initial);
+  }
   out["properties"] = std::move(properties);
   return out;
 }
