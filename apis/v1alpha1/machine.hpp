@@ -168,6 +168,8 @@ struct Operation {
   WallTime start_time{}, deadline{}, drain_start_time{}, node_deletion_start_time{};
   std::optional<RepairStepType> step{};
   std::optional<bool> by_bmc{};
+  std::optional<std::chrono::seconds> timeout{};
+  std::optional<Deletion> limits{};
   friend bool operator==(const Operation&, const Operation&) = default;
 };
 consteval auto describe(const Operation*) {
@@ -201,7 +203,14 @@ consteval auto describe(const Operation*) {
       field<&S::step>("step", "step is the repair step that is carried out. It is set only if the owner is repair."),
       field<&S::by_bmc>("byBMC",
                         "byBMC says whether the step is carried out by the Host's baseboard management controller, because its agent is "
-                        "silent or can't do it. Defaults to false."));
+                        "silent or can't do it. Defaults to false."),
+      field<&S::timeout>("timeoutSeconds",
+                         "timeoutSeconds is the number of seconds that the deadline allows for an update or a rollback, without its drain. "
+                         "The deadline moves when the Machine or its set gets another timeout.",
+                         duration(1, 604'800)),
+      field<&S::limits>("limits",
+                        "limits holds the time limits that an operation with a drain uses. They follow spec.deletion. One that is left out "
+                        "there keeps its value until the operation ends."));
 }
 
 enum class OperationResult : std::uint8_t { succeeded, failed, lost, superseded };
@@ -395,6 +404,7 @@ struct MachineStatus {
   std::optional<std::int64_t> omitted_signs;
   std::vector<WallTime> recoveries;
   std::vector<Condition> conditions;
+  std::optional<std::int64_t> assignment_sequence{};
   friend bool operator==(const MachineStatus&, const MachineStatus&) = default;
 };
 consteval auto describe(const MachineStatus*) {
@@ -457,7 +467,11 @@ consteval auto describe(const MachineStatus*) {
           "conditions",
           "conditions lists the conditions of the Machine: Ready, Reconciling, Stalled, HostClaimed, AgentAlive, PackagesReady, NodeReady, "
           "SchedulingOpen and one for each readiness gate. Others, such as Drained, Deleting and Paused, are set only while they apply.",
-          condition_list));
+          condition_list),
+      field<&S::assignment_sequence>("assignmentSequence",
+                                     "assignmentSequence is the highest spec.sequence that the Machine's HostAssignment has had. An "
+                                     "assignment with a lower one was restored from a backup, and is written again.",
+                                     counter));
 }
 
 struct Machine {
@@ -843,6 +857,7 @@ struct HostAssignmentSpec {
   std::vector<PackageFile> files;
   std::vector<HostRequest> requests;
   Labels values{};
+  std::optional<std::int64_t> sequence{};
   friend bool operator==(const HostAssignmentSpec&, const HostAssignmentSpec&) = default;
 };
 consteval auto describe(const HostAssignmentSpec*) {
@@ -875,7 +890,12 @@ consteval auto describe(const HostAssignmentSpec*) {
       field<&S::values>("values",
                         "values maps the names of the variables that the packages use, such as clusterDNS, clusterDomain and nodeIP, to "
                         "what they are for this host. It is not set if the packages use none of them.",
-                        {.max_length = 253, .max_properties = 16}));
+                        {.max_length = 253, .max_properties = 16}),
+      field<&S::sequence>("sequence",
+                          "sequence is a number that grows with each change of what the host may do, also from one Machine to the next. "
+                          "The agent ignores a spec with a lower number than it has followed, as after a restore of etcd. If it is not "
+                          "set, the agent compares generations and creation times instead.",
+                          counter));
 }
 
 struct PackageReport {
@@ -922,6 +942,19 @@ consteval auto describe(const RequestReport*) {
       field<&RequestReport::message>("message", "message is a human-readable explanation of why the request failed.", text(1024)));
 }
 
+struct KeptAssignment {
+  std::int64_t sequence = 0;
+  Text machine_uid;
+  friend bool operator==(const KeptAssignment&, const KeptAssignment&) = default;
+};
+consteval auto describe(const KeptAssignment*) {
+  using S = KeptAssignment;
+  return object("KeptAssignment describes a later spec that a host follows instead of the one in its HostAssignment.",
+                field<&S::sequence>("sequence", "sequence is the number that the next spec must exceed.", {.required = true, .minimum = 0}),
+                field<&S::machine_uid>(
+                    "machineUID", "machineUID is the UID of the Machine that the host runs. It is empty if the host is wiped.", text(64)));
+}
+
 struct HostAssignmentStatus {
   std::optional<std::int64_t> observed_generation;
   Text observed_revision, observed_prefetch;
@@ -931,6 +964,7 @@ struct HostAssignmentStatus {
   std::optional<Agent> agent;
   Labels capacity;
   std::vector<Condition> conditions;
+  std::optional<KeptAssignment> kept{};
   friend bool operator==(const HostAssignmentStatus&, const HostAssignmentStatus&) = default;
 };
 consteval auto describe(const HostAssignmentStatus*) {
@@ -957,7 +991,10 @@ consteval auto describe(const HostAssignmentStatus*) {
                 field<&S::conditions>("conditions",
                                       "conditions lists the conditions that the agent reports, for example RuntimeReady and NetworkReady, "
                                       "or Wiped after the host was released.",
-                                      condition_list));
+                                      condition_list),
+                field<&S::kept>("kept",
+                                "kept describes the later spec that the host keeps while it ignores this one, as after a restore of etcd. "
+                                "observedRevision, packages and requests are about that spec. It is not set while the host follows spec."));
 }
 
 struct HostAssignment {

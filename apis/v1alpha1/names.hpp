@@ -51,6 +51,8 @@ inline constexpr std::string_view probe_attempt = "endstate.dev/probe-attempt"; 
 inline constexpr std::string_view owned = "endstate.dev/owned";              // Node: JSON of the labels and taints that endstate set on it
 inline constexpr std::string_view machine = "endstate.dev/machine";          // Node: <namespace>/<name> of its Machine
 inline constexpr std::string_view machine_uid = "endstate.dev/machine-uid";  // Node: uid of its Machine
+// Node: endstate has cordoned it. It is set and removed together with spec.unschedulable. Whoever removes it takes the cordon over.
+inline constexpr std::string_view cordon = "endstate.dev/cordon";
 // Machine: the uid of a Node that endstate didn't create, which the Machine takes over.
 inline constexpr std::string_view adopt_node = "endstate.dev/adopt-node";
 // Node that endstate didn't create: ignored, because kubelets may write it. Use adopt-node of a Machine instead.

@@ -66,8 +66,14 @@ inline bool is_paused(const v1alpha1::Cluster& c) {
 
 // ---- the protocol with the agents ----
 
+// Returns whether the agent ignores the spec because it has followed a later one, as after a restore of the cluster's etcd.
+inline bool is_ignored(const v1alpha1::HostAssignment& a) {
+  return a.status.kept && a.status.kept->sequence >= a.spec.sequence.value_or(0);
+}
+
 // Returns whether the agent has observed the current spec. If it doesn't write observedGeneration, only the revision is compared.
 inline bool is_observed(const v1alpha1::HostAssignment& a) {
+  if (is_ignored(a)) return true;
   if (!(a.status.observed_revision == a.spec.revision)) return false;
   return !a.status.observed_generation || !a.metadata.generation || *a.status.observed_generation >= *a.metadata.generation;
 }
