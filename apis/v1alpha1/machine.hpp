@@ -341,6 +341,7 @@ consteval auto describe(const OwnedTaint*) {
 struct OwnedNodeParts {
   std::vector<Text> labels;
   std::vector<OwnedTaint> taints;
+  std::optional<bool> cordon{};
   friend bool operator==(const OwnedNodeParts&, const OwnedNodeParts&) = default;
 };
 consteval auto describe(const OwnedNodeParts*) {
@@ -349,7 +350,8 @@ consteval auto describe(const OwnedNodeParts*) {
       "OwnedNodeParts lists the labels and taints that endstate has set on a Node. endstate removes no others.",
       field<&S::labels>("labels", "labels lists the keys of the labels that endstate has set on the Node.",
                         {.max_length = 317, .max_items = 64, .set = true}),
-      field<&S::taints>("taints", "taints lists the taints that endstate has set on the Node.", {.max_items = 32, .atomic = true}));
+      field<&S::taints>("taints", "taints lists the taints that endstate has set on the Node.", {.max_items = 32, .atomic = true}),
+      field<&S::cordon>("cordon", "cordon says whether endstate has set spec.unschedulable of the Node, for a drain. Defaults to false."));
 }
 
 enum class SignSource : std::uint8_t { node, agent, probe, alert, user };

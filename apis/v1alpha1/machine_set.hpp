@@ -352,28 +352,34 @@ consteval auto describe(const MachineSetSpec*) {
                                          .max_length = 63,
                                          .pattern = dns_label,
                                          .cel = {{{"self == oldSelf", "clusterName can't change: create another MachineSet"}}}}),
-                field<&S::replicas>("replicas", "replicas is the number of Machines that the set should have. Defaults to 1.",
+                field<&S::replicas>("replicas",
+                                    "replicas is the number of Machines that the set should have. If it is left out, the set keeps the "
+                                    "number that it has, and endstate writes that number here. A new set has 1.",
                                     duration(0, 100'000)),
                 field<&S::selector>(
                     "selector",
                     "selector selects the Machines that belong to the set. It must match the labels of the template. It can't be changed.",
                     {.required = true, .cel = {{{"self == oldSelf", "selector can't change: create another MachineSet"}}}}),
                 field<&S::template_>(
-                    "template", "template describes the Machines of the set. A change of it creates a new revision and starts a rollout.",
+                    "template",
+                    "template describes the Machines of the set. A change of its packages, readiness gates or NoExecute taints creates a "
+                    "new revision and starts a rollout. Other changes are made in place, on all Machines at once.",
                     {.required = true}),
                 field<&S::rollout>("rollout", "rollout says how a change of the template is applied to the Machines."),
                 field<&S::revision_history_limit>("revisionHistoryLimit",
                                                   "revisionHistoryLimit is the number of old revisions that are kept when no Machine has "
                                                   "them any more, to allow a rollback. Defaults to 10.",
                                                   duration(0, 100)),
-                field<&S::paused>(
-                    "paused",
-                    "paused tells endstate not to create, update or delete Machines of the set. Operations that are already in progress on "
-                    "a Machine continue. The annotation endstate.dev/paused has the same effect. Defaults to false."))
+                field<&S::paused>("paused",
+                                  "paused tells endstate not to create, update or delete Machines of the set, including those that wait "
+                                  "for a budget or a drain. A host that is already being changed finishes. The annotation "
+                                  "endstate.dev/paused has the same effect. Defaults to false."))
       .check(
           "has(self.template.metadata.labels) && self.selector.matchLabels.all(k, k in self.template.metadata.labels && "
           "self.template.metadata.labels[k] == self.selector.matchLabels[k])",
-          "selector must match the template: give template.metadata.labels every label of selector.matchLabels, with the same value");
+          "selector must match the template: give template.metadata.labels every label of selector.matchLabels, with the same value")
+      .check("has(self.template.spec.packages) || !has(oldSelf.template.spec.packages) || size(oldSelf.template.spec.packages) == 0",
+             "template.spec.packages is left out, which would remove all packages from all hosts: write `packages: []` if you mean that");
 }
 inline std::int64_t replicas(const MachineSetSpec& s) { return s.replicas.value_or(1); }
 inline std::int64_t revision_history_limit(const MachineSetSpec& s) { return s.revision_history_limit.value_or(10); }
@@ -497,6 +503,7 @@ struct RolloutStatus {
   std::vector<PreflightStatus> preflight;
   std::optional<AnalysisStatus> analysis;
   std::optional<BlockedBy> blocked_by;
+  std::optional<bool> aborted_in_pause{};
   friend bool operator==(const RolloutStatus&, const RolloutStatus&) = default;
 };
 consteval auto describe(const RolloutStatus*) {
@@ -535,7 +542,10 @@ consteval auto describe(const RolloutStatus*) {
       field<&S::analysis>(
           "analysis", "analysis is the state of the analysis of the current step. It is not set if there is none or if it has not begun."),
       field<&S::blocked_by>(
-          "blockedBy", "blockedBy says what the rollout is waiting for, for example a ChangeBudget. It is not set if nothing blocks it."));
+          "blockedBy", "blockedBy says what the rollout is waiting for, for example a ChangeBudget. It is not set if nothing blocks it."),
+      field<&S::aborted_in_pause>("abortedInPause",
+                                  "abortedInPause says that the rollout was aborted while the set was paused, so its Machines go back in "
+                                  "spite of the pause. It is not set once they are back or the set is resumed."));
 }
 
 enum class ChangeResult : std::uint8_t { none, complete, rolled_back, rejected, superseded };
@@ -644,6 +654,8 @@ struct MachineSetStatus {
   Text selector;
   std::vector<ChangeRecord> history;
   std::vector<Condition> conditions;
+  std::optional<std::int64_t> desired_replicas{};
+  Text timeouts_hash{};
   friend bool operator==(const MachineSetStatus&, const MachineSetStatus&) = default;
 };
 consteval auto describe(const MachineSetStatus*) {
@@ -655,6 +667,10 @@ consteval auto describe(const MachineSetStatus*) {
                                      reported_generation),
       field<&S::replicas>("replicas", "replicas is the number of Machines that the set has, including those that are being deleted.",
                           counter),
+      field<&S::desired_replicas>(
+          "desiredReplicas",
+          "desiredReplicas is the last value of spec.replicas that endstate has acted on. It applies while that field is left out.",
+          counter),
       field<&S::ready_replicas>("readyReplicas", "readyReplicas is the number of Machines whose condition Ready is True.", counter),
       field<&S::available_replicas>(
           "availableReplicas", "availableReplicas is the number of Machines that have been Ready for at least minReadySeconds.", counter),
@@ -670,6 +686,10 @@ consteval auto describe(const MachineSetStatus*) {
       field<&S::handled>("handled",
                          "handled holds the last values of one-time annotations that were carried out. The same value is not carried out "
                          "again, even if a tool restores the annotation. To repeat a request, append @ and any text to its value."),
+      field<&S::timeouts_hash>("timeoutsHash",
+                               "timeoutsHash is a hash of the time limits that all Machines of the set have been given. It shows whether "
+                               "they have been edited since.",
+                               text(63)),
       field<&S::selector>("selector", "selector is spec.selector in text form. The scale subresource uses it.", text(4096)),
       field<&S::history>("history", "history lists the last 20 changes of the template, the newest last.",
                          {.max_items = 20, .atomic = true}),
@@ -695,6 +715,8 @@ consteval auto describe(const MachineSet*) {
              field<&T::status>("status", "status is the observed state of the MachineSet. It is written by endstate."))
       .check("size(self.metadata.name) <= 50", "a MachineSet's name begins its Machines' names and must be at most 50 characters");
 }
+// Returns the number of Machines that the set should have. An omission of spec.replicas changes nothing.
+inline std::int64_t replicas(const MachineSet& s) { return s.spec.replicas.value_or(s.status.desired_replicas.value_or(1)); }
 constexpr Resource resource(const MachineSet*) { return api("machinesets", "MachineSet", true); }
 inline constexpr Column machine_set_columns[] = {
     {"Cluster", "string", ".spec.clusterName", "The Cluster that the Machines join."},
