@@ -109,7 +109,7 @@ consteval auto describe(const EtcdSnapshots*) {
           duration(60, 604'800)),
       field<&S::keep>("keep",
                       "keep is the number of snapshots that are kept. A new snapshot replaces the oldest one, but a scheduled snapshot "
-                      "never replaces the latest one that was taken before a release. Defaults to 5.",
+                      "never replaces the latest one that was taken before a release. Defaults to 5, but more are kept if they exist.",
                       duration(2, 10)),
       field<&S::storage_class_name>("storageClassName",
                                     "storageClassName is the name of the StorageClass of the volume that holds the snapshots. Defaults to "
@@ -240,7 +240,8 @@ consteval auto describe(const ControlPlane*) {
                              {.required = true, .cel = {{{"self == oldSelf", "type can't change: create another Cluster"}}}}),
              field<&S::replicas>(
                  "replicas",
-                 "replicas is the number of pods of each component except etcd. It is allowed for type Hosted only. Defaults to 3.",
+                 "replicas is the number of pods of each component except etcd. It is allowed for type Hosted only. Defaults to 3, "
+                 "but a control plane that has more keeps them.",
                  duration(1, 7)),
              field<&S::etcd>("etcd",
                              "etcd describes the etcd cluster of the control plane. It is allowed for type Hosted only, and can't be added "
@@ -342,11 +343,11 @@ consteval auto describe(const ClusterSpec*) {
              field<&S::paused>(
                  "paused",
                  "paused says whether endstate makes no changes to the cluster, its MachineSets and its Machines. Defaults to false."),
-             field<&S::addons>(
-                 "addons",
-                 "addons lists the settings of the package version's add-ons for this cluster. An edit needs the permit "
-                 "ControlPlaneUpdate. It is allowed for type Hosted only. An add-on that isn't listed is enabled, with its default values.",
-                 list(16, "name")))
+             field<&S::addons>("addons",
+                               "addons lists the settings of the package version's add-ons for this cluster. An edit needs the permit "
+                               "ControlPlaneUpdate. It is allowed for type Hosted only. An add-on that isn't listed is enabled, with its "
+                               "default values, unless it was disabled: then it stays so until it is listed again.",
+                               list(16, "name")))
       .check("self.controlPlane.type == 'Hosted' || !has(self.addons)",
              "addons are for a Hosted control plane only: leave them out for External")
       .check("self.controlPlane.type != 'Hosted' || has(self.packageVersion)",
@@ -544,6 +545,8 @@ struct ControlPlaneStatus {
   std::vector<ReplicaRepair> repairs;
   std::optional<Tunnel> tunnel{};
   std::vector<ClusterAddon> addons{};
+  std::optional<bool> aborted_in_pause{};
+  std::optional<std::int64_t> etcd_replicas{};
   friend bool operator==(const ControlPlaneStatus&, const ControlPlaneStatus&) = default;
 };
 consteval auto describe(const ControlPlaneStatus*) {
@@ -577,7 +580,14 @@ consteval auto describe(const ControlPlaneStatus*) {
       field<&S::tunnel>(
           "tunnel", "tunnel describes the tunnel that the API servers of a Hosted control plane serve. It is not set if they serve none."),
       field<&S::addons>("addons", "addons lists the settings of the add-ons that are in force: spec.addons as the guard last permitted it.",
-                        list(16, "name")));
+                        list(16, "name")),
+      field<&S::aborted_in_pause>("abortedInPause",
+                                  "abortedInPause says whether the release was aborted while the Cluster was paused. Its rollback then "
+                                  "runs in spite of the pause. It is not set otherwise."),
+      field<&S::etcd_replicas>("etcdReplicas",
+                               "etcdReplicas is the number of members of an etcd that existed before this Cluster, for example before a "
+                               "restore. It is set only if the spec has another number.",
+                               counter));
 }
 // Returns since when a member of etcd hasn't been ready, or WallTime{} if all are.
 inline WallTime etcd_unready_since(const ControlPlaneStatus& s) { return s.etcd ? s.etcd->unready_since : WallTime{}; }

@@ -755,11 +755,11 @@ consteval auto describe(const HostStatus*) {
                           "capacity holds the resources of the Host as quantities, for example cpu and memory. endstate.dev/free-disk is "
                           "the number of bytes that are free where packages are stored.",
                           capacity_rules),
-      field<&S::conditions>(
-          "conditions",
-          "conditions lists the conditions of the Host: Enrolled, TokenOpen, Joined, Wiped and Quarantined. Each of them is set only if it "
-          "applies. No Machine claims a Host while Quarantined is True.",
-          condition_list));
+      field<&S::conditions>("conditions",
+                            "conditions lists the conditions of the Host: Enrolled, TokenOpen, Joined, Wiped, Orphaned and Quarantined. "
+                            "Each of them is set only if it "
+                            "applies. No Machine claims a Host while Quarantined is True.",
+                            condition_list));
 }
 
 struct Host {
@@ -789,6 +789,7 @@ inline constexpr Column host_columns[] = {
     {"Agent", "string", ".status.agent.version", "The version of the agent on the Host.", 1},
     {"Maintenance", "string", ".spec.maintenance.reason", "Why the Host is in maintenance.", 1},
     {"Serial", "string", ".spec.hardware.serialNumber", "The manufacturer's serial number.", 1},
+    {"Orphaned", "string", ".status.conditions[?(@.type==\"Orphaned\")].reason", "Why the Host is claimed although its Machine is gone."},
     {"BMC", "string", ".status.bmc.check.reason", "The result of the check of the Host's BMC.", 1},
 };
 constexpr Crd crd(const Host*) { return {.singular = "host", .short_name = "eho", .category = category, .columns = host_columns}; }
