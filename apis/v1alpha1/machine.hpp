@@ -389,6 +389,20 @@ consteval auto describe(const MachineSign*) {
 // ends a repair.
 inline bool is_unheard(const MachineSign& sign) { return sign.source == SignSource::alert && sign.status == ConditionStatus::unknown; }
 
+// The limits of a RepairPolicy count repairs by this record, too, because users can delete Repairs.
+struct RepairTrace {
+  Text name, uid;
+  WallTime time{};
+  friend bool operator==(const RepairTrace&, const RepairTrace&) = default;
+};
+consteval auto describe(const RepairTrace*) {
+  using S = RepairTrace;
+  return object("RepairTrace records that a Machine has carried out an order of a Repair.",
+                field<&S::name>("name", "name is the name of the Repair.", {.required = true, .min_length = 1, .max_length = 253}),
+                field<&S::uid>("uid", "uid is the UID of the Repair.", text(64)),
+                field<&S::time>("time", "time is the time when the Machine began the last order of that Repair."));
+}
+
 struct MachineStatus {
   std::optional<std::int64_t> observed_generation;
   MachinePhase phase{};
@@ -407,6 +421,8 @@ struct MachineStatus {
   std::vector<WallTime> recoveries;
   std::vector<Condition> conditions;
   std::optional<std::int64_t> assignment_sequence{};
+  std::vector<RepairTrace> repairs{};
+  std::optional<LastOperation> last_order{};
   friend bool operator==(const MachineStatus&, const MachineStatus&) = default;
 };
 consteval auto describe(const MachineStatus*) {
@@ -461,6 +477,13 @@ consteval auto describe(const MachineStatus*) {
                                "omittedSigns is the highest number of further signs that had no place in signs since that list was last "
                                "complete. It is not set while the list is complete.",
                                counter),
+      field<&S::repairs>("repairs",
+                         "repairs lists the last 10 Repairs whose orders the Machine has carried out, the newest last. The limits of "
+                         "RepairPolicies count them, also if they were deleted.",
+                         {.max_items = 10, .atomic = true}),
+      field<&S::last_order>("lastOrder",
+                            "lastOrder is the order of a Repair that ended last while the Machine had not been in service. lastOperation "
+                            "then keeps the result of the creation."),
       field<&S::recoveries>("recoveries",
                             "recoveries lists the last times when all signs had gone. If there are 5 within 30 minutes, the Machine has "
                             "the sign Flapping.",
@@ -790,6 +813,7 @@ inline constexpr Column host_columns[] = {
     {"Maintenance", "string", ".spec.maintenance.reason", "Why the Host is in maintenance.", 1},
     {"Serial", "string", ".spec.hardware.serialNumber", "The manufacturer's serial number.", 1},
     {"Orphaned", "string", ".status.conditions[?(@.type==\"Orphaned\")].reason", "Why the Host is claimed although its Machine is gone."},
+    {"Quarantined", "string", ".status.conditions[?(@.type==\"Quarantined\")].status", "Whether the Host is in quarantine.", 1},
     {"BMC", "string", ".status.bmc.check.reason", "The result of the check of the Host's BMC.", 1},
 };
 constexpr Crd crd(const Host*) { return {.singular = "host", .short_name = "eho", .category = category, .columns = host_columns}; }

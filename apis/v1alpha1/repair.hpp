@@ -2,7 +2,7 @@
 //
 // What is wrong with a Machine stands in Machine.status.signs. The repair loop opens a Repair when the signs match a rule, and gives one
 // order after the other by Repair.status.order. The machine loop carries the orders out. The Repair keeps a copy of the rule's workflow, so
-// an edited or deleted RepairPolicy changes the next case; its mode and limits are read live.
+// an edited or deleted RepairPolicy changes the next case; its mode, its limits and longer timeouts of steps are read live.
 #pragma once
 #include "apis/v1alpha1/machine.hpp"
 
@@ -20,7 +20,9 @@ consteval auto describe(const RepairTrigger*) {
   using S = RepairTrigger;
   return object(
       "RepairTrigger describes a sign that a Machine must have for some time.",
-      field<&S::type>("type", "type is the type of a sign in status.signs of the Machine, for example NodeReady or KernelDeadlock.",
+      field<&S::type>("type",
+                      "type is the type of a sign in status.signs of the Machine, for example NodeReady or KernelDeadlock. AnySign "
+                      "stands for every sign, and is meant for a last rule that calls a person.",
                       {.required = true, .min_length = 1, .max_length = 316, .pattern = condition_type_pattern}),
       field<&S::status>("status",
                         "status is the status that the sign must have: True, False or Unknown. If it is not set, any status "
@@ -65,7 +67,7 @@ consteval auto describe(const WorkflowStep*) {
                 field<&S::timeout>(
                     "timeoutSeconds",
                     "timeoutSeconds is the number of seconds that a try may take, from its permit until the signs are gone. After "
-                    "that the next try begins, or the next step. Defaults to 600.",
+                    "that the next try begins, or the next step. A higher value holds for open Repairs, too. Defaults to 600.",
                     duration(10, 604'800)),
                 field<&S::tries>("tries", "tries is the number of times that the step is tried. Defaults to 1.", duration(1, 10)),
                 field<&S::backoff>(
@@ -197,7 +199,8 @@ consteval auto describe(const RepairPolicySpec*) {
       field<&S::alerts>("alerts", "alerts lists queries for firing alerts that are signs of Machines.", list(4, "name")),
       field<&S::max_unhealthy>("maxUnhealthy",
                                "maxUnhealthy limits how many of the selected Machines of a Cluster may be unhealthy: a readiness gate is "
-                               "not True, or they have all signs of a rule of this policy. If there are more, no further repair begins. It "
+                               "not True, or they have all signs of a rule of this policy. If there are more, no further repair begins. "
+                               "Machines of a suspected group, and those that a person attends to, don't count. It "
                                "is a number, or a percentage of the selected Machines, rounded down but at least 1. Defaults to 20%.",
                                share),
       field<&S::limits>("limits", "limits sets how much is repaired at the same time."));
@@ -294,6 +297,7 @@ struct RepairSpec {
   Text rule, requested_by;
   std::vector<MachineSign> signs;
   std::vector<WorkflowStep> workflow;
+  Text failed_revision{};
   friend bool operator==(const RepairSpec&, const RepairSpec&) = default;
 };
 consteval auto describe(const RepairSpec*) {
@@ -318,7 +322,11 @@ consteval auto describe(const RepairSpec*) {
              field<&S::signs>("signs", "signs lists the signs that led to the repair. A Machine is well when it has none of these types.",
                               {.max_items = 16, .atomic = true}),
              field<&S::workflow>("workflow", "workflow is a copy of the rule's workflow at the time when the Repair was created.",
-                                 {.max_items = 16, .atomic = true}))
+                                 {.max_items = 16, .atomic = true}),
+             field<&S::failed_revision>("failedRevision",
+                                        "failedRevision is the revision with which the Machine has failed to come into service. It is "
+                                        "empty if the Machine has been in service.",
+                                        text(63)))
       .check("self == oldSelf", "a Repair can't change: create another one");
 }
 
@@ -340,6 +348,7 @@ struct RepairOrder {
   std::chrono::seconds timeout{};
   std::optional<std::int64_t> identity;
   WallTime start_time{}, end_time{};
+  Text policies{};
   friend bool operator==(const RepairOrder&, const RepairOrder&) = default;
 };
 consteval auto describe(const RepairOrder*) {
@@ -360,7 +369,11 @@ consteval auto describe(const RepairOrder*) {
       field<&S::start_time>("startTime",
                             "startTime is the time when the Machine began. It is not set before the change budgets permit "
                             "it."),
-      field<&S::end_time>("endTime", "endTime is the time when the Machine had done it. It is not set before that."));
+      field<&S::end_time>("endTime", "endTime is the time when the Machine had done it. It is not set before that."),
+      field<&S::policies>("policies",
+                          "policies is a hash of the RepairPolicies that have allowed the order. After a change of one of them, the "
+                          "Machine begins only when the order has been allowed again.",
+                          text(63)));
 }
 
 enum class StepResult : std::uint8_t { none, succeeded, failed, timed_out, skipped };
@@ -401,6 +414,18 @@ consteval auto describe(const Acknowledgement*) {
                 field<&Acknowledgement::time>("time", "time is the time when endstate first read the annotation."));
 }
 
+struct RepairAdmission {
+  Text policy;
+  std::int64_t unhealthy = 0;
+  friend bool operator==(const RepairAdmission&, const RepairAdmission&) = default;
+};
+consteval auto describe(const RepairAdmission*) {
+  using S = RepairAdmission;
+  return object("RepairAdmission records how many Machines a RepairPolicy counted as unhealthy when a Repair began.",
+                field<&S::policy>("policy", "policy names the RepairPolicy.", required_name),
+                field<&S::unhealthy>("unhealthy", "unhealthy is the number of Machines that its maxUnhealthy counted.", counter));
+}
+
 struct RepairStatus {
   std::optional<std::int64_t> observed_generation;
   RepairPhase phase{};
@@ -415,6 +440,10 @@ struct RepairStatus {
   WallTime start_time{}, locate_time{}, well_time{}, end_time{};
   std::vector<RepairRecord> history;
   std::vector<Condition> conditions;
+  std::vector<RepairAdmission> admitted{};
+  std::optional<bool> suspects_host{};
+  Text superseded_by{};
+  WallTime message_time{};
   friend bool operator==(const RepairStatus&, const RepairStatus&) = default;
 };
 consteval auto describe(const RepairStatus*) {
@@ -456,7 +485,20 @@ consteval auto describe(const RepairStatus*) {
       field<&S::conditions>("conditions",
                             "conditions lists the conditions of the Repair: Ready, Reconciling and Stalled. Stalled is True while a person "
                             "is needed.",
-                            condition_list));
+                            condition_list),
+      field<&S::admitted>("admitted",
+                          "admitted lists how many Machines were unhealthy when the Repair began. Later faults of other Machines don't "
+                          "stop it, but a maxUnhealthy that is lowered below this number does.",
+                          {.max_items = 16, .atomic = true}),
+      field<&S::suspects_host>("suspectsHost",
+                               "suspectsHost says that the Host is quarantined if the Machine is deleted now. Defaults to false."),
+      field<&S::superseded_by>("supersededBy",
+                               "supersededBy names the rule that the Repair has given way to. If its own signs are still there afterwards, "
+                               "another Repair is opened for them.",
+                               text(63)),
+      field<&S::message_time>("messageTime",
+                              "messageTime is the time when the numbers in the message of blockedBy were last brought up to date. It is "
+                              "not set if they are those from the beginning of the wait."));
 }
 
 struct Repair {
