@@ -152,6 +152,8 @@ bool begin_repair(Pass& p);                        // returns whether an order b
 const api::RepairOrder* due_order(const Pass& p);  // the one that is carried out next, or null
 void report_replacement(Pass& p);                  // ReplacementWanted: its Repair asks its set for a machine on another host
 void end_quarantine(Pass& p);                      // takes the Host out of quarantine if the machine isn't replaced after all
+// For a machine that is being deleted: quarantines its Host if its Repair suspects that. Returns whether this pass does it.
+bool quarantine_on_delete(Pass& p, std::uint8_t stage);
 // Guarded; `op` is the machine's lock. If the host hasn't done yet what an order has asked for, it must not do it any more.
 void withdraw_requests(Pass& p, const api::Operation& op, std::uint8_t stage);
 

@@ -44,6 +44,8 @@ namespace condition {
 inline constexpr std::string_view quarantined = "Quarantined";
 // Machine: True when its Repair asks its set for another Machine on another Host. Absent otherwise.
 inline constexpr std::string_view replacement_wanted = "ReplacementWanted";
+// Machine: True while its Repair wants no new pods, and none can come. Absent otherwise.
+inline constexpr std::string_view isolated = "Isolated";
 // Cluster: True while status.suspects has a group. Absent otherwise.
 inline constexpr std::string_view common_fault = "CommonFault";
 }  // namespace condition

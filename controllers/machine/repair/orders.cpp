@@ -16,6 +16,7 @@
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/repair/evidence.hpp"
 #include "controllers/machine/repair/means.hpp"
+#include "controllers/repair/writes/quarantine.hpp"
 
 namespace endstate::machine {
 
@@ -302,6 +303,16 @@ void report_replacement(Pass& p) {
     p.condition(api::condition::replacement_wanted, ConditionStatus::true_, reason::quarantined,
                 "Repair " + p.in.repair->metadata.name.str() + " asks for a machine on another host");
   if (is_wanted != is_reported) p.write_now = true;
+}
+
+// It is written before the Host is freed, because the next machine could claim it otherwise. Its reason is the one for which a person was
+// called, so end_quarantine() leaves it.
+bool quarantine_on_delete(Pass& p, std::uint8_t stage) {
+  if (!p.in.host || !p.in.repair || !p.in.repair->status.suspects_host.value_or(false) || is_quarantined(*p.in.host)) return false;
+  p.check_namespace(*p.in.host);
+  p.out.actions.push_back(repair::quarantine_left_host(*p.in.host, *p.in.repair, p.now));
+  p.out.actions.back().stage = stage;
+  return true;
 }
 
 // If the machine stays after all, because its signs have gone or a user has cancelled the Repair, its Host needs no quarantine any more. As

@@ -13,6 +13,7 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/repair/records.hpp"
 #include "controllers/repair/rules.hpp"
+#include "controllers/repair/writes/quarantine.hpp"
 
 namespace endstate::repair {
 namespace {
@@ -22,20 +23,6 @@ using api::RepairPhase;
 using reconcile::Action, reconcile::kind_of;
 
 // ---- writes to a Host ----
-
-Action quarantine(const api::Host& host, const api::Repair& repair, WallTime now) {
-  auto conditions = host.status.conditions;
-  reconcile::set_condition(conditions,
-                           {.type = api::condition::quarantined,
-                            .status = api::ConditionStatus::true_,
-                            .reason = api::reason::quarantined,
-                            .message = "Repair " + repair.metadata.name.str() + " replaces Machine " + repair.spec.subject.name.str(),
-                            .last_transition_time = {},
-                            .observed_generation = host.metadata.generation},
-                           now);
-  auto changes = reconcile::MergePatch().set({"status", "conditions"}, std::move(conditions));
-  return write::on(kind_of<api::Host>, host.metadata, write::Patch{std::move(changes), "status"}, "no Machine may claim it any more");
-}
 
 // Returns the write after which the Host names the Repair exactly while that asks for work on the hardware.
 std::optional<Action> note_hardware(const api::Host& host, const api::Repair& repair, const api::RepairStatus& status) {
@@ -173,7 +160,7 @@ CaseWrites update_case(const RepairSnapshot& s, const Case& c, const RepairProgr
   out.orders = orders;
   if (c.host) {
     const bool replaces = status.order && status.order->step == api::RepairStepType::replace;
-    if (replaces && !is_quarantined(*c.host)) out.actions.push_back(quarantine(*c.host, repair, c.now));
+    if (replaces && !is_quarantined(*c.host)) out.actions.push_back(quarantine_replaced_host(*c.host, repair, c.now));
     if (auto note = note_hardware(*c.host, repair, status)) out.actions.push_back(std::move(*note));
   }
   if (!(status == repair.status)) {
