@@ -61,6 +61,9 @@ struct LedgerGrant {
   Text domain;
   std::vector<Text> limits;
   WallTime grant_time{}, expire_time{};
+  // The digests of earlier versions cover these two, and the API server would drop them if they weren't described.
+  std::optional<std::int64_t> attempt{};
+  std::optional<bool> unavailable{};
   friend bool operator==(const LedgerGrant&, const LedgerGrant&) = default;
 };
 consteval auto describe(const LedgerGrant*) {
@@ -83,7 +86,11 @@ consteval auto describe(const LedgerGrant*) {
       field<&S::grant_time>("grantTime", "grantTime is the time when the permission was given.", {.required = true}),
       field<&S::expire_time>("expireTime",
                              "expireTime is the time when the permission ends if the operation has not begun. If it is not set, the "
-                             "permission ends after 60 seconds."));
+                             "permission ends after 60 seconds."),
+      field<&S::attempt>("attempt", "attempt counts the earlier tries of the operation. Only earlier versions of endstate set it.",
+                         counter),
+      field<&S::unavailable>("unavailable",
+                             "unavailable says whether the Machine was unavailable before. Only earlier versions of endstate set it."));
 }
 struct LedgerBreaker {
   Text budget;
@@ -177,6 +184,7 @@ consteval auto describe(const LedgerSeen*) {
       field<&S::clusters>("clusters", "clusters is the highest resourceVersion of a Cluster.", text(64)));
 }
 
+// A field must never be removed from the status, and a new one needs a digest of its own (controllers/guard/digest.hpp).
 struct GuardLedgerStatus {
   std::int64_t generation = 0;
   WallTime time{};

@@ -1,25 +1,16 @@
 #include "reconcile/json/encode.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstdio>
+#include <limits>
+
+#include "reconcile/json/bounds.hpp"
 
 namespace reconcile {
 namespace {
 
 using TypeKind = Type::Kind;
-
-// Returns the length of the UTF-8 sequence at the front, or 0 if it isn't one (RFC 3629: no overlong forms, no surrogates, up to U+10FFFF).
-std::size_t utf8_length(std::string_view s) {
-  const auto byte = [&](std::size_t i) { return i < s.size() ? static_cast<unsigned char>(s[i]) : 0U; };
-  const auto tail = [&](std::size_t i, unsigned low = 0x80, unsigned high = 0xBF) { return byte(i) >= low && byte(i) <= high; };
-  const unsigned first = byte(0);
-  if (first < 0x80) return 1;
-  if (first >= 0xC2 && first <= 0xDF) return tail(1) ? 2 : 0;
-  if (first >= 0xE0 && first <= 0xEF) return tail(1, first == 0xE0 ? 0xA0 : 0x80, first == 0xED ? 0x9F : 0xBF) && tail(2) ? 3 : 0;
-  if (first >= 0xF0 && first <= 0xF4)
-    return tail(1, first == 0xF0 ? 0x90 : 0x80, first == 0xF4 ? 0x8F : 0xBF) && tail(2) && tail(3) ? 4 : 0;
-  return 0;
-}
 
 void put_escaped(std::string& out, unsigned char c) {
   switch (c) {
@@ -70,36 +61,79 @@ bool all_fields_absent(const Type& type, const void* value) {
   return true;
 }
 
-void put_fields(std::string& out, const Type& type, const void* value, bool first, std::string_view leave_out = {}) {
-  for (const Field& field : type.fields) {
-    const void* at = field_at(field, value);
-    if (field.name == leave_out || (!field.rules.required && is_absent(*field.type, at))) continue;
-    if (!first) out += ',';
-    first = false;
-    out.append("\"").append(field.name).append("\":");  // names of fields need no escaping
-    encode_to(out, *field.type, at);
-  }
+// In the functions below, `bounds` are the rules of the field that is written, or null if nothing is bounded.
+void put_value(std::string& out, const Type& type, const void* value, const Rules* bounds);
+
+std::size_t most_of(const std::optional<std::int64_t>& limit) {
+  return limit ? static_cast<std::size_t>(*limit) : std::numeric_limits<std::size_t>::max();
 }
 
-void put_list(std::string& out, const Type& type, const void* value) {
+void put_text(std::string& out, std::string_view text, const Rules* bounds) {
+  const auto other = bounds ? bound_text(text, *bounds) : std::nullopt;
+  put_string(out, other ? std::string_view(*other) : text);
+}
+
+// Returns whether what was written from `start` on is a text that couldn't be made to match its pattern.
+bool is_text_lost(const std::string& out, std::size_t start, const Rules* bounds) {
+  return bounds && !bounds->pattern.empty() && std::string_view(out).substr(start) == "\"\"";
+}
+
+void put_field(std::string& out, const Field& field, const void* object, bool bounded) {
+  const void* at = field_at(field, object);
+  if (!field.rules.required && is_absent(*field.type, at)) return;
+  const Rules* bounds = bounded ? &field.rules : nullptr;
+  const auto before = out.size();
+  if (out.back() != '{') out += ',';
+  out.append("\"").append(field.name).append("\":");  // names of fields need no escaping
+  const auto start = out.size();
+  put_value(out, *field.type, at, bounds);
+  if (is_text_lost(out, start, bounds)) out.resize(before);
+}
+
+// Returns what must be unique in a set or in a list with keys.
+std::string key_of_item(const Type& item, const void* value, const Rules& rules) {
+  std::string key;
+  if (const Field* field = find_field(item, rules.list_key))
+    put_value(key, *field->type, field_at(*field, value), &field->rules);
+  else
+    put_value(key, item, value, &rules);
+  return key;
+}
+
+void put_list(std::string& out, const Type& type, const void* value, const Rules* bounds) {
   out += '[';
   const auto bytes = type.items(value);
-  for (std::size_t i = 0; i < bytes.size(); i += type.stride) {
-    if (i > 0) out += ',';
-    encode_to(out, *type.item, bytes.data() + i);
+  const bool has_keys = bounds && (bounds->set || !bounds->list_key.empty()) && bytes.size() > type.stride;
+  std::vector<std::string> keys;
+  auto room = most_of(bounds ? bounds->max_items : std::nullopt);
+  for (std::size_t i = 0; i < bytes.size() && room > 0; i += type.stride) {
+    if (has_keys) {
+      auto key = key_of_item(*type.item, bytes.data() + i, *bounds);
+      if (std::find(keys.begin(), keys.end(), key) != keys.end()) continue;
+      keys.push_back(std::move(key));
+    }
+    const auto before = out.size();
+    if (out.back() != '[') out += ',';
+    const auto start = out.size();
+    put_value(out, *type.item, bytes.data() + i, bounds);
+    if (is_text_lost(out, start, bounds))
+      out.resize(before);
+    else
+      --room;
   }
   out += ']';
 }
 
-void put_labels(std::string& out, const Labels& labels) {
+// The rules of a map's field limit its values; a schema can't limit keys.
+void put_labels(std::string& out, const Labels& labels, const Rules* bounds) {
   out += '{';
-  bool first = true;
+  auto room = most_of(bounds ? bounds->max_properties : std::nullopt);
   for (const auto& [key, value] : labels) {
-    if (!first) out += ',';
-    first = false;
+    if (room-- == 0) break;
+    if (out.back() != '{') out += ',';
     put_string(out, key);
     out += ':';
-    put_string(out, value);
+    put_text(out, value, bounds);
   }
   out += '}';
 }
@@ -109,6 +143,34 @@ void put_int_or_percent(std::string& out, const IntOrPercent& value) {
     out.append("\"").append(std::to_string(value.value)).append("%\"");
   else
     out += std::to_string(value.value);
+}
+
+void put_value(std::string& out, const Type& type, const void* value, const Rules* bounds) {
+  switch (type.kind) {
+    case TypeKind::boolean: out += as<bool>(value) ? "true" : "false"; break;
+    case TypeKind::integer: out += std::to_string(as<std::int64_t>(value)); break;
+    case TypeKind::seconds: out += std::to_string(as<std::chrono::seconds>(value).count()); break;
+    case TypeKind::string: put_text(out, as<std::string>(value), bounds); break;
+    case TypeKind::text: put_text(out, as<Text>(value), bounds); break;
+    case TypeKind::names: put_string(out, word(type, value)); break;
+    case TypeKind::time: put_string(out, format_rfc3339(as<WallTime>(value))); break;
+    case TypeKind::micro_time: put_string(out, format_rfc3339_micro(as<MicroTime>(value).time)); break;
+    case TypeKind::int_or_percent: put_int_or_percent(out, as<IntOrPercent>(value)); break;
+    case TypeKind::labels: put_labels(out, as<Labels>(value), bounds); break;
+    case TypeKind::json: out += as<Json>(value).raw.empty() ? std::string_view("null") : as<Json>(value).raw.view(); break;
+    case TypeKind::list: put_list(out, type, value, bounds); break;
+    case TypeKind::optional:
+      if (const auto item = type.items(value); item.empty())
+        out += "null";
+      else
+        put_value(out, *type.item, item.data(), bounds);
+      break;
+    case TypeKind::object:
+      out += '{';
+      for (const Field& field : type.fields) put_field(out, field, value, bounds != nullptr);
+      out += '}';
+      break;
+  }
 }
 
 }  // namespace
@@ -133,38 +195,15 @@ bool is_absent(const Type& type, const void* value) {
   return false;
 }
 
-void encode_to(std::string& out, const Type& type, const void* value) {
-  switch (type.kind) {
-    case TypeKind::boolean: out += as<bool>(value) ? "true" : "false"; break;
-    case TypeKind::integer: out += std::to_string(as<std::int64_t>(value)); break;
-    case TypeKind::seconds: out += std::to_string(as<std::chrono::seconds>(value).count()); break;
-    case TypeKind::string: put_string(out, as<std::string>(value)); break;
-    case TypeKind::text: put_string(out, as<Text>(value)); break;
-    case TypeKind::names: put_string(out, word(type, value)); break;
-    case TypeKind::time: put_string(out, format_rfc3339(as<WallTime>(value))); break;
-    case TypeKind::micro_time: put_string(out, format_rfc3339_micro(as<MicroTime>(value).time)); break;
-    case TypeKind::int_or_percent: put_int_or_percent(out, as<IntOrPercent>(value)); break;
-    case TypeKind::labels: put_labels(out, as<Labels>(value)); break;
-    case TypeKind::json: out += as<Json>(value).raw.empty() ? std::string_view("null") : as<Json>(value).raw.view(); break;
-    case TypeKind::list: put_list(out, type, value); break;
-    case TypeKind::optional:
-      if (const auto item = type.items(value); item.empty())
-        out += "null";
-      else
-        encode_to(out, *type.item, item.data());
-      break;
-    case TypeKind::object:
-      out += '{';
-      put_fields(out, type, value, true);
-      out += '}';
-      break;
-  }
-}
+void encode_to(std::string& out, const Type& type, const void* value) { put_value(out, type, value, nullptr); }
+
+void encode_bounded_to(std::string& out, const Type& type, const void* value, const Rules& rules) { put_value(out, type, value, &rules); }
 
 std::string encode_object(std::string_view api_version, std::string_view kind, const Type& type, const void* value,
                           std::string_view leave_out) {
   std::string out = "{\"apiVersion\":" + quote(api_version) + ",\"kind\":" + quote(kind);
-  put_fields(out, type, value, false, leave_out);
+  for (const Field& field : type.fields)
+    if (field.name != leave_out) put_field(out, field, value, field.name == "status");
   return out + "}";
 }
 

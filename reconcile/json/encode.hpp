@@ -18,7 +18,17 @@ std::string encode(const T& value) {
   encode_to(out, type_of<T>, &value);
   return out;
 }
-// Encodes a whole object: {"apiVersion":..., "kind":..., and its own fields except `leave_out`}.
+// Encodes a status, or a part of one, within the bounds of its description, so that no text makes the API server refuse it. Texts are
+// bounded (bounds.hpp); lists and maps keep their first entries; of entries with the same key, the first is kept. `rules` are those of the
+// field that holds the value. Never use it for a spec: what a user wrote must be refused, not changed.
+void encode_bounded_to(std::string& out, const Type& type, const void* value, const Rules& rules = {});
+template <class T>
+std::string encode_bounded(const T& value) {
+  std::string out;
+  encode_bounded_to(out, type_of<T>, &value);
+  return out;
+}
+// Encodes a whole object: {"apiVersion":..., "kind":..., and its own fields except `leave_out`}. Its status is bounded.
 std::string encode_object(std::string_view api_version, std::string_view kind, const Type& type, const void* value,
                           std::string_view leave_out = {});
 
@@ -34,10 +44,10 @@ std::string pointer(std::string_view key);
 // compare the content.
 std::string hash_of(std::string_view canonical);
 
-// Returns whether both have the same encoding, that is, whether a write would change nothing.
+// Returns whether both are stored as the same status, that is, whether a write would change nothing.
 template <class T>
 bool same(const T& a, const T& b) {
-  return encode(a) == encode(b);
+  return encode_bounded(a) == encode_bounded(b);
 }
 
 }  // namespace reconcile

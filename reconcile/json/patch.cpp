@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "reconcile/json/bounds.hpp"
+
 namespace reconcile {
 namespace {
 
@@ -12,8 +14,18 @@ bool begins_with(const Path& path, std::initializer_list<std::string_view> start
 
 using Changes = std::vector<const MergePatch::Change*>;
 
+std::string json_of_change(const MergePatch::Change& change, const Type* object) {
+  if (!begins_with(change.path, {"status"})) return change.value.json();
+  const Field* field = nullptr;
+  for (const auto& name : change.path) {
+    field = object ? find_field(*object, name) : nullptr;
+    object = field ? field->type : nullptr;
+  }
+  return change.value.bounded_json(field ? field->rules : Rules());
+}
+
 // Writes the object at `depth` that all of `changes` have in common, with its fields in the order in which they were set.
-void put_object(std::string& out, const Changes& changes, std::size_t depth) {
+void put_object(std::string& out, const Changes& changes, std::size_t depth, const Type* root) {
   out += '{';
   std::vector<std::string_view> done;
   for (const auto* change : changes) {
@@ -28,9 +40,9 @@ void put_object(std::string& out, const Changes& changes, std::size_t depth) {
       if (other->path.size() > depth && other->path[depth] == name) below.push_back(other);
     const bool is_value = std::all_of(below.begin(), below.end(), [&](const auto* c) { return c->path.size() == depth + 1; });
     if (is_value)
-      out += below.back()->value.json();
+      out += json_of_change(*below.back(), root);
     else
-      put_object(out, below, depth + 1);
+      put_object(out, below, depth + 1, root);
   }
   out += '}';
 }
@@ -65,11 +77,11 @@ bool MergePatch::is_within(std::initializer_list<std::string_view> path) const {
   return !changes_.empty() && std::all_of(changes_.begin(), changes_.end(), [&](const Change& c) { return begins_with(c.path, path); });
 }
 
-std::string MergePatch::json() const {
+std::string MergePatch::json(const Type* object) const {
   Changes all;
   for (const auto& change : changes_) all.push_back(&change);
   std::string out;
-  put_object(out, all, 0);
+  put_object(out, all, 0, object);
   return out;
 }
 

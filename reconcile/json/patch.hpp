@@ -31,7 +31,8 @@ class MergePatch {
   const Value* find(std::initializer_list<std::string_view> path) const;  // null if the patch doesn't set that path
   // Returns whether the patch changes something, and nothing outside of `path`.
   bool is_within(std::initializer_list<std::string_view> path) const;
-  std::string json() const;
+  // Values below "status" are bounded (encode_bounded_to), also by the rules of their fields in `object`, if that is given.
+  std::string json(const Type* object = nullptr) const;
 
  private:
   std::vector<Change> changes_;

@@ -42,6 +42,7 @@ class Value {
   const Type* type() const { return type_; }
   const void* data() const { return data_.get(); }
   std::string json() const;
+  std::string bounded_json(const Rules& rules = {}) const;  // for a status (encode_bounded_to)
   // Encodes it as a whole Kubernetes object, with apiVersion and kind, but without the status, which is a subresource. Raw JSON is returned
   // unchanged.
   std::string object(std::string_view api_version, std::string_view kind) const;

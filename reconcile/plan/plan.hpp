@@ -19,7 +19,7 @@
 namespace reconcile {
 
 // The whole new status of the loop's own object. It is written by server-side apply with uid and resourceVersion, by the loop's field
-// manager, and only if it differs from the cached one.
+// manager, and only if it differs from the cached one. Its texts are bounded when it is sent (json/bounds.hpp).
 struct StatusWrite {
   const Kind* kind = nullptr;
   std::string cluster{};

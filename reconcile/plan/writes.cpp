@@ -58,7 +58,7 @@ std::string encode_status(const Kind& kind, const Key& key, std::string_view uid
   std::string out = "{\"apiVersion\":" + quote(api_version(*kind.resource)) + ",\"kind\":" + quote(kind.resource->kind) +
                     ",\"metadata\":{\"name\":" + quote(key.name);
   if (!key.name_space.empty()) out += ",\"namespace\":" + quote(key.name_space);
-  return out + ",\"uid\":" + quote(uid) + ",\"resourceVersion\":" + quote(resource_version) + "},\"status\":" + status.json() + "}";
+  return out + ",\"uid\":" + quote(uid) + ",\"resourceVersion\":" + quote(resource_version) + "},\"status\":" + status.bounded_json() + "}";
 }
 
 std::string encode_body(const Action& a, std::string_view uid, std::string_view version) {
@@ -66,7 +66,7 @@ std::string encode_body(const Action& a, std::string_view uid, std::string_view 
   return std::visit(Each{[&](const write::Create& o) { return object(o.object); }, [&](const write::Update& o) { return object(o.object); },
                          [&](const write::Apply& o) { return object(o.object); },
                          [&](const write::ApplyStatus& o) { return encode_status(*a.kind, a.key(), a.uid, a.resource_version, o.status); },
-                         [&](const write::Patch& o) { return with_preconditions(o.changes, uid, version).json(); },
+                         [&](const write::Patch& o) { return with_preconditions(o.changes, uid, version).json(a.kind->type); },
                          [&](const write::PatchSteps& o) { return with_tests(o.steps, uid, version); },
                          [&](const write::Evict& o) { return encode_eviction(a.key(), o.pod_uid); },
                          [&](const write::Delete&) { return std::string(); }, [&](const write::HttpRequest& o) { return o.body; }},

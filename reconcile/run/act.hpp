@@ -34,6 +34,13 @@ struct Refusal {
 };
 using Refusals = std::map<std::size_t, Refusal>;  // by the hash of what was sent
 
+// The last status that was stored for a key. A plan compares its status before it is bounded, so one with a long text always differs from
+// the stored one. It is not sent again while the object has this version.
+struct StoredStatus {
+  std::size_t hash = 0;  // of what was sent
+  Text resource_version{};
+};
+
 struct ActOrder {
   std::string_view loop;  // for metrics and logs; must outlive the actor
   std::string field_manager{};
@@ -44,6 +51,7 @@ struct ActOrder {
   Refusals refusals{};                   // of the last pass
   std::function<void()> reading{};       // called when nothing more is written and only reads follow; may be null
   std::shared_ptr<HttpLogins> logins{};  // for write::HttpRequest; null: nothing is known of logins, and nothing is kept
+  StoredStatus stored_status{};
 };
 struct ActResult {
   std::vector<Outcome> failures{};
@@ -57,6 +65,7 @@ struct ActResult {
   int writes = 0;  // the number of writes that succeeded
   std::vector<Wait> waits{};
   std::vector<std::string> done{};  // marks of the actions that succeeded
+  StoredStatus stored_status{};     // if status_written
 };
 
 struct ActorOptions {

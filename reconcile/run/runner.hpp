@@ -58,6 +58,7 @@ struct KeyState {
   MonoTime started{};
   std::int64_t generation = 0;  // of the leadership in which the running pass began
   bool running = false;
+  StoredStatus stored_status{};
 };
 
 struct Runner {
