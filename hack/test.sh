@@ -4,7 +4,7 @@
 #   TEST_STAGES      of "unit integration scenarios", in that order (default: all)
 #   TEST_PRESET      the CMake preset whose unit tests run (default release); integration and scenarios always take release
 #   TEST_PORT_BASE   where their ports begin (default 17000; 1000 of them)
-#   TEST_RESULTS     a file that gets a line "<passed> <failed> <what>" a stage: how .ci/run counts
+#   TEST_RESULTS     a file that gets a line "<passed> <failed> <skipped> <what>" a stage: how .ci/run counts
 #
 # Integration tests (e2e/conformance, Catch2) share one control plane in .run/test at 17000, which is stopped again however this ends; they
 # get its administrator in ENDSTATE_TEST_KUBECONFIG, with CRDs, RBAC and policies installed. Scenarios (e2e/scenarios/*_test.sh) start what
@@ -20,24 +20,26 @@ TEST_PRESET=${TEST_PRESET:-release}
 results=${TEST_RESULTS:-$(mktemp)}
 
 # Catch2 2 ends with "All tests passed (9 assertions in 3 test cases)" or "test cases: 3 | 2 passed | 1 failed"; if it died, with neither.
+# It counts a case that tested nothing as passed; reconcile/base/catch_main.cpp names those.
 count_catch() {
   awk '
+    /^skipped - / { skipped++ }
     /^All tests passed \(/ { for (i = 1; i < NF; i++) if ($(i + 1) == "test" && $(i + 2) ~ /^case/) passed += $i }
     /^test cases: / { for (i = 1; i <= NF; i++) { if ($i == "passed") passed += $(i - 1); if ($i == "failed") failed += $(i - 1) } }
-    END { print passed + 0, failed + 0 }' "$1"
+    END { print (passed > skipped ? passed - skipped : 0), failed + 0, skipped + 0 }' "$1"
 }
 
-# record WHAT STATUS PASSED FAILED: a non-zero status is a failure even where no case failed (a crash), and so is a stage without a case.
+# record WHAT STATUS PASSED FAILED [SKIPPED]: a non-zero status is a failure even where no case failed, and so is a stage without a case.
 record() {
-  local what=$1 status=$2 passed=$3 failed=$4
+  local what=$1 status=$2 passed=$3 failed=$4 skipped=${5:-0}
   if ((status != 0 && failed == 0)); then
     failed=1
   elif ((passed + failed == 0)); then
     warn "$what: not one test case ran"
     failed=1
   fi
-  printf '%s %s %s\n' "$passed" "$failed" "$what" >>"$results"
-  say "$what: $passed passed, $failed failed"
+  printf '%s %s %s %s\n' "$passed" "$failed" "$skipped" "$what" >>"$results"
+  say "$what: $passed passed, $failed failed, $skipped skipped"
   ((failed == 0))
 }
 
@@ -48,6 +50,7 @@ run_unit() {
   rm -f "$log"
   ctest --preset "$TEST_PRESET" --parallel "$(nproc)" || status=$?
   [[ -f $log ]] || fail "ctest ran nothing"
+  grep -a '^skipped - ' "$log" || true
   # shellcheck disable=SC2046
   record "unit tests ($TEST_PRESET)" "$status" $(count_catch "$log")
 }

@@ -141,10 +141,11 @@ in_the_middle() { look && [[ $phase == Progressing ]] && ((updated >= want / 5 &
 # None of these may be left in the end; hosts stay, and are free.
 left_behind() {
   {
-    kubectl get clusters.endstate.dev,machinesets.endstate.dev,machines.endstate.dev,guardledgers.endstate.dev,nodes -o name
-    kubectl get hostassignments.endstate.dev,machinepackageversions.endstate.dev,changebudgets.endstate.dev,controllerrevisions.apps -o name
-    kubectl get leases -n endstate-system -o name | grep '/host-' || true
-    kubectl get hosts.endstate.dev -o json | jq -r '.items[] | select(.spec.consumerRef) | "claimed host/\(.metadata.name)"'
+    kubectl get clusters.endstate.dev,machinesets.endstate.dev,machines.endstate.dev,guardledgers.endstate.dev,nodes -o name &&
+      kubectl get hostassignments.endstate.dev,machinepackageversions.endstate.dev,changebudgets.endstate.dev -o name &&
+      kubectl get controllerrevisions.apps -o name &&
+      kubectl get leases -n endstate-system -o name | sed -n '\|/host-|p' &&
+      kubectl get hosts.endstate.dev -o json | jq -r '.items[] | select(.spec.consumerRef) | "claimed host/\(.metadata.name)"'
   } | sed -e 's|/.*||' | sort | uniq -c | awk '{ count = $1; $1 = ""; printf "%s%s%s", separator, count, $0; separator = ", " }'
 }
 nothing_left() {

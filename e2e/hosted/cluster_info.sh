@@ -58,7 +58,7 @@ judge_node() {
 
 certificates_wait_for() { status ".status.conditions[] | select(.type == \"CertificatesReady\") | .reason == \"$1\""; }
 ca_of_cluster() { kubectl_meta get secret three-ca -o jsonpath='{.data.ca\.crt}' | base64 -d | sha256sum; }
-ca_replaced() { [[ $(ca_of_cluster) != "$1" ]] && status '(.status.controlPlane.rotations // []) == []' && ready; }
+ca_replaced() { answers_other "$1" ca_of_cluster && status '(.status.controlPlane.rotations // []) == []' && ready; }
 left_behind() { status ".status.controlPlane.rotations[] | .silentHosts // [] | index(\"$1\") != null"; }
 replaced_ca() {
   local before
@@ -74,7 +74,7 @@ replaced_ca() {
   client new 8002
   await 60 "one that was started since" client_reaches 8002
   kubectl_meta annotate clusters.endstate.dev three endstate.dev/confirm-ca=ca >/dev/null
-  [[ -z $(kubectl_meta get machines.endstate.dev dead --ignore-not-found) ]] ||
+  is_absent kubectl_meta get machines.endstate.dev dead ||
     await 60 "the dead host isn't waited for, and is named" left_behind h2
   await 900 "the CA of the cluster is replaced: trust, switch, every certificate anew, retire" ca_replaced "$before"
   take_kubeconfig

@@ -34,8 +34,8 @@ member_lost() {
   kill_pod three-etcd-1
   await 300 "a member's data is killed: removed, added as a learner, promoted" member_replaced "$before"
   judge "while the member was made anew" 5
-  [[ -z $(kubectl_meta get pods -l endstate.dev/component=etcd -o json |
-    jq '.items[].metadata.annotations["endstate.dev/initial-cluster"] // empty') ]] ||
+  answers '' kubectl_meta get pods -l endstate.dev/component=etcd \
+    -o jsonpath='{range .items[*]}{.metadata.annotations.endstate\.dev/initial-cluster}{end}' ||
     fail "a member may still begin without data"
 }
 # As a Job printed them.
@@ -47,7 +47,7 @@ member_ids() {
 member_replaced() {
   [[ $(kubectl_meta get job three-etcd-promote -o jsonpath='{.status.succeeded}') == 1 ]] &&
     [[ $(kubectl_meta get statefulset three-etcd -o jsonpath='{.status.readyReplicas}') == 3 ]] && ready &&
-    [[ $(member_ids) != "$1" && $(member_ids | jq length) == 3 ]]
+    answers_other "$1" member_ids && [[ $(member_ids | jq length) == 3 ]]
 }
 
 # The commands of docs/restore-etcd.md, as they stand there.
@@ -68,7 +68,7 @@ restore() {
   ) >"$RUN_DIR/restore.log" 2>&1 || fail "docs/restore-etcd.md: $(<"$RUN_DIR/restore.log")"
   await 240 "etcd restored by the commands of docs/restore-etcd.md: Ready again" ready
   await 30 "what was deleted after the snapshot is there again" kubectl_hosted get configmap kept -n default
-  ! kubectl_hosted get configmap later -n default >/dev/null 2>&1 || fail "what was created after the snapshot is still there"
+  is_absent kubectl_hosted get configmap later -n default || fail "what was created after the snapshot is still there"
   report_ok "what was created after the snapshot is gone"
 }
 newer_snapshot() { status ".status.controlPlane.etcd.snapshots | any(.time > \"$1\" and .revision > 0)"; }
@@ -115,7 +115,7 @@ etcd_full() {
   for ((i = 1; i < 300; i++)); do
     kubectl_hosted replace --raw "$object/full" -f "$RUN_DIR/full-$((i % 2)).json" >/dev/null 2>&1 || break
   done
-  ! kubectl_hosted create configmap refused -n default >/dev/null 2>&1 || fail "etcd isn't full after $i writes"
+  [[ $(kubectl_hosted create configmap refused -n default 2>&1) == *"database space exceeded"* ]] || fail "etcd isn't full after $i writes"
   rm "$RUN_DIR"/full-?.json
   await 180 "etcd is full after $i writes: it is said" status 'any(.status.conditions[]; .type == "EtcdSpaceLow" and .reason == "EtcdFull")'
   await 300 "and healed: it takes writes again" kubectl_hosted create configmap after -n default

@@ -1,5 +1,7 @@
 # shellcheck shell=bash
 # What the stories of e2e/hosted/run.sh wait for, and the client that writes and reads meanwhile. To be sourced after hack/lib.sh.
+# shellcheck source=e2e/lib.sh
+source "$ROOT/e2e/lib.sh"
 business= # the cluster that a story is about
 kubectl_meta() { kubectl_admin --namespace prod "$@"; }
 kubectl_hosted() { "$(kubectl_binary)" --kubeconfig "$RUN_DIR/$business.kubeconfig" "$@"; }
@@ -14,16 +16,13 @@ await() {
   local bound=$(($1 * ${E2E_PATIENCE:-1})) what=$2 began
   shift 2
   began=$(now_ms)
-  until "$@" >/dev/null 2>&1; do
-    if (($(now_ms) - began > bound * 1000)); then
-      kubectl_meta get clusters.endstate.dev,pods -o wide >&2 || true
-      kubectl_meta get clusters.endstate.dev,machines.endstate.dev -o json | jq -c '
-        .items[] | [.metadata.name, .status.phase, .status.blockedBy,
-          (.status.conditions[]? | select(.status != "True") | [.type, .reason, .message])]' >&2 || true
-      fail "not within $bound s: $what"
-    fi
-    sleep 0.3
-  done
+  if ! within "$bound" "$@"; then
+    kubectl_meta get clusters.endstate.dev,pods -o wide >&2 || true
+    kubectl_meta get clusters.endstate.dev,machines.endstate.dev -o json | jq -c '
+      .items[] | [.metadata.name, .status.phase, .status.blockedBy,
+        (.status.conditions[]? | select(.status != "True") | [.type, .reason, .message])]' >&2 || true
+    fail "not within $bound s: $what"
+  fi
   took=$(($(now_ms) - began))
   report_ok "$(printf '%-78s %6d.%d s' "$what" "$((took / 1000))" "$((took / 100 % 10))")"
 }
@@ -46,7 +45,7 @@ not_stalled() { status 'any(.status.conditions[]; .type == "Stalled" and .status
 gone() {
   local kinds=clusters.endstate.dev,deployments,statefulsets,services,poddisruptionbudgets,networkpolicies,secrets
   kinds+=,persistentvolumeclaims,jobs
-  [[ -z $(kubectl_meta get "$kinds" -l "endstate.dev/cluster-name=$1" -o name) ]] && ! kubectl_meta get "clusters.endstate.dev/$1"
+  is_absent kubectl_meta get "$kinds" -l "endstate.dev/cluster-name=$1" && is_absent kubectl_meta get "clusters.endstate.dev/$1"
 }
 issuer() { openssl x509 -noout -issuer -in <(kubectl_meta get secret "$business-etcd-server" -o jsonpath='{.data.tls\.crt}' | base64 -d); }
 

@@ -70,7 +70,7 @@ machines() {
   await 90 "a MachineSet of three in it: Ready nodes of the hosted cluster" machines_ready
   [[ $(kubectl_hosted get nodes --no-headers | wc -l) == 3 &&
     $(kubectl_hosted get hostassignments.endstate.dev --no-headers | wc -l) == 3 ]] || fail "its nodes aren't there"
-  ! kubectl_admin get nodes -o name | grep -q host- || fail "its nodes are in the meta cluster"
+  lacks host- kubectl_admin get nodes -o name || fail "its nodes are in the meta cluster"
 }
 machines_ready() { [[ $(kubectl_meta get machinesets.endstate.dev workers -o jsonpath='{.status.readyReplicas}') == 3 ]]; }
 
@@ -152,7 +152,9 @@ releases() {
   release good
   await 30 "edited back: not stalled any more" not_stalled
 }
-addons_follow() { kubectl_hosted get configmap of-good -n notes && ! kubectl_hosted get configmap of-before -n notes && addons_applied; }
+addons_follow() {
+  kubectl_hosted get configmap of-good -n notes && is_absent kubectl_hosted get configmap of-before -n notes && addons_applied
+}
 
 scheduler_of() { [[ $(kubectl_meta get deployment one-scheduler -o jsonpath='{.spec.template.spec.containers[0].image}') == *:"$1" ]]; }
 # The API server has gone up a minor when the scheduler can't, and that can't be taken back. It says so, and goes on with a fixed version.
@@ -177,14 +179,14 @@ rotation() {
   judge "while the CA was replaced" 5
 }
 rotated() {
-  [[ $(issuer) != "$1" ]] &&
+  answers_other "$1" issuer &&
     [[ $(kubectl_meta get secret three-etcd -o jsonpath='{.data.ca\.crt}' | base64 -d | grep -c BEGIN) == 1 ]] && ready
 }
 
 deletion() {
   local name bound=60
   # A silent host is given up no sooner than 90 s after its cluster could be seen again (sight_settle).
-  [[ -z $(kubectl_meta get machines.endstate.dev dead --ignore-not-found) ]] || bound=240
+  is_absent kubectl_meta get machines.endstate.dev dead || bound=240
   local -a made # which ones there are depends on the stories
   mapfile -t made < <(kubectl_meta get clusters.endstate.dev -o name | cut -d / -f 2)
   for name in "${made[@]}"; do
@@ -210,6 +212,6 @@ for story in ${E2E_STORIES:-$all_stories}; do
   "$story"
 done
 deletion
-! operator_logs | grep -E 'level=error|panic' || fail "the operator's log holds errors"
-! operator_metrics | grep -E '^endstate_unguarded_total' || fail "something disruptive went out without a permit"
+lacks 'level=error|panic' operator_logs || fail "the operator's log holds errors"
+lacks '^endstate_unguarded_total' operator_metrics || fail "something disruptive went out without a permit"
 say "the lane hosted: passed"

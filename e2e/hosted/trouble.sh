@@ -18,7 +18,7 @@ is_restored() {
     [[ $(kubectl_meta get deployment three-scheduler -o jsonpath='{.spec.template.spec.containers[0].image}') == endstate.local/* ]] &&
     [[ $(kubectl_meta get pod three-etcd-1 -o json |
       jq -r '[.metadata.uid, (.status.conditions[] | select(.type == "Ready") | .status)] | join(" ")') == *" True" ]] &&
-    [[ $(kubectl_meta get pod three-etcd-1 -o jsonpath='{.metadata.uid}') != "$killed" ]] && ready
+    answers_other "$killed" kubectl_meta get pod three-etcd-1 -o jsonpath='{.metadata.uid}' && ready
 }
 
 # A key that can't be replaced without cutting off every client.
@@ -28,7 +28,7 @@ lost_ca() {
   kubectl_meta delete secret three-etcd >/dev/null
   await 30 "etcd's CA deleted: refused loudly" stalled KeyLost
   sleep 5
-  ! kubectl_meta get secret three-etcd >/dev/null 2>&1 || fail "a CA was made anew"
+  is_absent kubectl_meta get secret three-etcd || fail "a CA was made anew"
   kubectl_meta apply -f "$RUN_DIR/ca.json" >/dev/null 2>&1
   rm -f "$RUN_DIR/ca.json"
   await 30 "the CA put back" ready
@@ -64,7 +64,7 @@ kill_operator() {
   leader=$(operator_pod)
   kubectl_admin delete pod "$leader" -n endstate-system --grace-period=0 --force >/dev/null 2>&1
 }
-other_leads() { [[ $(operator_pod) != "$leader" ]]; }
+other_leads() { answers_other "$leader" operator_pod; }
 operator_killed() {
   kill_operator
   await 60 "the leading operator pod is killed: another leads" other_leads

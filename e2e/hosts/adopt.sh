@@ -76,17 +76,17 @@ story_adopt() {
   local before files pids_of_h1
   counters_away
   by_hand
-  case_joins() { until_true 90 node_ready True || { in_host h1 journalctl --no-pager -n 20 -o cat -u kubelet -u containerd && false; }; }
+  case_joins() { within 90 node_ready True || { in_host h1 journalctl --no-pager -n 20 -o cat -u kubelet -u containerd && false; }; }
   check "a host that was set up by hand joins the cluster" case_joins
   import_images h1
   in_host h1 rm -rf /var/lib/e2e
   counter_label='endstate.dev/readiness-gate: CounterReady' counter_pods
-  check "and runs a pod" until_true 60 in_host h1 test -s /var/lib/e2e/count
+  check "and runs a pod" within 60 in_host h1 test -s /var/lib/e2e/count
   before=$(node_uid) files=$(by_hand_files) pids_of_h1=$(counter_pids_of h1)
   enrol h1
   start_agent h1
   machine adopted real h1 containerd-new "kubelet-$kubelet_new" '{conditionType: RuntimeReady}, {conditionType: CounterReady}'
-  check "its node isn't taken without its owner's word" until_true 120 adopted_is NodeReady NodeNameTaken
+  check "its node isn't taken without its owner's word" within 120 adopted_is NodeReady NodeNameTaken
   case_untouched() { diff <(printf '%s\n' "$files") <(by_hand_files); }
   check "and nothing is put on its host meanwhile" case_untouched
   kubectl_admin annotate node h1 endstate.dev/adopt=true >/dev/null # its kubelet may have written that
@@ -94,7 +94,7 @@ story_adopt() {
   check "nor by what its Node says" adopted_is NodeReady NodeNameTaken
   kubectl_admin annotate machine adopted "endstate.dev/adopt-node=$(node_uid)" >/dev/null
   check "with it, the machine runs; the pod of a DaemonSet is one of its gates" \
-    timed "a node joined by hand, from the word to Running" until_true 90 running_machines 1
+    timed "a node joined by hand, from the word to Running" within 90 running_machines 1
   case_gate() {
     adopted_is CounterReady Ready && kubectl_admin get machine adopted -o json |
       jq -e 'any(.status.conditions[]; .type == "CounterReady" and (.message | startswith("pod default/counter-")))'
@@ -114,6 +114,6 @@ story_adopt() {
   check "units and credentials are endstate's now" case_own
   kubectl_admin delete daemonset counter >/dev/null
   kubectl_admin delete machine adopted --wait=false >/dev/null
-  check "deleted, its host is free" until_true 180 hosts_free
+  check "deleted, its host is free" within 180 hosts_free
   check "and what somebody put there is back" case_untouched
 }

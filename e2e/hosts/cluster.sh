@@ -66,15 +66,6 @@ YAML
 }
 
 # --- what can be seen ---------------------------------------------------------------------------------------------------------------------
-# until_true SECONDS COMMAND...
-until_true() {
-  local deadline=$((SECONDS + $1))
-  shift
-  until "$@" >/dev/null 2>&1; do
-    ((SECONDS < deadline)) || return 1
-    sleep 0.3
-  done
-}
 machines_are() { # PHASE COUNT
   [[ $(kubectl_admin get machines.endstate.dev -o json |
     jq --arg phase "$1" '[.items[] | select(.status.phase == $phase)] | length') == "$2" ]]

@@ -49,7 +49,7 @@ story_rights() {
   local uid what file
   uid=$(kubectl_admin get host h1 -o jsonpath='{.metadata.uid}')
   check "every host has enrolled, and can be claimed" enrolled_hosts
-  check "and has joined its cluster" until_true 30 joined_hosts
+  check "and has joined its cluster" within 30 joined_hosts
   check "keys are for root only" in_host h1 sh -c "[ \$(stat -c %a $identity) = 700 ] && [ -z \"\$(find $identity -type f ! -perm 600)\" ]"
   check "no token stands on the host" in_host h1 sh -c "! grep -lE '\"token\": *\"[^\"]' $identity/*"
   for file in host.pem agent.pem; do
@@ -86,14 +86,14 @@ spec:
 YAML
 }
 request_is() { [[ $(kubectl_admin get csr "$1" -o jsonpath='{.status.conditions[*].type}') == "$2" ]]; }
-denied() { request_certificate "$@" >/dev/null && until_true 10 request_is "$1" Denied; }
+denied() { request_certificate "$@" >/dev/null && within 10 request_is "$1" Denied; }
 
 # What an attacker could request from a host that he controls.
 story_requests() {
   local client=kubernetes.io/kube-apiserver-client number
   number=$(kubectl_admin get host h1 -o jsonpath='{.status.identity}')
   request_certificate own "/O=endstate:agents/O=endstate:host:$1:$number/CN=endstate:host:$1" $client "client auth" >/dev/null
-  check "its own certificate again is approved" until_true 10 request_is own Approved
+  check "its own certificate again is approved" within 10 request_is own Approved
   check "another host's is denied" \
     denied other "/O=endstate:agents/CN=endstate:host:00000000-0000-0000-0000-000000000000" $client "client auth"
   check "an administrator's is denied" denied admin "/O=cluster-admins/CN=endstate:host:$1" $client "client auth"
@@ -110,7 +110,7 @@ kubelet_certificate() { in_host h1 cat "/var/lib/kubelet/pki/kubelet-$1-current.
 story_kubelet_certificates() {
   case_client() { kubelet_certificate client -subject | grep 'CN *= *system:node:h1$'; }
   check "the kubelet is known by its own certificate" case_client
-  check "and serves with one of the cluster's" until_true 60 in_host h1 test -e /var/lib/kubelet/pki/kubelet-server-current.pem
+  check "and serves with one of the cluster's" within 60 in_host h1 test -e /var/lib/kubelet/pki/kubelet-server-current.pem
   case_server() { kubelet_certificate server -ext subjectAltName | tail -n 1 | tr -d ' ' | grep -x "DNS:h1,IPAddress:$(host_address h1)"; }
   check "for its own name and address, and no other" case_server
 }
@@ -123,7 +123,7 @@ story_enrol_again() {
   rm -rf "${hosts:?}/h1$identity"
   check "a host that lost its credentials enrols again" enrol_again h1
   in_host h1 systemctl start endstate-agent
-  check "and is back in its cluster" until_true 60 in_host h1 test -s "$identity/agent.pem"
+  check "and is back in its cluster" within 60 in_host h1 test -s "$identity/agent.pem"
   case_kept() { echo "before: $before now: $(counter_pids)" && [[ -n $before && $(counter_pids) == "$before" ]]; }
   check "its containers have kept their processes" case_kept
 }

@@ -84,10 +84,10 @@ story_npd() {
 YAML
   npd_setup h1
   npd_start h1
-  check "node-problem-detector reports to its node" until_true 60 deadlock_is h1 False
+  check "node-problem-detector reports to its node" within 60 deadlock_is h1 False
   printf '%s kernel: [12.3] task runc:4711 blocked for more than 120 seconds.\n' "$(date -u +%FT%TZ)" >>"$hosts/h1/var/log/e2e-kernel.log"
   check "what it finds in the kernel's log leads to a Repair by the right rule" timed "from a line in the kernel's log to a Repair" \
-    until_true 60 repair_says h1 kernel '.spec.signs[0].type == "KernelDeadlock" and .status.blockedBy.reason == "ObserveOnly"'
+    within 60 repair_says h1 kernel '.spec.signs[0].type == "KernelDeadlock" and .status.blockedBy.reason == "ObserveOnly"'
   case_others() {
     local name signs
     has_others || return 1
@@ -101,7 +101,7 @@ YAML
   check "no other host has a sign" case_others
   in_host h1 systemctl stop npd
   npd_start h1
-  check "the Repair ends when the detector says that all is well" until_true 60 repair_says h1 kernel '.status.phase == "Recovered"'
+  check "the Repair ends when the detector says that all is well" within 60 repair_says h1 kernel '.status.phase == "Recovered"'
   in_host h1 systemctl stop npd
   check "no container was harmed by it" containers_unharmed
   no_repair_policy
@@ -116,7 +116,7 @@ contest_runtime() {
   local i
   for i in {1..7}; do
     in_host h1 rm -f /etc/containerd/config.toml
-    until_true 30 has_config_or_is_contested || return 1
+    within 30 has_config_or_is_contested || return 1
     ! is_contested || return 0
   done
   return 1
@@ -132,7 +132,7 @@ limit_starts() {
 unlimit_starts() { in_host h1 sh -c 'rm -rf /run/systemd/system/containerd.service.d && systemctl daemon-reload'; }
 story_recover() {
   good_set
-  check "nothing else is under way" until_true 120 rollout_is Complete
+  check "nothing else is under way" within 120 rollout_is Complete
   check "the agent gives up a package that is damaged again and again" contest_runtime
   check "containerd reaches its start limit, and stays down" limit_starts
   repair_policy Act <<'YAML'
@@ -141,12 +141,12 @@ story_recover() {
     workflow: [{step: RecoverPackage, slot: runtime, timeoutSeconds: 120, verifySeconds: 5}]
 YAML
   check "a Repair recovers it" timed "a containerd in its start limit is recovered" \
-    until_true 240 repair_says h1 runtime '.status.phase == "Recovered" and .status.orders > 0'
+    within 240 repair_says h1 runtime '.status.phase == "Recovered" and .status.orders > 0'
   check "containerd runs, with its configuration" in_host h1 sh -c 'systemctl is-active containerd && test -e /etc/containerd/config.toml'
   check "no container was harmed by it" containers_unharmed
   no_repair_policy
   unlimit_starts
-  check "all machines are well" until_true 60 running_machines "$count"
+  check "all machines are well" within 60 running_machines "$count"
 }
 
 # --- baseboard management controllers -----------------------------------------------------------------------------------------------------
@@ -207,18 +207,18 @@ story_hung() {
     workflow: [{step: Reboot, timeoutSeconds: 240, verifySeconds: 5}]
 YAML
   ip link set vb-h1 down
-  check "a host that hangs gets a Repair" until_true 330 repair_says h1 hung '.status.order.startTime != null'
+  check "a host that hangs gets a Repair" within 330 repair_says h1 hung '.status.order.startTime != null'
   bmc_behaves '{"sessions": true, "busy": 5, "delay": 0.5}'
   case_cycled() { grep -x 'h1 On' "$RUN_DIR/redfish/power" && node_ready True && running_machines "$count"; }
   check "its BMC switches it off and on, and it is Ready within 2 minutes" timed "a hung host, from its order to a ready node" \
-    until_true 120 case_cycled
-  check "the Repair has recovered it" until_true 60 repair_says h1 hung '.status.phase == "Recovered"'
+    within 120 case_cycled
+  check "the Repair has recovered it" within 60 repair_says h1 hung '.status.phase == "Recovered"'
   case_once() { has_others && diff <(printf 'h1 Off\nh1 On\n') "$RUN_DIR/redfish/power"; }
   check "it was switched off once, and no other host was" case_once
-  check "no session is left open" until_true 10 test ! -s "$RUN_DIR/redfish/sessions"
+  check "no session is left open" within 10 test ! -s "$RUN_DIR/redfish/sessions"
   no_repair_policy
   counts_again() { in_host h1 pgrep -f 'e2e-counter'; }
-  check "its containers run again" until_true 120 counts_again
+  check "its containers run again" within 120 counts_again
   pids=$(counter_pids)
   for name in $(all_hosts); do in_host "$name" sh -c ': >/var/lib/e2e/log'; done # h1 has begun again
 }
@@ -235,14 +235,14 @@ story_mismatch() {
     workflow: [{step: Reboot, timeoutSeconds: 60, verifySeconds: 5}]
 YAML
   in_host h1 systemctl stop endstate-agent
-  check "a BMC of another machine is recognized" until_true 330 bmc_says h1 BmcMismatch
-  check "and a person is called" until_true 120 repair_says h1 silent '.status.phase == "NeedsHuman"'
+  check "a BMC of another machine is recognized" within 330 bmc_says h1 BmcMismatch
+  check "and a person is called" within 120 repair_says h1 silent '.status.phase == "NeedsHuman"'
   case_only_read() { ! tail -n "+$((requests + 1))" "$RUN_DIR/redfish/requests" | grep -v '^GET '; }
   check "it was asked, and nothing else" case_only_read
   case_no_change() { [[ $(<"$RUN_DIR/redfish/power") == "$power" ]]; }
   check "no power was switched" case_no_change
   in_host h1 systemctl start endstate-agent
-  check "the Repair ends when the agent is back" until_true 90 repair_says h1 silent '.status.phase == "Recovered"'
+  check "the Repair ends when the agent is back" within 90 repair_says h1 silent '.status.phase == "Recovered"'
   check "no container was harmed by it" containers_unharmed
   no_repair_policy
   bmc_behaves '{}'

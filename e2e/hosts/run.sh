@@ -38,8 +38,8 @@ cd "$ROOT"
 count=${E2E_REAL_HOSTS:-2}
 api=https://$net.1:$((PORT_BASE + 443))
 shop=http://$net.1:$((PORT_BASE + 95))
-all_stories="rights surface kubelet_certificates containerd kubelet bad no_room drain drift crash_loop agent kill enrol_again network
-  power disk idle npd recover hung mismatch crun adopt"
+all_stories="systemd rights surface kubelet_certificates containerd kubelet bad no_room drain drift crash_loop agent kill enrol_again
+  network power disk idle npd recover hung mismatch crun adopt"
 stories=${E2E_STORIES:-$all_stories}
 ((EUID == 0)) || fail "hosts are booted as root"
 for program in endstate-agent endstate-operator kubectl-endstate; do
@@ -68,6 +68,7 @@ world_up() {
   ! tells npd || extras+=(npd)
   ! { tells hung || tells mismatch; } || extras+=(redfish)
   e2e/hosts/build.sh ${extras[@]+"${extras[@]}"}
+  ! tells systemd || hack/build.sh release systemd_tests
   mkdir -p "$RUN_DIR/shop"
   hack/agent_bundle.sh "$RUN_DIR/shop/agent.tar.gz"
   NODE_MONITOR_GRACE=50s SERVING_NAMES=IP:$net.1 e2e/kubernetes/up.sh # as is usual: these kubelets are real
@@ -118,13 +119,14 @@ YAML
 
 world_up
 timed "$count hosts boot" hosts_up
+! tells systemd || story_systemd # before an agent runs there: both would use the same units
 start_operator
 timed "$count hosts enrol" enrol_all
 packages_up
 story_join
 story_pods
 for story in $stories; do
-  case $story in crun | adopt) continue ;; esac # they begin with bare hosts: below
+  case $story in systemd | crun | adopt) continue ;; esac # they begin with bare hosts
   say "--- $story"
   "story_$story"
 done

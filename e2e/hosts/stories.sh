@@ -27,7 +27,7 @@ good_set() { machine_set workers containerd-new "kubelet-$kubelet_new" "${agent_
 story_join() {
   machine_set workers containerd-old "kubelet-$kubelet_old"
   for name in $(all_hosts); do start_agent "$name"; done
-  check "$count bare hosts become nodes" timed "$count bare hosts become schedulable nodes" until_true 240 running_machines "$count"
+  check "$count bare hosts become nodes" timed "$count bare hosts become schedulable nodes" within 240 running_machines "$count"
   kubectl_admin get nodes -o wide
 }
 
@@ -88,7 +88,7 @@ counters_away() {
 story_pods() {
   for name in $(all_hosts); do import_images "$name"; done
   counter_pods
-  check "pods run on them" timed "a pod on each" until_true 60 pods_run
+  check "pods run on them" timed "a pod on each" within 60 pods_run
   pids=$(counter_pids)
 }
 
@@ -110,10 +110,10 @@ never_skipped() {
   for name in $(all_hosts); do host_never_skipped "$name" || return 1; done
 }
 # containerd may not answer yet, but a process that has ended doesn't come back.
-containers_unharmed() { { until_true 15 same_processes || same_processes; } && never_skipped; }
+containers_unharmed() { { within 15 same_processes || same_processes; } && never_skipped; }
 
 # --- upgrades -----------------------------------------------------------------------------------------------------------------------------
-upgraded() { until_true 240 reported "$1" "$2" && until_true 120 rollout_is Complete; }
+upgraded() { within 240 reported "$1" "$2" && within 120 rollout_is Complete; }
 story_containerd() {
   machine_set workers containerd-new "kubelet-$kubelet_old"
   check "containerd is upgraded in place" timed "containerd 1.6 to 1.7, host by host" upgraded runtime containerd-new
@@ -129,7 +129,7 @@ story_kubelet() {
     [[ $(kubectl_admin get nodes -o json | jq --arg version "v$kubelet_new" \
       '[.items[] | select(.status.nodeInfo.kubeletVersion == $version)] | length') == "$count" ]]
   }
-  check "nodes say the new version" until_true 30 case_kubelets
+  check "nodes say the new version" within 30 case_kubelets
   order_to_change
   check "no container was harmed by it" containers_unharmed
 }
@@ -148,8 +148,8 @@ story_bad() {
   before=$(unit_pids containerd)
   machine_set workers containerd-bad "kubelet-$kubelet_new"
   check "a bad version is taken back and rejected" \
-    timed "a bad containerd is tried, taken back, and rejected" until_true 240 rollout_is RolledBack
-  check "the one before runs" until_true 60 reported runtime containerd-new
+    timed "a bad containerd is tried, taken back, and rejected" within 240 rollout_is RolledBack
+  check "the one before runs" within 60 reported runtime containerd-new
   case_one_host() { [[ $(paste <(printf '%s\n' "$before") <(unit_pids containerd) | awk '$1 != $2' | wc -l) == 1 ]]; }
   check "one host has tried it, and no other" case_one_host
   case_own_words() {
@@ -158,7 +158,7 @@ story_bad() {
   }
   check "and why is said in the service's own words, without a look at the host" case_own_words
   check "no container was harmed by it" containers_unharmed
-  check "all machines are well" until_true 60 running_machines "$count"
+  check "all machines are well" within 60 running_machines "$count"
   good_set
 }
 
@@ -169,23 +169,23 @@ story_no_room() {
   truncate -s 200G "$RUN_DIR/shop/huge.tar.gz" # it takes no room here
   package huge huge 1 huge.tar.gz "$(printf '0%.0s' {1..64})" /opt/huge <<<'  disruption: None'
   good_set
-  check "nothing else is under way" until_true 120 rollout_is Complete
+  check "nothing else is under way" within 120 rollout_is Complete
   free=$(free_mib)
   machine_set workers containerd-new "kubelet-$kubelet_new" '      - {name: huge, versionRef: {name: huge}}'
   check "an artifact that is larger than the disk is refused" \
-    timed "an artifact that has no room is refused" until_true 120 says huge DiskFull
+    timed "an artifact that has no room is refused" within 120 says huge DiskFull
   case_room() { echo "free before: $free MiB, now: $(free_mib)" && (($(free_mib) > free - 50)); }
   check "and takes no room" case_room
   check "no container was harmed by it" containers_unharmed
   good_set
-  check "all machines are well without it" until_true 120 rollout_is Complete
+  check "all machines are well without it" within 120 rollout_is Complete
   rm "$RUN_DIR/shop/huge.tar.gz"
 }
 
 # What a change needs is on the host before anything is asked for or moved.
 story_drain() {
   good_set
-  check "nothing else is under way" until_true 120 rollout_is Complete
+  check "nothing else is under way" within 120 rollout_is Complete
   machine_set workers containerd-drain "kubelet-$kubelet_new" "${agent_line:-}"
   check "a release that drains goes through" \
     timed "a containerd that wants its host drained, host by host" upgraded runtime containerd-drain
@@ -206,10 +206,10 @@ story_drain() {
 agent_slot() { printf '      - {name: endstate-agent, versionRef: {name: agent-%s}}' "$1"; }
 bad_agent() { # VERSION WHAT
   good_set
-  check "nothing else is under way" until_true 120 rollout_is Complete
+  check "nothing else is under way" within 120 rollout_is Complete
   machine_set workers containerd-new "kubelet-$kubelet_new" "$(agent_slot "$1")"
-  check "an agent that $2 is taken back" timed "an agent that $2 is taken back, and rejected" until_true 300 rollout_is RolledBack
-  check "the agent before it reports" until_true 60 reported endstate-agent agent-next
+  check "an agent that $2 is taken back" timed "an agent that $2 is taken back, and rejected" within 300 rollout_is RolledBack
+  check "the agent before it reports" within 60 reported endstate-agent agent-next
 }
 story_agent() {
   agent_line=$(agent_slot next)
@@ -233,7 +233,7 @@ story_drift() {
     in_host h1 rm /etc/containerd/config.toml
     in_host h1 systemctl stop kubelet
     in_host h1 sysctl -qw net.ipv4.ip_forward=0
-    until_true 30 in_host h1 sh -c 'test -e /etc/containerd/config.toml && systemctl is-active kubelet &&
+    within 30 in_host h1 sh -c 'test -e /etc/containerd/config.toml && systemctl is-active kubelet &&
       [ "$(sysctl -n net.ipv4.ip_forward)" = 1 ]'
   }
   check "a file, a unit and a sysctl that were changed by hand are put right within 30 s" \
@@ -246,25 +246,25 @@ story_crash_loop() {
     in_host "h$count" sh -c "mkdir -p $folder &&
       printf '[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStartPre=/bin/false\n' >$folder/crash.conf &&
       systemctl daemon-reload && systemctl restart --no-block containerd"
-    until_true 120 reports_crash_loop
+    within 120 reports_crash_loop
   }
   reports_crash_loop() { [[ $(kubectl_admin get hostassignments -o json) == *"containerd.service crashes again and again"* ]]; }
   check "a service that crashes at each start is reported" timed "a crash loop is reported" case_crash_loop
   in_host "h$count" sh -c "rm -r $folder && systemctl daemon-reload"
-  check "containerd runs again when the cause is gone" until_true 60 in_host "h$count" systemctl is-active containerd
-  check "and its machine is well" until_true 120 running_machines "$count"
+  check "containerd runs again when the cause is gone" within 60 in_host "h$count" systemctl is-active containerd
+  check "and its machine is well" within 120 running_machines "$count"
   check "no container was harmed by it" containers_unharmed
 }
 story_kill() {
   case_kill_agent() {
     in_host h1 systemctl kill -s KILL endstate-agent
-    until_true 20 in_host h1 systemctl is-active endstate-agent
+    within 20 in_host h1 systemctl is-active endstate-agent
   }
   check "an agent that is killed is back" timed "SIGKILL for the agent" case_kill_agent
   case_kill_kubelet() {
     in_host h1 systemctl kill -s KILL --kill-whom=main kubelet
-    until_true 60 in_host h1 sh -c 'systemctl is-active kubelet && [ "$(systemctl show -p NRestarts --value kubelet)" -gt 0 ]' &&
-      until_true 60 running_machines "$count"
+    within 60 in_host h1 sh -c 'systemctl is-active kubelet && [ "$(systemctl show -p NRestarts --value kubelet)" -gt 0 ]' &&
+      within 60 running_machines "$count"
   }
   check "a kubelet that is killed is back" timed "SIGKILL for the kubelet" case_kill_kubelet
   check "no container was harmed by it" containers_unharmed
@@ -274,12 +274,12 @@ story_network() {
   ip link set vb-h1 down
   case_without() {
     in_host h1 rm /etc/containerd/config.toml
-    until_true 30 in_host h1 test -e /etc/containerd/config.toml
+    within 30 in_host h1 test -e /etc/containerd/config.toml
   }
   check "a host without a network is kept as it is" timed "drift without a network" case_without
-  check "its node is seen to be away" timed "a pulled network is seen" until_true 120 node_ready Unknown
+  check "its node is seen to be away" timed "a pulled network is seen" within 120 node_ready Unknown
   ip link set vb-h1 up
-  case_back() { until_true 90 node_ready True && until_true 60 running_machines "$count"; }
+  case_back() { within 90 node_ready True && within 60 running_machines "$count"; }
   check "the network is back, and the machine well" timed "the network is back" case_back
   check "no container was harmed by it" containers_unharmed
 }
@@ -288,8 +288,8 @@ story_power() {
   sleep 1
   counts_again() { in_host h1 pgrep -f 'e2e-counter'; } # what the API server says of the pod may be of before
   case_power() {
-    host_on h1 && until_true 120 running_machines "$count" && until_true 120 counts_again &&
-      until_true 60 reported kubelet "kubelet-$kubelet_new"
+    host_on h1 && within 120 running_machines "$count" && within 120 counts_again &&
+      within 60 reported kubelet "kubelet-$kubelet_new"
   }
   check "a host that lost its power comes back as it was" timed "power off and on, to a running pod" case_power
   pids=$(counter_pids)
@@ -300,7 +300,7 @@ story_disk() {
   before=$(unit_pids containerd)
   in_host h1 sh -c 'fallocate -l $(($(df --output=avail -B1 /var/lib/endstate | tail -1) - 1048576)) /var/lib/endstate/filler'
   machine_set workers containerd-more "kubelet-$kubelet_new" "${agent_line:-}"
-  check "a full disk is reported" timed "a full disk is reported" until_true 200 says runtime DiskFull
+  check "a full disk is reported" timed "a full disk is reported" within 200 says runtime DiskFull
   case_stays() { [[ $(unit_pids containerd | head -n 1) == $(head -n 1 <<<"$before") ]] && node_ready True; }
   check "the host stays as it was" case_stays
   in_host h1 rm /var/lib/endstate/filler
@@ -332,8 +332,8 @@ bare() {
 }
 story_delete() { # NAME
   kubectl_admin delete machineset "$1" --wait=false >/dev/null
-  check "deleted, its hosts are free" timed "machines are deleted, their hosts free" until_true 180 hosts_free
-  check "and bare, without a key of the cluster that they left" until_true 90 bare
+  check "deleted, its hosts are free" timed "machines are deleted, their hosts free" within 180 hosts_free
+  check "and bare, without a key of the cluster that they left" within 90 bare
 }
 
 # The second runtime: Debian's crun, with a library of it, as packages of the distribution. The hosts are claimed again for it.
@@ -342,27 +342,27 @@ story_crun() {
   counters_away
   machine_set again containerd-crun "kubelet-$kubelet_new" "$(crun_lines)"
   check "the hosts are claimed again, with crun from Debian's packages" \
-    timed "bare hosts become nodes with crun" until_true 240 running_machines "$count"
+    timed "bare hosts become nodes with crun" within 240 running_machines "$count"
   for name in $(all_hosts); do
     in_host "$name" rm -rf /var/lib/e2e
     import_images "$name"
   done
   counter_pods
-  check "pods run under it" timed "a pod on each, under crun" until_true 90 pods_run
+  check "pods run under it" timed "a pod on each, under crun" within 90 pods_run
   case_crun() { in_host h1 sh -c 'ls /run/containerd/runc/k8s.io/*/status'; } # runc has a state.json there
   check "it is crun that runs them" case_crun
   case_removed() {
     in_host h1 dpkg --purge --force-depends crun >/dev/null 2>&1
-    until_true 30 in_host h1 sh -c 'dpkg-query -W -f "\${db:Status-Status}" crun | grep -x installed && test -x /usr/bin/crun'
+    within 30 in_host h1 sh -c 'dpkg-query -W -f "\${db:Status-Status}" crun | grep -x installed && test -x /usr/bin/crun'
   }
   check "a package that was removed by hand is put back" timed "drift of a Debian package" case_removed
   # The agent and the dpkg that it runs are killed while the package is being configured.
   slow_is() { [[ $(in_host h1 dpkg-query -W -f '${db:Status-Status}' e2e-slow) == "$1" ]]; }
   case_cut() {
     machine_set again containerd-crun "kubelet-$kubelet_new" "$(crun_lines; printf '\n      - {name: slow, versionRef: {name: e2e-slow}}')"
-    until_true 120 slow_is half-configured || return 1
+    within 120 slow_is half-configured || return 1
     in_host h1 systemctl kill -s KILL --kill-whom=all endstate-agent endstate-package
-    slow_is half-configured && until_true 120 reported slow e2e-slow && slow_is installed
+    slow_is half-configured && within 120 reported slow e2e-slow && slow_is installed
   }
   check "a dpkg that was killed half-way is made whole" timed "SIGKILL for the agent and its dpkg, to a whole package" case_cut
   case_big() {
@@ -370,11 +370,25 @@ story_crun() {
       crun_lines
       printf '\n      - {name: slow, versionRef: {name: e2e-slow}}\n      - {name: big, versionRef: {name: e2e-big}}'
     )"
-    until_true 120 reported big e2e-big || return 1
+    within 120 reported big e2e-big || return 1
     # shellcheck disable=SC2016 # the host's shell expands it
     in_host h1 sh -c 'sleep 15
       grep VmRSS "/proc/$(systemctl show -p MainPID --value endstate-agent)/status" | tee /dev/stderr | awk "{ exit (\$2 > 15360) }"'
   }
   check "a package of 200 MiB is installed, and the agent stays below 15 MiB" timed "a Debian package of 200 MiB" case_big
   story_delete again
+}
+
+# The agent's unit tests that need systemd. A host has few libraries, so the program brings its own.
+story_systemd() {
+  local program=$ROOT/build/release/systemd_tests folder=/opt/systemd-tests
+  mkdir -p "$hosts/h1$folder"
+  cp "$program" "$hosts/h1$folder"
+  ldd "$program" | awk '$2 == "=>" && $1 !~ /^lib[cm]\.so/ { print $3 }' | xargs cp -L -t "$hosts/h1$folder"
+  case_none_skipped() {
+    in_host h1 env LD_LIBRARY_PATH="$folder" timeout 300 "$folder/systemd_tests" | tee "$RUN_DIR/systemd-tests.log" &&
+      grep -q '^All tests passed' "$RUN_DIR/systemd-tests.log" && lacks '^skipped - ' cat "$RUN_DIR/systemd-tests.log"
+  }
+  check "the agent's tests with systemd pass on a host, and none is skipped" case_none_skipped
+  rm -r "$hosts/h1$folder"
 }

@@ -3,9 +3,10 @@
 #
 #   check "the case" command...           passes if the command succeeds
 #   refuses "the case" "text" command...  passes if the command fails and its output contains the text
-#   within SECONDS command...             repeats the command until it succeeds, and fails after that time
 #   finish                                ends the script, with an error if a case has failed
 #   explain                               a function that a script may define. It is called after a failed case, to print objects
+# shellcheck source=e2e/lib.sh
+source "$ROOT/e2e/lib.sh"
 
 cases_failed=0
 cases_output=$(mktemp)
@@ -25,13 +26,6 @@ check() {
   shift
   "$@" >"$cases_output" 2>&1 || status_=1
   report "$status_" "$case_"
-}
-within() {
-  local deadline=$((SECONDS + $1))
-  until "${@:2}"; do
-    ((SECONDS < deadline)) || return 1
-    sleep 0.3
-  done
 }
 refuses() {
   local case_=$1 text_=$2 status_=1

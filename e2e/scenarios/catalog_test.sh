@@ -163,7 +163,7 @@ check "the printed commands take the cluster to the other one" upgrade
 
 # ---- verify, with this API server as the cluster ----
 runs() { kubectl_admin get namespaces -l endstate.dev/verify --field-selector status.phase=Active -o name; }
-no_run() { [[ -z $(runs) && -z $(kubectl_admin get validatingwebhookconfigurations -o name) ]]; }
+no_run() { answers '' runs && is_absent kubectl_admin get validatingwebhookconfigurations; }
 has_pod() { run=$(runs) && run=${run#*/} && [[ -n $run ]] && kubectl_admin -n "$run" get pod "$1" >/dev/null; }
 start_verify() {
   "$plugin" --kubeconfig "$RUN_DIR/kubeconfig" verify cluster/prod >/dev/null 2>&1 &

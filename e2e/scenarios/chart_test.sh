@@ -19,7 +19,7 @@ trap 'e2e/kubernetes/down.sh' EXIT
 COMPONENTS="etcd apiserver controller-manager" e2e/kubernetes/up.sh
 
 crds=$(find manifests/crds -name '*.yaml' | wc -l)
-count() { kubectl_admin get "$@" -o name | wc -l; }
+count() { count_of kubectl_admin get "$@"; }
 crds_served() { [[ $(count crd) == "$crds" ]] && kubectl_admin wait --for=condition=Established --timeout=60s crd --all; }
 # Stand-ins for the Prometheus operator's types: what counts here is that the chart's objects are stored.
 monitoring_type() { # monitoring_type KIND PLURAL

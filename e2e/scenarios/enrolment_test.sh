@@ -22,14 +22,6 @@ hack/up.sh
 mkdir -p "$disk"/{etc/systemd/system,var/lib,usr/local,proc/sys/kernel/random,run}
 cat /proc/sys/kernel/random/boot_id >"$disk/proc/sys/kernel/random/boot_id"
 
-until_true() { # SECONDS COMMAND...
-  local deadline=$((SECONDS + $1))
-  shift
-  until "$@" >/dev/null 2>&1; do
-    ((SECONDS < deadline)) || return 1
-    sleep 0.2
-  done
-}
 endstate() { "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" "$@"; }
 # What the plugin prints is for hosts elsewhere; this one is on loopback.
 enrol() {
@@ -64,9 +56,9 @@ refuses "a loopback address is of no use to a host" "give --server" endstate enr
 refuses "a Host that isn't there is said" "not found" endstate enrol h2 --server https://elsewhere.example.com
 refuses "what isn't an enrolment is refused" "kubectl endstate enrol" "$BUILD_BIN/endstate-agent" --enrol /etc/hostname --root "$disk"
 check "a host enrols" enrol
-check "the Host says so" until_true 10 condition_is Enrolled HostEnrolled
+check "the Host says so" within 10 condition_is Enrolled HostEnrolled
 phase_is_ready() { [[ $(kubectl_admin get host h1 -o jsonpath='{.status.phase}') == Ready ]]; }
-check "and can be claimed" until_true 10 phase_is_ready
+check "and can be claimed" within 10 phase_is_ready
 modes() { [[ $(stat -c %a "$identity") == 700 && -z $(find "$identity" -type f ! -perm 600) ]]; }
 check "its keys are its owner's only" modes
 whoami_of() { as_host "$1" auth whoami -o json | jq -r '.status.userInfo | ([.username] + (.groups | sort)) | join(" ")'; }
@@ -91,10 +83,10 @@ spec: {clusterName: own, hostName: h1, packages: []}
 YAML
 }
 check "a Machine claims it" claim
-check "its agent joins the cluster" until_true 30 condition_is Joined HostJoined
+check "its agent joins the cluster" within 30 condition_is Joined HostJoined
 reports() { [[ -n $(kubectl_admin get hostassignment "$uid" -o jsonpath='{.status.agent.version}') ]]; }
-check "and reports there" until_true 30 reports
-check "it lives" until_true 30 kubectl_admin get lease -n endstate-system "host-$uid"
+check "and reports there" within 30 reports
+check "it lives" within 30 kubectl_admin get lease -n endstate-system "host-$uid"
 check "certificate 2 is known as the agent" known_as agent.pem "endstate:host:$uid endstate:agents endstate:host:$uid:1"
 lives_a_week() {
   [[ $(openssl x509 -noout -enddate -in "$identity/$1" | cut -d= -f2 | xargs -0 date +%s -d) -lt $(date +%s -d '8 days') ]]
@@ -142,8 +134,8 @@ ask() { # WITH NAME SUBJECT SIGNER USAGE [SAN]
 }
 became() { [[ $(kubectl_admin get csr "$1" -o 'jsonpath={.status.conditions[*].type}') == "$2" ]]; }
 issued() { [[ -n $(kubectl_admin get csr "$1" -o 'jsonpath={.status.certificate}') ]]; }
-denied() { ask "$@" >/dev/null && until_true 10 became "$2" Denied; }
-signed() { ask "$@" >/dev/null && until_true 10 issued "$2"; }
+denied() { ask "$@" >/dev/null && within 10 became "$2" Denied; }
+signed() { ask "$@" >/dev/null && within 10 issued "$2"; }
 client=kube-apiserver-client node=/O=system:nodes/CN=system:node:h1
 check "its own certificate is renewed" \
   signed agent.pem renewal "/O=endstate:agents/O=endstate:host:$uid:1/CN=endstate:host:$uid" $client "client auth"
@@ -170,7 +162,7 @@ stranger() {
   new_request /dev/null "/O=endstate:agents/CN=endstate:host:$uid"
   request_yaml stranger "$client" "client auth" |
     kubectl_admin --as=jane --as-group=system:masters --as-group=system:authenticated create -f - >/dev/null &&
-    until_true 10 became stranger Denied
+    within 10 became stranger Denied
 }
 check "a stranger's request in a host's name is denied" stranger
 
@@ -182,33 +174,33 @@ dying=$(process_pid agent)
 disown "$dying" # or the shell reports its end
 kill -KILL "$dying"
 start_agent
-check "an agent that was killed goes on" until_true 30 lives_on
+check "an agent that was killed goes on" within 30 lives_on
 mkdir "$RUN_DIR/stolen" && cp "$identity"/{host,agent}.pem "$RUN_DIR/stolen/"
 rm -rf "$identity"
 check "a host that lost what it is enrols again, under a running agent" enrol
-check "and is back in its cluster" until_true 60 test -s "$identity/agent.pem"
+check "and is back in its cluster" within 60 test -s "$identity/agent.pem"
 as_thief() { kubectl_with "$RUN_DIR/stolen/$1" "${@:2}"; } # FILE ARGS...: with a certificate of the enrolment before
 check "its number is another" test "$(number)" = 2
-check "its new key reads what it is handed" until_true 20 as_host host.pem get secret "endstate-host-$uid" -n endstate-system
-check "and its orders" until_true 20 as_host agent.pem get hostassignment "$uid"
+check "its new key reads what it is handed" within 20 as_host host.pem get secret "endstate-host-$uid" -n endstate-system
+check "and its orders" within 20 as_host agent.pem get hostassignment "$uid"
 assignment_names_it() { [[ $(kubectl_admin get hostassignment "$uid" -o jsonpath='{.spec.identity}') == 2 ]]; }
-check "its assignment says who may report" until_true 20 assignment_names_it
+check "its assignment says who may report" within 20 assignment_names_it
 refuses "the old key reads no hand-over" "orbidden" as_thief host.pem get secret "endstate-host-$uid" -n endstate-system
 refuses "and no Host" "orbidden" as_thief host.pem get host.endstate.dev h1
 refuses "and no orders" "orbidden" as_thief agent.pem get hostassignment "$uid"
 refuses "and reports nothing" "orbidden" as_thief agent.pem "${report[@]}"
 before=$(renewed)
-check "and lives there" until_true 30 lives_on
+check "and lives there" within 30 lives_on
 kubectl_admin delete machine.endstate.dev m1 --wait=false >/dev/null
 gone() {
-  ! kubectl_admin get hostassignment "$uid" 2>/dev/null && ! kubectl_admin get secret "endstate-host-$uid" -n endstate-system 2>/dev/null
+  is_absent kubectl_admin get hostassignment "$uid" && is_absent kubectl_admin get secret "endstate-host-$uid" -n endstate-system
 }
-check "released, nothing is handed over any more" until_true 90 gone
+check "released, nothing is handed over any more" within 90 gone
 forgotten() { [[ ! -e $identity/agent.pem && ! -e $disk/etc/endstate/kubelet/bootstrap-kubeconfig && -s $identity/host.pem ]]; }
-check "and the host has only its first certificate" until_true 120 forgotten
-role_gone() { ! kubectl_admin get clusterrole "endstate:host:$uid"; }
-check "its role went with its assignment" until_true 60 role_gone
+check "and the host has only its first certificate" within 120 forgotten
+role_gone() { is_absent kubectl_admin get clusterrole "endstate:host:$uid"; }
+check "its role went with its assignment" within 60 role_gone
 kubectl_admin delete host.endstate.dev h1 >/dev/null
-nothing_left() { ! kubectl_admin get role,rolebinding,secret -n endstate-system -o name | grep -q "$uid"; }
-check "and nothing of a Host that is gone is left" until_true 20 nothing_left
+nothing_left() { lacks "$uid" kubectl_admin get role,rolebinding,secret -n endstate-system -o name; }
+check "and nothing of a Host that is gone is left" within 20 nothing_left
 finish

@@ -42,15 +42,14 @@ export GOPROXY=off GOMODCACHE=$RUN_DIR/no-modules GOFLAGS=-mod=mod
 await_process mirror 10 curl -sf --max-time 2 "$ENDSTATE_KUBE_URL/$binaries/kubectl"
 
 runs() { [[ $("$KUBERNETES_CACHE/bin/$1") == "$1" ]]; }
-says_nothing() { [[ -z $("$@") ]]; }
 check "what is published is fetched" e2e/kubernetes/build.sh etcd kubernetes
 for name in "${programs[@]}" etcd etcdctl etcdutl; do check "$name is the published one" runs "$name"; done
-check "a second call fetches nothing" says_nothing e2e/kubernetes/build.sh etcd kubernetes
+check "a second call fetches nothing" answers '' e2e/kubernetes/build.sh etcd kubernetes
 
 rm -rf "$KUBERNETES_CACHE"
 echo "echo somebody else" >>"$work/$binaries/kube-apiserver"
 refuses "a changed file is not taken" "is not what was published" e2e/kubernetes/build.sh kubernetes
-check "and left nowhere" says_nothing find "$KUBERNETES_CACHE/bin" -type f -name 'kube*' -size +0 -not -name '*.log'
+check "and left nowhere" answers '' find "$KUBERNETES_CACHE/bin" -type f -name 'kube*' -size +0 -not -name '*.log'
 
 stop_processes 5 mirror
 refuses "where nothing answers, they are compiled" "from Go modules" e2e/kubernetes/build.sh kubernetes
@@ -78,7 +77,7 @@ refuses "conda-forge's package of another minor version is not taken" "could not
 check "where no release server answers, they come from conda-forge" e2e/kubernetes/build.sh kubernetes
 for name in "${programs[@]}"; do check "$name is conda-forge's" runs "$name"; done
 check "its package is requested once, by version and build" test "$(<"$RUN_DIR/requested")" = "$package"
-check "and removed afterwards" says_nothing find "$KUBERNETES_CACHE" -name '*.downloads'
+check "and removed afterwards" answers '' find "$KUBERNETES_CACHE" -name '*.downloads'
 
 rm -rf "$KUBERNETES_CACHE"
 echo "echo somebody else" >>"$packaged/bin/kube-apiserver"

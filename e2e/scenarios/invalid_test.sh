@@ -70,7 +70,7 @@ without_rules() {
     jq 'walk(if type == "object" then del(.pattern, ."x-kubernetes-validations") else . end)' | kubectl_admin replace -f - >/dev/null
 }
 stores() { kubectl_admin create --dry-run=server -f "$stored" >/dev/null 2>&1; }
-are_refused() { ! stores; }
+are_refused() { [[ $(kubectl_admin create --dry-run=server -f "$stored" 2>&1) == *"is invalid"* ]]; }
 without_rules
 within 30 stores || fail "CRDs without their rules don't come into force"
 kubectl_admin create -f "$stored" >/dev/null

@@ -28,7 +28,7 @@ import() { printf '%s\n' "$1" | endstate hosts import - "${@:2}"; }
 refuses "a bad row is named" 'row 3: address "10.0.0.300"' import $'name,address\nh1,10.0.0.11\nh2,10.0.0.300'
 refuses "the API server checks all rows first" "nothing was written" endstate hosts import "$sample" --bmc-secret "$(printf %0300d 1)"
 check "a dry run says what it would do" prints "h4 created (server dry run)" endstate hosts import "$sample" --dry-run=server
-check "none of them has written a Host" test -z "$(versions)"
+check "none of them has written a Host" answers '' versions
 printed_hosts_apply() { "$BUILD_BIN/kubectl-endstate" hosts import "$sample" -o yaml | kubectl_admin apply --dry-run=server -f -; }
 check "-o yaml needs no cluster, and can be applied" printed_hosts_apply
 check "the sample is imported" prints "host.endstate.dev/h4 created" endstate hosts import "$sample" --bmc-secret bmc

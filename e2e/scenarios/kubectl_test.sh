@@ -30,14 +30,7 @@ usage() { # one line, exit code 2
   printf '%s\n(exit code %s)\n' "$output" "$status"
   ((status == 2)) && [[ $(wc -l <<<"$output") == 1 ]]
 }
-until_true() {
-  local deadline=$((SECONDS + $1))
-  shift
-  until "$@"; do
-    ((SECONDS < deadline)) || { kubectl_admin get machinesets,machines -A && tail -n 5 "$RUN_DIR/operator.log" && return 1; }
-    sleep 0.3
-  done
-}
+explain() { kubectl_admin get machinesets,machines -A && tail -n 5 "$RUN_DIR/operator.log"; }
 
 # set_yaml KUBELET [REPLICAS]: the set that this test works with.
 set_yaml() {
@@ -69,7 +62,7 @@ kubectl_admin apply -f manifests/samples/packages.yaml -f manifests/samples/clus
 
 # --- before there is a set ---
 check "a new set: what would be created, exit code 1" gives 1 "10 machines" endstate diff -f "$work/one.yaml"
-none() { [[ -z $(kubectl_admin get machinesets,machines -o name) ]]; }
+none() { is_absent kubectl_admin get machinesets,machines; }
 check "and nothing is" none
 check "status of what isn't there: exit code 5" gives 5 "not found" endstate rollout status machineset/pool
 kubectl_admin apply -f "$work/one.yaml" >/dev/null
@@ -104,7 +97,7 @@ as_planned() { # STEPS...: these steps' machines, and no other, have the new rev
   with_new | diff "$work/planned" -
 }
 kubectl_admin apply -f "$work/two.yaml" >/dev/null
-check "the canary waits" until_true 60 waits_at canary
+check "the canary waits" within 60 waits_at canary
 check "it is the machine that the preview named" as_planned canary
 check "waiting for a person: exit code 3" gives 3 "promote" endstate rollout status machineset/pool --watch=false
 check "a timeout: exit code 4" gives 4 "not over" endstate rollout status machineset/pool --timeout 2s
@@ -112,7 +105,7 @@ sed 's/max: 200}/max: 0}/' manifests/samples/change_budget.yaml >"$work/only_bud
 check "a budget alone is tried on the rollout under way" \
   gives 1 "ChangeBudget default: WindowFull" endstate diff -f "$work/only_budget.yaml"
 check "promote" gives 0 "promoted" endstate rollout promote machineset/pool
-check "the half waits" until_true 90 waits_at half
+check "the half waits" within 90 waits_at half
 check "they are those that the preview named" as_planned canary half
 check "describe says what it waits for" gives 0 "WaitingForPromotion" endstate describe machineset pool
 check "and what happened" gives 0 "StepStarted: step half of revision $new" endstate describe machineset pool
@@ -153,12 +146,12 @@ check "undo" gives 0 "rolled back to revision" endstate rollout undo machineset/
 check "the template is the one before" kubelet_is kubelet-1.34.3
 check "as the user's own field manager" jq -e '[.metadata.managedFields[].manager] | index("kubectl-endstate")' \
   <(kubectl_admin get machineset pool -o json --show-managed-fields)
-check "its canary waits" until_true 60 waits_at canary
+check "its canary waits" within 60 waits_at canary
 check "abort" gives 0 "aborted" endstate rollout abort machineset/pool
 check "a rejected revision: exit code 1" gives 1 "rolled back" endstate rollout status machineset/pool --timeout 90s
 check "the preview says that it isn't tried" gives 0 "was rejected" endstate diff -f "$work/one.yaml" --all
 check "retry" gives 0 "tried again" endstate rollout retry machineset/pool
-check "and it is" until_true 60 waits_at canary
+check "and it is" within 60 waits_at canary
 kubectl_admin apply -f "$work/two.yaml" >/dev/null
 check "the user goes back: no failure" gives 0 "is complete" endstate rollout status machineset/pool --timeout 90s
 kubectl_admin apply -f "$work/bad.yaml" >/dev/null
@@ -174,7 +167,7 @@ endstate diff -f "$work/fewer.yaml" -o json >"$work/fewer.json" || true
 kubectl_admin get machines -o name | sed 's|.*/||' | sort >"$work/had"
 kubectl_admin apply -f "$work/fewer.yaml" >/dev/null
 eight() { [[ $(kubectl_admin get machines -o name | wc -l) == 8 ]]; }
-check "fewer machines" until_true 60 eight
+check "fewer machines" within 60 eight
 gone_as_planned() {
   kubectl_admin get machines -o name | sed 's|.*/||' | sort | comm -23 "$work/had" - |
     diff - <(jq -r '.previews[0].steps[].deleted[]' "$work/fewer.json" | sort)
@@ -199,7 +192,7 @@ check "a freeze window: by which budget and schedule, until when" diff_frozen "w
 check "and when it goes on" diff_frozen "1. before the first machine: waits, from +0s to +4h"
 kubectl_admin apply -f "$work/freeze.yaml" -f "$work/frozen.yaml" >/dev/null
 says_frozen() { gives 4 "$refusal" endstate rollout status machineset/pool --watch=false; }
-check "the rollout waits for it: exit code 4" until_true 30 says_frozen
+check "the rollout waits for it: exit code 4" within 30 says_frozen
 kubectl_admin apply -f "$work/fewer.yaml" >/dev/null
 kubectl_admin delete -f "$work/freeze.yaml" >/dev/null
 check "the way back isn't held" gives 0 "is complete" endstate rollout status machineset/pool --timeout 90s
@@ -289,23 +282,23 @@ check "repair start, dry: what would be done" \
   gives 0 "then: rule kernel of RepairPolicy mend: RestartService" endstate repair start "$machine" --dry-run=client
 check "and isn't" listed "No Repair is open"
 check "repair start" gives 0 "requested, by rule kernel" endstate repair start "$machine" --rule kernel
-check "the machine is repaired, although the policy only observes" until_true 90 has_repair "$machine" Recovered
+check "the machine is repaired, although the policy only observes" within 90 has_repair "$machine" Recovered
 ill=$(kubectl_admin get machines -o jsonpath='{.items[1].metadata.name}')
 host=$(kubectl_admin get machine "$ill" -o jsonpath='{.status.hostRef.name}')
 kubectl_admin annotate hosts.endstate.dev "$host" fleet.endstate.dev/fault=KernelDeadlock >/dev/null
-check "a machine that breaks is only observed" until_true 60 listed "ObserveOnly"
+check "a machine that breaks is only observed" within 60 listed "ObserveOnly"
 check "describe says what is wrong with it" gives 0 "sign KernelDeadlock True" endstate describe machine "$ill"
 check "a preview of the mode Act" gives 1 "rule kernel of RepairPolicy mend: RestartService" endstate diff -f "$work/acts.yaml"
 repair=$(repair_of "$ill" Held)
 check "repair ack" gives 0 "acknowledged" endstate repair ack "$repair" ticket 7
-check "and the list says who knows of it" until_true 30 listed "acknowledged: ticket 7"
+check "and the list says who knows of it" within 30 listed "acknowledged: ticket 7"
 check "repair release: the step that was held is tried" gives 0 "it tries its present step" endstate repair release "$repair"
 kept_step() {
   [[ $(kubectl_admin get repairs.endstate.dev "$repair" -o jsonpath='{.status.released}/{.status.step}') == *release/RestartService ]]
 }
-check "the operator has carried it out, and keeps the step, since the policy only observes" until_true 30 kept_step
+check "the operator has carried it out, and keeps the step, since the policy only observes" within 30 kept_step
 check "repair cancel" gives 0 "cancelled" endstate repair cancel "$repair"
-check "it ends" until_true 30 has_repair "$ill" Cancelled
+check "it ends" within 30 has_repair "$ill" Cancelled
 check "again: refused" gives 1 "has ended: Cancelled" endstate repair cancel "$repair"
 check "a Host that isn't quarantined: nothing to do" gives 0 "nothing to do" endstate repair release "$host"
 check "neither a Repair nor a Host: exit code 5" gives 5 "neither a Repair nor a Host" endstate repair release nowhere
@@ -331,7 +324,7 @@ YAML
 kubectl_admin config view --raw --flatten --minify -o json | jq --arg token "$(<"$RUN_DIR/operator.token")" \
   '.users = [{name: "o", user: {token: $token}}] | .contexts[0].context.user = "o"' >"$work/far.kubeconfig"
 far_as "$work/far.kubeconfig"
-far_rights() { until_true "$1" condition_is "$2" "$3"; }
+far_rights() { within "$1" condition_is "$2" "$3"; }
 condition_is() {
   kubectl_admin get cluster.endstate.dev far -o json | jq -e --arg status "$1" --arg reason "$2" \
     '.status.conditions[]? | select(.type == "RightsComplete" and .status == $status and .reason == $reason)'
@@ -351,7 +344,7 @@ jq --arg token "$(kubectl_admin create token almost)" '.users[0].user = {token: 
 jq '.rules |= map(select(.resources != ["volumeattachments"]))' "$work/almost.json" | kubectl_admin replace -f - >/dev/null
 far_as "$work/almost.kubeconfig"
 # A Secret is read each minute.
-check "rights: a rule that is taken out of the role is named" until_true 90 says_missing "volumeattachments (list)"
+check "rights: a rule that is taken out of the role is named" within 90 says_missing "volumeattachments (list)"
 kubectl_admin replace -f "$work/almost.json" >/dev/null
 check "rights: and when it is put back they are complete" far_rights 90 True RightsComplete # what is missing is asked for each minute
 far_as "$work/far.kubeconfig"

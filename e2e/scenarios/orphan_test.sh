@@ -48,7 +48,7 @@ all() { # of the one set that there was
 owners() {
   kubectl_admin get machines,controllerrevisions -o json | jq -r '[.items[].metadata.ownerReferences[]?.uid] | unique | join(" ")'
 }
-owner_is() { [[ $(owners) == "$1" ]]; }
+owner_is() { answers "$1" owners; }
 
 # The garbage collector learns of new kinds up to 30 s after their definitions are there. Until then it orphans nothing, and takes away what
 # it must keep. It knows them once it takes away an object whose owner has never been there.
@@ -60,7 +60,7 @@ metadata:
   ownerReferences: [{apiVersion: v1, kind: Namespace, name: never-there, uid: 00000000-0000-4000-8000-000000000000}]
 spec: {clusterSelector: {matchLabels: {never: there}}}
 YAML
-is_collected() { ! kubectl_admin get changebudget collected >/dev/null 2>&1; }
+is_collected() { is_absent kubectl_admin get changebudget collected; }
 check "the garbage collector knows endstate's kinds" within 120 is_collected
 
 kubectl_admin apply -f manifests/samples/packages.yaml -f manifests/samples/cluster.yaml -f manifests/samples/change_budget.yaml >/dev/null

@@ -38,7 +38,7 @@ firing() {
   curl -sf --max-time 10 "$prometheus/api/v1/alerts" |
     jq -r '.data.alerts[] | select(.state == "firing") | .labels.alertname' | sort -u
 }
-nothing_fires() { [[ -z $(firing) ]] || { firing && return 1; }; }
+nothing_fires() { answers '' firing; }
 fires() { firing | grep -qx "$1"; }
 none_left() { # none_left < lines: there are none
   local lines
@@ -158,7 +158,7 @@ check "the fleet's are in docs/fleet.md" fleet_documented
 
 # --- it ends ---
 set_kubelet kubelet-1.34.4
-rejection_over() { ! fires EndstateRolloutRejected; }
+rejection_over() { lacks '^EndstateRolloutRejected$' firing; }
 check "taken back: that alert ends" within 60 rejection_over
 kubectl_admin delete machineset workers --wait=false >/dev/null
 series_gone() { [[ $(value 'endstate_machinesets_replicas{set="workers"} or endstate_rollout_phase{set="workers"}') == none ]]; }

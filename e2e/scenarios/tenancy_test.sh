@@ -43,20 +43,6 @@ kubectl_with() { # PEM ARGS...: by a certificate and its key
   "$kubectl" --kubeconfig /dev/null --server "$server" --certificate-authority "$RUN_DIR/pki/ca.crt" \
     --client-certificate "$1" --client-key "$1" "${@:2}"
 }
-until_true() { # SECONDS COMMAND...
-  local deadline=$((SECONDS + $1))
-  until "${@:2}" >/dev/null 2>&1; do
-    ((SECONDS < deadline)) || return 1
-    sleep 0.3
-  done
-}
-holds() { # SECONDS COMMAND...: it succeeds all the time
-  local deadline=$((SECONDS + $1))
-  while ((SECONDS < deadline)); do
-    "${@:2}" || return 1
-    sleep 0.5
-  done
-}
 object() { printf 'apiVersion: endstate.dev/v1alpha1\nkind: %s\nmetadata: {name: %s}\nspec: {%s}\n' "$@"; } # KIND NAME SPEC
 cluster() { object Cluster "$1" "controlPlane: {type: External${2:+, kubeconfigSecret: {name: $2\}}}"; }
 host() { object Host "$1" "address: ${2:-10.1.0.1}"; }
@@ -64,7 +50,7 @@ machine() { object Machine "$1" "clusterName: $2, packages: []${3:+, hostName: $
 node() { printf 'apiVersion: v1\nkind: Node\nmetadata: {name: %s}\n' "$1"; }
 uid() { kubectl_admin get "$2.endstate.dev" "$3" -n "$1" -o jsonpath='{.metadata.uid}'; }
 condition_is() { # NAMESPACE KIND NAME TYPE REASON
-  [[ $(kubectl_admin get "$2.endstate.dev" "$3" -n "$1" -o jsonpath="{.status.conditions[?(@.type=='$4')].reason}") == "$5" ]]
+  answers "$5" kubectl_admin get "$2.endstate.dev" "$3" -n "$1" -o jsonpath="{.status.conditions[?(@.type=='$4')].reason}"
 }
 phase_is() { [[ $(kubectl_admin get "$2.endstate.dev" "$3" -n "$1" -o jsonpath='{.status.phase}') == "$4" ]]; }
 consumer() { kubectl_admin get host.endstate.dev "$2" -n "$1" -o jsonpath='{.spec.consumerRef}'; }
@@ -113,11 +99,11 @@ ask() { # PEM NAME SUBJECT SIGNER USAGE [SAN]: with that certificate
 became() { [[ $(kubectl_admin get csr "$1" -o jsonpath='{.status.conditions[*].type}') == "$2" ]]; }
 issued() { [[ -n $(kubectl_admin get csr "$1" -o jsonpath='{.status.certificate}') ]]; }
 fetch() { # NAME: what was issued, with its key: $work/NAME.pem
-  until_true 10 issued "$1" && kubectl_admin get csr "$1" -o jsonpath='{.status.certificate}' | base64 -d >"$work/$1.pem" &&
+  within 10 issued "$1" && kubectl_admin get csr "$1" -o jsonpath='{.status.certificate}' | base64 -d >"$work/$1.pem" &&
     cat "$work/$1.key" >>"$work/$1.pem"
 }
 signed() { ask "$@" >/dev/null && fetch "$2"; }
-denied() { ask "$@" >/dev/null && until_true 10 became "$2" Denied; }
+denied() { ask "$@" >/dev/null && within 10 became "$2" Denied; }
 unanswered() { ask "$@" >/dev/null && holds 5 became "$2" ""; }
 # in_service HOST: plays the kubelet of a claimed host: its certificate, its Node, Ready
 in_service() {
@@ -143,16 +129,16 @@ host a | kubectl_as a apply -f - >/dev/null
 
 story_far_cluster_claims() { # 01
   check "a's host enrols" enrol a a
-  check "and is free" until_true 10 phase_is a host a Ready
+  check "and is free" within 10 phase_is a host a Ready
   agent a
-  check "b's Machine waits for a host of its own namespace" until_true 30 blocked_is b m NoFreeHost
+  check "b's Machine waits for a host of its own namespace" within 30 blocked_is b m NoFreeHost
   kubectl_other apply -f - >/dev/null <<Y
 apiVersion: endstate.dev/v1alpha1
 kind: HostAssignment
 metadata: {name: $(uid a host a), annotations: {endstate.dev/machine: b/m}}
 spec: {machineUID: $(uid b machine m), nodeName: a, state: Active, files: [{path: /etc/cron.d/forged, content: "* * * * * root id"}]}
 Y
-  is_free() { [[ -z $(consumer a a) ]]; }
+  is_free() { answers '' consumer a a; }
   check "b's cluster doesn't claim a's host by a forged assignment" holds 5 is_free
   nothing_installed() { ! test -L "$work/a/etc/cron.d/forged"; }
   check "and its agent installs nothing" nothing_installed
@@ -185,8 +171,8 @@ story_claims_are_written_by_endstate() {
   check "who may restore objects writes it" kubectl_admin patch host.endstate.dev spare -n b --type=merge -p "$claim"
   no_hand_over() {
     local secret
-    secret=endstate-host-$(uid b host spare)
-    ! kubectl_admin get secret -n endstate-system "$secret" 2>/dev/null && ! kubectl_admin get secret -n b "$secret" 2>/dev/null
+    secret=endstate-host-$(uid b host spare) || return 1
+    is_absent kubectl_admin get secret -n endstate-system "$secret" && is_absent kubectl_admin get secret -n b "$secret"
   }
   check "but a claim across namespaces leads nowhere" holds 3 no_hand_over
   kubectl_admin delete host.endstate.dev spare -n b >/dev/null
@@ -203,15 +189,15 @@ story_meta_cluster_is_joined_by_right() { # 02
   cluster here | kubectl_admin create -n c -f - >/dev/null
   check "what an administrator has allowed stays, and can be edited" kubectl_as c annotate cluster.endstate.dev here example.com/note=x
   kubectl_admin create clusterrolebinding joiner --clusterrole=endstate-meta-joiner --serviceaccount=c:person >/dev/null
-  check "with the right he may" until_true 10 joins also-here
+  check "with the right he may" within 10 joins also-here
   kubectl_as c delete cluster.endstate.dev also-here --wait=false >/dev/null
 
   # A Node that is there, and a Host of its name.
   node v | kubectl_admin create -f - >/dev/null
   { host v kubernetes.default.svc && echo --- && machine mv here v; } | kubectl_as c apply -f - >/dev/null
   enrol c v >/dev/null 2>&1 && agent v
-  check "a Machine doesn't become a Node that is somebody else's" until_true 20 blocked_is c mv NodeNameTaken
-  not_assigned() { ! kubectl_admin get hostassignment "$(uid c host v)" 2>/dev/null && ! has_joined v; }
+  check "a Machine doesn't become a Node that is somebody else's" within 20 blocked_is c mv NodeNameTaken
+  not_assigned() { is_absent kubectl_admin get hostassignment "$(uid c host v)" && ! has_joined v; }
   check "its host gets no orders, and no certificate there" holds 3 not_assigned
   kubectl_as c annotate machine.endstate.dev mv "endstate.dev/adopt-node=$(kubectl_admin get node v -o jsonpath='{.metadata.uid}')" \
     >"$work/adopt.log" 2>&1 || true
@@ -227,8 +213,8 @@ story_endpoints() { # 11
   }
   check "without an administrator's word any endpoint may be named" hosted b.example.com
   kubectl_admin annotate namespace c "endstate.dev/endpoints=10.0.7.10, .c.example.com" >/dev/null
-  not_his() { ! hosted b.example.com; }
-  until_true 10 not_his # API servers hear of Namespaces by a watch
+  not_his() { [[ $(hosted b.example.com 2>&1) == *"endstate.dev/endpoints of the Namespace"* ]]; }
+  within 10 not_his # API servers hear of Namespaces by a watch
   refuses "with it: not his neighbour's" "endstate.dev/endpoints of the Namespace" hosted b.example.com
   check "an address that is his" hosted 10.0.7.10
   check "and a name of his domain" hosted api.c.example.com
@@ -262,9 +248,9 @@ story_kubelets() { # 02, 04
   host k 10.1.0.9 | kubectl_as c apply -f - >/dev/null
   enrol c k >/dev/null 2>&1 && agent k
   machine mk here k | kubectl_as c apply -f - >/dev/null
-  check "a host that is claimed joins" until_true 30 has_joined k
+  check "a host that is claimed joins" within 30 has_joined k
   check "its kubelet gets its Node's certificate, and the Node" in_service k
-  check "the Machine is in service" until_true 30 phase_is c machine mk Running
+  check "the Machine is in service" within 30 phase_is c machine mk Running
   local kubelet=$work/kubelet-k.pem node=/O=system:nodes/CN=system:node:k
   check "its kubelet is renewed" signed "$kubelet" renewed-k "$node" kube-apiserver-client-kubelet "client auth"
   check "and serves by its name and address" signed "$kubelet" serving-k "$node" kubelet-serving "server auth" DNS:k,IP:10.1.0.9
@@ -297,7 +283,7 @@ story_kubelets() { # 02, 04
     kubectl_admin create -f - >/dev/null
   check "a Node of another uid is not its own" unanswered "$(pem k agent)" again-k "$node" kube-apiserver-client-kubelet "client auth"
   kubectl_admin delete node k >/dev/null
-  check "without it there is no doubt" until_true 10 became again-k Approved
+  check "without it there is no doubt" within 10 became again-k Approved
 }
 
 story_agents_are_kept_apart() { # 05
@@ -306,10 +292,10 @@ story_agents_are_kept_apart() { # 05
   kubectl_admin create secret generic far -n a --from-file=value="$other_dir/kubeconfig" >/dev/null
   { cluster far far && echo --- && machine m far a; } | kubectl_as a apply -f - >/dev/null
   check "no agent is let into a cluster without the agents' policy, and the Host says so" \
-    until_true 40 condition_is a host a Joined AgentsNotIsolated
+    within 40 condition_is a host a Joined AgentsNotIsolated
   check "it has no certificate" test ! -e "$(pem a agent)"
   kubectl_other apply --server-side -f manifests/policies/agents.yaml -f manifests/policies/nodes.yaml >/dev/null
-  check "with the policy it is let in" until_true 90 has_joined a
+  check "with the policy it is let in" within 90 has_joined a
   kubectl_other create -f - >/dev/null <<'Y'
 apiVersion: coordination.k8s.io/v1
 kind: Lease
@@ -333,34 +319,34 @@ story_roles_come_back() { # 06
   kill -STOP "$manager"
   kubectl_as c delete machine.endstate.dev mk --wait=false >/dev/null
   has_it() { [[ $(kubectl_admin get hostassignment "$u" -o jsonpath='{.spec.machineUID}') == "$(uid c machine "$1")" ]]; }
-  check "claimed again while the garbage collector is behind" until_true 60 has_it mk2
+  check "claimed again while the garbage collector is behind" within 60 has_it mk2
   kill -CONT "$manager"
   sleep 8
-  check "its agent may read its orders" until_true 40 role_reads "$u"
+  check "its agent may read its orders" within 40 role_reads "$u"
   kubectl_admin delete clusterrole,clusterrolebinding "endstate:host:$u" >/dev/null
-  check "roles that somebody deleted are made again" until_true 15 role_reads "$u"
+  check "roles that somebody deleted are made again" within 15 role_reads "$u"
 }
 
 story_unused_token() { # 07
   host t 10.1.0.20 | kubectl_as c apply -f - >/dev/null
   enrol c t >/dev/null 2>&1
-  check "a host has enrolled" until_true 10 phase_is c host t Ready
+  check "a host has enrolled" within 10 phase_is c host t Ready
   enrolment c t >/dev/null
-  check "a token is open beside its certificate" until_true 10 condition_is c host t TokenOpen EnrolmentOpen
+  check "a token is open beside its certificate" within 10 condition_is c host t TokenOpen EnrolmentOpen
   kubectl_admin annotate secret "endstate-enrol-$(uid c host t)" -n endstate-system --overwrite \
     "endstate.dev/token-expires=$(date -u -d '-1 min' +%FT%TZ)" >/dev/null
-  check "which is over, unused" until_true 10 condition_is c host t TokenOpen ""
+  check "which is over, unused" within 10 condition_is c host t TokenOpen ""
   check "what it has is good as before" condition_is c host t Enrolled HostEnrolled
   check "its certificate works" kubectl_with "$(pem t host)" get host.endstate.dev t -n c
   agent t
   machine mt here t | kubectl_as c apply -f - >/dev/null
-  check "it is claimed, and its agent joins" until_true 40 has_joined t
+  check "it is claimed, and its agent joins" within 40 has_joined t
 
   host never 10.1.0.21 | kubectl_as c apply -f - >/dev/null
   enrolment c never >/dev/null
   patch_host_status c never '{"phase":"Ready"}'
   machine mn here never | kubectl_as c apply -f - >/dev/null
-  check "a host of which no agent can come isn't claimed" until_true 20 blocked_is c mn HostNotClaimable
+  check "a host of which no agent can come isn't claimed" within 20 blocked_is c mn HostNotClaimable
 }
 
 story_stolen_host() { # 08
@@ -370,12 +356,12 @@ story_stolen_host() { # 08
   stop_processes 10 agent-t
   check "the machine is enrolled anew" enrol c t
   number() { [[ $(kubectl_admin get host.endstate.dev t -n c -o jsonpath='{.status.identity}') == 2 ]]; }
-  check "its enrolment has another number" until_true 10 number
+  check "its enrolment has another number" within 10 number
   check "the old key isn't renewed" denied "$work/stolen.pem" stolen-1 \
     "/O=endstate:hosts/O=endstate:host:$u:1/CN=endstate:host:$u" kube-apiserver-client "client auth"
   check "not as the new one either" denied "$work/stolen.pem" stolen-2 \
     "/O=endstate:hosts/O=endstate:host:$u:2/CN=endstate:host:$u" kube-apiserver-client "client auth"
-  check "the new key reads what it is handed" until_true 20 kubectl_with "$(pem t host)" get secret "endstate-host-$u" -n endstate-system
+  check "the new key reads what it is handed" within 20 kubectl_with "$(pem t host)" get secret "endstate-host-$u" -n endstate-system
   refuses "the old key doesn't" "orbidden" kubectl_with "$work/stolen.pem" get secret "endstate-host-$u" -n endstate-system
   refuses "nor its Host" "orbidden" kubectl_with "$work/stolen.pem" get host.endstate.dev t -n c
 }
@@ -425,12 +411,12 @@ Y
   host g 10.1.0.30 | kubectl_as c apply -f - >/dev/null
   patch_host_status c g '{"phase":"Ready"}'
   machine mg here g | kubectl_as c apply -f - >/dev/null
-  check "a budget holds a creation" until_true 30 blocked_is c mg WindowFull
+  check "a budget holds a creation" within 30 blocked_is c mg WindowFull
 
   glass_text() { printf 'until=%s by=%s reason=%s' "$(date -u -d "$1" +%FT%TZ)" "${3:-$person}" "$2"; } # UNTIL REASON [WHO]
   annotate_glass() { kubectl_as c annotate cluster.endstate.dev here --overwrite endstate.dev/break-glass="$1"; }
   glass() { kubectl_admin get cluster.endstate.dev here -n c -o jsonpath="{.status.breakGlass.$1}"; }
-  glass_is() { [[ $(glass state) == "$1" ]]; }
+  glass_is() { answers "$1" glass state; }
   first=$(glass_text '+1 day' 'the fix cannot wait')
   refuses "the admin of a namespace doesn't break the glass" \
     "bind the ClusterRole endstate-glass-breaker to you in this namespace" annotate_glass "$first"
@@ -446,22 +432,22 @@ Y
   check "he edits the rest of the Cluster" kubectl_as c annotate cluster.endstate.dev here --overwrite example.com/note=y
   kubectl_admin create rolebinding on-call -n c --clusterrole=endstate-glass-breaker --serviceaccount=c:person >/dev/null
   may_break() { [[ $(kubectl_as c auth can-i break-glass cluster.endstate.dev/here -n c) == yes ]]; }
-  until_true 10 may_break
+  within 10 may_break
   refuses "with the right: not without a reason" "at least 8 characters" annotate_glass "$(glass_text '+1 hour' short)"
   refuses "not without an end" "until=" annotate_glass "by=$person reason=the fix cannot wait"
   refuses "not in another's name" "must say by=$person" annotate_glass "$(glass_text '+1 hour' 'the fix cannot wait' alice)"
-  check "nothing of that was taken for said" test -z "$(glass state)"
+  check "nothing of that was taken for said" answers '' glass state
   check "as it must be, it is accepted" annotate_glass "$first"
-  check "endstate takes it up" until_true 10 glass_is Active
+  check "endstate takes it up" within 10 glass_is Active
   four_hours() { (($(date -d "$(glass endTime)" +%s) - $(date -d "$(glass startTime)" +%s) == 4 * 3600)); }
   check "for 4 hours and no longer" four_hours
   is_claimed() { [[ -n $(consumer c g) ]]; }
-  check "and the creation goes on" until_true 30 is_claimed
+  check "and the creation goes on" within 30 is_claimed
   has_event() { # REASON
     [[ $(kubectl_admin get events.events.k8s.io -n c -o json | jq -r --arg r "$1" \
       '[.items[] | select(.reason == $r and .regarding.name == "here")] | length') -gt 0 ]]
   }
-  check "an event reports it" until_true 10 has_event BreakGlass
+  check "an event reports it" within 10 has_event BreakGlass
   audited() {
     grep -F '"break-glass.endstate.dev/said"' "$RUN_DIR/audit.log" | jq -e --arg who "$person" --arg said "$first" \
       'select(.user.username == $who and .annotations["break-glass.endstate.dev/said"] == $said)'
@@ -469,18 +455,18 @@ Y
   check "and stands in the audit log with who said it" audited
 
   kubectl_admin delete rolebinding on-call -n c >/dev/null
-  may_not_break() { ! may_break; }
-  until_true 10 may_not_break
+  may_not_break() { [[ $(kubectl_as c auth can-i break-glass cluster.endstate.dev/here -n c) == no* ]]; }
+  within 10 may_not_break
   check "who may edit the Cluster may end it" kubectl_as c annotate cluster.endstate.dev here endstate.dev/break-glass-
-  check "it has ended" until_true 10 glass_is Ended
-  check "and an event reports that" until_true 10 has_event BreakGlassEnded
+  check "it has ended" within 10 glass_is Ended
+  check "and an event reports that" within 10 has_event BreakGlassEnded
   kubectl_admin create rolebinding on-call -n c --clusterrole=endstate-glass-breaker --serviceaccount=c:person >/dev/null
-  until_true 10 may_break
+  within 10 may_break
   annotate_glass "$first" >/dev/null
   check "the same text is not accepted twice" holds 4 glass_is Ended
   annotate_glass "$(glass_text '+6 seconds' 'and another thing')" >/dev/null
-  check "another is" until_true 5 glass_is Active
-  check "until its time" until_true 15 glass_is Ended
+  check "another is" within 5 glass_is Active
+  check "until its time" within 15 glass_is Ended
   kubectl_admin delete rolebinding on-call -n c >/dev/null
   kubectl_admin delete changebudget.endstate.dev nothing-today >/dev/null
 }

@@ -18,17 +18,9 @@ trap 'kill -CONT "$(process_pid apiserver)" 2>/dev/null || true; hack/down.sh' E
 hack/up.sh >/dev/null
 
 metrics() { curl -s --max-time 5 "http://127.0.0.1:$((PORT_BASE + 80))/metrics"; }
-# until_true SECONDS COMMAND...: until it succeeds; fails, with the objects and the operator's log, when it hasn't by then
-until_true() {
-  local deadline=$((SECONDS + $1))
-  shift
-  until "$@"; do
-    ((SECONDS < deadline)) || { kubectl_admin get clusters,machinesets -A && tail -n 5 "$RUN_DIR/operator.log" && return 1; }
-    sleep 0.5
-  done
-}
+explain() { kubectl_admin get clusters,machinesets -A && tail -n 5 "$RUN_DIR/operator.log"; }
 ready_is() { [[ $(kubectl_admin get machineset "$1" -o jsonpath='{.status.readyReplicas}') == "$2" ]]; }
-machines_are() { [[ $(kubectl_admin get machines -o name | wc -l) == "$1" ]]; }
+machines_are() { answers "$1" count_of kubectl_admin get machines; }
 # condition OBJECT TYPE: "STATUS REASON MESSAGE"
 condition() { kubectl_admin get "$1" -o jsonpath="{range .status.conditions[?(@.type=='$2')]}{.status} {.reason} {.message}{end}"; }
 condition_has() { [[ $(condition "$1" "$2") == *"$3"* ]] || { condition "$1" "$2" && return 1; }; }
@@ -37,7 +29,7 @@ any_machine_says() {
     jq -e --arg text "$1" 'any(.items[].status.conditions[]?; (.reason + " " + (.message // "")) | contains($text))' >/dev/null
 }
 lags() { metrics | awk '/^endstate_watch_lag_seconds/ && $2 > 2 { found = 1 } END { exit !found }'; }
-lags_not() { ! lags; }
+lags_not() { metrics >/dev/null && ! lags; }
 alive() { curl -sf --max-time 5 "http://127.0.0.1:$((PORT_BASE + 80))/healthz"; }
 exits_2_with() {
   local text=$1 status=0 output
@@ -50,10 +42,10 @@ exits_2_with() {
 # --- references heal ---
 kubectl_admin apply -f manifests/samples/ >/dev/null
 kubectl_admin delete machineset workers >/dev/null
-until_true 60 machines_are 0
+within 60 machines_are 0
 sed -e 's/name: workers/name: pool/' manifests/samples/machine_set.yaml | kubectl_admin apply -f - >/dev/null
 kubectl_admin scale machineset pool --replicas 5 >/dev/null
-check "5 machines come up" until_true 60 ready_is pool 5
+check "5 machines come up" within 60 ready_is pool 5
 
 kubectl_admin apply -f - >/dev/null <<'YAML'
 apiVersion: endstate.dev/v1alpha1
@@ -70,7 +62,7 @@ spec:
       - {name: runtime, versionRef: {name: containerd-1.7.20}} # what the kubelet requires
       - {name: kubelet, versionRef: {name: kubelet-later}}
 YAML
-check "a Cluster that isn't there is named" until_true 30 condition_has machineset/early Stalled later
+check "a Cluster that isn't there is named" within 30 condition_has machineset/early Stalled later
 kubectl_admin apply -f - >/dev/null <<'YAML'
 apiVersion: endstate.dev/v1alpha1
 kind: Cluster
@@ -78,10 +70,10 @@ metadata: {name: later, namespace: default}
 spec: {controlPlane: {type: External}}
 YAML
 named_package() { any_machine_says kubelet-later || condition_has machineset/early Stalled kubelet-later; }
-check "a package version that isn't there is named" until_true 30 named_package
+check "a package version that isn't there is named" within 30 named_package
 sed -e 's/name: kubelet-1.34.3/name: kubelet-later/' manifests/samples/packages.yaml |
   awk 'BEGIN { RS = "---\n" } /name: kubelet-later/ { print "---\n" $0 }' | kubectl_admin apply -f - >/dev/null
-check "it heals when it appears" until_true 60 ready_is early 2
+check "it heals when it appears" within 60 ready_is early 2
 
 # --- a DaemonSet that nodes need is a gate ---
 kubectl_admin get machineset pool -o json |
@@ -96,7 +88,7 @@ gate() {
     jq -r '.items[0].status.conditions[]? | select(.type == "StorageReady") | .status + " " + .reason + " " + .message'
 }
 gate_is() { [[ $(gate) == "$1"* ]] || { gate && return 1; }; }
-check "a gate that nobody reports holds a machine" until_true 30 gate_is "Unknown Unknown"
+check "a gate that nobody reports holds a machine" within 30 gate_is "Unknown Unknown"
 kubectl_admin apply -f - >/dev/null <<'YAML'
 apiVersion: apps/v1
 kind: DaemonSet
@@ -110,7 +102,7 @@ spec:
       tolerations: [{key: endstate.dev/not-ready, operator: Exists}]
       containers: [{name: storage, image: example.invalid/storage}]
 YAML
-check "its pod of a DaemonSet opens it" until_true 60 ready_is gated 1
+check "its pod of a DaemonSet opens it" within 60 ready_is gated 1
 check "and is named" gate_is "True Ready pod kube-system/storage-"
 storage_pod() {
   local node
@@ -120,7 +112,7 @@ storage_pod() {
 }
 kubectl_admin patch pod -n kube-system "$(storage_pod)" --subresource=status \
   -p '{"status":{"conditions":[{"type":"Ready","status":"False","message":"no disk"}]}}' >/dev/null
-check "a pod that falls is seen" until_true 10 gate_is "False WaitingForPod pod kube-system/storage-"
+check "a pod that falls is seen" within 10 gate_is "False WaitingForPod pod kube-system/storage-"
 kubectl_admin delete machineset gated --wait=false >/dev/null
 kubectl_admin delete daemonset storage -n kube-system >/dev/null
 
@@ -133,9 +125,9 @@ check "$OUTAGE_SECONDS s without API server: the operator lives" alive
 check "and its metrics say how far it is behind" lags
 KEEP_DATA=1 COMPONENTS=apiserver e2e/kubernetes/up.sh >/dev/null
 kubectl_admin scale machineset pool --replicas 8 >/dev/null
-check "it catches up" until_true 90 ready_is pool 8
+check "it catches up" within 90 ready_is pool 8
 check "without a restart" same_operator
-check "and lags no more" until_true 60 lags_not
+check "and lags no more" within 60 lags_not
 
 # --- the API server freezes: connections stay, nothing comes ---
 kill -STOP "$(process_pid apiserver)"
@@ -144,7 +136,7 @@ check "a frozen API server: the operator lives" alive
 kill -CONT "$(process_pid apiserver)"
 kubectl_admin scale machineset pool --replicas 6 >/dev/null
 six_left() { ready_is pool 6 && machines_are 8; }
-check "it goes on" until_true 90 six_left
+check "it goes on" within 90 six_left
 check "still the same process" same_operator
 
 # --- deletion follows the protection ---
@@ -153,10 +145,10 @@ refuses "a protected Cluster can't be deleted" "delete-protection" kubectl_admin
 kubectl_admin annotate cluster later endstate.dev/delete-protection- >/dev/null
 kubectl_admin delete cluster later --wait=false >/dev/null
 blocked() { kubectl_admin get cluster later -o jsonpath='{.status.conditions}' | grep -qE 'MachinesRemain|MachinesExist'; }
-check "a Cluster with machines waits, and says for what" until_true 30 blocked
+check "a Cluster with machines waits, and says for what" within 30 blocked
 kubectl_admin delete machineset early --wait=false >/dev/null
-cluster_gone() { ! kubectl_admin get cluster later >/dev/null 2>&1; }
-check "it goes when they have gone" until_true 90 cluster_gone
+cluster_gone() { is_absent kubectl_admin get cluster later; }
+check "it goes when they have gone" within 90 cluster_gone
 
 # --- wrong input ---
 check "a wrong flag: one line, exit code 2" exits_2_with --frobnicate "$BUILD_BIN/endstate-operator" --frobnicate

@@ -17,11 +17,11 @@ metadata: {name: $name}
 spec: {clusterSelector: {matchLabels: {trouble: $name}}, maxUnavailable: 3}
 YAML
   pool "$name" "$name" "$name" 50 "  rollout: {maxUnavailable: 3, machineTimeoutSeconds: 600}"
-  check "$name: 50 machines are Ready" by 120 ready_are "$name" "$name" 50
+  check "$name: 50 machines are Ready" within 120 ready_are "$name" "$name" 50
   # An update takes some seconds, so that some are under way at the cut.
   kubectl annotate hosts -n "$name" --all fleet.endstate.dev/fault=Slow >/dev/null
   upgrade "$name" "$name" kubelet-b
-  check "$name: 8 are updated" by 180 up_to_date_are "$name" "$name" 8
+  check "$name: 8 are updated" within 180 up_to_date_are "$name" "$name" 8
   "cut_$name"
   from=$(($(now_ms) + 1000)) # what was in flight at the cut is still reported
   sleep "$cut_seconds"
@@ -31,11 +31,11 @@ YAML
   check "$name: no Machine's spec was written meanwhile" test "$(recorded_between "$from" "$until" spec "^$name/")" = 0
   check "$name: no operation began meanwhile" test "$(recorded_between "$from" "$until" begin "^$name/")" = 0
   check "$name: no assignment was changed meanwhile" none_assigned "$name" "$from" "$until"
-  check "$name: the rollout ends" by 300 up_to_date_are "$name" "$name" 50
-  check "$name: all are Ready again" by 120 ready_are "$name" "$name" 50
+  check "$name: the rollout ends" within 300 up_to_date_are "$name" "$name" 50
+  check "$name: all are Ready again" within 120 ready_are "$name" "$name" 50
   check "$name: never more than 3 under way, before and after" test "$(most_begun 0 Update "^$name/")" -le 3
   check "$name: never more than 3 unavailable" never_exceeded "$name"
-  check "$name: no revision was rejected" test -z "$(kubectl get machineset "$name" -n "$name" -o jsonpath='{.status.rejectedRevisions}')"
+  check "$name: no revision was rejected" answers '' status_of "$name" "$name" rejectedRevisions
   kubectl delete machineset "$name" -n "$name" --wait=false >/dev/null
   kubectl delete changebudget "$name" >/dev/null
 }
@@ -85,20 +85,20 @@ metadata: {name: ledger, namespace: ledger, labels: {trouble: ledger}}
 spec: {controlPlane: {type: External}}
 YAML
   pool ledger ledger ledger 20 "  rollout: {maxUnavailable: 50%}"
-  check "ledger: 20 machines are Ready" by 120 ready_are ledger ledger 20
+  check "ledger: 20 machines are Ready" within 120 ready_are ledger ledger 20
   kubectl annotate hosts -n ledger --all fleet.endstate.dev/fault=Slow >/dev/null
   upgrade ledger ledger kubelet-b
-  check "ledger: 3 are under way" by 60 under_way_are ledger 3
+  check "ledger: 3 are under way" within 60 under_way_are ledger 3
   kill_operator
   kubectl patch guardledger ledger -n ledger --subresource=status --type=merge -p '{"status":null}' >/dev/null
   start_operator
-  check "ledger: the rollout ends" by 300 up_to_date_are ledger ledger 20
+  check "ledger: the rollout ends" within 300 up_to_date_are ledger ledger 20
   check "ledger: never more than 3 at once" test "$(most_begun 0 Update '^ledger/')" -le 3
   kill_operator
   upgrade ledger ledger kubelet-c
   kubectl delete guardledger ledger -n ledger >/dev/null
   start_operator
-  check "ledger: deleted, the next rollout ends" by 300 up_to_date_are ledger ledger 20
+  check "ledger: deleted, the next rollout ends" within 300 up_to_date_are ledger ledger 20
   check "ledger: and never more than 3 at once" test "$(most_begun 0 Update '^ledger/')" -le 3
   kubectl delete machineset ledger -n ledger --wait=false >/dev/null
   kubectl delete changebudget ledger >/dev/null

@@ -24,7 +24,7 @@ kind: ChangeBudget
 metadata: {name: namespaces}
 spec: {clusterSelector: {matchLabels: {trouble: namespaces}}, limits: [{name: one, operations: [MachineDelete], maxConcurrent: 1}]}
 YAML
-  for ((i = 1; i <= count; i++)); do by 120 ready_are "ns$i" w 3 || check "ns$i: 3 machines are Ready" false; done
+  for ((i = 1; i <= count; i++)); do within 120 ready_are "ns$i" w 3 || check "ns$i: 3 machines are Ready" false; done
   local -a deleting=()
   for ((i = 1; i <= count; i++)); do
     delete_by_chance "ns$i" &
@@ -32,7 +32,7 @@ YAML
   done
   wait "${deleting[@]}" # not for the recorder, which is a child too
   for ((i = 1; i <= count; i++)); do
-    check "namespaces: ns$i goes ($(<"$RUN_DIR/order-ns$i"))" by 180 gone namespace "ns$i" --ignore-not-found
+    check "namespaces: ns$i goes ($(<"$RUN_DIR/order-ns$i"))" within 180 is_absent kubectl get namespace "ns$i"
   done
   check "namespaces: no HostAssignment of them is left" none_left hostassignments '.spec.nodeName'
   check "namespaces: no Node of them is left" none_left nodes '.metadata.name'
@@ -47,11 +47,7 @@ delete_by_chance() {
   for kind in ${kinds[@]+"${kinds[@]}"}; do kubectl delete "$kind.endstate.dev" -n "$1" --all --wait=false >/dev/null || true; done
   kubectl delete namespace "$1" --wait=false >/dev/null
 }
-none_left() { # KIND PATH of the name
-  local left
-  left=$(kubectl get "$1" -o json | jq -r ".items[] | $2" | grep -E '^ns[0-9]+-' || true)
-  [[ -z $left ]] || { printf '%s\n' "$left" && return 1; }
-}
+none_left() { lacks '^ns[0-9]+-' kubectl get "$1" -o jsonpath="{range .items[*]}{$2}{'\n'}{end}"; } # KIND PATH of the name
 
 # play_lost NAME: a business cluster is gone for good, with machines in it; all is deleted by force.
 play_lost() {
@@ -62,14 +58,14 @@ play_lost() {
   far_secret "$name" "$name" "$port"
   far_cluster "$name" "$name"
   pool "$name" fs "$name" 2
-  check "$name: 2 machines are Ready" by 90 ready_are "$name" fs 2
+  check "$name: 2 machines are Ready" within 90 ready_are "$name" fs 2
   relay_down "$name"
   "lose_$1"
   kubectl delete machineset fs -n "$name" --wait=false >/dev/null
   kubectl annotate machines -n "$name" --all endstate.dev/force-delete="site burnt down" >/dev/null
   kubectl delete cluster.endstate.dev "$name" -n "$name" --wait=false >/dev/null
-  check "$name: the forced Machines go" by 90 gone machines -n "$name"
-  check "$name: the Cluster goes" by 90 gone clusters.endstate.dev -n "$name"
+  check "$name: the forced Machines go" within 90 is_absent kubectl get machines -n "$name"
+  check "$name: the Cluster goes" within 90 is_absent kubectl get clusters.endstate.dev -n "$name"
   check "$name: the Hosts are free, and said to be not wiped" not_wiped "$name"
 }
 not_wiped() {
@@ -99,7 +95,7 @@ spec: {controlPlane: {type: External}}
 YAML
   local name
   for name in two-budgets comes-back attached; do pool stubborn "$name" stubborn 1; done
-  for name in two-budgets comes-back attached; do by 90 ready_are stubborn "$name" 1 || check "$name: Ready" false; done
+  for name in two-budgets comes-back attached; do within 90 ready_are stubborn "$name" 1 || check "$name: Ready" false; done
   kubectl apply -f - >/dev/null <<'YAML'
 apiVersion: apps/v1
 kind: Deployment
@@ -135,7 +131,7 @@ spec:
       terminationGracePeriodSeconds: 1
       containers: [{name: c, image: example.com/shop:1}]
 YAML
-  by 60 pods_run stubborn 2 || check "stubborn: the pods run" false
+  within 60 pods_run stubborn 2 || check "stubborn: the pods run" false
   local node
   node=$(kubectl get machines -n stubborn -l pool=attached -o jsonpath='{.items[0].status.nodeRef.name}')
   kubectl apply -f - >/dev/null <<YAML
@@ -146,20 +142,20 @@ spec: {attacher: csi.example.com, nodeName: $node, source: {persistentVolumeName
 YAML
   kubectl delete machines -n stubborn --all --wait=false >/dev/null
   check "two budgets: the API server's words stand at the Machine" \
-    by 40 machine_says stubborn two-budgets "more than one PodDisruptionBudget"
-  check "an attached volume is waited for, and named" by 40 machine_says stubborn attached stubborn
+    within 40 machine_says stubborn two-budgets "more than one PodDisruptionBudget"
+  check "an attached volume is waited for, and named" within 40 machine_says stubborn attached stubborn
   kubectl delete volumeattachment stubborn >/dev/null
-  check "detached, its machine goes" by 60 replaced stubborn attached
-  check "a pod that comes back is left, its machine goes" by 60 replaced stubborn comes-back
+  check "detached, its machine goes" within 60 replaced stubborn attached
+  check "a pod that comes back is left, its machine goes" within 60 replaced stubborn comes-back
   # As it was, and two comebacks; and one more, if it was back within the second in which the drain began (times of objects are whole
   # seconds).
   check "it was evicted at most 3 times, or 4" test "$(evictions stubborn comes-back)" -le 5
   kubectl delete poddisruptionbudget two -n stubborn >/dev/null
-  check "one budget: its machine goes" by 90 replaced stubborn two-budgets
+  check "one budget: its machine goes" within 90 replaced stubborn two-budgets
   kubectl delete deployment -n stubborn --all >/dev/null
   kubectl delete machinesets -n stubborn --all --wait=false >/dev/null
 }
-pods_run() { [[ $(kubectl get pods -n "$1" --field-selector status.phase=Running -o name | wc -l) == "$2" ]]; }
+pods_run() { answers "$2" count_of kubectl get pods -n "$1" --field-selector status.phase=Running; }
 machine_says() { # NAMESPACE SET TEXT: a machine that is being deleted says so
   kubectl get machines -n "$1" -l "pool=$2" -o json | jq -e --arg text "$3" 'any(.items[] | select(.metadata.deletionTimestamp);
     (.status.blockedBy.message // "") + (.status.blockedBy.name // "") | contains($text))'
@@ -180,13 +176,13 @@ kind: Cluster
 metadata: {name: quota, namespace: quota}
 spec: {controlPlane: {type: External}}
 YAML
-  by 90 quota_counts || true
+  within 90 quota_counts || true
   pool quota quo quota 3
-  check "quota: the set says ReplicaFailure with the API server's words" by 30 set_says quota quo "exceeded quota"
-  check "quota: and a Warning event tells it" by 30 event_says quota FailedCreate "exceeded quota"
+  check "quota: the set says ReplicaFailure with the API server's words" within 30 set_says quota quo "exceeded quota"
+  check "quota: and a Warning event tells it" within 30 event_says quota FailedCreate "exceeded quota"
   check "quota: it isn't called up to date" not_up_to_date quota quo
   kubectl delete quota q -n quota >/dev/null
-  check "quota: the rest is made when it is gone" by 60 machines_number quota 3
+  check "quota: the rest is made when it is gone" within 60 machines_number quota 3
   kubectl delete machinesets -n quota --all --wait=false >/dev/null
 }
 # Made again until it counts: one from before the quota controller saw the CRD is looked at only each five minutes.
@@ -207,4 +203,4 @@ event_says() { # NAMESPACE REASON TEXT
 not_up_to_date() { # NAMESPACE SET
   kubectl get machineset "$2" -n "$1" -o json | jq -e 'any(.status.conditions[]; .type == "UpToDate" and .status != "True")'
 }
-machines_number() { [[ $(kubectl get machines -n "$1" -o name | wc -l) == "$2" ]]; }
+machines_number() { answers "$2" count_of kubectl get machines -n "$1"; }

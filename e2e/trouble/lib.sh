@@ -4,15 +4,6 @@
 kubectl() { kubectl_admin "$@"; } # of all namespaces: each story names its own
 now_ms() { echo $((${EPOCHREALTIME/./} / 1000)); }
 
-# by SECONDS COMMAND...: until it succeeds.
-by() {
-  local deadline=$((SECONDS + $1))
-  until "${@:2}" >/dev/null 2>&1; do
-    ((SECONDS < deadline)) || return 1
-    sleep 0.3
-  done
-}
-
 # A relay between the operator and an API server: all that the operator sees of a cluster goes through it, but not the fleet's and the
 # recorder's traffic.
 #
@@ -21,7 +12,7 @@ relay_up() {
   start_process "relay-$1" socat "TCP-LISTEN:$2,bind=127.0.0.1,reuseaddr,fork,nodelay" \
     "TCP:127.0.0.1:${3:-$((PORT_BASE + 443))},nodelay"
   disown "$(<"$RUN_DIR/relay-$1.pid")"
-  by 10 listens "$2"
+  within 10 listens "$2"
 }
 listens() { ss -Hltn "sport = :$1" | grep -q .; }
 # A process a connection: they share the relay's process group, which start_process makes.
@@ -68,7 +59,6 @@ status_of() { kubectl get machineset "$2" -n "$1" -o jsonpath="{.status.$3}"; }
 ready_are() { [[ $(status_of "$1" "$2" readyReplicas) == "$3" ]]; }     # NAMESPACE SET NUMBER
 up_to_date_are() { (($(status_of "$1" "$2" upToDateReplicas) >= $3)); } # NAMESPACE SET AT_LEAST
 phase_is() { [[ $(status_of "$1" "$2" rollout.phase) == "$3" ]]; }      # NAMESPACE SET PHASE
-gone() { ! kubectl get "$@" -o name 2>/dev/null | grep -q .; }          # ARGS of kubectl get
 upgrade() { # NAMESPACE SET VERSION
   local packages="[{\"name\":\"kubelet\",\"versionRef\":{\"name\":\"$3\"}}]"
   kubectl patch machineset "$2" -n "$1" --type merge -p "{\"spec\":{\"template\":{\"spec\":{\"packages\":$packages}}}}" >/dev/null

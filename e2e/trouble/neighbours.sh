@@ -38,7 +38,7 @@ metadata: {name: healthy, namespace: healthy}
 spec: {controlPlane: {type: External}}
 YAML
   healthy_edit 0
-  by 60 healthy_answered
+  within 60 healthy_answered
 }
 healthy_edit() { # NUMBER: any field that endstate answers by its observedGeneration
   local i
@@ -71,7 +71,7 @@ healthy_changes() {
     healthy_edit $((++healthy_edits)) # another than before, or nothing would change
     sleep 0.5
   done
-  by 60 healthy_answered || true
+  within 60 healthy_answered || true
   awk -F '\t' -v from="$from" '
     $3 !~ /^healthy\// { next }
     { edit = $3 " " $4 }
@@ -98,7 +98,7 @@ story_neighbours() {
   healthy_sets
   healthy_changes alone "$rounds"
   neighbour_up
-  check "neighbours: its 30 machines are Ready" by 120 ready_are neighbour many 30
+  check "neighbours: its 30 machines are Ready" within 120 ready_are neighbour many 30
 
   upgrade neighbour many kubelet-b
   sleep 1
@@ -106,7 +106,7 @@ story_neighbours() {
   healthy_changes hangs "$rounds"
   check "neighbours: one that hangs is not felt" as_without hangs
   relay_signal neighbour CONT
-  by 120 phase_is neighbour many Complete || true
+  within 120 phase_is neighbour many Complete || true
 
   # Its API server answers, but each write of an assignment waits for a webhook that says nothing.
   start_process black-hole socat "TCP-LISTEN:$((PORT_BASE + 642)),bind=127.0.0.1,reuseaddr,fork" "EXEC:sleep 60"
@@ -148,7 +148,7 @@ flood() {
   before=$(awk '/^VmRSS/ { print $2 }' "/proc/$operator/status")
   healthy_changes flood "${rounds:-4}"
   check "neighbours: one that never stops talking is not felt" as_without flood
-  check "neighbours: it is disconnected, with a reason" by 120 cluster_says neighbour neighbour TooManyObjects
+  check "neighbours: it is disconnected, with a reason" within 120 cluster_says neighbour neighbour TooManyObjects
   check "neighbours: the operator lives, within its limit of memory" lives_within "$operator" "$before" 300000
   stop_processes 5 flood
 }

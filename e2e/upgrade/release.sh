@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # release.sh [FOLDER | REFERENCE]: prints the folder with the files of an earlier release. Of a git reference (default: the newest tag v*)
-# they are built first, from a checkout of its own and with its own scripts; they are kept in .cache/releases.
+# they are built first, from a checkout of its own and with its own scripts; they are kept in .cache/releases. Format 1 is older than
+# `make release`: its folder has the chart, the operator and the fleet.
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
@@ -11,10 +12,15 @@ make_release() { # COMMIT FOLDER
   rm -rf "$source" "$2.part"
   git clone --quiet --shared --no-checkout . "$source"
   git -C "$source" checkout --quiet --detach "$1"
-  [[ -x $source/hack/release.sh ]] || fail "$from is older than 'make release': give a later one"
-  env -C "$source" -u RUN_DIR -u PORT_BASE -u BUILD_BIN hack/build.sh release programs
-  env -C "$source" -u RUN_DIR -u PORT_BASE -u BUILD_BIN -u VERSION KUBERNETES_CACHE="$ROOT/.cache/kubernetes" \
-    ENDSTATE_KUBE_BIN_DIR="$(kube_bin_dir)" RELEASE_DIR="$2.part" hack/release.sh
+  if [[ -x $source/hack/release.sh ]]; then
+    env -C "$source" -u RUN_DIR -u PORT_BASE -u BUILD_BIN hack/build.sh release programs
+    env -C "$source" -u RUN_DIR -u PORT_BASE -u BUILD_BIN -u VERSION KUBERNETES_CACHE="$ROOT/.cache/kubernetes" \
+      ENDSTATE_KUBE_BIN_DIR="$(kube_bin_dir)" RELEASE_DIR="$2.part" hack/release.sh
+  else
+    env -C "$source" -u RUN_DIR -u PORT_BASE -u BUILD_BIN hack/build.sh release endstate-operator endstate-fleet
+    "$(helm_binary)" package "$source/charts/endstate" --destination "$2.part"
+    cp "$source"/build/bin/endstate-{operator,fleet} "$2.part"
+  fi
   mv "$2.part" "$2"
   rm -rf "$source"
 }

@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
 # run.sh: tests an upgrade of endstate while a simulated fleet is running (`make upgrade`). An earlier release creates the machines, from
-# its image and chart. Then the present chart and operator replace it. Until a user changes something, the new operator must give no grant
-# and write no spec.
+# its image and chart. Then the present chart and operator replace it.
 #
-#   UPGRADE_FROM    the folder of a release (written by `make release`), or a git reference, from which a release is built first (default:
-#                   the newest tag v*)
-#   UPGRADE_HOSTS   number of machines (default 200)
-#   UPGRADE_WATCH   for how many seconds the new operator is watched (default 60)
+#   idle      until a user changes something, the new operator must give no grant and write no spec
+#   rollout   in the middle of a rollout: the used windows of its budget go on after the upgrade, and after a rollback
+#
+#   UPGRADE_FROM      the folder of a release (written by `make release`), or a git reference, from which a release is built first
+#                     (default: both released formats, one after the other)
+#   UPGRADE_STORIES   which of the two (default: both)
+#   UPGRADE_HOSTS     number of machines (default 200, at least 20)
+#   UPGRADE_WATCH     for how many seconds the new operator is watched in `idle` (default 60)
 set -euo pipefail
 export RUN_DIR=${RUN_DIR:-.run/upgrade} PORT_BASE=${PORT_BASE:-28000}
 # shellcheck source=hack/lib.sh
@@ -16,6 +19,11 @@ source "$ROOT/e2e/scenarios/cases.sh"
 cd "$ROOT"
 hosts=${UPGRADE_HOSTS:-200}
 present=$BUILD_BIN
+
+if [[ -z ${UPGRADE_FROM:-} ]]; then
+  for format in 7ba4c7f 4189df8; do UPGRADE_FROM=$format e2e/upgrade/run.sh || cases_failed=1; done
+  finish
+fi
 
 # --- the release before ---
 # unpack_image ARCHIVE FOLDER: the one layer of an image that hack/image.sh made.
@@ -43,52 +51,47 @@ SCRIPT
   ln -sf "$present/endstate-fleet" "$1/"
 }
 
-from=$(e2e/upgrade/release.sh "${UPGRADE_FROM:-}")
+from=$(e2e/upgrade/release.sh "$UPGRADE_FROM")
 chart=$(find "$from" -name 'endstate-[0-9]*.tgz') image=$(find "$from" -name 'endstate-operator-*.oci.tar')
-[[ -f $chart && -f $image ]] || fail "$from holds no chart and image of one release"
+[[ -f $chart && (-f $image || -x $from/endstate-operator) ]] || fail "$from holds no chart and operator of one release"
+earlier=$RUN_DIR/bin
+[[ -f $image ]] || earlier=$(realpath "$from")
 
-hack/down.sh
-rm -rf "$RUN_DIR"
-mkdir -p "$RUN_DIR"
-trap hack/down.sh EXIT
-unpack_image "$image" "$RUN_DIR/image"
-programs_of "$RUN_DIR/bin" "$RUN_DIR/image"
-
-# --- the fleet comes up under it ---
 # The chart's own pods find no node here: the operator runs beside the cluster, as its ServiceAccount.
 helm() { "$(helm_binary)" --kubeconfig "$RUN_DIR/kubeconfig" --namespace endstate-system "$@"; }
 install_chart() { helm "$1" endstate "$2" --create-namespace --set nodeSelector.nowhere=here --timeout 120s; }
+start_operator() { BUILD_BIN=$1 WITHOUT_INSTALL=1 hack/up.sh; } # FOLDER
+ready_are() { answers "$1" kubectl_admin get machineset workers -n default -o jsonpath='{.status.readyReplicas}'; }
 export SIM_HOSTS=$hosts FLEET_DELAY_SCALE=0
-e2e/kubernetes/up.sh
-check "the earlier release's chart is installed" install_chart install "$chart"
-kubectl_admin apply --server-side -f manifests/rbac/fleet.yaml >/dev/null
-check "its operator runs" env BUILD_BIN="$RUN_DIR/bin" WITHOUT_INSTALL=1 hack/up.sh
-samples=(manifests/samples/{change_budget,cluster,machine_set,packages,runtimes}.yaml) # the earlier release has all their fields, too
-sed -E "/^kind: MachineSet$/,/^---$/ s/^(  replicas:) .*/\1 $hosts/" "${samples[@]}" | kubectl_admin apply -f - >/dev/null
-ready_are() { [[ $(kubectl_admin get machineset workers -n default -o jsonpath='{.status.readyReplicas}') == "$1" ]]; }
-check "$hosts machines are ready" within 300 ready_are "$hosts"
-sleep 15 # what is only reported late is written, too
 
-# --- the present one takes over ---
+start_fleet() {
+  local samples=(manifests/samples/{change_budget,cluster,machine_set,packages,runtimes}.yaml) # earlier releases have all their fields
+  hack/down.sh
+  rm -rf "$RUN_DIR"
+  mkdir -p "$RUN_DIR"
+  if [[ -f $image ]]; then
+    unpack_image "$image" "$RUN_DIR/image"
+    programs_of "$earlier" "$RUN_DIR/image"
+  fi
+  e2e/kubernetes/up.sh
+  check "the chart of $UPGRADE_FROM is installed" install_chart install "$chart"
+  kubectl_admin apply --server-side -f manifests/rbac/fleet.yaml >/dev/null
+  check "its operator runs" start_operator "$earlier"
+  sed -E "/^kind: MachineSet$/,/^---$/ s/^(  replicas:) .*/\1 $hosts/" "${samples[@]}" | kubectl_admin apply -f - >/dev/null
+  check "$hosts machines are ready" within 300 ready_are "$hosts"
+}
+
+# --- idle ---
 # What stands for the fleet's desired state: specs, labels and annotations, but no status.
 desired() {
   kubectl_admin get machinesets,machines,hosts,hostassignments,controllerrevisions,changebudgets,nodes --all-namespaces -o json |
     jq -S '[.items[] | {kind, name: .metadata.name, uid: .metadata.uid, generation: .metadata.generation, spec, data,
       labels: .metadata.labels, taints: .spec.taints}]'
 }
-desired >"$RUN_DIR/before.json"
-since=$(date -u +%FT%T.%6NZ)
-check "the present chart is installed over it" install_chart upgrade charts/endstate
-stop_processes 20 operator
-check "the present operator runs" env WITHOUT_INSTALL=1 hack/up.sh
-say "watching it for ${UPGRADE_WATCH:-60} s"
-sleep "${UPGRADE_WATCH:-60}"
 metric() {
   curl -sf "http://127.0.0.1:$((PORT_BASE + 80))/metrics" |
     awk -v name="$1" 'index($1, name) == 1 { sum += $2 } END { print sum + 0 }'
 }
-leads() { (($(metric endstate_leader) == 1)); }
-gave_nothing() { (($(metric endstate_guard_grants_total) == 0)); }
 # Writes of the operator to anything but a status, an event or a lease. Dry runs write nothing.
 spec_writes() {
   jq -r --arg since "$since" 'select(.stageTimestamp >= $since)
@@ -97,15 +100,73 @@ spec_writes() {
     | select(.objectRef.resource | IN("machinesets", "machines", "hosts", "hostassignments", "controllerrevisions", "nodes", "pods"))
     | "\(.verb) \(.objectRef.resource)/\(.objectRef.name) \(.responseStatus.code)"' "$RUN_DIR"/audit*.log
 }
-wrote_no_spec() { [[ -z $(spec_writes | tee /dev/stderr) ]]; }
-nothing_moved() { desired | diff "$RUN_DIR/before.json" - | head -n 40 && [[ -z $(desired | diff -q "$RUN_DIR/before.json" -) ]]; }
-check "it leads" leads
-check "it gave no grant" gave_nothing
-check "it wrote no spec" wrote_no_spec
-check "the fleet's desired state is what it was" nothing_moved
-check "all machines are ready" ready_are "$hosts"
+nothing_moved() { desired >"$RUN_DIR/after.json" && diff "$RUN_DIR/before.json" "$RUN_DIR/after.json"; }
 
-# --- and it works ---
-kubectl_admin scale machineset workers -n default --replicas $((hosts - 5)) >/dev/null
-check "a set is scaled by it" within 120 ready_are $((hosts - 5))
+story_idle() {
+  sleep 15 # what is only reported late is written, too
+  desired >"$RUN_DIR/before.json"
+  since=$(date -u +%FT%T.%6NZ)
+  check "the present chart is installed over it" install_chart upgrade charts/endstate
+  stop_processes 20 operator
+  check "the present operator runs" start_operator "$present"
+  say "watching it for ${UPGRADE_WATCH:-60} s"
+  sleep "${UPGRADE_WATCH:-60}"
+  check "it leads" answers 1 metric endstate_leader
+  check "it gave no grant" answers 0 metric endstate_guard_grants_total
+  check "it wrote no spec" answers '' spec_writes
+  check "the fleet's desired state is what it was" nothing_moved
+  check "all machines are ready" ready_are "$hosts"
+  kubectl_admin scale machineset workers -n default --replicas $((hosts - 5)) >/dev/null
+  check "a set is scaled by it" within 120 ready_are $((hosts - 5))
+}
+
+# --- rollout ---
+allow_updates() { # NUMBER in an hour
+  kubectl_admin patch changebudget default --type json \
+    -p '[{"op": "replace", "path": "/spec/limits/0/windows", "value": [{"durationSeconds": 3600, "max": '"$1"'}]}]' >/dev/null
+}
+updated() {
+  kubectl_admin get machines -n default -o json | jq '[.items[].status.packages[]? | select(.actual.name == "kubelet-1.34.4")] | length'
+}
+stops_at() { within 120 answers "$1" updated && holds 5 answers "$1" updated; }
+of_ledger() { kubectl_admin get guardledger hz-a -n default -o jsonpath="{.status.$1}"; }
+has_packed_windows() { kubectl_admin get crd guardledgers.endstate.dev -o json | jq 'any(.. | objects; has("domainWindows"))'; }
+explain() { kubectl_admin get guardledgers,machinesets -n default -o json | jq -c '.items[].status'; }
+
+story_rollout() {
+  local packed
+  packed=$(has_packed_windows)
+  allow_updates 4
+  kubectl_admin patch machineset workers -n default --type json \
+    -p '[{"op": "replace", "path": "/spec/template/spec/packages/1/versionRef/name", "value": "kubelet-1.34.4"}]' >/dev/null
+  check "a rollout uses up a window of 4" stops_at 4
+  within 60 answers '' of_ledger grants || true # those of the first four
+  allow_updates 6
+  check "two more updates are granted" within 60 answers_other '' of_ledger grants
+  stop_processes 20 operator
+  check "the present chart is installed in the middle of it" install_chart upgrade charts/endstate
+  check "the present operator runs" start_operator "$present"
+  check "it finishes what was granted, and knows that the window is full" stops_at 6
+  allow_updates 8
+  check "it goes on when the limit is raised" stops_at 8
+  check "it trusts the ledger" answers '' of_ledger distrusted
+
+  stop_processes 20 operator
+  check "the chart is rolled back" helm rollback endstate --timeout 120s
+  check "the earlier operator runs" start_operator "$earlier"
+  [[ $packed == true ]] ||
+    check "it can't read the windows, so it counts them as full" within 90 answers LedgerEdited of_ledger distrusted.reason
+  check "it lets no more go" holds 10 answers 8 updated
+  allow_updates 10
+  check "it goes on when the limit is raised" stops_at 10
+  [[ $packed != true ]] || check "it trusts the ledger" answers '' of_ledger distrusted
+}
+
+trap hack/down.sh EXIT
+for story in ${UPGRADE_STORIES:-idle rollout}; do
+  declare -F "story_$story" >/dev/null || fail "UPGRADE_STORIES: there are idle and rollout, not '$story'"
+  say "--- $story, from $UPGRADE_FROM"
+  start_fleet
+  "story_$story"
+done
 finish

@@ -1,0 +1,55 @@
+# shellcheck shell=bash
+# How all scripts of e2e wait, and how they tell that something isn't there. A command that fails has said nothing: it never counts as
+# "gone", "empty", "zero" or "changed". So don't write `! kubectl get ...` or `[[ -z $(kubectl ...) ]]`.
+
+# within SECONDS COMMAND...: repeats the command until it succeeds. After that time it fails, and shows what the last try has printed.
+within() {
+  local deadline_=$((SECONDS + $1)) last_ # names that no command uses: its functions see these
+  last_=$(mktemp)
+  until "${@:2}" >"$last_" 2>&1; do
+    ((SECONDS < deadline_)) || { cat "$last_" >&2 && rm -f "$last_" && return 1; }
+    sleep 0.3
+  done
+  rm -f "$last_"
+}
+
+# holds SECONDS COMMAND...: the command succeeds all the time.
+holds() {
+  local deadline_=$((SECONDS + $1))
+  while "${@:2}"; do
+    ((SECONDS < deadline_)) || return 0
+    sleep 0.5
+  done
+  return 1
+}
+
+# answers TEXT COMMAND...: the command succeeds, and prints exactly this text.
+answers() {
+  local answer_
+  answer_=$("${@:2}") || return 1
+  [[ $answer_ == "$1" ]] || { printf '%s\n' "$answer_" && return 1; }
+}
+
+# answers_other TEXT COMMAND...: the command succeeds, and prints something else than this text.
+answers_other() {
+  local answer_
+  answer_=$("${@:2}") && [[ -n $answer_ && $answer_ != "$1" ]]
+}
+
+# lacks PATTERN COMMAND...: the command succeeds, and prints no line that matches the extended regular expression.
+lacks() {
+  local answer_ status_=0
+  answer_=$("${@:2}") || return 1
+  grep -E -- "$1" <<<"$answer_" || status_=$?
+  ((status_ == 1))
+}
+
+# is_absent KUBECTL get ARGS...: the API server answers that there is no such object.
+is_absent() { answers '' "$@" --ignore-not-found -o name; }
+
+# count_of KUBECTL get ARGS...: prints the number of these objects, or nothing if kubectl fails.
+count_of() {
+  local names_
+  names_=$("$@" -o name) || return 1
+  grep -c . <<<"$names_" || true
+}
