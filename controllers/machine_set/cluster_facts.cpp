@@ -26,7 +26,8 @@ ClusterFacts facts_of(const api::Cluster& cluster, const reconcile::Sight& sight
                    .ready = api::ConditionStatus::unknown,
                    .why_not_ready = {},
                    .version = cluster.status.control_plane.version,
-                   .break_glass = is_glass_broken(cluster, now)};
+                   .break_glass = is_glass_broken(cluster, now),
+                   .suspects = cluster.status.suspects};
   if (const auto* ready = reconcile::find_condition(cluster.status.conditions, api::condition::ready)) {
     out.ready = ready->status;
     if (ready->status != api::ConditionStatus::true_) out.why_not_ready = ready->message;

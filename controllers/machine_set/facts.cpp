@@ -1,9 +1,12 @@
 #include "controllers/machine_set/facts.hpp"
 
+#include <algorithm>
+
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/guard/availability.hpp"
-#include "controllers/machine_set/write.hpp"
+#include "controllers/machine_set/settings/settings.hpp"
+#include "controllers/repair/rules.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -14,7 +17,7 @@ class RevisionFinder {
   explicit RevisionFinder(const Revisions& revisions) : revisions_(revisions) {}
   const Revision* operator()(const api::Machine& m, std::string_view hash) {
     if (!last_ || last_->hash != hash) last_ = revisions_.find(hash);
-    return last_ && matches_template(m, last_->template_) ? last_ : nullptr;
+    return last_ && same_rolled_out(m.spec, last_->template_.spec) ? last_ : nullptr;
   }
 
  private:
@@ -30,6 +33,40 @@ bool is_unreachable(const api::MachineStatus& status, const api::Condition* read
   return is_silent(ready) || is_silent(reconcile::find_condition(status.conditions, api::condition::agent_alive));
 }
 
+// Says whether the machine broke together with its rack or data center, which no revision explains.
+bool is_in_suspected_place(const MachineSetSnapshot& s, const api::Machine& m) {
+  const auto domain = m.status.failure_domain.view();
+  return std::ranges::any_of(s.cluster.suspects, [&](const api::Suspect& x) {
+    return (x.scope == api::SuspectScope::rack && x.value == domain) ||
+           (x.scope == api::SuspectScope::zone && x.value == domain.substr(0, domain.find('/')));
+  });
+}
+
+// A rollout has the same view of a machine's health as a repair: what a rule would repair speaks against the revision that brought it.
+void judge_faults(const MachineSetSnapshot& s, const Revisions& revisions, MachineFact& f, Facts& out) {
+  const auto& m = *f.machine;
+  const auto faults = repair::faults_of(m, s.policies);
+  f.has_faults = !faults.empty();
+  const auto& rollout = s.set->status.rollout;
+  if (!f.ready || !f.settled || !rollout || !(f.revision == revisions.update) || revisions.update == revisions.current) return;
+  const auto& last = m.status.last_operation;
+  const auto updated = last && last->revision == f.revision ? last->start_time : rollout->start_time;
+  const bool is_new = std::ranges::any_of(faults, [&](const api::MachineSign* sign) { return sign->since >= updated; });
+  if (!is_new || is_in_suspected_place(s, m)) return;
+  const auto found = repair::match(m, repair::policies_for(m, s.policies), s.now, s.cluster.gaps);
+  f.ill = found.match.has_value();
+  f.ailing = f.ill || found.again.has_value();
+  if (found.again) reconcile::look_again(out.next_available, std::chrono::ceil<std::chrono::seconds>(*found.again));
+}
+
+// Says whether the machine was unavailable when it got the revision, and hasn't been available with it since.
+bool was_never_well(const MachineFact& f, const Text& r) {
+  const auto& status = f.machine->status;
+  if (f.machine->metadata.annotations.get(api::annotation::was_unavailable) != r.view()) return false;
+  const auto* ready = reconcile::find_condition(status.conditions, api::condition::ready);
+  return !ready || !status.last_operation || ready->last_transition_time <= status.last_operation->end_time;
+}
+
 }  // namespace
 
 Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
@@ -42,7 +79,7 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
     MachineFact f;
     f.machine = m.get();
     f.deleting = m->metadata.deleting();
-    const auto desired = m->metadata.labels.get(api::label::revision);
+    const auto desired = desired_revision(*m);
     if (const auto* r = find_revision(*m, desired)) f.revision = r->hash;
     if (!m->metadata.annotations.empty()) {
       f.delete_first = m->metadata.annotations.has(api::annotation::delete_machine);
@@ -67,7 +104,9 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
     f.in_flight = status.operation.has_value();
     f.has_node = status.node_ref.has_value();
     f.settled = !f.in_flight && !status.revision.empty() && status.revision == desired;
-    f.steady = f.available && f.settled && !f.deleting;
+    f.cordoned = reconcile::is_true(status.conditions, api::condition::cordoned);
+    if (!status.signs.empty()) judge_faults(s, revisions, f, out);
+    f.steady = f.available && f.settled && !f.deleting && !f.ailing;
     if (f.deleting) {
       out.deleting.push_back(f);
       continue;
@@ -75,6 +114,7 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
     out.ready += f.ready;
     out.available += f.available;
     out.steady += f.steady;
+    out.cordoned += f.steady && f.cordoned;
     out.unknown += unknown && f.has_node;
     out.live.push_back(f);
   }
@@ -92,7 +132,10 @@ Standing standing(const MachineFact& f, const Text& r, const Window& window) {
     return ignored ? Standing::ignored : long_ago ? Standing::unhealthy : Standing::lost;
   }
   if (f.in_flight) return Standing::pending;
-  if (f.settled && status.revision == r) return f.ready || f.unseen ? Standing::pending : Standing::unhealthy;
+  if (f.settled && status.revision == r) {
+    if (f.ready || f.unseen) return f.ill ? Standing::unhealthy : Standing::pending;
+    return was_never_well(f, r) ? Standing::ignored : Standing::unhealthy;
+  }
   const auto& last = status.last_operation;
   if (!last || !(last->revision == r)) return Standing::pending;
   switch (last->result) {
@@ -116,6 +159,7 @@ RevisionTally tally_of(const Facts& facts, const Text& revision, const Window& w
     ++tally.by_standing[static_cast<std::size_t>(x)];
     if (x == Standing::failed && !tally.failed) tally.failed = &f;
     if (x == Standing::lost && !tally.lost) tally.lost = &f;
+    if (x == Standing::unhealthy && !tally.unhealthy) tally.unhealthy = &f;
   }
   return tally;
 }

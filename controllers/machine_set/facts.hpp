@@ -16,25 +16,30 @@ namespace endstate::machine_set {
 
 struct MachineFact {
   const api::Machine* machine = nullptr;
-  Text revision;  // whose template its spec is; empty: of no known revision (it was edited by hand, or its revision is gone)
+  Text revision;  // whose packages and gates its spec has; empty: of no known revision (it was edited by hand)
   bool deleting = false, delete_first = false, protected_ = false, paused = false;
   bool replace = false;  // its Repair wants another machine on another host, and has quarantined this host
   bool has_host = false;
-  bool reachable = false;  // has a host, and its agent isn't silent
-  bool ready = false;      // condition Ready is True; Unknown is not
-  bool unseen = false;     // Ready is Unknown, but not because its Node or host reports so: it may work or not
-  bool available = false;  // Ready for minReadySeconds
-  bool in_flight = false;  // an operation is under way
-  bool settled = false;    // no operation is under way, and it has reached the revision that its label names
-  bool steady = false;     // available and settled; an update of it takes one of maxUnavailable
-  bool has_node = false;   // it was in service once
+  bool reachable = false;   // has a host, and its agent isn't silent
+  bool ready = false;       // condition Ready is True; Unknown is not
+  bool unseen = false;      // Ready is Unknown, but not because its Node or host reports so: it may work or not
+  bool available = false;   // Ready for minReadySeconds
+  bool in_flight = false;   // an operation is under way
+  bool settled = false;     // no operation is under way, and it has reached the revision that its label names
+  bool steady = false;      // available, settled and not ailing; an update of it takes one of maxUnavailable, unless it is cordoned
+  bool has_node = false;    // it was in service once
+  bool cordoned = false;    // by somebody else: it takes no pods, so it uses up maxUnavailable
+  bool has_faults = false;  // by the rules of a RepairPolicy
+  bool ailing = false;      // it got such a fault with the revision that is being rolled out
+  bool ill = false;         // the fault has lasted as long as a rule asks for
 };
 
 struct Facts {
   std::vector<MachineFact> live, deleting;
   std::int64_t ready = 0, available = 0, steady = 0;   // of the live ones
+  std::int64_t cordoned = 0;                           // of the steady ones
   std::int64_t unknown = 0;                            // live ones that were in service, and whose Ready is Unknown for any reason
-  std::optional<std::chrono::seconds> next_available;  // when the next one will have been Ready for minReadySeconds
+  std::optional<std::chrono::seconds> next_available;  // when the next one will have been Ready for minReadySeconds, or becomes ill
   std::int64_t total() const { return static_cast<std::int64_t>(live.size() + deleting.size()); }
   std::int64_t live_count() const { return static_cast<std::int64_t>(live.size()); }
 };
@@ -45,7 +50,7 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions);
 enum class Standing : std::uint8_t {
   good,       // it has the revision, and is available
   pending,    // it isn't available with the revision yet, and may still become so
-  unhealthy,  // it has the revision, and isn't available now
+  unhealthy,  // it has the revision, and isn't available now, or is ill
   failed,     // it was available before, and the update failed: that speaks against the revision
   lost,       // its host was lost during the update: the rollout pauses, but the revision isn't rejected
   ignored,    // it was unavailable before, so it says nothing about the revision
@@ -65,6 +70,7 @@ struct RevisionTally {
   std::int64_t restarts = 0;            // of their hosts, since they got it
   const MachineFact* failed = nullptr;  // the first one, for messages
   const MachineFact* lost = nullptr;
+  const MachineFact* unhealthy = nullptr;
   std::int64_t operator[](Standing x) const { return by_standing[static_cast<std::size_t>(x)]; }
   std::int64_t counted() const { return at - (*this)[Standing::ignored]; }  // machines that say something about the revision
 };

@@ -25,8 +25,6 @@ std::string canonical_template(const v1alpha1::MachineTemplate& t);
 // Returns the template as a ControllerRevision stores it: as Go's encoding/json writes it (keys sorted, no spaces; <, >, &, U+2028 and
 // U+2029 escaped). The data is immutable byte for byte, but a strategic merge patch makes the API server decode and encode the whole
 // object. The garbage collector removes an owner by such a patch (--cascade=orphan), which succeeds only if the data stays the same.
-//
-// Two revisions are equal if their canonical texts are. The order in which a stored revision has its keys makes no difference.
 std::string stored_template(const v1alpha1::MachineTemplate& t);
 
 }  // namespace endstate::machine_set

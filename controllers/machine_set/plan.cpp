@@ -1,11 +1,15 @@
 #include "controllers/machine_set/plan.hpp"
 
 #include <algorithm>
+#include <memory>
 
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/machine_set/adoption.hpp"
+#include "controllers/machine_set/consent/consent.hpp"
+#include "controllers/machine_set/consent/deletions.hpp"
+#include "controllers/machine_set/consent/withdrawal.hpp"
 #include "controllers/machine_set/facts.hpp"
 #include "controllers/machine_set/revisions.hpp"
 #include "controllers/machine_set/rollout/catch_up.hpp"
@@ -13,6 +17,8 @@
 #include "controllers/machine_set/rollout/refusals.hpp"
 #include "controllers/machine_set/rollout/replicas.hpp"
 #include "controllers/machine_set/rollout/updates.hpp"
+#include "controllers/machine_set/settings/in_place.hpp"
+#include "controllers/machine_set/settings/size.hpp"
 #include "controllers/machine_set/status.hpp"
 #include "controllers/machine_set/write.hpp"
 #include "reconcile/json/encode.hpp"
@@ -27,9 +33,7 @@ constexpr std::chrono::milliseconds stale_again{1'000};
 constexpr std::chrono::seconds blind_again{5};           // in case no event says that the cluster can be seen again
 constexpr std::string_view orphan_finalizer = "orphan";  // metav1.FinalizerOrphanDependents: the garbage collector removes owner references
 
-bool is_paused(const MachineSetSnapshot& s) {
-  return s.set->spec.paused.value_or(false) || s.set->metadata.annotations.has(api::annotation::paused) || s.cluster.paused;
-}
+bool stands_still(const MachineSetSnapshot& s) { return is_paused(*s.set) || s.cluster.paused; }
 
 // Checks the objects that the spec names, which CEL rules can't see, and the selector, which they should have checked.
 std::optional<Problem> check_references(const MachineSetSnapshot& s) {
@@ -64,10 +68,17 @@ bool has_audit_changed(const api::MachineSetStatus& old, const api::MachineSetSt
   return !(editor(old) == editor(now)) || !std::ranges::equal(old.rollout->preflight, now.rollout->preflight, {}, result, result);
 }
 
+// Machines wait until the status shows that an edit or the end of a pause was seen (consent/consent.hpp).
+bool has_consent_changed(const api::MachineSetStatus& old, const api::MachineSetStatus& now) {
+  const auto paused = [](const api::MachineSetStatus& st) { return reconcile::is_true(st.conditions, api::condition::paused); };
+  return old.observed_generation != now.observed_generation || paused(old) != paused(now) ||
+         old.rollout->aborted_in_pause != now.rollout->aborted_in_pause;
+}
+
 // Says whether the status must be stored before any action. After a restart no rejection may be forgotten, and no step begun twice. The
 // same holds for what events report: without a stored status the next pass would send them again.
 bool must_be_stored_first(const api::MachineSetStatus& old, const api::MachineSetStatus& now) {
-  if (!old.rollout) return true;
+  if (!old.rollout || has_consent_changed(old, now)) return true;
   return !(old.current_revision == now.current_revision) || !(old.update_revision == now.update_revision) ||
          !(old.rejected_revisions == now.rejected_revisions) || !(old.handled == now.handled) ||
          !(old.rollout->revision == now.rollout->revision) || old.rollout->phase != now.rollout->phase ||
@@ -124,15 +135,10 @@ void add(reconcile::Plan& plan, std::vector<Action> actions) {
 }
 std::size_t room(const reconcile::Plan& plan) { return max_actions - std::min(max_actions, plan.actions.size()); }
 
-// A machine that this pass writes anyway gets the selector in the next one.
-void add_host_selectors(const MachineSetSnapshot& s, const Facts& facts, reconcile::Plan& plan) {
-  for (const auto& fact : facts.live) {
-    const auto& m = *fact.machine;
-    if (room(plan) == 0) return;
-    if (m.status.host_ref || m.spec.host_selector == s.set->spec.template_.spec.host_selector) continue;
-    if (std::none_of(plan.actions.begin(), plan.actions.end(), [&](const Action& a) { return a.name == m.metadata.name; }))
-      plan.actions.push_back(reselect_host(*s.set, m));
-  }
+void add_settings(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, InPlaceScope scope, Findings& findings,
+                  reconcile::Plan& plan) {
+  findings.in_place = plan_in_place(s, revisions, facts, s.cluster.paused ? InPlaceScope::nothing : scope, plan.actions);
+  add(plan, std::move(findings.in_place.actions));
 }
 
 // Returns the rollout as the status has it, for passes that change no machine.
@@ -141,11 +147,11 @@ RolloutPlan unchanged_rollout(const MachineSetSnapshot& s, const Revisions& revi
   if (s.set->status.rollout) {
     rollout.status = *s.set->status.rollout;
   } else {
-    rollout.status.revision = revisions.update;
+    rollout.status.revision = revisions.current;
     rollout.status.phase = api::RolloutPhase::complete;
   }
   rollout.current = revisions.current;
-  rollout.rejected = s.set->status.rejected_revisions;
+  rollout.rejected = revisions.rejected;
   rollout.history = s.set->status.history;
   rollout.handled = s.set->status.handled;
   return rollout;
@@ -155,7 +161,10 @@ MachineSetPlan stay_paused(const MachineSetSnapshot& s, const Revisions& revisio
   MachineSetPlan out;
   Findings findings;
   findings.paused = true;
-  write_status(s, plan_status(s, revisions, facts, unchanged_rollout(s, revisions), findings).status, out);
+  add_settings(s, revisions, facts, InPlaceScope::timeouts, findings, out.plan);
+  auto rollout = unchanged_rollout(s, revisions);
+  if (!(rollout.status.revision == revisions.update)) rollout.status.aborted_in_pause.reset();
+  write_status(s, plan_status(s, revisions, facts, std::move(rollout), findings).status, out);
   return out;
 }
 
@@ -174,6 +183,8 @@ MachineSetPlan wait_for_sight(const MachineSetSnapshot& s, const Revisions& revi
   findings.blocked = check_references(s);
   auto rollout = unchanged_rollout(s, revisions);
   skip_pause(s, rollout.status);
+  rollout.status.aborted_in_pause.reset();
+  add_settings(s, revisions, facts, InPlaceScope::timeouts, findings, out.plan);
   bool is_new = false;
   if (!findings.blocked && has_work(s, revisions, facts, rollout.status)) {
     const auto& sight = s.cluster.sight;
@@ -217,7 +228,7 @@ MachineSetPlan tear_down(const MachineSetSnapshot& s, const Revisions& revisions
   }
   Findings findings;
   findings.deleting = true;
-  findings.paused = is_paused(s);
+  findings.paused = stands_still(s);
   const bool kept = meta.annotations.get(api::annotation::delete_protection) == api::protection::always;
   auto rollout = unchanged_rollout(s, revisions);
   if (kept)
@@ -240,6 +251,7 @@ MachineSetPlan tear_down(const MachineSetSnapshot& s, const Revisions& revisions
                   std::to_string(kept_machines) + " machines carry the annotation endstate.dev/delete-protection: take it off",
                   "MachineSet", meta.name};
   }
+  add_settings(s, revisions, facts, findings.paused ? InPlaceScope::timeouts : InPlaceScope::all, findings, plan);
   const bool is_new = report_refusal(s, {}, findings, plan, event_action(rollout.status));
   write_status(s, plan_status(s, revisions, facts, std::move(rollout), findings).status, out, is_new);
   return out;
@@ -262,31 +274,46 @@ MachineSetPlan report_unrecorded(const MachineSetSnapshot& s, Revisions revision
   return out;
 }
 
-MachineSetPlan plan_machines(const MachineSetSnapshot& s, Revisions revisions, const Facts& facts) {
-  MachineSetPlan out;
-  auto& plan = out.plan;
-  const auto blocked = check_references(s);
-  auto rollout = plan_rollout(s, revisions, facts, blocked);
-  add(plan, std::move(revisions.actions));
-  for (auto& a : rollout.actions) {
-    a.stage = 2;  // annotations are removed last, when what they ask for is done
-    plan.actions.push_back(std::move(a));
-  }
-  Findings findings;
-  findings.blocked = blocked;
+void add_replicas(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout,
+                  Adoption& adoption, Findings& findings, reconcile::Plan& plan) {
+  const auto& blocked = findings.blocked;
   // The current revision's packages are in use, so they exist. Only machines of the template's revision wait for an unknown package.
   const bool for_template = blocked && blocked->reason == api::reason::package_not_found;
   const auto no_new = for_template && !(rollout.new_machines == revisions.update) ? std::nullopt : blocked;
-  Adoption adoption;
   if (!blocked) adoption = plan_adoption(s, facts.total(), event_action(rollout.status), room(plan));
   findings.replicas =
       plan_replicas(s, revisions, facts, rollout, adoption.problem ? adoption.problem : no_new, adoption.places, room(plan));
   if (adoption.problem) findings.replicas.problem = adoption.problem;
   add(plan, std::move(findings.replicas.actions));
   add(plan, std::move(adoption.actions));
+}
+
+// If the set is paused, this only takes an aborted rollout back. Recreate needs new machines for that.
+MachineSetPlan plan_machines(const MachineSetSnapshot& s, Revisions revisions, const Facts& facts) {
+  MachineSetPlan out;
+  auto& plan = out.plan;
+  Findings findings;
+  findings.blocked = check_references(s);
+  findings.paused = stands_still(s);
+  auto rollout = plan_rollout(s, revisions, facts, findings.blocked);
+  plan.actions = plan_withdrawals(s, revisions, facts, rollout);
+  if (!plan.actions.empty()) return out;
+  add(plan, std::move(revisions.actions));
+  for (auto& a : rollout.actions) {
+    a.stage = 2;  // annotations are removed last, when what they ask for is done
+    plan.actions.push_back(std::move(a));
+  }
+  Adoption adoption;
+  const bool may_scale = !findings.paused || api::type(s.set->spec.rollout) == api::RolloutType::recreate;
+  if (may_scale) add_replicas(s, revisions, facts, rollout, adoption, findings, plan);
+  if (findings.paused && (rollout.status.phase == api::RolloutPhase::rolling_back || findings.replicas.missing > 0))
+    rollout.status.aborted_in_pause = true;
   findings.updates = plan_updates(s, revisions, facts, rollout, findings.replicas.going, room(plan));
   add(plan, std::move(findings.updates.actions));
-  add_host_selectors(s, facts, plan);
+  const auto held = hold_deletions(s, facts, plan.actions);
+  if (held.why) findings.updates.held = held.why;
+  plan_again(plan, held.again);
+  add_settings(s, revisions, facts, findings.paused ? InPlaceScope::timeouts : InPlaceScope::all, findings, plan);
   if (plan.actions.empty()) plan.actions = plan_history_trim(s, revisions);
   plan.events = std::move(rollout.events);
   for (auto& q : adoption.queries) plan.queries.push_back(std::move(q));
@@ -303,6 +330,39 @@ MachineSetPlan plan_machines(const MachineSetSnapshot& s, Revisions revisions, c
   return out;
 }
 
+MachineSetPlan only(std::vector<Action> actions) {
+  MachineSetPlan out;
+  out.plan.actions = std::move(actions);
+  return out;
+}
+
+// spec.replicas is set here.
+MachineSetPlan plan_sized(const MachineSetSnapshot& s) {
+  auto revisions = plan_revisions(s);
+  const bool deleting = s.set->metadata.deleting();
+  const bool acts = !deleting && (!stands_still(s) || is_aborted_in_pause(s, revisions));
+  if (acts && !s.orphan_revisions.empty()) return only(adopt_revisions(s));
+  if (acts && revisions.is_new()) {
+    // The revision is stored before the status names it, so that the status never names one that doesn't exist.
+    if (s.refused_revision) return report_unrecorded(s, std::move(revisions));
+    return only(std::move(revisions.actions));
+  }
+  const auto facts = judge(s, revisions);
+  if (deleting) return tear_down(s, revisions, facts);
+  if (!acts) return stay_paused(s, revisions, facts);
+  if (!s.cluster.sight.seen) return wait_for_sight(s, revisions, facts);
+  auto planned = plan_machines(s, std::move(revisions), facts);
+  if (auto first = catch_up(s, planned.plan)) return {.plan = std::move(*first), .status = {}};
+  return planned;
+}
+
+MachineSetSnapshot with_replicas(MachineSetSnapshot s, std::int64_t replicas) {
+  auto set = std::make_shared<api::MachineSet>(*s.set);
+  set->spec.replicas = replicas;
+  s.set = std::move(set);
+  return s;
+}
+
 }  // namespace
 
 MachineSetPlan plan_in_full(const MachineSetSnapshot& s) {
@@ -311,31 +371,15 @@ MachineSetPlan plan_in_full(const MachineSetSnapshot& s) {
     wait.plan.again = stale_again;
     return wait;
   }
-  if (!s.set->metadata.deleting() && !s.set->metadata.has_finalizer(api::finalizer::machine_set)) {
-    MachineSetPlan first;
-    first.plan.actions.push_back(add_finalizer(*s.set));
-    return first;
-  }
-  if (!s.set->metadata.deleting() && !is_paused(s) && !s.orphan_revisions.empty()) {
-    MachineSetPlan first;
-    first.plan.actions = adopt_revisions(s);
-    return first;
-  }
-  auto revisions = plan_revisions(s);
-  if (!s.set->metadata.deleting() && !is_paused(s) && revisions.is_new()) {
-    // The revision is stored before the status names it, so that the status never names one that doesn't exist.
-    if (s.refused_revision) return report_unrecorded(s, std::move(revisions));
-    MachineSetPlan first;
-    first.plan.actions = std::move(revisions.actions);
-    return first;
-  }
-  const auto facts = judge(s, revisions);
-  if (s.set->metadata.deleting()) return tear_down(s, revisions, facts);
-  if (is_paused(s)) return stay_paused(s, revisions, facts);
-  if (!s.cluster.sight.seen) return wait_for_sight(s, revisions, facts);
-  auto planned = plan_machines(s, std::move(revisions), facts);
-  if (auto first = catch_up(s, planned.plan)) return {.plan = std::move(*first), .status = {}};
-  return planned;
+  const auto& set = *s.set;
+  if (!set.metadata.deleting() && !set.metadata.has_finalizer(api::finalizer::machine_set)) return only({add_finalizer(set)});
+  if (auto fill = fill_in_replicas(s)) return only({std::move(*fill)});
+  if (!set.spec.replicas) return plan_sized(with_replicas(s, replicas_of(s)));
+  // An abort during a pause doesn't carry out a scaling that waits for its end.
+  const auto& before = set.status.desired_replicas;
+  if (stands_still(s) && before && before != set.spec.replicas && is_aborted_in_pause(s, plan_revisions(s)))
+    return plan_sized(with_replicas(s, *before));
+  return plan_sized(s);
 }
 
 reconcile::Plan plan(const MachineSetSnapshot& snapshot) {

@@ -1,6 +1,7 @@
 // plan() decides what to do about a MachineSet now. It is pure, takes O(machines), and is level-triggered: if only some of its actions are
 // carried out, the next pass goes on from there. Its parts are in revisions.hpp and in the folder rollout: plan_rollout.hpp (the steps),
-// updates.hpp (which machines are updated) and replicas.hpp (how many there are).
+// updates.hpp (which machines are updated) and replicas.hpp (how many there are). The folders consent and settings say what a
+// person's word stops, and what needs no rollout.
 #pragma once
 #include "controllers/machine_set/snapshot.hpp"
 #include "reconcile/plan/plan.hpp"

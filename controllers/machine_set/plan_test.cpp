@@ -159,7 +159,8 @@ TEST_CASE("no machine is created while something that it needs is missing, and t
   }
   SECTION("a Hosted cluster that has no CRD of HostAssignment yet") {
     scene.cluster.waits_for = "its control plane isn't there";
-    CHECK(is(scene.plan(), "Stalled", true, "WaitingForControlPlane"));
+    CHECK(is(scene.plan(), "Reconciling", true, "WaitingForControlPlane"));
+    CHECK(is(scene.plan(), "Stalled", false, "NotStalled"));
     CHECK(made() == 0);
     scene.cluster.waits_for.clear();
   }
@@ -1180,15 +1181,16 @@ TEST_CASE("missing progress is reported, but not while a budget is closed", "[ma
   CHECK(is(p, "Stalled", true, "ProgressDeadlineExceeded"));
 }
 
-TEST_CASE("a rollback to a deleted revision is reported as impossible", "[machine_set]") {
+TEST_CASE("a deleted revision is read from the machines, so a rollback to it works", "[machine_set]") {
   auto scene = with_canary(10, {step_of("canary", {1, false})});
   auto p = scene.pass();
   apply_edits(scene, p, "v2");
   fail_update(machine(scene, edited(p)[0]), scene.now + seconds(1));
   scene.revisions.erase(scene.revisions.begin());
   p = scene.pass();
-  CHECK(edited(p).empty());
-  CHECK(is(p, "Stalled", true, "RevisionNotFound"));
+  REQUIRE(edited(p).size() == 1);
+  CHECK(reconcile::body_of(*actions_of(p, Verb::merge_patch, "Machine")[0])["spec"]["packages"][0]["versionRef"]["name"] == "v1");
+  CHECK(actions_of(p, Verb::create, "ControllerRevision").size() == 1);
 }
 
 // ---- Recreate ----

@@ -1,10 +1,14 @@
 #include "controllers/machine_set/revisions.hpp"
 
 #include <algorithm>
-#include <map>
+#include <optional>
+#include <tuple>
 #include <unordered_set>
 
+#include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/machine_set/names.hpp"
+#include "controllers/machine_set/settings/past.hpp"
+#include "controllers/machine_set/settings/settings.hpp"
 #include "controllers/machine_set/write.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/kube/core.hpp"
@@ -14,11 +18,7 @@ namespace {
 
 using reconcile::Action;
 
-std::int64_t newest_number(const std::vector<Revision>& revisions) {
-  std::int64_t newest = 0;
-  for (const auto& r : revisions) newest = std::max(newest, r.number);
-  return newest;
-}
+constexpr std::size_t max_lost_revisions = 10;  // machines that were made by hand may all be different
 
 Action create_revision(const api::MachineSet& set, const Revision& r) {
   reconcile::ControllerRevision object;
@@ -31,76 +31,161 @@ Action create_revision(const api::MachineSet& set, const Revision& r) {
   return reconcile::write::create(object, "record the template as revision " + r.hash.str());
 }
 
-Action raise_number(const api::MachineSet& set, const Revision& r, std::int64_t number) {
-  return {.operation = reconcile::write::Patch{reconcile::MergePatch().set({"revision"}, number)},
-          .kind = &reconcile::kind_of<reconcile::ControllerRevision>,
-          .name_space = set.metadata.name_space,
-          .name = r.name,
-          .uid = r.uid,
-          .resource_version = r.resource_version,
-          .why = "the template is revision " + r.hash.str() + " again"};
+// Stores what differs between a stored revision and what it is now.
+std::optional<Action> patch_revision(const api::MachineSet& set, const Revision& stored, const api::MachineTemplate& t,
+                                     std::int64_t number) {
+  reconcile::MergePatch changes;
+  if (number != stored.number) changes.set({"revision"}, number);
+  if (auto text = canonical_template(t); text != stored.canonical)
+    changes.set({"metadata", "annotations", std::string(edited_template)}, Text(text));
+  if (changes.empty()) return std::nullopt;
+  return Action{.operation = reconcile::write::Patch{std::move(changes)},
+                .kind = &reconcile::kind_of<reconcile::ControllerRevision>,
+                .name_space = set.metadata.name_space,
+                .name = stored.name,
+                .uid = stored.uid,
+                .resource_version = stored.resource_version,
+                .why = number != stored.number ? "the template is revision " + stored.hash.str() + " again" : "settings were edited"};
 }
 
-// Returns the text's hash. While another revision, or another owner's object, has that name, a number is added to the text.
-Text free_hash(const MachineSetSnapshot& s, const std::string& canonical) {
-  const auto taken = [&](const Text& hash) {
-    const auto name = revision_name(s.set->metadata.name, hash);
-    const auto is_same = [&](const Text& t) { return t == name; };
-    return std::any_of(s.revisions.begin(), s.revisions.end(), [&](const Revision& r) { return r.hash == hash; }) ||
-           std::any_of(s.taken_revision_names.begin(), s.taken_revision_names.end(), is_same);
-  };
-  Text hash = reconcile::hash_of(canonical);
-  for (int salt = 1; taken(hash); ++salt) hash = reconcile::hash_of(canonical + "#" + std::to_string(salt));
-  return hash;
-}
+class RevisionPlanner {
+ public:
+  explicit RevisionPlanner(const MachineSetSnapshot& s)
+      : s_(s), set_(*s.set), template_(set_.spec.template_), canonical_(canonical_template(template_)), used_(revisions_in_use(s)) {
+    out_.all = s.revisions;
+    out_.rejected = set_.status.rejected_revisions;
+  }
 
-// Returns the revision that most machines have. It is the best guess for the current revision if the status has none (after a restored
-// backup or an edit by hand), or one that isn't stored and that no machine has.
-Text most_common(const MachineSetSnapshot& s) {
-  std::map<std::string_view, std::size_t> counts;
-  for (const auto* some : {&s.machines, &s.orphans})  // the machines that the set adopts count as well
-    for (const auto& m : *some) ++counts[m->metadata.labels.get(api::label::revision)];
-  std::string_view best;
-  for (const auto& r : s.revisions)
-    if (const auto it = counts.find(r.hash.view()); it != counts.end() && (best.empty() || it->second > counts[best])) best = r.hash;
-  return best;
-}
+  Revisions run() {
+    add_lost();
+    const auto update = find_or_add_update();
+    out_.update = out_.all[update].hash;
+    find_current();
+    find_rejection();
+    edit_and_store(update);
+    return std::move(out_);
+  }
 
-bool is_known(const MachineSetSnapshot& s, const Text& hash) {
-  return std::any_of(s.revisions.begin(), s.revisions.end(), [&](const Revision& r) { return r.hash == hash; }) ||
-         std::any_of(s.machines.begin(), s.machines.end(),
-                     [&](const auto& m) { return m->metadata.labels.get(api::label::revision) == hash.view(); });
-}
+ private:
+  std::int64_t machines_with(const Text& hash) const {
+    const auto at = std::ranges::find(used_, hash, &RevisionUse::hash);
+    return at == used_.end() ? 0 : at->machines;
+  }
+  bool is_taken(const Text& name) const { return std::ranges::find(s_.taken_revision_names, name) != s_.taken_revision_names.end(); }
+
+  void add_lost() {
+    for (const auto& use : used_) {
+      if (out_.find(use.hash) || use.machines == 0 || use.hash == reconcile::hash_of(canonical_)) continue;
+      if (out_.all.size() >= s_.revisions.size() + max_lost_revisions) return;
+      if (auto lost = revision_from_machines(s_, use.hash)) out_.all.push_back(std::move(*lost));
+    }
+  }
+
+  // Returns the template's hash. While another revision, or another owner's object, has that name, a number is added to the text.
+  Text free_hash() const {
+    Text hash = reconcile::hash_of(canonical_);
+    for (int salt = 1; out_.find(hash) || is_taken(revision_name(set_.metadata.name, hash)); ++salt)
+      hash = reconcile::hash_of(canonical_ + "#" + std::to_string(salt));
+    return hash;
+  }
+
+  // Several revisions may differ in settings only, since format 2 made one for every edit. The one that moves no machine is taken.
+  auto fitness(const Revision& r) const {
+    const auto& status = set_.status;
+    const bool is_equal = r.canonical == canonical_, is_current = r.hash == status.current_revision;
+    return std::tuple(is_current && is_equal, r.hash == status.update_revision, is_current, machines_with(r.hash) > 0, is_equal,
+                      machines_with(r.hash), r.number);
+  }
+  std::size_t find_or_add_update() {
+    std::optional<std::size_t> best;
+    for (std::size_t i = 0; i < out_.all.size(); ++i)
+      if (same_rolled_out(out_.all[i].template_.spec, template_.spec) && (!best || fitness(out_.all[i]) > fitness(out_.all[*best])))
+        best = i;
+    if (best) return *best;
+    const auto hash = free_hash();
+    out_.all.push_back({.hash = hash, .name = revision_name(set_.metadata.name, hash), .template_ = template_, .canonical = canonical_});
+    return out_.all.size() - 1;
+  }
+
+  // When a rollout is complete, every machine has its revision. So while some have another one, it isn't, however few they are.
+  void find_current() {
+    out_.current = set_.status.current_revision;
+    if (!is_past_unknown(s_) && (out_.find(out_.current) || machines_with(out_.current) > 0)) return;
+    const auto other = std::ranges::find_if(used_, [&](const RevisionUse& use) {
+      const bool is_rejected = std::ranges::find(out_.rejected, use.hash, &api::RejectedRevision::revision) != out_.rejected.end();
+      return use.machines > 0 && !(use.hash == out_.update) && !is_rejected && out_.find(use.hash);
+    });
+    out_.current = other == used_.end() ? out_.update : other->hash;
+  }
+
+  void find_rejection() {
+    if (!is_past_unknown(s_) || !out_.rejected.empty() || out_.current == out_.update || !machines_tell_of_rejection(s_)) return;
+    out_.rejected.push_back({.revision = out_.update,
+                             .reason = api::reason::revision_rejected,
+                             .message = "the set's status was lost, and its machines say that they went back from this revision",
+                             .time = s_.now});
+  }
+
+  // Returns the entries of `before` that the template doesn't have, and a machine still has.
+  reconcile::Labels left_on_machines(const reconcile::Labels& before, const reconcile::Labels& now,
+                                     reconcile::Labels reconcile::ObjectMeta::*map) const {
+    reconcile::Labels out;
+    for (const auto& entry : before) {
+      const auto has_it = [&](const Ref<api::Machine>& m) { return (m->metadata.*map).has(entry.first); };
+      if (!now.has(entry.first) && std::ranges::any_of(s_.machines, has_it)) out.set(entry.first, entry.second);
+    }
+    return out;
+  }
+
+  // The template's revision is patched last, and keeps dropped keys until no machine has them: what was edited is known only from it.
+  void edit_and_store(std::size_t at) {
+    const auto before = out_.all[at];
+    out_.dropped = {
+        left_on_machines(before.template_.metadata.labels, template_.metadata.labels, &reconcile::ObjectMeta::labels),
+        left_on_machines(before.template_.metadata.annotations, template_.metadata.annotations, &reconcile::ObjectMeta::annotations)};
+    std::int64_t newest = 0;
+    for (auto& r : out_.all) {
+      if (r.hash == out_.update) continue;
+      newest = std::max(newest, r.number);
+      const auto stored = r;
+      const bool is_used = r.hash == out_.current || machines_with(r.hash) > 0;
+      if (is_used && set_.status.update_revision == out_.update) carry_edit(before.template_, template_, r.template_);
+      if (!stored.uid.empty())
+        add(patch_revision(set_, stored, r.template_, r.number), 0);
+      else if (!is_taken(r.name))
+        add(create_revision(set_, r), 2);  // last, so that a refusal holds nothing up
+      r.template_.spec.deletion = template_.spec.deletion;
+    }
+    auto& update = out_.all[at];
+    update.template_ = template_;
+    update.canonical = canonical_;
+    if (update.uid.empty() || update.number < newest) update.number = newest + 1;
+    if (update.uid.empty()) {
+      if (!is_taken(update.name)) out_.actions.insert(out_.actions.begin(), create_revision(set_, update));
+      return;
+    }
+    auto kept = template_;
+    for (const auto& [key, value] : out_.dropped.labels) kept.metadata.labels.set(key, value);
+    for (const auto& [key, value] : out_.dropped.annotations) kept.metadata.annotations.set(key, value);
+    add(patch_revision(set_, before, kept, update.number), 1);
+  }
+  void add(std::optional<Action> action, std::uint8_t stage) {
+    if (!action) return;
+    action->stage = stage;
+    out_.actions.push_back(std::move(*action));
+  }
+
+  const MachineSetSnapshot& s_;
+  const api::MachineSet& set_;
+  const api::MachineTemplate& template_;
+  const std::string canonical_;
+  const std::vector<RevisionUse> used_;
+  Revisions out_;
+};
 
 }  // namespace
 
-Revisions plan_revisions(const MachineSetSnapshot& s) {
-  Revisions out{.all = s.revisions, .update = {}, .current = s.set->status.current_revision, .actions = {}};
-  const auto canonical = canonical_template(s.set->spec.template_);
-  const auto newest = newest_number(s.revisions);
-  const Revision* same = nullptr;
-  for (const auto& r : s.revisions)
-    if (r.canonical == canonical && (!same || r.number > same->number)) same = &r;
-  if (!same) {
-    const auto hash = free_hash(s, canonical);
-    const Revision made{.hash = hash,
-                        .name = revision_name(s.set->metadata.name, hash),
-                        .uid = {},
-                        .resource_version = {},
-                        .number = newest + 1,
-                        .template_ = s.set->spec.template_,
-                        .canonical = canonical};
-    out.actions.push_back(create_revision(*s.set, made));
-    out.all.push_back(made);
-    out.update = hash;
-  } else {
-    if (same->number < newest) out.actions.push_back(raise_number(*s.set, *same, newest + 1));
-    out.update = same->hash;
-  }
-  if (out.current.empty() || !is_known(s, out.current)) out.current = most_common(s);
-  if (out.current.empty()) out.current = out.update;
-  return out;
-}
+Revisions plan_revisions(const MachineSetSnapshot& s) { return RevisionPlanner(s).run(); }
 
 std::vector<Action> plan_history_trim(const MachineSetSnapshot& s, const Revisions& revisions) {
   const auto limit = static_cast<std::size_t>(api::revision_history_limit(s.set->spec));

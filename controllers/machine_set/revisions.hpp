@@ -10,11 +10,13 @@
 namespace endstate::machine_set {
 
 struct Revisions {
-  std::vector<Revision> all;               // including the template's own, even if it isn't stored yet
-  Text update;                             // of the template
-  Text current;                            // of the last complete rollout; if none is known, the template's
-  std::vector<reconcile::Action> actions;  // that store the template's revision
-  bool is_new() const { return !actions.empty() && actions.front().get<reconcile::write::Create>(); }
+  std::vector<Revision> all;                      // with their present settings; also those that aren't stored yet
+  Text update;                                    // of the template
+  Text current;                                   // of the last complete rollout; if the status doesn't know it, the machines tell
+  std::vector<reconcile::Action> actions;         // that store the template's revision, and then edited and lost ones
+  std::vector<api::RejectedRevision> rejected{};  // as the status has them; if that is lost, as the machines tell
+  api::TemplateMeta dropped{};                    // labels and annotations that the template has lost, and that machines still have
+  bool is_new() const { return !actions.empty() && actions.front().stage == 0 && actions.front().get<reconcile::write::Create>(); }
 
   const Revision* find(std::string_view hash) const {
     for (const auto& r : all)
@@ -23,9 +25,15 @@ struct Revisions {
   }
 };
 
-// If the template equals an old revision, that one is used again with a higher number, so a rejected revision stays rejected. If two
-// templates have the same (short) hash, the newer one gets another name.
+// If the template differs from a revision in settings only (settings/settings.hpp), that one is used again with a higher number, so a
+// rejected revision stays rejected. If two templates have the same (short) hash, the newer one gets another name.
 Revisions plan_revisions(const MachineSetSnapshot& s);
+
+// Says whether the status knows nothing of the set's past: the set is new, was restored without it, or before its machines.
+inline bool is_past_unknown(const MachineSetSnapshot& s) {
+  return s.set->status.current_revision.empty() ||
+         (s.set->status.history.empty() && s.set->status.rejected_revisions.empty() && s.machines.empty() && !s.orphans.empty());
+}
 
 // Deletes revisions above spec.revisionHistoryLimit, the oldest first, but never the template's, the current one or one that a machine has.
 std::vector<reconcile::Action> plan_history_trim(const MachineSetSnapshot& s, const Revisions& revisions);

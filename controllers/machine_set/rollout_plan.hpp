@@ -23,13 +23,15 @@ struct RolloutPlan {
   api::HandledWords handled;
 
   // What may change now.
-  std::int64_t need = 0;    // so many more machines may get the update revision
-  std::int64_t quota = 0;   // so many machines may have it in all; Recreate uses this number
-  bool first_step = false;  // canaries: available machines are updated first
-  bool last_step = false;   // machines without a host and unresponsive ones are updated too
-  std::int64_t excess = 0;  // the partition was raised: so many machines with the update revision go back
-  bool all_back = false;    // every machine without the current revision goes back to it
-  Text new_machines;        // revision of new machines
+  std::int64_t need = 0;         // so many more machines may get the update revision
+  std::int64_t quota = 0;        // so many machines may have it in all; Recreate uses this number
+  bool first_step = false;       // canaries: available machines are updated first
+  bool last_step = false;        // machines without a host and unresponsive ones are updated too
+  std::int64_t excess = 0;       // the partition was raised: so many machines with the update revision go back
+  std::int64_t beyond_step = 0;  // so many more machines have been given the update revision than the step asks for
+  bool all_back = false;         // every machine without the current revision goes back to it
+  Text new_machines;             // revision of new machines
+  Text rejected_mark;            // the update revision is rejected: what machines that go back are marked with (settings/settings.hpp)
 
   std::optional<std::chrono::seconds> again;
   std::optional<Problem> waiting;          // for a pause, a promotion or another set: nothing is wrong

@@ -12,6 +12,7 @@
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
 #include "apis/v1alpha1/packages.hpp"
+#include "apis/v1alpha1/repair.hpp"
 #include "controllers/common/elapsed.hpp"
 #include "controllers/guard/schedule/schedule.hpp"
 #include "controllers/metric_source/metric_answer.hpp"
@@ -29,7 +30,7 @@ inline constexpr std::size_t max_actions = 100;  // of one pass, so that a large
 // machines that aren't being deleted yet.
 inline constexpr std::int64_t max_deleting = 100;
 
-// A ControllerRevision of the set, decoded. Two revisions are equal if `canonical`, the encoding of their template, is.
+// A ControllerRevision of the set, decoded. `canonical` is the encoding of its template.
 struct Revision {
   Text hash, name, uid, resource_version;  // labels and the status use the hash; the name is <set>-<hash>
   std::int64_t number = 0;
@@ -45,8 +46,17 @@ struct ClusterFacts {
   reconcile::Sight sight{.seen = true};  // whether that connection works
   std::vector<api::BlindGap> gaps{};     // the times when it couldn't be seen, until now (common/elapsed.hpp)
   api::ConditionStatus ready{};
-  Text why_not_ready{}, version{};  // version: of its API server; empty: not known yet
-  bool break_glass = false;         // a user has lifted some limits of its budgets
+  Text why_not_ready{}, version{};       // version: of its API server; empty: not known yet
+  bool break_glass = false;              // a user has lifted some limits of its budgets
+  std::vector<api::Suspect> suspects{};  // groups of machines that broke together
+};
+
+// What the guard would decide by.
+struct BudgetInput {
+  std::vector<Ref<api::ChangeBudget>> budgets;      // that select the cluster, by name
+  std::vector<guard::ZoneFacts> zones;              // of all zones that their schedules name
+  Ref<api::GuardLedger> ledger;                     // null: the cluster has no account yet
+  std::vector<Ref<api::Machine>> cluster_machines;  // all of the cluster; none when there is no budget
 };
 
 // What only the pre-flight (checks/preflight.hpp) needs. It is gathered only while a pre-flight is near.
@@ -60,13 +70,9 @@ struct MachineHost {
   Ref<api::Host> host;
   Ref<api::HostAssignment> assignment{};  // with the report of its agent; null: not known
 };
-struct PreflightInput {
+struct PreflightInput : BudgetInput {
   std::vector<Ref<api::MachinePackageVersion>> packages;       // that the template names and that exist
   std::map<std::string, ArtifactAnswer, std::less<>> answers;  // by Query::id
-  std::vector<Ref<api::ChangeBudget>> budgets;                 // that select the cluster, by name
-  std::vector<guard::ZoneFacts> zones;                         // of all zones that their schedules name
-  Ref<api::GuardLedger> ledger;                                // null: the cluster has no account yet
-  std::vector<Ref<api::Machine>> cluster_machines;             // all of the cluster; none when there is no budget or no account
   std::vector<MachineHost> hosts;                              // of machines that aren't being deleted
   bool known = true;                                           // false: a cache is not filled yet
 };
@@ -121,6 +127,8 @@ struct MachineSetSnapshot {
   Ref<api::MachineSet> after;                          // the set that spec.rollout.after names; null: none, or it doesn't exist
   std::vector<Ref<api::MachineSet>> after_that;        // the sets that this one waits for, as chain_after returns them
   std::optional<PreflightInput> preflight;             // nullopt: none was near when this was made
+  std::optional<BudgetInput> budgets;                  // nullopt: the set deletes no machine now
+  std::vector<Ref<api::RepairPolicy>> policies;        // of the namespace: their rules say which signs are faults
   std::optional<Editor> editor;                        // asked for when a change begins; nullopt: not known
   std::vector<Text> unknown_packages;                  // MachinePackageVersions that the template names and that don't exist
   std::vector<Text> free_names;                        // for new machines, in order; at least as many as are missing, or max_actions
@@ -131,9 +139,10 @@ struct MachineSetSnapshot {
   std::map<std::string, reconcile::Error, std::less<>> refused_jobs;  // why the last creation of a Job failed, by its name
   std::vector<RefusedMachineWrite> refused;                           // of the last pass
   std::optional<std::string> refused_revision;                        // why the template can't be recorded
-  bool fresh = true;      // every cache is synced and its watch is live, so an object that isn't in it doesn't exist
-  bool caught_up = true;  // the cache has everything that the old leader wrote to the machines (rollout/catch_up.hpp)
-  WallTime now{};         // whole seconds, as the API keeps them: a status with finer times would never equal what is read back
+  bool fresh = true;            // every cache is synced and its watch is live, so an object that isn't in it doesn't exist
+  bool caught_up = true;        // the cache has everything that the old leader wrote to the machines (rollout/catch_up.hpp)
+  bool writes_settings = true;  // false in a preview, which simulates only what takes time
+  WallTime now{};               // whole seconds, as the API keeps them: a status with finer times would never equal what is read back
 
   // Returns how long ago `start` was, without the times when the cluster couldn't be seen. All deadlines and pauses of a set use it.
   std::chrono::seconds since(WallTime start) const {

@@ -32,7 +32,11 @@ class MachineSetStatusWriter {
     st.available_replicas = facts_.available;
     st.up_to_date_replicas = std::count_if(facts_.live.begin(), facts_.live.end(),
                                            [&](const MachineFact& f) { return f.settled && f.revision == revisions_.update; });
-    st.current_revision = rollout_.current;
+    // A set that stands still keeps what it knew, and fixes no guess: its machines may still be being restored.
+    const bool stands = findings_.paused || !s_.cluster.sight.seen;
+    if (!stands || !s_.set->status.current_revision.empty()) st.current_revision = rollout_.current;
+    st.desired_replicas = findings_.paused ? s_.set->status.desired_replicas : replicas_;
+    st.timeouts_hash = findings_.in_place.timeouts_hash;
     st.update_revision = revisions_.update;
     st.rejected_revisions = std::move(rollout_.rejected);
     st.rollout = std::move(rollout_.status);
@@ -96,8 +100,11 @@ class MachineSetStatusWriter {
                     {}};
   }
 
+  // That ends by itself, and else the Cluster is Stalled. Tools give up on an object that is.
+  bool waits_for_control_plane() const { return findings_.blocked && findings_.blocked->reason == api::reason::waiting_for_control_plane; }
+
   std::optional<Problem> stalled() const {
-    if (findings_.blocked) return findings_.blocked;
+    if (findings_.blocked && !waits_for_control_plane()) return findings_.blocked;
     if (rollout_.stalled) return rollout_.stalled;
     if (findings_.replicas.problem) return findings_.replicas.problem;
     return late_;
@@ -108,7 +115,8 @@ class MachineSetStatusWriter {
     const auto phase = out_.status.rollout->phase;
     const bool scaling_up = facts_.live_count()<replicas_, scaling_down = facts_.total()> replicas_;
     const bool ready = !findings_.deleting && phase == RolloutPhase::complete && !rollout_.waiting && facts_.live_count() == replicas_ &&
-                       !scaling_down && facts_.available >= replicas_ && out_.status.observed_generation == s_.set->metadata.generation;
+                       !scaling_down && facts_.available >= replicas_ && rollout_.current == revisions_.update &&
+                       findings_.in_place.behind == 0;
     const auto why = not_ready(problem, scaling_up, scaling_down);
     set("Ready", ready, ready ? Problem{api::reason::ready, count_text(), {}, {}} : why);
     const bool works = !ready && !problem && !findings_.paused;
@@ -131,12 +139,15 @@ class MachineSetStatusWriter {
     if (findings_.deleting) return {api::reason::deleting, std::to_string(facts_.total()) + " machines are left", {}, {}};
     if (findings_.paused) return {api::reason::paused, paused_text(), {}, {}};
     if (problem) return *problem;
+    if (waits_for_control_plane()) return *findings_.blocked;
     if (findings_.refusal) return *findings_.refusal;
     if (rollout_.waiting) return *rollout_.waiting;
     if (st.phase == RolloutPhase::rolling_back) return {api::reason::rolling_back, st.message.str(), {}, {}};
     if (st.phase != RolloutPhase::complete) return {api::reason::rolling_out, st.message.str(), {}, {}};
     if (scaling_up) return {api::reason::scaling_up, count_text(), {}, {}};
     if (scaling_down) return {api::reason::scaling_down, scale_text(true), {}, {}};
+    if (const auto behind = findings_.in_place.behind; behind > 0)
+      return {api::reason::not_up_to_date, std::to_string(behind) + " machines are getting the template's settings in place", {}, {}};
     return {api::reason::not_available, count_text(), {}, {}};
   }
 
@@ -164,7 +175,9 @@ class MachineSetStatusWriter {
            std::to_string(replicas_) + " are wanted";
   }
   std::string paused_text() const {
-    return s_.cluster.paused ? "its Cluster is paused" : "spec.paused or the annotation endstate.dev/paused says so";
+    if (s_.cluster.paused) return "its Cluster is paused";
+    return std::string("spec.paused or the annotation endstate.dev/paused says so") +
+           (out_.status.rollout->aborted_in_pause ? "; only the rollout that was aborted meanwhile is taken back" : "");
   }
 
   void set(std::string_view type, bool status, Problem problem) {

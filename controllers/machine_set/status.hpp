@@ -8,6 +8,7 @@
 #include "controllers/machine_set/rollout/replicas.hpp"
 #include "controllers/machine_set/rollout/updates.hpp"
 #include "controllers/machine_set/rollout_plan.hpp"
+#include "controllers/machine_set/settings/in_place.hpp"
 #include "controllers/machine_set/snapshot.hpp"
 
 namespace endstate::machine_set {
@@ -16,6 +17,7 @@ struct Findings {                  // what the other plans found
   std::optional<Problem> blocked;  // why no machine may get the template's revision now
   ReplicasPlan replicas;
   Updates updates;
+  InPlacePlan in_place;
   std::optional<Problem> refusal;  // by the API server: ReplicaFailure
   bool paused = false;             // the set or its cluster is paused
   bool deleting = false;           // the set is being deleted

@@ -115,6 +115,8 @@ struct Scene {
   bool may_adopt = false;
   std::vector<RefusedMachineWrite> refused;
   std::optional<std::string> refused_revision;
+  std::vector<Ref<api::ChangeBudget>> budgets;  // for deletions
+  std::vector<Ref<api::RepairPolicy>> policies;
   bool fresh = true, caught_up = true;
   WallTime now = epoch + seconds(1000);
 
@@ -126,6 +128,8 @@ struct Scene {
     s.editor = editor;
     for (const auto& m : machines) s.machines.push_back(std::make_shared<api::Machine>(m));
     s.revisions = revisions;
+    if (!budgets.empty()) s.budgets = BudgetInput{.budgets = budgets, .cluster_machines = s.machines};
+    s.policies = policies;
     if (after) s.after = std::make_shared<api::MachineSet>(*after);
     s.unknown_packages = unknown_packages;
     s.taken_revision_names = taken_revision_names;

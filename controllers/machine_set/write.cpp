@@ -1,5 +1,6 @@
 #include "controllers/machine_set/write.hpp"
 
+#include "controllers/machine_set/settings/settings.hpp"
 #include "reconcile/json/encode.hpp"
 
 namespace endstate::machine_set {
@@ -47,12 +48,13 @@ Labels machine_labels(const api::MachineSet& set, const Revision& r) {
   return labels;
 }
 
-Labels machine_annotations(const api::MachineSet& set, const Revision& r, bool was_unavailable, bool back) {
+Labels machine_annotations(const api::MachineSet& set, const Revision& r, bool was_unavailable, bool back, const Text& rejected) {
   Labels annotations = r.template_.metadata.annotations;
-  if (set.spec.rollout.machine_timeout)
+  if (set.spec.rollout.machine_timeout && !annotations.has(api::annotation::operation_timeout))
     annotations.set(api::annotation::operation_timeout, std::to_string(set.spec.rollout.machine_timeout->count()));
   if (was_unavailable) annotations.set(api::annotation::was_unavailable, r.hash);
   if (back) annotations.set(api::annotation::rollback_to, r.hash);
+  if (!rejected.empty()) annotations.set(rejected_mark, rejected);
   return annotations;
 }
 
@@ -62,7 +64,7 @@ Labels old_annotations(const api::Machine& machine, const Revision* from) {
   if (from)
     for (const auto& [key, value] : from->template_.metadata.annotations)
       if (machine.metadata.annotations.has(key)) out.set(key, value);
-  for (const auto key : {api::annotation::operation_timeout, api::annotation::was_unavailable, api::annotation::rollback_to})
+  for (const auto key : {api::annotation::operation_timeout, api::annotation::was_unavailable, api::annotation::rollback_to, rejected_mark})
     if (machine.metadata.annotations.has(key)) out.set(key, {});
   return out;
 }
@@ -78,12 +80,12 @@ reconcile::OwnerReference owner_of(const api::MachineSet& set) {
           .block_owner_deletion = true};
 }
 
-Action create_machine(const api::MachineSet& set, const Revision& revision, const Text& name) {
+Action create_machine(const api::MachineSet& set, const Revision& revision, const Text& name, const Text& rejected) {
   reconcile::ObjectMeta meta;
   meta.name = name;
   meta.name_space = set.metadata.name_space;
   meta.labels = machine_labels(set, revision);
-  meta.annotations = machine_annotations(set, revision, false, false);
+  meta.annotations = machine_annotations(set, revision, false, false, rejected);
   meta.finalizers = {api::finalizer::machine};
   meta.owner_references = {owner_of(set)};
   api::Machine machine;
@@ -103,19 +105,29 @@ Action delete_machine(const api::Machine& machine, std::string why) {
 }
 
 Action edit_machine(const api::MachineSet& set, const api::Machine& machine, const Revision* from, const Revision& to, bool was_unavailable,
-                    bool back, std::string why) {
+                    bool back, std::string why, const Text& rejected) {
   Labels old_labels;
   if (from)
     for (const auto& [key, value] : from->template_.metadata.labels)
       if (machine.metadata.labels.has(key)) old_labels.set(key, value);
   MergePatch changes;
   changes.move({"metadata", "labels"}, old_labels, machine_labels(set, to));
-  changes.move({"metadata", "annotations"}, old_annotations(machine, from), machine_annotations(set, to, was_unavailable, back));
+  changes.move({"metadata", "annotations"}, old_annotations(machine, from), machine_annotations(set, to, was_unavailable, back, rejected));
   const auto now = template_part(machine.spec);
   merge_object(changes, {"spec"}, reconcile::type_of<api::MachineTemplateSpec>, &now, &to.template_.spec);
   auto action = write::patch(machine_kind, machine.metadata, std::move(changes), std::move(why));
   action.stage = 1;
   return action;
+}
+
+Action edit_settings(const api::Machine& machine, MergePatch changes) {
+  auto action = write::patch(machine_kind, machine.metadata, std::move(changes), "the template has other settings");
+  action.stage = 1;
+  return action;
+}
+
+void merge_deletion(MergePatch& patch, const api::Deletion& from, const api::Deletion& to) {
+  merge_object(patch, {"spec", "deletion"}, reconcile::type_of<api::Deletion>, &from, &to);
 }
 
 Action reselect_host(const api::MachineSet& set, const api::Machine& machine) {
@@ -157,13 +169,6 @@ Action remove_annotation(const api::MachineSet& set, std::string_view key) {
   const auto path = "/metadata/annotations/" + reconcile::pointer(key);
   auto steps = reconcile::JsonPatch().test(path, set.metadata.annotations.get(key)).remove(path);
   return write::on(set_kind, set.metadata, write::PatchSteps{std::move(steps)}, "annotation " + std::string(key) + " is done", false);
-}
-
-bool matches_template(const api::Machine& machine, const api::MachineTemplate& t) {
-  const auto& spec = machine.spec;
-  return spec.packages == t.spec.packages && spec.readiness_gates == t.spec.readiness_gates && spec.taints == t.spec.taints &&
-         spec.labels == t.spec.labels && spec.deletion == t.spec.deletion && machine.metadata.labels.contains(t.metadata.labels) &&
-         machine.metadata.annotations.contains(t.metadata.annotations);
 }
 
 }  // namespace endstate::machine_set

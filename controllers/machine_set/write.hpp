@@ -11,7 +11,7 @@ namespace endstate::machine_set {
 
 reconcile::OwnerReference owner_of(const api::MachineSet& set);
 
-reconcile::Action create_machine(const api::MachineSet& set, const Revision& revision, const Text& name);
+reconcile::Action create_machine(const api::MachineSet& set, const Revision& revision, const Text& name, const Text& rejected = {});
 
 // The precondition is the uid, not the resourceVersion: the status of a busy machine changes all the time, and its deletion would only fail
 // with conflicts.
@@ -23,9 +23,13 @@ reconcile::Action delete_machine(const api::Machine& machine, std::string why);
 //
 // `from` is the revision that the machine has now, so that its entries can be removed; it may be null. `was_unavailable` says that the
 // machine was unavailable before it got `to`. `back` marks a rollback (annotation endstate.dev/rollback-to), which no schedule, window or
-// breaker holds up. An edit that isn't a rollback removes that annotation.
+// breaker holds up. An edit that isn't a rollback removes that annotation. `rejected` is RolloutPlan::rejected_mark.
 reconcile::Action edit_machine(const api::MachineSet& set, const api::Machine& machine, const Revision* from, const Revision& to,
-                               bool was_unavailable, bool back, std::string why);
+                               bool was_unavailable, bool back, std::string why, const Text& rejected = {});
+
+// Changes settings in place (settings/in_place.hpp).
+reconcile::Action edit_settings(const api::Machine& machine, reconcile::MergePatch changes);
+void merge_deletion(reconcile::MergePatch& patch, const api::Deletion& from, const api::Deletion& to);
 
 // Gives a machine that has no host yet the hostSelector of the template, whatever its revision is.
 reconcile::Action reselect_host(const api::MachineSet& set, const api::Machine& machine);
@@ -42,8 +46,5 @@ reconcile::Action add_finalizer(const api::MachineSet& set);
 reconcile::Action remove_finalizer(const api::MachineSet& set);
 // Removes a one-shot annotation, if it still has the value that was read.
 reconcile::Action remove_annotation(const api::MachineSet& set, std::string_view key);
-
-// Says whether the machine has what the template says: its part of the spec, and its labels and annotations.
-bool matches_template(const api::Machine& machine, const api::MachineTemplate& t);
 
 }  // namespace endstate::machine_set

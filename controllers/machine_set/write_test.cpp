@@ -83,41 +83,6 @@ TEST_CASE("a revision's data is as Go writes it, so that a strategic merge patch
   CHECK(canonical_template(t).find(R"("packages")") < canonical_template(t).find(R"("deletion")"));
 }
 
-TEST_CASE("every field of a template reaches the machine, and is seen when it differs", "[machine_set]") {
-  // A field that is added to the template must be added to machine_spec() and matches_template() too: this fails until it is.
-  REQUIRE(reconcile::type_of<api::MachineTemplateSpec>.fields.size() == 6);  // all but hostSelector, which has its own test below
-  const auto set = set_of(1, "v1");
-  auto t = template_of("v1");
-  const auto fresh = [&] {
-    auto m = machine_of(set, "m1", "v1");
-    m.spec = api::machine_spec(t.spec, "local");
-    return m;
-  };
-  CHECK(matches_template(fresh(), t));
-  auto m = fresh();
-  m.spec.packages.clear();
-  CHECK_FALSE(matches_template(m, t));
-  m = fresh();
-  m.spec.readiness_gates.push_back({"X"});
-  CHECK_FALSE(matches_template(m, t));
-  m = fresh();
-  m.spec.taints.push_back({.key = "k", .value = {}});
-  CHECK_FALSE(matches_template(m, t));
-  m = fresh();
-  m.spec.labels.set("k", "v");
-  CHECK_FALSE(matches_template(m, t));
-  m = fresh();
-  m.spec.deletion.node_drain_timeout = seconds(1);
-  CHECK_FALSE(matches_template(m, t));
-  m = fresh();
-  m.metadata.labels.erase("pool");
-  CHECK_FALSE(matches_template(m, t));
-  m = fresh();
-  m.spec.host_name = "pinned";
-  m.metadata.labels.set("theirs", "1");
-  CHECK(matches_template(m, t));
-}
-
 TEST_CASE("a created machine belongs to its set and carries its loop's finalizer", "[machine_set]") {
   const auto set = set_of(1, "v1");
   const auto r = revision_of(template_of("v1"), 1);

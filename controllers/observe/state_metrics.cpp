@@ -112,7 +112,7 @@ void count_rollout(const api::MachineSet& s, SetFamilies& out) {
   const std::string_view ns = s.metadata.name_space, cluster = s.spec.cluster_name, set = s.metadata.name;
   out.phase.add({ns, cluster, set, name_of(r.phase)}, 1);
   out.step.add({ns, cluster, set, r.revision, r.step}, 1);
-  const auto desired = api::replicas(s.spec);
+  const auto desired = api::replicas(s);
   out.progress.add({ns, cluster, set},
                    desired > 0 ? std::min(1.0, static_cast<double>(s.status.up_to_date_replicas) / static_cast<double>(desired)) : 1);
   const std::array<std::pair<std::string_view, std::int64_t>, 4> figures{
@@ -131,7 +131,7 @@ void count_rollout(const api::MachineSet& s, SetFamilies& out) {
 void count_set(const api::MachineSet& s, SetFamilies& out) {
   const auto& st = s.status;
   const std::string_view ns = s.metadata.name_space, cluster = s.spec.cluster_name, set = s.metadata.name;
-  const auto desired = api::replicas(s.spec);
+  const auto desired = api::replicas(s);
   const std::array<std::pair<std::string_view, std::int64_t>, 5> figures{{{"desired", desired},
                                                                           {"present", st.replicas},
                                                                           {"ready", st.ready_replicas},

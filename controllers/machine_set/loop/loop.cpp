@@ -19,6 +19,8 @@
 #include "controllers/machine_set/names.hpp"
 #include "controllers/machine_set/plan.hpp"
 #include "controllers/machine_set/rollout/catch_up.hpp"
+#include "controllers/machine_set/settings/settings.hpp"
+#include "controllers/machine_set/settings/size.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/parse/decode.hpp"
 
@@ -41,7 +43,7 @@ void read_packages(const View& view, MachineSetSnapshot& s) {
 // A name is free if no Machine of the namespace has it, whichever set the Machine belongs to.
 void choose_names(const View& view, MachineSetSnapshot& s) {
   const auto& meta = s.set->metadata;
-  const auto replicas = api::replicas(s.set->spec);
+  const auto replicas = replicas_of(s);
   const auto most = replicas + std::max<std::int64_t>(0, api::scaled(api::max_surge(s.set->spec.rollout), replicas, true));
   const auto missing = most - static_cast<std::int64_t>(s.machines.size());
   const auto wanted = static_cast<std::size_t>(std::clamp<std::int64_t>(missing, 0, max_actions));
@@ -62,8 +64,13 @@ void read_orphans(const View& view, MachineSetSnapshot& s) {
   std::erase_if(s.orphan_revisions, [&](const auto& r) {
     reconcile::Pool pool;
     return r->metadata.deleting() || r->metadata.labels.get(api::label::set_uid) == set.metadata.uid.view() ||
-           !reconcile::decode<api::MachineTemplate>(r->data.raw, pool);
+           !reconcile::decode<api::MachineTemplate>(recorded_text(*r), pool);
   });
+}
+
+void read_policies(const View& view, MachineSetSnapshot& s) {
+  s.policies = view.list<api::RepairPolicy>("");
+  std::erase_if(s.policies, [&](const auto& policy) { return !(policy->metadata.name_space == s.set->metadata.name_space); });
 }
 
 // This also reads whether the cluster is in sight, so the runtime plans the set again when that changes.
@@ -170,7 +177,7 @@ std::vector<Revision> decode_revisions(const std::vector<Ref<ControllerRevision>
   for (const auto& object : objects) {
     const auto name = object->metadata.name.view();
     if (!name.starts_with(prefix) || object->metadata.deleting()) continue;
-    auto decoded = reconcile::decode<api::MachineTemplate>(object->data.raw, pool);
+    auto decoded = reconcile::decode<api::MachineTemplate>(recorded_text(*object), pool);
     if (!decoded) continue;
     Revision r;
     r.hash = name.substr(prefix.size());
@@ -246,12 +253,14 @@ void metric_source_changed(const View& view, std::string_view, const api::Metric
     if (set->metadata.name_space == meta.name_space && asks(*set, meta.name.view())) enqueue(set->metadata.key());
 }
 
-// An edited budget may let a pre-flight pass. What changes with time or with the ledger is found when the check is repeated.
+// An edited budget may let a pre-flight pass, or a deletion begin. What changes with time or with the ledger is found when the check is
+// repeated.
 void budget_changed(const View& view, std::string_view, const api::ChangeBudget* before, const api::ChangeBudget* after,
                     const Enqueue& enqueue) {
   if (before && after && before->spec == after->spec) return;
   for (const auto& set : view.list<api::MachineSet>("")) {
     const auto& st = set->status.rollout;
+    if (st && st->blocked_by && st->blocked_by->kind == "ChangeBudget") enqueue(set->metadata.key());
     if (st && st->step.empty() && std::any_of(st->preflight.begin(), st->preflight.end(), [](const api::PreflightStatus& c) {
           return c.check == api::PreflightCheck::budget_open && c.result == api::PreflightResult::failed;
         }))
@@ -286,11 +295,16 @@ std::function<reconcile::Plan()> MachineSetLoop::observe(const reconcile::Snapsh
   read_refused_jobs(given.memory, s);
   read_refusals(given.memory, s);
   read_preflight(view, given.memory, s);
+  read_deletion_budgets(view, s);
+  read_policies(view, s);
   auto objects = revisions_of(view, *s.set);
   std::vector<std::pair<std::string, reconcile::Fact>> facts(given.memory.facts.begin(), given.memory.facts.end());
   return [s = std::move(s), objects = std::move(objects), facts = std::move(facts)]() mutable {
     read_facts(facts, s);
     s.revisions = decode_revisions(objects, *s.set);
+    for (const auto& object : objects)
+      if (std::ranges::find(s.revisions, object->metadata.name, &Revision::name) == s.revisions.end())
+        s.taken_revision_names.push_back(object->metadata.name);
     return plan(s);
   };
 }
@@ -305,6 +319,7 @@ std::vector<reconcile::Source> MachineSetLoop::sources() const {
           source<api::MetricSource>(metric_source_changed),
           source<api::ChangeBudget>(budget_changed),
           watched<api::GuardLedger>(),
+          watched<api::RepairPolicy>(),
           watched<api::Host>(),
           watched<api::HostAssignment>({.remote = true})};
 }

@@ -8,6 +8,7 @@
 #include "controllers/common/machine_state.hpp"
 #include "controllers/guard/zones/zones.hpp"
 #include "controllers/machine_set/checks/preflight.hpp"
+#include "controllers/machine_set/settings/size.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -26,7 +27,7 @@ void read_answers(const reconcile::Memory& memory, PreflightInput& in) {
   }
 }
 
-void read_budgets(const View& view, const MachineSetSnapshot& s, PreflightInput& in) {
+void read_budgets(const View& view, const MachineSetSnapshot& s, BudgetInput& in) {
   const auto& name_space = s.set->metadata.name_space;
   const auto& name = s.set->spec.cluster_name;
   const auto cluster = view.get<api::Cluster>("", name_space, name);
@@ -36,7 +37,7 @@ void read_budgets(const View& view, const MachineSetSnapshot& s, PreflightInput&
   in.zones = guard::zones_of(in.budgets, s.now);
   auto ledger = view.get<api::GuardLedger>("", name_space, name);
   if (ledger && ledger->spec.cluster_uid == cluster->metadata.uid) in.ledger = std::move(ledger);
-  if (!in.budgets.empty() && in.ledger) in.cluster_machines = view.by_index<api::Machine>("", machines_by_cluster, path(name_space, name));
+  if (!in.budgets.empty()) in.cluster_machines = view.by_index<api::Machine>("", machines_by_cluster, path(name_space, name));
 }
 
 void read_hosts(const View& view, const MachineSetSnapshot& s, PreflightInput& in) {
@@ -52,6 +53,13 @@ void read_hosts(const View& view, const MachineSetSnapshot& s, PreflightInput& i
 }
 
 }  // namespace
+
+void read_deletion_budgets(const View& view, MachineSetSnapshot& s) {
+  const auto is_replaced = [](const auto& m) { return reconcile::is_true(m->status.conditions, api::condition::replacement_wanted); };
+  if (std::ssize(s.machines) > replicas_of(s) || api::type(s.set->spec.rollout) == api::RolloutType::recreate ||
+      std::ranges::any_of(s.machines, is_replaced))
+    read_budgets(view, s, s.budgets.emplace());
+}
 
 void read_preflight(const View& view, const reconcile::Memory& memory, MachineSetSnapshot& s) {
   if (!preflight_is_near(*s.set)) return;

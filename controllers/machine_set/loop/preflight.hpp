@@ -8,5 +8,7 @@ namespace endstate::machine_set {
 
 // Fills s.preflight, but only while a pre-flight is near, because that takes O(machines). s.set and s.machines must be set.
 void read_preflight(const reconcile::View& view, const reconcile::Memory& memory, MachineSetSnapshot& s);
+// Fills s.budgets if the set may delete machines.
+void read_deletion_budgets(const reconcile::View& view, MachineSetSnapshot& s);
 
 }  // namespace endstate::machine_set

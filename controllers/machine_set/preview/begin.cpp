@@ -13,6 +13,7 @@
 #include "controllers/machine_set/preview/work.hpp"
 #include "controllers/machine_set/preview/world_view.hpp"
 #include "controllers/machine_set/revisions.hpp"
+#include "controllers/machine_set/settings/size.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -106,6 +107,7 @@ PreviewWorld begin_world(const PreviewInput& in) {
   std::erase_if(w.set.status.conditions, [](const api::Condition& c) { return c.type == api::condition::replica_failure; });
   for (const auto& name : in.taken_names) w.taken_names.insert(name.view());
   for (const auto& m : in.machines) w.machines[m->metadata.name].object = m;
+  w.set.spec.replicas = replicas_of(snapshot_of(w));
   const auto s = snapshot_of(w);
   const auto facts = judge(s, plan_revisions(s));
   for (const auto* some : {&facts.live, &facts.deleting})
@@ -126,7 +128,7 @@ void adopt(PreviewWorld& w, const MachineFact& fact) {
     return work_until(w, machine, std::max<WallTime>(w.now + shortest_operation, st.operation->start_time + w.takes.of(machine.type)));
   }
   if (m.metadata.deleting()) return wait_for_permit(w, machine, OperationType::delete_);
-  const auto wanted = m.metadata.labels.get(api::label::revision);
+  const auto wanted = desired_revision(m);
   const auto& last = st.last_operation;
   const bool failed = last && last->revision == wanted && last->result != api::OperationResult::succeeded &&
                       last->result != api::OperationResult::superseded;

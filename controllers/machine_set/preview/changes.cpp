@@ -37,23 +37,15 @@ void change_set(PreviewWorld& w, const Action& a) {
       if (step.path == "/metadata/annotations/" + reconcile::pointer(key)) meta.annotations.erase(key);
 }
 
-void change_revision(PreviewWorld& w, const Action& a) {
-  std::int64_t newest = 0;
-  for (const auto& r : w.revisions) newest = std::max(newest, r.number);
-  if (a.get<write::Create>()) {
-    const auto prefix = revision_name(w.set.metadata.name, "");
-    w.revisions.push_back({.hash = a.name.view().substr(std::min(prefix.size(), a.name.view().size())),
-                           .name = a.name,
-                           .uid = "preview",
-                           .resource_version = {},
-                           .number = newest + 1,
-                           .template_ = w.set.spec.template_,
-                           .canonical = canonical_template(w.set.spec.template_)});
-  } else if (a.get<write::Delete>()) {
-    std::erase_if(w.revisions, [&](const Revision& r) { return r.name == a.name; });
-  } else {
-    for (auto& r : w.revisions)
-      if (r.name == a.name) r.number = newest + 1;
+// Stores the revision as the plan has it. Dropped keys stay dropped, since the preview writes no settings.
+void change_revision(PreviewWorld& w, const Revisions& planned, const Action& a) {
+  std::erase_if(w.revisions, [&](const Revision& r) { return r.name == a.name; });
+  if (a.get<write::Delete>()) return;
+  for (auto r : planned.all) {
+    if (!(r.name == a.name)) continue;
+    r.uid = "preview";
+    r.canonical = canonical_template(r.template_);
+    w.revisions.push_back(std::move(r));
   }
 }
 
@@ -145,8 +137,6 @@ void change_machine(PreviewWorld& w, const Action& a, std::vector<PreviewChange>
     renew(it->second).metadata.deletion_timestamp = w.now;
     wait_for_permit(w, it->second, OperationType::delete_);
     out.push_back({PreviewChange::What::remove, a.name});
-  } else if (a.get<write::PatchSteps>()) {  // reselect_host()
-    renew(it->second).spec.host_selector = w.set.spec.template_.spec.host_selector;
   } else {
     edit_machine_in(w, it->second, a);
     out.push_back({PreviewChange::What::update, a.name});
@@ -157,13 +147,15 @@ void change_machine(PreviewWorld& w, const Action& a, std::vector<PreviewChange>
 
 std::vector<PreviewChange> apply_plan(PreviewWorld& w, const reconcile::Plan& plan) {
   std::vector<PreviewChange> out;
+  const auto writes_revision = [](const Action& a) { return a.kind == &reconcile::kind_of<reconcile::ControllerRevision>; };
+  const auto planned = std::ranges::any_of(plan.actions, writes_revision) ? plan_revisions(snapshot_of(w)) : Revisions{};
   for (std::uint8_t stage = 0; stage < 3; ++stage)
     for (const auto& a : plan.actions) {
       if (a.stage != stage) continue;
       if (a.kind == &reconcile::kind_of<api::MachineSet>)
         change_set(w, a);
       else if (a.kind == &reconcile::kind_of<reconcile::ControllerRevision>)
-        change_revision(w, a);
+        change_revision(w, planned, a);
       else if (a.kind == &reconcile::kind_of<api::Machine>)
         change_machine(w, a, out);
     }

@@ -111,7 +111,7 @@ class PreviewSimulation {
  private:
   std::size_t most_rounds() const {
     const auto& in = world_.in;
-    const auto size = in.machines.size() + static_cast<std::size_t>(std::max<std::int64_t>(0, api::replicas(in.set->spec))) + 1;
+    const auto size = in.machines.size() + static_cast<std::size_t>(std::max<std::int64_t>(0, api::replicas(*in.set))) + 1;
     return std::min(bounds_.rounds, bounds_.work / size + 10);
   }
 
@@ -170,7 +170,7 @@ class PreviewSimulation {
 }  // namespace
 
 Preview preview(const PreviewInput& in, const PreviewBounds& bounds) {
-  if (in.machines.size() > max_preview_machines || api::replicas(in.set->spec) > static_cast<std::int64_t>(max_preview_machines)) {
+  if (in.machines.size() > max_preview_machines || api::replicas(*in.set) > static_cast<std::int64_t>(max_preview_machines)) {
     Preview out;
     out.set = in.set->metadata.name;
     out.name_space = in.set->metadata.name_space;

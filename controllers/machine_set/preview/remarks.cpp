@@ -5,6 +5,8 @@
 
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/machine_set/preview/work.hpp"
+#include "controllers/machine_set/preview/world_view.hpp"
+#include "controllers/machine_set/settings/in_place.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -20,6 +22,16 @@ void warn_of_unresponsive(const PreviewWorld& w, Preview& result) {
   warn(result, machines.size() == 1 ? "1 machine doesn't answer or is paused, so it would not finish: " + names
                                     : std::to_string(machines.size()) + " machines don't answer or are paused, so they would not finish: " +
                                           names + (machines.size() > max_listed ? ", ..." : ""));
+}
+
+void report_settings(const PreviewWorld& w, Preview& result) {
+  auto s = snapshot_of(w);
+  s.writes_settings = true;
+  const auto revisions = plan_revisions(s);
+  const auto behind = plan_in_place(s, revisions, judge(s, revisions), InPlaceScope::nothing, {}).behind;
+  if (behind > 0)
+    warn(result, "labels, annotations, taints or time limits change in place on " + count_of(static_cast<std::size_t>(behind), "machine") +
+                     ", at once and without a rollout");
 }
 
 }  // namespace
@@ -46,6 +58,7 @@ void report_beginning(const PreviewWorld& w, Preview& result) {
   if (in.cluster.paused) warn(result, "its Cluster is paused: nothing of this happens before a user resumes it");
   if (!in.cluster.sight.seen)
     warn(result, "its Cluster can't be seen now (" + in.cluster.sight.why + "): nothing of this happens before it can");
+  report_settings(w, result);
   if (!in.orphans.empty())
     assume(result, count_of(in.orphans.size(), "machine") + " without an owner, which its selector matches, are adopted first");
   const auto& steps = set.spec.rollout.steps;

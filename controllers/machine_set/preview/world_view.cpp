@@ -97,6 +97,7 @@ MachineSetSnapshot snapshot_of(const PreviewWorld& w, bool with_preflight) {
   s.cluster.sight = {.seen = true};  // the simulation assumes that it can be seen
   s.orphans = w.orphans;
   s.may_adopt = true;
+  s.writes_settings = false;
   s.machines.reserve(w.machines.size());
   for (const auto& [name, machine] : w.machines) s.machines.push_back(machine.object);
   s.revisions = w.revisions;

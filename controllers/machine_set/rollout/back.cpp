@@ -6,6 +6,7 @@
 #include "controllers/common/cut.hpp"
 #include "controllers/machine_set/checks/audit.hpp"
 #include "controllers/machine_set/rollout/rollout_state.hpp"
+#include "controllers/machine_set/settings/settings.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -115,6 +116,7 @@ void go_back(RolloutState& r) {
   auto& plan = r.plan;
   auto& st = plan.status;
   plan.direction = RolloutPlan::Direction::rollback;
+  plan.rejected_mark = hash_of_rolled_out(r.s.set->spec.template_.spec);
   const auto* why = rejection_of_update(r);
   if (!(st.revision == r.update)) {  // an old template was applied again, and its revision is still rejected
     end_change(plan, ChangeResult::superseded, "the template went back to revision " + r.update.str() + ", which is rejected", r.s.now);

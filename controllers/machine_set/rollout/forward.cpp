@@ -64,6 +64,16 @@ bool has_no_machine(const RolloutState& r) {
 
 // ---- the machines of a step ----
 
+// Returns the end of a message: the first unhealthy machine and what is wrong with it, or nothing.
+std::string name_unhealthy(const RevisionTally& tally) {
+  if (!tally.unhealthy) return {};
+  const auto& m = *tally.unhealthy->machine;
+  std::string signs;
+  for (const auto& sign : m.status.signs)
+    signs.append(signs.empty() ? ": " : ", ").append(sign.type.view()).append("=").append(reconcile::name_of(sign.status));
+  return "; machine " + m.metadata.name.str() + " is unhealthy" + signs;
+}
+
 // Judges the health of the updated machines, which counts from the beginning of the step.
 bool is_health_good(RolloutState& r, const ResolvedStep& step, const RevisionTally& tally) {
   if (!step.spec || !step.spec->analysis || !step.spec->analysis->health) return true;
@@ -73,7 +83,7 @@ bool is_health_good(RolloutState& r, const ResolvedStep& step, const RevisionTal
   analysis->unhealthy = tally[Standing::unhealthy];
   analysis->restarts = tally.restarts;
   const auto bad = judge_health(*step.spec, tally[Standing::unhealthy], tally.at, tally.restarts);
-  if (bad) reject_update(r, api::reason::health_degraded, "step " + step.name.str() + ": " + *bad, false);
+  if (bad) reject_update(r, api::reason::health_degraded, "step " + step.name.str() + ": " + *bad + name_unhealthy(tally), false);
   return !bad;
 }
 
@@ -195,6 +205,7 @@ bool take_step(RolloutState& r, std::size_t index) {
   r.set_counts(tally, target);
   plan.first_step = index == 0 && !step.last;
   plan.last_step = step.last;
+  plan.beyond_step = step.last ? 0 : (shrinks ? tally.at : tally.counted()) - step.target;
   if (step.last) plan.new_machines = r.update;
   if (!may_go_on(r, step, tally)) return false;
   allow_updates(r, step, tally, target, shrinks);
@@ -202,6 +213,7 @@ bool take_step(RolloutState& r, std::size_t index) {
   st.message = "step " + step.name.str() + ": " + std::to_string(tally[Standing::good]) + " of " + std::to_string(target) +
                " machines have revision " + r.update.str() + " and are available";
   if (!is_step_reached(r, step, tally)) {
+    st.message = st.message.str() + name_unhealthy(tally);
     if (tally.at == 0 && plan.need > 0 && !step.last && !has_candidates(r))
       plan.waiting =
           Problem{api::reason::no_machine_to_update,

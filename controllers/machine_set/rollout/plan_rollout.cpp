@@ -5,6 +5,7 @@
 
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/elapsed.hpp"
+#include "controllers/machine_set/consent/consent.hpp"
 #include "controllers/machine_set/rollout/refusals.hpp"
 #include "controllers/machine_set/rollout/requests.hpp"
 #include "controllers/machine_set/rollout/rollout_state.hpp"
@@ -17,9 +18,10 @@ namespace {
 RolloutPlan stored_rollout(const MachineSetSnapshot& s, const Revisions& revisions) {
   const auto& status = s.set->status;
   RolloutPlan plan;
-  plan.status = status.rollout.value_or(api::RolloutStatus{});
+  if (status.rollout && (!is_past_unknown(s) || status.current_revision == revisions.current)) plan.status = *status.rollout;
+  plan.status.aborted_in_pause.reset();
   plan.current = revisions.current;
-  plan.rejected = status.rejected_revisions;
+  plan.rejected = revisions.rejected;
   plan.history = status.history;
   plan.handled = status.handled;
   plan.new_machines = plan.current;
@@ -86,7 +88,7 @@ RolloutPlan plan_rollout(const MachineSetSnapshot& s, const Revisions& revisions
                  .refusal = refusal_of(s),
                  .plan = stored_rollout(s, revisions)};
   clamp_future_times(r);
-  skip_pause(s, r.plan.status);
+  if (!is_paused(*s.set)) skip_pause(s, r.plan.status);
   const bool asked_to_reject = apply_requests(s, revisions, r.steps, r.plan);
   const auto before = r.plan.status;
   choose_direction(r, asked_to_reject);

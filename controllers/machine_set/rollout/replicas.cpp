@@ -53,7 +53,7 @@ void create(const MachineSetSnapshot& s, const Revisions& revisions, const Facts
                             "ControllerRevision", rollout.new_machines};
       break;
     }
-    out.actions.push_back(create_machine(*s.set, *revision, s.free_names[static_cast<std::size_t>(i)]));
+    out.actions.push_back(create_machine(*s.set, *revision, s.free_names[static_cast<std::size_t>(i)], rollout.rejected_mark));
   }
   if (facts.total() + static_cast<std::int64_t>(out.actions.size()) > limit)
     throw std::logic_error("machine_set: more machines than its cap");
@@ -62,16 +62,13 @@ void create(const MachineSetSnapshot& s, const Revisions& revisions, const Facts
 void remove(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout, std::size_t room,
             ReplicasPlan& out) {
   const auto in_flight = static_cast<std::int64_t>(facts.deleting.size());
-  const auto order = delete_order(facts, revisions, rollout);
   const auto wanted = std::min({out.surplus, std::max<std::int64_t>(0, max_deleting - in_flight), static_cast<std::int64_t>(room)});
-  for (const auto* f : order) {
-    if (static_cast<std::int64_t>(out.going.size()) >= wanted) break;
-    out.going.push_back(f);
-    out.actions.push_back(delete_machine(*f->machine, "more machines than spec.replicas"));
-  }
-  if (out.surplus > static_cast<std::int64_t>(order.size()))
+  out.going = delete_order(facts, revisions, rollout, static_cast<std::size_t>(wanted));
+  for (const auto* f : out.going) out.actions.push_back(delete_machine(*f->machine, "more machines than spec.replicas"));
+  const std::int64_t may_go = std::ranges::count(facts.live, false, &MachineFact::protected_);
+  if (out.surplus > may_go)
     out.problem = Problem{api::reason::machines_protected,
-                          std::to_string(out.surplus - static_cast<std::int64_t>(order.size())) +
+                          std::to_string(out.surplus - may_go) +
                               " machines too many carry the annotation endstate.dev/delete-protection: take it off those that may go",
                           "MachineSet", s.set->metadata.name};
 }

@@ -5,6 +5,7 @@
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/machine_set/checks/analysis.hpp"
+#include "controllers/machine_set/consent/consent.hpp"
 #include "controllers/machine_set/write.hpp"
 
 namespace endstate::machine_set {
@@ -16,8 +17,6 @@ void done(const MachineSetSnapshot& s, RolloutPlan& rollout, std::string_view ke
   rollout.events.push_back({.warning = warning, .reason = reason, .action = event_action(rollout.status), .note = Text(note)});
 }
 
-// The annotation's value as status.handled keeps it: at most 253 bytes.
-Text handled_value(std::string_view value) { return Text(cut(value, 253)); }
 std::string repeated_text(std::string_view key, std::string_view value) {
   return "the annotation " + std::string(key) + ": " + std::string(value) +
          " was carried out before and isn't again (does Git put it back?): " + std::string(value.substr(0, value.find('@'))) +
@@ -91,6 +90,8 @@ void promote(const MachineSetSnapshot& s, const Revisions& revisions, const std:
 
 }  // namespace
 
+Text handled_value(std::string_view value) { return Text(cut(value, 253)); }
+
 RolloutRequest parse_request(std::string_view value) {
   value = value.substr(0, value.find('@'));
   const auto slash = value.find('/');
@@ -98,8 +99,10 @@ RolloutRequest parse_request(std::string_view value) {
 }
 
 bool apply_requests(const MachineSetSnapshot& s, const Revisions& revisions, const std::vector<ResolvedStep>& steps, RolloutPlan& rollout) {
-  retry(s, revisions, rollout);
-  promote(s, revisions, steps, rollout);
+  if (!is_paused(*s.set)) {  // these wait for the end of a pause
+    retry(s, revisions, rollout);
+    promote(s, revisions, steps, rollout);
+  }
   constexpr auto key = api::annotation::reject;
   if (!s.set->metadata.annotations.has(key)) return false;
   const auto value = s.set->metadata.annotations.get(key);

@@ -18,6 +18,9 @@ struct RolloutRequest {
 // Reads "<revision>[/<step>][@<anything>]". What follows the @ only makes the value a new one, so that the same request can be repeated.
 RolloutRequest parse_request(std::string_view value);
 
+// The annotation's value as status.handled keeps it: at most 253 bytes.
+Text handled_value(std::string_view value);
+
 // Applies retry and promote to the rollout. Returns whether the user asks to reject the update revision.
 bool apply_requests(const MachineSetSnapshot& s, const Revisions& revisions, const std::vector<ResolvedStep>& steps, RolloutPlan& rollout);
 

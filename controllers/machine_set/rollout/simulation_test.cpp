@@ -10,6 +10,7 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
+#include "controllers/machine_set/consent/consent.hpp"
 #include "controllers/machine_set/rollout/catch_up.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
 #include "controllers/machine_set/testing.hpp"
@@ -115,7 +116,11 @@ class World {
       case 2: edit_to("v" + std::to_string(pick(0, 4))); break;
       case 3: edit_to("bad" + std::to_string(pick(0, 1))); break;
       case 4: scene_.set.spec.replicas = pick(0, 14); break;
-      case 5: edit_steps(); break;
+      case 5:
+        edit_steps();
+        if (with_probability(50)) scene_.set.spec.rollout.max_unavailable = api::IntOrPercent{pick(1, 4), false};
+        scene_.set.metadata.generation = *scene_.set.metadata.generation + 1;
+        break;
       case 6: annotate(api::annotation::retry, scene_.set.status.update_revision); break;
       case 7: annotate(api::annotation::reject, scene_.set.status.update_revision); break;
       case 8: {
@@ -356,8 +361,10 @@ class World {
     const bool by_hand = m.spec.packages[0].version_ref.name == "by-hand";
     if (!(r.hash == old)) {
       REQUIRE_FALSE(is_rejected(r.hash));
-      // The reached count never falls, but by a rejection or a partition.
-      const bool leaves_update = old == status.update_revision && !(status.update_revision == status.current_revision) && !by_hand;
+      // The reached count never falls, but by a rejection or a partition. A machine that hasn't begun may keep what it has.
+      const bool keeps = !m.status.operation && m.status.revision == r.hash;
+      const bool leaves_update =
+          old == status.update_revision && !(status.update_revision == status.current_revision) && !by_hand && !keeps;
       if (leaves_update) REQUIRE((is_rejected(old) || scene_.set.spec.rollout.partition.value_or(0) > 0));
       if (leaves_update && is_rejected(old)) REQUIRE(status.rollout->phase == api::RolloutPhase::rolling_back);
       if (r.hash == status.update_revision && !(status.update_revision == status.current_revision)) {
@@ -482,6 +489,9 @@ class World {
       return;
     }
     if (failed && !retry) return;
+    if (endstate::withheld_by_set(scene_.set, m, st.node_ref ? api::OperationType::update : api::OperationType::create)) return;
+    REQUIRE_FALSE(is_rejected(desired));
+    if (scene_.set.spec.paused.value_or(false)) REQUIRE(desired == scene_.set.status.current_revision);  // after an abort
     if (retry) m.metadata.annotations.erase(api::annotation::retry);
     api::Operation op;
     op.id = "g";

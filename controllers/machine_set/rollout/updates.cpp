@@ -10,6 +10,7 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
+#include "controllers/machine_set/settings/settings.hpp"
 #include "controllers/machine_set/write.hpp"
 #include "reconcile/json/encode.hpp"
 
@@ -42,6 +43,8 @@ std::vector<const MachineFact*> spread(std::vector<const MachineFact*> candidate
   return out;
 }
 
+bool takes_room(const MachineFact& f) { return f.steady && !f.cordoned; }
+
 std::int64_t update_order(const MachineFact& f) {
   const auto text = f.machine->metadata.annotations.get(api::annotation::update_order);
   auto order = std::numeric_limits<std::int64_t>::max();
@@ -69,13 +72,7 @@ class Updater {
     const auto replicas = api::replicas(s.set->spec);
     allowed_ = allowed_unavailable(s.set->spec.rollout, replicas);
     in_place_ = api::type(s.set->spec.rollout) == api::RolloutType::in_place;
-    std::int64_t steady = facts.steady, live = facts.live_count();
-    for (const auto* f : going) {
-      steady -= f->steady;
-      --live;
-    }
-    // In place, machines above replicas don't raise the number that may be unavailable. With Recreate they are the surge, and do.
-    room_ = allowed_ - ((in_place_ ? std::max(replicas, live) : replicas) - steady);
+    room_ = unavailable_room(s, facts, going);
   }
 
   Updates run() {
@@ -179,7 +176,7 @@ class Updater {
   // Canaries are available machines, because others would say nothing about the revision. Later steps begin with unavailable ones: they
   // take no room, and the new revision may repair them. Then come machines of an abandoned revision. Unresponsive ones are last.
   std::vector<const MachineFact*> forward_order() const {
-    std::vector<const MachineFact*> unavailable, abandoned, available, unseen, unresponsive;
+    std::vector<const MachineFact*> unavailable, cordoned, abandoned, available, unseen, unresponsive;
     bool pending = false;
     for (const auto& f : facts_.live) {
       if (f.revision == revisions_.update) pending = pending || !f.steady;
@@ -190,6 +187,8 @@ class Updater {
         unseen.push_back(&f);
       else if (!f.steady)
         unavailable.push_back(&f);
+      else if (f.cordoned)
+        cordoned.push_back(&f);
       else
         (f.revision == rollout_.current ? available : abandoned).push_back(&f);
     }
@@ -203,12 +202,14 @@ class Updater {
     const auto add = [&](const std::vector<const MachineFact*>& some) { out.insert(out.end(), some.begin(), some.end()); };
     if (rollout_.first_step) {
       abandoned.insert(abandoned.end(), available.begin(), available.end());
+      if (abandoned.empty()) add(cordoned);  // without pods they say little
       add(pick_order(std::move(abandoned), facts_, pick, revisions_.update, count));
       // If too few machines are available, or others use up maxUnavailable, the canaries are unavailable ones.
       if (out.size() < count || (room_ <= 0 && !pending)) add(unavailable);
       return out;
     }
     add(unavailable);
+    add(cordoned);
     add(pick_order(std::move(abandoned), facts_, pick, revisions_.update, count));
     add(pick_order(std::move(available), facts_, pick, revisions_.update, count));
     add(unseen);
@@ -230,7 +231,7 @@ class Updater {
       old = by_key(std::move(old), [](const MachineFact& f) { return f.steady || f.unseen ? 1 : 0; });
     } else {
       std::vector<const MachineFact*> unavailable, available;
-      for (const auto* f : old) (f->steady || f->unseen ? available : unavailable).push_back(f);
+      for (const auto* f : old) (takes_room(*f) || f->unseen ? available : unavailable).push_back(f);
       available = pick_order(std::move(available), facts_, api::pick(s_.set->spec.rollout), goal, max_actions);
       old = std::move(unavailable);
       old.insert(old.end(), available.begin(), available.end());
@@ -245,6 +246,10 @@ class Updater {
       if (removable <= 0 || may_go <= 0) break;
       if (!take(*f)) continue;
       --removable;
+      if (const auto* to = revisions_.find(goal); to && same_rolled_out(f->machine->spec, to->template_.spec)) {
+        edit(*f, *to, false, "it lacks only the name of revision " + goal.str());
+        continue;
+      }
       --may_go;
       out_.actions.push_back(delete_machine(*f->machine, "it is replaced by one of revision " + goal.str()));
     }
@@ -256,17 +261,25 @@ class Updater {
     if (left_ == 0) return false;
     // An unseen machine counts as unavailable already, but may in fact work. So it takes no further room, and is updated only while
     // maxUnavailable isn't exceeded.
-    if ((f.steady && room_ <= 0) || (f.unseen && room_ < 0)) {
+    if ((takes_room(f) && room_ <= 0) || (f.unseen && room_ < 0)) {
       if (!out_.held && static_cast<std::int64_t>(out_.actions.size()) + count_under_way() < allowed_)
-        out_.held = Problem{api::reason::max_unavailable,
-                            std::to_string(allowed_ - room_) +
-                                " machines are not available or on the move, and rollout.maxUnavailable allows " + std::to_string(allowed_),
-                            "MachineSet", s_.set->metadata.name};
+        out_.held =
+            Problem{api::reason::max_unavailable,
+                    std::to_string(allowed_ - room_) + " machines are not available or on the move, and rollout.maxUnavailable allows " +
+                        std::to_string(allowed_) + name_cordoned(),
+                    "MachineSet", s_.set->metadata.name};
       return false;
     }
-    room_ -= f.steady ? 1 : 0;
+    room_ -= takes_room(f) ? 1 : 0;
     --left_;
     return true;
+  }
+
+  std::string name_cordoned() const {
+    const auto f = std::ranges::find_if(facts_.live, [](const MachineFact& x) { return x.steady && x.cordoned; });
+    if (f == facts_.live.end()) return {};
+    return "; cordoned Nodes count, too: " + std::to_string(facts_.cordoned) + ", the first is that of machine " +
+           f->machine->metadata.name.str();
   }
 
   // Counts the machines that this rollout is changing. While they alone use up maxUnavailable, the rollout isn't held: it makes progress.
@@ -282,7 +295,7 @@ class Updater {
     const auto* from = revisions_.find(f.machine->metadata.labels.get(api::label::revision));
     // This is still true when it is written: the write carries the machine's resourceVersion, and fails if the machine has changed since.
     const bool was_unavailable = !f.steady && !f.ready && !f.unseen;
-    out_.actions.push_back(edit_machine(*s_.set, *f.machine, from, to, was_unavailable, back, std::move(why)));
+    out_.actions.push_back(edit_machine(*s_.set, *f.machine, from, to, was_unavailable, back, std::move(why), rollout_.rejected_mark));
   }
 
   const MachineSetSnapshot& s_;
@@ -310,6 +323,15 @@ std::vector<const MachineFact*> pick_order(std::vector<const MachineFact*> candi
     case api::Pick::by_annotation: return by_key(std::move(candidates), [](const MachineFact& f) { return update_order(f); });
   }
   return candidates;
+}
+
+std::int64_t unavailable_room(const MachineSetSnapshot& s, const Facts& facts, const std::vector<const MachineFact*>& going) {
+  const auto& rollout = s.set->spec.rollout;
+  const auto replicas = api::replicas(s.set->spec), live = facts.live_count() - std::ssize(going);
+  const auto open = facts.steady - facts.cordoned - std::ranges::count_if(going, [](const MachineFact* f) { return takes_room(*f); });
+  // In place, machines above replicas don't raise the number that may be unavailable. With Recreate they are the surge, and do.
+  return allowed_unavailable(rollout, replicas) -
+         ((api::type(rollout) == api::RolloutType::in_place ? std::max(replicas, live) : replicas) - open);
 }
 
 Updates plan_updates(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts, const RolloutPlan& rollout,

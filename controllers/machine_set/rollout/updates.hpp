@@ -17,6 +17,9 @@ struct Updates {
   std::optional<Problem> held;  // there are machines to update, and maxUnavailable has no room for them
 };
 
+// Returns how many more available machines may be disturbed when `going` are gone. It is negative if maxUnavailable is exceeded.
+std::int64_t unavailable_room(const MachineSetSnapshot& s, const Facts& facts, const std::vector<const MachineFact*>& going);
+
 // InPlace edits machines. Recreate deletes old ones, and plan_replicas creates their successors.
 //
 // A machine counts as unavailable from the write that changes its desired revision on, whether its own loop has begun or not. One that is

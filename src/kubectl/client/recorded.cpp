@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "controllers/machine_set/names.hpp"
+#include "controllers/machine_set/settings/settings.hpp"
 #include "reconcile/parse/decode.hpp"
 
 namespace endstate::kubectl {
@@ -25,7 +26,7 @@ std::vector<Recorded> recorded(const api::MachineSet& set, const std::vector<rec
   for (const auto& object : objects) {
     const auto name = object->metadata.name.view();
     if (!name.starts_with(prefix) || object->metadata.deleting()) continue;
-    const auto decoded = reconcile::decode<api::MachineTemplate>(object->data.raw, pool);
+    const auto decoded = reconcile::decode<api::MachineTemplate>(machine_set::recorded_text(*object), pool);
     if (!decoded) continue;
     // Convert it to the canonical form that the plans use: the API server may have stored another one.
     out.push_back({object->revision, name.substr(prefix.size()), machine_set::canonical_template(*decoded)});

@@ -11,6 +11,7 @@
 #include "controllers/machine_set/adoption.hpp"
 #include "controllers/machine_set/cluster_facts.hpp"
 #include "controllers/machine_set/names.hpp"
+#include "controllers/machine_set/settings/settings.hpp"
 #include "reconcile/transport/url.hpp"
 
 namespace endstate::kubectl {
@@ -32,7 +33,7 @@ std::vector<machine_set::Revision> plan_revisions_of(const api::MachineSet& set,
   for (const auto& object : objects) {
     const auto name = object->metadata.name.view();
     if (!name.starts_with(prefix) || object->metadata.deleting()) continue;
-    auto decoded = reconcile::decode<api::MachineTemplate>(object->data.raw, pool);
+    auto decoded = reconcile::decode<api::MachineTemplate>(machine_set::recorded_text(*object), pool);
     if (!decoded) continue;
     auto canonical = machine_set::canonical_template(*decoded);
     out.push_back({.hash = name.substr(prefix.size()),
