@@ -3,7 +3,7 @@
 set(plans addons bmc cluster cluster_info common enrolment etcd guard guard/schedule guard/windows hosted hosted/children hosted/reach
   hosted/release machine machine/repair machine_set machine_set/checks machine_set/consent machine_set/preview
   machine_set/rollout machine_set/settings metric_source observe package pki repair
-  repair/diagnosis repair/writes)
+  repair/diagnosis repair/stops repair/writes)
 set(loops addons/loop bmc/loop cluster/loop enrolment/loop guard/loop machine/loop machine_set/loop metric_source/loop observe/loop
   package/loop repair/loop)
 

@@ -202,6 +202,7 @@ const api::BlockedBy* node_refusal(const Pass& p);
 // repair/fence.cpp
 bool is_isolated_for_repair(const Pass& p);  // the machine's Repair wants no new pods on the Node, or has just had them evicted
 bool isolate_for_repair(Pass& p);            // guarded; returns whether this pass closes the Node
+void report_isolation(Pass& p);              // the condition Isolated, by which the step Isolate ends
 // By the taint node.kubernetes.io/out-of-service, Kubernetes deletes the pods of a host that is off and detaches their volumes.
 bool enter_out_of_service(Pass& p, const api::Operation& op);  // guarded; returns whether the Node has the taint
 bool leave_out_of_service(Pass& p);                            // returns whether this pass removes it, because the host isn't off for long

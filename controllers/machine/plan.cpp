@@ -191,6 +191,7 @@ reconcile::Plan plan_active(const MachineInput& in) {
   if (!in.sight.seen) return out_of_sight(p);
   judge_gates(p);
   judge_signs(p);
+  report_isolation(p);
   report_replacement(p);
   act(p);
   keep_identity(p);

@@ -10,20 +10,39 @@
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/repair/rules.hpp"
+#include "controllers/repair/stops/consent.hpp"
+#include "controllers/repair/stops/explained.hpp"
 #include "controllers/repair/workflow.hpp"
 
 namespace endstate::repair {
 namespace {
+
+constexpr std::string_view no_host_left = "no free Host is left for another Machine in its place";
 
 // A percentage is rounded down but at least 1. A number is taken as it is, so 0 permits nothing.
 std::int64_t limit_of(api::IntOrPercent limit, std::int64_t total) {
   return limit.percent ? std::max<std::int64_t>(1, api::scaled(limit, total, false)) : limit.value;
 }
 
-bool is_requested(const api::Repair& repair) { return !repair.spec.requested_by.empty(); }
 // Returns whether a user has started the repair, or has released it.
-bool is_by_user(const api::Repair& repair) { return is_requested(repair) || !repair.status.released.empty(); }
-bool is_first_order(const api::Repair& repair) { return repair.status.orders == 0 && !is_by_user(repair); }
+bool is_by_user(const api::Repair& repair) { return !repair.spec.requested_by.empty() || !repair.status.released.empty(); }
+// An order that still waits hasn't treated the Machine, so limits that are edited meanwhile hold it.
+bool is_first_order(const api::Repair& repair) { return !has_treated(repair) && !is_by_user(repair); }
+
+// Returns when the first of the signs began that led to the Repair.
+WallTime onset_of(const api::Repair& repair) {
+  auto out = WallTime::max();
+  for (const auto& sign : repair.spec.signs) out = std::min(out, sign.since);
+  return out;
+}
+
+// Returns how many ill Machines count against the Repair. One that an earlier version began has no record, and counts only itself.
+std::int64_t unhealthy_for(const api::Repair& repair, const api::RepairPolicy& policy, std::int64_t now) {
+  if (!has_begun(repair.status)) return now;
+  for (const auto& admission : repair.status.admitted)
+    if (admission.policy == policy.metadata.name) return std::min(now, admission.unhealthy);
+  return repair.status.admitted.empty() ? std::min<std::int64_t>(now, 1) : now;
+}
 
 // Returns whether the Repair is about this Machine, has treated it, and has ended. limits.intervalSeconds and limits.tries count no others.
 bool was_treated_by(const api::Machine& machine, const api::Repair& repair) {
@@ -74,43 +93,31 @@ RepairTally::RepairTally(const RepairSnapshot& s, const std::vector<api::Suspect
   // An order goes on when its Repair was deleted.
   for (const auto& m : s.machines)
     if (m->status.operation && is_repair(*m->status.operation)) busy_.insert(m.get());
+  const ExplainedMachines explained(s.repairs, s.now);
   for (const auto& policy : s.policies) {
     auto& count = counts_[policy.get()];
     for (const auto& m : s.machines) {
-      if (!was_in_service(*m) || !api::matches(policy->spec.selector, m->metadata.labels)) continue;
+      if (!api::matches(policy->spec.selector, m->metadata.labels)) continue;
       count.active += busy_.contains(m.get());
-      if (m->metadata.deleting()) continue;
+      if (!was_in_service(*m) || m->metadata.deleting()) continue;
       ++count.selected;
-      count.unhealthy += !faults_of(*m, {&policy, 1}).empty();
+      const auto faults = faults_of(*m, {&policy, 1});
+      count.unhealthy += !faults.empty() && !explained.by_anything(*m, s.host_of(m->metadata.uid), faults, suspects);
     }
   }
 }
 
 std::optional<api::BlockedBy> RepairTally::hold(const api::Repair& repair, const api::Machine& machine) const {
-  if (auto by = by_policy(repair, machine)) return by;
+  if (auto by = stopped_by_policy(repair, machine, s_.policies)) return by;
   if (auto by = by_sight()) return by;
   if (auto by = wait_for_alerts(repair, machine)) return by;
   if (auto by = by_scope(repair, machine)) return by;
-  if (auto by = by_user(machine)) return by;
+  if (auto by = stopped_by_user(machine, s_.host_of(machine.metadata.uid), set_of(machine))) return by;
+  if (auto by = by_cordon(repair, machine)) return by;
   if (auto by = by_change(repair, machine)) return by;
+  if (auto by = by_creations(repair, machine, true)) return by;
+  if (auto by = by_budgets(repair, machine)) return by;
   return by_limits(repair, machine);
-}
-
-RepairTally::Hold RepairTally::by_policy(const api::Repair& repair, const api::Machine& machine) const {
-  const Text name = repair.spec.policy_ref ? repair.spec.policy_ref->name : Text();
-  const auto at = std::find_if(s_.policies.begin(), s_.policies.end(),
-                               [&](const auto& p) { return p->metadata.name == name && !p->metadata.deleting(); });
-  if (at == s_.policies.end())
-    return blocked_by("RepairPolicy", name, api::reason::policy_not_found, "RepairPolicy " + name.str() + " does not exist any more");
-  const auto& policy = **at;
-  if (!api::matches(policy.spec.selector, machine.metadata.labels))
-    return blocked_by("RepairPolicy", name, api::reason::policy_not_found,
-                      "RepairPolicy " + name.str() + " doesn't select the Machine any more");
-  if (policy.metadata.annotations.has(api::annotation::paused))
-    return blocked_by("RepairPolicy", name, api::reason::observe_only, "RepairPolicy " + name.str() + " is paused");
-  if (api::mode(policy.spec) != api::RepairMode::act && !is_requested(repair))
-    return blocked_by("RepairPolicy", name, api::reason::observe_only, "RepairPolicy " + name.str() + " has the mode Observe");
-  return std::nullopt;
 }
 
 RepairTally::Hold RepairTally::by_sight() const {
@@ -123,22 +130,20 @@ RepairTally::Hold RepairTally::by_sight() const {
 
 // A user who wants the repair can see the suspicion, and may know better: some of the machines can be dead for good.
 RepairTally::Hold RepairTally::by_scope(const api::Repair& repair, const api::Machine& machine) const {
-  if (suspects_.empty() || is_by_user(repair)) return std::nullopt;
+  if (suspects_.empty() || is_by_user(repair) || owes_return(repair.status)) return std::nullopt;
   const auto* suspect = suspicion_of(member_of(s_, machine), suspects_);
   if (!suspect) return std::nullopt;
   return blocked_by("Cluster", s_.cluster->metadata.name, api::reason::scope_suspected,
                     "a common cause is suspected: " + describe_suspect(*suspect));
 }
 
-RepairTally::Hold RepairTally::by_user(const api::Machine& machine) const {
-  const auto& name = machine.metadata.name;
-  if (is_paused(machine)) return blocked_by("Machine", name, api::reason::remediation_skipped, "the Machine is paused");
-  if (machine.metadata.annotations.has(api::annotation::skip_remediation))
-    return blocked_by("Machine", name, api::reason::remediation_skipped, "the Machine has the annotation endstate.dev/skip-remediation");
-  const auto* host = s_.host_of(machine.metadata.uid);
-  if (host && host->spec.maintenance)
-    return blocked_by("Host", host->metadata.name, api::reason::remediation_skipped, "the Host is in maintenance");
-  return std::nullopt;
+RepairTally::Hold RepairTally::by_cordon(const api::Repair& repair, const api::Machine& machine) const {
+  if (is_by_user(repair) || has_begun(repair.status) || repair.spec.signs.empty()) return std::nullopt;
+  const auto onset = onset_of(repair);
+  if (!is_planned(machine, onset, s_.now)) return std::nullopt;
+  return blocked_by("Machine", machine.metadata.name, api::reason::planned_downtime,
+                    "somebody had cordoned the Node before its first sign, as for a planned reboot: it is left alone until " +
+                        reconcile::format_rfc3339(onset + planned_longest));
 }
 
 RepairTally::Hold RepairTally::by_change(const api::Repair& repair, const api::Machine& machine) const {
@@ -149,24 +154,47 @@ RepairTally::Hold RepairTally::by_change(const api::Repair& repair, const api::M
     return blocked_by("Machine", name, api::reason::revision_judged,
                       "another operation is in progress on the Machine: " + std::string(reconcile::name_of(op->type)));
   const auto* set = set_of(machine);
-  if (!set || !is_judged(*set, machine, repair)) return std::nullopt;
+  if (!set || is_by_user(repair) || owes_return(repair.status) || !is_judged(*set, machine, repair)) return std::nullopt;
+  // The rollout may itself wait until the Machine is available.
+  const auto& rollout = *set->status.rollout;
+  const auto began = repair.spec.signs.empty() ? WallTime{} : onset_of(repair);
+  if (s_.since(std::max({rollout.last_progress_time, rollout.step_start_time, began})) >= api::progress_deadline(set->spec.rollout))
+    return std::nullopt;
   return blocked_by("MachineSet", set->metadata.name, api::reason::revision_judged,
-                    "the rollout judges revision " + set->status.rollout->revision.str() + " by this Machine");
+                    "the rollout judges revision " + rollout.revision.str() + " by this Machine, until its progress deadline at most");
+}
+
+CreationEvidence& RepairTally::creations() const {
+  if (!creations_) creations_.emplace(s_);
+  return *creations_;
+}
+
+RepairTally::Hold RepairTally::by_creations(const api::Repair& repair, const api::Machine& machine, bool can_end) const {
+  if (!has_failed_creation(machine) || machine.metadata.deleting() || is_by_user(repair)) return std::nullopt;
+  auto doubt = creations().doubt(machine, repair.status.step == api::RepairStepType::replace);
+  if (!doubt || doubt->can_end != can_end) return std::nullopt;
+  return std::move(doubt->why);
+}
+
+RepairTally::Hold RepairTally::by_budgets(const api::Repair& repair, const api::Machine& machine) const {
+  if (repair.status.step != api::RepairStepType::replace || s_.budgets.empty()) return std::nullopt;
+  if (!deletions_) deletions_.emplace(s_);
+  return deletions_->refusal(machine);
 }
 
 RepairTally::Hold RepairTally::by_limits(const api::Repair& repair, const api::Machine& machine) const {
   const auto policies = policies_for(machine, s_.policies);
-  if (auto by = by_max_unhealthy(policies)) return by;
+  if (auto by = by_max_unhealthy(policies, repair)) return by;
   if (auto by = by_interval(policies, repair, machine)) return by;
   // This comes last: a Repair that couldn't use a place must not take it from another one.
   return by_active(policies, repair, machine);
 }
 
-RepairTally::Hold RepairTally::by_max_unhealthy(const Policies& policies) const {
+RepairTally::Hold RepairTally::by_max_unhealthy(const Policies& policies, const api::Repair& repair) const {
   for (const auto& policy : policies) {
     const auto& count = of(*policy);
     const auto limit = limit_of(api::max_unhealthy(policy->spec), count.selected);
-    if (count.unhealthy > limit)
+    if (unhealthy_for(repair, *policy, count.unhealthy) > limit)
       return blocked_by("RepairPolicy", policy->metadata.name, api::reason::too_many_unhealthy,
                         std::to_string(count.unhealthy) + " of " + std::to_string(count.selected) +
                             " selected Machines are ill, and maxUnhealthy is " + std::to_string(limit));
@@ -174,11 +202,22 @@ RepairTally::Hold RepairTally::by_max_unhealthy(const Policies& policies) const 
   return std::nullopt;
 }
 
+// Returns when the earlier repairs of the Machine ended. Of a Repair that was deleted, the Machine knows when its last order began.
+std::vector<WallTime> RepairTally::earlier_repairs(const api::Repair& repair, const api::Machine& machine) const {
+  std::vector<WallTime> out;
+  for (const auto& r : s_.repairs)
+    if (was_treated_by(machine, *r)) out.push_back(r->status.end_time);
+  for (const auto& trace : machine.status.repairs) {
+    const auto is_it = [&](const auto& r) { return r->metadata.uid == trace.uid; };
+    if (trace.uid != repair.metadata.uid && std::none_of(s_.repairs.begin(), s_.repairs.end(), is_it)) out.push_back(trace.time);
+  }
+  return out;
+}
+
 RepairTally::Hold RepairTally::by_interval(const Policies& policies, const api::Repair& repair, const api::Machine& machine) const {
   if (!is_first_order(repair)) return std::nullopt;
   WallTime last{};
-  for (const auto& r : s_.repairs)
-    if (was_treated_by(machine, *r)) last = std::max(last, r->status.end_time);
+  for (const auto time : earlier_repairs(repair, machine)) last = std::max(last, time);
   for (const auto& policy : policies)
     if (last != WallTime{} && s_.now - last < api::interval(policy->spec.limits))
       return blocked_by("RepairPolicy", policy->metadata.name, api::reason::repaired_lately,
@@ -202,9 +241,10 @@ RepairTally::Hold RepairTally::by_active(const Policies& policies, const api::Re
 }
 
 std::optional<api::BlockedBy> RepairTally::forbid_repair(const api::Repair& repair, const api::Machine& machine) const {
+  if (auto why = by_creations(repair, machine, false)) return why;
   if (!is_first_order(repair)) return std::nullopt;
   std::int64_t recent = 0;
-  for (const auto& r : s_.repairs) recent += was_treated_by(machine, *r) && s_.now - r->status.end_time < tries_window;
+  for (const auto time : earlier_repairs(repair, machine)) recent += s_.now - time < tries_window;
   for (const auto& policy : policies_for(machine, s_.policies)) {
     // No more ended Repairs of one Machine are kept, so a higher limit would never be reached.
     const auto limit = std::min<std::int64_t>(api::tries(policy->spec.limits), max_kept_a_machine);
@@ -216,7 +256,20 @@ std::optional<api::BlockedBy> RepairTally::forbid_repair(const api::Repair& repa
   return std::nullopt;
 }
 
-std::optional<api::BlockedBy> RepairTally::forbid_replacement(const api::Machine& machine) const {
+std::vector<api::RepairAdmission> RepairTally::admit(const api::Machine& machine) const {
+  constexpr std::size_t most = 16;  // the bound of the field
+  std::vector<api::RepairAdmission> out;
+  for (const auto& policy : policies_for(machine, s_.policies))
+    if (out.size() < most) out.push_back({policy->metadata.name, of(*policy).unhealthy});
+  return out;
+}
+
+bool RepairTally::suspects_host(const api::Machine& machine) const {
+  if (faults_of(machine, s_.policies).empty() || (!suspects_.empty() && suspicion_of(member_of(s_, machine), suspects_))) return false;
+  return was_in_service(machine) || creations().works_elsewhere(machine);
+}
+
+RepairTally::Hold RepairTally::by_machine(const api::Machine& machine) const {
   const auto refuse = [&](std::string_view why) {
     return blocked_by("Machine", machine.metadata.name, api::reason::not_replaceable, "the Machine can't be replaced: " + std::string(why));
   };
@@ -224,21 +277,39 @@ std::optional<api::BlockedBy> RepairTally::forbid_replacement(const api::Machine
   const auto* host = s_.host_of(machine.metadata.uid);
   if (!set) return refuse("it belongs to no MachineSet, so nothing would make another one");
   if (set->metadata.deleting()) return refuse("its MachineSet is being deleted");
-  if (set->spec.paused.value_or(false) || set->metadata.annotations.has(api::annotation::paused)) return refuse("its MachineSet is paused");
   if (machine.metadata.annotations.has(api::annotation::delete_protection))
     return refuse("it has the annotation endstate.dev/delete-protection");
   if (!machine.spec.host_name.empty()) return refuse("spec.hostName asks for this Host");
   if (!host) return refuse("its Host isn't known");
+  return std::nullopt;
+}
+
+std::optional<api::BlockedBy> RepairTally::forbid_ordered_replacement(const api::Machine& machine) const {
+  if (auto why = by_machine(machine)) return why;
+  const auto& host = *s_.host_of(machine.metadata.uid);
+  if (s_.host_counts.free == 0) return blocked_by("Host", host.metadata.name, api::reason::no_spare_host, no_host_left);
+  return by_quarantined(machine, s_.host_counts.quarantined - (is_quarantined(host) ? 1 : 0));
+}
+
+std::optional<api::BlockedBy> RepairTally::forbid_replacement(const api::Machine& machine) const {
+  if (auto why = by_machine(machine)) return why;
+  const auto* set = set_of(machine);
+  const auto* host = s_.host_of(machine.metadata.uid);
   if (is_quarantined(*host)) return std::nullopt;  // it was counted when it was quarantined, and then the write of the order failed
   const auto& hosts = s_.host_counts;
   if (hosts.free <= quarantined_.size() + hosts.promised)
-    return blocked_by("Host", host->metadata.name, api::reason::no_spare_host, "no free Host is left for another Machine in its place");
+    return blocked_by("Host", host->metadata.name, api::reason::no_spare_host, no_host_left);
   if (const auto& selector = set->spec.template_.spec.host_selector; selector && !has_spare_host(*selector))
     return blocked_by(
         "Host", host->metadata.name, api::reason::no_spare_host,
         "no free Host that matches the hostSelector " + host_selector_text(*selector) + " is left for another Machine in its place");
+  return by_quarantined(machine, hosts.quarantined + quarantined_.size());
+}
+
+RepairTally::Hold RepairTally::by_quarantined(const api::Machine& machine, std::size_t others) const {
+  const auto& hosts = s_.host_counts;
   const auto total = static_cast<std::int64_t>(hosts.free + hosts.used + hosts.quarantined);
-  const auto quarantined = static_cast<std::int64_t>(hosts.quarantined + quarantined_.size());
+  const auto quarantined = static_cast<std::int64_t>(others);
   for (const auto& policy : policies_for(machine, s_.policies)) {
     const auto limit = limit_of(api::quarantined(policy->spec.limits), total);
     if (quarantined >= limit)
@@ -251,6 +322,12 @@ std::optional<api::BlockedBy> RepairTally::forbid_replacement(const api::Machine
 void RepairTally::add_order(const api::Machine& machine) {
   if (!busy_.insert(&machine).second) return;
   for (auto& [policy, count] : counts_) count.active += api::matches(policy->spec.selector, machine.metadata.labels);
+}
+
+void RepairTally::add_replacement(const api::Machine& machine) {
+  if (const auto* host = s_.host_of(machine.metadata.uid); host && !is_quarantined(*host)) quarantined_.push_back(&machine);
+  if (!was_in_service(machine)) creations().add_replacement(machine);
+  if (deletions_) deletions_->add_order(machine);
 }
 
 void RepairTally::add_waiting(const Text& policy, const api::Repair& repair, const api::Machine& machine) {

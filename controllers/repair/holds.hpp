@@ -6,8 +6,11 @@
 //   the cluster can't be seen, or came into sight less than 90 s ago                ConnectionLost
 //   only alerts have led to it, and their source doesn't answer                     NotReachable
 //   a wider scope is suspected                                                      ScopeSuspected
-//   the Machine is paused, must not be repaired, or its Host is in maintenance      RemediationSkipped
+//   a person has said stop (stops/consent.hpp)                                      RemediationSkipped
+//   somebody had cordoned the Node before its first sign (stops/explained.hpp)      PlannedDowntime
 //   the Machine is being changed, or its set judges its revision by it              RevisionJudged
+//   it is new, and its revision may work nowhere (stops/creations.hpp)              CreationsFail
+//   the step is Replace, and no deletion would be permitted (stops/deletion.hpp)    that of the guard
 //   too many selected Machines are ill                                              TooManyUnhealthy
 //   this one was repaired a moment ago, or enough of them are being repaired        RepairedLately, RepairsLimited
 // Then the guard is asked: by the machine loop, which reports a refusal in Machine.status.blockedBy.
@@ -17,8 +20,12 @@
 // that one goes first. The guard may have permitted the order at this very moment, so its place is free only when it can't begin any more.
 // If the guard refuses all of them, they would take turns every two minutes. So a Repair must wait longer for each further turn.
 //
-// A repair that a user has asked for (spec.requestedBy) isn't held by the mode Observe, NotReachable, ScopeSuspected, RepairedLately
-// or RepairedTooOften. The last three don't hold one that a user has released either. A paused policy holds all.
+// A repair that has begun must be able to finish. So maxUnhealthy is compared with the number of ill Machines with which it began, and the
+// step after an eviction waits neither for a suspicion nor for a rollout, unless it wipes the host. A person's word holds it all the same.
+//
+// A repair that a user has asked for (spec.requestedBy) or has released isn't held by what only doubts the diagnosis: ScopeSuspected,
+// PlannedDowntime, a rollout, CreationsFail, RepairedLately and RepairedTooOften. One that was asked for isn't held by the mode Observe or
+// NotReachable either. A paused policy holds all.
 #pragma once
 #include <map>
 #include <optional>
@@ -27,11 +34,13 @@
 
 #include "controllers/repair/diagnosis/diagnosis.hpp"
 #include "controllers/repair/snapshot.hpp"
+#include "controllers/repair/stops/creations.hpp"
+#include "controllers/repair/stops/deletion.hpp"
 
 namespace endstate::repair {
 
 struct PolicyCount {
-  std::int64_t selected = 0, unhealthy = 0;  // Machines of this Cluster that have been in service
+  std::int64_t selected = 0, unhealthy = 0;  // Machines of this Cluster that have been in service; explained ones aren't unhealthy
   std::int64_t active = 0;                   // those that have an order or may still begin one, whichever policy it came from
   std::int64_t waiting = 0;                  // those that this pass holds by limits.active, and that no other one has given way to yet
 };
@@ -48,11 +57,17 @@ class RepairTally {
   std::optional<api::BlockedBy> hold(const api::Repair& repair, const api::Machine& machine) const;
   // The same for the step Replace alone: a free Host, the share of quarantined ones, and the Machine's set. The Repair then needs a person.
   std::optional<api::BlockedBy> forbid_replacement(const api::Machine& machine) const;
-  // Returns why a person must decide before the first order: the Machine was repaired too often within 24 hours. Else nullopt.
+  // The same for a Replace that is ordered and hasn't begun: its own Host is quarantined and promised already.
+  std::optional<api::BlockedBy> forbid_ordered_replacement(const api::Machine& machine) const;
+  // Returns why a person must decide: the Machine was repaired too often within 24 hours, or its revision works nowhere. Else nullopt.
   std::optional<api::BlockedBy> forbid_repair(const api::Repair& repair, const api::Machine& machine) const;
+  // Returns RepairStatus::admitted for a Repair that begins now.
+  std::vector<api::RepairAdmission> admit(const api::Machine& machine) const;
+  // Returns whether nothing but its Host explains why the Machine is ill.
+  bool suspects_host(const api::Machine& machine) const;
 
-  void add_order(const api::Machine& machine);                                            // counts an order that this pass gives
-  void add_quarantine(const api::Machine& machine) { quarantined_.push_back(&machine); }  // counts a Host that this pass quarantines
+  void add_order(const api::Machine& machine);        // counts an order that this pass gives
+  void add_replacement(const api::Machine& machine);  // the same for all that only Replace needs
   // Counts a Repair that this pass holds by limits.active of that policy. If its Machine has a place there, it gives way to another one.
   void add_waiting(const Text& policy, const api::Repair& repair, const api::Machine& machine);
   const PolicyCount& of(const api::RepairPolicy& policy) const;
@@ -60,15 +75,20 @@ class RepairTally {
  private:
   using Hold = std::optional<api::BlockedBy>;
   using Policies = std::vector<Ref<api::RepairPolicy>>;  // those that select the Machine (policies_for)
-  Hold by_policy(const api::Repair& repair, const api::Machine& machine) const;
   Hold by_sight() const;
   Hold by_scope(const api::Repair& repair, const api::Machine& machine) const;
-  Hold by_user(const api::Machine& machine) const;
+  Hold by_cordon(const api::Repair& repair, const api::Machine& machine) const;
   Hold by_change(const api::Repair& repair, const api::Machine& machine) const;
+  Hold by_creations(const api::Repair& repair, const api::Machine& machine, bool can_end) const;
+  Hold by_budgets(const api::Repair& repair, const api::Machine& machine) const;
   Hold by_limits(const api::Repair& repair, const api::Machine& machine) const;
-  Hold by_max_unhealthy(const Policies& policies) const;
+  Hold by_max_unhealthy(const Policies& policies, const api::Repair& repair) const;
   Hold by_interval(const Policies& policies, const api::Repair& repair, const api::Machine& machine) const;
   Hold by_active(const Policies& policies, const api::Repair& repair, const api::Machine& machine) const;
+  Hold by_machine(const api::Machine& machine) const;
+  Hold by_quarantined(const api::Machine& machine, std::size_t others) const;
+  std::vector<WallTime> earlier_repairs(const api::Repair& repair, const api::Machine& machine) const;
+  CreationEvidence& creations() const;
   bool has_spare_host(const api::LabelSelector& selector) const;
   const api::MachineSet* set_of(const api::Machine& machine) const;
 
@@ -77,6 +97,9 @@ class RepairTally {
   std::map<const api::RepairPolicy*, PolicyCount> counts_;
   std::set<const api::Machine*> busy_;            // those that are counted as active
   std::vector<const api::Machine*> quarantined_;  // those whose Hosts this pass quarantines
+  // Few passes need these, and both look at all Machines.
+  mutable std::optional<CreationEvidence> creations_;
+  mutable std::optional<DeletionPermits> deletions_;
 };
 
 }  // namespace endstate::repair

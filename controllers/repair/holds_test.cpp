@@ -201,6 +201,19 @@ TEST_CASE("a machine that broke in the present step of a rollout isn't repaired:
     s.machine(0).status.conditions = {silent};
     CHECK(s.held().empty());
   }
+  SECTION("until the progress deadline, counted from the sign or the last progress") {
+    s.sets[0].spec.rollout.progress_deadline = 600s;
+    CHECK(s.held().empty());
+    status.rollout->last_progress_time = s.now - 599s;
+    CHECK(s.held() == reason::revision_judged);
+    status.rollout->phase = api::RolloutPhase::rolling_back;
+    s.now += 1s;
+    CHECK(s.held().empty());
+  }
+  SECTION("not if a user has started the repair") {
+    s.repair.spec.requested_by = "ill";
+    CHECK(s.held().empty());
+  }
   SECTION("not when the rollout is complete") {
     status.rollout->phase = api::RolloutPhase::complete;
     CHECK(s.held().empty());
@@ -278,8 +291,10 @@ TEST_CASE("a machine that is ill again after 3 repairs needs a person", "[repair
     s.repair.spec.requested_by = "ill";
     CHECK(s.forbidden().empty());
   }
-  SECTION("only before the first order") {
+  SECTION("only until the Machine has carried out an order") {
     s.repair.status.orders = 1;
+    CHECK(s.forbidden() == reason::repaired_too_often);
+    s.repair.status.history = s.repairs[0].status.history;
     CHECK(s.forbidden().empty());
   }
 }
@@ -289,10 +304,6 @@ TEST_CASE("a machine is replaced only if its set makes another one, and a Host i
   CHECK(s.not_replaced().empty());
   SECTION("without a set") {
     s.machine(0).metadata.owner_references.clear();
-    CHECK(s.not_replaced() == reason::not_replaceable);
-  }
-  SECTION("with a paused set") {
-    s.sets[0].spec.paused = true;
     CHECK(s.not_replaced() == reason::not_replaceable);
   }
   SECTION("protected") {

@@ -13,8 +13,10 @@
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/marks.hpp"
 #include "controllers/repair/holds.hpp"
+#include "controllers/repair/later_faults.hpp"
 #include "controllers/repair/records.hpp"
 #include "controllers/repair/rules.hpp"
+#include "controllers/repair/stops/consent.hpp"
 #include "controllers/repair/workflow.hpp"
 #include "controllers/repair/writes/case_writes.hpp"
 
@@ -26,6 +28,7 @@ using reconcile::kind_of;
 
 constexpr std::size_t max_writes = 100;             // of one pass; the others follow in the next one
 constexpr std::size_t max_suspected = 100;          // open Repairs of suspected groups: the other machines must have room for theirs
+constexpr std::size_t max_minor = 100;              // the same for those of new Machines, and of Machines that don't count as ill
 constexpr std::size_t max_described = 8;            // suspected groups in the message of CommonFault
 constexpr std::chrono::seconds holds_period{30};    // while something is held or suspected
 constexpr std::chrono::seconds planes_period{60};   // while a control plane isn't ready
@@ -209,64 +212,102 @@ class CasePlanner {
   void advance_one(const api::Repair& repair) {
     const auto& uid = repair.spec.subject.uid;
     const auto* machine = s_.machine_of(repair.spec.subject);
-    const Case c{.repair = repair, .machine = machine, .host = s_.host_of(uid), .gaps = s_.gaps, .now = s_.now};
+    const Case c{.repair = repair,
+                 .machine = machine,
+                 .host = s_.host_of(uid),
+                 .gaps = s_.gaps,
+                 .now = s_.now,
+                 .rule = present_rule(s_, repair.spec)};
     auto progress = advance(c);
     bool orders = false;
     if (const auto* first = first_.at(uid); progress.due && first != &repair)
       hold(c, progress, blocked_by("Repair", first->metadata.name, api::reason::repairs_limited, "another Repair of the Machine is open"));
     else if (machine && gives_way(repair, progress.status, *machine))
       end_case(c, progress, RepairPhase::cancelled, "a user has asked for another repair of the Machine");
-    else
+    else if (!machine || !yields_to_later_fault(c, progress))
       orders = decide(c, progress);
+    if (machine) judge_host(c, progress.status);
     if (!is_final(progress.status.phase)) {
       with_repair_.insert(uid);
       at_work_ += progress.status.phase != RepairPhase::needs_human;
       suspected_ += machine && suspicion_about(*machine);
+      minor_ += machine && is_minor(*machine);
     }
     if (progress.again) look(*progress.again);
     decided(repair, progress.status, false, orders);
     add(update_case(s_, c, progress, orders));
   }
 
-  // Asks the limits about each step that is due, and about an order that the Machine hasn't begun. Returns whether an order was given.
-  bool decide(const Case& c, RepairProgress& progress) {
-    auto seen = c.repair;  // as it is now: a user may just have released it
-    while (progress.due) {
-      const auto step = *progress.due;
-      const bool was_ordered = progress.status.order.has_value();
-      seen.status = progress.status;
-      if (auto why = tally().forbid_repair(seen, *c.machine)) {
-        call_person(c, progress, std::move(*why));
-      } else if (auto by = tally().hold(seen, *c.machine)) {
-        look(holds_period);  // it may end by time alone, or by a change that wakes nobody: such as new Machines, of which fewer are ill
-        if (by->reason == api::reason::repairs_limited) tally().add_waiting(by->name, seen, *c.machine);
-        const auto* suspect = by->reason == api::reason::scope_suspected ? suspicion_about(*c.machine) : nullptr;
-        if (suspect) by->since = suspect->start_time;
-        hold(c, progress, std::move(*by));
-      } else if (was_ordered) {
-        give_order(c, progress);  // it stays as it is
-      } else if (auto objection = forbid_step(step, *c.machine)) {
-        call_person(c, progress, std::move(*objection));
-      } else {
-        give_order(c, progress);
-        if (step == api::RepairStepType::isolate) continue;
-        tally().add_order(*c.machine);
-        if (step == api::RepairStepType::replace && c.host && !is_quarantined(*c.host)) tally().add_quarantine(*c.machine);
-        return true;
-      }
+  // Returns whether the Repair has ended for that fault. A suspicion has an alert of its own, and its Machines get no new Repairs.
+  bool yields_to_later_fault(const Case& c, RepairProgress& progress) {
+    const auto later = find_later_fault(s_, c.repair, progress.status, *c.machine);
+    if (later.again) look(*later.again);
+    if ((!later.takes_over && later.untold.empty()) || suspicion_about(*c.machine)) return false;
+    if (const auto& next = later.takes_over; next && free_name(new_repair(*c.machine, *next).metadata.name, &c.repair)) {
+      progress.status.superseded_by = next->rule->name;
+      end_case(c, progress, RepairPhase::cancelled,
+               "rule " + next->rule->name.str() + " of RepairPolicy " + next->policy->metadata.name.str() + " takes over");
+      return true;
     }
+    if (!later.untold.empty()) call_again(c, progress, later.untold);
     return false;
   }
-  std::optional<api::BlockedBy> forbid_step(api::RepairStepType step, const api::Machine& machine) {
-    return step == api::RepairStepType::replace ? tally().forbid_replacement(machine) : std::nullopt;
+
+  // A Repair that was only held says nothing about the Host, and a policy that observes touches none. While the Machine is being deleted
+  // the answer stays, because the machine loop needs it at the very end.
+  void judge_host(const Case& c, api::RepairStatus& status) {
+    if (c.machine->metadata.deleting() && !is_final(status.phase)) return;
+    const auto& by = status.blocked_by;
+    const bool is_called = status.phase == RepairPhase::needs_human && by && by->reason != api::reason::held_too_long;
+    const bool suspects = is_called && status.well_time == WallTime{} && !stopped_by_policy(c.repair, *c.machine, s_.policies) &&
+                          tally().suspects_host(*c.machine);
+    status.suspects_host = suspects ? std::optional(true) : std::nullopt;
+  }
+
+  // Asks the limits about the step that is due, or about an order that the Machine hasn't begun. Returns whether an order was given.
+  bool decide(const Case& c, RepairProgress& progress) {
+    if (!progress.due) return false;
+    auto& status = progress.status;
+    const auto& machine = *c.machine;
+    const bool replaces = progress.due == api::RepairStepType::replace, was_ordered = status.order.has_value();
+    auto seen = c.repair;  // as it is now: a user may just have released it
+    seen.status = status;
+    auto objection = tally().forbid_repair(seen, machine);
+    if (auto by = objection ? std::nullopt : tally().hold(seen, machine)) {
+      hold_back(c, progress, seen, std::move(*by));
+      return false;
+    }
+    if (!objection && replaces) objection = was_ordered ? tally().forbid_ordered_replacement(machine) : tally().forbid_replacement(machine);
+    if (objection) {
+      call_person(c, progress, std::move(*objection));
+      return false;
+    }
+    give_order(c, progress);  // one that was given before stays as it is
+    if (!status.order) return false;
+    status.order->policies = hash_of_policies(machine, s_.policies);
+    if (replaces) look(holds_period);  // a freeze may begin
+    if (was_ordered) return false;
+    if (!has_begun(status)) status.admitted = tally().admit(machine);
+    tally().add_order(machine);
+    if (replaces) tally().add_replacement(machine);
+    return true;
+  }
+
+  void hold_back(const Case& c, RepairProgress& progress, const api::Repair& seen, api::BlockedBy by) {
+    look(holds_period);  // it may end by time alone, or by a change that wakes nobody: such as new Machines, of which fewer are ill
+    if (by.reason == api::reason::repairs_limited) tally().add_waiting(by.name, seen, *c.machine);
+    const auto* suspect = by.reason == api::reason::scope_suspected ? suspicion_about(*c.machine) : nullptr;
+    if (suspect) by.since = suspect->start_time;
+    hold(c, progress, std::move(by));
   }
 
   // ---- new Repairs ----
 
   // Returns whether there is or was a Repair for what the user has asked for.
   bool is_answered(const api::Machine& machine, const Text& request) const {
-    return std::any_of(s_.repairs.begin(), s_.repairs.end(),
-                       [&](const auto& r) { return r->spec.subject.uid == machine.metadata.uid && r->spec.requested_by == request; });
+    return has_carried_out(machine, request) || std::any_of(s_.repairs.begin(), s_.repairs.end(), [&](const auto& r) {
+             return r->spec.subject.uid == machine.metadata.uid && r->spec.requested_by == request;
+           });
   }
   std::optional<Match> new_request(const api::Machine& machine) const {
     const auto request = request_of(machine);
@@ -282,7 +323,7 @@ class CasePlanner {
   void open_new() {
     for (const auto& m : s_.machines) {
       if (m->status.signs.empty() && !m->metadata.annotations.has(api::annotation::remediate_machine)) continue;
-      if (was_in_service(*m) && !m->metadata.deleting() && !with_repair_.contains(m->metadata.uid)) open_one(*m);
+      if (is_repairable(*m) && !m->metadata.deleting() && !with_repair_.contains(m->metadata.uid)) open_one(*m);
     }
     std::stable_sort(new_.begin(), new_.end(), [](const NewCase& a, const NewCase& b) { return a.since < b.since; });
     for (const auto& c : new_) preview(c);
@@ -313,13 +354,18 @@ class CasePlanner {
     const auto* suspect = by_user ? nullptr : suspicion_about(machine);
     if (!found || (suspect && is_recent(*suspect))) return;
     auto repair = new_repair(machine, *found);
-    if (is_known(repair.metadata.name)) return;  // it has ended, and the signs have stayed: a user has cancelled it
-    const bool is_full = at_work_ >= max_open || with_repair_.size() >= max_open_in_all || (suspect && suspected_ >= max_suspected);
+    const auto name = free_name(repair.metadata.name, nullptr);
+    if (!name) return;  // it has ended, and the signs have stayed: a user has cancelled it
+    repair.metadata.name = *name;
+    const bool minor = is_minor(machine);
+    const bool is_full = at_work_ >= max_open || with_repair_.size() >= max_open_in_all || (suspect && suspected_ >= max_suspected) ||
+                         (minor && minor_ >= max_minor);
     if (!by_user && is_full) {
       ++without_repair_;
       return;
     }
     suspected_ += suspect != nullptr;
+    minor_ += minor;
     auto writes = open_case(*s_.cluster, repair);
     if (!by_user && !suspect) writes.metrics.push_back(detection_time(s_, *found));
     add(std::move(writes));
@@ -346,10 +392,19 @@ class CasePlanner {
     decided(one.repair, progress.status, true, orders);
   }
 
-  bool is_known(const Text& name) const {
-    const auto at =
-        std::lower_bound(s_.repairs.begin(), s_.repairs.end(), name, [](const auto& r, const Text& n) { return r->metadata.name < n; });
-    return at != s_.repairs.end() && (*at)->metadata.name == name;
+  // A bad revision of new Machines, or a sign that only AnySign finds, can concern all Machines without a suspicion.
+  bool is_minor(const api::Machine& machine) const { return !was_in_service(machine) || faults_of(machine, s_.policies).empty(); }
+
+  // Returns the name under which the case can be opened, or nullopt if it is open or has ended for good. `ending` gives way in this pass.
+  std::optional<Text> free_name(Text name, const api::Repair* ending) const {
+    for (std::size_t tried = 0; tried <= s_.repairs.size(); ++tried) {
+      const auto at =
+          std::lower_bound(s_.repairs.begin(), s_.repairs.end(), name, [](const auto& r, const Text& n) { return r->metadata.name < n; });
+      if (at == s_.repairs.end() || (*at)->metadata.name != name) return name;
+      if ((*at)->status.superseded_by.empty() && at->get() != ending) break;
+      name = successor_name(**at);
+    }
+    return std::nullopt;
   }
 
   // ---- the plan ----
@@ -411,6 +466,7 @@ class CasePlanner {
   std::set<Text> with_repair_;                // uids of Machines that have an open Repair after this pass
   std::size_t at_work_ = 0;                   // these Repairs, without those that need a person
   std::size_t suspected_ = 0;                 // those of Machines in suspected groups
+  std::size_t minor_ = 0;                     // those of Machines for which is_minor()
   std::size_t without_repair_ = 0;            // Machines that would have one if fewer were open
   std::vector<NewCase> new_;
   std::vector<CaseWrites> changes_;

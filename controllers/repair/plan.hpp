@@ -4,6 +4,7 @@
 //   diagnose     which groups of Machines broke together              diagnosis.hpp -> Cluster.status.suspects
 //   open         a Repair for each ill Machine that a rule matches    rules.hpp, records.hpp; in a suspected group only after a day
 //   advance      each open Repair, the longest waiting first          workflow.hpp
+//   take over    a later fault, or call anew for it                   later_faults.hpp
 //   order        the next step, if nothing holds it                   holds.hpp; an order is taken back if that changes before it begins
 //   answer       each user's request whose Repair has ended: its annotation is taken off the Machine
 //   delete       ended Repairs                                        records.hpp

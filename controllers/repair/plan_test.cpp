@@ -282,6 +282,28 @@ TEST_CASE("an order that waits for the guard is taken back when it may not be gi
     scene.hosts[0].spec.maintenance.emplace();
     why = reason::remediation_skipped;
   }
+  SECTION("its set is paused") {
+    scene.with_set().spec.paused = true;
+    why = reason::remediation_skipped;
+  }
+  SECTION("limits.active is lowered") {
+    scene.policies[0].spec.limits.active = api::IntOrPercent{0, false};
+    why = reason::repairs_limited;
+  }
+  SECTION("maxUnhealthy is lowered") {
+    scene.policies[0].spec.max_unhealthy = api::IntOrPercent{0, false};
+    why = reason::too_many_unhealthy;
+  }
+  SECTION("limits.intervalSeconds is raised") {
+    scene.machine(0).status.repairs = {{"earlier", "uid-earlier", scene.now - 2h}};
+    scene.policies[0].spec.limits.interval = 3h;
+    why = reason::repaired_lately;
+  }
+  SECTION("limits.tries is lowered") {
+    scene.machine(0).status.repairs = {{"earlier", "uid-earlier", scene.now - 2h}};
+    scene.policies[0].spec.limits.tries = 1;
+    why = reason::repaired_too_often;
+  }
   SECTION("its rack is suspected") {
     for (std::size_t i = 0; i < 4; ++i) {
       scene.machine(i).status.failure_domain = "a/broken";
@@ -443,13 +465,13 @@ TEST_CASE("a Replace that wasn't possible is tried again when a user releases th
   quarantined.status = api::ConditionStatus::true_;
   if (why == reason::no_spare_host) scene.free_hosts = 0;
   if (why == reason::too_many_quarantined) scene.hosts[3].status.conditions = {quarantined};
-  if (why == reason::not_replaceable) scene.sets[0].spec.paused = true;
+  if (why == reason::not_replaceable) scene.machine(0).metadata.annotations.set(api::annotation::delete_protection, "");
   scene.run(10s);
   REQUIRE(held(scene, 0) == why);
 
   scene.free_hosts = 5;
   scene.hosts[3].status.conditions.clear();
-  scene.sets[0].spec.paused = false;
+  scene.machine(0).metadata.annotations.erase(api::annotation::delete_protection);
   scene.repairs[0].metadata.annotations.set(api::annotation::release, "the cause is gone");
   scene.pass();
   REQUIRE(status_of(scene, 0)->order);
@@ -486,15 +508,15 @@ TEST_CASE("a new leader sees the orders of the old one before it gives its own",
 
 TEST_CASE("a second fault is repaired, too, if it has the same time as the first one", "[repair]") {
   Scene scene;
-  scene.policies[0].spec.rules = {rule_of("package", "PackagesReady", {step_of(Step::recover_package)}),
-                                  rule_of("node", "NodeReady", {step_of(Step::reboot)})};
+  scene.policies[0].spec.rules = {rule_of("package", "UnitFailed", {step_of(Step::recover_package)}),
+                                  rule_of("node", "KernelDeadlock", {step_of(Step::reboot)})};
   scene.policies[0].spec.limits.interval = 0s;
   const auto since = scene.now - 60s;  // both were seen when an update had ended
-  scene.machine(0).status.signs = {sign_of("NodeReady", since), sign_of("PackagesReady", since)};
+  scene.machine(0).status.signs = {sign_of("KernelDeadlock", since), sign_of("UnitFailed", since)};
   scene.run(30s);
   REQUIRE(scene.repairs.size() == 1);
   CHECK(scene.repairs[0].spec.rule == "package");
-  scene.machine(0).status.signs = {sign_of("NodeReady", since)};
+  scene.machine(0).status.signs = {sign_of("KernelDeadlock", since)};
   scene.run(120s);
   REQUIRE(scene.repairs.size() == 2);
   CHECK(scene.repairs[0].status.phase == RepairPhase::recovered);
@@ -567,6 +589,116 @@ TEST_CASE("a request is taken off its Machine when it was answered, so that it i
     REQUIRE(p.plan.events.size() == 1);
     CHECK(p.plan.events[0].regarding->kind == "Machine");
   }
+}
+
+TEST_CASE("a request without a rule that fits is answered by a warning, and nothing is guessed", "[repair]") {
+  Scene scene;
+  scene.policies[0].spec.rules.push_back(rule_of("deep", "Other", {step_of(Step::reinstall)}));
+  scene.machine(0).metadata.annotations.set(api::annotation::remediate_machine, "depp");
+  const auto p = scene.pass();
+  CHECK(scene.repairs.empty());
+  CHECK_FALSE(scene.machine(0).metadata.annotations.has(api::annotation::remediate_machine));
+  REQUIRE(p.plan.events.size() == 1);
+  CHECK(p.plan.events[0].reason == reason::rule_not_found);
+}
+
+TEST_CASE("a Repair that is deleted still counts for the limits, and its request isn't carried out again", "[repair]") {
+  Scene scene;
+  auto& notes = scene.machine(0).metadata.annotations;
+  if (GENERATE(false, true)) notes.set(api::annotation::remediate_machine, "ill");
+  scene.break_machine(0);
+  scene.run(700s);
+  REQUIRE(held(scene, 0) == reason::workflow_exhausted);
+  const auto last = scene.machine(0).status.last_operation;
+  scene.repairs.clear();
+  scene.run(60s);
+  CHECK(held(scene, 0) == reason::repaired_lately);
+  CHECK(scene.machine(0).status.last_operation == last);
+  CHECK_FALSE(notes.has(api::annotation::remediate_machine));
+}
+
+TEST_CASE("an acknowledgement ends with a release or a new call, and its annotation goes first", "[repair]") {
+  Scene scene;
+  scene.policies = {policy_of("p", {step_of(Step::hardware_repair), step_of(Step::reboot)})};
+  scene.break_machine(0);
+  scene.run(10s);
+  auto& notes = scene.repairs[0].metadata.annotations;
+  notes.set(api::annotation::acknowledge, "ticket 7");
+  scene.run(10s);
+  REQUIRE(status_of(scene, 0)->acknowledged);
+  notes.set(api::annotation::release, "ticket 7");
+  scene.pass(GENERATE(0U, 1U, 2U, 3U));  // the operator dies
+  scene.run(10s);
+  CHECK_FALSE(status_of(scene, 0)->acknowledged);
+  notes.set(api::annotation::acknowledge, "ticket 7");
+  scene.run(10s);
+  CHECK(status_of(scene, 0)->acknowledged);
+  scene.run(700s);
+  CHECK(held(scene, 0) == reason::workflow_exhausted);
+  CHECK_FALSE(status_of(scene, 0)->acknowledged);
+}
+
+TEST_CASE("an open Repair hides no later fault", "[repair]") {
+  Scene scene;
+  auto& rules = scene.policies[0].spec.rules;
+  rules = {rule_of("node", "NodeReady", {step_of(Step::restart_service)}), rule_of("minor", "Ill", {step_of(Step::escalate)})};
+  bool takes_over = false;
+  SECTION("an earlier rule takes over") { takes_over = true; }
+  SECTION("a later rule doesn't") { std::swap(rules[0], rules[1]); }
+  SECTION("not while a person may work on the hardware") { rules[1].workflow = {step_of(Step::hardware_repair)}; }
+  SECTION("not from a Repair that has begun") { rules[1].workflow = {step_of(Step::isolate), step_of(Step::escalate)}; }
+  scene.break_machine(0);
+  scene.run(30s);
+  scene.repairs[0].metadata.annotations.set(api::annotation::acknowledge, "next week");
+  scene.run(30s);
+  auto& signs = scene.machine(0).status.signs;
+  signs.push_back(sign_of("NodeReady", scene.now));
+  CHECK(scene.pass().plan.again == 60s);
+  scene.run(90s);
+  if (takes_over) {
+    CHECK(scene.repairs[0].status.superseded_by == "node");
+    CHECK(scene.repair_of(0)->spec.rule == "node");
+    CHECK(scene.machine(0).status.last_operation);
+    signs.pop_back();
+    scene.run(120s);
+    CHECK(scene.repairs.size() == 3);
+    CHECK(held(scene, 0) == reason::escalated);  // the first fault isn't forgotten
+    return;
+  }
+  CHECK(scene.repairs.size() == 1);
+  CHECK_FALSE(status_of(scene, 0)->acknowledged);
+  CHECK(status_of(scene, 0)->blocked_by->message.view().starts_with("a new fault has come: NodeReady=True; before that: "));
+  scene.repairs[0].metadata.annotations.set(api::annotation::acknowledge, "that, too");
+  scene.run(600s);
+  CHECK(status_of(scene, 0)->acknowledged);
+}
+
+TEST_CASE("a policy that acts takes over from one that observes, by the same signs", "[repair]") {
+  Scene scene;
+  scene.policies[0].spec.mode.reset();
+  scene.break_machine(0);
+  scene.run(30s);
+  scene.policies.push_back(policy_of("q"));
+  scene.run(50s);
+  REQUIRE(scene.repairs.size() == 2);
+  CHECK(scene.repair_of(0)->spec.policy_ref->name == "q");
+  CHECK(scene.machine(0).status.last_operation);
+}
+
+TEST_CASE("AnySign calls a person for every other sign, and its cases leave room for those of ill machines", "[repair]") {
+  Scene scene(250);
+  scene.policies[0].spec.max_unhealthy = api::IntOrPercent{1, false};
+  scene.policies[0].spec.rules.push_back(rule_of("other", api::sign::any, {step_of(Step::escalate)}, 900s));
+  for (std::size_t i = 0; i < 250; ++i) scene.break_machine(i, 800s, "ClockOff");
+  scene.run(90s, 30s);
+  CHECK(scene.repairs.empty());
+  scene.run(120s, 30s);
+  CHECK(scene.count(RepairPhase::needs_human) == 100);
+  CHECK(scene.cluster.status.suspects.empty());
+  CHECK_FALSE(status_of(scene, 0)->suspects_host);
+  scene.machine(249).status.signs.push_back(sign_of("Ill", scene.now - 60s));
+  scene.run(90s, 30s);
+  CHECK(scene.machine(249).status.last_operation);
 }
 
 TEST_CASE("cases that need a person don't keep other machines from being repaired, and too many open ones are reported", "[repair]") {

@@ -8,8 +8,10 @@
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/cut.hpp"
+#include "controllers/common/machine_state.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/repair/rules.hpp"
+#include "controllers/repair/stops/explained.hpp"
 
 namespace endstate::repair {
 namespace {
@@ -61,7 +63,18 @@ std::string describe_ignored_alerts(const PolicySnapshot& s) {
   return out;
 }
 
+bool counts_as_unhealthy(const PolicySnapshot& s, const ExplainedMachines& explained, const api::Machine& machine) {
+  const auto faults = faults_of(machine, {&s.policy, 1});
+  if (faults.empty() || !was_in_service(machine)) return false;
+  const auto at = s.hosts.find(machine.metadata.uid);
+  const auto* host = at == s.hosts.end() ? nullptr : at->second.get();
+  for (const auto& cluster : s.clusters)
+    if (cluster->metadata.name == machine.spec.cluster_name) return !explained.by_anything(machine, host, faults, cluster->status.suspects);
+  return !explained.by_person(machine, host, faults);
+}
+
 void count_machines(const PolicySnapshot& s, api::RepairPolicyStatus& status) {
+  const ExplainedMachines explained(s.repairs, s.now);
   std::set<Text> busy;
   for (const auto& r : s.repairs) {
     if (is_final(r->status.phase)) continue;
@@ -72,7 +85,7 @@ void count_machines(const PolicySnapshot& s, api::RepairPolicyStatus& status) {
   for (const auto& m : s.machines) {
     if (!api::matches(s.policy->spec.selector, m->metadata.labels)) continue;
     ++status.machines;
-    status.unhealthy += !faults_of(*m, {&s.policy, 1}).empty();
+    status.unhealthy += counts_as_unhealthy(s, explained, *m);
     status.active += (m->status.operation && is_repair(*m->status.operation)) || busy.contains(m->metadata.uid);
   }
 }
@@ -108,6 +121,7 @@ reconcile::Plan plan_policy(const PolicySnapshot& s) {
 
   for (const auto& alerts : policy.spec.alerts)
     if (const auto* source = find_source(s, alerts)) out.queries.push_back(alert_query(alerts, *source));
+  if (!s.hosts.empty()) out.again = recount_period;
   if (!out.queries.empty()) out.again = alert_period;
   out.status = reconcile::new_status(reconcile::kind_of<api::RepairPolicy>, policy.metadata, status, !(status == policy.status));
   if (status.conditions == policy.status.conditions && status.observed_generation == policy.status.observed_generation)

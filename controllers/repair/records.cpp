@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/cut.hpp"
+#include "controllers/common/machine_state.hpp"
 #include "controllers/hosted/children/site.hpp"
 #include "controllers/repair/workflow.hpp"
 
@@ -26,6 +27,21 @@ std::string eight_digits(std::string_view text) {  // 32-bit FNV-1a
   std::string out;
   for (int shift = 28; shift >= 0; shift -= 4) out += digits[hash >> static_cast<unsigned>(shift) & 15U];
   return out;
+}
+
+std::string case_name(const api::Machine& machine, const std::string& what, WallTime onset) {
+  return repair_name(
+      {.kind = api::RepairSubjectKind::machine, .name = machine.metadata.name, .uid = machine.metadata.uid.str() + "/" + what}, onset);
+}
+
+std::string name_by_signs(const api::Machine& machine, const std::vector<api::MachineSign>& signs) {
+  std::string types;
+  WallTime onset{};
+  for (const auto& sign : signs) {
+    types += sign.type.str() + " ";  // two faults can have the same time, because signs don't change during an update
+    onset = onset == WallTime{} ? sign.since : std::min(onset, sign.since);
+  }
+  return case_name(machine, types, onset);
 }
 
 // ---- control planes ----
@@ -104,17 +120,23 @@ api::Repair new_repair(const api::Machine& machine, const Match& match) {
   spec.signs = match.signs;
   spec.workflow = match.rule->workflow;
   out.metadata.name_space = machine.metadata.name_space;
-  auto what = match.requested_by.str();  // one Repair for each request, whenever it was seen
-  WallTime onset{};
-  if (what.empty())
-    for (const auto& sign : match.signs) {
-      what += sign.type.str() + " ";  // two faults can have the same time, because signs don't change during an update
-      onset = onset == WallTime{} ? sign.since : std::min(onset, sign.since);
-    }
-  auto subject = spec.subject;
-  subject.uid = subject.uid.str() + "/" + what;
-  out.metadata.name = repair_name(subject, onset);
+  if (!was_in_service(machine)) spec.failed_revision = desired_revision(machine);
+  out.metadata.name = match.requested_by.empty() ? name_by_signs(machine, match.signs) : request_name(machine, match.requested_by);
   return out;
+}
+
+// One Repair for each request, whenever it was seen.
+std::string request_name(const api::Machine& machine, const Text& request) { return case_name(machine, request.str(), {}); }
+
+bool has_carried_out(const api::Machine& machine, const Text& request) {
+  const auto name = request_name(machine, request);
+  return std::ranges::any_of(machine.status.repairs, [&](const api::RepairTrace& trace) { return trace.name == name; });
+}
+
+std::string successor_name(const api::Repair& superseded) {
+  auto subject = superseded.spec.subject;
+  subject.uid = superseded.metadata.name;
+  return repair_name(subject, {});
 }
 
 std::vector<api::Repair> control_plane_repairs(const api::Cluster& cluster, const std::vector<Ref<api::Repair>>& known, WallTime now) {

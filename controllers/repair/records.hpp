@@ -17,6 +17,13 @@ std::string repair_name(const api::RepairSubject& subject, WallTime onset);
 // types of the signs, but not on the rule: if a user has cancelled it, no other rule may begin again because of the same signs.
 api::Repair new_repair(const api::Machine& machine, const Match& match);
 
+// Returns the name of the Repair for that request of a user.
+std::string request_name(const api::Machine& machine, const Text& request);
+// Returns whether the Machine has begun an order for that request, also if its Repair has been deleted.
+bool has_carried_out(const api::Machine& machine, const Text& request);
+// Returns the name of the Repair that is opened for the same signs after this one has given way to another rule.
+std::string successor_name(const api::Repair& superseded);
+
 // What endstate does by itself for the replicas of a Hosted control plane (Cluster.status.controlPlane.repairs), as Repairs without a
 // policy and without orders. They are a record for people. One for an etcd member whose node is lost needs a person: its pod is never
 // deleted by force.

@@ -16,6 +16,18 @@ namespace endstate::repair {
 // rule names them. `policies` may be all of the namespace: those that don't select the Machine don't count.
 std::vector<const api::MachineSign*> faults_of(const api::Machine& machine, std::span<const Ref<api::RepairPolicy>> policies);
 
+// Returns whether one of these signs of the Machine is a readiness gate that isn't True.
+bool has_failing_gate(const api::Machine& machine, const std::vector<api::MachineSign>& signs);
+
+// Returns whether the Machine has never been in service, and the last attempt to create it has ended badly.
+bool has_failed_creation(const api::Machine& machine);
+// Returns whether the Machine can have signs and a Repair. While it is being created, its gates aren't True yet, and that is no fault.
+bool is_repairable(const api::Machine& machine);
+
+inline bool is_acting(const api::RepairPolicy& policy) { return api::mode(policy.spec) == api::RepairMode::act; }
+// Returns whether the rule names AnySign. It makes no Machine count as ill.
+bool is_catch_all(const api::RepairRule& rule);
+
 // Returns the policies that select the Machine: those with the highest priority first, then those in the mode Act, then the oldest, then by
 // name. So a policy that acts on a few Machines isn't hidden by one that observes all of them.
 std::vector<Ref<api::RepairPolicy>> policies_for(const api::Machine& machine, const std::vector<Ref<api::RepairPolicy>>& all);
@@ -40,11 +52,19 @@ WallTime counts_since(const api::RepairTrigger& trigger, const api::MachineSign&
 Matching match(const api::Machine& machine, const std::vector<Ref<api::RepairPolicy>>& policies, WallTime now,
                const std::vector<api::BlindGap>& gaps);
 
-// A user asks for a repair by the annotation endstate.dev/remediate-machine: "<rule>" or "<policy>/<rule>", or any other text for the first
-// rule of the first policy. Each text is carried out once, and is taken off the Machine when its Repair has ended (plan.cpp). To repeat a
-// request, append @ and any text, as with a MachineSet's annotations.
-// Returns nullopt without the annotation, or if no policy selects the Machine.
+// The same for one rule of that policy.
+Matching match_rule(const api::Machine& machine, const Ref<api::RepairPolicy>& policy, const api::RepairRule& rule, WallTime now,
+                    const std::vector<api::BlindGap>& gaps);
+
+// A user asks for a repair by the annotation endstate.dev/remediate-machine: "<rule>" or "<policy>/<rule>". Any other text asks for the
+// first rule whose signs the Machine has, however short a time, or else for the only rule that there is. No other one is guessed: it might
+// reboot the host under its pods. Each text is carried out once, and is taken off the Machine when its Repair has ended (plan.cpp). To
+// repeat a request, append @ and any text, as with a MachineSet's annotations.
+// Returns nullopt without the annotation, or if there is no such rule.
 std::optional<Match> requested(const api::Machine& machine, const std::vector<Ref<api::RepairPolicy>>& policies);
+
+// Returns the rule that led to the Repair as its policy has it now, or null if it is gone.
+const api::RepairRule* present_rule(const RepairSnapshot& s, const api::RepairSpec& repair);
 
 // Returns the text of that annotation as RepairSpec.requestedBy has it, or "" without the annotation.
 Text request_of(const api::Machine& machine);

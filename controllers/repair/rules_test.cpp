@@ -195,6 +195,23 @@ TEST_CASE("a user chooses a rule by the annotation remediate-machine", "[repair]
   CHECK_FALSE(requested(m, {}));
 }
 
+TEST_CASE("a request that names no rule gets the one that fits the signs, or the only one", "[repair]") {
+  auto policy = policy_of("p");
+  auto m = machine_of("m");
+  m.metadata.annotations.set(api::annotation::remediate_machine, "please");
+  const auto rule = [&] { return rule_in(requested(m, refs({policy}))); };
+  CHECK(rule() == "p/ill");
+  auto& rules = policy.spec.rules;
+  rules.push_back(rule_of("kernel", "KernelDeadlock", {step_of(Step::evict)}));
+  rules.push_back(rule_of("other", api::sign::any, {step_of(Step::escalate)}));
+  m.status.signs = {sign_of("Hot", epoch)};
+  CHECK(rule() == "none");
+  rules.push_back(rule_of("asked", api::sign::repair_requested, {step_of(Step::reboot)}));
+  CHECK(rule() == "p/asked");
+  m.status.signs = {sign_of("KernelDeadlock", now)};
+  CHECK(rule() == "p/kernel");
+}
+
 TEST_CASE("a machine still has a sign if it has another one of the same type", "[repair]") {
   auto m = machine_of("m");
   const std::vector signs{sign_of("A", epoch), sign_of("B", epoch)};

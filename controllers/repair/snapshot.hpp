@@ -7,11 +7,14 @@
 #include <unordered_map>
 #include <vector>
 
+#include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/cluster.hpp"
+#include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/machine.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "controllers/common/elapsed.hpp"
+#include "controllers/guard/schedule/schedule.hpp"
 #include "reconcile/cache/sight.hpp"
 #include "reconcile/cache/view.hpp"
 
@@ -62,9 +65,14 @@ struct RepairSnapshot {
   std::vector<Ref<api::Host>> other_hosts;
   HostCounts host_counts;
   std::vector<Ref<api::Host>> free_hosts;  // of the namespace; needed only if there are Repairs, and a set has a hostSelector
-  bool fresh = true;                       // every cache is synced and its watch is live, so an object that isn't in it doesn't exist
-  bool caught_up = true;                   // the cache has everything that the old leader wrote to the Repairs
-  WallTime now{};                          // whole seconds, as the API stores times
+  // What the guard decides by, for the step Replace. Needed only if an open Repair has that step.
+  std::vector<Ref<api::ChangeBudget>> budgets;  // those that select the Cluster; by name
+  std::vector<guard::ZoneFacts> zones;          // of their schedules
+  Ref<api::GuardLedger> ledger;                 // null: nothing was granted yet
+
+  bool fresh = true;      // every cache is synced and its watch is live, so an object that isn't in it doesn't exist
+  bool caught_up = true;  // the cache has everything that the old leader wrote to the Repairs
+  WallTime now{};         // whole seconds, as the API stores times
 
   std::chrono::microseconds since(WallTime start) const { return elapsed(start, now, gaps); }
 

@@ -12,6 +12,7 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/repair/plan.hpp"
+#include "controllers/repair/workflow.hpp"
 
 namespace endstate::repair::testing {
 
@@ -37,6 +38,11 @@ inline api::Machine machine_of(std::string_view name, std::string_view domain = 
   m.status.revision = "r1";
   m.status.failure_domain = domain;
   return m;
+}
+
+// Gives the Machine a condition that is True.
+inline void report(api::Machine& m, std::string_view type, WallTime since) {
+  reconcile::set_condition(m.status.conditions, {.type = type, .status = api::ConditionStatus::true_, .reason = type}, since);
 }
 
 inline api::WorkflowStep step_of(Step kind, std::int64_t tries = 1, seconds timeout = seconds(600)) {
@@ -84,6 +90,7 @@ struct Scene {
   std::vector<api::MachineSet> sets;
   std::vector<api::RepairPolicy> policies;
   std::vector<api::Repair> repairs;
+  std::vector<api::ChangeBudget> budgets;
   std::size_t free_hosts = 5;
   std::vector<api::Host> spare_hosts;  // the free ones, for sets with a hostSelector
   std::size_t promised_hosts = 0;      // to Repairs of other Clusters
@@ -160,6 +167,7 @@ struct Scene {
     s.sets = copy(sets);
     s.policies = copy(policies);
     s.repairs = copy(repairs);
+    s.budgets = copy(budgets);
     s.host_counts.free = free_hosts;
     s.free_hosts = copy(spare_hosts);
     s.host_counts.promised = promised_hosts;
@@ -202,14 +210,22 @@ struct Scene {
     for (std::size_t i = 0; i < machines.size(); ++i) {
       auto& m = machines[i];
       const auto* r = repair_of(i);
+      if (!r || !r->status.isolated) std::erase_if(m.status.conditions, [](const auto& c) { return c.type == api::condition::isolated; });
       if (!r || is_final(r->status.phase) || !r->status.order || m.status.operation) continue;
       const auto& order = *r->status.order;
-      if (order.step == Step::replace || (m.status.last_operation && m.status.last_operation->revision == order.id)) continue;
+      if (const auto& last = last_order_of(m); order.step == Step::replace || (last && last->revision == order.id)) continue;
       if (!permitted || refused.contains(m.metadata.name.str())) {
         m.status.blocked_by =
             api::BlockedBy{.kind = "ChangeBudget", .name = "b", .reason = "WindowFull", .message = "2 of 2", .since = now};
         continue;
       }
+      m.status.blocked_by.reset();
+      if (order.step == Step::isolate) {
+        report(m, api::condition::isolated, now);
+        continue;
+      }
+      std::erase_if(m.status.repairs, [&](const api::RepairTrace& trace) { return trace.uid == r->metadata.uid; });
+      m.status.repairs.push_back({r->metadata.name, r->metadata.uid, now});
       api::Operation op;
       op.id = "g";
       op.type = api::OperationType::repair;
@@ -218,7 +234,6 @@ struct Scene {
       op.start_time = now;
       op.step = order.step;
       m.status.operation = op;
-      m.status.blocked_by.reset();
     }
   }
   void end_order(api::Machine& m, api::OperationResult result = api::OperationResult::succeeded, std::string_view message = {}) {
@@ -232,7 +247,7 @@ struct Scene {
     last.message = message;
     last.start_time = op.start_time;
     last.end_time = now;
-    m.status.last_operation = last;
+    (m.status.node_ref ? m.status.last_operation : m.status.last_order) = last;
     m.status.operation.reset();
     if (op.step && heals.contains(m.metadata.name.str() + "/" + std::string(reconcile::name_of(*op.step)))) m.status.signs.clear();
   }
@@ -268,7 +283,9 @@ struct Scene {
       std::erase_if(repairs, [&](const auto& r) { return r.metadata.name == a.name; });
     } else if (const auto* patch = a.get<reconcile::write::Patch>()) {
       if (auto* host = find(hosts, a)) patch_host(*host, patch->changes);
-      if (find(repairs, a)) caught_up = true;  // the annotation of a new leader
+      auto* repair = find(repairs, a);
+      if (repair && a.mark.empty()) repair->metadata.annotations.erase(api::annotation::acknowledge);
+      if (repair && !a.mark.empty()) caught_up = true;  // the annotation of a new leader
       if (auto* m = find(machines, a)) m->metadata.annotations.erase(api::annotation::remediate_machine);
     } else {
       throw std::logic_error("an unexpected write: " + a.why);

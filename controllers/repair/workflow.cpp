@@ -21,6 +21,7 @@ using api::RepairPhase, api::RepairStepType, api::StepResult;
 
 constexpr std::chrono::seconds longest_backoff{3600};
 constexpr std::chrono::seconds longest_step{604'800};                           // the bound of timeoutSeconds
+constexpr std::chrono::seconds numbers_last{30};                                // in a message, before they are brought up to date
 constexpr std::int64_t max_counter = std::numeric_limits<std::int32_t>::max();  // so that no sum overflows
 constexpr std::size_t max_text = 1024, max_annotation = 512;                    // the bounds of messages, and of what users write
 // The agent reports OutOfMemory for 10 minutes, and looks once a minute (src/agent/health/health.hpp).
@@ -40,14 +41,25 @@ std::int64_t order_number(const api::Repair& repair, std::string_view id) {
   return error == std::errc() && end == id.data() + id.size() ? number : 0;
 }
 
+// A user who sees that a step needs more time raises its timeout in the policy, and may have added other steps, too. So the second Reboot
+// of the Repair takes that of the rule's second Reboot. `step` is one of the Repair's workflow.
+std::chrono::seconds timeout_of(const Case& c, const api::WorkflowStep& step) {
+  const auto is_alike = [&](const api::WorkflowStep& other) { return other.step == step.step && other.slot == step.slot; };
+  if (!c.rule) return api::timeout(step);
+  auto before = std::count_if(c.repair.spec.workflow.data(), &step, is_alike);
+  for (const auto& present : c.rule->workflow)
+    if (is_alike(present) && before-- == 0) return std::max(api::timeout(step), api::timeout(present));
+  return api::timeout(step);
+}
+
 // Returns the order for this step. Its number is that of the last order (RepairStatus::orders).
 api::RepairOrder make_order(const Case& c, const api::RepairStatus& status, const api::WorkflowStep& step) {
   api::RepairOrder order;
-  order.id = order_prefix(c.repair) + std::to_string(status.orders);
+  order.id = order_prefix(c.repair) + (step.step == RepairStepType::isolate ? "isolate" : std::to_string(status.orders));
   order.step = step.step;
   order.slot = step.slot;
   order.after = step.after;
-  order.timeout = api::timeout(step);
+  order.timeout = timeout_of(c, step);
   if (step.step == RepairStepType::reinstall) order.identity = c.host ? c.host->status.identity.value_or(0) : 0;
   return order;
 }
@@ -121,7 +133,8 @@ void summarize(const Case& c, api::RepairStatus& status) {
   status.step = step ? std::optional(step->step) : std::nullopt;
 }
 
-// Returns whether the texts differ in their numbers only: "7 of 100 are ill" and "8 of 100 are ill". That isn't worth a write.
+// Returns whether the texts differ in their numbers only: "7 of 100 are ill" and "8 of 100 are ill". That isn't worth a write of
+// each Repair each time.
 bool is_same_but_numbers(std::string_view a, std::string_view b) {
   const auto skip_digits = [](std::string_view& text) {
     while (!text.empty() && text.front() >= '0' && text.front() <= '9') text.remove_prefix(1);
@@ -134,7 +147,7 @@ bool is_same_but_numbers(std::string_view a, std::string_view b) {
   }
 }
 
-// Stores what the Repair waits for. The time and the message stay as long as it waits for the same.
+// Stores what the Repair waits for. The time stays as long as it waits for the same.
 void block(const Case& c, api::RepairStatus& status, api::BlockedBy by) {
   if (by.reason.empty()) by.reason = api::reason::repairing;  // conditions need one
   const auto& old = status.blocked_by ? status.blocked_by : c.repair.status.blocked_by;
@@ -143,7 +156,14 @@ void block(const Case& c, api::RepairStatus& status, api::BlockedBy by) {
   const bool same =
       old && old->kind == by.kind && old->name == by.name && old->reason == by.reason && status.order.has_value() == was_ordered;
   by.since = same ? old->since : c.now;
-  if (same && is_same_but_numbers(old->message, by.message)) by.message = old->message;
+  if (!same) {
+    status.message_time = {};
+  } else if (old->message != by.message && is_same_but_numbers(old->message, by.message)) {
+    if (c.now - std::max(old->since, status.message_time) < numbers_last)
+      by.message = old->message;
+    else
+      status.message_time = c.now;
+  }
   status.blocked_by = std::move(by);
 }
 
@@ -167,8 +187,9 @@ api::BlockedBy wait_for_turn(const Case& c, RepairStepType step) {
 
 // Returns whether a person was called because a limit or something missing was in the way of the present step.
 bool had_no_turn(const Text& why) {
-  for (const auto reason : {api::reason::held_too_long, api::reason::scope_suspected, api::reason::repaired_too_often,
-                            api::reason::no_spare_host, api::reason::too_many_quarantined, api::reason::not_replaceable})
+  for (const auto reason :
+       {api::reason::held_too_long, api::reason::scope_suspected, api::reason::repaired_too_often, api::reason::no_spare_host,
+        api::reason::too_many_quarantined, api::reason::not_replaceable, api::reason::creations_fail})
     if (why == reason) return true;
   return false;
 }
@@ -178,9 +199,29 @@ bool was_refused(const api::LastOperation& last) {
   return last.result == api::OperationResult::failed && (last.reason == api::reason::no_bmc || last.reason == api::reason::agent_silent);
 }
 
-std::string list_types(const std::vector<api::MachineSign>& signs) {
+bool is_treatment(const api::RepairRecord& r) {
+  return r.result != StepResult::skipped && r.step != RepairStepType::isolate && r.step != RepairStepType::reopen;
+}
+
+// "AgentAlive=Unknown, NodeReady=Unknown"
+std::string list_signs(const std::vector<api::MachineSign>& signs) {
   std::string out;
-  for (const auto& sign : signs) out += (out.empty() ? "" : ", ") + sign.type.str();
+  for (const auto& sign : signs)
+    if (sign.source != api::SignSource::user)
+      out += (out.empty() ? "" : ", ") + sign.type.str() + "=" + std::string(reconcile::name_of(sign.status));
+  return out;
+}
+
+// "Reboot Skipped (only its BMC could do it, and Host h7 has no spec.bmc), Evict Skipped": the last tries, and each cause once.
+std::string list_tries(const std::vector<api::RepairRecord>& history) {
+  constexpr std::size_t most = 6, longest_cause = 120;
+  std::string out;
+  for (auto i = history.size() - std::min(history.size(), most); i < history.size(); ++i) {
+    const auto& r = history[i];
+    out += (out.empty() ? "" : ", ") + std::string(reconcile::name_of(r.step)) + " " + std::string(reconcile::name_of(r.result));
+    const std::string cause(cut(r.message.view(), longest_cause));
+    if (r.result != StepResult::timed_out && out.find(cause) == std::string::npos) out += " (" + cause + ")";
+  }
   return out;
 }
 
@@ -203,6 +244,8 @@ class CaseWalk {
     watch_signs();
     if (is_recovered()) return end(RepairPhase::recovered, "the Machine has none of the signs any more");
     if (is_replaced_after_all()) st_.order = make_order(c_, st_, *step_of(c_, st_));
+    if (const auto* step = step_of(c_, st_); step && st_.order && st_.order->step == step->step)
+      st_.order->timeout = std::max(st_.order->timeout, timeout_of(c_, *step));
     if (st_.order) follow_order();
     release();
     if (!is_final(st_.phase) && st_.phase != RepairPhase::needs_human && !st_.order) go_on();
@@ -213,8 +256,8 @@ class CaseWalk {
     if (is_final(st_.phase)) return false;
     restore_begun_order();
     see_begin();
-    if (is_behind()) return false;
     acknowledge();
+    if (is_behind()) return false;
     if (!c_.machine && c_.repair.spec.subject.kind == api::RepairSubjectKind::machine)
       end(was_replaced() ? RepairPhase::replaced : RepairPhase::cancelled, "the Machine is gone");
     else if (c_.repair.metadata.annotations.has(api::annotation::cancel))
@@ -230,11 +273,11 @@ class CaseWalk {
       if (step->step == RepairStepType::hardware_repair)
         return call_person(c_, out_,
                            blocked_by(c_.host ? "Host" : "Machine", c_.host ? c_.host->metadata.name : c_.machine->metadata.name,
-                                      api::reason::hardware_repair_wanted,
-                                      "a person must repair the hardware; signs: " + list_types(c_.repair.spec.signs)));
+                                      api::reason::hardware_repair_wanted, "a person must repair the hardware" + findings()));
       if (step->step == RepairStepType::escalate)
-        return call_person(c_, out_,
-                           blocked_by("Machine", c_.machine->metadata.name, api::reason::escalated, "the workflow asks for a person here"));
+        return call_person(
+            c_, out_,
+            blocked_by("Machine", c_.machine->metadata.name, api::reason::escalated, "the workflow asks for a person here" + findings()));
       if (!reconcile::is_known(step->step))
         return call_person(c_, out_,
                            blocked_by("Machine", c_.machine->metadata.name, api::reason::escalated,
@@ -245,9 +288,8 @@ class CaseWalk {
       record_try(c_, st_, StepResult::succeeded, "");
       next_step(st_);
     }
-    call_person(
-        c_, out_,
-        blocked_by("Machine", c_.machine->metadata.name, api::reason::workflow_exhausted, "every step was tried, and " + still_ill()));
+    call_person(c_, out_,
+                blocked_by("Machine", c_.machine->metadata.name, api::reason::workflow_exhausted, "no step is left" + findings()));
   }
 
   void end(RepairPhase phase, std::string_view why) {
@@ -268,6 +310,11 @@ class CaseWalk {
                           .action = reconcile::name_of(phase),
                           .text = std::string(reconcile::name_of(phase)) + " after " + std::to_string(st_.orders) +
                                   (st_.orders == 1 ? " order: " : " orders: ") + std::string(why)});
+    if (phase == RepairPhase::cancelled && c_.machine && is_left_off())
+      out_.notes.push_back({.warning = true,
+                            .reason = api::reason::repair_ended,
+                            .action = "LeaveOff",
+                            .text = "Host " + c_.host->metadata.name.str() + " was switched off for the eviction, and stays off"});
   }
 
  private:
@@ -290,7 +337,7 @@ class CaseWalk {
     const auto& machine = c_.machine->status;
     if (machine.operation && machine.operation->revision == st_.order->id)
       st_.order->start_time = machine.operation->start_time;
-    else if (const auto& last = machine.last_operation; last && last->revision == st_.order->id && !was_refused(*last))
+    else if (const auto& last = last_order_of(*c_.machine); last && last->revision == st_.order->id && !was_refused(*last))
       st_.order->start_time = last->start_time;
   }
 
@@ -315,14 +362,25 @@ class CaseWalk {
     return last && last->step == RepairStepType::replace && last->result == StepResult::timed_out;
   }
 
-  std::string still_ill() const { return "the Machine still has signs: " + list_types(c_.machine->status.signs); }
+  bool is_left_off() const {
+    const auto* bmc = c_.host && c_.host->status.bmc ? &*c_.host->status.bmc : nullptr;
+    return bmc && bmc->power == api::PowerState::off && bmc->off_again_time >= st_.start_time;
+  }
+
+  std::string still_ill() const { return "the Machine still has signs: " + list_signs(c_.machine->status.signs); }
+  // What a person who is called must know: how the Machine is, and what came of the steps.
+  std::string findings() const {
+    const auto signs = list_signs(c_.machine->status.signs), tries = list_tries(st_.history);
+    return (signs.empty() ? "" : "; signs: " + signs) + (tries.empty() ? "" : "; steps: " + tries);
+  }
 
   // ---- recovery ----
 
-  // If a user has asked for the repair of a Machine without signs, its readiness gates say whether it has survived that.
+  // The readiness gates say whether the Machine has survived what was done to it.
   void watch_signs() {
     const auto& signs = c_.repair.spec.signs;
-    if (signs.empty() ? !faults_of(*c_.machine, {}).empty() : has_any(*c_.machine, signs))
+    const bool needs_gates = signs.empty() || has_touched(st_);
+    if (has_any(*c_.machine, signs) || (needs_gates && has_failing_gate(*c_.machine, c_.machine->status.signs)))
       st_.well_time = {};
     else if (st_.well_time == WallTime{})
       st_.well_time = c_.now;
@@ -360,9 +418,10 @@ class CaseWalk {
   void follow_order() {
     auto& order = *st_.order;
     if (order.step == RepairStepType::replace) return follow_replacement(order);
+    if (order.step == RepairStepType::isolate) return follow_isolation(order);
     const auto& machine = c_.machine->status;
-    const auto& last = machine.last_operation;
-    if (machine.operation && machine.operation->revision == order.id) return work();
+    const auto& last = last_order_of(*c_.machine);
+    if (machine.operation && machine.operation->revision == order.id) return work(machine.blocked_by);
     if (last && last->revision == order.id && order.end_time == WallTime{}) {
       if (last->result == api::OperationResult::superseded) return st_.order.reset();  // the same step is ordered again, by another id
       // The host of a lost operation may have done it, and only needs longer to come back.
@@ -382,6 +441,23 @@ class CaseWalk {
     out_.due = order.step;
   }
 
+  // A change budget may hold the taint for as long as any order. But a Node that the API server doesn't let anybody change must not keep
+  // the Machine from its other steps.
+  void follow_isolation(const api::RepairOrder& order) {
+    const auto& machine = c_.machine->status;
+    if (reconcile::is_true(machine.conditions, api::condition::isolated)) {
+      st_.isolated = true;
+      record_try(c_, st_, StepResult::succeeded, "");
+      return next_step(st_);
+    }
+    if (const auto& by = machine.blocked_by; by && by->reason == api::reason::node_refused) {
+      const auto left = order.timeout - elapsed(by->since, c_.now, c_.gaps);
+      if (left.count() <= 0) return end_try(StepResult::failed, by->message);
+      reconcile::look_again(out_.again, left);
+    }
+    await_turn(order);
+  }
+
   // Returns whether the set deletes the Machine although the order to replace it was taken back: it had begun at that very moment, so the
   // order stands. Only such an order puts the Host into quarantine for this reason, and a Machine that is being deleted leaves it there.
   bool is_replaced_after_all() const {
@@ -396,15 +472,19 @@ class CaseWalk {
     const auto& meta = c_.machine->metadata;
     if (!meta.deleting()) return await_turn(order);
     order.start_time = *meta.deletion_timestamp;
-    if (c_.now - order.start_time < held_longest) return work();
+    if (c_.now - order.start_time < held_longest) return work(c_.machine->status.blocked_by);
     record_try(c_, st_, StepResult::timed_out, "the Machine is still being deleted");
     st_.order.reset();
     call_person(c_, out_, too_long(c_, "the Machine is still being deleted"));
   }
 
-  void work() {
+  // `by` is what the step waits for, such as a pod that can't be evicted.
+  void work(const std::optional<api::BlockedBy>& by = {}) {
     enter(c_, st_, RepairPhase::running);
-    st_.blocked_by.reset();
+    if (by)
+      block(c_, st_, *by);
+    else
+      st_.blocked_by.reset();
   }
 
   // The order was carried out, and the signs must go now. To evict pods heals nothing.
@@ -442,6 +522,7 @@ class CaseWalk {
     const Text text = cut(c_.repair.metadata.annotations.get(api::annotation::release), max_annotation);
     if (text.empty() || text == st_.released || st_.phase == RepairPhase::running) return;
     st_.released = text;
+    st_.acknowledged.reset();
     if (!is_step_pending(st_)) {
       const auto* step = step_of(c_, st_);
       const bool by_hand = step && (step->step == RepairStepType::hardware_repair || step->step == RepairStepType::escalate);
@@ -535,16 +616,13 @@ void give_order(const Case& c, RepairProgress& progress) {
   progress.due.reset();
   if (status.order) return keep_order(c, progress);
   if (step->step == RepairStepType::isolate) {
-    status.isolated = true;
-    record_try(c, status, StepResult::succeeded, "");
-    next_step(status);
-    CaseWalk(c, progress).go_on();
-    return summarize(c, status);
+    status.order = make_order(c, status, *step);
+    return keep_held(c, progress, wait_for_turn(c, step->step));
   }
   // The status may have been edited, but no id may be used twice.
   const auto& machine = c.machine->status;
   if (machine.operation) status.orders = std::max(status.orders, order_number(c.repair, machine.operation->revision));
-  if (machine.last_operation) status.orders = std::max(status.orders, order_number(c.repair, machine.last_operation->revision));
+  if (const auto& last = last_order_of(*c.machine)) status.orders = std::max(status.orders, order_number(c.repair, last->revision));
   ++status.orders;
   status.order = make_order(c, status, *step);
   const auto what = std::string(reconcile::name_of(step->step)) + (step->slot.empty() ? "" : " of " + step->slot.str());
@@ -582,9 +660,22 @@ void call_person(const Case& c, RepairProgress& progress, api::BlockedBy why) {
   progress.due.reset();
   if (status.order) record_try(c, status, StepResult::skipped, why.message);
   status.order.reset();
+  // Who has acknowledged a wait knows of its 24 hours, too.
+  if (why.reason != api::reason::held_too_long) status.acknowledged.reset();
   enter(c, status, RepairPhase::needs_human);
   progress.notes.push_back({.warning = true, .reason = why.reason, .action = "CallPerson", .text = why.message.str()});
   block(c, status, std::move(why));
+  summarize(c, status);
+}
+
+void call_again(const Case& c, RepairProgress& progress, const std::vector<api::MachineSign>& signs) {
+  auto& status = progress.status;
+  if (!status.blocked_by) return;
+  auto& by = *status.blocked_by;
+  by.message = cut("a new fault has come: " + list_signs(signs) + "; before that: " + by.message.str(), max_text);
+  by.since = c.now;
+  status.acknowledged.reset();
+  progress.notes.push_back({.warning = true, .reason = by.reason, .action = "CallPerson", .text = by.message.str()});
   summarize(c, status);
 }
 
@@ -603,7 +694,7 @@ bool is_order_of(const api::Repair& repair, const api::Operation& operation) {
 
 bool may_begin_late(const api::Repair& repair, const api::Machine& machine, WallTime now) {
   const auto& status = repair.status;
-  const auto& last = machine.status.last_operation;
+  const auto& last = last_order_of(machine);
   if (status.order || status.orders == 0 || (last && order_number(repair, last->revision) >= status.orders)) return false;
   const auto held_since = status.blocked_by ? status.blocked_by->since : WallTime{};
   return now - (is_final(status.phase) ? status.end_time : held_since) < late_begin;
@@ -613,11 +704,22 @@ bool is_step_pending(const api::RepairStatus& status) {
   return status.phase == RepairPhase::held || (status.blocked_by && had_no_turn(status.blocked_by->reason));
 }
 
-bool has_treated(const api::Repair& repair) {
-  const auto& tries = repair.status.history;
-  return std::any_of(tries.begin(), tries.end(), [](const api::RepairRecord& r) {
-    return r.result != StepResult::skipped && r.step != RepairStepType::isolate && r.step != RepairStepType::reopen;
-  });
+bool has_treated(const api::RepairStatus& status) { return std::any_of(status.history.begin(), status.history.end(), is_treatment); }
+
+bool has_touched(const api::RepairStatus& status) {
+  return has_treated(status) || (status.order && status.order->start_time != WallTime{});
+}
+
+bool owes_return(const api::RepairStatus& status) {
+  const auto last = std::find_if(status.history.rbegin(), status.history.rend(), is_treatment);
+  return last != status.history.rend() && last->step == RepairStepType::evict && status.step != RepairStepType::replace &&
+         status.step != RepairStepType::reinstall;
+}
+
+const std::optional<api::LastOperation>& last_order_of(const api::Machine& machine) {
+  const auto& status = machine.status;
+  const bool is_new = !status.last_operation || status.last_operation->type == api::OperationType::create;
+  return is_new && status.last_order ? status.last_order : status.last_operation;
 }
 
 }  // namespace endstate::repair

@@ -8,11 +8,12 @@
 //   Replaced     its Machine is gone after the order Replace
 //   Cancelled    by a user, or its Machine is gone for another reason
 //
-// Isolate and Reopen are no orders: they set status.isolated, and the machine loop keeps the Node's taint like that. A final phase isolates
-// nothing.
+// Isolate is an order without a lock and a number. It ends when the Machine reports the taint, and then status.isolated keeps that on the
+// Node until Reopen or a final phase.
 //
-// While the signs are gone, nothing is ordered: the Repair waits until they have stayed away for long enough, or come back. If a user has
-// asked for the repair, a step other than Isolate, Evict and Reopen must have been tried before that.
+// While the signs are gone, nothing is ordered: the Repair waits until they have stayed away for long enough, or come back. Once a step has
+// touched the Machine, its readiness gates must be True, too. If a user has asked for the repair, a step other than Isolate, Evict and
+// Reopen must have been tried before that.
 //
 // An order may wait for hours until the guard permits it. Until the Machine begins, it is judged in each pass like a new one, and is taken
 // back if the signs have gone or something holds it. If the Machine begins at that very moment, the order stands. The same holds for the
@@ -34,6 +35,7 @@ struct Case {
   const api::Host* host = nullptr;        // that it has; null: none, or it is not known
   const std::vector<api::BlindGap>& gaps;
   WallTime now{};
+  const api::RepairRule* rule = nullptr;  // as its policy has it now; null: it is gone
 };
 
 struct Note {  // an event about the Repair, and about its Machine
@@ -60,8 +62,7 @@ RepairProgress hear_user(const Case& c);
 // Goes on as far as possible without a new order. Steps that touch nothing (Reopen, HardwareRepair, Escalate) are done at once.
 RepairProgress advance(const Case& c);
 
-// Gives the order for the step that is due. Its id is "<first 8 digits of the Repair's uid>-<number>": no other order ever has it. Isolate
-// is done at once instead, and then the next step may be due. It is due like an order, because a Node without new pods is touched, too. An
+// Gives the order for the step that is due. Its id is "<first 8 digits of the Repair's uid>-<number>": no other order ever has it. An
 // order that isn't begun yet stays as it is.
 void give_order(const Case& c, RepairProgress& progress);
 // The Repair stays Held, and an order that isn't begun yet is taken back. A hold keeps the time at which it began as long as its reason is
@@ -74,6 +75,9 @@ std::optional<api::BlockedBy> wait_for_alerts(const api::Repair& repair, const a
 // A person must decide: with an event, and with the annotation on the Host if that person must work on the hardware. But if nobody can say
 // whether the Machine is still ill, the Repair is Held first, and the person is called after 24 hours.
 void call_person(const Case& c, RepairProgress& progress, api::BlockedBy why);
+
+// For a Repair that needs a person already: these signs have come since then. An acknowledgement ends, as with each new call.
+void call_again(const Case& c, RepairProgress& progress, const std::vector<api::MachineSign>& signs);
 
 // The Repair ends in that phase, which must be a final one. An order that the Machine has begun is finished by the machine loop, and then
 // nothing follows.
@@ -96,6 +100,16 @@ bool is_step_pending(const api::RepairStatus& status);
 
 // Returns whether the Machine has begun a step of this Repair. RepairLimits count no other Repairs: an order that was never permitted, as
 // during a freeze window, or that nobody could carry out, does nothing to the Machine. Isolate and Reopen only concern new pods.
-bool has_treated(const api::Repair& repair);
+bool has_treated(const api::RepairStatus& status);
+inline bool has_treated(const api::Repair& repair) { return has_treated(repair.status); }
+// The same, but an order in progress counts, too. From then on the Machine is well only if its readiness gates are True.
+bool has_touched(const api::RepairStatus& status);
+// The same, but an isolation counts, too. Such a Repair must be able to finish.
+inline bool has_begun(const api::RepairStatus& status) { return status.isolated || has_touched(status); }
+// Returns whether the Repair has taken the pods off the Machine, and perhaps its power, and the next step may give them back.
+bool owes_return(const api::RepairStatus& status);
+
+// Returns the operation of the Machine that says how its last order has ended, if it has had one since its last update.
+const std::optional<api::LastOperation>& last_order_of(const api::Machine& machine);
 
 }  // namespace endstate::repair

@@ -22,6 +22,7 @@ namespace {
 // One Repair with its Machine. Each pass stores the status, and an order that is due is given unless the test holds it.
 struct Patient {
   api::Repair repair;
+  api::RepairRule rule;  // as the policy has it now
   api::Machine machine = machine_of("m");
   api::Host host = host_for(machine);
   std::vector<api::BlindGap> gaps;
@@ -45,7 +46,7 @@ struct Patient {
   std::string order() const { return status().order ? status().order->id.str() : ""; }
 
   void pass() {
-    const Case c{.repair = repair, .machine = exists ? &machine : nullptr, .host = &host, .gaps = gaps, .now = now};
+    const Case c{.repair = repair, .machine = exists ? &machine : nullptr, .host = &host, .gaps = gaps, .now = now, .rule = &rule};
     auto progress = advance(c);
     while (progress.due) {
       if (held_by)
@@ -64,12 +65,19 @@ struct Patient {
     now += time;
     pass();
   }
+  // The Node gets the taint that the Repair has ordered.
+  void isolate() {
+    REQUIRE(order() == "12345678-isolate");
+    report(machine, api::condition::isolated, now);
+    pass();
+  }
   // The machine loop takes the order.
   void take() {
     api::Operation op{.id = "g", .type = api::OperationType::repair, .owner = endstate::repair_owner, .revision = status().order->id};
     op.start_time = now;
     op.step = status().order->step;
     machine.status.operation = op;
+    machine.status.blocked_by.reset();
   }
   void end(OperationResult result, std::string_view message = {}) {
     api::LastOperation last;
@@ -325,6 +333,7 @@ TEST_CASE("after a step that heals nothing, the next one follows at once, and af
     CHECK_FALSE(p.status().isolated);  // a Node that takes no new pods is touched
     p.held_by.reset();
     p.pass();
+    p.isolate();
     CHECK(p.status().isolated);
     CHECK(p.status().order->step == Step::reboot);
     p.take();
@@ -375,8 +384,15 @@ TEST_CASE("a Repair is held for 24 hours at most", "[repair]") {
   const auto since = p.status().blocked_by->since;
   const auto stored = p.status();
   p.held_by->message = "8 of 20 are ill";
-  p.pass_after(1h);
-  CHECK(p.status() == stored);  // other numbers are no reason for a write
+  p.pass_after(29s);
+  CHECK(p.status() == stored);  // other numbers are written twice a minute at most
+  p.pass_after(1s);
+  p.held_by->message = "9 of 20 are ill";
+  p.pass_after(29s);
+  CHECK(p.status().blocked_by->message == "8 of 20 are ill");
+  p.pass_after(1h - 59s);
+  CHECK(p.status().blocked_by->message == "9 of 20 are ill");
+  CHECK(p.status().blocked_by->since == since);
   p.held_by = blocked_by("RepairPolicy", "p", reason::repairs_limited, "2 are being repaired");
   p.pass_after(1h);
   CHECK(p.status().blocked_by->since == since + 2h);
@@ -497,6 +513,7 @@ TEST_CASE("a Repair ends when its Machine is gone, or when a user cancels it", "
 TEST_CASE("a Repair has treated its Machine if that has begun a step, also if the Repair was cancelled then", "[repair]") {
   Patient p({step_of(Step::isolate), step_of(Step::reboot)});
   p.pass();
+  p.isolate();
   REQUIRE(p.status().order);
   auto result = StepResult::skipped;
   SECTION("the guard never permitted the order") {}
@@ -745,6 +762,7 @@ TEST_CASE("a repair that a user has asked for doesn't end with the eviction of t
   p.repair.spec.signs.clear();
   p.machine.status.signs.clear();
   p.pass();
+  p.isolate();
   REQUIRE(p.order() == "12345678-1");
   p.take();
   p.pass_after(100s);
@@ -764,6 +782,94 @@ TEST_CASE("a repair that a user has asked for doesn't end with the eviction of t
   }
   p.pass();
   CHECK(p.status().phase == RepairPhase::recovered);
+}
+
+TEST_CASE("Isolate is reported only when the Node has the taint, and until then what refuses it", "[repair]") {
+  Patient p({step_of(Step::isolate), step_of(Step::reboot)});
+  p.pass();
+  auto& by = p.machine.status.blocked_by.emplace(api::BlockedBy{.kind = "ChangeBudget", .name = "b", .reason = "ScheduleClosed"});
+  p.pass_after(1h);
+  CHECK(p.held() == "ScheduleClosed");
+  CHECK_FALSE(p.status().isolated);
+  CHECK(p.status().history.empty());
+  by = {.kind = "Node", .name = "h-m", .reason = reason::node_refused, .message = "a webhook says no", .since = p.now};
+  p.pass_after(599s);
+  CHECK(p.status().step == Step::isolate);
+  p.pass_after(1s);
+  CHECK(p.status().history.at(0).result == StepResult::failed);
+  CHECK(p.status().step == Step::reboot);
+  CHECK_FALSE(p.status().isolated);
+}
+
+TEST_CASE("an eviction names the pod that it waits for, and the Repair ends if it was given up because the signs had gone", "[repair]") {
+  Patient p({step_of(Step::evict), step_of(Step::reboot)});
+  p.pass();
+  p.take();
+  p.machine.status.blocked_by = api::BlockedBy{.kind = "Pod", .name = "db-0", .reason = "DrainBlocked", .message = "1 pod left"};
+  p.pass_after(5s);
+  CHECK(p.status().phase == RepairPhase::running);
+  CHECK(p.status().blocked_by->name == "db-0");
+  p.machine.status.signs.clear();
+  p.end(OperationResult::superseded);
+  p.pass();
+  CHECK(p.order().empty());
+  p.pass_after(60s);
+  CHECK(p.status().phase == RepairPhase::recovered);
+}
+
+TEST_CASE("after a step a machine is well only if its readiness gates are True", "[repair]") {
+  Patient p({step_of(Step::reboot), step_of(Step::escalate)});
+  p.pass();
+  const bool rebooted = GENERATE(true, false);
+  if (rebooted) {
+    p.take();
+    p.end(OperationResult::succeeded);
+  }
+  p.machine.status.signs = {sign_of("NodeReady", p.now)};
+  p.machine.status.signs[0].status = api::ConditionStatus::false_;
+  p.pass();
+  p.pass_after(600s);
+  CHECK(p.status().phase == (rebooted ? RepairPhase::needs_human : RepairPhase::recovered));  // otherwise the gate gets a case of its own
+  if (rebooted)
+    CHECK(p.status().blocked_by->message == "the workflow asks for a person here; signs: NodeReady=False; steps: Reboot TimedOut");
+}
+
+TEST_CASE("a person is told which steps nobody could carry out", "[repair]") {
+  Patient p({step_of(Step::reboot), step_of(Step::evict), step_of(Step::hardware_repair)});
+  p.machine.status.signs[0].status = api::ConditionStatus::unknown;
+  p.pass();
+  for (int i = 0; i < 2; ++i) {
+    p.refuse(reason::no_bmc);
+    p.machine.status.last_operation->message = "no BMC";
+    p.pass();
+  }
+  CHECK(p.status().blocked_by->message ==
+        "a person must repair the hardware; signs: Ill=Unknown; steps: Reboot Skipped (no BMC), Evict Skipped");
+}
+
+TEST_CASE("a longer timeout in the policy holds for the step in progress, and a shorter one for the next case", "[repair]") {
+  Patient p({step_of(Step::reboot), step_of(Step::reboot)});
+  p.pass();
+  p.take();
+  p.rule.workflow = {step_of(Step::evict), step_of(Step::reboot, 1, 900s), step_of(Step::reboot, 1, 10s)};
+  p.pass_after(1s);
+  CHECK(p.status().order->timeout == 900s);
+  p.end(OperationResult::succeeded);
+  p.pass_after(898s);
+  CHECK(p.order() == "12345678-1");
+  p.pass_after(1s);
+  CHECK(p.order() == "12345678-2");
+  CHECK(p.status().order->timeout == 600s);
+}
+
+TEST_CASE("who cancels a Repair is warned if its host stays off", "[repair]") {
+  Patient p({step_of(Step::reboot)});
+  p.pass();
+  const bool is_off = GENERATE(true, false);
+  if (is_off) p.host.status.bmc = api::BmcStatus{.power = api::PowerState::off, .off_again_time = p.now};
+  p.annotate(api::annotation::cancel, "");
+  p.pass();
+  CHECK(p.notes.back().warning == is_off);
 }
 
 TEST_CASE("an acknowledgement is recorded with the time at which it was first read", "[repair]") {

@@ -31,14 +31,15 @@ spec:
     - {step: Evict}
     - {step: Reboot, timeoutSeconds: 900}
     - {step: Replace}
-  # A package doesn't run: a service has failed, or its files are damaged.
+  # A package doesn't run: a service has failed, or its files are damaged. A restart helps within seconds or not at all, so these steps are
+  # short: a machine that only a reboot heals is Ready within 10 minutes.
   - name: package
     when:
-    - {type: PackagesReady, status: "False", forSeconds: 300}
+    - {type: PackagesReady, status: "False", forSeconds: 90}
     workflow:
-    - {step: RestartService, tries: 2}
-    - {step: RecoverPackage, slot: runtime}
-    - {step: RecoverPackage, slot: kubelet}
+    - {step: RestartService, timeoutSeconds: 60}
+    - {step: RecoverPackage, slot: runtime, timeoutSeconds: 90}
+    - {step: RecoverPackage, slot: kubelet, timeoutSeconds: 90}
     - {step: Isolate}
     - {step: Evict}
     - {step: Reboot, timeoutSeconds: 900}
@@ -46,10 +47,30 @@ spec:
   # Everything else that keeps a Node from being Ready.
   - name: node
     when:
-    - {type: NodeReady, status: "False", forSeconds: 300}
+    - {type: NodeReady, status: "False", forSeconds: 120}
     workflow:
-    - {step: RestartService}
+    - {step: RestartService, timeoutSeconds: 60}
     - {step: Isolate}
     - {step: Evict}
     - {step: Reboot, timeoutSeconds: 900}
     - {step: Replace}
+  # The kernel has found errors on a disk. A reboot would only hide them.
+  - name: filesystem
+    when:
+    - {type: FilesystemReadOnly, status: "True", forSeconds: 120}
+    workflow:
+    - {step: Isolate}
+    - {step: Evict}
+    - {step: HardwareRepair}
+  # The pods run, but nothing can be installed or repaired on the host.
+  - name: agent
+    when:
+    - {type: AgentAlive, forSeconds: 120}
+    workflow:
+    - {step: Escalate}
+  # Every other sign that stays, such as a full disk, a wrong clock, a readiness gate or an alert.
+  - name: other
+    when:
+    - {type: AnySign, forSeconds: 900}
+    workflow:
+    - {step: Escalate}

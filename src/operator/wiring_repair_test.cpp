@@ -239,7 +239,7 @@ TEST_CASE("whatever is deleted or edited while an order runs, the machine gets n
   if (what == "Repair") remove(resource_of<api::Repair>, repair["metadata"]["name"]);
   if (what == "Machine") {
     remove(resource_of<api::Machine>, repair["spec"]["subject"]["name"]);
-    w.fault(4, nullptr);  // a new Machine isn't repaired before it was in service
+    w.fault(4, nullptr);  // the next Machine gets the same host
   }
   if (what == "RepairPolicy") remove(resource_of<api::RepairPolicy>, "p");
   if (what == "Host") remove(resource_of<api::Host>, w.host(4));

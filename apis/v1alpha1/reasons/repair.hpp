@@ -15,6 +15,10 @@ inline constexpr std::string_view remediation_skipped = "RemediationSkipped";
 inline constexpr std::string_view too_many_unhealthy = "TooManyUnhealthy";
 inline constexpr std::string_view repairs_limited = "RepairsLimited";
 inline constexpr std::string_view repaired_lately = "RepairedLately";
+inline constexpr std::string_view planned_downtime = "PlannedDowntime";
+inline constexpr std::string_view creations_fail = "CreationsFail";  // also of a Repair that NeedsHuman
+// A user's request for a repair can't be carried out.
+inline constexpr std::string_view rule_not_found = "RuleNotFound";
 // A Repair NeedsHuman.
 inline constexpr std::string_view repaired_too_often = "RepairedTooOften";
 inline constexpr std::string_view held_too_long = "HeldTooLong";
@@ -51,7 +55,7 @@ inline constexpr std::string_view common_fault = "CommonFault";
 }  // namespace condition
 
 namespace annotation {
-// Repair: any text. A person knows of it, so that its alert is silent.
+// Repair: any text. A person knows of it, so that its alert is silent. It is removed by a release, and when a person is called anew.
 inline constexpr std::string_view acknowledge = "endstate.dev/acknowledge";
 // Repair: any text, and each time another one. The Repair goes on with the next step, or begins again after the last one.
 inline constexpr std::string_view release = "endstate.dev/release";
@@ -66,6 +70,7 @@ namespace sign {
 inline constexpr std::string_view repair_requested = "RepairRequested";  // the annotation endstate.dev/remediate-machine
 inline constexpr std::string_view powered_off = "PoweredOff";            // the BMC reads Off, and the agent is silent
 inline constexpr std::string_view flapping = "Flapping";                 // well again 5 times within 30 minutes
+inline constexpr std::string_view any = "AnySign";                       // in a rule only: it stands for every sign
 }  // namespace sign
 
 }  // namespace endstate::v1alpha1

@@ -3,6 +3,10 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/reasons/cluster.hpp"
+#include "apis/v1alpha1/reasons/repair.hpp"
+#include "controllers/repair/rules.hpp"
+#include "controllers/repair/stops/consent.hpp"
+#include "controllers/repair/workflow.hpp"
 
 namespace endstate::machine {
 namespace {
@@ -26,7 +30,30 @@ bool is_still_ill(const Pass& p) {
     const auto& now = p.status.signs;
     return std::any_of(now.begin(), now.end(), [&](const auto& other) { return other.type == sign.type && !is_unheard(other); });
   };
-  return !repair.requested_by.empty() || repair.signs.empty() || std::any_of(repair.signs.begin(), repair.signs.end(), has_sign);
+  if (!repair.requested_by.empty() || repair.signs.empty() || std::any_of(repair.signs.begin(), repair.signs.end(), has_sign)) return true;
+  return endstate::repair::has_touched(p.in.repair->status) && endstate::repair::has_failing_gate(p.machine, p.status.signs);
+}
+
+bool has_recovered(const Pass& p) {
+  const auto& own = p.in.repair->spec.signs;
+  const auto is_own = [&](const api::MachineSign& sign) { return std::ranges::find(own, sign.type, &api::MachineSign::type) != own.end(); };
+  return !is_still_ill(p) && std::none_of(p.status.signs.begin(), p.status.signs.end(), is_own);
+}
+
+std::optional<std::string> why_stopped(const Pass& p) {
+  const auto& open = *p.in.repair;
+  if (open.metadata.deleting() || open.metadata.annotations.has(api::annotation::cancel)) return "a user has cancelled its Repair";
+  auto by = repair::stopped_by_user(p.machine, p.in.host.get(), p.in.set.get());
+  if (!by && open.status.order && !open.status.order->policies.empty()) by = repair::stopped_by_policy(open, p.machine, p.in.policies);
+  return by ? std::optional(by->message.str()) : std::nullopt;
+}
+
+bool may_begin(Pass& p) {
+  const auto& order = p.in.repair->status.order;
+  const bool is_outdated = order && !order->policies.empty() && order->policies != repair::hash_of_policies(p.machine, p.in.policies);
+  if (!is_outdated && !why_stopped(p)) return is_still_ill(p);
+  p.again(evidence_age);  // if the word is taken back before the repair loop has seen it, nothing wakes the machine
+  return false;
 }
 
 bool has_newest_evidence(Pass& p) {

@@ -7,6 +7,7 @@
 // If a host is off, its pods stay on the Node for ever, and their volumes attached to it, because its kubelet can't confirm that they have
 // ended. With the taint node.kubernetes.io/out-of-service, Kubernetes deletes them all the same (KEP-2268). That would corrupt data if they
 // still ran. So the taint is set only when the BMC has read twice that the power is off, and goes before the power is switched on.
+#include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/repair/evidence.hpp"
 
@@ -33,12 +34,23 @@ bool is_switched_on_next(const Pass& p) {
 bool is_isolated_for_repair(const Pass& p) {
   if (!p.in.repair) return false;
   const auto& status = p.in.repair->status;
-  return status.isolated || (status.order && status.order->step == api::RepairStepType::evict && !due_order(p));
+  if (status.isolated || !status.order) return status.isolated;
+  return status.order->step == api::RepairStepType::isolate || (status.order->step == api::RepairStepType::evict && !due_order(p));
+}
+
+// No pods come to a Node that doesn't exist, or that has never been opened.
+void report_isolation(Pass& p) {
+  const bool is_closed = !p.in_service || p.node_is != NodeIs::ours || has_taint(*p.in.node, api::taint::isolated);
+  const bool is_isolated = is_closed && is_isolated_for_repair(p);
+  if (is_isolated)
+    p.condition(api::condition::isolated, ConditionStatus::true_, reason::repairing,
+                "Repair " + p.in.repair->metadata.name.str() + " keeps new pods away");
+  if (is_isolated != is_true(p.machine.status.conditions, api::condition::isolated)) p.write_now = true;
 }
 
 bool isolate_for_repair(Pass& p) {
   if (!p.in_service || p.node_is != NodeIs::ours || !is_isolated_for_repair(p) || has_taint(*p.in.node, api::taint::isolated)) return false;
-  if (!is_still_ill(p) || node_waits(p)) return false;
+  if (!may_begin(p) || node_waits(p)) return false;
   if (!p.refused_wait && !has_newest_evidence(p)) return false;
   // One permit for each Repair: it is known by the time of its first sign, so after a restart the same one is asked for.
   const auto onset = std::chrono::floor<std::chrono::seconds>(p.in.repair->status.start_time).time_since_epoch();

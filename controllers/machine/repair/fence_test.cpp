@@ -136,6 +136,25 @@ TEST_CASE("while an isolation isn't permitted, the machine is looked after as al
   CHECK(w.node_writes > 0);  // the label
 }
 
+TEST_CASE("the order Isolate is reported as done only with the taint, and until then its refusal is shown", "[repair]") {
+  RepairWorld w;
+  const auto is_reported = [&] { return reconcile::is_true(w.machine.status.conditions, "Isolated"); };
+  w.guard.limit(w.guard.budget(), api::BudgetOperation::close_scheduling).windows = {{3600s, 0}};
+  w.order(Step::isolate);
+  w.live(6);
+  CHECK_FALSE(is_reported());
+  REQUIRE(w.machine.status.blocked_by);
+  CHECK(w.machine.status.blocked_by->reason == "WindowFull");
+  w.guard.budgets.clear();
+  w.live(10);
+  CHECK(w.has_taint(isolated));
+  CHECK(is_reported());
+  w.repair.status.order.reset();
+  w.live(3);
+  CHECK_FALSE(w.has_taint(isolated));
+  CHECK_FALSE(is_reported());
+}
+
 // An open Node is closed for pods by such a taint. An isolated one isn't opened by the same write, so it needs a permit as well.
 TEST_CASE("a taint of the spec reaches an isolated Node with a permit", "[repair]") {
   RepairWorld w;

@@ -8,14 +8,20 @@
 //
 // An order has the same id everywhere: it is the revision of the lock, later that of status.lastOperation, and the id of the request to the
 // agent. So it is carried out once, whenever the operator dies. README.md says what happens if it meets an update or a deletion.
+//
+// A machine whose creation has failed carries out orders, too. Its creation is known by status.lastOperation and by the grant of its
+// assignment (plan_settle.cpp, controllers/guard/fleet.hpp), so an order changes neither of them: its result goes to status.lastOrder.
 #include <algorithm>
 #include <charconv>
+#include <utility>
 
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/repair/evidence.hpp"
 #include "controllers/machine/repair/means.hpp"
+#include "controllers/repair/rules.hpp"
+#include "controllers/repair/workflow.hpp"
 #include "controllers/repair/writes/quarantine.hpp"
 
 namespace endstate::machine {
@@ -27,6 +33,7 @@ namespace {
 using RepairStep = api::RepairStepType;
 
 constexpr std::chrono::seconds agent_look{5};    // between two looks at a Lease, because a renewal doesn't wake the machine
+constexpr std::size_t max_traces = 10;           // the bound of status.repairs
 constexpr std::chrono::seconds order_comes{60};  // a Host is quarantined just before the order to replace its Machine is written
 
 // ---- which order is due ----
@@ -45,14 +52,22 @@ OrderNumber number_of(std::string_view order_id) {
 
 // Returns whether the order has begun already: the repair loop has seen that, or it is the last one that ended here. It can also be an
 // older one, because the cache of Repairs may be behind that of Machines.
-bool was_carried_out(const api::RepairOrder& order, const api::MachineStatus& status) {
+bool was_carried_out(const api::RepairOrder& order, const api::Machine& machine) {
   if (order.start_time != WallTime{} || order.end_time != WallTime{}) return true;
-  if (!status.last_operation) return false;
-  const auto wanted = number_of(order.id), last = number_of(status.last_operation->revision);
+  const auto& ended = repair::last_order_of(machine);
+  if (!ended) return false;
+  const auto wanted = number_of(order.id), last = number_of(ended->revision);
   return wanted.repair == last.repair && wanted.number <= last.number;
 }
 
-// The machine's set carries out Replace, and all other steps are no orders.
+// While a creation is tried again, the stored failure is that of an earlier attempt.
+bool takes_orders(const Pass& p) {
+  if (was_in_service(p.machine)) return true;
+  return repair::has_failed_creation(p.machine) && p.assignment && !p.differs &&
+         p.machine.status.last_operation->id == p.assignment->spec.grant_id;
+}
+
+// The machine's set carries out Replace, Isolate needs no lock (fence.cpp), and all other steps are no orders.
 bool is_for_machine(RepairStep step) {
   return step == RepairStep::evict || step == RepairStep::restart_service || step == RepairStep::recover_package ||
          step == RepairStep::reboot || step == RepairStep::reinstall;
@@ -75,9 +90,23 @@ api::Operation lock_for(const Pass& p, const api::RepairOrder& order, bool by_bm
                     .revision = order.id,
                     .start_time = p.now};
   op.deadline = p.now + order.timeout;
+  if (order.timeout.count() > 0) op.timeout = order.timeout;
   op.step = order.step;
   if (by_bmc) op.by_bmc = true;
   return op;
+}
+
+void leave_trace(Pass& p) {
+  const auto& meta = p.in.repair->metadata;
+  auto& traces = p.status.repairs;
+  std::erase_if(traces, [&](const api::RepairTrace& trace) { return trace.uid == meta.uid; });
+  if (traces.size() >= max_traces) traces.erase(traces.begin(), traces.end() - (max_traces - 1));
+  traces.push_back({.name = meta.name, .uid = meta.uid, .time = p.now});
+}
+
+void store_result(Pass& p, const api::Operation& op, api::OperationResult result, std::string_view why, std::string_view message) {
+  end_operation(p, op, result, why, message);
+  if (!was_in_service(p.machine)) p.status.last_order = std::exchange(p.status.last_operation, p.machine.status.last_operation);
 }
 
 // The order ends before it has begun, because nobody can carry it out. So no budget is asked, and there is no grant whose id could be
@@ -87,7 +116,7 @@ void refuse_order(Pass& p, const api::RepairOrder& order, std::string_view why, 
   const auto& a = *p.assignment;
   auto op = lock_for(p, order, false);
   op.id = is_observed(a) || a.spec.grant_id.empty() ? order.id : a.spec.grant_id;
-  end_operation(p, op, api::OperationResult::failed, why, message);
+  store_result(p, op, api::OperationResult::failed, why, message);
 }
 
 // Returns what the agent must do; nothing if it has no part in the order.
@@ -106,14 +135,15 @@ std::vector<api::HostRequest> requests_for(const api::Operation& op, const api::
 // (controllers/guard/fleet.hpp).
 bool is_asked(const Pass& p, const api::Operation& op, const std::vector<api::HostRequest>& requests) {
   const auto& a = *p.assignment;
-  return a.spec.requests == requests && (a.spec.grant_id == op.id || is_observed(a));
+  return a.spec.requests == requests && (a.spec.grant_id == op.id || is_observed(a) || !was_in_service(p.machine));
 }
 
 void ask_host(Pass& p, const api::Operation& op, std::vector<api::HostRequest> requests, std::uint8_t stage) {
   const auto& a = *p.assignment;
   const std::string what = requests.empty() ? "withdraw earlier requests to host " : "ask for a repair of host ";
   MergePatch changes;
-  changes.set({"spec", "requests"}, std::move(requests)).set({"spec", "grantID"}, op.id);
+  changes.set({"spec", "requests"}, std::move(requests));
+  if (was_in_service(p.machine)) changes.set({"spec", "grantID"}, op.id);
   auto action = reconcile::write::patch(kind_of<api::HostAssignment>, a.metadata, std::move(changes), what + a.spec.node_name.str());
   action.cluster = p.in.connection;
   action.stage = stage;
@@ -181,8 +211,8 @@ OrderEnd end_at_deadline(const Pass& p) {
 // What was before the end of a step must not count against it, so the count for the sign Flapping begins anew (keep_signs). To evict pods
 // heals nothing.
 void end_order(Pass& p, const api::Operation& op, const OrderEnd& end) {
-  end_operation(p, op, end.result, end.why, end.message);
-  p.status.phase = api::MachinePhase::running;
+  store_result(p, op, end.result, end.why, end.message);
+  p.status.phase = was_in_service(p.machine) ? api::MachinePhase::running : api::MachinePhase::failed;
   if (end.result == api::OperationResult::succeeded && op.step != RepairStep::evict) p.status.recoveries.clear();
 }
 
@@ -223,6 +253,23 @@ bool may_have_begun(const Pass& p, const api::Operation& op) {
   return op.by_bmc.value_or(false) || std::any_of(requests.begin(), requests.end(), [&](const auto& r) { return r.id == op.revision; });
 }
 
+// Returns why an order ends of which the host knows nothing yet, or nullopt if it goes on. An eviction is such an order until its end.
+std::optional<std::string> why_given_up(const Pass& p, const api::RepairOrder* order) {
+  if (!order) return "its Repair doesn't ask for it any more";
+  if (wants_rollback(p)) return "its set takes it back to revision " + p.revision;
+  if (has_recovered(p)) return "the signs have gone";
+  return why_stopped(p);
+}
+
+// A user has given the step more time. The deadline is moved and not computed anew, because a pause may have moved it, too.
+bool extend_deadline(Pass& p, const api::Operation& op, const api::RepairOrder* order) {
+  const auto had = op.timeout.value_or(std::chrono::ceil<std::chrono::seconds>(op.deadline - op.start_time));
+  if (!order || order->timeout <= had) return false;
+  p.status.operation->deadline += order->timeout - had;
+  p.status.operation->timeout = order->timeout;
+  return true;
+}
+
 bool is_replacement_ordered(const Pass& p) { return p.in.repair && is_replacing(*p.in.repair); }
 
 }  // namespace
@@ -234,13 +281,13 @@ void withdraw_requests(Pass& p, const api::Operation& op, std::uint8_t stage) {
 const api::RepairOrder* due_order(const Pass& p) {
   if (!p.in.repair || !p.in.repair->status.order || p.machine.status.operation) return nullptr;
   const auto& order = *p.in.repair->status.order;
-  return is_for_machine(order.step) && !was_carried_out(order, p.machine.status) ? &order : nullptr;
+  return is_for_machine(order.step) && !was_carried_out(order, p.machine) ? &order : nullptr;
 }
 
 bool begin_repair(Pass& p) {
   const auto* order = due_order(p);
-  if (!order || !p.in_service || wants_rollback(p)) return false;  // a rollback goes first, even if it has to wait
-  if (!is_still_ill(p)) return false;
+  if (!order || !takes_orders(p) || wants_rollback(p)) return false;  // a rollback goes first, even if it has to wait
+  if (!may_begin(p)) return false;
   if (awaits_agent(p, *order)) {
     p.again(agent_look);
     return false;
@@ -262,11 +309,12 @@ bool begin_repair(Pass& p) {
   }
   p.status.phase = evicts ? api::MachinePhase::draining : api::MachinePhase::updating;
   p.status.operation = op;
+  leave_trace(p);
   p.lock();
   p.note(reason::repairing, "Repair",
          std::string(reconcile::name_of(order->step)) + " for Repair " + p.in.repair->metadata.name.str() + (by_bmc ? ", by its BMC" : ""));
   if (auto requests = requests_for(op, *order); !is_asked(p, op, requests)) ask_host(p, op, std::move(requests), 1);
-  if (evicts && p.node_is == NodeIs::ours && !isolated_by_us(*p.in.node)) isolate(p, 1);
+  if (evicts && p.in_service && p.node_is == NodeIs::ours && !isolated_by_us(*p.in.node)) isolate(p, 1);
   return true;
 }
 
@@ -276,16 +324,15 @@ bool continue_repair(Pass& p) {
   const auto* order = p.in.repair && p.in.repair->status.order ? &*p.in.repair->status.order : nullptr;
   if (order && !(order->id == op->revision)) order = nullptr;
   p.status.phase = op->step == RepairStep::evict ? api::MachinePhase::draining : api::MachinePhase::updating;
+  if (extend_deadline(p, *op, order)) return true;
   const auto left = p.left(*op);
   if (left > left.zero()) p.again(left);
   const auto end = op->by_bmc.value_or(false) ? reported_by_bmc(p, *op, order) : reported_by_agent(p, *op);
   if (end && waits_for_node(p, *op, *end)) return true;
   if (end)
     end_order(p, *op, *end);
-  else if (!may_have_begun(p, *op) && !order)
-    end_order(p, *op, {api::OperationResult::superseded, reason::superseded, "its Repair doesn't ask for it any more"});
-  else if (!may_have_begun(p, *op) && wants_rollback(p))
-    end_order(p, *op, {api::OperationResult::superseded, reason::superseded, "its set takes it back to revision " + p.revision});
+  else if (const auto why = may_have_begun(p, *op) ? std::nullopt : why_given_up(p, order))
+    end_order(p, *op, {api::OperationResult::superseded, reason::superseded, *why});
   else if (left <= left.zero())
     end_late_order(p, *op);
   else
@@ -298,7 +345,8 @@ bool continue_repair(Pass& p) {
 void report_replacement(Pass& p) {
   const bool is_reported = is_true(p.machine.status.conditions, api::condition::replacement_wanted);
   const bool is_ready = is_replacement_ordered(p) && (!p.in.host || is_quarantined(*p.in.host));
-  const bool is_wanted = is_ready && (is_reported || (is_still_ill(p) && has_newest_evidence(p)));
+  const bool is_deleted = is_reported && p.machine.metadata.deleting();
+  const bool is_wanted = is_ready && (is_deleted || (takes_orders(p) && may_begin(p) && (is_reported || has_newest_evidence(p))));
   if (is_wanted)
     p.condition(api::condition::replacement_wanted, ConditionStatus::true_, reason::quarantined,
                 "Repair " + p.in.repair->metadata.name.str() + " asks for a machine on another host");

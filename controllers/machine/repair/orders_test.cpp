@@ -7,6 +7,7 @@
 
 #include "apis/v1alpha1/change_budget.hpp"
 #include "controllers/machine/repair/orders_testing.hpp"
+#include "controllers/repair/stops/consent.hpp"
 
 using namespace endstate::machine;
 using namespace endstate::machine::testing;
@@ -204,6 +205,106 @@ TEST_CASE("an order begins only while the machine has a sign of its Repair, unle
   SECTION("a user wants it") { w.repair.spec.requested_by = "true"; }
   w.live(6);
   CHECK(result_of(w) == "5ca1ab1e-1 Succeeded Succeeded");
+}
+
+TEST_CASE("no order begins after a person has said stop, also before the repair loop has seen that", "[repair]") {
+  const auto step = GENERATE(values<Step>({Step::isolate, Step::evict, Step::reboot, Step::replace}));
+  const std::string word = GENERATE(as<std::string>{}, "nothing", "cancel", "skip", "maintenance", "set", "policy paused", "policy edited");
+  INFO(reconcile::name_of(step) << ": " << word);
+  RepairWorld w;
+  const auto policy = std::make_shared<api::RepairPolicy>();
+  const auto set = std::make_shared<api::MachineSet>();
+  policy->metadata.name = "p";
+  policy->spec.mode = api::RepairMode::act;
+  w.policies = {policy};
+  w.set = set;
+  w.repair.spec.policy_ref = api::NameRef{"p"};
+  w.order(step).policies = endstate::repair::hash_of_policies(w.machine, w.policies);
+  if (step == Step::replace) put_into_quarantine(w, "Quarantined");
+  if (word == "cancel") w.repair.metadata.annotations.set("endstate.dev/cancel", "");
+  if (word == "skip") w.machine.metadata.annotations.set("endstate.dev/skip-remediation", "");
+  if (word == "maintenance") w.host.spec.maintenance.emplace();
+  if (word == "set") set->spec.paused = true;
+  if (word == "policy paused") policy->metadata.annotations.set("endstate.dev/paused", "");
+  if (word == "policy edited") policy->metadata.generation = 2;
+  w.live(4);
+  const bool has_begun =
+      w.boots > 1 || w.has_taint("endstate.dev/isolated") || reconcile::is_true(w.machine.status.conditions, "ReplacementWanted");
+  CHECK(has_begun == (word == "nothing"));
+}
+
+TEST_CASE("an eviction is given up when the signs have gone, or a person says stop", "[repair]") {
+  RepairWorld w;
+  w.repair.spec.signs.emplace_back().type = "NodeReady";
+  w.alive = false;  // so its pod stays
+  w.pods.emplace_back().metadata.uid = "p1";
+  w.order(Step::evict);
+  w.live(4);
+  REQUIRE(w.machine.status.operation);
+  SECTION("it is well") { w.alive = true; }
+  SECTION("maintenance") { w.host.spec.maintenance.emplace(); }
+  w.pods.emplace_back().metadata.uid = "p2";
+  w.live(4);
+  CHECK(result_of(w) == "5ca1ab1e-1 Superseded Superseded");
+  CHECK_FALSE(w.pods.back().metadata.deletion_timestamp);
+}
+
+TEST_CASE("a longer timeout moves the deadline of the order in progress, once", "[repair]") {
+  RepairWorld w;
+  w.alive = w.bmc_works = false;
+  auto& order = w.order(Step::reboot);
+  w.live(100);
+  order.timeout = 900s;
+  w.live(79);
+  CHECK(w.machine.status.operation);
+  w.live(4);
+  CHECK(result_of(w) == "5ca1ab1e-1 Lost HostLost");
+  REQUIRE(w.machine.status.repairs.size() == 1);
+  CHECK(w.machine.status.repairs[0].uid == w.repair.metadata.uid);
+}
+
+TEST_CASE("a new machine that has failed gets signs and carries out orders, and its creation stays failed until it is well", "[repair]") {
+  RepairWorld w;
+  w.machine.status.node_ref.reset();
+  w.machine.status.last_operation.reset();
+  w.node.metadata.annotations = {};
+  w.node.spec.taints = {{.key = "endstate.dev/not-ready", .value = {}, .effect = "NoSchedule", .time_added = {}}};
+  w.machine.spec.readiness_gates = {{"NetworkReady"}};
+  w.assignment.metadata.creation_timestamp = w.node.metadata.creation_timestamp = w.now;
+  w.live(4);
+  CHECK(w.machine.status.signs.empty());
+  w.now += 1h;
+  w.live(2);
+  REQUIRE(w.machine.status.signs.size() >= 1);
+  const auto creation = w.ended();
+  REQUIRE(creation.result == api::OperationResult::failed);
+  w.order(Step::restart_service);
+  w.live(8);
+  CHECK(w.carried_out.size() == 1);
+  REQUIRE(w.machine.status.last_order);
+  CHECK(w.machine.status.last_order->result == api::OperationResult::succeeded);
+  CHECK(w.ended() == creation);
+  CHECK(w.assignment.spec.grant_id == creation.id);
+  CHECK(w.machine.status.phase == api::MachinePhase::failed);
+}
+
+TEST_CASE("the Host of a machine that is deleted while its Repair suspects it is quarantined before it is freed", "[repair]") {
+  RepairWorld w;
+  const bool is_suspected = GENERATE(true, false);
+  w.repair.status.suspects_host = is_suspected;
+  w.machine.metadata.deletion_timestamp = w.now;
+  const auto writes_to_host = [&] {
+    return std::ranges::any_of(w.last.actions, [](const auto& a) { return a.kind->resource->plural == "hosts"; });
+  };
+  auto in = in_service();
+  in.repair = std::make_shared<api::Repair>(w.repair);
+  w.machine.status.node_ref.reset();  // with the next two: everything is undone
+  in.machine = std::make_shared<api::Machine>(w.machine);
+  in.assignment = nullptr;
+  in.node = nullptr;
+  w.last = plan(in);
+  REQUIRE(writes_to_host());
+  CHECK(w.last.actions.back().why.starts_with("no Machine may claim it") == is_suspected);
 }
 
 TEST_CASE("an order that ends badly says why", "[repair]") {

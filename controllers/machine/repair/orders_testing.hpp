@@ -119,6 +119,7 @@ class RepairWorld {
   api::HostAssignment assignment;
   Node node;
   api::Repair repair;
+  std::vector<Ref<api::RepairPolicy>> policies;
   std::vector<Package> packages;
   std::vector<DrainPod> pods;  // on the node
   Ref<api::MachineSet> set;    // of the machine; null: it has none
@@ -147,6 +148,7 @@ class RepairWorld {
     in.set = set;
     in.packages = packages;
     in.repair = std::make_shared<api::Repair>(repair);
+    in.policies = policies;
     in.evidence = evidence;
     in.failures = failures;
     in.agent_silence = alive ? std::chrono::seconds(10) : silence;

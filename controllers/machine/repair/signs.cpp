@@ -12,6 +12,7 @@
 #include "controllers/common/cut.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/pass.hpp"
+#include "controllers/repair/rules.hpp"
 
 namespace endstate::machine {
 
@@ -213,10 +214,10 @@ void keep_signs(Signs seen, WallTime now, api::MachineStatus& status, const std:
 }
 
 // While endstate itself disturbs the machine, what it sees says nothing about it: the stored signs stay. Only a repair must see whether it
-// helps.
+// helps. A new machine gets its first signs when its creation has failed.
 void judge_signs(Pass& p) {
   const auto& lock = p.machine.status.operation;
-  if (!was_in_service(p.machine) || (lock && !is_repair(*lock))) return;
+  if (!repair::is_repairable(p.machine) || (lock && !is_repair(*lock))) return;
   keep_signs(SignFinder(p).find(), p.now, p.status, p.in.gaps);
   const auto& signs = p.status.signs;
   if (p.status.recoveries.empty() || has_failure(signs) || std::none_of(signs.begin(), signs.end(), is_flapping)) return;

@@ -15,6 +15,12 @@ using api::Suspect, api::SuspectScope;
 constexpr std::size_t place_of(SuspectScope scope) { return static_cast<std::size_t>(scope); }
 constexpr std::array without_hosts{SuspectScope::zone, SuspectScope::rack, SuspectScope::revision};  // known without reading Hosts
 
+bool is_member_of(const Suspect& group, const DiagnosisMember& member) {
+  if (place_of(group.scope) >= scopes) return false;  // a newer version wrote it
+  const auto& value = member.values[place_of(group.scope)];
+  return !value.empty() && value == group.value;
+}
+
 // ---- the test ----
 
 struct ShareCount {
@@ -69,10 +75,12 @@ class ShareTest {
   Diagnosis run(const std::function<void(std::vector<DiagnosisMember>&)>& add_versions) {
     for (const auto& m : members_) total_.add(m);
     rest_ = total_;
+    const bool was_version = std::any_of(before_.begin(), before_.end(), [](const Suspect& s) { return s.scope >= SuspectScope::kernel; });
+    if (was_version && add_versions) read_versions(add_versions);
     test_cluster();
     for (const auto scope : without_hosts) test(scope);
-    if (may_depend_on_versions()) {
-      if (add_versions) read_versions(add_versions);
+    if (was_version || rest_.ill >= fewest_ill) {
+      if (!was_version && add_versions) read_versions(add_versions);
       test(SuspectScope::kernel);
       test(SuspectScope::agent);
     }
@@ -86,13 +94,11 @@ class ShareTest {
   void test_cluster() {
     const auto at = std::find_if(before_.begin(), before_.end(), [](const Suspect& s) { return s.scope == SuspectScope::cluster; });
     const auto* known = at == before_.end() ? nullptr : &*at;
-    const auto ill = weigh_ill(total_, known);
-    all_suspected_ = judge(SuspectScope::cluster, Text(), total_, known, ill >= fewest_ill && ill * 3 > total_.machines);
-  }
-
-  bool may_depend_on_versions() const {
-    return rest_.ill >= fewest_ill ||
-           std::any_of(before_.begin(), before_.end(), [](const Suspect& s) { return s.scope >= SuspectScope::kernel; });
+    ShareCount others;  // a dead rack must neither begin a suspicion of the cluster together with a few others, nor keep one up alone
+    for (const auto& m : members_)
+      if (!is_in_group(m, before_)) others.add(m);
+    const auto ill = weigh_ill(others, known);
+    all_suspected_ = judge(SuspectScope::cluster, Text(), total_, known, ill >= fewest_ill && ill * 3 > others.machines);
   }
 
   // Healthy Machines that were one member may have several versions, so the members are others then.
@@ -221,13 +227,13 @@ std::vector<api::Suspect> cut_suspects(std::vector<api::Suspect> all) {
 }
 
 const api::Suspect* suspicion_of(const DiagnosisMember& member, const std::vector<api::Suspect>& suspects) {
-  for (const auto& s : suspects) {
-    if (s.scope == SuspectScope::cluster) return &s;
-    if (place_of(s.scope) >= scopes) continue;  // a newer version wrote it
-    const auto& value = member.values[place_of(s.scope)];
-    if (!value.empty() && value == s.value) return &s;
-  }
+  for (const auto& s : suspects)
+    if (s.scope == SuspectScope::cluster || is_member_of(s, member)) return &s;
   return nullptr;
+}
+
+bool is_in_group(const DiagnosisMember& member, const std::vector<api::Suspect>& suspects) {
+  return std::any_of(suspects.begin(), suspects.end(), [&](const Suspect& s) { return is_member_of(s, member); });
 }
 
 std::string describe_suspect(const api::Suspect& suspect) {

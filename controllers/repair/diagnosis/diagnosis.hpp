@@ -1,7 +1,7 @@
 // The test of shares: it finds groups of Machines that broke for a common cause, so that the 50 machines of a rack without power aren't
 // repaired one by one. Pure.
 //
-//   the cluster   at least 3 Machines are ill, and more than 1/3 of all
+//   the cluster   at least 3 Machines are ill, and more than 1/3 of all. Groups that are suspected already are left out of both numbers
 //   any group     at least 3 are ill, and at least half of the group; at least 4/5 of the ill ones turned ill within 10 minutes; and the
 //                 share of ill Machines outside of the group is at most 1/5 of the share inside
 //
@@ -49,6 +49,8 @@ std::vector<api::Suspect> cut_suspects(std::vector<api::Suspect> all);
 
 // Returns the widest suspicion that concerns the member, or null.
 const api::Suspect* suspicion_of(const DiagnosisMember& member, const std::vector<api::Suspect>& suspects);
+// Returns whether the member belongs to a suspected group that is smaller than the cluster.
+bool is_in_group(const DiagnosisMember& member, const std::vector<api::Suspect>& suspects);
 // "17 of the 20 machines of rack a/r12 are ill, and 3 of the other 980": for conditions, events and the CLI.
 std::string describe_suspect(const api::Suspect& suspect);
 

@@ -161,6 +161,21 @@ TEST_CASE("a wider suspicion replaces the narrower ones that it explains", "[rep
   CHECK(names(diagnose(members, first.suspects, now + 10s, {})) == Names{"Zone z3"});
 }
 
+TEST_CASE("a suspected rack neither begins nor keeps up a suspicion of the cluster", "[repair]") {
+  auto members = fleet();
+  members.resize(40);
+  make_ill(members, 0, 10);
+  auto stored = diagnose(members, {}, now, {}).suspects;
+  make_ill(members, 10, 4, 8);  // 14 of 40
+  CHECK(names(diagnose(members, stored, now, {})) == Names{"Rack z0/r0"});
+  for (std::size_t i = 10; i < 40; ++i) members[i].ill = false;
+  stored.insert(stored.begin(), {.scope = SuspectScope::cluster, .start_time = now});
+  stored = diagnose(members, stored, now, {}).suspects;
+  CHECK(names(diagnose(members, stored, now + 300s, {})) == Names{"Rack z0/r0"});
+  make_ill(members, 10, 12, 2);
+  CHECK(names(diagnose(members, {stored.back()}, now, {})).front() == "Cluster ");
+}
+
 TEST_CASE("however many groups break, each is suspected; the status has room for 100, and those that it has stay", "[repair]") {
   auto members = fleet();
   for (int zone = 0; zone < 10; ++zone) make_ill(members, zone * 100 + 70, 30);  // the last 3 racks of each zone

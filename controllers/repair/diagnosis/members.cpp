@@ -9,6 +9,7 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/repair/rules.hpp"
+#include "controllers/repair/stops/explained.hpp"
 
 namespace endstate::repair {
 namespace {
@@ -24,14 +25,11 @@ struct TraitsHash {
 
 class MemberReader {
  public:
-  explicit MemberReader(const RepairSnapshot& s) : s_(s) {}
-
   // Without a host, kernel and agent are empty.
-  void add(const api::Machine& m, const api::Host* host) {
+  void add(const api::Machine& m, const api::Host* host, const std::vector<const api::MachineSign*>& faults) {
     const auto& domain = m.status.failure_domain;  // "<idc>/<rack>", or "<idc>"
     const auto& revision = revision_of(m);
     const auto& agent = host && host->status.agent ? *host->status.agent : no_agent_;
-    const auto faults = faults_of(m, s_.policies);
     if (faults.empty()) {
       const auto [at, is_new] = healthy_.try_emplace({domain, revision, agent.kernel_version, agent.version}, members_.size());
       if (!is_new) {
@@ -61,8 +59,7 @@ class MemberReader {
     return at->second;
   }
 
-  const RepairSnapshot& s_;
-  const api::Agent no_agent_;
+  const api::Agent no_agent_{};
   std::unordered_set<Text> desired_;
   std::unordered_map<Text, Text> zones_;                         // by failure domain
   std::unordered_map<Traits, std::size_t, TraitsHash> healthy_;  // the places of the healthy members
@@ -91,13 +88,16 @@ Hosts all_hosts(const RepairSnapshot& s) {
 
 std::vector<DiagnosisMember> read_members(const RepairSnapshot& s, const Hosts& hosts) {
   constexpr std::size_t ahead = 8;
-  MemberReader reader(s);
+  MemberReader reader;
+  const ExplainedMachines explained(s.repairs, s.now);
   for (std::size_t i = 0; i < s.machines.size(); ++i) {
     if (i + ahead < s.machines.size()) prefetch(*s.machines[i + ahead]);
     const auto& m = *s.machines[i];
     if (!was_in_service(m) || m.metadata.deleting()) continue;
+    const auto faults = faults_of(m, s.policies);
+    if (!faults.empty() && explained.by_person(m, s.host_of(m.metadata.uid), faults)) continue;
     const auto host = hosts.empty() ? hosts.end() : hosts.find(m.metadata.uid);
-    reader.add(m, host == hosts.end() ? nullptr : host->second);
+    reader.add(m, host == hosts.end() ? nullptr : host->second, faults);
   }
   return reader.take();
 }
@@ -108,8 +108,14 @@ std::vector<DiagnosisMember> members_of(const RepairSnapshot& s) { return read_m
 std::vector<DiagnosisMember> members_with_versions(const RepairSnapshot& s) { return read_members(s, all_hosts(s)); }
 
 DiagnosisMember member_of(const RepairSnapshot& s, const api::Machine& machine) {
-  MemberReader reader(s);
-  reader.add(machine, s.host_of(machine.metadata.uid));
+  MemberReader reader;
+  reader.add(machine, s.host_of(machine.metadata.uid), faults_of(machine, s.policies));
+  return reader.take().front();
+}
+
+DiagnosisMember member_of(const api::Machine& machine, const api::Host* host) {
+  MemberReader reader;
+  reader.add(machine, host, {});
   return reader.take().front();
 }
 

@@ -17,10 +17,13 @@ struct DiagnosisMember {
   std::int64_t machines = 1;
 };
 
-// Machines that are being created or deleted are left out. Kernel and agent are empty, because all Hosts must be read for them.
+// Machines that are being created or deleted are left out, and so are ill ones that a person attends to (stops/explained.hpp). Kernel and
+// agent are empty, because all Hosts must be read for them.
 std::vector<DiagnosisMember> members_of(const RepairSnapshot& s);
 std::vector<DiagnosisMember> members_with_versions(const RepairSnapshot& s);
 // The same for one Machine that is ill or has an open Repair, with kernel and agent.
 DiagnosisMember member_of(const RepairSnapshot& s, const api::Machine& machine);
+// Only the groups that the Machine belongs to. Without a host, kernel and agent are empty.
+DiagnosisMember member_of(const api::Machine& machine, const api::Host* host);
 
 }  // namespace endstate::repair

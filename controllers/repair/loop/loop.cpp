@@ -9,6 +9,8 @@
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/marks.hpp"
 #include "controllers/common/repairs.hpp"
+#include "controllers/guard/zones/zones.hpp"
+#include "controllers/machine_set/consent/consent.hpp"
 #include "controllers/repair/diagnosis/diagnosis.hpp"
 #include "controllers/repair/plan.hpp"
 #include "controllers/repair/rules.hpp"
@@ -26,9 +28,11 @@ bool is_case(const View& view, const api::Machine& m) {
          view.count<api::Repair>("", open_repairs, path(m.metadata.name_space, m.metadata.uid)) > 0;
 }
 
-// Conditions and packages of a Machine change often, and its repair doesn't depend on them.
+// Conditions and packages of a Machine change often, and its repair depends on few of them.
 bool reads_alike(const api::Machine& a, const api::Machine& b) {
-  return a.status.signs == b.status.signs && a.status.operation == b.status.operation &&
+  for (const auto type : {api::condition::isolated, api::condition::cordoned})
+    if (reconcile::is_true(a.status.conditions, type) != reconcile::is_true(b.status.conditions, type)) return false;
+  return a.status.last_order == b.status.last_order && a.status.signs == b.status.signs && a.status.operation == b.status.operation &&
          a.status.last_operation == b.status.last_operation && a.status.blocked_by == b.status.blocked_by &&
          a.metadata.annotations == b.metadata.annotations && a.metadata.labels == b.metadata.labels && a.spec.paused == b.spec.paused &&
          a.metadata.deleting() == b.metadata.deleting() && a.metadata.uid == b.metadata.uid;
@@ -54,13 +58,28 @@ void policy_changed(const View& view, std::string_view, const api::RepairPolicy*
   for (const auto& cluster : view.list<api::Cluster>("", (after ? after : before)->metadata.name_space)) enqueue(cluster->metadata.key());
 }
 
-// A Repair may wait until the rollout has judged its Machine.
+// A Repair may wait until the rollout has judged its Machine, or until the set's pause ends.
 void set_changed(const View& view, std::string_view, const api::MachineSet* before, const api::MachineSet* after, const Enqueue& enqueue) {
   if (!before || !after) return;
   const auto &a = before->status.rollout, &b = after->status.rollout;
-  if (a.has_value() == b.has_value() && (!a || (a->phase == b->phase && a->step == b->step && a->revision == b->revision))) return;
+  const bool is_same = a.has_value() == b.has_value() && (!a || (a->phase == b->phase && a->step == b->step && a->revision == b->revision));
+  if (is_same && is_paused(*before) == is_paused(*after)) return;
   const auto cluster = path(after->metadata.name_space, after->spec.cluster_name);
   if (view.count<api::Repair>("", repairs_by_cluster, cluster) > 0) enqueue({after->metadata.name_space, after->spec.cluster_name});
+}
+
+bool may_replace(const api::Repair& r) {
+  const auto& steps = r.spec.workflow;
+  return !is_final(r.status.phase) &&
+         std::any_of(steps.begin(), steps.end(), [](const api::WorkflowStep& s) { return s.step == api::RepairStepType::replace; });
+}
+
+// What changes with time or with the ledger is found when a held Repair is looked at again.
+void replace_budget_changed(const View& view, std::string_view, const api::ChangeBudget* before, const api::ChangeBudget* after,
+                            const Enqueue& enqueue) {
+  if (before && after && before->spec == after->spec) return;
+  for (const auto& r : view.list<api::Repair>(""))
+    if (r->status.step == api::RepairStepType::replace) enqueue({r->metadata.name_space, r->spec.cluster_name});
 }
 
 void host_changed(const View& view, std::string_view, const api::Host* before, const api::Host* after, const Enqueue& enqueue) {
@@ -120,6 +139,17 @@ void add_hosts(const View& view, RepairSnapshot& s) {
   if (ill >= fewest_ill || left_behind || !s.cluster->status.suspects.empty()) s.other_hosts = view.list<api::Host>("", name_space);
 }
 
+void add_budgets(const View& view, RepairSnapshot& s) {
+  if (std::none_of(s.repairs.begin(), s.repairs.end(), [](const auto& r) { return may_replace(*r); })) return;
+  const auto& cluster = s.cluster->metadata;
+  s.fresh = s.fresh && view.synced<api::ChangeBudget>("") && view.synced<api::GuardLedger>("");
+  for (auto& budget : view.list<api::ChangeBudget>(""))
+    if (api::matches(budget->spec.cluster_selector, cluster.labels)) s.budgets.push_back(std::move(budget));
+  s.zones = guard::zones_of(s.budgets, s.now);
+  auto ledger = view.get<api::GuardLedger>("", cluster.name_space, cluster.name);
+  if (ledger && ledger->spec.cluster_uid == cluster.uid) s.ledger = std::move(ledger);
+}
+
 // Adds the Hosts that still name a Repair whose Machine has gone. This runs on the worker, because a namespace may have 10,000 Hosts.
 void find_left_behind(RepairSnapshot& s) {
   for (const auto& r : s.repairs) {
@@ -136,8 +166,14 @@ const reconcile::Kind& RepairLoop::kind() const { return reconcile::kind_of<api:
 
 std::vector<reconcile::Source> RepairLoop::sources() const {
   using reconcile::source;
-  return {source<api::Cluster>(cluster_changed),     source<api::Machine>(machine_changed), source<api::Repair>(repair_changed),
-          source<api::RepairPolicy>(policy_changed), source<api::MachineSet>(set_changed),  source<api::Host>(host_changed)};
+  return {source<api::Cluster>(cluster_changed),
+          source<api::Machine>(machine_changed),
+          source<api::Repair>(repair_changed),
+          source<api::RepairPolicy>(policy_changed),
+          source<api::MachineSet>(set_changed),
+          source<api::Host>(host_changed),
+          source<api::ChangeBudget>(replace_budget_changed),
+          reconcile::watched<api::GuardLedger>()};
 }
 
 std::function<reconcile::Plan()> RepairLoop::observe(const reconcile::Snapshot& given, const Key& key) const {
@@ -162,6 +198,7 @@ std::function<reconcile::Plan()> RepairLoop::observe(const reconcile::Snapshot& 
   s.fresh = is_fresh<api::Machine, api::MachineSet, api::Cluster, api::Host, api::Repair, api::RepairPolicy>(view);
   s.caught_up = given.memory.done.contains(caught_up);
   add_hosts(view, s);
+  add_budgets(view, s);
   return [s = std::move(s)]() mutable {
     find_left_behind(s);
     return plan(s);

@@ -86,8 +86,8 @@ const reconcile::Kind& RepairPolicyLoop::kind() const { return reconcile::kind_o
 
 std::vector<reconcile::Source> RepairPolicyLoop::sources() const {
   using reconcile::source;
-  return {reconcile::own_kind<api::RepairPolicy>(), source<api::Machine>(machine_counted), source<api::Repair>(repair_counted),
-          source<api::MetricSource>(source_changed), reconcile::watched<api::Host>()};
+  return {reconcile::own_kind<api::RepairPolicy>(),  source<api::Machine>(machine_counted), source<api::Repair>(repair_counted),
+          source<api::MetricSource>(source_changed), reconcile::watched<api::Host>(),       reconcile::watched<api::Cluster>()};
 }
 
 std::function<reconcile::Plan()> RepairPolicyLoop::observe(const reconcile::Snapshot& given, const Key& key) const {
@@ -102,6 +102,12 @@ std::function<reconcile::Plan()> RepairPolicyLoop::observe(const reconcile::Snap
   s.machines = view.list<api::Machine>("", key.name_space);
   s.repairs = view.list<api::Repair>("", key.name_space);
   s.sources = view.list<api::MetricSource>("", key.name_space);
+  s.clusters = view.list<api::Cluster>("", key.name_space);
+  for (const auto& m : s.machines) {
+    if (m->status.signs.empty()) continue;
+    for (auto& host : view.by_index<api::Host>("", hosts_by_consumer, path(key.name_space, m->metadata.uid)))
+      s.hosts.emplace(m->metadata.uid, std::move(host));
+  }
   read_answers(given, *s.policy, s.machines, book_);
   for (const auto& alerts : s.policy->spec.alerts)
     if (auto answer = book_.last_answer(key, alerts.name.str())) s.answers.emplace(alerts.name.str(), std::move(*answer));

@@ -104,6 +104,7 @@ class Simulation {
     auto fate = static_cast<Fate>(w_.world.random() % 4);
     if (fate == Fate::never && count_never() >= 3) fate = Fate::passes;
     fates_[i] = fate;
+    w_.isolate(RepairWorld::name_of(i), false);
     w_.set_ill(i, true);
   }
 
@@ -111,6 +112,10 @@ class Simulation {
   // its Machine begins it all the same.
   void begin_orders() {
     for (const auto& [name, order] : w_.due_orders()) {
+      if (order["step"] == "Isolate") {
+        w_.isolate(name, true);
+        continue;
+      }
       const int refusal = with_probability(200) ? static_cast<int>(w_.world.random() % 300) : 0;
       const auto [left, is_new] = refusals_.try_emplace(name + "/" + order["id"].get<std::string>(), refusal);
       if (is_new && refusal > 0) w_.refuse_order(name);

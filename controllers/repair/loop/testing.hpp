@@ -94,6 +94,10 @@ struct RepairWorld : endstate::testing::LoopWorld {
     }
     return out;
   }
+  void isolate(const std::string& name, bool is_isolated) {
+    const json shown{{"type", "Isolated"}, {"status", "True"}, {"reason", "Repairing"}, {"message", ""}, {"lastTransitionTime", now()}};
+    patch<api::Machine>(name, {{"status", {{"conditions", is_isolated ? json::array({shown}) : json::array()}}}}, "status");
+  }
   void begin_order(const std::string& name, const json& order) {
     json operation{{"id", "g"}, {"type", "Repair"}, {"owner", "repair"}, {"revision", order["id"]}, {"startTime", now()}};
     operation["step"] = order["step"];

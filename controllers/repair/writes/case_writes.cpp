@@ -75,12 +75,8 @@ std::chrono::microseconds applied_for(const RepairSnapshot& s, const api::Repair
 }
 // Returns the rule that led to the Repair, or null if it was deleted or got other triggers since then.
 const api::RepairRule* rule_behind(const RepairSnapshot& s, const api::RepairSpec& repair) {
-  for (const auto& policy : s.policies) {
-    if (!repair.policy_ref || !(policy->metadata.name == repair.policy_ref->name)) continue;
-    for (const auto& rule : policy->spec.rules)
-      if (rule.name == repair.rule && rule.when.size() == repair.signs.size()) return &rule;
-  }
-  return nullptr;
+  const auto* rule = present_rule(s, repair);
+  return rule && rule->when.size() == repair.signs.size() ? rule : nullptr;
 }
 
 // What a pass has changed in a Repair. Times of repairs that users have asked for say nothing about faults, and those of a Repair that was
@@ -115,6 +111,32 @@ void add_metrics(const RepairSnapshot& s, const api::Repair& repair, const api::
                    .label = "rule",
                    .value = repair.spec.rule,
                    .duration = positive((now.phase == RepairPhase::recovered ? now.well_time : now.end_time) - now.start_time)});
+}
+
+// ---- requests of users ----
+
+// Returns the event with which the request ends, or nullopt if it is at work or can still get a Repair.
+std::optional<reconcile::EventNote> end_of_request(const RepairSnapshot& s, const api::Machine& machine, const Text& request) {
+  const auto at = std::find_if(s.repairs.begin(), s.repairs.end(), [&](const auto& r) {
+    return r->spec.subject.uid == machine.metadata.uid && r->spec.requested_by == request;
+  });
+  const bool has_repair = at != s.repairs.end();
+  if (has_repair ? is_final((*at)->status.phase) : has_carried_out(machine, request))
+    return reconcile::EventNote{.warning = false,
+                                .reason = api::reason::repair_ended,
+                                .action = "AnswerRequest",
+                                .note = "Repair " + (has_repair ? (*at)->metadata.name.str() : request_name(machine, request)) +
+                                        " has answered the request \"" + request.str() +
+                                        "\". Each text is carried out once: to repeat it, append @ and any text",
+                                .regarding = {}};
+  const auto policies = policies_for(machine, s.policies);
+  if (has_repair || policies.empty() || !is_repairable(machine) || requested(machine, policies)) return std::nullopt;
+  return reconcile::EventNote{.warning = true,
+                              .reason = api::reason::rule_not_found,
+                              .action = "AnswerRequest",
+                              .note = "nothing is done for the request \"" + request.str() +
+                                      "\": it names no rule, and the Machine has the signs of none. Ask again with the name of a rule",
+                              .regarding = {}};
 }
 
 // ---- ended Repairs ----
@@ -161,12 +183,23 @@ CaseWrites update_case(const RepairSnapshot& s, const Case& c, const RepairProgr
   if (c.host) {
     const bool replaces = status.order && status.order->step == api::RepairStepType::replace;
     if (replaces && !is_quarantined(*c.host)) out.actions.push_back(quarantine_replaced_host(*c.host, repair, c.now));
+    // The machine loop has done that, unless somebody took the Machine's finalizer off.
+    const bool is_left = !c.machine && claim_of(*c.host) && claim_of(*c.host)->uid == repair.spec.subject.uid;
+    if (is_left && repair.status.suspects_host.value_or(false) && !is_quarantined(*c.host))
+      out.actions.push_back(quarantine_left_host(*c.host, repair, c.now));
     if (auto note = note_hardware(*c.host, repair, status)) out.actions.push_back(std::move(*note));
   }
+  // The annotation goes first: if it stayed, it would count as a new acknowledgement.
+  const bool ends_acknowledgement =
+      !is_final(status.phase) && !status.acknowledged && !repair.metadata.annotations.get(api::annotation::acknowledge).empty();
+  if (ends_acknowledgement)
+    out.actions.push_back(write::annotate(kind_of<api::Repair>, repair.metadata, api::annotation::acknowledge, reconcile::Value(),
+                                          "what was acknowledged is over"));
   if (!(status == repair.status)) {
     auto action = write::on(kind_of<api::Repair>, repair.metadata, write::ApplyStatus{status},
                             "the Repair is " + std::string(reconcile::name_of(status.phase)));
     action.stage = out.actions.empty() ? 0 : 1;
+    if (ends_acknowledgement) action.resource_version = {};  // the write before it has tested the version, and changes it
     out.actions.push_back(std::move(action));
   }
   if (out.actions.empty()) return out;
@@ -177,21 +210,16 @@ CaseWrites update_case(const RepairSnapshot& s, const Case& c, const RepairProgr
 
 std::vector<CaseWrites> answer_requests(const RepairSnapshot& s) {
   std::vector<CaseWrites> out;
-  for (const auto& r : s.repairs) {
-    const auto& request = r->spec.requested_by;
-    if (request.empty() || !is_final(r->status.phase)) continue;
-    const auto* machine = s.machine_of(r->spec.subject);
-    if (!machine || !(request == request_of(*machine))) continue;
-    const auto& meta = machine->metadata;
+  for (const auto& m : s.machines) {
+    const auto request = request_of(*m);
+    auto event = request.empty() ? std::nullopt : end_of_request(s, *m, request);
+    if (!event) continue;
+    const auto& meta = m->metadata;
+    event->regarding = reference_to(reconcile::resource_of<api::Machine>, meta.name, meta.uid);
     auto& writes = out.emplace_back();
-    writes.actions.push_back(write::annotate(kind_of<api::Machine>, meta, api::annotation::remediate_machine, reconcile::Value(),
-                                             "Repair " + r->metadata.name.str() + " has answered the request"));
-    writes.events.push_back({.warning = false,
-                             .reason = api::reason::repair_ended,
-                             .action = "AnswerRequest",
-                             .note = "Repair " + r->metadata.name.str() + " has answered the request \"" + request.str() +
-                                     "\". Each text is carried out once: to repeat it, append @ and any text",
-                             .regarding = reference_to(reconcile::resource_of<api::Machine>, meta.name, meta.uid)});
+    writes.actions.push_back(
+        write::annotate(kind_of<api::Machine>, meta, api::annotation::remediate_machine, reconcile::Value(), "the request is answered"));
+    writes.events.push_back(std::move(*event));
   }
   return out;
 }

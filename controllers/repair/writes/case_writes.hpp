@@ -28,7 +28,7 @@ CaseWrites update_case(const RepairSnapshot& s, const Case& c, const RepairProgr
 
 // Takes the annotation by which a user has asked for a repair off the Machines whose Repair has ended. If it stayed, only that Repair would
 // show that the request was answered, and the Machine would be repaired again as soon as somebody deletes it. A text that was carried out
-// before is taken off, too, and the event says why.
+// before, or for which there is no rule, is taken off, too, and the event says why.
 std::vector<CaseWrites> answer_requests(const RepairSnapshot& s);
 
 // Deletes Repairs that ended long ago (records.hpp). One without which the same case would be opened again is kept.

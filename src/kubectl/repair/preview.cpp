@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 #include <tuple>
 #include <utility>
 #include <variant>
@@ -34,6 +35,7 @@ constexpr std::size_t few_changes = 20;  // of a policy; the others are counted
 struct Settled {
   std::map<Text, repair::RepairDecision> decisions;
   std::map<Text, std::string> skipped;  // WhatIf::skipped
+  std::set<Text> isolated;              // Machines whose step Isolate is taken as done, so that the step after it is shown
   std::vector<api::Suspect> suspects;
 };
 
@@ -99,6 +101,20 @@ std::string refuse_order(const repair::RepairDecision& decision, repair::RepairS
   return std::string(name_of(order.step)) + " is skipped: " + no->message;
 }
 
+// Reports the isolation that the decision orders, as the machine loop does. Returns whether it orders one.
+bool report_isolated(const repair::RepairDecision& decision, repair::RepairSnapshot& s) {
+  if (decision.is_new || !decision.status.order || decision.status.order->step != api::RepairStepType::isolate) return false;
+  for (auto& m : s.machines) {
+    if (m->metadata.name != decision.machine) continue;
+    auto isolated = std::make_shared<api::Machine>(*m);
+    reconcile::set_condition(isolated->status.conditions,
+                             {.type = api::condition::isolated, .status = api::ConditionStatus::true_, .reason = api::reason::repairing},
+                             s.now);
+    m = std::move(isolated);
+  }
+  return true;
+}
+
 // Plans again and again at the same moment, until nothing changes any more. An order that was given stays the decision: afterwards the
 // Repair only waits for its Machine. If nobody can carry it out, the Repair goes on, and another decision follows.
 Settled settle(repair::RepairSnapshot& s) {
@@ -113,6 +129,11 @@ Settled settle(repair::RepairSnapshot& s) {
       if (!why.empty()) {
         auto& skipped = out.skipped[decision.machine];
         if (skipped.find(why) == std::string::npos) skipped += (skipped.empty() ? "" : "; ") + why;
+        known.ordered = decision.ordered = false;
+        changed = true;
+      }
+      if (report_isolated(decision, s)) {
+        out.isolated.insert(decision.machine);
         known.ordered = decision.ordered = false;
         changed = true;
       }
@@ -163,6 +184,24 @@ void ask_for_orders(const RepairWorld& world, const Settled& settled, std::map<s
           api::BlockedBy{.kind = no->kind, .name = no->name, .reason = no->reason, .message = no->message, .since = world.repairs.now};
 }
 
+// If the guard refuses an isolation, the steps after it don't follow.
+void ask_for_isolations(const RepairWorld& world, const Settled& settled, std::map<std::string, WhatIf>& out) {
+  const auto& s = world.repairs;
+  std::vector<reconcile::PermitRequest> requests;
+  for (const auto& name : settled.isolated)
+    if (const auto m = find_machine(s, name); m && was_in_service(*m) && out.contains(name.str()))
+      requests.push_back(machine_permit(*m, s.host_of(m->metadata.uid), api::operation::close_scheduling, {}, 0, s.now));
+  if (requests.empty()) return;
+  const auto decided = guard::decide(world.permits, requests);
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    const auto* no = std::get_if<reconcile::Refused>(&decided.verdicts[i]);
+    if (!no) continue;
+    auto& what = out.at(std::string(requests[i].subject.name));
+    what = {.machine = what.machine, .rule = what.rule, .policy = what.policy, .step = api::RepairStepType::isolate};
+    what.held_by = api::BlockedBy{.kind = no->kind, .name = no->name, .reason = no->reason, .message = no->message, .since = s.now};
+  }
+}
+
 std::map<std::string, WhatIf> results_of(const RepairWorld& world, const Settled& settled) {
   std::map<std::string, WhatIf> out;
   for (const auto& [name, decision] : settled.decisions) {
@@ -180,6 +219,7 @@ std::map<std::string, WhatIf> results_of(const RepairWorld& world, const Settled
     out.emplace(name.str(), std::move(what));
   }
   ask_for_orders(world, settled, out);
+  ask_for_isolations(world, settled, out);
   return out;
 }
 

@@ -6,6 +6,7 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/repair/rules.hpp"
+#include "controllers/repair/stops/consent.hpp"
 #include "controllers/repair/workflow.hpp"
 #include "reconcile/json/patch.hpp"
 #include "src/kubectl/text/text.hpp"
@@ -65,6 +66,13 @@ std::string list_rules(const api::Machine& machine, const std::vector<Ref<api::R
   return some_of(names, most_rules);
 }
 
+// A request that waited for the end of a pause would reboot the host at a time that nobody expects.
+std::string why_no_start(const api::Machine& machine, const api::RepairPolicy& policy, const MachineSurroundings& around) {
+  if (around.cluster && is_paused(*around.cluster)) return "the Cluster is paused";
+  if (const auto by = repair::stopped_by_user(machine, around.host.get(), around.set.get())) return by->message.str();
+  return policy.metadata.annotations.has(api::annotation::paused) ? "RepairPolicy " + policy.metadata.name.str() + " is paused" : "";
+}
+
 }  // namespace
 
 std::string start_value(const api::Machine& machine, const std::string& rule) {
@@ -72,21 +80,25 @@ std::string start_value(const api::Machine& machine, const std::string& rule) {
 }
 
 WriteDecision start_repair(const api::Machine& machine, const std::vector<Ref<api::RepairPolicy>>& policies, const api::Repair* open,
-                           const std::string& rule) {
+                           const std::string& rule, const MachineSurroundings& around) {
   const auto name = "machine/" + machine.metadata.name.str();
   if (machine.metadata.deleting()) return {What::refused, name + " is being deleted"};
-  if (!was_in_service(machine)) return {What::refused, name + " has not been in service yet: there is nothing to repair"};
+  if (!repair::is_repairable(machine)) return {What::refused, name + " is still being created: it can be repaired when that has failed"};
   if (open && open->status.phase == api::RepairPhase::running)
     return {What::nothing, name + " is being repaired already: " + name_of_repair(*open) + " is " + state_of(*open)};
   const auto value = start_value(machine, rule);
   auto asked = machine;
   asked.metadata.annotations.set(api::annotation::remediate_machine, value);
-  const auto match = repair::requested(asked, repair::policies_for(machine, policies));
-  if (!match || match->rule == nullptr)
-    return {What::refused, "no RepairPolicy selects " + name + ", so nothing says how it is repaired: create one"};
-  if (!is_named(*match, rule))
+  const auto selecting = repair::policies_for(machine, policies);
+  if (selecting.empty()) return {What::refused, "no RepairPolicy selects " + name + ", so nothing says how it is repaired: create one"};
+  const auto match = repair::requested(asked, selecting);
+  if (!match && rule.empty())
+    return {What::refused, name + " has the signs of no rule: choose one with --rule; there are " + list_rules(machine, policies)};
+  if (!match || !is_named(*match, rule))
     return {What::refused,
             "no RepairPolicy that selects " + name + " has the rule " + rule + "; there are " + list_rules(machine, policies)};
+  if (const auto why = why_no_start(machine, *match->policy, around); !why.empty())
+    return {What::refused, name + " can't be repaired now: " + why + "; end that first"};
   return annotate_object(
       machine.metadata, api::annotation::remediate_machine, value,
       "repair of " + name + " requested, by rule " + match->rule->name.str() + " of RepairPolicy " + match->policy->metadata.name.str());
@@ -120,7 +132,7 @@ WriteDecision cancel_repair(const api::Repair& r, const std::string& text) {
   if (r.metadata.annotations.has(api::annotation::cancel))
     return {What::nothing, name_of_repair(r) + " is cancelled already; the operator hasn't taken it up yet"};
   return annotate_object(r.metadata, api::annotation::cancel, text.empty() ? "kubectl endstate repair cancel" : text,
-                         name_of_repair(r) + " cancelled" + (r.status.order ? ": the machine still finishes the present step" : ""));
+                         name_of_repair(r) + " cancelled" + (r.status.order ? ": a step that the host has begun is finished" : ""));
 }
 
 WriteDecision release_host(const api::Host& host) {

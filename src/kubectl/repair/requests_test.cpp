@@ -55,9 +55,15 @@ TEST_CASE("start: one annotation with the rule, and only if a policy has it", "[
   CHECK(d.message == "repair of machine/workers-a requested, by rule kernel of RepairPolicy default");
   CHECK(d.body == R"({"metadata":{"uid":"uid-a","annotations":{"endstate.dev/remediate-machine":"kernel@5"}}})");
   CHECK(start_repair(m, policies, nullptr, "default/kernel").what == What::write);
-  CHECK(start_repair(m, policies, nullptr, "").message.find("rule silent") != std::string::npos);
+  d = start_repair(m, policies, nullptr, "");
+  CHECK(d.what == What::refused);
+  CHECK(d.message == "machine/workers-a has the signs of no rule: choose one with --rule; there are default/silent, default/kernel");
+  auto ill = m;
+  ill.status.signs = {{.type = "NodeReady"}};
+  CHECK(start_repair(ill, policies, nullptr, "").message.find("by rule silent") != std::string::npos);
+  CHECK(start_repair(ill, policies, nullptr, "kernle").what == What::refused);
 
-  d = start_repair(m, policies, nullptr, "kernle");  // the operator would use the first rule
+  d = start_repair(m, policies, nullptr, "kernle");
   CHECK(d.what == What::refused);
   CHECK(d.message == "no RepairPolicy that selects machine/workers-a has the rule kernle; there are default/silent, default/kernel");
   CHECK(start_repair(m, {}, nullptr, "").what == What::refused);
@@ -66,10 +72,29 @@ TEST_CASE("start: one annotation with the rule, and only if a policy has it", "[
   CHECK(start_repair(other, policies, nullptr, "").what == What::refused);
   auto fresh = m;
   fresh.status.node_ref.reset();
-  CHECK(start_repair(fresh, policies, nullptr, "").what == What::refused);
+  CHECK(start_repair(fresh, policies, nullptr, "kernel").what == What::refused);
+  fresh.status.last_operation = api::LastOperation{.type = api::OperationType::create, .result = api::OperationResult::failed};
+  CHECK(start_repair(fresh, policies, nullptr, "kernel").what == What::write);
   auto deleting = m;
   deleting.metadata.deletion_timestamp = reconcile::WallTime(std::chrono::seconds(1));
-  CHECK(start_repair(deleting, policies, nullptr, "").what == What::refused);
+  CHECK(start_repair(deleting, policies, nullptr, "kernel").what == What::refused);
+}
+
+TEST_CASE("start: refused while a person has stopped the repairs of the machine", "[repair]") {
+  auto m = machine_in_service();
+  auto rules = std::make_shared<api::RepairPolicy>(*policy("default", {"silent"}));
+  auto cluster = std::make_shared<api::Cluster>();
+  auto set = std::make_shared<api::MachineSet>();
+  auto host = std::make_shared<api::Host>();
+  const auto start = [&] { return start_repair(m, {rules}, nullptr, "", {cluster, set, host}); };
+  REQUIRE(start().what == What::write);
+  SECTION("the Machine") { m.spec.paused = true; }
+  SECTION("its set") { set->spec.paused = true; }
+  SECTION("its Cluster") { cluster->spec.paused = true; }
+  SECTION("its Host") { host->spec.maintenance.emplace(); }
+  SECTION("its policy") { rules->metadata.annotations.set(api::annotation::paused, ""); }
+  CHECK(start().what == What::refused);
+  CHECK(start().message.starts_with("machine/workers-a can't be repaired now: "));
 }
 
 TEST_CASE("start: an open Repair makes way unless it is Running, as the operator has it", "[repair]") {

@@ -75,6 +75,17 @@ int print_preview(const Session& s, const RepairArgs& args) {
   return exit_code::good;
 }
 
+// A user who may ask for repairs needn't be allowed to read all of these.
+MachineSurroundings surroundings_of(const Session& s, const api::Machine& machine) {
+  MachineSurroundings out;
+  if (auto cluster = s.client.get<api::Cluster>(s.name_space, machine.spec.cluster_name.str())) out.cluster = std::move(*cluster);
+  if (const auto* owner = machine.metadata.controller(); owner && owner->kind == "MachineSet")
+    if (auto set = s.client.get<api::MachineSet>(s.name_space, owner->name.str())) out.set = std::move(*set);
+  if (const auto& claimed = machine.status.host_ref)
+    if (auto host = s.client.get<api::Host>(s.name_space, claimed->name.str())) out.host = std::move(*host);
+  return out;
+}
+
 int request_repair(const Session& s, const RepairArgs& args) {
   const auto machine = s.client.get<api::Machine>(s.name_space, args.name);
   if (!machine) return s.fail(machine.error());
@@ -82,7 +93,7 @@ int request_repair(const Session& s, const RepairArgs& args) {
   if (!policies) return s.fail(policies.error());
   const auto repairs = s.client.list<api::Repair>(s.name_space);
   if (!repairs) return s.fail(repairs.error());
-  const auto decision = start_repair(**machine, *policies, open_repair_in(*repairs, **machine), args.rule);
+  const auto decision = start_repair(**machine, *policies, open_repair_in(*repairs, **machine), args.rule, surroundings_of(s, **machine));
   if (decision.what == WriteDecision::What::write)
     if (const auto done = send_request<api::Machine>(s, args, (*machine)->metadata, decision.body); !done) return s.fail(done.error());
   const int code = print_decision(s, args, decision);

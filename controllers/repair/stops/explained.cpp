@@ -1,0 +1,32 @@
+#include "controllers/repair/stops/explained.hpp"
+
+#include <algorithm>
+
+#include "controllers/repair/diagnosis/diagnosis.hpp"
+#include "controllers/repair/stops/consent.hpp"
+
+namespace endstate::repair {
+
+bool is_planned(const api::Machine& machine, WallTime since, WallTime now) {
+  const auto* cordon = reconcile::find_condition(machine.status.conditions, api::condition::cordoned);
+  return cordon && cordon->status == api::ConditionStatus::true_ && cordon->last_transition_time <= since && now - since < planned_longest;
+}
+
+ExplainedMachines::ExplainedMachines(const std::vector<Ref<api::Repair>>& repairs, WallTime now) : now_(now) {
+  for (const auto& r : repairs)
+    if (r->status.phase == api::RepairPhase::needs_human && r->status.acknowledged) acknowledged_.insert(r->spec.subject.uid);
+}
+
+bool ExplainedMachines::by_person(const api::Machine& machine, const api::Host* host,
+                                  const std::vector<const api::MachineSign*>& faults) const {
+  return acknowledged_.contains(machine.metadata.uid) || stopped_by_user(machine, host, nullptr) ||
+         std::all_of(faults.begin(), faults.end(), [&](const api::MachineSign* sign) { return is_planned(machine, sign->since, now_); });
+}
+
+bool ExplainedMachines::by_anything(const api::Machine& machine, const api::Host* host, const std::vector<const api::MachineSign*>& faults,
+                                    const std::vector<api::Suspect>& suspects) const {
+  if (by_person(machine, host, faults)) return true;
+  return !suspects.empty() && is_in_group(member_of(machine, host), suspects);
+}
+
+}  // namespace endstate::repair

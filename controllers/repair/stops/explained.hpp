@@ -1,0 +1,34 @@
+// Many ill Machines stop repairs, because they point to a cause that nobody knows yet. So those whose cause is known must not count: else
+// one Host in maintenance, or one dead rack, would stop all repairs of a small cluster for days. Pure.
+#pragma once
+#include <chrono>
+#include <unordered_set>
+#include <vector>
+
+#include "controllers/repair/snapshot.hpp"
+
+namespace endstate::repair {
+
+inline constexpr std::chrono::hours planned_longest{1};  // of a downtime that began with a cordon
+
+// Returns whether a fault that began at `since` is probably a planned downtime, such as a reboot by kured: somebody else had cordoned the
+// Node before. After planned_longest it is a fault like any other.
+bool is_planned(const api::Machine& machine, WallTime since, WallTime now);
+
+class ExplainedMachines {
+ public:
+  ExplainedMachines(const std::vector<Ref<api::Repair>>& repairs, WallTime now);
+
+  // A person attends to it: it is paused or must not be repaired, its Host is in maintenance, its downtime is planned, or its Repair needs
+  // a person and is acknowledged. `faults` are those of faults_of(); `host` may be null.
+  bool by_person(const api::Machine& machine, const api::Host* host, const std::vector<const api::MachineSign*>& faults) const;
+  // The same, or it belongs to a suspected group. A suspicion of the whole cluster explains nothing.
+  bool by_anything(const api::Machine& machine, const api::Host* host, const std::vector<const api::MachineSign*>& faults,
+                   const std::vector<api::Suspect>& suspects) const;
+
+ private:
+  std::unordered_set<Text> acknowledged_;  // uids of Machines
+  WallTime now_;
+};
+
+}  // namespace endstate::repair
