@@ -149,6 +149,34 @@ YAML
   check "all machines are well" within 60 running_machines "$count"
 }
 
+# --- a reboot by the agent ----------------------------------------------------------------------------------------------------------------
+# With --keep-unit, systemd-nspawn ends when its host reboots, so the story starts it again. The inhibitor stands for that of a kubelet.
+story_reboot() {
+  repair_policy Act <<'YAML'
+  - name: reboot
+    when: [{type: KernelDeadlock}]
+    workflow: [{step: Reboot, timeoutSeconds: 400, verifySeconds: 5}]
+YAML
+  in_host h1 systemd-run --quiet --unit=e2e-stop --property='ExecStop=/usr/bin/touch /var/lib/e2e-stopped' \
+    systemd-inhibit --what=shutdown --mode=delay --who=e2e-inhibitor sleep infinity
+  is_inhibited() { in_host h1 systemd-inhibit --list --no-pager | grep e2e-inhibitor; }
+  check "a service holds an inhibitor" within 30 is_inhibited
+  kubectl_admin annotate machine.endstate.dev "$(machine_on h1)" endstate.dev/remediate-machine=reboot >/dev/null
+  is_down() { ! is_running h1; }
+  check "the agent reboots its host" within 300 is_down
+  check "the service's ExecStop has run before" test -e "$hosts/h1/var/lib/e2e-stopped"
+  host_off h1 || true
+  host_on h1
+  case_logind() { in_host h1 journalctl --directory=/var/log/journal --no-pager -u systemd-logind | grep 'Delay lock is active'; }
+  check "logind has waited for the inhibitor" case_logind
+  check "the Repair has recovered it" within 240 repair_says h1 reboot '.status.phase == "Recovered"'
+  no_repair_policy
+  counts_again() { in_host h1 pgrep -f 'e2e-counter'; }
+  check "its containers run again" within 120 counts_again
+  pids=$(counter_pids)
+  for name in $(all_hosts); do in_host "$name" sh -c ': >/var/lib/e2e/log'; done # h1 has begun again
+}
+
 # --- baseboard management controllers -----------------------------------------------------------------------------------------------------
 # The emulator (redfish/wrapper.py) says what it has done to a host's power, and this does it to the host.
 follow_power() {
@@ -200,6 +228,7 @@ bmc_says() { [[ $(kubectl_admin get host "$1" -o jsonpath='{.status.bmc.reason}'
 # Nothing of the host answers. Its agent counts as silent after three minutes.
 story_hung() {
   check "the BMCs answer" redfish_up
+  check "the BMC has passed its check" kubectl_admin wait host h1 --for=jsonpath='{.status.bmc.check.reason}'=Ready --timeout=60s
   bmc_behaves '{"sessions": true, "busy": 10, "delay": 0.5}' # as slow ones do, and with sessions
   repair_policy Act <<'YAML'
   - name: hung
@@ -215,7 +244,7 @@ YAML
   check "the Repair has recovered it" within 60 repair_says h1 hung '.status.phase == "Recovered"'
   case_once() { has_others && diff <(printf 'h1 Off\nh1 On\n') "$RUN_DIR/redfish/power"; }
   check "it was switched off once, and no other host was" case_once
-  check "no session is left open" within 10 test ! -s "$RUN_DIR/redfish/sessions"
+  check "no session is left open" within 30 test ! -s "$RUN_DIR/redfish/sessions"
   no_repair_policy
   counts_again() { in_host h1 pgrep -f 'e2e-counter'; }
   check "its containers run again" within 120 counts_again

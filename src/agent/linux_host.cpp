@@ -165,7 +165,7 @@ class LinuxHost final : public HostSystem {
   Result<int> http_status(const std::string& url, std::chrono::milliseconds timeout) override {
     return http_status_of(url, timeout, cancelled_);
   }
-  Result<void> reboot() override { return services_->reboot(); }
+  Result<void> reboot(Shutdown how) override { return services_->reboot(how); }
   void cancel() override { cancelled_ = true; }
   std::uint64_t signs_of_life() const override { return cancelled_.looks(); }
 

@@ -52,7 +52,7 @@ struct UnitBook {
   std::set<std::string, std::less<>> crashing;          // end after each start, and are restarted by systemd for ever
   std::vector<std::string> log, failed;                 // failed: what failed_units() returns
   std::string last_output;                              // of every unit
-  int reboots = 0;
+  int reboots = 0, forced_reboots = 0;
   bool refuses_reload = false;
   bool unreachable = false;
 };
@@ -157,8 +157,8 @@ class FaultHost final : public HostSystem {
   Result<int> http_status(const std::string& url, std::chrono::milliseconds timeout) override {
     return alive(), host_->http_status(url, timeout);
   }
-  Result<void> reboot() override {
-    return change("reboot", false, [&] { return host_->reboot(); });
+  Result<void> reboot(Shutdown how) override {
+    return change("reboot", false, [&] { return host_->reboot(how); });
   }
   void cancel() override { host_->cancel(); }
   std::uint64_t signs_of_life() const override { return host_->signs_of_life(); }

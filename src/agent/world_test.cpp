@@ -156,8 +156,9 @@ class BookedServices final : public Services {
     return {};
   }
   std::string last_output(const std::string&) override { return book_->last_output; }
-  Result<void> reboot() override {
+  Result<void> reboot(Shutdown how) override {
     ++book_->reboots;
+    if (how == Shutdown::forced) ++book_->forced_reboots;
     return {};
   }
 

@@ -86,7 +86,8 @@ Result<void> Engine::reboot(RequestRecord& r, const Journal& next, const Seen& s
   r.state = api::RequestState::running;
   r.boot_id = Text(seen.boot_id);
   if (auto saved = state_.save(next); !saved) return saved;
-  if (auto asked = state_.host.reboot(); !asked) return asked;
+  const auto how = memory.failures + 1 < reboot_tries ? Shutdown::orderly : Shutdown::forced;
+  if (auto asked = state_.host.reboot(how); !asked) return asked;
   ++memory.failures;  // counts the requested reboots
   memory.not_before = now.mono + reboot_wait;
   return {};

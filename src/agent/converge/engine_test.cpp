@@ -519,6 +519,7 @@ TEST_CASE("a request is carried out once", "[agent]") {
     Round round;
     for (int i = 0; i < 60; ++i) {
       round = b.settle(order);
+      CHECK(b.units->forced_reboots == (b.units->reboots == reboot_tries ? 1 : 0));  // only the last try
       b.pass(std::chrono::minutes(1));
     }
     CHECK(round.plan.requests[0].state == api::RequestState::failed);

@@ -102,6 +102,7 @@ struct UnitInfo {
   std::string detail{};     // for users: "auto-restart", "dead", or why the unit failed
   bool crash_loop = false;  // with `starting`: it has failed several times, and systemd waits before it starts it again
 };
+enum class Shutdown : std::uint8_t { orderly, forced };  // forced: processes are killed, and no service is stopped
 enum class UnitJob : std::uint8_t { start, stop, restart, reload };
 
 class HostSystem {
@@ -160,7 +161,7 @@ class HostSystem {
   virtual Result<Ended> run(const HostCommand& command) = 0;  // fails only if the command could not be started, or was cancelled
   // For probes. The API allows only loopback addresses in their URLs.
   virtual Result<int> http_status(const std::string& url, std::chrono::milliseconds timeout) = 0;
-  virtual Result<void> reboot() = 0;  // only requests the reboot
+  virtual Result<void> reboot(Shutdown how) = 0;  // only requests the reboot
 
   // Ends running calls soon, and all later ones, with Code::cancelled. May be called from any thread.
   virtual void cancel() = 0;

@@ -89,7 +89,7 @@ class Processes final : public Services {
     return start(name);
   }
 
-  Result<void> reboot() override { return fail(failed("this agent can't reboot a host without systemd")); }
+  Result<void> reboot(Shutdown) override { return fail(failed("this agent can't reboot a host without systemd")); }
 
  private:
   Result<std::string> unit_file(const std::string& name) {  // "": there is no unit file

@@ -11,7 +11,7 @@ class Services {
   virtual Result<UnitInfo> unit(const std::string& name) = 0;
   virtual Result<void> reload_units() = 0;
   virtual Result<void> unit_job(const std::string& unit, UnitJob job, const Cancelled& cancelled) = 0;
-  virtual Result<void> reboot() = 0;
+  virtual Result<void> reboot(Shutdown how) = 0;
   virtual Result<std::vector<std::string>> failed_units();                            // see HostSystem; none by default
   virtual Result<Ended> run(const HostCommand& command, const Cancelled& cancelled);  // by default as a child of the agent (process.hpp)
   virtual std::string last_output(const std::string& unit);                           // see HostSystem::unit_output; "" by default

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "src/agent/services/last_lines.hpp"
+#include "src/agent/services/logind.hpp"
 #include "src/agent/services/transient_unit.hpp"
 
 namespace endstate::agent {
@@ -39,7 +40,8 @@ const char* method_of(UnitJob job) {
 
 class Systemd final : public Services {
  public:
-  explicit Systemd(SystemdOptions options) : memory_percent_(options.memory_percent), bus_(std::move(options.socket)) {}
+  explicit Systemd(SystemdOptions options)
+      : memory_percent_(options.memory_percent), system_bus_(std::move(options.system_bus)), bus_(std::move(options.socket)) {}
 
   Result<UnitInfo> unit(const std::string& name) override {
     auto path = load(name);
@@ -94,8 +96,11 @@ class Systemd final : public Services {
     return {};
   }
 
-  Result<void> reboot() override {
-    auto reply = bus_.call("Reboot");
+  // As `systemctl reboot` does it. Only logind waits for the kubelet's inhibitor, so that pods end before the services are stopped. The
+  // manager's own Reboot stops nothing. None of them needs CAP_SYS_BOOT of the agent, which asks as root.
+  Result<void> reboot(Shutdown how) override {
+    if (how == Shutdown::orderly && reboot_by_logind(system_bus_)) return {};
+    auto reply = how == Shutdown::orderly ? bus_.call("StartUnit", "reboot.target", "replace-irreversibly") : bus_.call("Reboot");
     if (!reply) return fail(reply.error());
     return {};
   }
@@ -150,6 +155,7 @@ class Systemd final : public Services {
   }
 
   int memory_percent_;
+  std::string system_bus_;
   SystemdBus bus_;
 };
 
