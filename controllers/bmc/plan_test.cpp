@@ -115,6 +115,16 @@ struct Rig {
     }
     return out;
   }
+  // The Host is off, and the BMC accepts the boot override.
+  void overrides_boot() {
+    reads("Off");
+    CHECK(sends().empty());
+    REQUIRE(plan.actions.size() == 1);
+    CHECK(reconcile::body_of(plan.actions[0])["Boot"]["BootSourceOverrideTarget"] == "Pxe");
+    CHECK(plan.actions[0].guarded);
+    pass_time(5s);
+    reads("Off");
+  }
   // The last request gets this error.
   void request_fails(Error error) {
     s.failures.push_back({.what = "create computersystems prod/h1",
@@ -329,15 +339,13 @@ TEST_CASE("bmc: a reinstallation boots from the network once, with a new token",
   r.reads("On");
   CHECK(r.sends() == "ForceOff");
   r.pass_time(10s);
-  r.reads("Off");
+  r.overrides_boot();
+  CHECK(r.plan.actions[0].get<reconcile::write::HttpRequest>()->if_match == "\"7\"");
   CHECK(r.sends() == "On");
-  REQUIRE(r.plan.actions.size() == 3);
-  const auto& boot = r.plan.actions[0];
-  CHECK(reconcile::body_of(boot)["Boot"]["BootSourceOverrideTarget"] == "Pxe");
-  CHECK(boot.get<reconcile::write::HttpRequest>()->if_match == "\"7\"");
+  REQUIRE(r.plan.actions.size() == 2);
   const auto id = r.machine->status.operation->id.str();
-  CHECK(reconcile::body_of(r.plan.actions[1]) == json{{"metadata", {{"annotations", {{api::enrolment::wanted, id}}}}}});
-  CHECK(boot.stage < r.plan.actions[2].stage);  // the host is switched on after both
+  CHECK(reconcile::body_of(r.plan.actions[0]) == json{{"metadata", {{"annotations", {{api::enrolment::wanted, id}}}}}});
+  CHECK(r.plan.actions[0].stage < r.plan.actions[1].stage);  // the host is switched on after that
   r.pass_time(10s);
   r.reads("On");
   CHECK(r.sends().empty());
@@ -545,15 +553,14 @@ TEST_CASE("bmc: each request names the networks of the Host's cluster, so that a
   r.reads("On");
   REQUIRE(r.sends() == "ForceOff");
   r.pass_time(10s);
-  r.reads("Off");
-  REQUIRE(r.sends() == "On");
+  r.overrides_boot();
   std::vector<std::vector<std::string>> read, written;
   for (const auto& query : r.plan.queries)
     if (query.http) read.push_back(query.http->reserved);
   for (const auto& action : r.plan.actions)
     if (const auto* request = action.get<reconcile::write::HttpRequest>()) written.push_back(request->to.reserved);
-  CHECK(read == std::vector(2, both));     // the list of systems, and the Host's
-  CHECK(written == std::vector(2, both));  // the boot device, and the power
+  CHECK(read == std::vector(2, both));  // the list of systems, and the Host's
+  CHECK(written == std::vector(1, both));
 }
 
 TEST_CASE("bmc: a BMC that doesn't answer is asked until the operation's deadline", "[bmc]") {
@@ -605,7 +612,17 @@ TEST_CASE("bmc: while its cluster can't be seen, a host is switched on, but neit
     CHECK(r.plan.events.size() == 1);
     r.run();
     CHECK(r.plan.events.empty());
+    if (GENERATE(false, true)) {  // but not for ever
+      r.pass_time(11min);
+      r.s.gaps = {{start, r.s.now.wall}};
+      r.reads("Off");
+      CHECK(r.sends() == "On");
+      CHECK(r.plan.actions.size() == 1);
+      CHECK(r.plan.permit->forced);
+      return;
+    }
     r.s.sight.seen = true;
+    r.overrides_boot();
   }
   CHECK(r.sends() == "On");
   REQUIRE(r.plan.permit);
@@ -619,10 +636,11 @@ TEST_CASE("bmc: a host whose BMC always reports On is switched on when a reboot 
   Rig r(step);
   r.begin(step, "r-1", lasts);
   std::vector<std::string> sent;
-  for (; r.failure().empty(); r.pass_time(5s)) {
-    REQUIRE(r.s.now.wall < start + lasts);
+  std::size_t events = 0;
+  for (; r.s.now.wall < start + 600s; r.pass_time(5s)) {
     r.reads("On");
     const auto type = r.sends();
+    events += r.plan.events.size();
     if (type.empty()) continue;
     sent.push_back(type);
     CHECK(r.plan.actions.size() == 1);  // it doesn't boot from the network any more
@@ -632,8 +650,99 @@ TEST_CASE("bmc: a host whose BMC always reports On is switched on when a reboot 
   if (step != Step::evict) wanted.emplace_back("On");
   CHECK(sent == wanted);
   CHECK(r.failure() == reason::power_unchanged);
-  CHECK_THAT(r.status().message.str(), Catch::StartsWith("the Host may be off"));
-  CHECK(r.plan.events.size() == 1);
+  CHECK_THAT(r.status().message.str(), Catch::StartsWith(step == Step::evict ? "the Host may be off" : "the Host is on again"));
+  CHECK(r.status().on_due_time == WallTime{});
+  CHECK(events == 1);
+}
+
+TEST_CASE("bmc: a host that hangs while its power changes gets ForceOff, but a long self-test is waited for", "[bmc]") {
+  Rig r(GENERATE(Step::reboot, Step::evict));
+  const std::string state = GENERATE("PoweringOff", "PoweringOn");
+  r.reads(state);
+  CHECK(r.sends().empty());
+  r.pass_time(60s);
+  r.reads(state);
+  CHECK(r.sends() == "ForceOff");
+  if (r.machine->status.operation->step == Step::evict) return;
+  r.pass_time(5s);
+  r.reads("Off");
+  CHECK(r.sends() == "On");
+  for (int minute = 0; minute < 6; ++minute) {
+    r.pass_time(60s);
+    r.reads("PoweringOn");
+    CHECK(r.sends().empty());
+  }
+  CHECK(r.failure().empty());
+}
+
+TEST_CASE("bmc: a host whose operation has ended while it was off is switched on, unless that would be wrong", "[bmc]") {
+  Rig r;
+  r.reads("On");
+  CHECK(r.sends() == "ForceOff");
+  r.machine->status.operation.reset();
+  r.pass_time(5s);
+  r.reads("On");  // ForceOff hasn't had its effect yet
+  CHECK(r.sends().empty());
+  r.pass_time(5s);
+  r.reads("Off");
+  std::string wanted;
+  SECTION("it was cancelled") { wanted = "On"; }
+  SECTION("its Machine is gone") {
+    r.machine.reset();
+    wanted = "On";
+  }
+  SECTION("its Machine is paused") { r.machine->spec.paused = true; }
+  SECTION("it is in maintenance") { r.host->spec.maintenance.emplace(); }
+  SECTION("the BMC is another's now") { r.host->spec.hardware.serial_number = "S2"; }
+  SECTION("a day has passed") {
+    r.pass_time(25h);
+    r.reads("Off");
+  }
+  SECTION("it is fenced meanwhile") {
+    r.begin(Step::evict, "r-2");
+    CHECK(r.sends() == "ForceOff");
+    r.machine->status.operation.reset();
+    r.pass_time(5min);
+    r.reads("Off");
+  }
+  CHECK(r.sends() == wanted);
+  if (wanted.empty()) return;
+  CHECK(r.plan.status->first);
+  CHECK_FALSE(r.plan.permit);
+  r.pass_time(5s);
+  r.reads("On");
+  r.run();
+  CHECK(r.status().on_due_time == WallTime{});
+}
+
+TEST_CASE("bmc: among several systems, only the one that is the Host is switched", "[bmc]") {
+  Rig r;
+  const std::string board_url = list_url + "/Board";
+  json list;
+  list["Members"][0]["@odata.id"] = "/redfish/v1/Systems/Board";
+  list["Members"][1]["@odata.id"] = "/redfish/v1/Systems/1";
+  r.answers(list_url, list);
+  r.s.facts[list_url].time = start - 30min;  // it was read while the power was watched
+  auto board = Rig::system("On");
+  board["SerialNumber"] = "B1";
+  board["Actions"]["#ComputerSystem.Reset"]["target"] = "/board/reset";
+  r.reads("On");
+  CHECK(r.sends().empty());  // the other one may have the same number
+  bool is_found = false;
+  int status = 200;
+  SECTION("one matches") { is_found = true; }
+  SECTION("the other one is broken") {
+    is_found = true;
+    status = 500;
+  }
+  SECTION("both match") { board["SerialNumber"] = "S1"; }
+  SECTION("none matches") { r.host->spec.hardware.serial_number = "S2"; }
+  r.answers(board_url, board, status);
+  REQUIRE(r.sends() == (is_found ? "ForceOff" : ""));
+  if (is_found)
+    CHECK(r.plan.actions[0].get<reconcile::write::HttpRequest>()->to.url.starts_with(system_url));
+  else
+    CHECK(r.failure() == reason::bmc_mismatch);
 }
 
 TEST_CASE("bmc: a request that failed is repeated later, and only if a newer reading asks for it", "[bmc]") {

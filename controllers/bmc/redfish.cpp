@@ -52,10 +52,14 @@ std::optional<Error> error_of(const Fact& fact) {
   const std::string status = "the BMC answered HTTP " + std::to_string(fact.status);
   if (fact.status == 200) return std::nullopt;
   if (fact.status == 429 || fact.status == 408 || fact.status >= 500) return problem(reason::bmc_unreachable, status);
-  if (fact.status == 401 || fact.status == 403) return problem(reason::bmc_refused, status + ": check the Secret in spec.bmc.secretRef");
+  if (fact.status == 401) return problem(reason::bmc_refused, status + ": check the Secret in spec.bmc.secretRef");
+  if (fact.status == 403)
+    return problem(reason::bmc_refused,
+                   status + ": check the role of the user in spec.bmc.secretRef, and whether its password has expired");
   if (fact.status == 404) return problem(reason::bmc_refused, status + ": check spec.bmc.address and spec.bmc.systemID");
   const bool redirect = fact.status >= 300 && fact.status < 400;
-  return problem(reason::bmc_refused, redirect ? status + ", a redirect, which is not followed" : status);
+  return problem(reason::bmc_refused,
+                 redirect ? status + ", a redirect to another scheme, host or port, or a second one: check spec.bmc.address" : status);
 }
 
 struct RedfishAnswer {
@@ -90,6 +94,21 @@ std::string_view trimmed(std::string_view text) {
   while (text.starts_with(' ')) text.remove_prefix(1);
   while (text.ends_with(' ')) text.remove_suffix(1);
   return text;
+}
+
+BootOverride boot_in(const json& resource, const Fact& fact, std::string path) {
+  const json boot = object_at(resource, "Boot");
+  const auto targets = texts_at(boot, "BootSourceOverrideTarget@Redfish.AllowableValues");
+  // The header is what the server compares with. Many have no ETag in the body, or another one.
+  auto etag = fact.etag.empty() ? text_at(resource, "@odata.etag") : fact.etag;
+  if (etag.size() > max_path || std::any_of(etag.begin(), etag.end(), [](char c) { return c < ' ' || c >= 0x7f; })) etag.clear();
+  return {.path = std::move(path),
+          .etag = std::move(etag),
+          .target = text_at(boot, "BootSourceOverrideTarget"),
+          .enabled = text_at(boot, "BootSourceOverrideEnabled"),
+          .mode = text_at(boot, "BootSourceOverrideMode"),
+          .allows_pxe = targets.empty() ? boot.contains("BootSourceOverrideTarget")
+                                        : std::find(targets.begin(), targets.end(), "Pxe") != targets.end()};
 }
 
 // Returns a serial number for a comparison, or "" if it is a text that firmware gives to many machines. These differ in their spaces and
@@ -137,11 +156,14 @@ reconcile::HttpQuery request(const api::Host& host, std::string_view method, std
   out.method = method;
   out.url = address + std::string(path);
   if (bmc.secret_ref)
-    out.login = reconcile::HttpLogin{name_space.str(), bmc.secret_ref->name.str(), address + "/redfish/v1/SessionService/Sessions"};
+    out.login =
+        reconcile::HttpLogin{name_space.str(), bmc.secret_ref->name.str(), address + "/redfish/v1/SessionService/Sessions", login_rests};
   if (bmc.ca_ref) out.ca = reconcile::KeyRef{name_space.str(), bmc.ca_ref->name.str(), "ca.crt"};
   out.max_bytes = max_answer;
   out.verify = !bmc.skip_tls_verify.value_or(false);
   out.inside = true;
+  out.timeout = api::timeout(bmc);
+  out.follow_redirect = true;
   return out;
 }
 
@@ -153,18 +175,21 @@ std::string_view reason_of(const Error& error) {
   return wrong ? reason::bmc_refused : reason::bmc_unreachable;
 }
 
-Result<std::string> find_system(const Fact& systems, std::string_view system_id) {
-  if (!system_id.empty()) return std::string(systems_path).append("/").append(system_id);
+Result<std::vector<std::string>> read_members(const Fact& systems) {
   const auto answer = read_answer(systems);
   if (answer.error) return fail(*answer.error);
   const auto members = answer.object.find("Members");
   if (members == answer.object.end() || !members->is_array() || members->empty())
     return fail(problem(reason::bmc_refused, "the BMC lists no systems: check spec.bmc.address"));
-  if (members->size() > 1)
+  if (members->size() > max_systems)
     return fail(problem(reason::bmc_mismatch, "the BMC has " + std::to_string(members->size()) + " systems: set spec.bmc.systemID"));
-  auto path = text_at(members->front(), "@odata.id");
-  if (!is_own_path(path)) return fail(foreign(path));
-  return path;
+  std::vector<std::string> paths;
+  for (const auto& member : *members) {
+    auto path = text_at(member, "@odata.id");
+    if (!is_own_path(path)) return fail(foreign(path));
+    if (std::find(paths.begin(), paths.end(), path) == paths.end()) paths.push_back(std::move(path));
+  }
+  return paths;
 }
 
 Result<System> read_system(const Fact& system) {
@@ -172,45 +197,58 @@ Result<System> read_system(const Fact& system) {
   if (answer.error) return fail(*answer.error);
   const json& object = answer.object;
   System out;
-  out.path = text_at(object, "@odata.id");
-  if (!is_own_path(out.path)) return fail(foreign(out.path));
+  out.boot = boot_in(object, system, text_at(object, "@odata.id"));
+  if (!is_own_path(out.boot.path)) return fail(foreign(out.boot.path));
   out.uuid = text_at(object, "UUID");
   out.serial_number = text_at(object, "SerialNumber");
-  out.etag = text_at(object, "@odata.etag");
+  if (lower(text_at(object, "Manufacturer")).starts_with("dell")) out.service_tag = text_at(object, "SKU");  // elsewhere it is a model
   out.power = power_of(text_at(object, "PowerState"));
   const json action = object_at(object_at(object, "Actions"), "#ComputerSystem.Reset");
   out.reset_path = text_at(action, "target");
   if (!out.reset_path.empty() && !is_own_path(out.reset_path)) return fail(foreign(out.reset_path));
   out.reset_types = texts_at(action, "ResetType@Redfish.AllowableValues");
-  const json boot = object_at(object, "Boot");
-  const auto targets = texts_at(boot, "BootSourceOverrideTarget@Redfish.AllowableValues");
-  out.can_boot_pxe =
-      targets.empty() ? boot.contains("BootSourceOverrideTarget") : std::find(targets.begin(), targets.end(), "Pxe") != targets.end();
+  out.settings_path = text_at(object_at(object_at(object, "@Redfish.Settings"), "SettingsObject"), "@odata.id");
+  if (!is_own_path(out.settings_path) || out.settings_path == out.boot.path) out.settings_path.clear();
   return out;
 }
+
+std::optional<BootOverride> read_settings(const Fact& settings, const System& system) {
+  const auto answer = read_answer(settings);
+  if (answer.error || !object_at(answer.object, "Boot").contains("BootSourceOverrideTarget")) return std::nullopt;
+  return boot_in(answer.object, settings, system.settings_path);
+}
+
+bool has_serial_number(const api::Host& host) { return !serial_of(host.spec.hardware.serial_number.view()).empty(); }
 
 std::string mismatch(const System& system, const api::Host& host) {
   const auto quoted = [](std::string_view text) { return "'" + std::string(cut(text, 64)) + "'"; };
   const auto given = host.spec.hardware.serial_number.view();
-  if (const auto serial = serial_of(given); !serial.empty()) {
-    if (serial == serial_of(system.serial_number)) return {};
-    return "the system of this BMC has the serial number " + quoted(system.serial_number) + ", and the Host has " + quoted(given) +
+  const auto serial = serial_of(given), number = serial_of(system.serial_number), tag = serial_of(system.service_tag);
+  if (!serial.empty() && (!number.empty() || !tag.empty())) {
+    if (serial == number || serial == tag) return {};
+    return "the system of this BMC has the serial number " + quoted(system.serial_number) +
+           (tag.empty() ? "" : " and the service tag " + quoted(system.service_tag)) + ", and the Host has " + quoted(given) +
            ": check spec.bmc.address and spec.hardware.serialNumber";
   }
   const std::string_view reported = host.status.agent ? host.status.agent->system_uuid.view() : std::string_view();
   const auto own = digits_of(reported);
+  if (own.empty() && !serial.empty())
+    return "it isn't known whether the system of this BMC is the Host, because it has no serial number, and the Host's agent has reported "
+           "no UUID";
   if (own.empty())
     return "it isn't known whether the system of this BMC is the Host, because neither its agent nor spec.hardware.serialNumber gives a "
            "number that only this machine has";
   const auto theirs = digits_of(system.uuid);
   if (own == theirs || (!theirs.empty() && own == swapped(theirs))) return {};
   return "the system of this BMC has the UUID " + quoted(system.uuid) + ", and the Host has " + quoted(reported) +
-         ": check spec.bmc.address, or set spec.hardware.serialNumber";
+         ": check spec.bmc.address" + (serial.empty() ? ", or set spec.hardware.serialNumber" : "");
 }
 
 std::optional<reconcile::Action> reset(const api::Host& host, const System& system, std::string_view type, std::string why) {
   const auto& types = system.reset_types;
-  if (system.reset_path.empty() || (!types.empty() && std::find(types.begin(), types.end(), type) == types.end())) return std::nullopt;
+  const auto allows = [&](std::string_view one) { return types.empty() || std::find(types.begin(), types.end(), one) != types.end(); };
+  if (type == power_on && !allows(type)) type = "ForceOn";
+  if (system.reset_path.empty() || !allows(type)) return std::nullopt;
   auto out = reconcile::write::request(
       device_kind, host.metadata.key(),
       {.to = request(host, "POST", system.reset_path), .body = "{\"ResetType\":" + reconcile::quote(type) + "}"}, std::move(why));
@@ -218,13 +256,14 @@ std::optional<reconcile::Action> reset(const api::Host& host, const System& syst
   return out;
 }
 
-std::optional<reconcile::Action> boot_from_network_once(const api::Host& host, const System& system) {
-  if (!system.can_boot_pxe) return std::nullopt;
-  auto out = reconcile::write::request(device_kind, host.metadata.key(),
-                                       {.to = request(host, "PATCH", system.path),
-                                        .body = R"({"Boot":{"BootSourceOverrideEnabled":"Once","BootSourceOverrideTarget":"Pxe"}})",
-                                        .if_match = system.etag},
-                                       "boot from the network once");
+reconcile::Action override_boot(const api::Host& host, const BootOverride& boot, bool from_network, bool with_mode) {
+  json wanted{{"BootSourceOverrideEnabled", from_network ? "Once" : "Disabled"},
+              {"BootSourceOverrideTarget", from_network ? "Pxe" : "None"}};
+  if (with_mode && !boot.mode.empty()) wanted["BootSourceOverrideMode"] = boot.mode;
+  auto out =
+      reconcile::write::request(device_kind, host.metadata.key(),
+                                {.to = request(host, "PATCH", boot.path), .body = json{{"Boot", wanted}}.dump(), .if_match = boot.etag},
+                                from_network ? "boot from the network once" : "don't boot from the network");
   out.guarded = true;
   return out;
 }

@@ -54,10 +54,10 @@ System good_system() { return *read_system(answer(system_json())); }
 
 TEST_CASE("redfish: a System is read with its power state and abilities, also if most fields are missing", "[bmc]") {
   const auto s = good_system();
-  CHECK(s.path == "/redfish/v1/Systems/1");
+  CHECK(s.boot.path == "/redfish/v1/Systems/1");
   CHECK(s.power == api::PowerState::on);
-  CHECK(s.etag == "W/\"7\"");
-  CHECK(s.can_boot_pxe);
+  CHECK(s.boot.etag == "W/\"7\"");
+  CHECK(s.boot.allows_pxe);
   CHECK(s.reset_types.size() == 3);
   for (const auto& [text, state] : {std::pair("Off", api::PowerState::off), std::pair("PoweringOff", api::PowerState::changing),
                                     std::pair("PoweringOn", api::PowerState::changing), std::pair("Paused", api::PowerState::unknown)}) {
@@ -72,7 +72,7 @@ TEST_CASE("redfish: a System is read with its power state and abilities, also if
   const auto least = read_system(answer(bare));
   REQUIRE(least);
   CHECK(least->power == api::PowerState::unknown);
-  CHECK_FALSE(least->can_boot_pxe);
+  CHECK_FALSE(least->boot.allows_pxe);
   CHECK(least->reset_path.empty());
 }
 
@@ -122,19 +122,13 @@ TEST_CASE("redfish: no link leads to another server", "[bmc]") {
     CHECK(system.error().reason == reason::bmc_refused);
     json list;
     list["Members"][0]["@odata.id"] = link;
-    CHECK_FALSE(find_system(answer(list), ""));
+    CHECK_FALSE(read_members(answer(list)));
   }
   CHECK(reconcile::authority_of(request(host(), "GET", "//evil/x").url) == "10.1.0.7");
 }
 
 TEST_CASE("redfish: a System is the Host if its serial number matches, or without one its UUID", "[bmc]") {
-  const json one{{"@odata.id", "/redfish/v1/Systems/1"}}, two{{"@odata.id", "/redfish/v1/Systems/2"}};
-  CHECK(*find_system(answer({{"Members", json::array({one})}}), "") == "/redfish/v1/Systems/1");
-  CHECK(*find_system({}, "node-2") == "/redfish/v1/Systems/node-2");
-  const auto several = find_system(answer({{"Members", json::array({one, two})}}), "");
-  REQUIRE_FALSE(several);
-  CHECK(several.error().reason == reason::bmc_mismatch);
-  const auto none = find_system(answer({{"Members", json::array()}}), "");
+  const auto none = read_members(answer({{"Members", json::array()}}));
   REQUIRE_FALSE(none);
   CHECK(none.error().reason == reason::bmc_refused);
 
@@ -172,8 +166,20 @@ TEST_CASE("redfish: a serial number that firmware gives to many machines says no
     CHECK(mismatch(s, host(filler, uuid)).empty());  // so the UUID decides
     CHECK_FALSE(mismatch(s, host(filler, another)).empty());
     CHECK_FALSE(mismatch(s, host(filler)).empty());
-    CHECK_FALSE(mismatch(s, host("S1", uuid)).empty());
+    CHECK(mismatch(s, host("S1", uuid)).empty());  // also if only the Host has a number
+    CHECK_FALSE(mismatch(s, host("S1", another)).empty());
+    CHECK_FALSE(mismatch(s, host("S1")).empty());
   }
+}
+
+TEST_CASE("redfish: SKU is a serial number only at Dell", "[bmc]") {
+  auto body = system_json();
+  body["SKU"] = "7XK2Q93";
+  body["Manufacturer"] = "Dell Inc.";
+  for (const char* serial : {"7xk2q93", "S1"}) CHECK(mismatch(*read_system(answer(body)), host(serial)).empty());
+  CHECK_THAT(mismatch(*read_system(answer(body)), host("S2")), Catch::Contains("service tag '7XK2Q93'"));
+  body["Manufacturer"] = "HPE";
+  CHECK_FALSE(mismatch(*read_system(answer(body)), host("7XK2Q93")).empty());
 }
 
 TEST_CASE("redfish: a request has the login of the Host's Secret, and sends only what the System supports", "[bmc]") {
@@ -200,16 +206,18 @@ TEST_CASE("redfish: a request has the login of the Host's Secret, and sends only
   CHECK(reconcile::body_of(*off) == json{{"ResetType", "ForceOff"}});
   CHECK(off->get<reconcile::write::HttpRequest>()->to.url == "https://10.1.0.7/redfish/v1/Systems/1/Actions/ComputerSystem.Reset");
   CHECK_FALSE(reset(h, s, "PushPowerButton", "why"));
+  s.reset_types = {"ForceOn", "ForceOff"};
+  CHECK(reconcile::body_of(*reset(h, s, "On", "why")) == json{{"ResetType", "ForceOn"}});
   s.reset_types.clear();  // the BMC doesn't say what it supports
   CHECK(reset(h, s, "On", "why"));
 
-  const auto boot = boot_from_network_once(h, s);
-  REQUIRE(boot);
-  CHECK(boot->guarded);
-  const auto& patch = *boot->get<reconcile::write::HttpRequest>();
+  const auto boot = override_boot(h, s.boot, true, false);
+  CHECK(boot.guarded);
+  const auto& patch = *boot.get<reconcile::write::HttpRequest>();
   CHECK(patch.to.method == "PATCH");
   CHECK(patch.if_match == "W/\"7\"");
-  CHECK(reconcile::body_of(*boot)["Boot"]["BootSourceOverrideEnabled"] == "Once");
-  s.can_boot_pxe = false;
-  CHECK_FALSE(boot_from_network_once(h, s));
+  CHECK(reconcile::body_of(boot)["Boot"]["BootSourceOverrideEnabled"] == "Once");
+  auto with_header = answer(system_json());
+  with_header.etag = "\"8\"";
+  CHECK(read_system(with_header)->boot.etag == "\"8\"");
 }

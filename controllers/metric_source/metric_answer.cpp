@@ -62,8 +62,6 @@ MetricAnswer unreadable(int status, std::string_view body) {
   const auto begin = body.find_first_not_of(" \t\r\n");
   const bool html = begin != std::string_view::npos && body[begin] == '<';
   const std::string check = ": check the MetricSource's spec.prometheus.address";
-  if (status == 401 || status == 403)
-    return error("the server refused us (HTTP " + std::to_string(status) + "): check the MetricSource's secretRef");
   if (status >= 300 && status < 400)
     return error("the server answered a redirect (HTTP " + std::to_string(status) + "), which is not followed" + check);
   if (html) return error("the server answered with HTML (HTTP " + std::to_string(status) + "), not with Prometheus' JSON" + check);
@@ -73,7 +71,17 @@ MetricAnswer unreadable(int status, std::string_view body) {
   return error("the answer is not, or not all of, a JSON text" + check);
 }
 
+// The body isn't quoted, because it may repeat the credentials. Mimir and Cortex answer 401 "no org id" if the tenant isn't named.
+MetricAnswer refused_query(int status, std::string_view body) {
+  const auto begin = "the server refused us (HTTP " + std::to_string(status) + "): ";
+  if (body.find("no org id") != std::string_view::npos)
+    return error(begin + "it needs the name of a tenant: add X-Scope-OrgID to the MetricSource's spec.prometheus.headers");
+  return error(begin + (status == 401 ? "it needs credentials that it knows" : "the credentials or the tenant don't allow queries") +
+               ": check the MetricSource's secretRef, basicAuthRef and headers");
+}
+
 MetricAnswer read_body(int status, std::string_view body) {
+  if (status == 401 || status == 403) return refused_query(status, body);
   const auto reply = reconcile::parse_untrusted(body, max_depth);
   if (!reply.is_object()) return unreadable(status, body);
   const auto text = [&](const char* key) { return reconcile::text_at(reply, key); };
@@ -84,7 +92,14 @@ MetricAnswer read_body(int status, std::string_view body) {
   }
   const auto data = reply.find("data");
   if (status != 200 || text("status") != "success" || data == reply.end() || !data->is_object()) return unreadable(status, body);
+  if (const auto lack = missing_from(reply))
+    return error("the answer is partial, because the server couldn't read all of its data" + (lack->empty() ? "" : ": " + *lack));
   return read_result(*data);
+}
+
+// Prometheus' engine begins its remarks like this (util/annotations/annotations.go), and counts those beyond the tenth in one more line.
+bool is_about_query(std::string_view warning) {
+  return warning.starts_with("PromQL info") || warning.starts_with("PromQL warning") || warning.ends_with("annotations omitted");
 }
 
 bool is_unreserved(char c) {  // RFC 3986, 2.3
@@ -92,6 +107,16 @@ bool is_unreserved(char c) {  // RFC 3986, 2.3
 }
 
 }  // namespace
+
+std::optional<std::string> missing_from(const json& reply) {
+  if (const auto warnings = reply.find("warnings"); warnings != reply.end() && warnings->is_array())
+    for (const auto& warning : *warnings) {
+      if (!warning.is_string()) return std::string();
+      if (!is_about_query(warning.get_ref<const std::string&>())) return warning.get<std::string>();
+    }
+  const auto is_partial = reply.find("isPartial");
+  return is_partial != reply.end() && *is_partial == true ? std::optional(std::string()) : std::nullopt;
+}
 
 std::string expand(std::string_view query, const Scope& scope) {
   const std::pair<std::string_view, std::string_view> words[] = {{"$(namespace)", scope.name_space},
@@ -127,7 +152,7 @@ std::string query_url(std::string_view address, std::string_view query) {
     const auto byte = static_cast<unsigned char>(c);
     out.append({'%', hex[byte >> 4], hex[byte & 15]});
   }
-  return out;
+  return out + "&partial_response=false&deny_partial_response=1";
 }
 
 reconcile::Query question(std::string id, const api::MetricSource& source, std::string_view query) {
@@ -140,6 +165,8 @@ reconcile::Query question(std::string id, const api::MetricSource& source, std::
   http.url = query_url(prometheus.address.view(), query);
   http.bearer_token = ref(prometheus.secret_ref, "token");
   http.ca = ref(prometheus.ca_ref, "ca.crt");
+  if (const auto& login = prometheus.basic_auth_ref) http.login = reconcile::HttpLogin{source.metadata.name_space.str(), login->name.str()};
+  for (const auto& h : prometheus.headers) http.headers.push_back({h.name.str(), h.value.str(), ref(h.secret_ref, "token")});
   http.timeout = api::timeout(prometheus);
   reconcile::Query out;
   out.id = std::move(id);

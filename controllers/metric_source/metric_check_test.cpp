@@ -46,7 +46,8 @@ TEST_CASE("metric check: a query's words are replaced, and it is percent-encoded
   CHECK(expand("up{ns=\"$(namespace)\",c=\"$(cluster)\",r=\"$(revision)\"} $(set) $(nope) $( $$(step)", scope) ==
         "up{ns=\"prod\",c=\"blue\",r=\"abc\"} $(set) $(nope) $( $first");
   CHECK(query_url("http://prom:9090/", "sum(up{a=\"b\"}) + 1 ≥") ==
-        "http://prom:9090/api/v1/query?query=sum%28up%7Ba%3D%22b%22%7D%29%20%2B%201%20%E2%89%A5");
+        "http://prom:9090/api/v1/query?query=sum%28up%7Ba%3D%22b%22%7D%29%20%2B%201%20%E2%89%A5"
+        "&partial_response=false&deny_partial_response=1");
   api::MetricSource source;
   source.metadata.name_space = "ns";
   source.spec.prometheus.address = "https://x";
@@ -54,12 +55,25 @@ TEST_CASE("metric check: a query's words are replaced, and it is percent-encoded
   source.spec.prometheus.timeout = seconds(3);
   const auto q = question("id", source, "1");
   REQUIRE(q.http);
-  CHECK(q.http->url == "https://x/api/v1/query?query=1");
+  CHECK(q.http->url == "https://x/api/v1/query?query=1&partial_response=false&deny_partial_response=1");
   CHECK(q.http->bearer_token->name_space == "ns");
   CHECK(q.http->bearer_token->name == "token");
   CHECK(q.http->bearer_token->key == "token");
   CHECK_FALSE(q.http->ca);
   CHECK(q.http->timeout == seconds(3));
+  CHECK_FALSE(q.http->login);
+
+  source.spec.prometheus.basic_auth_ref = api::NameRef{"login"};
+  source.spec.prometheus.headers = {{"X-Scope-OrgID", "a|b", std::nullopt}, {"X-Key", "", api::NameRef{"key"}}};
+  const auto http = *question("id", source, "1").http;
+  REQUIRE(http.login);
+  CHECK(http.login->name_space + "/" + http.login->name == "ns/login");
+  CHECK(http.login->session_url.empty());
+  REQUIRE(http.headers.size() == 2);
+  CHECK(http.headers[0].value == "a|b");
+  CHECK_FALSE(http.headers[0].secret);
+  REQUIRE(http.headers[1].secret);
+  CHECK(http.headers[1].secret->name_space + "/" + http.headers[1].secret->name + "/" + http.headers[1].secret->key == "ns/key/token");
 }
 
 TEST_CASE("metric check: every answer of a server is a number, no data, or an error that says what to do", "[metric_check]") {
@@ -74,7 +88,18 @@ TEST_CASE("metric check: every answer of a server is a number, no data, or an er
   reconcile::Fact too_long;
   too_long.body = reconcile::fail(
       reconcile::Error{reconcile::Code::invalid, "GET http://prom: the reply has more than 65536 bytes", {}, "ReplyTooLong"});
+  const auto with = [](const std::string& field, const std::string& samples) {
+    return fact_of("{" + field + "," + vector_of(samples).substr(1));
+  };
   const std::vector<Row> table{
+      {with(R"("warnings":["receive series from s1: connection refused"])", sample("1")), error, "partial"},
+      {with(R"("warnings":["PromQL info: x","remote_read: timeout"])", ""), error, "remote_read: timeout"},
+      {with(R"("isPartial":true)", sample("1")), error, "partial"},
+      {with(R"("isPartial":false,"warnings":[])", sample("1")), number, "1"},
+      {with(R"("warnings":["PromQL info: x","PromQL warning: y","3 more annotations omitted"])", sample("1")), number, "1"},
+      {with(R"("infos":["anything"],"warnings":null)", sample("1")), number, "1"},
+      {fact_of("no org id\n", 401), error, "X-Scope-OrgID"},
+      {fact_of(R"({"status":"error","error":"authentication error"})", 401), error, "basicAuthRef"},
       {fact_of(R"({"status":"success","data":{"resultType":"scalar","result":[1700000000,"2.5"]}})"), number, "2.5"},
       {fact_of(vector_of(sample("0"))), number, "0"},
       {fact_of(vector_of(sample("-1e-7"))), number, "-1e-7"},

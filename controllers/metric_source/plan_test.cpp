@@ -60,7 +60,7 @@ TEST_CASE("metric source: the conditions follow the answers", "[metric_source]")
   CHECK(condition(p, "Reachable").status == ConditionStatus::unknown);
   CHECK(condition(p, "Reconciling").status == ConditionStatus::true_);
   REQUIRE(p.plan.queries.size() == 1);
-  CHECK(p.plan.queries[0].http->url == "http://prom:9090/api/v1/query?query=vector%281%29");
+  CHECK(p.plan.queries[0].http->url == "http://prom:9090/api/v1/query?query=vector%281%29&partial_response=false&deny_partial_response=1");
 
   scene.answered(one, 200);
   p = scene.pass();

@@ -55,7 +55,7 @@ bool is_alert_before(const FiringAlert& a, const FiringAlert& b) {
 // Returns the series of the answer, or null if it has none: then it is no answer to a query for series.
 json find_series(const std::string& body) {
   auto reply = reconcile::parse_untrusted(body, max_alert_depth);
-  if (!reply.is_object() || !reply.contains("status") || reply["status"] != "success") return {};
+  if (!reply.is_object() || !reply.contains("status") || reply["status"] != "success" || metrics::missing_from(reply)) return {};
   const auto data = reply.find("data");
   if (data == reply.end() || !data->is_object() || !data->contains("resultType") || (*data)["resultType"] != "vector") return {};
   const auto result = data->find("result");

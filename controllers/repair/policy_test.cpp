@@ -46,8 +46,19 @@ TEST_CASE("firing alerts are asked for by the label that names machines", "[repa
   const auto query = alert_query(alerts_of("disks", {}, "node"), source_of("prom"));
   CHECK(query.id == "alerts/disks");
   REQUIRE(query.http);
-  CHECK(query.http->url == "http://prom/api/v1/query?query=ALERTS%7Balertstate%3D%22firing%22%2Cnode%21%3D%22%22%7D");
-  CHECK(alert_query(alerts_of("disks", "up"), source_of("prom")).http->url.ends_with("query=up"));
+  CHECK(query.http->url ==
+        "http://prom/api/v1/query?query=ALERTS%7Balertstate%3D%22firing%22%2Cnode%21%3D%22%22%7D"
+        "&partial_response=false&deny_partial_response=1");
+  CHECK_THAT(alert_query(alerts_of("disks", "up"), source_of("prom")).http->url, Catch::Contains("?query=up&"));
+}
+
+TEST_CASE("a partial answer doesn't say that no alert fires", "[repair]") {
+  const auto with = [](const std::string& field) {
+    return read_alerts(alerts_of("disks"), fact_of("{" + field + "," + vector_of("").substr(1)));
+  };
+  CHECK_THAT(with(R"("warnings":["store s1 is down"])").error, Catch::Contains("partial") && Catch::Contains("s1"));
+  CHECK_THAT(with(R"("isPartial":true)").error, Catch::Contains("partial"));
+  CHECK(with(R"("warnings":["PromQL info: metric might not be a counter"])").error.empty());
 }
 
 TEST_CASE("each series is an alert of the machine that it names, and each pair counts once", "[repair]") {

@@ -21,7 +21,8 @@ mkdir -p "$work/bin"
 endstate() { "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" "$@"; }
 prints() { "${@:2}" | tee /dev/stderr | grep -F -- "$1" >/dev/null; } # TEXT COMMAND...
 field_is() { [[ $(kubectl_admin get host "$1" -o "jsonpath={$2}") == "$3" ]]; }
-versions() { kubectl_admin get hosts -o 'jsonpath={.items[*].metadata.resourceVersion}'; }
+# Without the status, which gets the result of the BMC's check meanwhile.
+versions() { kubectl_admin get hosts -o json | jq -c '.items[] | [.metadata | .uid, .generation, .labels, .annotations]'; }
 
 # --- hosts import ---
 import() { printf '%s\n' "$1" | endstate hosts import - "${@:2}"; }

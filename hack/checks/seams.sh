@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # seams.sh: only a few files write to an API server, so that no loop can get a disruptive call past the actor and the guard.
 #
-# And: only reconcile/facts/exchange.cpp calls Reader::http, and only the actor's sender has it change something. So a query of a plan can't
-# change anything.
+# And: only reconcile/facts/exchange.cpp and logins.cpp call Reader::http, and only the actor's sender has them change more than a session.
+# So a query of a plan can't change anything.
 #
 # And: no plan sums up stored times of machines by itself, for the one clock (controllers/common/elapsed.hpp) stands still while their
 # cluster can't be seen, and a sum doesn't.
@@ -39,7 +39,7 @@ complain_each "calls Env::call, and isn't one of the few that may (hack/checks/s
 mapfile -t callers < <(grep -lE '(\.|->)[[:space:]]*http[[:space:]]*\(|exchange_http\(' "${files[@]}")
 ((${#callers[@]} > 2)) || fail "no caller of Reader::http found: has its name changed?"
 complain_each "sends HTTP requests: use ask_by_http() of reconcile/facts/exchange.hpp, or write::request() (hack/checks/seams.sh)" < <(
-  printf '%s\n' "${callers[@]}" | grep -vxE "reconcile/facts/exchange\.[ch]pp|reconcile/run/sender\.cpp|$seams" || true
+  printf '%s\n' "${callers[@]}" | grep -vxE "reconcile/facts/(exchange\.[ch]pp|logins\.cpp)|reconcile/run/sender\.cpp|$seams" || true
 )
 ((status == 0)) || fail "an HTTP request goes around the exchange"
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "reconcile/facts/exchange.hpp"
+#include "reconcile/facts/http_answers.hpp"
 #include "reconcile/facts/list_items.hpp"
 
 namespace reconcile {
@@ -68,6 +69,7 @@ std::size_t query_hash_of(const HttpQuery& q) {
   text.append(q.login ? "\n" + q.login->name_space + "/" + q.login->name + "/" + q.login->session_url : "\n-");
   text.append(q.verify ? "\nverified" : "\n-").append(q.inside ? "\ninside" : "\n-");
   for (const auto& network : q.reserved) text.append(" ").append(network);
+  for (const auto& h : q.headers) text.append("\n" + h.name + ": " + (h.secret ? "\n" + h.secret->name + "/" + h.secret->key : h.value));
   return std::hash<std::string>{}(text);
 }
 
@@ -131,7 +133,7 @@ Handle ask_facts(Reader& env, Pool& pool, const std::vector<Query>& queries, Fac
 }
 
 void ask_http(Reader& env, const std::vector<Query>& queries, Facts& facts, PendingQueries& pending, const std::function<void()>& answered,
-              const std::shared_ptr<HttpLogins>&) {
+              const std::shared_ptr<HttpLogins>& logins) {
   auto asked_for = within_bounds(queries);
   std::erase_if(asked_for, [](const Query* q) { return !q->http; });
   std::erase_if(pending, [&](const auto& p) {
@@ -144,14 +146,14 @@ void ask_http(Reader& env, const std::vector<Query>& queries, Facts& facts, Pend
     if (is_young(facts, *q, now)) continue;
     auto& request = pending[q->id];
     if (request.handle && request.query_hash == hash) continue;
-    request = {hash, ask_by_http(env, *q->http, [&env, &facts, &pending, id = q->id, hash, answered](Result<HttpAnswer> answer) {
+    request = {hash, ask_by_http(env, logins, *q->http, [&env, &facts, &pending, id = q->id, hash, answered](Result<HttpAnswer> answer) {
                  const auto held = pending.extract(id);  // this callback is a part of it
                  const auto at = env.now();
                  auto& fact = facts[id] = {.at = at.mono, .time = at.wall, .query_hash = hash};
                  if (answer) {
                    fact.status = answer->status;
-                   for (auto& header : answer->headers)
-                     if (header.name == "location") fact.location = std::move(header.value);
+                   fact.location = header_of(*answer, "location");
+                   fact.etag = header_of(*answer, "etag");
                    fact.body = std::move(answer->body);
                  } else {
                    fact.body = fail(std::move(answer.error()));

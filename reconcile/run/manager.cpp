@@ -5,6 +5,7 @@
 #include <map>
 #include <stdexcept>
 
+#include "reconcile/facts/logins.hpp"
 #include "reconcile/fence/fences.hpp"
 #include "reconcile/run/actor.hpp"
 #include "reconcile/run/connections.hpp"
@@ -194,6 +195,7 @@ struct Manager::Impl {
         sources(shared, runners, connections),
         passes(shared, {runners, sources, turns, waits, connections, actor}, [this] { stop_if_done(); }),
         runtime_metrics(shared, runners, waits, turns, connections, fences) {
+    shared.logins = std::make_shared<HttpLogins>(e);
     for (const auto* loop : loops) add_loop(*loop);
     for (const auto& source : shared.options.also_watch) sources.add(std::nullopt, source);
     c.on_change([this](std::string_view cluster, const Kind& kind, const Ref<void>& before, const Ref<void>& after) {

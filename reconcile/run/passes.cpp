@@ -190,7 +190,8 @@ void Passes::planned(std::size_t i, const Key& key, std::shared_ptr<const Plan> 
                               .generation = state.generation,
                               .status_due = due,
                               .refusals = std::exchange(state.refusals, {}),
-                              .reading = [this, i, key] { parts_.turns.leave(runners_[i].keys[key]); }},
+                              .reading = [this, i, key] { parts_.turns.leave(runners_[i].keys[key]); },
+                              .logins = shared_.logins},
                              [this, i, key](ActResult result) { safely(i, key, "acted", [&] { acted(i, key, std::move(result)); }); });
 }
 
@@ -226,7 +227,9 @@ void Passes::acted(std::size_t i, const Key& key, ActResult result) {
   if (result.failures.empty() && !result.fenced && !result.refused && !result.rests_until)
     report_plan(shared_, r, key, plan);  // only what was done is reported
   // The queries are sent after the writes, so that their answers show the new state.
-  ask_http(shared_.env, plan.queries, state.memory.facts, state.pending, [this, i, key] { runners_.add(i, key, Priority::high); });
+  ask_http(
+      shared_.env, plan.queries, state.memory.facts, state.pending, [this, i, key] { runners_.add(i, key, Priority::high); },
+      shared_.logins);
   const bool has_place = state.general || !state.held.empty();  // false if the pass had to read its writes back
   state.unasked = !has_place && !plan.queries.empty();
   if (state.unasked) r.queue.add(key, Priority::high, now);

@@ -5,6 +5,7 @@
 
 #include "reconcile/base/strings.hpp"
 #include "reconcile/facts/exchange.hpp"
+#include "reconcile/facts/http_answers.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/transport/api_error.hpp"
 #include "reconcile/transport/url.hpp"
@@ -64,14 +65,16 @@ Error as_conflict(Error error) {
 
 // Returns what an answer to an HttpRequest means, or nullopt if the request was carried out.
 std::optional<Error> error_in(const HttpAnswer& answer) {
-  if (answer.status >= 200 && answer.status < 300) return std::nullopt;
+  const auto complaint = complaint_in(answer.body);
+  const bool is_good = answer.status >= 200 && answer.status < 300;
+  if (is_good && !complaint) return std::nullopt;
   int seconds = 0;  // Retry-After may also be a date, which is ignored
   for (const auto& h : answer.headers)
     if (h.name == "retry-after") std::from_chars(h.value.data(), h.value.data() + h.value.size(), seconds);
-  auto error = api_error(answer.status, answer.body, true, std::chrono::seconds(std::max(seconds, 0)));
-  error.reason.clear();                                   // a device could give one of ours (http_error)
-  if (answer.status < 400) error.code = Code::forbidden;  // a redirect, which isn't followed
-  if (answer.status == 412) error.code = Code::conflict;  // If-Match
+  auto error = api_error(answer.status, complaint.value_or(answer.body), true, std::chrono::seconds(std::max(seconds, 0)));
+  error.reason.clear();                                                             // a device could give one of ours (http_error)
+  if (answer.status < 400) error.code = is_good ? Code::invalid : Code::forbidden;  // or a redirect that wasn't followed
+  if (answer.status == 412) error.code = Code::conflict;                            // If-Match
   return error;
 }
 
@@ -321,7 +324,9 @@ void Sender::send_http(const Action& a, const write::HttpRequest& what) {
   // more while the Lease is renewed.
   if (const auto* lease = pass_.options.lease) to.timeout = std::min(to.timeout, 2 * lease->write_margin());
   const auto may_send = [this, lasts = to.timeout] { return time_to_send() >= lasts; };
-  calls_.keep(exchange_http(env_, to, {.json = what.body, .if_match = what.if_match}, may_send,
+  // Once it is sent, it can't be taken back, so the answer of a slow server is awaited beyond that time.
+  const auto longer = std::min(what.to.timeout, pass_.options.write_timeout) - to.timeout;
+  calls_.keep(exchange_http(env_, pass_.order.logins, to, {.json = what.body, .if_match = what.if_match, .longer = longer}, may_send,
                             [this, &a, slot = calls_.next_slot()](const Result<HttpAnswer>& answer) {
                               const auto held = calls_.take(slot);
                               calls_.safely([&] { answered(a, answer); });

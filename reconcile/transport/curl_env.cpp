@@ -76,7 +76,8 @@ bool is_header_name(std::string_view name) {
 std::optional<Error> refusal_of(const HttpCall& call) {
   const auto invalid = [](std::string why) { return Error{Code::invalid, std::move(why), {}, {}}; };
   if (authority_of(call.url).empty()) return invalid("url: must start with http:// or https:// and a host, without a user");
-  const bool secret = !call.bearer_token.empty() || !call.username.empty() || !call.password.empty() || !call.headers.empty();
+  const bool secret = !call.bearer_token.empty() || !call.username.empty() || !call.password.empty() ||
+                      std::any_of(call.headers.begin(), call.headers.end(), [](const HttpHeader& h) { return h.is_secret; });
   if (auto safe = may_carry_token(call.url); secret && !safe) return safe.error();
   constexpr std::string_view breaks("\r\n\0", 3);
   const auto is_broken = [&](const std::string& text) { return text.find_first_of(breaks) != std::string::npos; };

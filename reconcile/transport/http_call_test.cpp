@@ -3,6 +3,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "reconcile/facts/exchange.hpp"
@@ -233,15 +234,26 @@ TEST_CASE("http: a device that refuses passwords gets a session", "[http]") {
   query.inside = true;
   const auto answer = result_of(env, [&](auto done) {
     return exchange_http(
-        env, query, {.json = "{}"}, [] { return true; }, done);
+        env, {}, query, {.json = "{}"}, [] { return true; }, done);
   });
   REQUIRE(answer);
   CHECK(answer->body == "good");
   const auto requests = device.requests();
-  REQUIRE(requests.size() == 4);
+  REQUIRE(requests.size() == 3);
   CHECK(has(requests[0], "Authorization: Basic " + to_base64("root:p")));
   CHECK(has(requests[1], R"({"UserName":"root","Password":"p"})"));
   CHECK(has(requests[2], "POST /reset "));
   CHECK_FALSE(has(requests[2], "Authorization:"));
-  CHECK(has(requests[3], "DELETE /sessions/1 "));
+}
+
+TEST_CASE("http: the answer to a request that was sent in time can be awaited for longer", "[http]") {
+  Server slow([](Peer& peer, const std::string& request) {
+    std::this_thread::sleep_for(1500ms);
+    good(peer, request);
+  });
+  CurlEnv env({});
+  const HttpCall call{.method = "POST", .url = slow.url("/reset"), .timeout = 1s, .verify = false, .longer = 20s};
+  const auto answer = fetch(env, call);
+  REQUIRE(answer);
+  CHECK(answer->body == "good");
 }

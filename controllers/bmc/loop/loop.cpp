@@ -48,21 +48,32 @@ std::vector<reconcile::Source> BmcLoop::sources() const {
 std::function<reconcile::Plan()> BmcLoop::observe(const reconcile::Snapshot& given, const reconcile::Key& key) const {
   BmcSnapshot s;
   s.host = given.view.get<api::Host>("", key.name_space, key.name);
-  if (s.host) read_machine(given, s);
-  s.ranges = ranges_;
-  if (!s.host || !needs_plan(s)) {
+  if (!s.host) {
     failed_.erase(key);
-    if (!s.host || given.memory.facts.empty()) return nullptr;
-    return [] { return reconcile::Plan(); };  // without queries, the runtime drops their last answers
+    checks_.forget(key);
+    return nullptr;
   }
+  read_machine(given, s);
+  s.ranges = ranges_;
+  s.now = given.now;
   s.facts = given.memory.facts;
+  std::optional<std::chrono::milliseconds> again;
+  if (const auto turn = checks_.take_turn(key, s)) again = std::chrono::ceil<std::chrono::milliseconds>(*turn - s.now.mono);
+  if (!needs_plan(s)) {
+    failed_.erase(key);
+    if (!again && s.facts.empty()) return nullptr;
+    return [again] { return reconcile::Plan{.again = again}; };  // without queries, the runtime drops their last answers
+  }
   s.failures = given.memory.failures;
   s.accepted = given.memory.done;
-  s.now = given.now;
   if (std::any_of(s.failures.begin(), s.failures.end(), [](const auto& f) { return f.resource == device_kind.resource; }))
     failed_[key] = given.now.mono;
   if (const auto last = failed_.find(key); last != failed_.end()) s.failed = last->second;
-  return [s = std::move(s)] { return plan(s); };
+  return [s = std::move(s), again] {
+    auto out = plan(s);
+    if (again) reconcile::look_again(out.again, *again);
+    return out;
+  };
 }
 
 }  // namespace endstate::bmc

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "controllers/bmc/check.hpp"
 #include "reconcile/run/loop.hpp"
 
 namespace endstate::bmc {
@@ -21,6 +22,7 @@ class BmcLoop final : public reconcile::Loop {
  private:
   const std::vector<std::string> ranges_;
   mutable std::map<reconcile::Key, reconcile::MonoTime> failed_;  // when a request to a BMC failed last, while its Host needs a plan
+  mutable CheckQueue checks_;
 };
 
 }  // namespace endstate::bmc

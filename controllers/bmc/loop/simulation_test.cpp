@@ -34,7 +34,14 @@ class Device {
   int busy = 0, lost = 0;               // per mille: 503; requests that are carried out, but not answered
   std::chrono::nanoseconds old{0};      // how long it goes on reporting the state before a change
   std::function<void()> after_request;  // called when it has accepted a reset
-  int gets = 0, resets = 0;
+  int gets = 0, resets = 0, logins = 0;
+  std::vector<MonoTime> wrong_logins;  // also each try of basic authentication
+  bool adds_slash = false, has_location = true, has_settings = false;
+  // Returns the answer to a PATCH that isn't carried out, or nullopt.
+  std::function<std::optional<HttpAnswer>(const HttpCall&, const json& boot)> objects;
+  json boot{{"BootSourceOverrideTarget", "None"}, {"BootSourceOverrideEnabled", "Disabled"}, {"BootSourceOverrideMode", "UEFI"}};
+  int network_boots = 0;
+  std::size_t sessions() const { return sessions_.size(); }
   int switched_off = 0, switched_on = 0;  // changes of the power
 
   bool is_on() {
@@ -46,12 +53,27 @@ class Device {
   Result<HttpAnswer> answer(const HttpCall& call) {
     settle();
     if (call.method != "DELETE" && world_.with_probability(busy)) return HttpAnswer{503, "busy", {{"retry-after", "2"}}};
-    const std::string path = call.url.substr(call.url.find("/redfish"));
+    std::string path = call.url.substr(call.url.find("/redfish"));
+    if (adds_slash && call.method != "DELETE") {
+      if (!path.ends_with('/')) return HttpAnswer{308, "", {{"location", call.url + "/"}}};
+      path.pop_back();
+    }
     if (path.starts_with("/redfish/v1/SessionService/Sessions")) return session(call);
+    if (!call.password.empty()) wrong_logins.push_back(world_.now());
     if (!is_known(call)) return HttpAnswer{401, "", {}};
+    if (call.method == "PATCH") {
+      const auto wanted = json::parse(call.body)["Boot"];
+      if (path.ends_with("/Settings") != has_settings || on_) return HttpAnswer{400, "", {}};
+      if (const auto answer = objects ? objects(call, wanted) : std::nullopt) return *answer;
+      boot.update(wanted);
+      return HttpAnswer{200, R"({"error":{"@Message.ExtendedInfo":[{"MessageId":"Base.1.4.Success"}]}})", {}};
+    }
+    if (path.ends_with("/Settings")) return HttpAnswer{200, (has_settings ? json{{"Boot", boot}} : json::object()).dump(), {}};
     if (call.method == "GET") {
       ++gets;
-      return HttpAnswer{200, path.ends_with("/Systems") ? R"({"Members":[{"@odata.id":"/redfish/v1/Systems/1"}]})" : system().dump(), {}};
+      return HttpAnswer{200,
+                        path.ends_with("/Systems") ? R"({"Members":[{"@odata.id":"/redfish/v1/Systems/1"}]})" : system().dump(),
+                        {{"etag", "W/\"7\""}}};
     }
     ++resets;
     const bool on = json::parse(call.body)["ResetType"] == "On";
@@ -75,6 +97,10 @@ class Device {
     if (!next_ || world_.now() < next_->at) return;
     ++(next_->on ? switched_on : switched_off);
     on_ = next_->on;
+    if (on_ && boot["BootSourceOverrideEnabled"] == "Once") {
+      ++network_boots;
+      boot["BootSourceOverrideEnabled"] = "Disabled";
+    }
     changed_ = next_->at;
     next_.reset();
     sessions_.clear();
@@ -83,6 +109,8 @@ class Device {
     const bool reported = says_on || (!says_off && (world_.now() < changed_ + old ? !on_ : on_));
     return {{"@odata.id", "/redfish/v1/Systems/1"},
             {"SerialNumber", serial},
+            {"Boot", has_settings ? json{{"BootSourceOverrideTarget", "None"}, {"BootSourceOverrideEnabled", "Disabled"}} : boot},
+            {"@Redfish.Settings", {{"SettingsObject", {{"@odata.id", "/redfish/v1/Systems/1/Settings"}}}}},
             {"PowerState", reported ? "On" : "Off"},
             {"Actions", {{"#ComputerSystem.Reset", {{"target", "/redfish/v1/Systems/1/Actions/ComputerSystem.Reset"}}}}}};
   }
@@ -92,10 +120,16 @@ class Device {
       return HttpAnswer{204, "", {}};
     }
     const auto login = json::parse(call.body);
-    if (login["UserName"] != "root" || login["Password"] != password) return HttpAnswer{400, "", {}};
+    if (login["UserName"] != "root" || login["Password"] != password) {
+      wrong_logins.push_back(world_.now());
+      return HttpAnswer{400, "", {}};
+    }
+    ++logins;
     if (sessions_.size() >= 4) return HttpAnswer{503, "too many sessions", {}};
     const auto token = "t" + std::to_string(++last_session_);
     sessions_.insert(token);
+    if (!has_location)
+      return HttpAnswer{201, json{{"@odata.id", "/redfish/v1/SessionService/Sessions/" + token}}.dump(), {{"x-auth-token", token}}};
     return HttpAnswer{201, "{}", {{"x-auth-token", token}, {"location", "/redfish/v1/SessionService/Sessions/" + token}}};
   }
   bool is_known(const HttpCall& call) const {
@@ -299,7 +333,15 @@ TEST_CASE("bmc loop: a password that ends while the host is off", "[bmc]") {
     CHECK(r.result_of("op-1") == "Done");
     CHECK(r.device.is_on());
   }
-  SECTION("it doesn't") { CHECK(r.result_of("op-1") == "FailedBmcRefused"); }
+  SECTION("only after the operation has failed") {
+    CHECK(r.result_of("op-1") == "FailedBmcRefused");
+    r.start();
+    r.world.run_for(1h);
+    r.patch<reconcile::SecretData>("bmc", {{"data", {{"password", "bg=="}}}});
+    r.world.run_for(3min);
+    CHECK(r.device.is_on());
+    CHECK_FALSE(r.bmc().contains("onDueTime"));
+  }
 }
 
 TEST_CASE("bmc loop: the BMC of another machine is never asked to do anything", "[bmc]") {
@@ -328,19 +370,159 @@ TEST_CASE("bmc loop: BMCs cost nothing while all is well, and little while a mac
   r.agent(false);
   r.start();
   r.world.run_for(1h);
-  CHECK(r.device.gets == 0);
-  CHECK_FALSE(r.object<api::Host>("h1").contains("status"));
+  CHECK(r.device.gets == 2);  // the check
+  CHECK(r.bmc()["check"]["reason"] == "Ready");
+  r.start();
+  r.world.run_for(1h);
+  CHECK(r.device.gets == 2);
   r.agent(true);
   r.world.run_for(10min);
-  CHECK(r.device.gets <= 12);
+  CHECK(r.device.gets <= 14);
   CHECK(r.device.gets >= 8);
-  CHECK(r.bmc() == json{{"power", "On"}});
+  CHECK(r.bmc()["power"] == "On");
   CHECK(r.server.writes["apply hosts/status"] == 1);
   r.agent(false);
   r.world.run_for(1min);
   const int gets = r.device.gets;
   r.world.run_for(1h);
   CHECK(r.device.gets == gets);
+}
+
+TEST_CASE("bmc loop: a reinstallation works with the habits of real BMCs", "[bmc]") {
+  Rig r;
+  const auto only_if = [&](int status, const std::function<bool(const HttpCall&, const json&)>& is_good) {
+    r.device.objects = [=](const HttpCall& call, const json& boot) {
+      return is_good(call, boot) ? std::nullopt : std::optional(HttpAnswer{status, "", {}});
+    };
+  };
+  const auto matches = [](const std::string& etag) {
+    return [etag](const HttpCall& call, const json&) {
+      return std::any_of(call.headers.begin(), call.headers.end(), [&](const auto& h) { return h.name == "If-Match" && h.value == etag; });
+    };
+  };
+  SECTION("the ETag is only in the header") { only_if(428, matches("W/\"7\"")); }
+  SECTION("a weak ETag is refused") { only_if(412, matches("\"7\"")); }
+  SECTION("Boot is writable only in the Settings object") { r.device.has_settings = true; }
+  SECTION("the mode must be repeated") {
+    only_if(GENERATE(400, 204), [](const HttpCall&, const json& boot) { return boot.value("BootSourceOverrideMode", "") == "UEFI"; });
+  }
+  SECTION("the mode is refused") {
+    only_if(400, [](const HttpCall&, const json& boot) { return !boot.contains("BootSourceOverrideMode"); });
+  }
+  SECTION("paths end with a slash") { r.device.adds_slash = true; }
+  SECTION("a login has no Location") { r.device.has_location = false; }
+  r.agent(false);
+  r.start();
+  r.op->process.env.http_takes = GENERATE(0s, 11s);
+  r.lock("op-1", "Reinstall");
+  CHECK(r.result_of("op-1") == "Done");
+  CHECK(r.device.is_on());
+  CHECK(r.device.network_boots == 1);
+  CHECK(r.device.logins == 3);  // the BMC forgets its sessions when the power changes
+  r.world.run_for(3min);
+  CHECK(r.device.sessions() == 0);
+  CHECK(r.device.boot["BootSourceOverrideEnabled"] == "Disabled");
+}
+
+TEST_CASE("bmc loop: if the boot override can't be set, the host is switched on, and the step fails with the cause", "[bmc]") {
+  Rig r;
+  const auto [status, body, says] =
+      GENERATE(table<int, std::string, std::string>({{400, "", "HTTP 400"},
+                                                     {403, "", "HTTP 403"},
+                                                     {405, "", "HTTP 405"},
+                                                     {412, "", "HTTP 412"},
+                                                     {500, "", "HTTP 500"},
+                                                     {200, R"({"error":{"message":"no licence"}})", "no licence"},
+                                                     {204, "", "doesn't show it"}}));
+  r.device.objects = [answer = HttpAnswer{status, body, {}}](const HttpCall&, const json&) { return std::optional(answer); };
+  r.agent(false);
+  r.start();
+  r.lock("op-1", "Reinstall");
+  const auto began = r.world.now();
+  CHECK(r.result_of("op-1") == "FailedBmcRefused");
+  CHECK(r.world.now() - began < 4min);
+  CHECK(r.device.is_on());
+  CHECK_THAT(r.bmc().value("message", ""), Catch::Contains(says));
+  CHECK_FALSE(r.object<api::Host>("h1")["metadata"].contains("annotations"));  // no token for an enrolment
+}
+
+TEST_CASE("whenever a step is ended, its host ends on, and no boot from the network is left behind", "[bmc]") {
+  reconcile::for_seeds(300, [](std::uint64_t seed) {
+    INFO("seed " << seed);
+    Rig r(seed);
+    r.agent(true);
+    r.device.has_settings = seed % 2 == 0;
+    r.start_in_trouble(seed);
+    r.lock("op-1", seed % 5 == 0 ? "Reboot" : "Reinstall");
+    const auto ends = r.world.now() + r.world.between(1s, 60s);
+    bool has_ended = false;
+    for (int second = 0; second < 600; ++second) {
+      r.world.run_for(1s);
+      if (std::exchange(r.dies, false)) r.start();
+      if (r.world.now() < ends || std::exchange(has_ended, true)) continue;
+      if (seed % 3 == 1)
+        endstate::testing::Objects::remove<api::Machine>(r.server, "default", "m1");
+      else
+        r.patch_machine({{"operation", nullptr}});
+    }
+    INFO(r.bmc());
+    REQUIRE(r.device.is_on());
+    REQUIRE(r.device.switched_off <= 1);
+    REQUIRE(r.device.boot["BootSourceOverrideEnabled"] == "Disabled");
+    if (!r.bmc().value("networkBoot", false)) REQUIRE(r.device.network_boots == 0);
+    REQUIRE_FALSE(r.bmc().contains("onDueTime"));
+  });
+}
+
+TEST_CASE("bmc loop: a check says what is wrong, locks no account, and notices when it is mended", "[bmc]") {
+  Rig r;
+  r.device.password = "n";
+  r.agent(false);
+  r.start();
+  r.world.run_for(5s);
+  CHECK(r.bmc()["check"]["reason"] == "BmcRefused");
+  CHECK(r.bmc()["reason"] == "BmcRefused");
+  r.world.run_for(50min);
+  CHECK(r.device.wrong_logins.size() == 2);
+  CHECK(r.server.writes["apply hosts/status"] == 1);
+  r.start();
+  r.world.run_for(5min);
+  CHECK(r.device.wrong_logins.size() == 2);
+  r.agent(true);  // and then a step comes
+  r.world.run_for(10s);
+  r.lock("op-1", "Reboot");
+  CHECK(r.result_of("op-1") == "FailedBmcRefused");
+  r.world.run_for(10min);
+  CHECK(r.device.wrong_logins.size() == 4);
+  r.agent(false);
+  r.patch<reconcile::SecretData>("bmc", {{"data", {{"password", "bg=="}}}});
+  r.world.run_for(20min);
+  CHECK(r.bmc()["check"]["reason"] == "Ready");
+  r.patch<api::Host>("h1", {{"spec", {{"hardware", {{"serialNumber", "S2"}}}}}});
+  r.world.run_for(5s);
+  CHECK(r.bmc()["check"]["reason"] == "BmcMismatch");
+  r.patch<api::Host>("h1", {{"spec", {{"bmc", nullptr}}}});
+  r.world.run_for(5s);
+  CHECK_FALSE(r.bmc().contains("check"));
+  CHECK(r.device.resets == 0);
+}
+
+TEST_CASE("bmc loop: checks are paced, and an edit doesn't wait for an import", "[bmc]") {
+  Rig r;
+  r.start();
+  r.world.run_for(5s);
+  const json bmc{{"address", "https://10.1.0.7"}, {"systemID", "1"}, {"secretRef", {{"name", "bmc"}}}};
+  for (int i = 0; i < 100; ++i)
+    r.create<api::Host>({{"metadata", {{"name", "new" + std::to_string(i)}}},
+                         {"spec", {{"address", "10.0.0.2"}, {"hardware", {{"serialNumber", "S1"}}}, {"bmc", bmc}}}});
+  r.world.run_for(3s);
+  r.patch<api::Host>("h1", {{"spec", {{"hardware", {{"serialNumber", "S2"}}}}}});
+  r.world.run_for(3s);
+  CHECK(r.bmc()["check"]["reason"] == "BmcMismatch");
+  CHECK(r.device.gets <= 32);
+  r.world.run_for(20s);
+  CHECK(r.device.gets == 104);
+  CHECK(r.server.writes["apply hosts/status"] == 102);
 }
 
 TEST_CASE("a request to a BMC counts as disruptive", "[bmc]") {

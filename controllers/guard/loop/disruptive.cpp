@@ -98,6 +98,8 @@ bool disruptive(const Action& a) {
   if (kind == "nodes") return !a.subresource().empty() || node_patch_disturbs(a);
   if (kind == "hostassignments") return !(a.subresource() == "status" || annotates(a) || identifies(a));
   if (kind == "hosts") return a.get<write::Delete>();
+  // A host gets back the power that a permitted operation has taken, also when that operation and its Machine are gone.
+  if (a.get<write::HttpRequest>()) return !a.mark.starts_with(power_back_mark);
   // Objects of add-ons in a Hosted cluster, which may have any kind. The release of their package had permits, so they need none of their
   // own (docs/decisions/0012-add-ons.md).
   if (!a.cluster.empty() && a.mark.starts_with(addon_mark)) return !a.get<write::Apply>() && !a.get<write::Delete>();

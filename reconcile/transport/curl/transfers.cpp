@@ -163,6 +163,11 @@ void Transfers::timed_out(std::uint64_t id) {
     t->timer = timers_.add(t->heard + t->timeout, [this, id] { timed_out(id); });
     return;
   }
+  if (t->stage == Stage::on_wire && t->sent && t->plain.longer > 0ms) {
+    t->timeout += t->plain.longer;
+    t->timer = timers_.add(t->deadline + std::exchange(t->plain.longer, 0ms), [this, id] { timed_out(id); });
+    return;
+  }
   Error error = timeout_of(*t, t->stage == Stage::waiting && t->may_wait() ? options_.max_http_wait : t->timeout);
   if (t->stage == Stage::on_wire) {
     observe(*t);

@@ -1,0 +1,8 @@
+# expect: spec.prometheus.headers[0].value
+apiVersion: endstate.dev/v1alpha1
+kind: MetricSource
+metadata: {name: bad, namespace: default}
+spec:
+  prometheus:
+    address: https://prometheus.example.com
+    headers: [{name: X-Scope-OrgID, value: "a\r\nX-Other: b"}]
