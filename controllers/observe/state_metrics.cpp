@@ -5,6 +5,7 @@
 #include <iterator>
 #include <limits>
 
+#include "apis/v1alpha1/reasons/host.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
@@ -163,6 +164,17 @@ Family count_hosts(const Records& in) {
   return out;
 }
 
+Family count_orphans(const Records& in) {
+  Family out{
+      "hosts_orphaned", "Hosts that are claimed by a Machine that is gone, by the reason of their condition.", {"namespace", "reason"}};
+  Tally<2> tally;
+  for (const auto& h : in.hosts)
+    if (const auto* c = reconcile::find_condition(h->status.conditions, api::condition::orphaned))
+      ++tally[{h->metadata.name_space.view(), c->reason.view()}];
+  add(out, tally);
+  return out;
+}
+
 struct HostedFamilies {  // certificates have the same names as in the Cluster's status
   Family certificates{"certificate_expiry_timestamp_seconds",
                       "When a certificate of a Hosted control plane ends, by its Secret without the Cluster's name.",
@@ -245,6 +257,7 @@ std::vector<GaugeFamily> state_metrics(const Records& records) {
   HostedFamilies hosted;
   count_hosted(records, hosted);
   auto hosts = count_hosts(records);
+  auto orphans = count_orphans(records);
   std::vector<GaugeFamily> out;
   for (auto* f : {&machines.phases,
                   &machines.unavailable,
@@ -255,6 +268,7 @@ std::vector<GaugeFamily> state_metrics(const Records& records) {
                   &machines.without_host,
                   &machines.packages,
                   &hosts,
+                  &orphans,
                   &sets.replicas,
                   &sets.max_unavailable,
                   &sets.phase,

@@ -175,6 +175,9 @@ TEST_CASE("hosts are claimed, in maintenance or free", "[observe]") {
   CHECK(got["hosts{prod,Registered,free}"] == 1);
   got = flat({.hosts = {ref(claimed)}});
   CHECK(got.at("hosts{prod,Ready,free}") == 0);  // exhausted is 0, not absent
+  CHECK_FALSE(got.contains("hosts_orphaned{prod,MachineGone}"));
+  condition(claimed.status.conditions, "Orphaned", yes, "MachineGone");
+  CHECK(flat({.hosts = {ref(claimed)}}).at("hosts_orphaned{prod,MachineGone}") == 1);
 }
 
 TEST_CASE("conditions of clusters, and stalled objects", "[observe]") {

@@ -84,7 +84,7 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
       enrolment_({.hosted = options.hosted_control_planes}),
       manager_(env, caches_, guard_,
                {&cluster_, &addons_, &machine_set_, &machine_, &repair_, &repair_policy_, &bmc_, &package_, &cluster_package_, &budget_,
-                &checks_, &metric_source_, &enrolment_, &kubernetes_service_},
+                &checks_, &metric_source_, &enrolment_, &kubernetes_service_, &host_},
                {.program = "endstate",
                 .instance = options.identity,
                 .lease = &leadership,

@@ -19,6 +19,7 @@
 #include "controllers/enrolment/loop/loop.hpp"
 #include "controllers/guard/loop/ledger_guard.hpp"
 #include "controllers/guard/loop/loop.hpp"
+#include "controllers/host/loop/loop.hpp"
 #include "controllers/machine/loop/loop.hpp"
 #include "controllers/machine_set/loop/loop.hpp"
 #include "controllers/metric_source/loop/loop.hpp"
@@ -83,6 +84,7 @@ class Wiring {
   repair::RepairLoop repair_;
   repair::RepairPolicyLoop repair_policy_{alerts_};
   bmc::BmcLoop bmc_;
+  host::HostLoop host_;
   package::PackageLoop package_;
   package::ClusterPackageLoop cluster_package_;
   guard::BudgetLoop budget_;

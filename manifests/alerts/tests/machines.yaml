@@ -52,6 +52,18 @@ tests:
   - {series: 'endstate_machines_stalled{namespace="prod",cluster="hz",reason="PackageNotFound"}', values: '3x120'}
   promql_expr_test:
   - {expr: 'count(ALERTS{alertname="EndstateMachinesStuck",alertstate="firing"})', eval_time: 40m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateHostOrphaned fires'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_hosts_orphaned{namespace="prod",reason="MachineGone"}', values: '1x120'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateHostOrphaned",alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateHostOrphaned is silent: a host that is released in time'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_hosts_orphaned{namespace="prod",reason="ReleasingHost"}', values: '1x20 stale'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateHostOrphaned",alertstate="firing"})', eval_time: 20m, exp_samples: []}
 - name: 'EndstateHostsExhausted fires'
   interval: 30s
   input_series:
