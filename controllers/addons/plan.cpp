@@ -45,6 +45,8 @@ std::string unknown_addon(const AddonsSnapshot& s) {
   const auto& all = s.version->spec.addons;
   for (const auto& set : s.cluster->status.control_plane.addons) {
     if (std::any_of(all.begin(), all.end(), [&](const api::Addon& a) { return a.name == set.name; })) continue;
+    const auto& listed = s.cluster->spec.addons;  // the status also has disabled add-ons that the spec no longer names
+    if (std::none_of(listed.begin(), listed.end(), [&](const api::ClusterAddon& a) { return a.name == set.name; })) continue;
     std::string names;
     for (const auto& a : all) names += (names.empty() ? ", only " : ", ") + a.name.str();
     return "ClusterPackageVersion " + s.version->metadata.name.str() + " has no add-on " + set.name.str() + names +

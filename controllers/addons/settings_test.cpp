@@ -62,6 +62,14 @@ TEST_CASE("an edit of the settings of add-ons is stored only with the lock of a 
     CHECK_FALSE(w.settle().permit);
     CHECK(w.cluster.status.control_plane.addons.empty());
   }
+  SECTION("a disabled add-on that is left out stays disabled, until it is listed again") {
+    w.cluster.status.control_plane.addons = {w.cluster.spec.addons[0]};
+    w.cluster.spec.addons.clear();
+    CHECK_FALSE(w.settle().permit);
+    CHECK(w.cluster.status.control_plane.addons.size() == 1);
+    w.cluster.spec.addons = {{.name = "network"}};
+    CHECK(w.settle().permit);
+  }
   SECTION("another order is no edit") {
     w.cluster.status.control_plane.addons = {w.cluster.spec.addons[1], w.cluster.spec.addons[0]};
     CHECK_FALSE(w.settle().permit);

@@ -6,8 +6,10 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
+#include "apis/v1alpha1/reasons/keys.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/addons/settings.hpp"
+#include "controllers/cluster/admins.hpp"
 #include "controllers/cluster/blind.hpp"
 #include "controllers/cluster/break_glass.hpp"
 #include "controllers/cluster/operations.hpp"
@@ -85,7 +87,7 @@ RightsPlan rights(const ClusterSnapshot& s) {
 class ClusterStatusWriter {
  public:
   ClusterStatusWriter(const ClusterSnapshot& s, const ClusterDeletionPlan& deletion, const HostedPlan* hosted, const RightsPlan& rights)
-      : s_(s), deletion_(deletion), hosted_(hosted), rights_(rights) {}
+      : s_(s), deletion_(deletion), hosted_(hosted), rights_(rights), admins_(plan_admins(s).line) {}
 
   api::ClusterStatus run() {
     const auto link = connected(s_);
@@ -113,10 +115,10 @@ class ClusterStatusWriter {
     status_.blocked_by = blocked_by(link);
     set(api::condition::connected, link);
     rights_complete();
+    if (admins_) set(api::condition::admins_bound, line(*admins_));
     machines();
     summary(link);
-    if (is_paused(*s_.cluster))
-      set(api::condition::paused, yes(api::reason::paused, "spec.paused or the annotation endstate.dev/paused says so"));
+    pause();
     return std::move(status_);
   }
 
@@ -131,6 +133,27 @@ class ClusterStatusWriter {
     if (link.reason == api::reason::secret_not_found || link.reason == api::reason::secret_not_usable)
       return yes(link.reason, link.message);
     return std::nullopt;
+  }
+
+  // A rotation needs the time at which the last pause ended (controllers/pki/rotation_audience.cpp).
+  void pause() {
+    const std::string but = status_.control_plane.aborted_in_pause ? "; only the aborted release is taken back" : "";
+    if (is_paused(*s_.cluster))
+      set(api::condition::paused, yes(api::reason::paused, "spec.paused or the annotation endstate.dev/paused says so" + but));
+    else if (!status_.control_plane.rotations.empty() && reconcile::find_condition(s_.cluster->status.conditions, api::condition::paused))
+      set(api::condition::paused, no(api::reason::progressing));
+  }
+
+  bool waits_for_admins() const { return admins_ && admins_->status != ConditionStatus::true_; }
+  // Returns whether the last edit of the spec isn't carried out yet. Repairs and renewals that come later don't count.
+  bool is_edit_open() const {
+    const auto& c = *s_.cluster;
+    const auto* before = reconcile::find_condition(c.status.conditions, api::condition::reconciling);
+    if (!hosted_ || (c.status.observed_generation == c.metadata.generation && !(before && before->status == ConditionStatus::true_)))
+      return false;
+    const auto* applied = reconcile::find_condition(c.status.conditions, api::condition::addons_ready);
+    const bool applying = applied && applied->reason == api::reason::applying_addons;
+    return hosted_->differs || !hosted_->unsettled.empty() || !addons::settings_in_force(c) || applying;
   }
 
   void machines() {
@@ -152,7 +175,7 @@ class ClusterStatusWriter {
   static ConditionLine line(const HostedLine& from) { return {from.status, from.reason, from.message}; }
   // A Hosted cluster is ready if its components are ready, it can be reached, and there is no serious problem.
   bool is_ready(const ConditionLine& link) const {
-    if (deleting() || is_off(s_) || link.status != ConditionStatus::true_) return false;
+    if (deleting() || is_off(s_) || link.status != ConditionStatus::true_ || waits_for_admins()) return false;
     return !hosted_ || (hosted_->control_plane.status == ConditionStatus::true_ && !(hosted_->problem && hosted_->problem->serious));
   }
 
@@ -160,6 +183,7 @@ class ClusterStatusWriter {
     const auto problem = stalled(link);
     const bool ready = is_ready(link);
     ConditionLine why = link;
+    if (link.status == ConditionStatus::true_ && waits_for_admins()) why = line(*admins_);
     if (hosted_ && hosted_->control_plane.status != ConditionStatus::true_) why = line(hosted_->control_plane);
     if (deleting()) why = no(deletion_.reason, deletion_.message);
     if (problem) why = no(problem->reason, problem->message);
@@ -168,8 +192,12 @@ class ClusterStatusWriter {
     else
       set(api::condition::ready, {why.status == ConditionStatus::true_ ? ConditionStatus::false_ : why.status, why.reason, why.message});
     const bool moving = hosted_ && (status_.phase == api::ClusterPhase::updating || status_.phase == api::ClusterPhase::rolling_back);
-    const bool works = (!ready && !problem) || moving;
+    const bool edited = ready && !problem && is_edit_open();
+    const bool works = (!ready && !problem) || moving || edited;
+    if (edited) why = yes(api::reason::progressing, "the control plane or its add-ons aren't yet as the spec says");
     if (moving) why = yes(api::reason::progressing, "a release is under way: see status.controlPlane.upgradePlan");
+    if ((edited || moving) && is_paused(*s_.cluster) && !status_.control_plane.aborted_in_pause)
+      why = yes(api::reason::paused, "the Cluster is paused, and the control plane isn't yet as the spec says");
     set(api::condition::reconciling, works ? yes(why.reason, why.message) : no(ready ? Text(api::reason::ready) : why.reason));
     set(api::condition::stalled, problem ? *problem : no(api::reason::not_stalled));
     if (deleting()) set(api::condition::deleting, yes(deletion_.reason, deletion_.message));
@@ -235,6 +263,7 @@ class ClusterStatusWriter {
   const ClusterDeletionPlan& deletion_;
   const HostedPlan* hosted_;  // null: External, or it is deleted
   const RightsPlan& rights_;
+  const std::optional<HostedLine> admins_;
   api::ClusterStatus status_;
 };
 
@@ -391,6 +420,10 @@ ClusterPlan plan_in_full(const ClusterSnapshot& s) {
     out.plan.events = std::move(hosted->events);
     out.plan.queries = std::move(hosted->queries);
     out.plan.again = hosted->again;
+    auto admins = plan_admins(s);
+    if (admins.action) out.plan.actions.push_back(std::move(*admins.action));
+    if (!admins.queries.empty()) reconcile::look_again(out.plan.again, is_paused(*s.cluster) ? hosted_poll : 1000ms);
+    for (auto& query : admins.queries) out.plan.queries.push_back(std::move(query));
   }
   auto asked = rights(s);
   if (asked.query) out.plan.queries.push_back(std::move(*asked.query));

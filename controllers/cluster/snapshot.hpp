@@ -27,6 +27,7 @@ struct ClusterSnapshot {
   std::optional<reconcile::Refused> refused;  // set if the guard refused the last permit
   bool fresh = true;                          // whether all caches are synced and live, so that an empty list proves that nothing is left
   WallTime now{};                             // whole seconds, because the API stores whole seconds
+  std::optional<reconcile::Fact> admins_record{}, admins_binding{};  // the last answers to the questions of admins.hpp
 };
 
 }  // namespace endstate::cluster

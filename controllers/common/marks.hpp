@@ -9,6 +9,8 @@ inline constexpr std::string_view addon_mark = "addon/";
 // The same for the requests to a BMC that undo what a permitted operation has left behind: its boot override, and its host's power being
 // off.
 inline constexpr std::string_view power_back_mark = "power back/";
+// The same for the patches that stop and resume the replacement of a control plane's pods, which had its permit.
+inline constexpr std::string_view standstill_mark = "standstill/";
 
 // A new leader may not act on objects that the old one wrote before its cache has those writes. So it first annotates one of them with the
 // resourceVersion that its cache has, which always changes the object. That write has the mark caught_up: when the cache has it, the cache

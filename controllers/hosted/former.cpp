@@ -44,6 +44,15 @@ bool has_former_pods(const reconcile::Workload& there) {
          at(now, "/spec/affinity/podAntiAffinity/preferredDuringSchedulingIgnoredDuringExecution").size() == 2;
 }
 
+// The operator's kubeconfig of an exposed control plane follows the administrator's, whose group decides whether there is a binding.
+void keep_masters(std::vector<WantedLeaf>& wanted, const std::map<std::string, LeafState, std::less<>>& leaves) {
+  constexpr std::string_view masters = "system:masters";
+  const auto admin = leaves.find("kubeconfig");
+  if (admin == leaves.end() || !admin->second.certificate || admin->second.certificate->organization != masters) return;
+  for (auto& leaf : wanted)
+    if (leaf.spec.organization == admins_group) leaf.spec.organization = masters;
+}
+
 void keep_egress(const HostedFacts& facts, Site& site) {
   const auto* there = find_child(facts, reconcile::kind_of<reconcile::NetworkPolicy>, site.child(suffix(ControlPlanePart::api_server)));
   if (!there) return;

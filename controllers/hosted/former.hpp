@@ -9,6 +9,7 @@
 //            etcdAntiAffinity.
 // Egress     The API servers of new Clusters may only connect to what they need. A former NetworkPolicy that allows any connection remains
 //            until a user deletes it; then the new one is created.
+// Admin      A kubeconfig in the group system:masters stays in it until a user deletes its Secret.
 #pragma once
 #include "controllers/hosted/children/children.hpp"
 #include "controllers/hosted/children/found.hpp"
@@ -22,6 +23,7 @@ inline constexpr std::string_view former_api_server_package = "endstate.dev/form
 bool has_former_pods(const reconcile::Workload& there);
 // Sets Site::former_egress if the existing NetworkPolicy allows any connection.
 void keep_egress(const HostedFacts& facts, Site& site);
+void keep_masters(std::vector<WantedLeaf>& wanted, const std::map<std::string, LeafState, std::less<>>& leaves);
 // Returns the wanted workload, given the existing one (null if there is none).
 ChildObject workload_after(Site site, ControlPlanePart part, const PartVersion& version, const reconcile::Workload* there);
 

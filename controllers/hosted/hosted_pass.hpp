@@ -52,7 +52,9 @@ inline HostedLine is_false(std::string_view why, std::string message = {}) {
   return {reconcile::ConditionStatus::false_, why, std::move(message)};
 }
 
-// The second half. It isn't called while the Cluster is paused, because nothing may be written then.
+// The second half.
 void plan_writes(HostedPass& pass);
+// The same while the Cluster is paused: only what makes its pods stand still, or the rollback after an abort.
+void plan_paused_writes(HostedPass& pass);
 
 }  // namespace endstate::cluster

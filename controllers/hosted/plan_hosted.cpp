@@ -17,10 +17,13 @@
 #include "controllers/hosted/former_endpoint.hpp"
 #include "controllers/hosted/hosted_facts.hpp"
 #include "controllers/hosted/hosted_pass.hpp"
+#include "controllers/hosted/past/omitted.hpp"
+#include "controllers/hosted/past/recall.hpp"
 #include "controllers/hosted/pod_problem.hpp"
 #include "controllers/hosted/reach/endpoint.hpp"
 #include "controllers/hosted/reach/exposure_facts.hpp"
 #include "controllers/hosted/reach/tunnel.hpp"
+#include "controllers/hosted/release/abort.hpp"
 #include "controllers/hosted/release/kubelets.hpp"
 #include "controllers/hosted/release/release.hpp"
 
@@ -37,6 +40,7 @@ constexpr std::size_t max_history = 20;
 class HostedPlanner {
  public:
   explicit HostedPlanner(const HostedInput& in) : in_(in), site_(site_of(in.cluster)) {
+    keep_omitted(in, site_);
     fill_from(in.facts, site_);
     site_.network = in.facts.network;
     keep_egress(in.facts, site_);
@@ -49,23 +53,32 @@ class HostedPlanner {
     if (site_.snapshots.enabled) out_.backed_up = stored(api::condition::etcd_backed_up);
   }
 
+  // The pass that stores what was recalled. If that has a problem, the status stays as it is, so that the next pass tries again.
+  HostedPlan only_report(std::optional<HostedProblem> problem) {
+    observe();
+    stop_release();
+    describe();
+    if (problem) out_.status = in_.cluster.status.control_plane;
+    out_.problem = std::move(problem);
+    out_.differs = true;
+    pass_.look_again_after(30s);
+    return std::move(out_);
+  }
+
   HostedPlan run() {
-    out_.connect = in_.facts.leaves.contains("kubeconfig");
-    out_.phase = in_.cluster.status.phase;
-    out_.status.certificates = certificate_status(site_, in_.facts, in_.cluster.status.control_plane);
-    versions();
-    snapshots();
-    look_at_parts();
+    observe();
     // A release to a version without the tunnel's server is refused, and a new control plane isn't created with it.
     if (auto missing = missing_tunnel_server(in_, release_.wanted)) {
       no_tunnel_server_ = std::move(missing);
       release_.wanted = release_.current;
     }
     const bool refused = no_tunnel_server_ && release_.current.empty();
-    if (in_.paused || refused)
+    const bool goes_back = read_abort();
+    if ((in_.paused && !goes_back) || refused)
       stop_release();
     else
       decide();
+    out_.status.aborted_in_pause = goes_back && decision_.phase == ReleasePhase::rolling_back ? std::optional(true) : std::nullopt;
     describe();
     if (const auto why = refusal(site_); !why.empty()) pass_.problem(reason::invalid_spec, "Cluster", site_.name, why);
     // An existing cluster that uses only its first range keeps running, because clusterNetwork can't be changed.
@@ -84,7 +97,11 @@ class HostedPlanner {
       pass_.look_again_after(30s);  // the other Cluster may be deleted
     }
     report_refused(true);
-    if (!in_.paused && !refused) plan_writes(pass_);
+    if (in_.paused)
+      plan_paused_writes(pass_);
+    else if (!refused)
+      plan_writes(pass_);
+    end_abort();
     for (const auto* p : {&no_tunnel_server_, &exposure_.problem})
       if (const auto& one = *p) pass_.problem(one->reason, one->kind, one->name, one->message, one->serious);
     pass_.look_again_after(exposure_.again);
@@ -97,6 +114,13 @@ class HostedPlanner {
   }
 
  private:
+  void observe() {
+    out_.connect = in_.facts.leaves.contains("kubeconfig");
+    out_.status.certificates = certificate_status(site_, in_.facts, in_.cluster.status.control_plane);
+    versions();
+    snapshots();
+    look_at_parts();
+  }
   // How hosts and the control plane reach each other (reach/).
   void reach() {
     fill_endpoint(in_, site_);
@@ -193,6 +217,29 @@ class HostedPlanner {
       pod_problems_.emplace(part, std::move(*problem));
     }
   }
+  bool was_aborted_in_pause() const { return in_.cluster.status.control_plane.aborted_in_pause.value_or(false); }
+  // Returns whether a rollback runs although the Cluster is paused.
+  bool read_abort() {
+    const auto& notes = in_.cluster.metadata.annotations;
+    release_.aborted = notes.has(api::annotation::reject) && why_no_abort(release_, notes.get(api::annotation::reject)).empty();
+    return in_.paused && (release_.aborted || (was_aborted_in_pause() && leads_back(release_)));
+  }
+  // The annotation is removed when the stored status has its effect, or if it can have none.
+  void end_abort() {
+    const auto& meta = in_.cluster.metadata;
+    if (!meta.annotations.has(api::annotation::reject)) return;
+    const auto version = std::string(meta.annotations.get(api::annotation::reject));
+    if (!release_.aborted)
+      pass_.event(true, reason::abort_ignored, "Abort", "the release of " + version + " isn't aborted: " + why_no_abort(release_, version));
+    else if (!leads_back(release_) || (out_.status.aborted_in_pause && !was_aborted_in_pause()))
+      return;
+    // The lock of a guarded action is written to the same object, so that action waits for the next pass.
+    std::erase_if(out_.actions, [](const reconcile::Action& a) { return a.guarded; });
+    out_.permit.reset();
+    out_.status.repairs = in_.cluster.status.control_plane.repairs;
+    out_.actions.push_back(
+        reconcile::write::annotate(reconcile::kind_of<api::Cluster>, meta, api::annotation::reject, {}, "it is valid only once"));
+  }
   // While the Cluster is paused, a release doesn't continue, and its deadlines are extended.
   void stop_release() {
     decision_.phase = ReleasePhase::stopped;
@@ -204,7 +251,7 @@ class HostedPlanner {
     const auto rollout = in_.cluster.spec.control_plane.rollout.value_or(api::ControlPlaneRollout{});
     const auto& history = in_.cluster.status.history;
     const auto* paused = reconcile::find_condition(in_.cluster.status.conditions, api::condition::paused);
-    if (paused && paused->status == ConditionStatus::true_)
+    if (paused && paused->status == ConditionStatus::true_ && !was_aborted_in_pause())
       release_.steps = after_pause(std::move(release_.steps), paused->last_transition_time, in_.now);
     if (!history.empty() && history.back().result == api::ReleaseResult::none) release_.failure = history.back().message.str();
     release_.pause_on_failure = api::action(rollout.on_failure) == api::ControlPlaneFailureAction::pause;
@@ -216,6 +263,7 @@ class HostedPlanner {
     release_.now = in_.now;
     release_.hold = [this](std::string_view hop) { return hold(hop); };
     decision_ = plan_release(release_);
+    out_.differs = decision_.phase == ReleasePhase::updating || decision_.phase == ReleasePhase::rolling_back;
     out_.status.package_version = decision_.current;
     out_.status.rejected_package_version = decision_.rejected;
     out_.status.upgrade_plan = decision_.steps;
@@ -298,7 +346,8 @@ class HostedPlanner {
     return w ? std::to_string(w->status.ready_replicas) + " of " + std::to_string(pass_.replicas(part)) : std::string("(not there yet)");
   }
   api::ClusterPhase phase() const {
-    if (in_.paused) return in_.cluster.status.phase;
+    const auto before = in_.cluster.status.phase;
+    if (in_.paused && decision_.phase == ReleasePhase::stopped && before != api::ClusterPhase::pending) return before;
     switch (decision_.phase) {
       case ReleasePhase::creating: return api::ClusterPhase::provisioning;
       case ReleasePhase::updating: return api::ClusterPhase::updating;
@@ -336,6 +385,18 @@ void HostedPass::look_again_after(std::optional<std::chrono::seconds> after) {
   if (after) reconcile::look_again(out.again, std::max<std::chrono::seconds>(*after, 1s));
 }
 
-HostedPlan plan_hosted(const HostedInput& input) { return HostedPlanner(input).run(); }
+HostedPlan plan_hosted(const HostedInput& in) {
+  if (auto past = recall(in)) {
+    auto cluster = in.cluster;
+    cluster.status.control_plane = std::move(past->status);
+    const HostedInput recalled{.cluster = cluster, .facts = in.facts, .paused = in.paused, .connection = in.connection, .now = in.now};
+    return HostedPlanner(recalled).only_report(std::move(past->problem));
+  }
+  auto out = HostedPlanner(in).run();
+  if (!in.paused) return out;
+  const HostedInput resumed{.cluster = in.cluster, .facts = in.facts, .paused = false, .connection = in.connection, .now = in.now};
+  out.differs = HostedPlanner(resumed).run().differs;
+  return out;
+}
 
 }  // namespace endstate::cluster

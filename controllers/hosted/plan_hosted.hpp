@@ -40,6 +40,7 @@ struct HostedPlan {
   bool connect = false;
   std::optional<std::chrono::milliseconds> again;
   std::set<std::string, std::less<>> unsettled;  // components that are being changed, or aren't fully available
+  bool differs = false;                          // whether an object is missing or isn't as the spec says, also while the Cluster is paused
 };
 HostedPlan plan_hosted(const HostedInput& input);  // requires facts.synced
 

@@ -15,11 +15,13 @@
 #include "apis/v1alpha1/reasons/keys.hpp"
 #include "apis/v1alpha1/reasons/release.hpp"
 #include "controllers/cluster/plan.hpp"
+#include "controllers/common/marks.hpp"
 #include "controllers/etcd/members.hpp"
 #include "controllers/etcd/snapshots.hpp"
 #include "controllers/hosted/children/child_fit.hpp"
 #include "controllers/hosted/former.hpp"
 #include "controllers/hosted/hosted_facts.hpp"
+#include "controllers/hosted/past/omitted.hpp"
 #include "controllers/hosted/reach/endpoint.hpp"
 #include "controllers/hosted/reach/exposure.hpp"
 #include "controllers/hosted/reach/tunnel.hpp"
@@ -59,6 +61,7 @@ struct MetaCluster {
   std::shared_ptr<reconcile::SimTrace> sent = std::make_shared<reconcile::SimTrace>(0);  // of this world and its copies
   std::string snapshot_job;                                                              // the last one that was created
   bool gone = false, volumes_kept = false;
+  std::set<std::string> inside;  // names of the objects that the cluster loop has written in the hosted cluster
 
   explicit MetaCluster(std::int64_t replicas = 3) {
     cluster.metadata.name = "hz-a";
@@ -95,6 +98,11 @@ struct MetaCluster {
     s.connection = connection;
     s.machines = machines;
     s.hosted = facts;
+    const auto answer = [&](const char* name) {
+      return inside.contains(name) ? reconcile::Fact{} : reconcile::Fact{.body = reconcile::fail(reconcile::Code::not_found, name)};
+    };
+    s.admins_binding = answer("endstate:cluster-admins");
+    s.admins_record = answer("endstate-cluster-admins");
     s.now = now;
     return plan_in_full(s);
   }
@@ -318,14 +326,33 @@ struct MetaCluster {
       std::erase_if(facts.children, [&](const ChildObject& c) { return c.kind == a.kind && c.metadata.name == a.name; });
     }
   }
+  static void take_annotations(reconcile::ObjectMeta& meta, const Action& a) {
+    const auto notes = json::parse(encode_body(a)).value("/metadata/annotations"_json_pointer, json::object());
+    for (const auto& [key, value] : notes.items())
+      if (value.is_null())
+        meta.annotations.erase(key);
+      else
+        meta.annotations.set(key, value.get<std::string>());
+  }
+  void annotate_volume(const Action& a) {
+    for (auto& volume : facts.volumes) {
+      if (volume->metadata.name != a.name) continue;
+      auto changed = std::make_shared<reconcile::PersistentVolumeClaim>(*volume);
+      take_annotations(changed->metadata, a);
+      volume = changed;
+    }
+  }
   void write(const Action& a, const ClusterPlan& p) {
     sent->add(a);
     if (a.guarded) REQUIRE(p.plan.permit);
+    if (!a.cluster.empty()) return void(inside.insert(a.name.str()));
+    if (a.name.view().starts_with("data-")) return annotate_volume(a);
     if (a.kind == &kind_of<reconcile::Job>) return write_job(a);
     if (a.kind == &kind_of<reconcile::Pod>) return annotate_pod(a);
     ++writes;
     const bool workload = a.kind == &kind_of<reconcile::Deployment> || a.kind == &kind_of<reconcile::StatefulSet>;
-    if (a.verb() == Verb::remove || (workload && a.verb() != Verb::create)) REQUIRE(a.guarded);  // as guard::disruptive requires
+    if (a.verb() == Verb::remove || (workload && a.verb() != Verb::create && !a.mark.starts_with(endstate::standstill_mark)))
+      REQUIRE(a.guarded);  // as guard::disruptive requires
     if (a.kind == &kind_of<api::Cluster>) {
       if (a.verb() == Verb::json_patch) gone = true;
       const auto text = encode_body(a);
@@ -340,6 +367,7 @@ struct MetaCluster {
       auto& w = facts.workloads.at(a.name.str());
       auto spec = json::parse(w.spec.raw.view());
       spec.merge_patch(json::parse(encode_body(a))["spec"]);
+      take_annotations(w.metadata, a);
       w.spec.raw = spec.dump();
       ++*w.metadata.generation;
     } else if (a.verb() == Verb::json_patch) {
@@ -1938,4 +1966,299 @@ TEST_CASE("snapshots count without their check if etcd's image has no etcdutl, u
   snapshot();
   CHECK(steps() == Strings{"etcdctl r/etcd:3.6.4", "etcdutl r/tools:1"});
   CHECK_THAT(message(), !Catch::Contains("etcdutl"));
+}
+
+// ---- a person's word, and omissions ----
+
+namespace {
+
+std::string runs(const MetaCluster& m, const std::string& part) {
+  return std::string(m.facts.workloads.at("hz-a-" + part).metadata.annotations.get(api::annotation::package_version));
+}
+json spec_of(const MetaCluster& m, const std::string& part) { return json::parse(m.facts.workloads.at("hz-a-" + part).spec.raw.view()); }
+bool stands_still(const MetaCluster& m, const std::string& part) {
+  return m.facts.workloads.at("hz-a-" + part).metadata.annotations.has("endstate.dev/stopped-by-pause");
+}
+// Runs a release until this part has new pods that don't become ready.
+void release_until(MetaCluster& m, const std::string& version, const std::string& part) {
+  m.add_package(version);
+  m.broken.insert(version + "/" + part);
+  m.cluster.spec.package_version = api::NameRef{version};
+  for (int i = 0; i < 30 && runs(m, part) != version; ++i) m.settle(1);
+  m.settle(2);
+  REQUIRE(runs(m, part) == version);
+}
+void add_volumes(MetaCluster& m) {
+  for (const auto& pod : m.facts.pods) {
+    auto volume = std::make_shared<reconcile::PersistentVolumeClaim>();
+    volume->metadata.name = "data-" + pod->metadata.name.str();
+    m.facts.volumes.push_back(volume);
+  }
+  m.settle(2);
+}
+void restore(MetaCluster& m) {
+  m.cluster.status = {};
+  m.cluster.metadata.uid = "u2";
+  m.operations.clear();
+  m.writes = 0;
+}
+
+}  // namespace
+
+TEST_CASE("a pause also stops the pods of the component that is being changed", "[hosted][plan]") {
+  auto m = running();
+  release_until(m, "v1.33.9", "apiserver");
+  m.cluster.spec.paused = true;
+  m.operations.clear();
+  m.settle(3);
+  CHECK(spec_of(m, "apiserver")["paused"] == true);
+  CHECK_FALSE(stands_still(m, "scheduler"));
+  CHECK(m.operations.empty());
+  CHECK(m.why("Reconciling") == api::reason::paused);
+  CHECK(m.idle());
+  SECTION("after the pause it goes on") {
+    m.broken.clear();
+    m.cluster.spec.paused = false;
+    m.settle(20);
+    CHECK(m.cluster.status.control_plane.package_version == "v1.33.9");
+  }
+  SECTION("a version that was reverted meanwhile gets no further pod") {
+    m.cluster.spec.package_version = api::NameRef{"v1.33.1"};
+    m.settle(3);
+    CHECK(runs(m, "apiserver") == "v1.33.9");
+    m.cluster.spec.paused = false;
+    for (int i = 0; i < 10; ++i) {
+      m.settle(1);
+      CHECK((stands_still(m, "apiserver") || runs(m, "apiserver") == "v1.33.1"));
+    }
+  }
+  CHECK_FALSE(stands_still(m, "apiserver"));
+  CHECK_FALSE(spec_of(m, "apiserver").contains("paused"));
+}
+
+TEST_CASE("a pause keeps the members of etcd that weren't replaced yet", "[hosted][plan]") {
+  auto m = running();
+  auto& status = m.facts.workloads.at("hz-a-etcd").status;
+  status.current_revision = "a", status.update_revision = "b", status.updated_replicas = 1;
+  m.cluster.spec.paused = true;
+  m.pass();
+  CHECK(spec_of(m, "etcd")["updateStrategy"]["rollingUpdate"]["partition"] == 2);
+  m.cluster.spec.paused = false;
+  m.settle(3);
+  CHECK(spec_of(m, "etcd")["updateStrategy"]["rollingUpdate"]["partition"] == 0);
+}
+
+TEST_CASE("an abort takes a release back, also while the Cluster is paused", "[hosted][plan]") {
+  auto m = running();
+  release_until(m, "v1.33.9", "controller-manager");
+  const bool paused = GENERATE(false, true);
+  m.cluster.spec.paused = paused;
+  m.settle(3);
+  m.operations.clear();
+  m.cluster.metadata.annotations.set(api::annotation::reject, "v1.33.9");
+  SECTION("at once") {}
+  SECTION("a later pause stops the rollback, and another abort continues it") {
+    m.settle(2);
+    m.cluster.spec.paused = false;
+    m.pass();
+    m.cluster.spec.paused = true;
+    m.settle(20);
+    CHECK(runs(m, "apiserver") == "v1.33.9");
+    m.cluster.metadata.annotations.set(api::annotation::reject, "v1.33.9");
+  }
+  m.settle(20);
+  for (const auto* part : {"etcd", "apiserver", "controller-manager", "scheduler"}) {
+    CHECK(runs(m, part) == "v1.33.1");
+    CHECK_FALSE(stands_still(m, part));
+  }
+  CHECK(std::set<std::string>(m.operations.begin(), m.operations.end()) == std::set<std::string>{"ControlPlaneRollback"});
+  CHECK(m.cluster.status.control_plane.rejected_package_version == "v1.33.9");
+  CHECK(m.cluster.status.history.back().result == api::ReleaseResult::rolled_back);
+  CHECK(m.why("Stalled") == api::reason::release_rejected);
+  CHECK(m.is("Reconciling", ConditionStatus::false_));
+  CHECK_FALSE(m.cluster.status.control_plane.aborted_in_pause);
+  CHECK_FALSE(m.cluster.metadata.annotations.has(api::annotation::reject));
+}
+
+TEST_CASE("an abort that can have no effect is removed, and says why", "[hosted][plan]") {
+  auto m = running();
+  std::string why = "no release is under way";
+  SECTION("nothing to abort") {}
+  SECTION("another version") { release_until(m, "v1.33.9", "apiserver"), why = "spec.packageVersion is v1.33.9"; }
+  SECTION("too late") { release_until(m, "v1.34.4", "scheduler"), why = "can't go back"; }
+  m.cluster.metadata.annotations.set(api::annotation::reject, "v1.34.4");
+  const auto event = m.pass().plan.events.at(0);
+  CHECK(event.reason == api::reason::abort_ignored);
+  CHECK_THAT(event.note.str(), Catch::Contains(why));
+  CHECK_FALSE(m.cluster.metadata.annotations.has(api::annotation::reject));
+  CHECK(m.cluster.status.control_plane.rejected_package_version.empty());
+}
+
+TEST_CASE("a longer deadline applies to the step that is running", "[hosted][plan]") {
+  auto m = running();
+  release_until(m, "v1.33.9", "apiserver");
+  m.cluster.spec.control_plane.rollout = api::ControlPlaneRollout{.progress_deadline = 7200s};
+  m.tick(3600s);
+  m.settle(10);
+  CHECK(m.cluster.status.control_plane.rejected_package_version.empty());
+}
+
+TEST_CASE("the day for which a rotation waits for a host doesn't run out in a pause", "[hosted][plan]") {
+  auto m = running();
+  m.host_reports("", "");
+  m.cluster.metadata.annotations.set(api::annotation::rotate_ca, "ca");
+  m.settle(20);
+  m.cluster.spec.paused = true;
+  m.settle(2);
+  m.tick(48h);
+  m.cluster.spec.paused = false;
+  m.settle(5);
+  CHECK(m.why("CertificatesReady") == api::reason::waiting_for_hosts);
+  CHECK(m.cluster.status.control_plane.rotations.at(0).stage == api::RotationStage::trust);
+  m.tick(24h);
+  m.settle(1);
+  CHECK(m.cluster.status.control_plane.rotations.at(0).silent_hosts.size() == 1);
+}
+
+TEST_CASE("an edit is Reconciling until it is carried out, also while a pause or the guard holds it", "[hosted][plan]") {
+  auto m = running();
+  m.cluster.metadata.generation = 2;
+  m.cluster.spec.paused = true;
+  m.settle(2);
+  CHECK(m.is("Reconciling", ConditionStatus::false_));
+  m.cluster.metadata.generation = 3;
+  SECTION("replicas") { m.cluster.spec.control_plane.replicas = 5; }
+  SECTION("a version") { m.cluster.spec.package_version = api::NameRef{"v1.34.4"}; }
+  m.settle(2);
+  CHECK(m.is("Reconciling", ConditionStatus::true_));
+  m.cluster.spec.paused = false;
+  m.no = reconcile::Refused{};
+  m.settle(5);
+  CHECK(m.is("Reconciling", ConditionStatus::true_));
+  m.no.reset();
+  m.settle(20);
+  CHECK(m.is("Reconciling", ConditionStatus::false_));
+}
+
+TEST_CASE("replicas and snapshots beyond the defaults stay when their fields are left out", "[hosted][plan]") {
+  auto m = running(5);
+  auto& plane = m.cluster.spec.control_plane;
+  plane.etcd->snapshots = api::EtcdSnapshots{.interval = 600s, .keep = 7};
+  for (int i = 0; i < 7; ++i) m.tick(600s), m.settle(2);
+  plane.replicas.reset();
+  plane.etcd->snapshots.reset();
+  m.settle(8);
+  CHECK(m.writes == 0);
+  CHECK(m.cluster.status.control_plane.etcd->snapshots.size() == 7);
+  plane.replicas = 3;
+  m.settle(8);
+  CHECK(replicas_in(m.facts.workloads.at("hz-a-apiserver")) == 3);
+}
+
+TEST_CASE("a restored Cluster takes over its control plane without a restart, whatever it leaves out", "[hosted][plan]") {
+  auto m = running(5);
+  const auto before = m.facts;
+  restore(m);
+  m.cluster.spec.control_plane.replicas.reset();
+  m.cluster.spec.control_plane.etcd.reset();
+  m.settle(12);
+  CHECK(m.is("Ready", ConditionStatus::true_));
+  CHECK(m.cluster.status.control_plane.package_version == "v1.33.1");
+  for (const auto& [name, w] : m.facts.workloads) {
+    CHECK(w.spec.raw == before.workloads.at(name).spec.raw);
+    CHECK(w.metadata.controller()->uid == "u2");
+  }
+  CHECK(m.facts.cas[0].issuing == before.cas[0].issuing);
+}
+
+TEST_CASE("a lost status skips no step of a release", "[hosted][plan]") {
+  auto m = running();
+  add_volumes(m);
+  SECTION("the snapshot comes first, also if only the volumes and the keys are left") {
+    restore(m);
+    if (GENERATE(false, true)) m.facts.workloads.clear();
+    m.cluster.spec.package_version = api::NameRef{"v1.34.4"};
+    m.jobs_fail = "no space";
+    m.settle(12);
+    for (const auto* part : {"etcd", "apiserver", "scheduler"}) CHECK(runs(m, part) == "v1.33.1");
+    CHECK(m.why("Stalled") == api::reason::snapshot_failed);
+  }
+  SECTION("an aborted version stays rejected") {
+    release_until(m, "v1.33.9", "apiserver");
+    m.cluster.metadata.annotations.set(api::annotation::reject, "v1.33.9");
+    m.settle(12);
+    restore(m);
+    m.settle(15);
+    CHECK(runs(m, "etcd") == "v1.33.1");
+    CHECK(m.why("Stalled") == api::reason::release_rejected);
+  }
+  SECTION("an API server doesn't go down a minor version") {
+    const auto backup = m.cluster;
+    release_until(m, "v1.34.4", "scheduler");
+    const auto kept = m.cluster.status;
+    m.cluster = backup;
+    const auto status = GENERATE(as<std::string>(), "old", "lost", "without its package");
+    if (status == "lost") restore(m);
+    if (status == "without its package") m.cluster.status = kept, m.facts.packages.erase("v1.34.4");
+    m.settle(12);
+    CHECK(runs(m, "apiserver") == "v1.34.4");
+    CHECK(m.why("Stalled") == (status.size() > 4 ? api::reason::package_not_found : api::reason::downgrade_refused));
+  }
+}
+
+TEST_CASE("a Cluster that can't take over old data writes nothing, and its deletion leaves the data", "[hosted][plan]") {
+  auto m = running();
+  add_volumes(m);
+  restore(m);
+  if (GENERATE(false, true)) m.facts.workloads.clear();
+  const auto ca = m.facts.cas[0];
+  const auto network = m.cluster.spec.cluster_network;
+  const bool keys = GENERATE(false, true);
+  if (keys)
+    m.facts.cas[0] = {};
+  else
+    m.cluster.spec.cluster_network.reset();
+  m.settle(5);
+  CHECK(m.why("Stalled") == (keys ? api::reason::key_lost : api::reason::invalid_spec));
+  CHECK(m.writes == 0);
+  SECTION("it goes on when that is put right") {
+    m.facts.cas[0] = ca;
+    m.cluster.spec.cluster_network = network;
+    m.settle(15);
+    CHECK(m.cluster.status.control_plane.package_version == "v1.33.1");
+    CHECK(m.is("Stalled", ConditionStatus::false_));
+  }
+  SECTION("deleted") {
+    m.cluster.spec.control_plane.etcd->storage.deletion_policy = api::DeletionPolicy::delete_;
+    m.cluster.metadata.deletion_timestamp = m.now;
+    m.settle(3);
+    CHECK((m.gone && m.writes == 1));
+  }
+}
+
+TEST_CASE("the administrator's group is bound once, before the Cluster is Ready; an older kubeconfig keeps its group", "[hosted][plan]") {
+  MetaCluster m;
+  for (int i = 0; i < 30 && !m.is("Ready", ConditionStatus::true_); ++i) m.settle(1);
+  const auto group = [&]() -> std::string& { return m.facts.leaves.at("kubeconfig").certificate->organization; };
+  CHECK(group() == "endstate:cluster-admins");
+  REQUIRE(m.inside.erase("endstate:cluster-admins") == 1);
+  SECTION("a binding that was removed doesn't come back") {
+    m.cluster.status = {};
+    m.settle(8);
+    CHECK_FALSE(m.inside.contains("endstate:cluster-admins"));
+  }
+  SECTION("system:masters stays, until the Secret is deleted") {
+    group() = "system:masters";
+    m.inside.clear();
+    m.cluster.status.conditions.clear();
+    m.tick(300 * 24h);
+    m.settle(8);
+    CHECK(group() == "system:masters");
+    CHECK(m.inside.empty());
+    m.facts.leaves.erase("kubeconfig"), m.facts.secrets.erase("kubeconfig");
+    m.settle(8);
+    CHECK(group() == "endstate:cluster-admins");
+    CHECK(m.inside.contains("endstate:cluster-admins"));
+  }
+  CHECK(m.is("Ready", ConditionStatus::true_));
 }

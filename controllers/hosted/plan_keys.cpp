@@ -8,6 +8,7 @@
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "controllers/addons/plan.hpp"
 #include "controllers/hosted/children/secret_requests.hpp"
+#include "controllers/hosted/former.hpp"
 #include "controllers/hosted/former_endpoint.hpp"
 #include "controllers/hosted/hosted_facts.hpp"
 #include "reconcile/json/encode.hpp"
@@ -33,6 +34,7 @@ class KeysPlanner {
     rotation_.now = in.now;
     if (site.has_addresses()) rotation_.wanted = wanted_leaves(site, reconcile::hash_of(bundle_fingerprints(cluster_ca())));
     keep_names(rotation_.wanted, rotation_.leaves, in.now);
+    keep_masters(rotation_.wanted, rotation_.leaves);
     auto& audience = rotation_.audience;
     audience.seen = in.facts.users.has_value();
     if (in.facts.users) audience.hosts = progress_of(*in.facts.users, cluster_ca(), in.cluster, in.connection, in.now);

@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/names.hpp"
 #include "controllers/hosted/children/site.hpp"
 #include "controllers/hosted/hosted_facts.hpp"
+#include "controllers/hosted/past/recall.hpp"
 #include "controllers/hosted/plan_hosted.hpp"
 #include "controllers/hosted/replica_repair.hpp"
 
@@ -104,6 +105,10 @@ class TeardownPlanner {
 
 }  // namespace
 
-Teardown plan_teardown(const HostedInput& input) { return TeardownPlanner(input).run(); }
+Teardown plan_teardown(const HostedInput& input) {
+  // What exists belongs to an earlier Cluster, if this one could never take it over.
+  if (const auto past = recall(input); past && past->problem) return {};
+  return TeardownPlanner(input).run();
+}
 
 }  // namespace endstate::cluster

@@ -21,10 +21,12 @@
 #include "controllers/hosted/former.hpp"
 #include "controllers/hosted/hosted_facts.hpp"
 #include "controllers/hosted/hosted_pass.hpp"
+#include "controllers/hosted/past/volume_notes.hpp"
 #include "controllers/hosted/plan_hosted.hpp"
 #include "controllers/hosted/plan_keys.hpp"
 #include "controllers/hosted/reach/exposure_facts.hpp"
 #include "controllers/hosted/reach/tunnel.hpp"
+#include "controllers/hosted/release/standstill.hpp"
 #include "controllers/hosted/replica_repair.hpp"
 #include "reconcile/base/time.hpp"
 
@@ -46,11 +48,30 @@ class HostedWriter {
 
   void run() {
     if (out_.problem && out_.problem->reason == reason::invalid_spec) return;
+    write_objects();
+    note_volumes();
+  }
+
+  void run_paused() {
+    const bool back = decision_.phase == ReleasePhase::rolling_back && !decision_.decided && site_.has_addresses();
+    for (const auto part : all_parts) {
+      const auto* there = pass_.found(part);
+      if (!there || (back && take_back(part, *there))) continue;
+      if (auto stop = stop_replacing(part, *there)) out_.actions.push_back(std::move(*stop));
+    }
+    if (!out_.status.aborted_in_pause) return;
+    note_volumes();
+    reconcile::look_again(out_.again, hosted_poll);
+  }
+
+ private:
+  void write_objects() {
     for (const auto& c : services(site_)) ensure(c);
     if (pass_.exposure.service) ensure(*pass_.exposure.service);
     for (const auto& c : guards(site_)) ensure(c);
     if (site_.snapshots.enabled) ensure(snapshot_claim(site_));
     const bool keys_done = keys();
+    if (!keys_done) out_.differs = true;
     const bool nothing_else = keys_done && !decision_.decided && !has_more_to_do();
     // A control plane whose exposure is refused isn't created: it would be Ready, and no host could reach it.
     const bool exposed = site_.created || is_exposed_at(in_.facts, site_, PortUse::api, site_.port);
@@ -63,7 +84,12 @@ class HostedWriter {
     if (!release_.current.empty() && site_.snapshots.enabled && in_.facts.leaves.contains("apiserver-etcd-client")) take_snapshots();
   }
 
- private:
+  void note_volumes() {
+    for (auto& note : write_notes(in_, site_)) {
+      note.stage = last_stage;
+      out_.actions.push_back(std::move(note));
+    }
+  }
   // An object that the API server refuses is retried in parallel and doesn't delay anything that can do without it.
   bool has_more_to_do() const {
     return std::any_of(out_.actions.begin(), out_.actions.end(), [](const Action& a) { return a.stage != last_stage; });
@@ -82,6 +108,7 @@ class HostedWriter {
     const bool tried = std::any_of(refused.begin(), refused.end(),
                                    [&](const auto& w) { return w.resource == wanted.kind->resource && wanted.metadata.name == w.name; });
     if (tried && out_.actions.size() > before) out_.actions.back().stage = last_stage;
+    if (out_.actions.size() > before) out_.differs = true;
   }
   // Returns whether the object is as wanted, apart from fields that Kubernetes doesn't change.
   bool has(const reconcile::ObjectMeta& there, const reconcile::Json& spec, const ChildObject& wanted) {
@@ -113,6 +140,7 @@ class HostedWriter {
             .mark = mark_of(fitted.child, there)};
   }
   void retire(const ChildObject& service) {
+    out_.differs = true;
     out_.actions.push_back(reconcile::write::remove(*service.kind, service.metadata, "no host uses this exposure any more"));
     out_.actions.back().guarded = true;
     out_.permit = permit(api::operation::control_plane_update, "exposure/" + service.metadata.uid.str(), 0);
@@ -149,10 +177,14 @@ class HostedWriter {
       if (!target.empty() && package != in_.facts.packages.end()) {
         const auto wanted =
             workload_after(site_, part, part_version(in_.facts, site_, part, target, package->second->spec.components), there);
+        const bool fits = there && has(there->metadata, there->spec, wanted);
+        if (!fits) out_.differs = true;
+        // Only now, so that no pod gets a template that was taken back during the pause.
+        if (fits && !(back && step_is(part, api::PlanStepState::pending))) go_on(part, *there);
         if (!there) {
           // Only a creation has an order: a part that was deleted doesn't wait until another one has all of its pods.
           if (before_ready || site_.created) create(wanted, "it is missing");
-        } else if (!there->metadata.deleting() && !has(there->metadata, there->spec, wanted)) {
+        } else if (!there->metadata.deleting() && !fits) {
           const auto operation = operation_of(part, *there, target, wanted);
           const bool waits = operation != api::operation::control_plane_rollback;
           if (waits && !before_settled) break;
@@ -168,6 +200,27 @@ class HostedWriter {
       before_settled = before_settled && pass_.rolled_out(part, Readiness::available);
     }
     if (decision_.phase != ReleasePhase::steady) reconcile::look_again(out_.again, hosted_poll);
+  }
+  // Steps that change nothing don't count.
+  bool step_is(ControlPlanePart part, api::PlanStepState state) const {
+    return std::any_of(decision_.steps.begin(), decision_.steps.end(), [&](const api::UpgradeStep& step) {
+      return step.component == component_name(part) && step.state == state && step.from != step.to;
+    });
+  }
+  void go_on(ControlPlanePart part, const reconcile::Workload& there) {
+    if (auto action = go_on_replacing(part, there)) out_.actions.push_back(std::move(*action));
+  }
+  // In a pause, only the version of a part is changed. Returns false if it isn't this part's turn, or if the release hasn't touched it.
+  bool take_back(ControlPlanePart part, const reconcile::Workload& there) {
+    const auto& target = decision_.targets[static_cast<std::size_t>(part)];
+    const auto package = in_.facts.packages.find(target);
+    if (!step_is(part, api::PlanStepState::running) || package == in_.facts.packages.end() || there.metadata.deleting()) return false;
+    if (there.metadata.annotations.get(api::annotation::package_version) == target)
+      go_on(part, there);
+    else
+      change(part, workload_after(site_, part, part_version(in_.facts, site_, part, target, package->second->spec.components), &there),
+             there, target, api::operation::control_plane_rollback);
+    return true;
   }
   bool waits_for_members(const reconcile::Workload& etcd, const ChildObject& wanted) {
     if (!must_wait_for_members(site_, in_.facts, etcd, wanted)) return false;
@@ -324,5 +377,6 @@ class HostedWriter {
 }  // namespace
 
 void plan_writes(HostedPass& pass) { HostedWriter(pass).run(); }
+void plan_paused_writes(HostedPass& pass) { HostedWriter(pass).run_paused(); }
 
 }  // namespace endstate::cluster

@@ -56,6 +56,9 @@ std::optional<HostProgress> progress_of(const ClusterUsers& users, const CaState
   auto since = now;
   if (at != rotations.end() && at->stage != api::RotationStage::trust) wanted->issuer = reconcile::Text(connection.server->issuer);
   if (at != rotations.end() && at->start_time != WallTime{}) since = at->stage == api::RotationStage::retire ? WallTime{} : at->start_time;
+  // No host is given anything while the Cluster is paused, so its day begins again afterwards.
+  if (const auto* pause = reconcile::find_condition(cluster.status.conditions, api::condition::paused); pause && since != WallTime{})
+    since = pause->status == api::ConditionStatus::true_ ? now : std::max(since, pause->last_transition_time);
   const auto info = info_progress(users.hosts, *wanted, since, now, cluster.status.blind);
   std::set<std::string_view> known;
   for (const auto& host : users.hosts) known.insert(host.assignment->spec.node_name.view());

@@ -1,5 +1,6 @@
 #include "controllers/cluster/loop/loop.hpp"
 
+#include "controllers/cluster/admins.hpp"
 #include "controllers/cluster/loop/hosted.hpp"
 #include "controllers/cluster/plan.hpp"
 #include "controllers/cluster/rights.hpp"
@@ -64,6 +65,10 @@ std::function<reconcile::Plan()> ClusterLoop::observe(const reconcile::Snapshot&
   // An answer that was given to earlier credentials doesn't apply to the current ones.
   const auto rights = given.memory.facts.find(rights_question);
   if (rights != given.memory.facts.end() && rights->second.at >= s.connection.credentials) s.rights = rights->second;
+  for (const auto& [id, fact] : given.memory.facts) {
+    if (id == admins_record_question) s.admins_record = fact;
+    if (id == admins_binding_question) s.admins_binding = fact;
+  }
   s.refused = given.memory.refused;
   return [s = std::move(s)] { return plan(s); };
 }

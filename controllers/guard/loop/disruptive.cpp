@@ -87,6 +87,17 @@ bool changes_only(const Action& a, std::initializer_list<std::string_view> path)
   return patch && patch->subresource.empty() && patch->changes.is_within(path);
 }
 bool annotates(const Action& a) { return changes_only(a, {"metadata", "annotations"}); }
+// Returns whether a patch of a workload only stops or resumes the replacement of its pods.
+bool stands_still(const Action& a) {
+  const auto* patch = a.get<write::Patch>();
+  if (!patch || !a.mark.starts_with(standstill_mark)) return false;
+  const auto& changes = patch->changes.changes();
+  return std::all_of(changes.begin(), changes.end(), [](const auto& change) {
+    const auto& path = change.path;
+    return path == reconcile::Path{"spec", "paused"} || path == reconcile::Path{"spec", "updateStrategy", "rollingUpdate", "partition"} ||
+           (path.size() == 3 && path[0] == "metadata" && path[1] == "annotations");
+  });
+}
 // The identity with which the agent may report. It doesn't change what the host does.
 bool identifies(const Action& a) { return changes_only(a, {"spec", "identity"}); }
 
@@ -104,7 +115,7 @@ bool disruptive(const Action& a) {
   // own (docs/decisions/0012-add-ons.md).
   if (!a.cluster.empty() && a.mark.starts_with(addon_mark)) return !a.get<write::Apply>() && !a.get<write::Delete>();
   // Children of a Hosted control plane. Their creation disrupts nothing. Their deletion does, and so do changes that restart pods.
-  if (kind == "deployments" || kind == "statefulsets") return !a.get<write::Create>();
+  if (kind == "deployments" || kind == "statefulsets") return !a.get<write::Create>() && !stands_still(a);
   // An apply can't remove the ports and annotations that a Service was created with, so these patches count as one.
   if (kind == "services" && changes_only(a, {"spec", "ports"})) return false;
   if ((kind == "services" || kind == "persistentvolumeclaims") && annotates(a)) return false;

@@ -34,6 +34,18 @@ JsonPatch opening() {
 
 }  // namespace
 
+TEST_CASE("a patch that only stops or resumes the replacement of a control plane's pods isn't disruptive", "[guard][disruptive]") {
+  const auto marked = [](const char* body) {
+    auto action = of<reconcile::Deployment>(Verb::merge_patch, body);
+    action.mark = "standstill/x";
+    return disruptive(action);
+  };
+  CHECK_FALSE(marked(R"({"metadata":{"annotations":{"a":"b"}},"spec":{"paused":true}})"));
+  CHECK_FALSE(marked(R"({"spec":{"updateStrategy":{"rollingUpdate":{"partition":2}}}})"));
+  CHECK(marked(R"({"spec":{"paused":true,"replicas":0}})"));
+  CHECK(disruptive(of<reconcile::Deployment>(Verb::merge_patch, R"({"spec":{"paused":true}})")));
+}
+
 TEST_CASE("every write of a pod is disruptive", "[guard][disruptive]") {
   CHECK(disruptive(of<reconcile::Pod>(Verb::create, "{}", "eviction")));
   for (const auto verb : {Verb::create, Verb::apply, Verb::update, Verb::merge_patch, Verb::json_patch, Verb::remove})

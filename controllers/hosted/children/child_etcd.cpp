@@ -34,7 +34,7 @@ std::vector<std::string> flags(const Site& s) {
       // Empty unless the pod may start without data (etcd/members.hpp). With an empty value etcd refuses to start on an empty volume; a
       // member that has data ignores the flag.
       "--initial-cluster=$(INITIAL_CLUSTER)",
-      "--initial-cluster-token=" + s.uid,
+      "--initial-cluster-token=" + (s.etcd_token.empty() ? s.uid : s.etcd_token),
       "--initial-advertise-peer-urls=" + https(self, peer_port),
       "--advertise-client-urls=" + https(self, client_port),
       "--listen-peer-urls=" + https("0.0.0.0", peer_port),

@@ -51,9 +51,10 @@ struct HostedFacts {
   std::map<std::string, std::string, std::less<>> events;  // lists of Events, by the id of their query
   bool nodes_known = false;                                // of the business cluster, looked at only while another version is wanted
   std::vector<Ref<reconcile::Node>> nodes;
-  std::optional<ClusterUsers> users;               // absent: not needed now, or not known
-  std::optional<std::vector<LegacyToken>> tokens;  // the same
-  std::vector<std::string> taken_secrets;          // names of existing Secrets that it needs, but that belong to others
+  std::optional<ClusterUsers> users;                             // absent: not needed now, or not known
+  std::optional<std::vector<LegacyToken>> tokens;                // the same
+  std::vector<std::string> taken_secrets;                        // names of existing Secrets that it needs, but that belong to others
+  std::vector<Ref<reconcile::PersistentVolumeClaim>> volumes{};  // all but that of the snapshots
 };
 
 struct HostedInput {

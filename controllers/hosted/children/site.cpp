@@ -32,7 +32,7 @@ Site site_of(const api::Cluster& c) {
   s.uid = c.metadata.uid.str();
   s.replicas = api::replicas(plane);
   const auto etcd = plane.etcd.value_or(api::Etcd{});
-  s.members = api::replicas(etcd);
+  s.members = c.status.control_plane.etcd_replicas.value_or(api::replicas(etcd));
   s.storage_class = etcd.storage.storage_class_name.str();
   if (!etcd.storage.size.empty()) s.storage_size = etcd.storage.size.str();
   s.keep_data = api::deletion_policy(etcd.storage) == api::DeletionPolicy::retain;
@@ -202,10 +202,10 @@ std::vector<WantedLeaf> wanted_leaves(const Site& s, std::string_view trusted) {
   add(client("front-proxy-client", CaName::front_proxy, "front-proxy-client"));
   add(client("controller-manager", CaName::cluster, "system:kube-controller-manager"), inside);
   add(client("scheduler", CaName::cluster, "system:kube-scheduler"), inside);
-  add(client("kubeconfig", CaName::cluster, "endstate-admin", "system:masters"),
+  add(client("kubeconfig", CaName::cluster, "endstate-admin", std::string(admins_group)),
       s.server_url(s.client_endpoint()) + " " + std::string(trusted));
   if (s.offered)
-    add(client(std::string(inner_kubeconfig), CaName::cluster, "endstate-admin", "system:masters"),
+    add(client(std::string(inner_kubeconfig), CaName::cluster, "endstate-admin", std::string(admins_group)),
         https_url(s.service_address, s.offered->port) + " " + std::string(trusted) + " " + s.offered->address);
   if (!s.tunnel_ports.empty()) add(tunnel_server_leaf(s));
   return all;

@@ -37,6 +37,8 @@ inline constexpr std::size_t max_hosted_name = 40;
 
 // Secrets, without the cluster's name: the operator's kubeconfig for an exposed control plane, and the certificate of the tunnel's server.
 inline constexpr std::string_view inner_kubeconfig = "kubeconfig-inner", tunnel_leaf = "tunnel";
+// The group of the administrator's kubeconfig, and the name of its ClusterRoleBinding (controllers/cluster/admins.hpp).
+inline constexpr std::string_view admins_group = "endstate:cluster-admins";
 
 struct SnapshotSite {
   bool enabled = true;
@@ -89,6 +91,7 @@ struct Site {
   // Addresses of Services in the meta cluster; empty until they have one.
   std::string service_address;
   std::vector<std::string> member_addresses;
+  std::string etcd_token{};  // with which the running etcd was created; empty: the Cluster's uid
 
   std::string child(std::string_view what) const { return name + "-" + std::string(what); }
   std::string member(std::int64_t i) const { return child("etcd") + "-" + std::to_string(i); }

@@ -31,10 +31,14 @@ class ReleasePlanner {
   ReleaseDecision run() {
     if (in_.current.empty())
       create();
+    else if (lacks_running_version())
+      return std::move(out_);
     else if (in_.wanted == in_.current)
       edited_back();
     else if (in_.wanted == in_.rejected)
       rejected();
+    else if (in_.aborted)
+      reject("a user aborted it");
     else
       forward();
     return std::move(out_);
@@ -52,6 +56,15 @@ class ReleasePlanner {
     if (state_.version(name)) return true;
     stop(reason::package_not_found, "there is no ClusterPackageVersion " + name);
     return false;
+  }
+
+  // Without the version that a release has given to the API server, it isn't known whether that can still go back.
+  bool lacks_running_version() {
+    const auto& running = state_.part(api_server).package;
+    const bool reached = std::any_of(in_.steps.begin(), in_.steps.end(), [&](const UpgradeStep& s) {
+      return part_of(s) == api_server && s.to == running && (is_done(s) || state_.has_become_ready(s));
+    });
+    return reached && running != in_.current && in_.wanted != in_.rejected && !found(running);
   }
 
   void create() {
@@ -145,12 +158,20 @@ class ReleasePlanner {
                                         ": the older one may not be able to read what it has stored. Name a version of " + now +
                                         " or newer");
   }
+  void reject(std::string why) {
+    out_.decided = true;
+    out_.targets.fill({});
+    out_.rejected = in_.wanted;
+    out_.phase = ReleasePhase::rolling_back;
+    out_.end = ReleaseEnd{ReleaseResult::rejected, in_.wanted, in_.current, std::move(why)};
+  }
   void rejected() {
     if (!found(in_.current)) return;
-    go_back(ReleaseResult::rolled_back, in_.wanted, "it failed");
-    out_.problem = ReleaseProblem{reason::release_rejected, "ClusterPackageVersion " + in_.wanted +
-                                                                " failed and was taken back: edit spec.packageVersion (back to " +
-                                                                in_.current + ", or to another version)"};
+    go_back(ReleaseResult::rolled_back, in_.wanted, "it was rejected");
+    out_.problem =
+        ReleaseProblem{reason::release_rejected, "ClusterPackageVersion " + in_.wanted +
+                                                     " failed or was aborted, and is taken back: edit spec.packageVersion (back to " +
+                                                     in_.current + ", or to another version)"};
   }
 
   // ---- forward ----
@@ -282,14 +303,7 @@ class ReleasePlanner {
       out_.decided = true;
       out_.targets.fill({});
     }
-    if (!in_.pause_on_failure && !committed) {
-      out_.decided = true;
-      out_.targets.fill({});
-      out_.rejected = in_.wanted;
-      out_.phase = ReleasePhase::rolling_back;
-      out_.end = ReleaseEnd{ReleaseResult::rejected, in_.wanted, in_.current, failure};
-      return;
-    }
+    if (!in_.pause_on_failure && !committed) return reject(failure);
     if (news) out_.failure = failure;
     const auto why_stopped = news || in_.failure.empty() ? failure : in_.failure;
     const auto message = "the release to " + step.to.str() + " has stopped: " + why_stopped + ". ";

@@ -35,6 +35,7 @@ struct ReleaseInput {
   std::function<bool(std::string_view hop)> hold;  // called before the first step of a version; true: something else must be done first
   std::string failure;                             // ReleaseDecision::failure of the release that has stopped
   WallTime now{};
+  bool aborted = false;  // a user has rejected the wanted version (abort.hpp)
 };
 
 }  // namespace endstate::cluster
