@@ -45,7 +45,11 @@ names() {
 
 old=$(names "$1" | sort -u)
 new=$(names "${2:-}" | sort -u)
-gone=$(comm -23 <(echo "$old") <(echo "$new") | sed 's/^/- /')
+# A minimum that has become lower refuses nothing that was valid.
+gone=$(comm -23 <(echo "$old") <(echo "$new") | awk '
+  function place() { return $1 " " $2 " " $3 }
+  NR == FNR { if ($4 == "minimum:") minimum[place()] = $5; next }
+  !($4 == "minimum:" && place() in minimum && minimum[place()] < $5) { print "- " $0 }' <(echo "$new") -)
 comm -13 <(echo "$old") <(echo "$new") | sed 's/^/+ /'
 [[ -z $gone ]] || { echo "$gone" && fail "$(wc -l <<<"$gone") names are gone or have changed; users may rely on them"; }
 say "all $(wc -l <<<"$old") names of $1 are still there"

@@ -70,7 +70,8 @@ PackagePlan plan_in_full(const PackageSnapshot& s) {
   if (!out.plan.actions.empty()) return out;
   auto status = package_status(s);
   out.plan.status = reconcile::new_status(*s.kind, meta, status, !(status == *s.status));
-  out.plan.status->settle = meta.deleting() ? 0ms : settle;
+  // GitOps tools wait for the first status.
+  out.plan.status->settle = meta.deleting() || s.status->observed_generation != meta.generation ? 0ms : settle;
   out.status = std::move(status);
   return out;
 }

@@ -59,6 +59,9 @@ TEST_CASE("a package version in use has the finalizer and lists its users", "[pa
   CHECK((p.status->in_use_count == 301 && p.status->in_use_by.size() == max_users));
   CHECK(is(p, "Ready", true, "InUse"));
   CHECK(p.plan.status->settle == settle);
+  scene.version.metadata.generation = 1;
+  scene.version.status.observed_generation = -1;
+  CHECK(scene.plan().plan.status->settle == seconds(0));
 }
 
 TEST_CASE("a deleted package version disappears when it is no longer in use, and not before", "[package]") {

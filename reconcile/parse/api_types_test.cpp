@@ -155,11 +155,22 @@ TEST_CASE("every list, map and string is bounded", "[apis]") {
 
 // A default also applies when objects are read. A new default below a template would therefore change every revision when endstate is
 // upgraded, and so start a rollout of all fleets.
-TEST_CASE("no schema has a default", "[apis]") {
-  walk_all([](const std::string& path, const json& schema) {
-    INFO(path);
-    CHECK_FALSE(schema.contains("default"));
+// Only the status of a kind that a loop reports on has one, so that a new object doesn't count as ready for kstatus.
+TEST_CASE("nothing has a default but the status that a loop will write", "[apis]") {
+  json defaults;
+  walk_all([&](const std::string& path, const json& schema) {
+    if (schema.contains("default")) defaults[path] = schema["default"];
   });
+  CHECK(defaults == json::parse(R"({
+    "Cluster.status": {"observedGeneration": -1, "phase": "Pending"},
+    "Machine.status": {"observedGeneration": -1, "phase": "Pending"},
+    "Repair.status": {"observedGeneration": -1, "phase": "Held"},
+    "MachineSet.status": {"observedGeneration": -1},
+    "ClusterPackageVersion.status": {"observedGeneration": -1},
+    "MachinePackageVersion.status": {"observedGeneration": -1},
+    "ChangeBudget.status": {"observedGeneration": -1},
+    "MetricSource.status": {"observedGeneration": -1},
+    "RepairPolicy.status": {"observedGeneration": -1}})"));
 }
 
 TEST_CASE("names follow the API conventions", "[apis]") {
