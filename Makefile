@@ -1,6 +1,6 @@
 # Every target calls a script, whose header describes its environment variables. `make help` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help setup build up down demo test cluster conformance chaos soak trouble e2e upgrade e2e-hosts bench bench-build bench-load image release hooks sim-trace lint format generate
+.PHONY: help setup build up down demo test cluster conformance chaos soak trouble gitops e2e upgrade e2e-hosts bench bench-build bench-load image release hooks sim-trace lint format generate
 export SIM_SEEDS SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
 
 help: ## show this list
@@ -45,6 +45,9 @@ soak: ## break many of 2,000 simulated hosts for 30 minutes, and check that ends
 trouble: ## test lost connections, overloaded clusters, damaged records and deletions; TROUBLE_STORIES="killed ledger" selects scenarios
 	@hack/setup.sh --without-helm
 	@e2e/trouble/run.sh
+
+gitops: build ## test endstate with Flux's code, Argo CD's health checks and cluster-autoscaler's requests; GITOPS_TESTS=REGEX
+	@e2e/gitops/run.sh
 
 e2e: ## run long scenarios on a real API server with E2E_HOSTS=1000 simulated hosts; E2E_LANES="rollouts hosted" selects them
 	@hack/setup.sh --without-helm

@@ -13,7 +13,7 @@ lint_format() { hack/format.sh --check; }
 
 lint_go() {
   local differing
-  differing=$("$("$(e2e/kubernetes/go.sh)" env GOROOT)/bin/gofmt" -l e2e/cluster)
+  differing=$("$("$(e2e/kubernetes/go.sh)" env GOROOT)/bin/gofmt" -l e2e/cluster e2e/gitops)
   [[ -z $differing ]] || fail "not as gofmt writes it: $differing"
 }
 

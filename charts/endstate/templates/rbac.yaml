@@ -7,6 +7,8 @@
 {{- end }}
 ---
 {{ .Files.Get "files/rbac/agent.yaml" }}
+---
+{{ .Files.Get "files/rbac/autoscaler.yaml" }}
 {{- if .Values.rbac.aggregateToUsers }}
 ---
 {{ .Files.Get "files/rbac/users.yaml" }}
