@@ -14,6 +14,7 @@
 
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/encode.hpp"
+#include "reconcile/parse/yaml_spaces.hpp"
 
 namespace reconcile {
 namespace {
@@ -21,6 +22,7 @@ namespace {
 constexpr std::size_t max_bytes = 16U << 20;
 constexpr std::size_t max_depth = 100;
 constexpr std::size_t max_documents = 1000;
+constexpr std::size_t max_oddities = 16;
 constexpr std::size_t max_written_out = 1U << 20;  // limit for expanded aliases: nested ones can double the size with each level
 constexpr std::string_view yaml_tag = "tag:yaml.org,2002:";
 
@@ -96,10 +98,12 @@ class YamlToJsonWriter final : public YAML::EventHandler {
  public:
   enum class Manner : std::uint8_t { strict, lenient };
   using Edit = std::function<Result<void>(YamlScalar&)>;
-  YamlToJsonWriter(Manner manner, Edit edit) : lenient_(manner == Manner::lenient), edit_(std::move(edit)) {}
+  YamlToJsonWriter(std::string_view source, Manner manner, Edit edit)
+      : source_(source), lenient_(manner == Manner::lenient), edit_(std::move(edit)) {}
   void OnDocumentStart(const YAML::Mark&) override {
     out_.clear();
     anchors_.clear();
+    oddities_.clear();
   }
   void OnDocumentEnd() override {}
   void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
@@ -122,6 +126,7 @@ class YamlToJsonWriter final : public YAML::EventHandler {
         tag == "?" || one_of(tag, {"tag:yaml.org,2002:int", "tag:yaml.org,2002:float", "tag:yaml.org,2002:bool", "tag:yaml.org,2002:null"});
     if (!unquoted && tag != "!" && !tag.empty() && tag != std::string(yaml_tag) + "str")
       throw YamlRefused{mark, "the tag " + tag + " is not known"};
+    note_oddity(mark, value);
     if (!edit_) return keep(anchor, scalar(mark, value, unquoted));
     YamlScalar edited{value, unquoted};
     if (const auto done = edit_(edited); !done) throw YamlRefused{mark, done.error().message};
@@ -136,7 +141,7 @@ class YamlToJsonWriter final : public YAML::EventHandler {
     open(mark, tag, "map", '{', anchor);
   }
   void OnMapEnd() override { close('}'); }
-  const std::string& json() const { return out_; }
+  YamlDocument document() const { return {out_, oddities_}; }
 
  private:
   struct Level {
@@ -145,6 +150,17 @@ class YamlToJsonWriter final : public YAML::EventHandler {
     std::size_t from = 0;  // offset in out_
     std::set<std::string, std::less<>> keys{};
   };
+
+  // A character that was written as an escape isn't in the source, and is meant.
+  void note_oddity(const YAML::Mark& mark, const std::string& value) {
+    if (oddities_.size() == max_oddities || find_odd_space(value) == std::string::npos) return;
+    const auto begin = std::min(static_cast<std::size_t>(mark.pos), source_.size());
+    const auto at = find_odd_space(source_.substr(0, begin + value.size() + 2), begin);
+    if (at == std::string_view::npos) return;
+    const auto line = mark.line + 1 + std::ranges::count(source_.substr(begin, at - begin), '\n');
+    const bool is_key = !levels_.empty() && levels_.back().map && levels_.back().key_next;
+    oddities_.push_back({value, is_key, odd_space_message(source_, at, static_cast<std::size_t>(line))});
+  }
 
   // Stores out_ from `from` on as the text that replaces an alias of that anchor.
   void keep(YAML::anchor_t anchor, std::size_t from) {
@@ -195,37 +211,41 @@ class YamlToJsonWriter final : public YAML::EventHandler {
     levels_.pop_back();
   }
 
+  const std::string_view source_;
   const bool lenient_;
   const Edit edit_;  // may be null
   std::string out_;
   std::map<YAML::anchor_t, std::string> anchors_;
   std::vector<Level> levels_;
+  std::vector<YamlOddity> oddities_;
 };
 
-tl::unexpected<Error> refuse(const YAML::Mark& mark, const std::string& message) {
+tl::unexpected<Error> refuse(std::string_view yaml, const YAML::Mark& mark, const std::string& message) {
   std::string where = mark.is_null() ? "" : "line " + std::to_string(mark.line + 1) + ", column " + std::to_string(mark.column + 1) + ": ";
-  return fail(Code::invalid, "YAML: " + where + message);
+  const auto cause = mark.is_null() ? std::nullopt : odd_space_behind_error(yaml, static_cast<std::size_t>(mark.line) + 1);
+  return fail(Code::invalid, "YAML: " + (cause ? *cause + " (" + where + message + ")" : where + message));
 }
 
-Result<std::vector<std::string>> read(std::string_view yaml, YamlToJsonWriter::Manner manner = YamlToJsonWriter::Manner::strict,
-                                      const YamlToJsonWriter::Edit& edit = {}) {
+Result<std::vector<YamlDocument>> read(std::string_view yaml, YamlToJsonWriter::Manner manner = YamlToJsonWriter::Manner::strict,
+                                       const YamlToJsonWriter::Edit& edit = {}) {
   if (yaml.size() > max_bytes) return fail(Code::invalid, "YAML: longer than " + std::to_string(max_bytes >> 20) + " MiB");
-  std::vector<std::string> out;
+  if (yaml.starts_with("\uFEFF")) yaml.remove_prefix(3);  // so that the positions of yaml-cpp are offsets in it
+  std::vector<YamlDocument> out;
   try {
     // If a quoted scalar isn't closed, yaml-cpp 0.7 silently extends it to the end of the text if that ends with a newline. It rejects a
     // document marker inside a quoted scalar, so one is appended.
     std::istringstream stream(std::string(yaml).append(yaml.ends_with('\n') ? "...\n" : ""));
     YAML::Parser parser(stream);
-    YamlToJsonWriter writer(manner, edit);
+    YamlToJsonWriter writer(yaml, manner, edit);
     while (parser.HandleNextDocument(writer)) {
       if (out.size() == max_documents) return fail(Code::invalid, "YAML: more than " + std::to_string(max_documents) + " documents");
-      out.push_back(writer.json());
+      out.push_back(writer.document());
       if (manner == YamlToJsonWriter::Manner::lenient) break;  // the first one only
     }
   } catch (const YamlRefused& refused) {
-    return refuse(refused.mark, refused.message);
+    return refuse(yaml, refused.mark, refused.message);
   } catch (const YAML::Exception& e) {
-    return refuse(e.mark, e.msg);
+    return refuse(yaml, e.mark, e.msg);
   }
   return out;
 }
@@ -296,20 +316,28 @@ Result<std::string> yaml_to_json(std::string_view yaml, const std::function<Resu
   auto documents = read(yaml, YamlToJsonWriter::Manner::strict, edit);
   if (!documents) return fail(std::move(documents.error()));
   if (documents->size() > 1) return fail(Code::invalid, "YAML: expected one document, there are " + std::to_string(documents->size()));
-  return documents->empty() ? std::string("null") : std::move(documents->front());
+  return documents->empty() ? std::string("null") : std::move(documents->front().json);
+}
+
+Result<std::vector<YamlDocument>> yaml_documents(std::string_view yaml) {
+  auto documents = read(yaml);
+  if (documents) std::erase_if(*documents, [](const YamlDocument& d) { return d.json == "null"; });
+  return documents;
 }
 
 Result<std::vector<std::string>> yaml_documents_to_json(std::string_view yaml) {
-  auto documents = read(yaml);
-  if (documents) std::erase(*documents, "null");
-  return documents;
+  auto documents = yaml_documents(yaml);
+  if (!documents) return fail(std::move(documents.error()));
+  std::vector<std::string> out;
+  for (auto& d : *documents) out.push_back(std::move(d.json));
+  return out;
 }
 
 Result<std::string> yaml_config_to_json(std::string_view yaml) {
   auto documents = read(yaml, YamlToJsonWriter::Manner::lenient);
   if (!documents) return fail(std::move(documents.error()));
   if (documents->empty()) return std::string("null");
-  auto value = nlohmann::json::parse(documents->front(), nullptr, false);  // at most max_depth levels
+  auto value = nlohmann::json::parse(documents->front().json, nullptr, false);  // at most max_depth levels
   if (value.is_discarded()) return fail(Code::invalid, "YAML: can't be said in JSON");
   write_out_merges(value);
   return value.dump();

@@ -227,3 +227,32 @@ TEST_CASE("yaml: a bomb of aliases is refused", "[yaml]") {
   CHECK_FALSE(yaml_config_to_json("a: *nobody\n"));
   CHECK_FALSE(yaml_config_to_json(std::string(200, '[')));
 }
+
+TEST_CASE("an error names the tab or the odd space that causes it", "[yaml]") {
+  const std::pair<const char*, const char*> causes[] = {
+      {"a:\n\tb: 1\n", "YAML: line 2, column 1: a tab"},
+      {"a:\n  b: 1\n  \tc: 2\n", "YAML: line 3, column 3: a tab"},
+      {"a:\r\n\t- b\r\n", "YAML: line 2, column 1: a tab"},
+      {"a: |\n\tb\n", "YAML: line 2, column 1: a tab"},
+      {"a:\u00a01\nb: 2\n", "YAML: line 1, column 3: a non-breaking space (U+00A0)"},
+      {"\uFEFFé:\u30001\nb: 2\n", "YAML: line 1, column 3: a full-width space"},
+      {"a:\n  b: 1\n\u00a0\u00a0c: 2\n  d: 3\n", "YAML: line 3, column 1: a non-breaking space"},
+      {"a: {b: 1}\u200b\nc: 2\n", "YAML: line 1, column 10: a zero-width space"},
+      {"a: 1\n\uFEFF---\nb: 2\n", "YAML: line 2, column 1: a byte order mark"},
+  };
+  for (const auto& [yaml, message] : causes) CHECK_THAT(json(yaml), Catch::Contains(message));
+  for (const char* innocent :
+       {"a: x\u00a0y\nb: c: d\n", "# \u00a0\nb: c: d\n", "a: |\n  \tx\u00a0\nb: c: d\n", "a: 'x\n  \u00a0'\nb: c: d\n",
+        "{\n\t\"a\": 1,\n\t\"a\": 2\n}", "b: c: d\n\te: 1\n", "\u00a0a: 1\n---\nb: c: d\n"})
+    CHECK_THAT(json(innocent), Catch::StartsWith("error") && !Catch::Contains("a tab") && !Catch::Contains("space"));
+}
+
+TEST_CASE("odd spaces in what parses are reported for each document", "[yaml]") {
+  const auto all = yaml_documents("a: \"\\u00a0\"\n---\nspec:\n\u00a0\u00a0replicas: 3\nkind: Host\u200b\n").value();
+  REQUIRE(all.size() == 2);
+  CHECK(all[0].oddities.empty());
+  REQUIRE(all[1].oddities.size() == 2);
+  CHECK((all[1].oddities[0].is_key && !all[1].oddities[1].is_key));
+  CHECK_THAT(all[1].oddities[0].message, Catch::StartsWith("line 4, column 1: a non-breaking space"));
+  CHECK_THAT(all[1].oddities[1].message, Catch::StartsWith("line 5, column 11: a zero-width space"));
+}
