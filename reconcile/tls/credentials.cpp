@@ -7,6 +7,7 @@
 #include <openssl/x509.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <fstream>
 #include <memory>
@@ -209,6 +210,33 @@ json cluster_info(const json& cluster, const Credentials& c) {
   return out;
 }
 
+// The values are sent as HTTP headers. libcurl leaves out a blank one, and the request would then have the rights of the real user.
+Result<Impersonation> read_impersonation(const json& user, const std::string& where) {
+  Impersonation out{.user = credential_at(user, "as"), .uid = credential_at(user, "as-uid")};
+  bool usable = true;
+  const auto check = [&](const std::string& text) {
+    usable = usable && !trim(text).empty() && std::ranges::none_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; });
+    return text;
+  };
+  const auto texts = [&](const json& list) {
+    std::vector<std::string> all;
+    for (const auto& item : list) all.push_back(check(item.is_string() ? item.get<std::string>() : item.dump()));
+    return all;
+  };
+  if (has(user, "as-groups")) out.groups = texts(user["as-groups"]);
+  if (has(user, "as-user-extra")) {
+    if (!user["as-user-extra"].is_object()) return bad(where, "user.as-user-extra", "must be a map of lists");
+    for (const auto& entry : user["as-user-extra"].items())
+      for (auto& value : texts(entry.value())) out.extra.emplace_back(entry.key(), std::move(value));
+  }
+  if (out == Impersonation{}) return out;
+  if (out.user.empty()) return bad(where, "user.as", "is missing: a uid, groups and extras can only be impersonated with a user (--as)");
+  check(out.user);
+  if (!out.uid.empty()) check(out.uid);
+  if (!usable) return bad(where, "user.as", "the user, uid, groups and extras must not be blank, nor have line breaks");
+  return out;
+}
+
 Result<void> read_user(const json& user, const json& cluster, const MaterialReader& reader, Credentials& out,
                        std::optional<ExecPlugin>* plugin) {
   if (has(user, "exec")) {
@@ -225,8 +253,11 @@ Result<void> read_user(const json& user, const json& cluster, const MaterialRead
   if (has(user, "username") || has(user, "password"))
     return bad(reader.where, "user.username", "Kubernetes knows no passwords since 1.19: use a token or a client certificate");
   for (const auto* key : {"as", "as-uid", "as-groups", "as-user-extra"})
-    if (has(user, key))
+    if (has(user, key) && plugin == nullptr)
       return bad(reader.where, std::string("user.") + key, "impersonation is not supported: use that user's own credentials");
+  auto as = read_impersonation(user, reader.where);
+  if (!as) return fail(as.error());
+  out.as = std::move(*as);
   auto certificate = reader.material(user, "client-certificate");
   if (!certificate) return fail(certificate.error());
   auto key = reader.material(user, "client-key");

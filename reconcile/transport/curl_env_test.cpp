@@ -1048,3 +1048,15 @@ TEST_CASE("several envs live beside each other", "[curl_env]") {
   for (auto& thread : threads) thread.join();
   CHECK(ok == 200);
 }
+
+TEST_CASE("an impersonated user is named in the headers of each call", "[curl_env]") {
+  HttpServer server([](const httplib::Request&, httplib::Response& response, int) { response.set_content("in", "text/plain"); });
+  auto credentials = to(server.url());
+  credentials.as = {.user = "on-call", .uid = "7", .groups = {"a", "b"}, .extra = {{"acme.com/ticket", "42"}}};
+  CurlEnv env({}, credentials);
+  REQUIRE(ask(env, create()).ok());
+  CHECK(server.last.get_header_value("Impersonate-User") == "on-call");
+  CHECK(server.last.get_header_value("Impersonate-Uid") == "7");
+  CHECK(server.last.get_header_value_count("Impersonate-Group") == 2);
+  CHECK(server.last.get_header_value("Impersonate-Extra-acme.com%2Fticket") == "42");
+}

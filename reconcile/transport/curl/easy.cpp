@@ -10,6 +10,7 @@
 
 #include "reconcile/tls/system_ca.hpp"
 #include "reconcile/transport/curl/mono_now.hpp"
+#include "reconcile/transport/url.hpp"
 
 namespace reconcile::curl {
 namespace {
@@ -150,6 +151,11 @@ void set_request(Transfer& t, const CurlEnvOptions& options) {
     header("Accept: application/json");
     const ServerEndpoint& e = t.connection->endpoint;
     if (t.connect_to) header("Host: " + bracketed(e.host) + ":" + e.port);
+    const Impersonation& as = t.connection->credentials.as;  // as client-go's transport/round_trippers.go sends it
+    if (!as.user.empty()) header("Impersonate-User: " + as.user);
+    if (!as.uid.empty()) header("Impersonate-Uid: " + as.uid);
+    for (const auto& group : as.groups) header("Impersonate-Group: " + group);
+    for (const auto& [key, value] : as.extra) header("Impersonate-Extra-" + percent_encode(key) + ": " + value);
   }
   if (!t.secrets->token.empty()) header("Authorization: Bearer " + t.secrets->token);
   for (const auto& h : t.plain.headers) header(h.name + ": " + h.value);
