@@ -120,7 +120,16 @@ check "each step by itself, and once" once
 check "pause" gives 0 "paused" endstate rollout pause machineset/pool
 check "again: nothing to do" gives 0 "nothing to do" endstate rollout pause machineset pool
 check "paused: exit code 3" gives 3 "is paused" endstate rollout status ems/pool --watch=false
+check "a paused set isn't promoted" gives 1 "the set is paused" endstate rollout promote machineset/pool
+check "pause of the Cluster" gives 0 "cluster/hz-a paused" endstate rollout pause cluster/hz-a
+check "resume says that the set stays paused" gives 1 "its Cluster hz-a is paused" endstate rollout resume machineset/pool
+check "resume of the Cluster" gives 0 "resumed" endstate rollout resume cluster hz-a
+kubectl_admin create role on-call --verb=get,patch --resource=machinesets.endstate.dev >/dev/null
+kubectl_admin create rolebinding on-call --role=on-call --group=on-call >/dev/null
+check "another user has no rights" gives 5 'User "kim" cannot' endstate --as kim rollout pause machineset/pool
+check "but for those of a group" within 10 gives 0 "paused" endstate rollout --as kim pause machineset/pool --as-group on-call
 check "resume" gives 0 "resumed" endstate rollout resume machineset/pool
+check "resume doesn't end the wait of a step" gives 1 "its rollout waits" endstate rollout resume machineset/pool
 check "a dry run is said" gives 0 "nothing is stored" endstate rollout promote machineset/pool --step half --dry-run=server
 check "and still waits" waits_at half
 check "promote to the end" gives 0 "promoted" endstate rollout promote machineset/pool --step half
@@ -144,7 +153,7 @@ kubelet_is() { [[ $(kubectl_admin get machineset pool -o jsonpath='{.spec.templa
 check "changes nothing" kubelet_is kubelet-1.34.4
 check "undo" gives 0 "rolled back to revision" endstate rollout undo machineset/pool
 check "the template is the one before" kubelet_is kubelet-1.34.3
-check "as the user's own field manager" jq -e '[.metadata.managedFields[].manager] | index("kubectl-endstate")' \
+check "as a manager that Flux leaves alone" jq -e '[.metadata.managedFields[].manager] | index("endstate.dev/kubectl")' \
   <(kubectl_admin get machineset pool -o json --show-managed-fields)
 check "its canary waits" within 60 waits_at canary
 check "abort" gives 0 "aborted" endstate rollout abort machineset/pool
@@ -226,6 +235,11 @@ check "what the API server refuses: exit code 5, in its words" gives 5 "would re
 check "describe a cluster" gives 0 "MachineSet default/pool" endstate describe cluster hz-a
 machine=$(kubectl_admin get machines -o jsonpath='{.items[0].metadata.name}')
 check "describe a machine" gives 0 "conditions" endstate describe machine/"$machine"
+check "describe all of several kinds" gives 0 "ChangeBudget default" endstate describe hosts,empv,ecb -A
+check "describe by labels" gives 0 "Machine default/$machine" endstate describe machines -l pool=pool
+check "a mistyped kind in a file" gives 2 "did you mean MachineSet" endstate diff -f <(sed 's/MachineSet/Machineset/' "$work/one.yaml")
+check "the status of all sets" jq -e '.items[0].name == "pool"' <(endstate rollout status -A --watch=false -o json)
+check "both versions" jq -e '.clientVersion == .operatorVersion' <(endstate version -o json)
 check "top, once" gives 0 "default/pool" endstate top --once
 check "top as JSON" jq -e '.clusters[0].machines == 8' <(endstate top -o json)
 top_ends() {

@@ -3,7 +3,7 @@ embed(policies.cpp src/kubectl/commands/policies.hpp endstate::kubectl::policies
 embed(setup.cpp src/kubectl/hosts/script.hpp endstate::kubectl::setup_source ${CMAKE_CURRENT_SOURCE_DIR}/hosts/setup.sh)
 add_library(endstate_kubectl_policies STATIC ${policies.cpp} ${setup.cpp})
 
-set(folders . args client commands hosts repair text)
+set(folders . args client commands hosts input repair rollout text)
 folder_sources(files ${folders})
 add_library(endstate_kubectl_parts STATIC ${files})
 target_link_libraries(endstate_kubectl_parts PUBLIC endstate_kubectl_policies endstate_plans endstate_zones reconcile endstate_common PRIVATE CLI11::CLI11 nlohmann_json::nlohmann_json OpenSSL::Crypto)

@@ -5,8 +5,10 @@
 #include <iostream>
 #include <optional>
 
+#include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
+#include "apis/v1alpha1/metric_source.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "controllers/common/indexes.hpp"
 #include "reconcile/base/strings.hpp"
@@ -25,12 +27,6 @@ constexpr int no_files = 4;  // cobra's ShellCompDirectiveNoFileComp
 
 bool has(const std::vector<std::string>& all, const std::string& one) { return std::find(all.begin(), all.end(), one) != all.end(); }
 
-void read_flag(const std::string& flag, const std::string& value, Common& common) {
-  if (flag == "--kubeconfig") common.kubeconfig = value;
-  if (flag == "--context") common.context = value;
-  if (flag == "--namespace" || flag == "-n") common.name_space = value;
-}
-
 void offer(const std::string& word, const std::string& what, std::string_view typed, Completion& out) {
   if (std::string_view(word).substr(0, typed.size()) == typed) out.words.push_back(what.empty() ? word : word + "\t" + what);
 }
@@ -39,7 +35,7 @@ void offer(const std::string& word, const std::string& what, std::string_view ty
 template <class T>
 void add_names(Client& client, const std::string& name_space, const std::string& before, std::string_view typed, Completion& out,
                bool (*is_meant)(const T&) = nullptr) {
-  const auto all = client.list<T>(name_space);
+  const auto all = client.list<T>(reconcile::resource_of<T>.namespaced ? name_space : "");
   if (!all) return;
   for (const auto& o : *all)
     if (out.words.size() < most_names && (is_meant == nullptr || is_meant(*o)))
@@ -49,7 +45,7 @@ void add_names(Client& client, const std::string& name_space, const std::string&
 void add_objects(const std::string& typed, Completion& out) {
   // Don't run a plugin: it may open a browser, which no one expects when pressing the tab key.
   auto credentials = user_credentials(
-      out.common.kubeconfig, out.common.context, [](const char* name) { return std::getenv(name); }, false);
+      out.common, [](const char* name) { return std::getenv(name); }, false);
   if (!credentials) return;
   std::string name_space = out.common.name_space.empty() ? credentials->name_space : out.common.name_space;
   if (name_space.empty()) name_space = "default";
@@ -59,11 +55,16 @@ void add_objects(const std::string& typed, Completion& out) {
     if (kind == "MachineSet") add_names<api::MachineSet>(client, name_space, before, typed, out);
     if (kind == "Cluster") add_names<api::Cluster>(client, name_space, before, typed, out);
     if (kind == "Machine") add_names<api::Machine>(client, name_space, before, typed, out);
+    if (kind == "ChangeBudget") add_names<api::ChangeBudget>(client, name_space, before, typed, out);
+    if (kind == "RepairPolicy") add_names<api::RepairPolicy>(client, name_space, before, typed, out);
+    if (kind == "MetricSource") add_names<api::MetricSource>(client, name_space, before, typed, out);
+    if (kind == "MachinePackageVersion") add_names<api::MachinePackageVersion>(client, name_space, before, typed, out);
+    if (kind == "ClusterPackageVersion") add_names<api::ClusterPackageVersion>(client, name_space, before, typed, out);
     if (kind == "Repair")
       add_names<api::Repair>(client, name_space, before, typed, out, [](const api::Repair& r) { return !is_final(r.status.phase); });
     if (kind == "Host")  // `release` takes only those in quarantine
       add_names<api::Host>(client, name_space, before, typed, out,
-                           has(out.kinds, "Repair") ? +[](const api::Host& h) { return is_quarantined(h); } : nullptr);
+                           has(out.kinds, "Repair") && !out.with_kind ? +[](const api::Host& h) { return is_quarantined(h); } : nullptr);
   }
 }
 
@@ -71,7 +72,7 @@ void add_objects(const std::string& typed, Completion& out) {
 std::optional<std::vector<std::string>> kinds_of_only_name(const std::string& command) {
   using Kinds = std::vector<std::string>;
   if (command == "kubeconfig" || command == "rights" || command == "verify") return Kinds{"Cluster"};
-  if (command == "top" || command == "doctor" || command == "leader" || command == "list") return Kinds{};
+  if (command == "top" || command == "doctor" || command == "leader" || command == "list" || command == "version") return Kinds{};
   if (command == "add" || command == "sources" || command == "lock" || command == "export" || command == "cluster") return Kinds{};
   if (command == "enrol") return Kinds{"Host"};
   if (command == "start") return Kinds{"Machine"};
@@ -91,12 +92,12 @@ Completion complete(const std::vector<std::string>& words, const CommandNames& c
   for (std::size_t i = 0; i + 1 < words.size(); ++i) {
     const auto& word = words[i];
     if (!open.empty()) {
-      read_flag(open, word, out.common);
+      read_global_flag(open, word, out.common);
       open.clear();
     } else if (word.size() > 1 && word[0] == '-') {
       const auto equals = word.find('=');
       if (equals != std::string::npos)
-        read_flag(word.substr(0, equals), word.substr(equals + 1), out.common);
+        read_global_flag(word.substr(0, equals), word.substr(equals + 1), out.common);
       else if (has(at->values, word))
         open = word;
     } else {
@@ -124,8 +125,8 @@ Completion complete(const std::vector<std::string>& words, const CommandNames& c
     out.files = at->name == "export" && positional.empty();
     if (positional.empty()) out.kinds = *kinds;
   } else if (positional.size() < 2) {
-    out.kinds =
-        at->name == "describe" ? std::vector<std::string>{"MachineSet", "Cluster", "Machine"} : std::vector<std::string>{"MachineSet"};
+    out.kinds = at->name == "describe" ? kinds_of_users() : std::vector<std::string>{"MachineSet"};
+    if (at->name == "pause" || at->name == "resume" || at->name == "abort") out.kinds.emplace_back("Cluster");
     out.with_kind = positional.empty();
     if (positional.empty()) return out;
     const auto target = parse_target({positional[0], "any"}, out.kinds);  // "machineset NAME"

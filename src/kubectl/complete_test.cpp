@@ -27,11 +27,11 @@ TEST_CASE("kubeconfig is completed by clusters' names, its file by files", "[com
 
 TEST_CASE("completion: commands, verbs and flags, by what is typed", "[kubectl]") {
   CHECK(words_of({""}) == Words{"rollout", "diff", "describe", "kubeconfig", "top", "hosts", "enrol", "repair", "rights", "doctor",
-                                "leader", "catalog", "create", "verify"});
+                                "leader", "catalog", "create", "verify", "version"});
   CHECK(words_of({"d"}) == Words{"diff", "describe", "doctor"});
   CHECK(words_of({"rollout", "p"}) == Words{"pause", "promote"});
   CHECK(words_of({"-n", "prod", "rollout", "st"}) == Words{"status"});
-  CHECK(words_of({"diff", "--to"}) == Words{"--to-revision"});
+  CHECK(words_of({"diff", "--to-"}) == Words{"--to-revision"});
   CHECK(words_of({"top", "x"}).empty());
   CHECK(words_of({"frobnicate", "x"}).empty());
   CHECK(of({}).words.empty());
@@ -42,7 +42,7 @@ TEST_CASE("completion: where an object's name is expected, of which kinds, and f
   CHECK(c.kinds == Words{"MachineSet"});
   CHECK(c.with_kind);
   c = of({"--kubeconfig=/k", "--context", "blue", "describe", "-n", "prod", ""});
-  CHECK(c.kinds == Words{"MachineSet", "Cluster", "Machine"});
+  CHECK(c.kinds == kinds_of_users());
   CHECK(c.common.kubeconfig == "/k");
   CHECK(c.common.context == "blue");
   CHECK(c.common.name_space == "prod");

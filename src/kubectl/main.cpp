@@ -12,6 +12,7 @@
 #include "src/kubectl/create/run.hpp"
 #include "src/kubectl/hosts/run.hpp"
 #include "src/kubectl/repair/run.hpp"
+#include "src/kubectl/rollout/run.hpp"
 
 int main(int argc, char** argv) {
   using namespace endstate::kubectl;
@@ -26,10 +27,16 @@ int main(int argc, char** argv) {
   const auto* inventory = std::get_if<ImportArgs>(&args.command);
   if (inventory != nullptr && !inventory->output.empty())
     return print_import(*inventory, args.common.name_space, std::cin, std::cout, std::cerr);
+  const auto* versions = std::get_if<VersionArgs>(&args.command);
+  if (versions != nullptr && versions->client) return run_version(nullptr, *versions, std::cout, std::cerr);
 
-  auto credentials = user_credentials(args.common.kubeconfig, args.common.context, [](const char* name) { return std::getenv(name); });
-  if (!credentials && create != nullptr && create->delivery == Delivery::yaml && args.common.kubeconfig.empty() &&
-      args.common.context.empty())
+  auto credentials = user_credentials(args.common, [](const char* name) { return std::getenv(name); });
+  const bool is_offline = !credentials && args.common.kubeconfig.empty() && args.common.context.empty() && args.common.server.empty();
+  if (is_offline && versions != nullptr) {
+    std::cerr << "note: the operator's version can't be read: " << credentials.error().message << "\n";
+    return run_version(nullptr, *versions, std::cout, std::cerr);
+  }
+  if (is_offline && create != nullptr && create->delivery == Delivery::yaml)
     return print_cluster_unchecked(*create, args.common.name_space.empty() ? "default" : args.common.name_space, std::cout, std::cerr);
   if (!credentials) {
     std::cerr << "kubectl-endstate: " << credentials.error().message << "\n";
@@ -59,6 +66,7 @@ int main(int argc, char** argv) {
   if (const auto* rights = std::get_if<RightsArgs>(&args.command)) return run_rights(session, *rights);
   if (std::holds_alternative<DoctorArgs>(args.command)) return run_doctor(session);
   if (const auto* leader = std::get_if<LeaderArgs>(&args.command)) return run_leader(session, *leader);
+  if (versions != nullptr) return run_version(&client, *versions, std::cout, std::cerr);
   if (catalog != nullptr) return run_catalog(&client, *catalog, std::cout, std::cerr);
   if (create != nullptr) return run_create_cluster(session, *create, interruption);
   if (verify != nullptr) return run_verify(session, *verify, interruption);

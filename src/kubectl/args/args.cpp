@@ -2,10 +2,8 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <cctype>
 #include <iostream>
 
-#include "reconcile/base/strings.hpp"
 #include "src/common/command_line.hpp"
 #include "src/common/version.hpp"
 #include "src/kubectl/args/command_tools.hpp"
@@ -13,41 +11,17 @@
 namespace endstate::kubectl {
 namespace {
 
-struct KindNames {
-  const char* kind;
-  std::vector<std::string> names;
-};
-const std::vector<KindNames>& kind_names() {
-  static const std::vector<KindNames> all{
-      {"MachineSet", {"machineset", "machinesets", "ems"}},
-      {"Cluster", {"cluster", "clusters", "ecl"}},
-      {"Machine", {"machine", "machines", "ema"}},
-      {"Host", {"host", "hosts", "eho"}},
-      {"Repair", {"repair", "repairs", "ere"}},
-  };
-  return all;
-}
-
 int wrong(const std::string& what) {
   std::string line = what;
   std::replace(line.begin(), line.end(), '\n', ' ');
-  std::cerr << "kubectl-endstate: " << line << "; see --help\n";
+  std::cerr << "kubectl-endstate: " << line << (line.ends_with('?') ? "\n" : "; see --help\n");
   return exit_code::usage;
-}
-
-// Parses "30", "30s", "5m" or "1h" to whole seconds, as kubectl's durations. 0 means no limit.
-std::optional<std::chrono::seconds> parse_seconds(const std::string& text) {
-  std::size_t digits = 0;
-  while (digits < text.size() && std::isdigit(static_cast<unsigned char>(text[digits]))) ++digits;
-  if (digits == 0 || digits > 9) return std::nullopt;
-  const std::string unit = text.substr(digits);
-  const std::int64_t factor = unit.empty() || unit == "s" ? 1 : unit == "m" ? 60 : unit == "h" ? 3600 : 0;
-  if (factor == 0) return std::nullopt;
-  return std::chrono::seconds(std::stoll(text.substr(0, digits)) * factor);
 }
 
 constexpr std::size_t longest_reason = 256;  // bytes of a text that `repair` stores; the API has room for 512
 constexpr int most_words = 100;              // in such a text, if it isn't quoted
+constexpr int most_targets = 10'000;
+constexpr std::chrono::hours no_request_timeout{24};
 
 constexpr const char* codes_of_status =
     "Exit codes: 0 complete, 1 failed (rejected, rolled back, stalled), 2 wrong command line,\n"
@@ -56,6 +30,9 @@ constexpr const char* codes_of_status =
 constexpr const char* codes_of_verb =
     "Exit codes: 0 done, or nothing to do; 1 refused, with the reason; 2 wrong command line;\n"
     "5 the API server can't be reached or rejected the request.";
+constexpr const char* codes_of_request =
+    "Exit codes: 0 done, or nothing to do; 1 it can't have its effect, with the reason; 2 wrong command line;\n"
+    "4 the operator hasn't answered in time; 5 the API server can't be reached or rejected the request.";
 constexpr const char* codes_of_read =
     "Exit codes: 0 good; 2 wrong command line; 5 the API server can't be reached or rejected the request.";
 constexpr const char* codes_of_one =
@@ -79,17 +56,59 @@ struct Raw {
   ImportArgs hosts_import;
   RepairArgs repair;
   LeaderArgs leader;
+  DescribeArgs describe;
+  VersionArgs version;
+  bool all = false, wait = true;
+  std::string wait_timeout = "20s";
 
+  WaitArgs parsed_wait() const {  // as in kubectl wait, no time means not to wait
+    const auto time = parse_seconds(wait_timeout).value_or(std::chrono::seconds(0));
+    return {.wanted = wait && time.count() > 0, .timeout = time};
+  }
   DryRun parsed_dry_run() const { return dry_run == "none" ? DryRun::none : dry_run == "client" ? DryRun::client : DryRun::server; }
 };
 
-void add_common(CLI::App& app, Raw& raw) {
-  app.add_option("--kubeconfig", raw.common.kubeconfig, "The kubeconfig; absent: $KUBECONFIG, else ~/.kube/config");
-  app.add_option("--context", raw.common.context, "Which context of the kubeconfig; absent: its current-context");
-  app.add_option("-n,--namespace", raw.common.name_space, "The namespace; absent: the context's, else default");
-  app.add_option("--request-timeout", raw.request_timeout, "Longest wait for one answer of the API server")->capture_default_str();
-}
 void add_target(CLI::App& app, Raw& raw, const char* what) { app.add_option("target", raw.target, what)->expected(0, 2); }
+void add_targets(CLI::App& app, Raw& raw, const char* what) { app.add_option("targets", raw.target, what)->expected(0, most_targets); }
+
+void add_scope(CLI::App& app, ListScope& scope, const char* selects = "Only objects with these labels, as in kubectl") {
+  app.add_flag("-A,--all-namespaces", scope.all_namespaces, "In all namespaces");
+  app.add_option("-l,--selector", scope.selector, selects);
+}
+
+void add_wait(CLI::App& app, Raw& raw) {
+  app.add_flag("--wait,!--no-wait", raw.wait, "Waits until the operator has taken the request; --wait=false: only stores it");
+  app.add_option("--timeout", raw.wait_timeout, "Longest wait for that")->capture_default_str();
+}
+
+reconcile::Result<std::vector<ObjectArg>> targets_in(const ListScope& scope, const std::vector<std::string>& words,
+                                                     const std::vector<std::string>& kinds) {
+  auto targets = parse_targets(words, kinds);
+  if (targets && !targets->front().name.empty() && (scope.all_namespaces || !scope.selector.empty()))
+    return reconcile::fail(reconcile::Code::invalid, "names can't be combined with -A or -l: give only the kind");
+  return targets;
+}
+
+std::variant<Args, int> parsed_rollout(RolloutVerb verb, const Raw& raw) {
+  auto args = raw.rollout;
+  args.verb = verb;
+  const bool reads = verb == RolloutVerb::status || verb == RolloutVerb::history;
+  const bool selects = raw.all || !args.scope.selector.empty() || (reads && args.scope.all_namespaces);
+  std::vector<std::string> kinds{"MachineSet"};
+  if (verb == RolloutVerb::pause || verb == RolloutVerb::resume || verb == RolloutVerb::abort) kinds.emplace_back("Cluster");
+  auto targets = targets_in(args.scope, raw.target.empty() && selects ? std::vector<std::string>{"MachineSet"} : raw.target, kinds);
+  if (!targets) return wrong(targets.error().message);
+  const bool is_named = !targets->front().name.empty();
+  if (is_named && raw.all) return wrong("give either names or --all");
+  if (!is_named && !reads && !selects) return wrong("name an object, like machineset/workers, or give -l or --all");
+  args.targets = std::move(*targets);
+  const auto timeout = parse_seconds(raw.timeout);
+  if (!timeout) return wrong("--timeout: give a time like 90s, 10m or 1h");
+  args.timeout = *timeout;
+  args.wait = raw.parsed_wait();
+  args.dry_run = raw.parsed_dry_run();
+  return Args{{}, std::move(args)};
+}
 
 // Reads NAME or KIND/NAME. Without a kind, it is the only one of `kinds`, or empty if there are several. Returns nullopt if the word is
 // neither, or of another kind.
@@ -107,13 +126,46 @@ std::variant<Args, int> parsed_enrol(const CLI::App& app, const Raw& raw) {
   if (app.count("--ttl") > 0 && !args.ttl) return wrong("--ttl: give a time like 30m or 24h");
   // kubectl prints host.endstate.dev/h1
   const auto host = args.setup.all ? ObjectArg() : read_name(raw.target[0], {"Host"});
-  if (!host) return wrong("name one Host, like h1 or host/h1");
+  if (!host) return wrong("name one Host, like h1 or host/h1" + kind_hint(raw.target, {"Host"}));
   args.host = host->name;
   if (!args.server.empty() && args.server.rfind("https://", 0) != 0) return wrong("--server: give an address that starts with https://");
   const auto timeout = parse_seconds(raw.enrol_timeout);
   if (!timeout || timeout->count() == 0) return wrong("--timeout: give a time like 60s or 2m");
   args.timeout = *timeout;
   return Args{{}, args};
+}
+
+std::variant<Args, int> started_repair(const Raw& raw) {
+  const auto& words = raw.target;
+  const auto machine = words.size() == 1 ? read_name(words[0], {"Machine"}) : parse_target(words, {"Machine"});
+  if (!machine) return wrong("name a Machine, like workers-5prt2" + kind_hint(words, {"Machine"}));
+  auto args = raw.repair;
+  args.verb = RepairVerb::start;
+  args.kind = machine->kind;
+  args.name = machine->name;
+  args.dry_run = raw.parsed_dry_run();
+  args.wait = raw.parsed_wait();
+  return Args{{}, std::move(args)};
+}
+
+std::variant<Args, int> steered_repair(RepairVerb verb, const Raw& raw) {
+  const auto& words = raw.target;
+  std::vector<std::string> kinds{"Repair"};
+  if (verb == RepairVerb::release) kinds.emplace_back("Host");
+  const auto target = words.empty() ? std::nullopt : read_name(words[0], kinds);
+  if (!target)
+    return wrong((kinds.size() > 1 ? "name a Repair or a Host" : "name a Repair: kubectl endstate repair list shows them") +
+                 kind_hint(words, kinds));
+  auto args = raw.repair;
+  args.verb = verb;
+  args.kind = target->kind;
+  args.name = target->name;
+  args.dry_run = raw.parsed_dry_run();
+  args.wait = raw.parsed_wait();
+  for (std::size_t i = 1; i < words.size(); ++i) args.text.append(i == 1 ? "" : " ").append(words[i]);
+  if (verb == RepairVerb::ack && args.text.empty()) return wrong("say what you know or do, as in: repair ack NAME 'the disk is ordered'");
+  if (args.text.size() > longest_reason) return wrong("the reason may have at most " + std::to_string(longest_reason) + " bytes");
+  return Args{{}, std::move(args)};
 }
 
 using Make = std::function<std::variant<Args, int>()>;
@@ -126,7 +178,6 @@ class Builder {
  public:
   explicit Builder(CLI::App& app) : app_(app) {
     app.require_subcommand(1);
-    add_common(app, raw_);
     app.set_version_flag("--version", std::string(version));
     rollout();
     diff();
@@ -146,16 +197,19 @@ class Builder {
                                    },
                                .wrong = wrong,
                                .seconds = parse_seconds});
+    version_command();
+    add_globals(app);
   }
   std::variant<Args, int> made() const {
     const auto request = parse_seconds(raw_.request_timeout);
-    if (!request || request->count() == 0) return wrong("--request-timeout: give a time like 30s or 2m");
+    if (!request) return wrong("--request-timeout: give a time like 30s or 2m");
+    if (!parse_seconds(raw_.wait_timeout)) return wrong("--timeout: give a time like 20s or 2m");
     for (const auto& c : commands_)
       if (c.app->parsed()) {
         auto made = c.make();
         if (auto* args = std::get_if<Args>(&made)) {
           args->common = raw_.common;
-          args->common.request_timeout = *request;
+          args->common.request_timeout = request->count() > 0 ? *request : no_request_timeout;
         }
         return made;
       }
@@ -163,21 +217,30 @@ class Builder {
   }
 
  private:
+  // They may stand before, between and after the words of a command.
+  void add_globals(CLI::App& app) {
+    add_global_flags(app, raw_.common, raw_.request_timeout);
+    for (auto* below : app.get_subcommands(nullptr)) add_globals(*below);
+  }
+
   CLI::App* sub(CLI::App& parent, const char* name, const char* what, const char* codes) {
     auto* app = parent.add_subcommand(name, what);
-    add_common(*app, raw_);
     app->footer(codes);
     return app;
   }
 
   void verb(CLI::App& parent, RolloutVerb verb, const char* name, const char* what, const char* codes) {
     auto* app = sub(parent, name, what, codes);
-    add_target(*app, raw_, "machineset/NAME");
-    if (verb != RolloutVerb::status && verb != RolloutVerb::history)
+    add_targets(*app, raw_, "KIND/NAME..., or KIND [NAME...]");
+    add_scope(*app, raw_.rollout.scope);
+    app->add_flag("--all", raw_.all, "All objects of the kind");
+    if (verb != RolloutVerb::status && verb != RolloutVerb::history) {
+      add_wait(*app, raw_);
       app->add_option("--dry-run", raw_.dry_run,
                       "none; client: only prints what would be sent; server: the API server checks it, and stores nothing")
           ->check(CLI::IsMember({"none", "client", "server"}))
           ->capture_default_str();
+    }
     switch (verb) {
       case RolloutVerb::status:
         app->add_flag("--watch,-w,!--no-watch", raw_.rollout.watch, "Follow it until it is over; --watch=false: one look")
@@ -199,18 +262,7 @@ class Builder {
     }
     if (verb == RolloutVerb::history || verb == RolloutVerb::status)
       app->add_option("-o,--output", raw_.rollout.output, "json; absent: for people")->check(CLI::IsMember({"json"}));
-    commands_.push_back({app, [this, verb]() -> std::variant<Args, int> {
-                           auto args = raw_.rollout;
-                           args.verb = verb;
-                           const auto target = parse_target(raw_.target, {"MachineSet"});
-                           if (!target) return wrong("name a set, like machineset/workers");
-                           args.target = *target;
-                           const auto timeout = parse_seconds(raw_.timeout);
-                           if (!timeout) return wrong("--timeout: give a time like 90s, 10m or 1h");
-                           args.timeout = *timeout;
-                           args.dry_run = raw_.parsed_dry_run();
-                           return Args{{}, std::move(args)};
-                         }});
+    commands_.push_back({app, [this, verb] { return parsed_rollout(verb, raw_); }});
   }
 
   void rollout() {
@@ -218,13 +270,14 @@ class Builder {
     app->require_subcommand(1);
     verb(*app, RolloutVerb::status, "status", "Follows a rollout until it ends", codes_of_status);
     verb(*app, RolloutVerb::history, "history", "Lists the changes of the set: when, by whom, and with which result", codes_of_one);
-    verb(*app, RolloutVerb::pause, "pause", "Stops all work on the set until it is resumed (annotation endstate.dev/paused)",
-         codes_of_verb);
-    verb(*app, RolloutVerb::resume, "resume", "Ends a pause", codes_of_verb);
-    verb(*app, RolloutVerb::promote, "promote", "Continues a rollout that waits at the end of a step", codes_of_verb);
-    verb(*app, RolloutVerb::retry, "retry", "Tries a rejected revision again", codes_of_verb);
-    verb(*app, RolloutVerb::undo, "undo", "Restores the template of an earlier revision", codes_of_verb);
-    verb(*app, RolloutVerb::abort, "abort", "Rejects the revision that is being rolled out: its machines go back", codes_of_verb);
+    verb(*app, RolloutVerb::pause, "pause", "Stops all work on a set or a Cluster until it is resumed (annotation endstate.dev/paused)",
+         codes_of_request);
+    verb(*app, RolloutVerb::resume, "resume", "Ends a pause", codes_of_request);
+    verb(*app, RolloutVerb::promote, "promote", "Continues a rollout that waits at the end of a step", codes_of_request);
+    verb(*app, RolloutVerb::retry, "retry", "Tries a rejected revision again", codes_of_request);
+    verb(*app, RolloutVerb::undo, "undo", "Restores the template of an earlier revision", codes_of_request);
+    verb(*app, RolloutVerb::abort, "abort", "Rejects what is being rolled out: the machines of a set, or a control plane, go back",
+         codes_of_request);
   }
 
   void diff() {
@@ -236,6 +289,8 @@ class Builder {
     app->add_option("--to-revision", raw_.diff.to_revision, "Of a set: back to this revision")->check(CLI::Range(1L, 1'000'000'000L));
     app->add_option("-o,--output", raw_.diff.output, "wide: all names; json: for programs")->check(CLI::IsMember({"wide", "json"}));
     app->add_flag("--all", raw_.diff.all, "Every machine's name, as -o wide");
+    app->add_flag("-R,--recursive", raw_.diff.recursive, "Also the folders within folders");
+    app->add_option("-l,--selector", raw_.diff.selector, "Only the objects of the files with these labels, as in kubectl");
     app->add_flag("--server-side", raw_.diff.server_side, "As kubectl apply --server-side would merge it");
     app->add_option("--machine-seconds", raw_.machine_seconds, "How long one machine takes; absent: as the set's machines took last");
     commands_.push_back({app, [this]() -> std::variant<Args, int> {
@@ -243,7 +298,7 @@ class Builder {
                            args.all = args.all || args.output == "wide";
                            if (!raw_.target.empty()) {
                              args.target = parse_target(raw_.target, {"MachineSet"});
-                             if (!args.target) return wrong("name a set, like machineset/workers");
+                             if (!args.target) return wrong("name a set, like machineset/workers" + kind_hint(raw_.target, {"MachineSet"}));
                            }
                            if (args.files.empty() == !args.target.has_value())
                              return wrong("give either -f FILE or machineset/NAME --to-revision N");
@@ -260,12 +315,21 @@ class Builder {
 
   void describe() {
     auto* app = sub(app_, "describe", "A tree of what is going on, and what blocks it", codes_of_read);
-    add_target(*app, raw_, "machineset NAME, cluster NAME or machine NAME (also KIND/NAME)");
+    add_targets(*app, raw_, "KIND [NAME...] or KIND/NAME...; without a name: all of the kind");
+    add_scope(*app, raw_.describe.scope);
     commands_.push_back({app, [this]() -> std::variant<Args, int> {
-                           const auto target = parse_target(raw_.target, {"MachineSet", "Cluster", "Machine"});
-                           if (!target) return wrong("name what to describe: machineset NAME, cluster NAME or machine NAME");
-                           return Args{{}, DescribeArgs{*target}};
+                           auto targets = targets_in(raw_.describe.scope, raw_.target, kinds_of_users());
+                           if (!targets) return wrong(targets.error().message);
+                           return Args{{}, DescribeArgs{std::move(*targets), raw_.describe.scope}};
                          }});
+  }
+
+  void version_command() {
+    auto* app = sub(app_, "version", "The versions of this plugin and of the operator",
+                    "Exit codes: 0 good, also if the operator's version can't be read; 2 wrong command line.");
+    app->add_flag("--client", raw_.version.client, "Only that of the plugin; asks no cluster");
+    app->add_option("-o,--output", raw_.version.output, "json or yaml; absent: for people")->check(CLI::IsMember({"json", "yaml"}));
+    commands_.push_back({app, [this]() -> std::variant<Args, int> { return Args{{}, raw_.version}; }});
   }
 
   void kubeconfig() {
@@ -277,7 +341,7 @@ class Builder {
                            auto words = raw_.target;
                            if (words.size() == 1 && words[0].find('/') == std::string::npos) words.insert(words.begin(), "cluster");
                            const auto target = parse_target(words, {"Cluster"});
-                           if (!target) return wrong("name a cluster, like hz-a");
+                           if (!target) return wrong("name a cluster, like hz-a" + kind_hint(words, {"Cluster"}));
                            args.target = *target;
                            return Args{{}, std::move(args)};
                          }});
@@ -292,7 +356,7 @@ class Builder {
                            auto words = raw_.target;
                            if (words.size() == 1 && words[0].find('/') == std::string::npos) words.insert(words.begin(), "cluster");
                            const auto target = parse_target(words, {"Cluster"});
-                           if (!target) return wrong("name a cluster, like hz-a");
+                           if (!target) return wrong("name a cluster, like hz-a" + kind_hint(words, {"Cluster"}));
                            return Args{{}, RightsArgs{*target}};
                          }});
   }
@@ -301,6 +365,7 @@ class Builder {
     auto* app = sub(app_, "doctor", "Checks this installation against docs/security.md, and says how to fix it. Changes nothing",
                     "Exit codes: 0 nothing, or notes only; 1 a danger; 2 wrong command line;\n"
                     "5 the API server can't be reached or rejected the request.");
+    app->add_flag("-A,--all-namespaces")->description("All namespaces are checked anyway");
     commands_.push_back({app, []() -> std::variant<Args, int> { return Args{{}, DoctorArgs{}}; }});
   }
 
@@ -316,7 +381,7 @@ class Builder {
     auto* app = sub(app_, "top", "The fleet by state: clusters, machines, rollouts, budgets", codes_of_read);
     app->add_flag("-w,--watch", raw_.top.watch, "Redraw it live, also where the output is no terminal; ends with Ctrl-C");
     app->add_flag("--once", raw_.top.once, "One look; so it is anyway where the output is no terminal");
-    app->add_flag("-A,--all-namespaces", raw_.top.all_namespaces, "The whole fleet");
+    add_scope(*app, raw_.top.scope, "Only Clusters, sets and Machines with these labels, with all that belongs to them");
     app->add_option("--interval", raw_.interval, "Time between two looks, at least 1s")->capture_default_str();
     app->add_option("-o,--output", raw_.top.output, "json: one look, for programs")->check(CLI::IsMember({"json"}));
     commands_.push_back({app, [this]() -> std::variant<Args, int> {
@@ -356,43 +421,15 @@ class Builder {
 
   // `named` describes the words that follow the command: a name and, unless a repair is started, the reason.
   void repair_verb(CLI::App& parent, RepairVerb verb, const char* name, const char* named, const char* what) {
-    auto* app = sub(parent, name, what, codes_of_verb);
+    auto* app = sub(parent, name, what, codes_of_request);
+    add_wait(*app, raw_);
     app->add_option("name", raw_.target, named)->expected(0, verb == RepairVerb::start ? 2 : 1 + most_words);
     app->add_flag("--dry-run{client}", raw_.dry_run,
                   "client: only says what would be done; server: the API server checks the write, and stores nothing")
         ->check(CLI::IsMember({"none", "client", "server"}));
     if (verb == RepairVerb::start)
       app->add_option("--rule", raw_.repair.rule, "Which rule of a RepairPolicy: RULE or POLICY/RULE; absent: the first one");
-    commands_.push_back({app, [this, verb]() { return verb == RepairVerb::start ? started_repair() : steered_repair(verb); }});
-  }
-
-  std::variant<Args, int> started_repair() const {
-    const auto& words = raw_.target;
-    const auto machine = words.size() == 1 ? read_name(words[0], {"Machine"}) : parse_target(words, {"Machine"});
-    if (!machine) return wrong("name a Machine, like workers-5prt2");
-    auto args = raw_.repair;
-    args.verb = RepairVerb::start;
-    args.kind = machine->kind;
-    args.name = machine->name;
-    args.dry_run = raw_.parsed_dry_run();
-    return Args{{}, std::move(args)};
-  }
-
-  std::variant<Args, int> steered_repair(RepairVerb verb) const {
-    const auto& words = raw_.target;
-    std::vector<std::string> kinds{"Repair"};
-    if (verb == RepairVerb::release) kinds.emplace_back("Host");
-    const auto target = words.empty() ? std::nullopt : read_name(words[0], kinds);
-    if (!target) return wrong(kinds.size() > 1 ? "name a Repair or a Host" : "name a Repair: kubectl endstate repair list shows them");
-    auto args = raw_.repair;
-    args.verb = verb;
-    args.kind = target->kind;
-    args.name = target->name;
-    args.dry_run = raw_.parsed_dry_run();
-    for (std::size_t i = 1; i < words.size(); ++i) args.text.append(i == 1 ? "" : " ").append(words[i]);
-    if (verb == RepairVerb::ack && args.text.empty()) return wrong("say what you know or do, as in: repair ack NAME 'the disk is ordered'");
-    if (args.text.size() > longest_reason) return wrong("the reason may have at most " + std::to_string(longest_reason) + " bytes");
-    return Args{{}, std::move(args)};
+    commands_.push_back({app, [this, verb]() { return verb == RepairVerb::start ? started_repair(raw_) : steered_repair(verb, raw_); }});
   }
 
   void repair() {
@@ -400,6 +437,7 @@ class Builder {
     app->require_subcommand(1);
     auto* list = sub(*app, "list", "Lists the open Repairs: first those that need a person", codes_of_read);
     list->add_flag("--all", raw_.repair.all, "Also those that have ended");
+    add_scope(*list, raw_.repair.scope, "Only Repairs that have these labels, or whose Machines have them");
     list->add_option("-o,--output", raw_.repair.output, "json; absent: for people")->check(CLI::IsMember({"json"}));
     commands_.push_back({list, [this]() -> std::variant<Args, int> { return Args{{}, raw_.repair}; }});
     repair_verb(*app, RepairVerb::start, "start", "A Machine, as NAME or machine/NAME",
@@ -415,34 +453,6 @@ class Builder {
   Raw raw_;
   std::vector<Subcommand> commands_;
 };
-
-}  // namespace
-
-std::optional<ObjectArg> parse_target(const std::vector<std::string>& words, const std::vector<std::string>& kinds) {
-  std::string kind, name;
-  if (words.size() == 2) {
-    kind = words[0];
-    name = words[1];
-  } else if (words.size() == 1) {
-    const auto slash = words[0].find('/');
-    if (slash == std::string::npos) return std::nullopt;
-    kind = words[0].substr(0, slash);
-    name = words[0].substr(slash + 1);
-  }
-  kind = reconcile::lower(kind);
-  for (const std::string group : {".v1alpha1.endstate.dev", ".endstate.dev"})
-    if (kind.size() > group.size() && kind.compare(kind.size() - group.size(), group.size(), group) == 0) {
-      kind.resize(kind.size() - group.size());
-      break;
-    }
-  if (name.empty() || name.find('/') != std::string::npos) return std::nullopt;
-  for (const auto& k : kind_names())
-    if (std::find(kinds.begin(), kinds.end(), k.kind) != kinds.end() && std::find(k.names.begin(), k.names.end(), kind) != k.names.end())
-      return ObjectArg{k.kind, name};
-  return std::nullopt;
-}
-
-namespace {
 
 CommandNames names_of(const CLI::App& app) {
   CommandNames out{.name = app.get_name(), .what = app.get_description(), .flags = {}, .values = {}, .below = {}};
@@ -480,7 +490,9 @@ std::variant<Args, int> parse_args(int argc, const char* const* argv) {
   Builder builder(app);
   try {
     last_one_counts(app);
-    app.parse(argc, argv);
+    auto words = in_plain_spelling({argv + std::min(argc, 1), argv + argc});
+    std::ranges::reverse(words);  // as CLI11 wants them
+    app.parse(words);
   } catch (const CLI::Success& e) {
     return app.exit(e);
   } catch (const CLI::RequiredError& e) {

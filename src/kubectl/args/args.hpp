@@ -7,7 +7,9 @@
 #include <vector>
 
 #include "src/kubectl/args/cluster_args.hpp"
+#include "src/kubectl/args/global_flags.hpp"
 #include "src/kubectl/args/hosts_args.hpp"
+#include "src/kubectl/args/targets.hpp"
 
 namespace endstate::kubectl {
 
@@ -17,17 +19,14 @@ inline constexpr int good = 0;
 inline constexpr int no = 1;       // rollout status: the rollout failed; diff: something would change; other commands: refused
 inline constexpr int usage = 2;    // wrong command line, or an invalid input file
 inline constexpr int waits = 3;    // rollout status --watch=false: paused, or waiting for a user
-inline constexpr int pending = 4;  // rollout status: not finished yet (--timeout or --watch=false)
+inline constexpr int pending = 4;  // rollout status: not finished yet (--timeout or --watch=false); the operator hasn't taken a request
 inline constexpr int server = 5;   // the API server can't be reached, or rejected the request
 }  // namespace exit_code
 
-struct Common {
-  std::string kubeconfig, context, name_space;
-  std::chrono::seconds request_timeout{30};
-};
-
-struct ObjectArg {
-  std::string kind, name;  // kind: MachineSet, Cluster, Machine
+// How long a command that steers something waits until the operator has taken its request.
+struct WaitArgs {
+  bool wanted = true;
+  std::chrono::seconds timeout{20};
 };
 
 enum class RolloutVerb : std::uint8_t { status, history, pause, resume, promote, retry, undo, abort };
@@ -35,7 +34,9 @@ enum class DryRun : std::uint8_t { none, client, server };
 
 struct RolloutArgs {
   RolloutVerb verb{};
-  ObjectArg target;
+  std::vector<ObjectArg> targets;  // MachineSets; pause, resume and abort: also Clusters
+  ListScope scope;
+  WaitArgs wait;                         // all commands that write
   bool watch = true;                     // status
   std::chrono::seconds timeout{0};       // status; 0: no limit
   std::optional<std::int64_t> revision;  // history --revision, undo --to-revision
@@ -50,11 +51,13 @@ struct DiffArgs {
   std::optional<std::int64_t> to_revision;
   std::string output;  // "", wide, json
   bool all = false;    // list the names of all machines
-  bool server_side = false;
+  bool server_side = false, recursive = false;
+  std::string selector;  // of the objects in the files
   std::optional<std::chrono::seconds> machine_time;
 };
 struct DescribeArgs {
-  ObjectArg target;
+  std::vector<ObjectArg> targets;
+  ListScope scope;
 };
 struct KubeconfigArgs {
   ObjectArg target;
@@ -77,6 +80,8 @@ struct RepairArgs {
   bool all = false;               // list: also those that have ended
   DryRun dry_run = DryRun::none;  // all commands that write
   std::string output;             // list: "", json
+  ListScope scope{};              // list
+  WaitArgs wait{};                // all commands that write
 };
 struct RightsArgs {
   ObjectArg target;
@@ -85,8 +90,13 @@ struct DoctorArgs {};
 struct LeaderArgs {
   std::string output;  // "", json
 };
+struct VersionArgs {
+  bool client = false;  // only that of the plugin
+  std::string output;   // "", json, yaml
+};
 struct TopArgs {
-  bool watch = false, once = false, all_namespaces = false;
+  bool watch = false, once = false;
+  ListScope scope;
   std::chrono::seconds interval{2};
   std::string output;  // "", json
 };
@@ -94,7 +104,7 @@ struct TopArgs {
 struct Args {
   Common common;
   std::variant<RolloutArgs, DiffArgs, DescribeArgs, KubeconfigArgs, TopArgs, EnrolArgs, RepairArgs, RightsArgs, DoctorArgs, LeaderArgs,
-               CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs>
+               CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs>
       command;
 };
 
@@ -109,9 +119,5 @@ struct CommandNames {
   std::vector<CommandNames> below;
 };
 CommandNames command_names();
-
-// Parses "machineset/workers", or a kind and a name as two words. A kind may be given by its name, plural or short name, as in kubectl.
-// Returns nullopt if the kind is none of `kinds`.
-std::optional<ObjectArg> parse_target(const std::vector<std::string>& words, const std::vector<std::string>& kinds);
 
 }  // namespace endstate::kubectl

@@ -1,5 +1,6 @@
 #include "src/kubectl/args/args.hpp"
 
+#include <algorithm>
 #include <catch2/catch.hpp>
 #include <iostream>
 #include <sstream>
@@ -113,7 +114,17 @@ TEST_CASE("wrong input is one line and exit code 2", "[args]") {
                                                     {"diff", "-f", "a", "machineset/w", "--to-revision", "3"},
                                                     {"diff", "-f", "a", "--machine-seconds", "0"},
                                                     {"describe"},
-                                                    {"describe", "host", "h"},
+                                                    {"describe", "guardledger", "g"},
+                                                    {"describe", "host", "h", "-A"},
+                                                    {"describe", "host/h", "-l", "a=b"},
+                                                    {"describe", "host/h", "i"},
+                                                    {"describe", "host", "host/h"},
+                                                    {"rollout", "pause", "machineset"},
+                                                    {"rollout", "pause", "-A"},
+                                                    {"rollout", "pause", "ems/w", "--all"},
+                                                    {"rollout", "pause", "ems/w", "--timeout", "1m3"},
+                                                    {"rollout", "undo", "cluster/w"},
+                                                    {"version", "-o", "wide"},
                                                     {"repair"},
                                                     {"repair", "list", "r"},
                                                     {"repair", "start"},
@@ -127,7 +138,7 @@ TEST_CASE("wrong input is one line and exit code 2", "[args]") {
                                                     {"repair", "cancel", "host/h"},
                                                     {"top", "--watch", "--once"},
                                                     {"top", "--interval", "0s"},
-                                                    {"top", "--request-timeout", "0"}};
+                                                    {"top", "--request-timeout", "-1s"}};
   for (const auto& words : wrong) {
     const auto p = parse(words);
     std::string all;
@@ -226,4 +237,81 @@ TEST_CASE("create cluster: repeated flags don't take the name, and all that is m
   CHECK(parse({"catalog", "add"}).code() == exit_code::usage);
   CHECK(std::get<CatalogArgs>(parse({"catalog", "export", "out", "v1.34.3"}).args().command).source.version == "v1.34.3");
   CHECK(std::get<VerifyArgs>(parse({"verify", "cluster/prod"}).args().command).cluster == "prod");
+}
+
+TEST_CASE("kubectl's flags stand before, between or after the words of a command, in any spelling", "[args]") {
+  const auto p = parse({"--as",
+                        "on-call",
+                        "--as-group",
+                        "a",
+                        "rollout",
+                        "-n=prod",
+                        "--as-group=b,c",
+                        "-v=6",
+                        "pause",
+                        "--as-group",
+                        "d",
+                        "ems/w",
+                        "--as-uid=7",
+                        "-s",
+                        "https://h",
+                        "--token",
+                        "t",
+                        "--user",
+                        "u",
+                        "--cluster",
+                        "c",
+                        "--request-timeout=1m30s",
+                        "--insecure-skip-tls-verify",
+                        "--cache-dir",
+                        "/x",
+                        "--warnings-as-errors",
+                        "--wait=false"});
+  INFO(p.err);
+  REQUIRE(p.code() == -1);
+  const auto& c = p.args().common;
+  CHECK((c.as == "on-call" && c.as_uid == "7" && c.name_space == "prod" && c.server == "https://h" && c.insecure));
+  CHECK((c.token == "t" && c.user == "u" && c.cluster == "c" && c.request_timeout == std::chrono::seconds(90)));
+  auto groups = c.as_groups;
+  std::ranges::sort(groups);
+  CHECK(groups == std::vector<std::string>{"a", "b,c", "d"});
+  CHECK_FALSE(std::get<RolloutArgs>(p.args().command).wait.wanted);
+  CHECK(parse({"top", "--request-timeout", "0"}).args().common.request_timeout == std::chrono::hours(24));
+  CHECK(parse({"help", "rollout"}).code() == 0);
+  CHECK(std::get<VersionArgs>(parse({"version", "--client", "-o=yaml"}).args().command).output == "yaml");
+  const auto enrol = parse({"--server", "https://mine", "enrol", "h1", "--server", "https://theirs"});
+  CHECK(enrol.args().common.server == "https://mine");
+  CHECK(std::get<EnrolArgs>(enrol.args().command).server == "https://theirs");
+}
+
+TEST_CASE("all that lists takes -A and -l", "[args]") {
+  for (auto words : std::vector<std::vector<const char*>>{{"top"},
+                                                          {"describe", "hosts"},
+                                                          {"repair", "list"},
+                                                          {"catalog", "list"},
+                                                          {"rollout", "status"},
+                                                          {"rollout", "history"},
+                                                          {"rollout", "pause"}}) {
+    words.insert(words.end(), {"-A", "-l", "a=b"});
+    const auto p = parse(words);
+    INFO(p.err);
+    CHECK(p.code() == -1);
+  }
+}
+
+TEST_CASE("describe takes every kind of users, with any number of names", "[args]") {
+  const auto targets = [](const std::vector<std::string>& words) {
+    const auto all = parse_targets(words, kinds_of_users());
+    std::string out = all ? "" : all.error().message;
+    for (const auto& t : all.value_or(std::vector<ObjectArg>())) out += t.kind + "/" + t.name + " ";
+    return out;
+  };
+  CHECK(targets({"HOSTS", "a", "b"}) == "Host/a Host/b ");
+  CHECK(targets({"ecb/a", "RepairPolicies.endstate.dev/b.c"}) == "ChangeBudget/a RepairPolicy/b.c ");
+  CHECK(targets({"empv,ecpv,emt,ere"}) == "MachinePackageVersion/ ClusterPackageVersion/ MetricSource/ Repair/ ");
+  CHECK_THAT(targets({"machinset/w"}), Catch::Contains("did you mean machineset"));
+  CHECK_THAT(targets({"hosts.endstate.io"}), Catch::Contains("did you mean host"));
+  CHECK_THAT(targets({"budget"}), Catch::Contains("did you mean changebudget"));
+  CHECK_THAT(targets({"pod", "p"}), !Catch::Contains("did you mean"));
+  CHECK_THAT(parse({"kubeconfig", "clsuter/a"}).err, Catch::Contains("did you mean cluster"));
 }

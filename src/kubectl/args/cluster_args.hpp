@@ -28,6 +28,7 @@ struct CatalogArgs {
   std::string folder;                    // export
   Delivery delivery = Delivery::create;  // add, export
   std::string output;                    // list: "", json
+  std::string selector{};                // list
 };
 
 struct CreateClusterArgs {

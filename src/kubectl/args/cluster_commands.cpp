@@ -96,6 +96,8 @@ void add_catalog_verb(CLI::App& parent, const CommandTools& tools, CatalogVerb v
       app->add_flag("--dry-run{client}", flags->dry_run, "Only says what would be saved")->check(CLI::IsMember({"none", "client"}));
       break;
     case CatalogVerb::list:
+      app->add_flag("-A,--all-namespaces")->description("Package versions have no namespace anyway");
+      app->add_option("-l,--selector", flags->args.selector, "Only releases whose ClusterPackageVersion has these labels");
       app->add_option("-o,--output", flags->args.output, "json; absent: for people")->check(CLI::IsMember({"json"}));
       break;
   }
@@ -165,7 +167,7 @@ void add_verify_command(CLI::App& root, const CommandTools& tools) {
     auto words = flags->words;
     if (words.size() == 1 && words[0].find('/') == std::string::npos) words.insert(words.begin(), "cluster");
     const auto target = parse_target(words, {"Cluster"});
-    if (!target) return tools.wrong("name a cluster, like hz-a");
+    if (!target) return tools.wrong("name a cluster, like hz-a" + kind_hint(words, {"Cluster"}));
     args.cluster = target->name;
     const auto timeout = tools.seconds(flags->timeout);
     if (!timeout || timeout->count() == 0) return tools.wrong("--timeout: give a time like 90s or 5m");

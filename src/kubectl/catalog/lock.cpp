@@ -91,9 +91,11 @@ std::string lock_text(const CatalogRelease& lock) {
 }
 
 Result<CatalogRelease> read_lock(std::string_view text) {
-  const auto documents = reconcile::yaml_documents_to_json(text);
+  const auto documents = reconcile::yaml_documents(text);
   if (!documents) return fail(documents.error());
-  const auto document = documents->size() == 1 ? Json::parse(documents->front(), nullptr, false) : Json();
+  for (const auto& d : *documents)
+    if (!d.oddities.empty()) return fail(Code::invalid, d.oddities.front().message);  // a lock has only names and addresses
+  const auto document = documents->size() == 1 ? Json::parse(documents->front().json, nullptr, false) : Json();
   if (dig_text(document, "kind") != lock_kind) return fail(Code::invalid, "it isn't one YAML document of the kind CatalogLock");
   const auto version = catalog_version(dig_text(document, "kubernetes"));
   if (!version) return fail(Code::invalid, "kubernetes: " + version.error().message);

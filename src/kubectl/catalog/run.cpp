@@ -128,7 +128,7 @@ int add_catalog(Client* client, const CatalogArgs& args, const CatalogOptions& o
 }
 
 int list_catalog(Client& client, const CatalogArgs& args, std::ostream& out, std::ostream& err) {
-  const auto stored = stored_releases(client);
+  const auto stored = stored_releases(client, args.selector);
   if (!stored) return report_api_error(stored.error(), err);
   std::vector<std::vector<std::string>> rows{{"KUBERNETES", "CONTROL PLANE", "CLUSTERS", "COMPLETE", "MACHINE PACKAGES"}};
   auto items = Json::array();
@@ -147,7 +147,7 @@ int list_catalog(Client& client, const CatalogArgs& args, std::ostream& out, std
   if (args.output == "json")
     out << Json{{"items", items}}.dump(2) << "\n";
   else if (stored->empty())
-    err << "No release was added yet: kubectl endstate catalog add VERSION\n";
+    err << (args.selector.empty() ? "No release was added yet: kubectl endstate catalog add VERSION\n" : "No release has these labels.\n");
   else
     out << table(rows);
   return exit_code::good;

@@ -21,9 +21,10 @@ bool is_stored_for_good(const Json& stored) { return dig(stored, "metadata.delet
 
 }  // namespace
 
-Result<std::vector<StoredRelease>> stored_releases(Client& client) {
+Result<std::vector<StoredRelease>> stored_releases(Client& client, const std::string& selector) {
   const std::string label(v1alpha1::label::catalog);
-  const auto planes = list_json(client, reconcile::resource_of<v1alpha1::ClusterPackageVersion>, "", label);
+  const auto planes =
+      list_json(client, reconcile::resource_of<v1alpha1::ClusterPackageVersion>, "", selector.empty() ? label : label + "," + selector);
   if (!planes) return reconcile::fail(planes.error());
   const auto machines = list_json(client, reconcile::resource_of<v1alpha1::MachinePackageVersion>, "", label);
   if (!machines) return reconcile::fail(machines.error());

@@ -12,7 +12,7 @@ struct StoredRelease {
   std::int64_t clusters = 0;             // that use it
 };
 
-// Returns them with the newest one first.
-Result<std::vector<StoredRelease>> stored_releases(Client& client);
+// Returns them with the newest one first. `selector` is for the labels of their ClusterPackageVersions.
+Result<std::vector<StoredRelease>> stored_releases(Client& client, const std::string& selector = {});
 
 }  // namespace endstate::kubectl

@@ -115,12 +115,12 @@ TEST_CASE("plugin: one that a kubeconfig names is run", "[exec]") {
          "client.authentication.k8s.io/v1, command: ./plugin.sh, interactiveMode: IfAvailable}\ncontexts:\n- name: x\n  context: "
          "{cluster: c, user: u}\ncurrent-context: x\n";
   const auto nothing = [](const char*) -> const char* { return nullptr; };
-  const auto c = user_credentials(config, "", nothing);
+  const auto c = user_credentials({.kubeconfig = config}, nothing);
   REQUIRE(c);
   CHECK(load_secrets(*c)->token == "from-plugin");
-  CHECK_FALSE(user_credentials(config, "", nothing, false));
+  CHECK_FALSE(user_credentials({.kubeconfig = config}, nothing, false));
   std::ofstream(s.file) << "#!/bin/sh\nexit 1\n";
-  const auto broken = user_credentials(config, "", nothing);
+  const auto broken = user_credentials({.kubeconfig = config}, nothing);
   REQUIRE_FALSE(broken);
   CHECK(broken.error().message.find("exit code 1") != std::string::npos);
 }

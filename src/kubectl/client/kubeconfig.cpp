@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <nlohmann/json.hpp>
 #include <vector>
 
@@ -56,16 +55,21 @@ void make_absolute(json& config, const fs::path& folder) {
   }
 }
 
-Result<json> read(const fs::path& file) {
-  std::error_code error;
-  if (fs::file_size(file, error) > max_file)
-    return fail(Code::invalid, "kubeconfig " + file.string() + " has more than 1 MiB: is it the right file?");
+// `oddity` gets the place of the first non-breaking space or its kin, which may explain a later error.
+Result<json> read_kubeconfig(const fs::path& file, std::string& oddity) {
   std::ifstream in(file, std::ios::binary);
-  const std::string text((std::istreambuf_iterator<char>(in)), std::istreambuf_iterator<char>());
-  if (!in) return fail(Code::invalid, "can't read kubeconfig " + file.string());
+  std::string text(max_file + 1, '\0');
+  in.read(text.data(), static_cast<std::streamsize>(text.size()));  // it may be a pipe
+  text.resize(static_cast<std::size_t>(in.gcount()));
+  if (text.size() > max_file) return fail(Code::invalid, "kubeconfig " + file.string() + " has more than 1 MiB: is it the right file?");
+  if (!in.eof() || in.bad())
+    return fail(Code::invalid, "can't read kubeconfig " + file.string() + ": check that it is a file that this user may read");
   const auto as_json = reconcile::yaml_config_to_json(text);
   if (!as_json) return fail(Code::invalid, "kubeconfig " + file.string() + ": " + as_json.error().message);
+  if (const auto all = reconcile::yaml_documents(text); oddity.empty() && all && !all->empty() && !all->front().oddities.empty())
+    oddity = file.string() + ": " + all->front().oddities.front().message;
   json config = json::parse(*as_json, nullptr, false);
+  if (config.is_null()) config = json::object();
   if (!config.is_object()) return fail(Code::invalid, "kubeconfig " + file.string() + " is not a map with clusters, users and contexts");
   make_absolute(config, fs::absolute(file).parent_path());
   return config;
@@ -82,49 +86,135 @@ void merge(json& into, json&& from) {
     }
   }
   const auto current = from.find("current-context");
-  if (!into.contains("current-context") && current != from.end() && current->is_string() && !current->get<std::string>().empty())
-    into["current-context"] = *current;
+  if (!into.contains("current-context") && current != from.end() && !current->is_null() && *current != "")
+    into["current-context"] = current->is_string() ? current->get<std::string>() : current->dump();
 }
 
-Result<Credentials> merged_kubeconfig(const std::vector<fs::path>& files, std::string_view context,
-                                      std::optional<reconcile::ExecPlugin>* plugin) {
-  json all = json::object();
-  std::string origin;
+struct LoadedKubeconfig {
+  json config = json::object();
+  std::string origin{}, oddity{};
+};
+
+Result<LoadedKubeconfig> kubeconfig_of_pod(const reconcile::EnvironmentLookup& environment) {
+  const auto pod = reconcile::in_cluster_credentials(environment);
+  if (!pod) return fail(pod.error());
+  LoadedKubeconfig out{.origin = pod->origin};
+  out.config["clusters"][0] = {{"name", "pod"}, {"cluster", {{"server", pod->server}, {"certificate-authority", pod->ca.file}}}};
+  out.config["users"][0] = {{"name", "pod"}, {"user", {{"tokenFile", pod->token.file}}}};
+  out.config["contexts"][0] = {{"name", "pod"}, {"context", {{"cluster", "pod"}, {"user", "pod"}, {"namespace", pod->name_space}}}};
+  out.config["current-context"] = "pod";
+  return out;
+}
+
+Result<LoadedKubeconfig> load_kubeconfig(const Common& flags, const reconcile::EnvironmentLookup& environment) {
+  std::vector<fs::path> files;
+  const char *list = environment("KUBECONFIG"), *home = environment("HOME");
+  if (!flags.kubeconfig.empty()) {
+    files.emplace_back(flags.kubeconfig);
+  } else if (list != nullptr && *list != '\0') {
+    files = files_of(list);
+    if (files.empty() && flags.server.empty()) return fail(Code::invalid, "KUBECONFIG names no file that exists: " + std::string(list));
+  } else if (std::error_code ignored; home != nullptr && *home != '\0' && fs::exists(fs::path(home) / ".kube/config", ignored)) {
+    files.push_back(fs::path(home) / ".kube/config");
+  }
+  if (files.empty() && !flags.server.empty()) return LoadedKubeconfig{.origin = "the command line"};
+  if (files.empty() && environment("KUBERNETES_SERVICE_HOST") != nullptr) return kubeconfig_of_pod(environment);
+  if (files.empty())
+    return fail(Code::invalid, "no kubeconfig: name one with --kubeconfig, or set KUBECONFIG (there is none in ~/.kube/config)");
+  LoadedKubeconfig out;
   for (const auto& file : files) {
-    auto config = read(file);
+    auto config = read_kubeconfig(file, out.oddity);
     if (!config) return fail(config.error());
-    merge(all, std::move(*config));
-    origin.append(origin.empty() ? "kubeconfig " : ":").append(file.string());
+    merge(out.config, std::move(*config));
+    out.origin.append(out.origin.empty() ? "kubeconfig " : ":").append(file.string());
   }
-  return reconcile::parse_kubeconfig(all.dump(), context, "/", origin, plugin);
+  return out;
 }
 
-Result<Credentials> find(const std::string& kubeconfig, std::string_view context, const reconcile::EnvironmentLookup& environment,
-                         std::optional<reconcile::ExecPlugin>* plugin) {
-  if (!kubeconfig.empty()) return reconcile::kubeconfig_file(kubeconfig, context, plugin);
-  const char* list = environment("KUBECONFIG");
-  if (list != nullptr && *list != '\0') {
-    const auto files = files_of(list);
-    if (files.empty()) return fail(Code::invalid, "KUBECONFIG names no file that exists: " + std::string(list));
-    return files.size() == 1 ? reconcile::kubeconfig_file(files[0].string(), context, plugin) : merged_kubeconfig(files, context, plugin);
+// Returns the cluster, user or context with that name, or null. One without a name is added, for the flags to fill.
+json* kubeconfig_entry(json& config, const std::string& what, std::string& name) {
+  auto& list = config[what + "s"];
+  if (name.empty()) {
+    name = "(flags)";
+    list.push_back({{"name", name}});
   }
-  const char* home = environment("HOME");
-  if (home != nullptr && *home != '\0') {
-    const auto file = fs::path(home) / ".kube" / "config";
-    std::error_code ignored;
-    if (fs::exists(file, ignored)) return reconcile::kubeconfig_file(file.string(), context, plugin);
+  for (auto& entry : list) {
+    const auto known = entry.value("name", json());
+    if (known != name && known.dump() != name) continue;  // YAML reads some names as numbers
+    if (entry[what].is_null()) entry[what] = json::object();
+    return entry[what].is_object() ? &entry[what] : nullptr;
   }
-  if (environment("KUBERNETES_SERVICE_HOST") != nullptr) return reconcile::in_cluster_credentials(environment);
-  return fail(Code::invalid, "no kubeconfig: name one with --kubeconfig, or set KUBECONFIG (there is none in ~/.kube/config)");
+  return nullptr;
+}
+
+void override_setting(json& entry, const char* key, const std::string& value) {
+  if (!value.empty()) entry[key] = value;
+}
+std::string absolute_or_empty(const std::string& file) { return file.empty() ? file : fs::absolute(file).string(); }
+
+// As getCluster() in clientcmd's client_config.go.
+void override_cluster(json& cluster, const Common& flags) {
+  if (!flags.server.empty()) {
+    cluster["server"] = (flags.server.find("://") == std::string::npos ? "https://" : "") + flags.server;
+    cluster.erase("tls-server-name");
+  }
+  override_setting(cluster, "tls-server-name", flags.tls_server_name);
+  if (!flags.insecure && flags.certificate_authority.empty()) return;
+  cluster.erase("certificate-authority-data");
+  cluster["certificate-authority"] = absolute_or_empty(flags.certificate_authority);
+  cluster["insecure-skip-tls-verify"] = flags.insecure;
+}
+
+// Credentials in the flags replace all of the user's: an API server would prefer a certificate to the token that was asked for.
+void override_user(json& user, const Common& flags) {
+  if (!flags.token.empty() || !flags.client_certificate.empty() || !flags.client_key.empty())
+    for (const auto* key :
+         {"token", "tokenFile", "client-certificate", "client-certificate-data", "client-key", "client-key-data", "exec", "auth-provider"})
+      user.erase(key);
+  override_setting(user, "token", flags.token);
+  override_setting(user, "client-certificate", absolute_or_empty(flags.client_certificate));
+  override_setting(user, "client-key", absolute_or_empty(flags.client_key));
+  override_setting(user, "username", flags.username);
+  override_setting(user, "password", flags.password);
+  override_setting(user, "as", flags.as);
+  override_setting(user, "as-uid", flags.as_uid);
+  if (!flags.as_groups.empty()) user["as-groups"] = flags.as_groups;
+}
+
+// Writes the flags into the kubeconfig. What else is missing there is reported when it is parsed.
+Result<void> override_kubeconfig(LoadedKubeconfig& loaded, const Common& flags) {
+  auto& config = loaded.config;
+  auto current = flags.context.empty() ? config.value("current-context", "") : flags.context;
+  if (current.empty() && flags.server.empty() && flags.cluster.empty()) return {};
+  auto* context = kubeconfig_entry(config, "context", current);
+  config["current-context"] = current;
+  if (context == nullptr) return {};
+  for (const std::string what : {"cluster", "user"}) {
+    const auto& flag = what == "user" ? flags.user : flags.cluster;
+    const auto known = context->value(what, json());
+    auto name = !flag.empty() ? flag : known.is_string() ? known.get<std::string>() : known.is_null() ? "" : known.dump();
+    auto* entry = kubeconfig_entry(config, what, name);
+    (*context)[what] = name;
+    if (entry != nullptr)
+      (what == "user" ? override_user : override_cluster)(*entry, flags);
+    else if (!flag.empty())
+      return fail(Code::invalid, std::string("--").append(what).append(" ").append(flag).append(": there is none in ") + loaded.origin);
+  }
+  return {};
 }
 
 }  // namespace
 
-Result<Credentials> user_credentials(const std::string& kubeconfig, std::string_view context,
-                                     const reconcile::EnvironmentLookup& environment, bool run_plugins) {
+Result<Credentials> user_credentials(const Common& flags, const reconcile::EnvironmentLookup& environment, bool run_plugins) {
+  auto loaded = load_kubeconfig(flags, environment);
+  if (!loaded) return fail(loaded.error());
+  if (const auto done = override_kubeconfig(*loaded, flags); !done) return fail(done.error());
   std::optional<reconcile::ExecPlugin> plugin;
-  auto found = find(kubeconfig, context, environment, run_plugins ? &plugin : nullptr);
+  const auto text = loaded->config.dump(-1, ' ', false, json::error_handler_t::replace);
+  auto found = reconcile::parse_kubeconfig(text, {}, "/", loaded->origin, &plugin);
+  if (!found && !loaded->oddity.empty()) found.error().message += "; " + loaded->oddity;
   if (!found || !plugin) return found;
+  if (!run_plugins) return fail(Code::invalid, found->origin + ": user.exec: plugins are not run here");
   found->source = exec_source(std::move(*plugin), found->origin);
   if (const auto issued = reconcile::load_secrets(*found); !issued) return fail(issued.error());
   return found;

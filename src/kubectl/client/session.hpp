@@ -20,6 +20,7 @@ struct Session {
   std::ostream& out;
   std::ostream& err;
 
+  Session in(std::string other) const { return {client, std::move(other), out, err}; }  // another namespace
   int fail(const std::string& what, int code) const {
     err << "kubectl-endstate: " << what << "\n";
     return code;

@@ -7,12 +7,13 @@
 
 namespace endstate::kubectl {
 
-int run_rollout(const Session& session, const RolloutArgs& args);
 int run_diff(const Session& session, const DiffArgs& args, std::istream& standard_input);
 int run_kubeconfig(const Session& session, const KubeconfigArgs& args);
 int run_describe(const Session& session, const DescribeArgs& args);
 int run_rights(const Session& session, const RightsArgs& args);
 int run_doctor(const Session& session);
 int run_leader(const Session& session, const LeaderArgs& args);
+// `client` is null if only the plugin's version is wanted or can be had.
+int run_version(Client* client, const VersionArgs& args, std::ostream& out, std::ostream& err);
 
 }  // namespace endstate::kubectl

@@ -4,6 +4,8 @@
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "reconcile/transport/url.hpp"
+#include "src/kubectl/client/effect.hpp"
+#include "src/kubectl/client/scope.hpp"
 #include "src/kubectl/client/world.hpp"
 #include "src/kubectl/commands/run.hpp"
 #include "src/kubectl/repair/repairs.hpp"
@@ -16,15 +18,14 @@ namespace {
 namespace api = v1alpha1;
 using reconcile::Code;
 
-void print(const Session& s, const World& world, TextTree tree, const reconcile::ObjectMeta& about) {
-  auto events =
-      s.client.list<ListedEvent>(about.name_space, reconcile::encode_query({{"fieldSelector", "regarding.uid=" + about.uid.str()}}));
+void print(const Session& s, TextTree tree, const reconcile::ObjectMeta& about) {
+  const auto name_space = about.name_space.empty() ? "default" : about.name_space.str();  // where the events of such objects are
+  auto events = s.client.list<ListedEvent>(name_space, reconcile::encode_query({{"fieldSelector", "regarding.uid=" + about.uid.str()}}));
   if (events)
     add_events(std::move(*events), s.client.now(), tree);
   else
     s.err << "note: its events can't be listed (" << plain(events.error().message) << "): they are not shown\n";
   s.out << draw(tree);
-  for (const auto& n : world.notes()) s.err << "note: " << plain(n) << "\n";
 }
 
 Refs<api::ChangeBudget> budgets_of(const Session& s, World& world, std::string_view cluster) {
@@ -32,17 +33,19 @@ Refs<api::ChangeBudget> budgets_of(const Session& s, World& world, std::string_v
   return found ? world.budgets(**found) : Refs<api::ChangeBudget>();
 }
 
-int set(const Session& s, const std::string& name) {
+int set(const Session& s, World& world, const std::string& name) {
   const auto found = s.client.get<api::MachineSet>(s.name_space, name);
   if (!found) return s.fail(found.error());
-  World world(s.client, {});
-  auto all = world.machines(s.name_space);
-  if (!all) return s.fail(all.error());
+  const auto all = world.machines(s.name_space);
+  if (!all && all.error().code != Code::forbidden) return s.fail(all.error());
   Refs<api::Machine> own;
-  for (const auto& m : *all)
+  for (const auto& m : all.value_or(Refs<api::Machine>()))
     if (const auto* owner = m->metadata.controller(); owner && owner->uid == (*found)->metadata.uid) own.push_back(m);
   const auto budgets = budgets_of(s, world, (*found)->spec.cluster_name);
-  print(s, world, tree_of(**found, own, budgets, s.client.now()), (*found)->metadata);
+  auto tree = tree_of(**found, own, budgets, s.client.now());
+  for (auto& node : tree.below)
+    if (!all && node.text.starts_with("machines: ")) node.text = "machines: you have no right to list them";
+  print(s, std::move(tree), (*found)->metadata);
   return exit_code::good;
 }
 
@@ -59,10 +62,9 @@ std::optional<std::vector<reconcile::Workload>> workloads_of(const Session& s, c
   return out;
 }
 
-int cluster(const Session& s, const std::string& name) {
+int cluster(const Session& s, World& world, const std::string& name) {
   const auto found = s.client.get<api::Cluster>(s.name_space, name);
   if (!found) return s.fail(found.error());
-  World world(s.client, {});
   auto sets = s.client.list<api::MachineSet>(s.name_space);
   if (!sets) return s.fail(sets.error());
   auto machines = world.machines(s.name_space);
@@ -72,7 +74,7 @@ int cluster(const Session& s, const std::string& name) {
   const auto ledger = s.client.get<api::GuardLedger>(s.name_space, name);
   std::optional<std::vector<reconcile::Workload>> workloads;
   if ((*found)->spec.control_plane.type == api::ControlPlaneType::hosted) workloads = workloads_of(s, **found);
-  print(s, world,
+  print(s,
         tree_of(**found, *sets, *machines, world.budgets(**found), ledger ? ledger->get() : nullptr, s.client.now(),
                 workloads ? &*workloads : nullptr),
         (*found)->metadata);
@@ -95,16 +97,48 @@ int machine(const Session& s, const std::string& name) {
   Ref<api::Host> host;
   if (const auto& ref = (*found)->status.host_ref)
     if (auto h = s.client.get<api::Host>(s.name_space, ref->name)) host = *h;
-  print(s, World(s.client, {}), tree_of(**found, host.get(), s.client.now()), (*found)->metadata);
+  print(s, tree_of(**found, host.get(), s.client.now()), (*found)->metadata);
   print_case(s, **found);
   return exit_code::good;
 }
 
+template <class T>
+int describe_alone(const Session& s, const std::string& name) {
+  const auto found = s.client.get<T>(reconcile::resource_of<T>.namespaced ? s.name_space : "", name);
+  if (!found) return s.fail(found.error());
+  print(s, tree_of(**found, s.client.now()), (*found)->metadata);
+  return exit_code::good;
+}
+
+int describe_object(const Session& s, World& world, const ScopedObject& o) {
+  if (o.kind == "MachineSet") return set(s, world, o.name);
+  if (o.kind == "Cluster") return cluster(s, world, o.name);
+  if (o.kind == "Machine") return machine(s, o.name);
+  if (o.kind == "Host") return describe_alone<api::Host>(s, o.name);
+  if (o.kind == "ChangeBudget") return describe_alone<api::ChangeBudget>(s, o.name);
+  if (o.kind == "Repair") return describe_alone<api::Repair>(s, o.name);
+  if (o.kind == "RepairPolicy") return describe_alone<api::RepairPolicy>(s, o.name);
+  if (o.kind == "MetricSource") return describe_alone<api::MetricSource>(s, o.name);
+  if (o.kind == "MachinePackageVersion") return describe_alone<api::MachinePackageVersion>(s, o.name);
+  return describe_alone<api::ClusterPackageVersion>(s, o.name);
+}
+
 }  // namespace
 
-int run_describe(const Session& session, const DescribeArgs& args) {
-  if (args.target.kind == "MachineSet") return set(session, args.target.name);
-  return args.target.kind == "Cluster" ? cluster(session, args.target.name) : machine(session, args.target.name);
+int run_describe(const Session& s, const DescribeArgs& args) {
+  const auto objects = objects_in(s, args.targets, args.scope);
+  if (!objects) return fail_to_list(s, args.scope, objects.error());
+  if (const auto& kind = args.targets.front().kind; objects->empty())
+    s.err << "No " << (args.targets.size() == 1 ? kind : "such object") << " was found"
+          << scope_text(s, args.scope, find_kind(kind)->resource->namespaced) << ".\n";
+  World world(s.client, {});
+  int code = exit_code::good;
+  for (const auto& object : *objects) {
+    if (&object != &objects->front()) s.out << "\n";
+    code = worse_exit_code(code, describe_object(s.in(object.name_space), world, object));
+  }
+  for (const auto& n : world.notes()) s.err << "note: " << plain(n) << "\n";
+  return code;
 }
 
 }  // namespace endstate::kubectl

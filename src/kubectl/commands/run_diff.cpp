@@ -7,11 +7,13 @@
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/patch.hpp"
 #include "reconcile/transport/url.hpp"
-#include "src/kubectl/client/kinds.hpp"
-#include "src/kubectl/client/manifests.hpp"
+#include "src/kubectl/client/decision.hpp"
+#include "src/kubectl/client/recorded.hpp"
 #include "src/kubectl/client/world.hpp"
 #include "src/kubectl/commands/run.hpp"
-#include "src/kubectl/commands/verbs.hpp"
+#include "src/kubectl/input/kinds.hpp"
+#include "src/kubectl/input/manifests.hpp"
+#include "src/kubectl/input/selector.hpp"
 #include "src/kubectl/repair/what_if.hpp"
 #include "src/kubectl/text/changes.hpp"
 #include "src/kubectl/text/preview_text.hpp"
@@ -99,6 +101,7 @@ consteval auto describe(const DiffReport*) {
 struct Stop {
   std::string why;
   int code;
+  bool is_invalid = false;  // the API server finds fault with the object
 };
 
 class Differ {
@@ -107,7 +110,7 @@ class Differ {
 
   int run(std::istream& standard_input) {
     auto stop = args_.target ? take_revision() : take_files(standard_input);
-    if (stop) return s_.fail(stop->why, stop->code);
+    if (stop) return s_.fail(plain(stop->why), stop->code);
     if (auto error = decode_all()) return s_.fail(*error);
     if (auto error = preview_sets()) return s_.fail(*error);
     preview_policies();
@@ -120,13 +123,16 @@ class Differ {
   // ---- what would be stored ----
 
   std::optional<Stop> take_files(std::istream& standard_input) {
-    const auto manifests = read_manifests(args_.files, standard_input);
+    const auto selector = parse_selector(args_.selector);
+    if (!selector) return Stop{"-l: " + selector.error().message, exit_code::usage};
+    const auto manifests = read_manifests(args_.files, standard_input, args_.recursive);
     if (!manifests) return Stop{manifests.error().message, exit_code::usage};
     for (const auto& m : *manifests) {
+      if (!api::matches(*selector, m.labels)) continue;
       const auto* kind = kind_named(m.api_version, m.kind);
       if (kind == nullptr) {
         notes_.push_back(m.where + ": " + m.kind + " " + m.name + " (" + m.api_version +
-                         ") isn't endstate's and is left out: kubectl diff shows it");
+                         ") isn't one of endstate's kinds for users and is left out: kubectl diff shows it");
         continue;
       }
       if (const auto field = unknown_field(m.json, *kind->type); !field.empty())
@@ -135,8 +141,12 @@ class Differ {
                     exit_code::usage};
       if (!m.name_space.empty() && !kind->resource->namespaced)
         return Stop{m.where + ": a " + m.kind + " has no namespace", exit_code::usage};
-      if (auto stop = take(m, *kind)) return stop;
+      auto stop = take(m, *kind);
+      if (stop && stop->is_invalid && !m.oddity.empty()) return Stop{m.where + ": " + m.oddity + " (" + stop->why + ")", exit_code::usage};
+      if (stop) return stop;
+      if (!m.oddity.empty()) notes_.push_back(m.where + ": " + m.oddity);
     }
+    if (wanted_.empty() && notes_.empty()) return Stop{"no object in the files has the labels " + args_.selector, exit_code::usage};
     return std::nullopt;
   }
 
@@ -157,6 +167,7 @@ class Differ {
                            .body = args_.server_side || w.before.empty() ? manifest : patch};
       if (auto stop = dry_run(w, std::move(call), m.where)) return stop;
     }
+    if (&kind == &reconcile::kind_of<api::MachineSet> && !w.before.empty()) w.after = with_replicas_kept(w.after, w.before);
     return add(std::move(w));
   }
 
@@ -199,7 +210,8 @@ class Differ {
       return std::nullopt;
     }
     if (reply.error().code != Code::forbidden)
-      return Stop{where + ": the API server would refuse it: " + explain_error(reply.error()), exit_code::server};
+      return Stop{where + ": the API server would refuse it: " + explain_error(reply.error()), exit_code::server,
+                  reply.error().code == Code::invalid};
     notes_.push_back("you have no right to write " + w.title() + ": whether the API server would take it was not checked");
     return std::nullopt;
   }

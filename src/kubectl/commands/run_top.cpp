@@ -5,6 +5,7 @@
 
 #include <iostream>
 #include <optional>
+#include <set>
 
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/repair.hpp"
@@ -12,6 +13,7 @@
 #include "reconcile/transport/curl_env.hpp"
 #include "src/common/signals.hpp"
 #include "src/common/version.hpp"
+#include "src/kubectl/input/selector.hpp"
 #include "src/kubectl/repair/repairs.hpp"
 #include "src/kubectl/text/top.hpp"
 
@@ -51,10 +53,11 @@ class Screen {
 
 class Top {
  public:
-  Top(const reconcile::Credentials& credentials, std::string name_space, const Args& args, const TopArgs& top)
+  Top(const reconcile::Credentials& credentials, std::string name_space, api::LabelSelector selector, const Args& args, const TopArgs& top)
       : env_({.user_agent = "kubectl-endstate/" + std::string(version)}, credentials),
         caches_(env_, reconcile::no_log()),
         name_space_(std::move(name_space)),
+        selector_(std::move(selector)),
         common_(args.common),
         top_(top) {}
 
@@ -105,8 +108,15 @@ class Top {
                .sets = view.list<api::MachineSet>(""),
                .machines = view.list<api::Machine>(""),
                .budgets = view.list<api::ChangeBudget>(""),
-               .repairs = repair_summary(view.list<api::Repair>("")),
                .errors = {}};
+    auto repairs = view.list<api::Repair>("");
+    if (!top_.scope.selector.empty()) {
+      keep_selected(f, selector_);
+      std::set<reconcile::Text> shown;
+      for (const auto& m : f.machines) shown.insert(m->metadata.uid);
+      std::erase_if(repairs, [&](const auto& r) { return !shown.contains(r->spec.subject.uid); });
+    }
+    f.repairs = repair_summary(repairs);
     for (const auto& s : caches_.states()) {
       if (s.synced && s.error.empty()) continue;
       f.errors.push_back(std::string(s.kind->resource->plural) + (s.synced ? " may be old: " : " can't be read: ") +
@@ -138,6 +148,7 @@ class Top {
   reconcile::CurlEnv env_;
   reconcile::Caches caches_;
   std::string name_space_;
+  api::LabelSelector selector_;
   const Common& common_;
   const TopArgs& top_;
   bool live_ = false, shown_ = false;
@@ -151,7 +162,12 @@ class Top {
 }  // namespace
 
 int run_top(const reconcile::Credentials& credentials, const std::string& name_space, const Args& args, const TopArgs& top) {
-  return Top(credentials, top.all_namespaces ? "" : name_space, args, top).run();
+  auto selector = parse_selector(top.scope.selector);
+  if (!selector) {
+    std::cerr << "kubectl-endstate: -l: " << selector.error().message << "\n";
+    return exit_code::usage;
+  }
+  return Top(credentials, top.scope.all_namespaces ? "" : name_space, std::move(*selector), args, top).run();
 }
 
 }  // namespace endstate::kubectl

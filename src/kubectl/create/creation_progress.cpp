@@ -58,7 +58,8 @@ CreationProgress creation_progress(const Json& cluster, const Json& set, const s
   out.control_plane_ready = condition_holds(cluster, condition::control_plane_ready) && condition_holds(cluster, condition::addons_ready);
   out.workers_ready = ready >= wanted;
   out.lines["control plane"] = control_plane_state(cluster);
-  out.waits_for_balancer = dig_text(cluster, "spec.controlPlane.exposure.type") == "LoadBalancer" && !dig(cluster, "status").is_null() &&
+  out.waits_for_balancer = dig_text(cluster, "spec.controlPlane.exposure.type") == "LoadBalancer" &&
+                           !dig_items(cluster, "status.conditions").empty() &&
                            dig_text(cluster, "status.controlPlane.endpoint.host").empty();
   if (condition_holds(cluster, condition::stalled)) note_stalled("control plane", dig_condition(cluster, condition::stalled), out);
   if (!condition_holds(cluster, condition::control_plane_ready)) return out;  // all else only waits for it

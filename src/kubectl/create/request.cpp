@@ -8,6 +8,7 @@
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/encode.hpp"
 #include "src/kubectl/create/ranges.hpp"
+#include "src/kubectl/input/selector.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -84,48 +85,12 @@ void read_addon_flags(ClusterRequest& request, std::vector<std::string>& wrong) 
   }
 }
 
-// Commas separate requirements, but not within parentheses.
-std::vector<std::string> selector_requirements(std::string_view text) {
-  std::vector<std::string> out(1);
-  bool within = false;
-  for (const char c : text) {
-    within = c == '(' || (within && c != ')');
-    if (c == ',' && !within)
-      out.emplace_back();
-    else
-      out.back() += c;
-  }
-  return out;
-}
-
 }  // namespace
 
 Result<Json> read_label_selector(std::string_view text) {
-  const std::string name = "[A-Za-z0-9](?:[-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?", key = "\\s*((?:[a-z0-9][-a-z0-9.]*/)?" + name + ")";
-  const auto equality = key + "\\s*(==?|!=)\\s*(" + name + ")?\\s*", existence = "\\s*(!?)" + key + "\\s*";
-  const auto membership = key + "\\s+(in|notin)\\s*\\(\\s*(" + name + "(?:\\s*,\\s*" + name + ")*)\\s*\\)\\s*";
-  Json out;
-  const auto require = [&](const std::string& label, const char* how, const std::vector<std::string>& values) {
-    out["matchExpressions"].push_back({{"key", label}, {"operator", how}});
-    if (!values.empty()) out["matchExpressions"].back()["values"] = values;
-  };
-  for (const auto& requirement : selector_requirements(text)) {
-    std::smatch parts;
-    if (flag_matches(requirement, equality, parts)) {
-      if (parts[2] == "!=" || dig(out, "matchLabels").contains(parts[1].str()))
-        require(parts[1], parts[2] == "!=" ? "NotIn" : "In", {parts[3].str()});
-      else
-        out["matchLabels"][parts[1].str()] = parts[3].str();
-    } else if (flag_matches(requirement, membership, parts)) {
-      require(parts[1], parts[2] == "in" ? "In" : "NotIn", split_at(std::regex_replace(parts[3].str(), std::regex("\\s"), ""), ','));
-    } else if (flag_matches(requirement, existence, parts)) {
-      require(parts[2], parts[1] == "!" ? "DoesNotExist" : "Exists", {});
-    } else {
-      return fail(Code::invalid,
-                  "can't read '" + requirement + "': write it as for kubectl -l, like gpu=a100 or 'endstate.dev/idc in (a,b)'");
-    }
-  }
-  return Result<Json>(tl::in_place, std::move(out));
+  const auto selector = parse_selector(text);
+  if (!selector) return fail(selector.error());
+  return Result<Json>(tl::in_place, Json::parse(reconcile::encode(*selector)));
 }
 
 bool is_switched_off(const Json& cluster_addons, std::string_view addon) {

@@ -59,7 +59,8 @@ std::string other_manager(const nlohmann::json& host, const ImportedField& field
   for (const auto& entry : *entries) {
     const auto* fields = stored_at(entry, {"fieldsV1"});
     auto manager = reconcile::text_at(entry, "manager");
-    if (manager != field_manager && fields != nullptr && stored_at(*fields, field.path, "f:") != nullptr) return manager;
+    if (manager != field_manager && manager != former_field_manager && fields != nullptr && stored_at(*fields, field.path, "f:") != nullptr)
+      return manager;
   }
   return {};
 }

@@ -6,7 +6,7 @@
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/transport/url.hpp"
 #include "src/kubectl/client/decision.hpp"
-#include "src/kubectl/client/kinds.hpp"
+#include "src/kubectl/input/kinds.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -83,6 +83,8 @@ void add_tries(const api::Repair& r, WallTime now, TextTree& root) {
   }
 }
 
+}  // namespace
+
 TextTree tree_of_case(const api::Repair& r, WallTime now) {
   const auto& st = r.status;
   TextTree root{"Repair " + r.metadata.name.str() + ": " + std::string(name_of(st.phase)) + " for " +
@@ -100,7 +102,15 @@ TextTree tree_of_case(const api::Repair& r, WallTime now) {
   return root;
 }
 
-}  // namespace
+TextTree tree_of(const api::Repair& r, WallTime now) {
+  auto root = tree_of_case(r, now);
+  root.text.insert(std::string_view("Repair ").size(), r.metadata.name_space.str() + "/");
+  TextTree subject{"of " + std::string(name_of(r.spec.subject.kind)) + " " + subject_text(r) + " in cluster " + r.spec.cluster_name.str()};
+  for (const auto& s : r.spec.signs) subject.add(sign_text(s, now));
+  root.below.insert(root.below.begin(), std::move(subject));
+  add_all_conditions(r.metadata, r.status.conditions, now, root);
+  return root;
+}
 
 void sort_repairs(std::vector<Ref<api::Repair>>& repairs) {
   const auto place = [](const api::Repair& r) { return std::tuple(urgency(r.status.phase), start_of(r), r.metadata.key()); };
@@ -117,7 +127,7 @@ const api::Repair* open_repair_in(const std::vector<Ref<api::Repair>>& repairs, 
   return found;
 }
 
-std::string repair_table(const std::vector<Ref<api::Repair>>& repairs, WallTime now) {
+std::string repair_table(const std::vector<Ref<api::Repair>>& repairs, WallTime now, bool with_namespace) {
   std::vector<std::vector<std::string>> rows{{"NAME", "SUBJECT", "FAULT", "PHASE", "STEP", "SINCE", "WAITS FOR"}};
   for (const auto& r : repairs) {
     const auto& st = r->status;
@@ -125,7 +135,9 @@ std::string repair_table(const std::vector<Ref<api::Repair>>& repairs, WallTime 
     if (st.acknowledged) waits += " (acknowledged: " + st.acknowledged->text.str() + ")";
     rows.push_back({r->metadata.name.str(), subject_text(*r), fault_text(*r), std::string(name_of(st.phase)),
                     st.step ? std::string(name_of(*st.step)) : "-", age(start_of(*r), now), std::move(waits)});
+    if (with_namespace) rows.back().insert(rows.back().begin(), r->metadata.name_space.str());
   }
+  if (with_namespace) rows.front().insert(rows.front().begin(), "NAMESPACE");
   return table(rows);
 }
 

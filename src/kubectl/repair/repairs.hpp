@@ -6,6 +6,7 @@
 #include "apis/v1alpha1/machine.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "reconcile/cache/view.hpp"
+#include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
 
@@ -15,8 +16,14 @@ void sort_repairs(std::vector<reconcile::Ref<v1alpha1::Repair>>& repairs);
 // Returns the open Repair of that Machine, or null. If there are several, it is the first by name, as for the operator.
 const v1alpha1::Repair* open_repair_in(const std::vector<reconcile::Ref<v1alpha1::Repair>>& repairs, const v1alpha1::Machine& machine);
 
-// A table with NAME, SUBJECT, FAULT, PHASE, STEP, SINCE and WAITS FOR.
-std::string repair_table(const std::vector<reconcile::Ref<v1alpha1::Repair>>& repairs, reconcile::WallTime now);
+// A table with NAME, SUBJECT, FAULT, PHASE, STEP, SINCE and WAITS FOR, and if wanted with NAMESPACE before them.
+std::string repair_table(const std::vector<reconcile::Ref<v1alpha1::Repair>>& repairs, reconcile::WallTime now,
+                         bool with_namespace = false);
+
+// The progress of a Repair: its steps, what was tried, and what holds it.
+TextTree tree_of_case(const v1alpha1::Repair& repair, reconcile::WallTime now);
+// The same with its subject, its signs and its conditions, for `describe repair`.
+TextTree tree_of(const v1alpha1::Repair& repair, reconcile::WallTime now);
 
 // The signs of a Machine and the progress of its Repair, as `describe machine` shows them. "" if it has neither. `repair` may be null.
 std::string case_text(const v1alpha1::Machine& machine, const v1alpha1::Repair* repair, reconcile::WallTime now);

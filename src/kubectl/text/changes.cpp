@@ -170,6 +170,15 @@ std::string with_template(std::string_view object, std::string_view template_) {
   return out.dump();
 }
 
+std::string with_replicas_kept(std::string_view set, std::string_view live) {
+  auto out = parse(set);
+  const auto before = parse(live);
+  const json::json_pointer replicas("/spec/replicas");
+  if (before.contains(replicas) && out.contains("spec") && out["spec"].is_object() && out[replicas].is_null())
+    out[replicas] = before[replicas];
+  return out.dump();
+}
+
 std::string with_namespace(std::string_view object, const std::string& name_space) {
   auto out = parse(object);
   out["metadata"]["namespace"] = name_space;

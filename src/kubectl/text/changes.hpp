@@ -20,6 +20,8 @@ std::string apply_patch(std::string_view last, std::string_view manifest, std::s
 std::string merged(std::string_view object, std::string_view merge_patch);
 // Returns the object with its spec.template replaced, not merged.
 std::string with_template(std::string_view object, std::string_view template_);
+// Returns the set with the spec.replicas of the live one, if it has none: the operator keeps that number.
+std::string with_replicas_kept(std::string_view set, std::string_view live);
 // Returns the object with its namespace replaced.
 std::string with_namespace(std::string_view object, const std::string& name_space);
 // Returns the value of an annotation, or "" if there is none.

@@ -126,7 +126,7 @@ void add_rollout(const api::MachineSet& set, WallTime now, TextTree& root) {
   if (!(st.update_revision == st.current_revision))
     node.add("from revision " + st.current_revision.str() + " to " + st.update_revision.str());
   if (!over)
-    for (const auto& s : machine_set::resolve_steps(set.spec.rollout, api::replicas(set.spec))) {
+    for (const auto& s : machine_set::resolve_steps(set.spec.rollout, api::replicas(set))) {
       const bool here = s.name == rollout.step;
       auto& step = node.add(std::string(here ? "> " : "  ") + "step " + s.name.str() + ": " +
                             (here ? bar(rollout.updated, rollout.target, 20) : "up to " + std::to_string(s.target)));
@@ -163,8 +163,7 @@ void add_conditions(const std::vector<api::Condition>& conditions, std::initiali
 std::string set_line(const api::MachineSet& set) {
   const auto& st = set.status;
   return "MachineSet " + set.metadata.name_space.str() + "/" + set.metadata.name.str() + ": " + std::to_string(st.available_replicas) +
-         " of " + std::to_string(api::replicas(set.spec)) + " machines available, " + std::to_string(st.up_to_date_replicas) +
-         " up to date";
+         " of " + std::to_string(api::replicas(set)) + " machines available, " + std::to_string(st.up_to_date_replicas) + " up to date";
 }
 
 }  // namespace
@@ -172,6 +171,13 @@ std::string set_line(const api::MachineSet& set) {
 std::string blocked_text(const api::BlockedBy& b, WallTime now) {
   return "held by " + b.kind.str() + (b.name.empty() ? "" : " " + b.name.str()) + " for " + age(b.since, now) + ": " + b.reason.str() +
          ": " + b.message.str();
+}
+
+void add_all_conditions(const reconcile::ObjectMeta& meta, const std::vector<api::Condition>& conditions, WallTime now, TextTree& root) {
+  if (meta.deleting()) root.add("is being deleted for " + age(*meta.deletion_timestamp, now));
+  if (conditions.empty()) return;
+  auto& node = root.add("conditions");
+  for (const auto& c : conditions) node.add(condition_text(c, now));
 }
 
 bool is_fine(const api::Machine& m) {

@@ -9,6 +9,9 @@
 #include "apis/v1alpha1/fence.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
+#include "apis/v1alpha1/metric_source.hpp"
+#include "apis/v1alpha1/packages.hpp"
+#include "apis/v1alpha1/repair.hpp"
 #include "reconcile/cache/view.hpp"
 #include "src/kubectl/text/describe_hosted.hpp"
 #include "src/kubectl/text/text.hpp"
@@ -27,9 +30,19 @@ TextTree tree_of(const v1alpha1::Cluster& cluster, const Refs<v1alpha1::MachineS
                  const Refs<v1alpha1::ChangeBudget>& budgets, const v1alpha1::GuardLedger* ledger, reconcile::WallTime now,
                  const std::vector<reconcile::Workload>* workloads = nullptr);  // of a Hosted cluster (describe_hosted.hpp)
 TextTree tree_of(const v1alpha1::Machine& machine, const v1alpha1::Host* host, reconcile::WallTime now);
+// The kinds that have no machines below them (describe_kinds.cpp).
+TextTree tree_of(const v1alpha1::Host& host, reconcile::WallTime now);
+TextTree tree_of(const v1alpha1::ChangeBudget& budget, reconcile::WallTime now);
+TextTree tree_of(const v1alpha1::RepairPolicy& policy, reconcile::WallTime now);
+TextTree tree_of(const v1alpha1::MetricSource& source, reconcile::WallTime now);
+TextTree tree_of(const v1alpha1::MachinePackageVersion& package, reconcile::WallTime now);
+TextTree tree_of(const v1alpha1::ClusterPackageVersion& package, reconcile::WallTime now);
 
 // Returns a budget's usage by a cluster, its breaker and its schedules.
 TextTree tree_of_budget(const v1alpha1::ChangeBudget& budget, const std::string& cluster, reconcile::WallTime now);
+// Adds all conditions, and that the object is being deleted.
+void add_all_conditions(const reconcile::ObjectMeta& meta, const std::vector<v1alpha1::Condition>& conditions, reconcile::WallTime now,
+                        TextTree& root);
 // Returns what holds an object up, such as "held by ChangeBudget default for 1m30s: WindowFull: 2 of 2".
 std::string blocked_text(const v1alpha1::BlockedBy& by, reconcile::WallTime now);
 // Returns the number of machines by phase, such as "Running 95, Updating 3, Failed 2".

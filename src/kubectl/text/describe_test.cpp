@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/change_budget.hpp"
 #include "reconcile/parse/decode.hpp"
+#include "src/kubectl/input/selector.hpp"
 #include "src/kubectl/text/preview_text.hpp"
 #include "src/kubectl/text/top.hpp"
 
@@ -282,4 +283,43 @@ TEST_CASE("leader: who leads, since when, where and in which version", "[describ
         "endstate-operator-x2k4p   12           -       10.0.0.7:8080   -\n");
   leader.acquire_time = now - seconds(200);
   CHECK(leader_table(leader, now).find("Z (3m20s)   10.0.0.7:8080") != std::string::npos);
+}
+
+TEST_CASE("a Host and a package version show their users, conditions and settings", "[describe]") {
+  api::Host host;
+  host.metadata.name = "h1";
+  host.metadata.name_space = "prod";
+  host.spec.consumer_ref = api::ConsumerRef{.name = "w-1"};
+  host.spec.hardware.rack = "r7";
+  reconcile::set_condition(host.status.conditions, {.type = "Orphaned", .status = api::ConditionStatus::true_, .reason = "MachineGone"},
+                           now);
+  CHECK_THAT(draw(tree_of(host, now)), Catch::StartsWith("Host prod/h1: ") && Catch::Contains("claimed by Machine w-1") &&
+                                           Catch::Contains("Orphaned True for 0s: MachineGone") && Catch::Contains("rack r7"));
+  api::MachinePackageVersion package;
+  package.spec.files = {{.path = "/etc/a", .content = "1\n2\n3\n"}};
+  package.status = {.observed_generation = 1, .in_use_count = 1, .in_use_by = {{"MachineSet", "prod", "w"}}};
+  CHECK_THAT(draw(tree_of(package, now)), Catch::Contains("MachineSet prod/w") && Catch::Contains("path /etc/a, content (3 lines)"));
+}
+
+TEST_CASE("top -l keeps what has the labels, with what belongs to it", "[describe]") {
+  api::Cluster cluster;
+  cluster.metadata.name = "hz-a";
+  cluster.metadata.name_space = "default";
+  cluster.metadata.labels.set("env", "prod");
+  auto set = a_set();
+  set.metadata.name_space = "default";
+  set.metadata.labels.set("team", "a");
+  set.spec.cluster_name = "hz-a";
+  const auto own = machine("w-1", api::MachinePhase::running, api::ConditionStatus::true_, "Ready");
+  auto other = own;
+  other.metadata.labels = {{"gpu", "yes"}};
+  const auto kept = [&](const char* selector) {
+    TopInput fleet{{ref(cluster)}, {ref(set)}, {ref(own), ref(other)}, {}};
+    keep_selected(fleet, parse_selector(selector).value());
+    return std::to_string(fleet.clusters.size()) + std::to_string(fleet.sets.size()) + std::to_string(fleet.machines.size());
+  };
+  CHECK(kept("env=prod") == "112");
+  CHECK(kept("team in (a,b)") == "111");
+  CHECK(kept("gpu") == "101");
+  CHECK(kept("env=test") == "000");
 }

@@ -29,7 +29,7 @@ bool is_for_a_person(std::string_view reason) {
 
 std::string step_text(const api::MachineSet& set, const api::RolloutStatus& rollout) {
   if (rollout.step.empty()) return {};
-  const auto steps = machine_set::resolve_steps(set.spec.rollout, api::replicas(set.spec));
+  const auto steps = machine_set::resolve_steps(set.spec.rollout, api::replicas(set));
   std::size_t at = 0;
   while (at < steps.size() && !(steps[at].name == rollout.step)) ++at;
   std::string out = "step " + rollout.step.str();
@@ -39,7 +39,7 @@ std::string step_text(const api::MachineSet& set, const api::RolloutStatus& roll
 
 std::string counts(const api::MachineSet& set, const api::RolloutStatus& rollout) {
   std::string out = std::to_string(rollout.updated) + " of " + std::to_string(rollout.target) + " machines updated and available";
-  if (rollout.target < api::replicas(set.spec)) out += ", " + std::to_string(api::replicas(set.spec)) + " in all";
+  if (rollout.target < api::replicas(set)) out += ", " + std::to_string(api::replicas(set)) + " in all";
   if (rollout.failed > 0) out += ", " + std::to_string(rollout.failed) + " failed";
   if (rollout.lost > 0) out += ", " + std::to_string(rollout.lost) + " lost";
   if (const auto& b = rollout.blocked_by)
@@ -64,11 +64,15 @@ Progress of_paused(const api::MachineSet& set, const api::RolloutStatus& rollout
 Progress progress_of(const api::MachineSet& set) {
   const auto& st = set.status;
   if (set.metadata.deleting()) return {Verdict::failed, "is being deleted, " + std::to_string(st.replicas) + " machines are left"};
+  const bool is_seen = st.observed_generation.value_or(-1) >= set.metadata.generation.value_or(1);
+  if (is_seen && st.rollout && st.rollout->phase == RolloutPhase::rolled_back && rejection(set, st.update_revision))
+    return {Verdict::failed, "was rolled back: " + st.rollout->message.str()};
+  if (is_seen && st.rollout && st.rollout->aborted_in_pause.value_or(false))
+    return {Verdict::failed, "is rolling back in spite of its pause: " + st.rollout->message.str()};
   if (is_paused_by_annotation(set))
     return {Verdict::waits, "is paused; resume it with: kubectl endstate rollout resume machineset/" + set.metadata.name.str()};
   if (set.spec.paused.value_or(false)) return {Verdict::waits, "is paused by its spec.paused"};
-  if (!st.observed_generation || !set.metadata.generation || *st.observed_generation < *set.metadata.generation)
-    return {Verdict::going, "waiting for the operator to see the last edit"};
+  if (!is_seen) return {Verdict::going, "waiting for the operator to see the last edit"};
   if (true_condition(set, api::condition::paused)) return {Verdict::waits, "its Cluster is paused"};
   if (!st.rollout) return {Verdict::going, "waiting for the operator to begin"};
   const auto& rollout = *st.rollout;
@@ -76,9 +80,8 @@ Progress progress_of(const api::MachineSet& set) {
   switch (rollout.phase) {
     case RolloutPhase::complete:
       if (true_condition(set, api::condition::ready))
-        return {Verdict::complete, "is complete: " + std::to_string(st.available_replicas) + " of " +
-                                       std::to_string(api::replicas(set.spec)) + " machines are available with revision " +
-                                       st.update_revision.str()};
+        return {Verdict::complete, "is complete: " + std::to_string(st.available_replicas) + " of " + std::to_string(api::replicas(set)) +
+                                       " machines are available with revision " + st.update_revision.str()};
       break;
     case RolloutPhase::rolled_back: return {Verdict::failed, "was rolled back: " + rollout.message.str()};
     case RolloutPhase::rolling_back:

@@ -71,11 +71,4 @@ std::string clip(std::string_view line, std::size_t columns) {
   return std::string(line);
 }
 
-std::string plain(std::string_view text) {
-  std::string out(text);
-  for (auto& c : out)
-    if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) c = ' ';
-  return out;
-}
-
 }  // namespace endstate::kubectl

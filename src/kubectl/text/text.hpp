@@ -6,6 +6,7 @@
 
 #include "reconcile/base/text.hpp"
 #include "reconcile/base/time.hpp"
+#include "src/kubectl/client/plain.hpp"
 
 namespace endstate::kubectl {
 
@@ -30,7 +31,5 @@ std::string some_of(const std::vector<reconcile::Text>& names, std::size_t most)
 std::string counted(std::int64_t n, std::string_view thing);  // "1 machine", "2 machines"
 // Cuts a line to a number of terminal columns. UTF-8 sequences are not split.
 std::string clip(std::string_view line, std::size_t columns);
-// Replaces control characters by blanks, so that names and messages from other users can't control the terminal.
-std::string plain(std::string_view text);
 
 }  // namespace endstate::kubectl

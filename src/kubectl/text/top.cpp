@@ -4,6 +4,7 @@
 #include <array>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "apis/v1alpha1/change_budget.hpp"
 #include "controllers/common/machine_state.hpp"
@@ -82,7 +83,7 @@ std::string sets_text(const TopInput& fleet) {
       {"MACHINESET", "DESIRED", "AVAILABLE", "UP-TO-DATE", "ROLLOUT", "STEP", "PROGRESS", "HELD BY"}};
   for (const auto& s : fleet.sets) {
     const auto& st = s->status;
-    const auto replicas = api::replicas(s->spec);
+    const auto replicas = api::replicas(*s);
     std::string held = "-", step = "-", phase = "-";
     if (st.rollout) {
       phase = name_of(st.rollout->phase);
@@ -196,6 +197,23 @@ reconcile::Json by_name(const std::array<std::int64_t, n>& counts) {
 
 }  // namespace
 
+void keep_selected(TopInput& fleet, const api::LabelSelector& selector) {
+  const auto is_selected = [&](const auto& object) { return api::matches(selector, object->metadata.labels); };
+  const auto cluster_key = [](const auto& object) { return reconcile::Key{object->metadata.name_space, object->spec.cluster_name}; };
+  std::set<reconcile::Key> clusters, sets;
+  for (const auto& c : fleet.clusters)
+    if (is_selected(c)) clusters.insert(c->metadata.key());
+  std::erase_if(fleet.sets, [&](const auto& s) { return !is_selected(s) && !clusters.contains(cluster_key(s)); });
+  for (const auto& s : fleet.sets) sets.insert(s->metadata.key());
+  std::erase_if(fleet.machines, [&](const auto& m) {
+    return !is_selected(m) && !clusters.contains(cluster_key(m)) &&
+           !sets.contains({m->metadata.name_space, m->metadata.labels.get(api::label::set_name)});
+  });
+  for (const auto& s : fleet.sets) clusters.insert(cluster_key(s));
+  for (const auto& m : fleet.machines) clusters.insert(cluster_key(m));
+  std::erase_if(fleet.clusters, [&](const auto& c) { return !clusters.contains(c->metadata.key()); });
+}
+
 std::string fleet_text(const TopInput& fleet, WallTime now) {
   const auto counts = count(fleet);
   Count total;
@@ -247,7 +265,7 @@ std::string fleet_json(const TopInput& fleet) {
                             .phases = by_name<api::MachinePhase>(n.by_phase),
                             .operations = by_name<api::OperationType>(n.under_way)});
   }
-  for (const auto& s : fleet.sets) out.sets.push_back({s->metadata.key().str(), api::replicas(s->spec), s->status});
+  for (const auto& s : fleet.sets) out.sets.push_back({s->metadata.key().str(), api::replicas(*s), s->status});
   for (const auto& b : fleet.budgets) out.budgets.push_back({b->metadata.name, b->status});
   return reconcile::encode(out) + "\n";
 }

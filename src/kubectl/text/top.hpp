@@ -17,6 +17,9 @@ struct TopInput {
   std::vector<std::string> errors{};  // the kinds that can't be read, with the reason
 };
 
+// Keeps the Clusters, sets and Machines with these labels, all that belongs to them, and the Clusters that they belong to.
+void keep_selected(TopInput& fleet, const v1alpha1::LabelSelector& selector);
+
 std::string fleet_text(const TopInput& fleet, reconcile::WallTime now);
 // Cuts the text to a number of lines and columns; 0 means no limit. The last line then says how many lines were left out.
 std::string fit(const std::string& text, std::size_t lines, std::size_t columns);

@@ -1,10 +1,11 @@
-#include "src/kubectl/commands/verbs.hpp"
+#include "src/kubectl/rollout/verbs.hpp"
 
 #include <catch2/catch.hpp>
 #include <nlohmann/json.hpp>
 
 #include "controllers/machine_set/names.hpp"
 #include "reconcile/json/encode.hpp"
+#include "src/kubectl/rollout/effects.hpp"
 #include "src/kubectl/text/history.hpp"
 #include "src/kubectl/text/progress.hpp"
 
@@ -61,6 +62,7 @@ api::MachineSet complete() {
 void rolling_out(api::MachineSet& set, std::string_view reason, std::string_view message = "m") {
   set.status.rollout->phase = api::RolloutPhase::paused;
   set.status.rollout->message = message;
+  set.status.rollout->pause_start_time = reconcile::WallTime(std::chrono::seconds(1));
   reconcile::set_condition(set.status.conditions, {.type = "RollingOut", .status = api::ConditionStatus::true_, .reason = reason}, {});
 }
 void reject(api::MachineSet& set, std::string_view revision) {
@@ -177,6 +179,125 @@ TEST_CASE("undo to a rejected revision needs --force", "[verbs]") {
   args.force = true;
   CHECK(decide_on(RolloutVerb::undo, set, args).what == What::write);
   CHECK(decide_on(RolloutVerb::undo, set).what == What::refused);  // a rejected revision is never chosen by default
+}
+
+TEST_CASE("each verb in each state: it is written, held, refused, or there is nothing to do", "[verbs]") {
+  using Set = api::MachineSet;
+  const auto at_gate = [](Set& s) { rolling_out(s, "WaitingForPromotion"); };
+  const auto annotated = [](Set& s) { s.metadata.annotations.set(api::annotation::paused, ""); };
+  const auto going_back = [](Set& s) {
+    reject(s, "new");
+    s.status.rollout->phase = api::RolloutPhase::rolling_back;
+  };
+  const auto edited = [](Set& s) { s.metadata.generation = 3; };
+  struct Row {
+    const char* state;
+    std::vector<std::function<void(Set&)>> edits;
+    bool cluster_paused;
+    const char* outcomes;  // of pause, resume, promote, retry, undo, abort: Written, Held, Refused, Nothing
+  };
+  const Row rows[] = {
+      {"under way", {}, false, "WNRNWW"},
+      {"waits for a promotion", {at_gate}, false, "WRWNWW"},
+      {"waits for a package", {[](Set& s) { s.status.rollout->phase = api::RolloutPhase::paused; }}, false, "WRRNWW"},
+      {"paused", {at_gate, annotated}, false, "NWRNHW"},
+      {"paused by the spec", {at_gate, [](Set& s) { s.spec.paused = true; }}, false, "NWRNHW"},
+      {"paused by its Cluster", {at_gate}, true, "WRRNHH"},
+      {"paused by both", {annotated}, true, "NHRNHH"},
+      {"goes back", {going_back}, false, "WNRWWN"},
+      {"paused on the way back", {going_back, annotated}, false, "NWRRHW"},
+      {"aborted in a pause", {going_back, annotated, [](Set& s) { s.status.rollout->aborted_in_pause = true; }}, false, "RWRRHN"},
+      {"onFailure Pause", {going_back, at_gate}, false, "WRRWWW"},
+      {"a retry isn't taken yet", {going_back, [](Set& s) { s.metadata.annotations.set(api::annotation::retry, "new"); }}, false, "WNRWWW"},
+      {"an abort isn't taken yet", {at_gate, [](Set& s) { s.metadata.annotations.set(api::annotation::reject, "new"); }}, false, "WRRRWN"},
+      {"being deleted", {annotated, [](Set& s) { s.metadata.deletion_timestamp = reconcile::WallTime{}; }}, false, "NWRRRR"},
+      {"scaled, not seen yet", {at_gate, edited}, false, "WRWNWW"},
+      {"another template, not seen yet", {edited, [](Set& s) { s.spec.template_ = template_of("newer"); }}, false, "WNRRWR"},
+      {"never seen", {[](Set& s) { s.status = {.observed_generation = -1}; }}, false, "WNRRWR"},
+  };
+  for (const auto& row : rows) {
+    auto set = under_way();
+    for (const auto& edit : row.edits) edit(set);
+    api::Cluster cluster;
+    cluster.spec.paused = row.cluster_paused;
+    std::string outcomes;
+    for (const auto verb :
+         {RolloutVerb::pause, RolloutVerb::resume, RolloutVerb::promote, RolloutVerb::retry, RolloutVerb::undo, RolloutVerb::abort}) {
+      const auto d = decide({.verb = verb}, set, both(), &cluster);
+      outcomes += !d.held.empty() ? 'H' : d.what == What::write ? 'W' : d.what == What::refused ? 'R' : 'N';
+    }
+    INFO(row.state);
+    CHECK(outcomes == row.outcomes);
+  }
+}
+
+TEST_CASE("an abort takes back a retry and a promotion that wait", "[verbs]") {
+  auto set = under_way();
+  set.metadata.annotations = {{api::annotation::promote, "new/half"}, {api::annotation::retry, "new"}};
+  CHECK_THAT(decide_on(RolloutVerb::abort, set).body, Catch::Contains(R"(/retry":null)") && Catch::Contains(R"(/promote":null)"));
+}
+
+TEST_CASE("a request has its effect when the status says so", "[verbs]") {
+  using Is = RequestEffect::Is;
+  auto asked = under_way();
+  asked.metadata.annotations = {{api::annotation::paused, ""}, {api::annotation::reject, "new@7"}};
+  asked.status.handled.reject = "new";
+  auto now = asked;
+  const auto is = [&](RolloutVerb verb) { return effect_of(verb, asked, now, nullptr).is; };
+  CHECK((is(RolloutVerb::pause) == Is::awaited && is(RolloutVerb::abort) == Is::awaited && is(RolloutVerb::resume) == Is::missed));
+  reconcile::set_condition(now.status.conditions,
+                           {.type = "Paused", .status = api::ConditionStatus::true_, .message = "its Cluster is paused"}, {});
+  CHECK(is(RolloutVerb::pause) == Is::reached);
+  CHECK(decide_on(RolloutVerb::abort, now).held.starts_with("its Cluster"));  // without the right to read it
+  now.metadata.annotations = {};
+  CHECK((is(RolloutVerb::pause) == Is::missed && is(RolloutVerb::abort) == Is::missed && is(RolloutVerb::resume) == Is::awaited));
+  now.status.handled.reject = "new@7";
+  CHECK(is(RolloutVerb::abort) == Is::reached);
+  asked.metadata.generation = 3;
+  CHECK(is(RolloutVerb::undo) == Is::awaited);
+  now.status.observed_generation = 3;
+  CHECK(is(RolloutVerb::undo) == Is::reached);
+  now.spec.template_ = template_of("from-git");
+  CHECK(is(RolloutVerb::undo) == Is::missed);
+  api::Machine busy;
+  busy.metadata.name = "w-1";
+  busy.status.operation = api::Operation{.type = api::OperationType::update};
+  CHECK(still_running({std::make_shared<const api::Machine>(busy), std::make_shared<const api::Machine>()}, nullptr)
+            .ends_with(": Update of w-1"));
+}
+
+TEST_CASE("a Cluster is paused and resumed, and a release of its control plane is aborted", "[verbs]") {
+  api::Cluster c;
+  c.spec.control_plane.type = api::ControlPlaneType::hosted;
+  c.spec.package_version = api::NameRef{"v1"};
+  c.status.control_plane.package_version = "v1";
+  CHECK(decide(RolloutVerb::pause, c).what == What::write);
+  CHECK(decide(RolloutVerb::resume, c).what == What::nothing);
+  CHECK(decide(RolloutVerb::abort, c).what == What::refused);
+  c.spec.package_version->name = "v2";
+  CHECK_THAT(decide(RolloutVerb::abort, c).body, Catch::Contains(R"("endstate.dev/reject":"v2")"));
+  auto asked = c;
+  asked.metadata.annotations.set(api::annotation::reject, "v2");
+  CHECK(effect_of(RolloutVerb::abort, asked, asked).is == RequestEffect::Is::awaited);
+  CHECK(effect_of(RolloutVerb::abort, asked, c).is == RequestEffect::Is::missed);
+  c.status.control_plane.rejected_package_version = "v2";
+  CHECK(effect_of(RolloutVerb::abort, asked, c).is == RequestEffect::Is::reached);
+  CHECK(decide(RolloutVerb::abort, c).what == What::nothing);
+}
+
+TEST_CASE("what a GitOps tool would undo is prevented, or said", "[verbs]") {
+  CHECK_FALSE((field_manager.starts_with("kubectl") || field_manager.starts_with("endstate-")));
+  const auto owners = [](const std::string& of_pause) {
+    return field_owners(R"({"metadata":{"managedFields":[{"manager":"kustomize-controller","fieldsV1":{"f:spec":{"f:template":{}}}},)"
+                        R"({"fieldsV1":{"f:metadata":{"f:annotations":{"f:endstate.dev/paused":{}}}},"manager":")" +
+                        of_pause + R"("}]}})");
+  };
+  auto set = under_way();
+  CHECK(decide({.verb = RolloutVerb::undo}, set, both(), nullptr, owners("x")).notes.at(0).starts_with("Flux applies this template"));
+  set.metadata.annotations.set(api::annotation::paused, "ticket 7");
+  CHECK_THAT(decide({.verb = RolloutVerb::pause}, set, {}, nullptr, owners("kubectl-endstate")).body, Catch::Contains("ticket 7 ("));
+  CHECK(decide({.verb = RolloutVerb::pause}, set, {}, nullptr, owners(std::string(field_manager))).what == What::nothing);
+  CHECK(decide({.verb = RolloutVerb::resume}, set, {}, nullptr, owners("argocd-controller")).notes.at(0).starts_with("Argo CD applies"));
 }
 
 TEST_CASE("only the revisions of the set are returned", "[verbs]") {

@@ -1,0 +1,16 @@
+// Makes text safe for a terminal. Pure.
+#pragma once
+#include <string>
+#include <string_view>
+
+namespace endstate::kubectl {
+
+// Replaces control characters by blanks, so that names and messages from other users can't control the terminal.
+inline std::string plain(std::string_view text) {
+  std::string out(text);
+  for (auto& c : out)
+    if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) c = ' ';
+  return out;
+}
+
+}  // namespace endstate::kubectl

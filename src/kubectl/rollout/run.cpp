@@ -1,0 +1,123 @@
+#include "src/kubectl/rollout/run.hpp"
+
+#include <nlohmann/json.hpp>
+#include <sstream>
+
+#include "reconcile/json/encode.hpp"
+#include "src/kubectl/client/effect.hpp"
+#include "src/kubectl/client/world.hpp"
+#include "src/kubectl/text/history.hpp"
+#include "src/kubectl/text/progress.hpp"
+#include "src/kubectl/text/text.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+namespace api = v1alpha1;
+using namespace std::chrono_literals;
+using reconcile::Code;
+using Verdict = Progress::Verdict;
+
+constexpr auto look_period = 1s;
+constexpr int max_lost_looks = 30;  // consecutive failed reads while the API server can't be reached
+
+// What `status -o json` prints.
+struct RolloutReport {
+  Verdict verdict{};
+  std::string message;
+  api::MachineSetStatus status;
+};
+consteval auto describe(const RolloutReport*) {
+  using S = RolloutReport;
+  return reconcile::object("The state of a rollout.", reconcile::field<&S::verdict>("verdict", "The verdict."),
+                           reconcile::field<&S::message>("message", "The same for people.", {.required = true}),
+                           reconcile::field<&S::status>("status", "The set's status.", {.required = true}));
+}
+
+bool is_on_the_way_back(const api::MachineSet& set) {
+  return set.status.rollout && set.status.rollout->phase == api::RolloutPhase::rolling_back;
+}
+
+int status(const Session& s, const RolloutArgs& args, const std::string& name, const std::string& title, reconcile::MonoTime began) {
+  std::string last;
+  int lost = 0;
+  while (true) {
+    const auto set = s.client.get<api::MachineSet>(s.name_space, name);
+    if (!set) {
+      const auto& error = set.error();
+      const bool may_come_back = error.code == Code::unavailable || error.code == Code::maybe_done || error.code == Code::throttled;
+      if (!args.watch || !may_come_back || ++lost > max_lost_looks) return s.fail(error);
+    } else {
+      lost = 0;
+      const auto p = progress_of(**set);
+      if (p.line != last && args.output.empty()) s.out << title << " " << plain(p.line) << std::endl;
+      last = p.line;
+      const bool over = p.verdict == Verdict::complete || (p.verdict == Verdict::failed && !(args.watch && is_on_the_way_back(**set)));
+      const bool late = args.timeout > 0s && s.client.mono() - began >= args.timeout;
+      if (over || late || !args.watch) {
+        if (!args.output.empty()) s.out << reconcile::encode(RolloutReport{p.verdict, p.line, (*set)->status}) << "\n";
+        if (over || !args.watch) return exit_code_of(p.verdict);
+        return s.fail("not over after " + reconcile::format_duration(args.timeout) + " (--timeout)", exit_code::pending);
+      }
+    }
+    s.client.sleep(look_period);
+  }
+}
+
+int history(const Session& s, const RolloutArgs& args, const std::string& name) {
+  const auto set = s.client.get<api::MachineSet>(s.name_space, name);
+  if (!set) return s.fail(set.error());
+  const auto revisions = revisions_of(s, **set);
+  if (!revisions) return s.fail(revisions.error());
+  if (args.revision) {
+    const auto one = history_of(**set, *revisions, *args.revision);
+    if (!one) return s.fail(one.error().message, exit_code::no);
+    s.out << (args.output == "json" ? history_json(**set, *revisions, args.revision) : *one);
+  } else {
+    s.out << (args.output == "json" ? history_json(**set, *revisions) : history_table(**set, *revisions, s.client.now()));
+  }
+  return exit_code::good;
+}
+
+// For programs, several sets are one list, in which each has its namespace and name.
+int show_rollouts(const Session& s, const RolloutArgs& args, const std::vector<ScopedObject>& sets) {
+  const bool is_list = args.targets.size() > 1 || args.targets.front().name.empty(), collects = is_list && !args.output.empty();
+  const auto began = s.client.mono();
+  auto items = nlohmann::ordered_json::array();
+  int code = exit_code::good;
+  for (const auto& set : sets) {
+    std::ostringstream collected;
+    const Session one{s.client, set.name_space, collects ? collected : s.out, s.err};
+    const auto title = "machineset/" + set.name + (args.scope.all_namespaces ? " in " + set.name_space : "");
+    if (is_list && !collects && args.verb == RolloutVerb::history) s.out << (&set == &sets.front() ? "" : "\n") << title << "\n";
+    code =
+        worse_exit_code(code, args.verb == RolloutVerb::status ? status(one, args, set.name, title, began) : history(one, args, set.name));
+    if (collected.view().empty()) continue;
+    items.push_back({{"namespace", set.name_space}, {"name", set.name}});
+    items.back().update(nlohmann::ordered_json::parse(collected.str()));
+  }
+  if (collects) s.out << "{\"items\":" << items.dump() << "}\n";
+  return code;
+}
+
+}  // namespace
+
+Result<std::vector<Recorded>> revisions_of(const Session& s, const api::MachineSet& set) {
+  auto objects = World(s.client, {}).revisions(set);
+  if (!objects) return reconcile::fail(std::move(objects.error()));
+  return recorded(set, *objects);
+}
+
+int run_rollout(const Session& s, const RolloutArgs& args) {
+  const auto objects = objects_in(s, args.targets, args.scope);
+  if (!objects) return fail_to_list(s, args.scope, objects.error());
+  const bool reads = args.verb == RolloutVerb::status || args.verb == RolloutVerb::history;
+  if (objects->empty()) {
+    const auto none = "there is no " + args.targets.front().kind + scope_text(s, args.scope);
+    if (!reads) return s.fail(none, exit_code::no);
+    s.err << "note: " << none << "\n";
+  }
+  return reads ? show_rollouts(s, args, *objects) : steer_rollouts(s, args, *objects);
+}
+
+}  // namespace endstate::kubectl
