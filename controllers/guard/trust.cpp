@@ -6,8 +6,8 @@
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "controllers/common/operation_name.hpp"
+#include "controllers/guard/digest.hpp"
 #include "controllers/guard/fleet.hpp"
-#include "reconcile/json/encode.hpp"
 #include "reconcile/plan/guard.hpp"
 
 namespace endstate::guard {
@@ -19,11 +19,6 @@ using reconcile::Text, reconcile::WallTime;
 namespace {
 
 constexpr auto slack = 60s;  // the operation's start and the ledger's time are from different clocks if the leader changed in between
-
-std::string digest_of(api::GuardLedgerStatus ledger) {
-  ledger.digest = {};
-  return reconcile::hash_of(reconcile::encode(ledger));
-}
 
 struct Begun {
   Text id, revision;
@@ -86,6 +81,10 @@ std::optional<Distrust> find_unknown_work(const api::GuardLedgerStatus& ledger, 
 
 void seal(api::GuardLedgerStatus& ledger, WallTime now) {
   ledger.time = std::max<WallTime>(ledger.time, std::chrono::floor<std::chrono::seconds>(now));
+  for (auto& grant : ledger.grants) {  // some earlier versions don't know these, so their digest would differ after a rollback
+    grant.attempt.reset();
+    grant.unavailable.reset();
+  }
   ledger.digest = digest_of(ledger);
 }
 

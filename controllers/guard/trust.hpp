@@ -1,7 +1,7 @@
 // Decides whether the ledger that was read can be the one that was written last. Pure.
 //
 //   LedgerMissing  there was no ledger, or an empty one, although the Cluster isn't new
-//   LedgerEdited   the digest doesn't match: the operator didn't write this ledger
+//   LedgerEdited   the digest (digest.hpp) doesn't match: the operator didn't write this ledger
 //   LedgerOld      it is an old copy: its generation is lower than one that was seen before; or a Machine's operation began after the
 //                  ledger was written, and by a grant that it doesn't contain; or a host works by a grant that neither its Machine nor the
 //                  ledger knows
