@@ -4,7 +4,6 @@
 
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
-#include "controllers/common/cut.hpp"
 #include "controllers/common/elapsed.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/guard/windows/packing.hpp"
@@ -111,6 +110,7 @@ Account::Account(const GuardSnapshot& snapshot, const GuardedFleet& fleet)
       room_(snapshot.budgets, fleet.domains()),
       windows_(ledger_, snapshot.budgets, room_, [this](const Text& domain) { return fleet_.wanted_in(domain) > 0; }),
       breakers_(snapshot_, fleet, room_, ledger_) {
+  windows_.inherit(snapshot.now);
   find_late();
   place_grants();
   take_answers();
@@ -276,7 +276,7 @@ void Account::count(const Window& window, WallTime at, std::int64_t operations) 
 }
 
 void Account::distrust(const Distrust& why) {
-  ledger_.distrusted = {.reason = why.reason, .message = cut(why.message, 1024), .time = snapshot_.now};
+  ledger_.distrusted = {.reason = why.reason, .message = why.message, .time = snapshot_.now};
   fill_windows();
   breakers_.restore();
   changed_ = true;

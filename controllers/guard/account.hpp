@@ -70,6 +70,8 @@ class Account {
   std::int64_t unavailable() const { return fleet_.out() + static_cast<std::int64_t>(disturbed_.size()); }
   // Returns whether the operation takes another machine out of service.
   bool costs_availability(const reconcile::PermitRequest& request) const;
+  // Returns whether the subject is counted as unavailable only because it has a permit.
+  bool is_disturbed(const reconcile::PermitRequest& request) const { return disturbed_.contains(request.subject_uid); }
   std::int64_t machines(const reconcile::Text& domain, bool any_domain) const;  // only wanted ones
 
   v1alpha1::GuardLedgerStatus take();

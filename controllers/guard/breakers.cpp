@@ -5,7 +5,6 @@
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
-#include "controllers/common/cut.hpp"
 #include "controllers/guard/windows/buckets.hpp"
 
 namespace endstate::guard {
@@ -96,11 +95,11 @@ void Breakers::drop_unused() {
   });
 }
 
-void Breakers::open(api::LedgerBreaker& breaker, std::string_view reason, std::string message) {
+void Breakers::open(api::LedgerBreaker& breaker, std::string_view reason, std::string_view message) {
   breaker.state = BreakerState::open;
   breaker.since = snapshot_.now;
   breaker.reason = reason;
-  breaker.message = cut(message, 1024);
+  breaker.message = message;
   breaker.trials.clear();
   breaker.succeeded = 0;
 }

@@ -49,7 +49,7 @@ class Breakers {
   bool is_counted(const v1alpha1::ChangeBudget& budget) const { return budget.spec.breaker && room_.has(LedgerSection::breaker, budget); }
   v1alpha1::LedgerBreaker* find(const v1alpha1::ChangeBudget& budget) const;
   v1alpha1::LedgerBreaker& entry(const v1alpha1::ChangeBudget& budget);
-  void open(v1alpha1::LedgerBreaker& breaker, std::string_view reason, std::string message);
+  void open(v1alpha1::LedgerBreaker& breaker, std::string_view reason, std::string_view message);
   bool turn_one(const v1alpha1::ChangeBudget& budget);
   void drop_unused();
 

@@ -73,6 +73,20 @@ class BudgetJudge {
         if (auto no = limit(l)) return no;
     return std::nullopt;
   }
+  // Returns whether a permit by which nothing has begun yet is counted by the budget, and within its rules as they are now.
+  bool still_allows(const api::ChangeBudget& budget, const api::LedgerGrant& grant) {
+    budget_ = &budget;
+    if (!way_back_ && !snapshot_.break_glass) {
+      const auto held = account_.breakers().hold(budget);
+      if ((held && held->reason != api::reason::trial_running) || schedules()) return false;  // it may be that trial itself
+    }
+    if (budget.spec.max_unavailable && account_.is_disturbed(request_) &&
+        account_.unavailable() > share_down(*budget.spec.max_unavailable, account_.in_service()))
+      return false;
+    return std::all_of(budget.spec.limits.begin(), budget.spec.limits.end(), [&](const auto& l) {
+      return !covers(l.operations, request_.operation) || (!concurrency(l) && is_within_windows(l, grant));
+    });
+  }
   void commit(const reconcile::Text& id) {
     for (const auto& w : windows_) account_.count(w, begins_, 1);
     for (const auto& b : snapshot_.budgets)
@@ -129,20 +143,41 @@ class BudgetJudge {
               soon);
   }
 
-  std::optional<Refused> limit(const api::BudgetLimit& limit) {
+  reconcile::Text domain_of(const api::BudgetLimit& limit) const {
+    return api::scope(limit) == api::LimitScope::cluster ? reconcile::Text() : request_.domain;
+  }
+  Account::Window window_of(const api::BudgetLimit& limit, const api::BudgetWindow& w) const {
+    return {.budget = budget_,
+            .limit = &limit,
+            .duration = w.duration,
+            .domain = domain_of(limit),
+            .whole_cluster = api::scope(limit) == api::LimitScope::cluster};
+  }
+  std::string path_of(const api::BudgetLimit& limit) const { return budget_->metadata.name.str() + "/" + limit.name.str(); }
+
+  std::optional<Refused> concurrency(const api::BudgetLimit& limit) const {
+    if (!limit.max_concurrent || snapshot_.break_glass) return std::nullopt;
     const bool whole_cluster = api::scope(limit) == api::LimitScope::cluster;
-    const reconcile::Text domain = whole_cluster ? reconcile::Text() : request_.domain;
-    if (limit.max_concurrent && !snapshot_.break_glass) {
-      const auto allowed = share_up(*limit.max_concurrent, account_.machines(domain, whole_cluster));
-      const auto now = account_.in_flight(bits(limit.operations), domain, whole_cluster, request_);
-      if (now + 1 > allowed)
-        return no(api::reason::max_concurrent,
-                  "limit " + limit.name.str() + ": " + std::to_string(now) + " are under way, " + std::to_string(allowed) + " may be",
-                  soon);
-    }
+    const auto allowed = share_up(*limit.max_concurrent, account_.machines(domain_of(limit), whole_cluster));
+    const auto now = account_.in_flight(bits(limit.operations), domain_of(limit), whole_cluster, request_);
+    if (now + 1 <= allowed) return std::nullopt;
+    return no(api::reason::max_concurrent,
+              "limit " + limit.name.str() + ": " + std::to_string(now) + " are under way, " + std::to_string(allowed) + " may be", soon);
+  }
+
+  bool is_within_windows(const api::BudgetLimit& limit, const api::LedgerGrant& grant) const {
+    if (limit.windows.empty()) return true;
+    if (grant.limits.size() < max_limits && std::find(grant.limits.begin(), grant.limits.end(), path_of(limit)) == grant.limits.end())
+      return false;
+    return way_back_ || snapshot_.break_glass || std::all_of(limit.windows.begin(), limit.windows.end(), [&](const auto& w) {
+             return w.max > 0 && account_.used(window_of(limit, w), begins_) <= w.max;
+           });
+  }
+
+  std::optional<Refused> limit(const api::BudgetLimit& limit) {
+    if (auto refused = concurrency(limit)) return refused;
     for (const auto& w : limit.windows) {
-      const Account::Window window{
-          .budget = budget_, .limit = &limit, .duration = w.duration, .domain = domain, .whole_cluster = whole_cluster};
+      const auto window = window_of(limit, w);
       if (!account_.room().has(window.place(), *budget_)) {
         if (way_back_) continue;  // permitted, but not counted
         return no(api::reason::budget_too_wide, account_.room().why_not(window.place()), later);
@@ -151,7 +186,7 @@ class BudgetJudge {
       if (!way_back_ && !snapshot_.break_glass && count + 1 > w.max) return window_full(limit, w, window, count);
       windows_.push_back(window);
     }
-    if (!limit.windows.empty() && limits.size() < max_limits) limits.emplace_back(budget_->metadata.name.str() + "/" + limit.name.str());
+    if (!limit.windows.empty() && limits.size() < max_limits) limits.emplace_back(path_of(limit));
     return std::nullopt;
   }
 
@@ -222,6 +257,11 @@ std::optional<Refused> unreadable(const GuardSnapshot& snapshot, const PermitReq
       .retry_after = later};
 }
 
+// Earlier versions wrote no lock for some operations, so the work of their permits may have begun.
+bool may_have_begun(const api::LedgerGrant& grant, const GuardedFleet& fleet) {
+  return !grant.revision.empty() || (grant.expire_time != reconcile::WallTime{} && !(grant.machine_uid == fleet.cluster_uid()));
+}
+
 struct JudgedRequest {
   Verdict verdict;
   bool fresh = false;  // granted now, not found in the ledger
@@ -232,8 +272,13 @@ JudgedRequest judge(const GuardSnapshot& snapshot, Account& account, Schedules& 
   const std::string id = request.id();
   const auto begins = begin_of(request, snapshot.now);
   if (is_under_way(account.fleet(), request, id)) return {Granted{id}};  // an operation that has begun must be able to end
+  BudgetJudge judge(snapshot, account, schedules, request);
   if (const auto* grant = account.find(id)) {
-    if (!is_stale(*grant, account.machine(request.subject_uid), begins)) return {Granted{id}};
+    const auto allows = [&](const auto& budget) { return judge.still_allows(*budget, *grant); };
+    if (!is_stale(*grant, account.machine(request.subject_uid), begins) &&
+        (may_have_begun(*grant, account.fleet()) ||
+         (!unreadable(snapshot, request) && std::all_of(snapshot.budgets.begin(), snapshot.budgets.end(), allows))))
+      return {Granted{id}};
     account.withdraw(*grant);
   }
   const bool way_back = is_way_back(request.operation);
@@ -244,7 +289,6 @@ JudgedRequest judge(const GuardSnapshot& snapshot, Account& account, Schedules& 
                     .message = std::to_string(account.pending()) + " operations are about to begin in this cluster, and " +
                                std::to_string(account.fleet().locks()) + " are under way",
                     .retry_after = soon}};
-  BudgetJudge judge(snapshot, account, schedules, request);
   std::vector<Refused> refusals;
   if (auto no = unreadable(snapshot, request)) refusals.push_back(std::move(*no));
   for (const auto& budget : snapshot.budgets)

@@ -4,7 +4,7 @@
 //   and of equals the first by name. Its message lists the others. Without a budget, everything is granted and recorded.
 // - A grant is identified by its id. If it is requested again, it is granted again and costs nothing, so a restarted operator never pays
 //   twice. If nothing has begun by it yet, the request is decided again and counts from then on, because a window limits what begins in it,
-//   not what was permitted earlier.
+//   not what was permitted earlier. Until its lock is taken, a grant holds only while the budgets allow it as they are now.
 // - An operation that is under way is known by its lock (fleet.hpp), and goes on whatever the ledger says. The ledger keeps a permit until
 //   its lock is seen, for 60 s at most. After that the permit is given back.
 // - Windows are counted in buckets (buckets.hpp), by the time at which the operation begins. A limit is never exceeded, and room becomes

@@ -7,7 +7,6 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
-#include "controllers/common/cut.hpp"
 #include "controllers/guard/account.hpp"
 #include "controllers/guard/windows/buckets.hpp"
 #include "controllers/guard/windows/domain_windows.hpp"
@@ -159,7 +158,7 @@ std::optional<BudgetFault> find_fault(const BudgetInput& in, const std::string& 
 
 void set_conditions(api::ChangeBudgetStatus& status, const BudgetInput& in, const std::optional<BudgetFault>& fault) {
   using enum reconcile::ConditionStatus;
-  const std::string_view message = fault ? cut(fault->message, 1024) : std::string_view();
+  const std::string_view message = fault ? std::string_view(fault->message) : std::string_view();
   set(status, in, api::condition::ready, fault ? false_ : true_, fault ? fault->reason : api::reason::ready, message);
   set(status, in, api::condition::reconciling, false_, api::reason::up_to_date, {});
   set(status, in, api::condition::stalled, fault ? true_ : false_, fault ? fault->reason : api::reason::not_stalled, message);

@@ -11,4 +11,23 @@ struct TracedCase : Catch::TestEventListenerBase {
 };
 CATCH_REGISTER_LISTENER(TracedCase)
 
+// Catch2 2 can't skip a case. One that can't run here warns that "nothing was tested", and this prints a line for it, which hack/test.sh
+// counts as skipped.
+struct SkippedCase : Catch::TestEventListenerBase {
+  using TestEventListenerBase::TestEventListenerBase;
+  bool assertionEnded(const Catch::AssertionStats& stats) override {
+    const auto& result = stats.assertionResult;
+    if (result.getResultType() == Catch::ResultWas::Warning && result.getMessage().ends_with("nothing was tested"))
+      why = result.getMessage();
+    return true;
+  }
+  void testCaseEnded(const Catch::TestCaseStats& stats) override {
+    if (!why.empty()) stream << "\nskipped - " << stats.testInfo.name << " (" << why << ")\n";
+    why.clear();
+    TestEventListenerBase::testCaseEnded(stats);
+  }
+  std::string why;
+};
+CATCH_REGISTER_LISTENER(SkippedCase)
+
 }  // namespace

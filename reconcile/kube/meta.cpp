@@ -2,7 +2,17 @@
 
 #include <algorithm>
 
+#include "reconcile/json/bounds.hpp"
+
 namespace reconcile {
+namespace {
+
+// Conditions are bounded as soon as they are set, because plans compare them with the stored ones to decide on events.
+void bound_in_condition(Text& text, std::string_view field) {
+  if (const auto other = bound_text(text, find_field(type_of<Condition>, field)->rules)) text = *other;
+}
+
+}  // namespace
 
 const Condition* find_condition(const std::vector<Condition>& conditions, std::string_view type) {
   for (const auto& c : conditions)
@@ -21,6 +31,9 @@ bool is_false(const std::vector<Condition>& conditions, std::string_view type) {
 }
 
 void set_condition(std::vector<Condition>& conditions, Condition condition, WallTime now) {
+  if (!find_condition(conditions, condition.type)) bound_in_condition(condition.type, "type");
+  if (!condition.reason.empty()) bound_in_condition(condition.reason, "reason");
+  bound_in_condition(condition.message, "message");
   const auto it = std::lower_bound(conditions.begin(), conditions.end(), condition,
                                    [](const Condition& a, const Condition& b) { return a.type < b.type; });
   if (it == conditions.end() || !(it->type == condition.type)) {

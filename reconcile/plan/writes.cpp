@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "reconcile/json/bounds.hpp"
+
 namespace reconcile {
 namespace {
 
@@ -17,6 +19,25 @@ std::string encode_eviction(const Key& pod, std::string_view uid) {
   const auto out = R"({"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":)" + quote(pod.name) + R"(,"namespace":)" +
                    quote(pod.name_space) + "}";
   return out + (uid.empty() ? "}" : R"(,"deleteOptions":{"preconditions":{"uid":)" + quote(uid) + "}}}");
+}
+
+// A loop that owns only a part of a status describes that part by a type of its own. The bounds are those of the whole status.
+std::string encode_within_kind(const Kind& kind, const Value& status) {
+  const auto* whole = find_field(*kind.type, "status");
+  if (!whole || !status.type() || whole->type == status.type()) return status.bounded_json();
+  auto part = *status.type();
+  std::vector<Field> fields(part.fields.begin(), part.fields.end());
+  for (auto& field : fields) {
+    const auto* bounded = find_field(*whole->type, field.name);
+    if (!bounded) continue;
+    const bool required = field.rules.required;
+    field.rules = bounded->rules;
+    field.rules.required = required;
+  }
+  part.fields = fields;
+  std::string out;
+  encode_bounded_to(out, part, status.data());
+  return out;
 }
 
 MergePatch with_preconditions(MergePatch patch, std::string_view uid, std::string_view version) {
@@ -58,7 +79,8 @@ std::string encode_status(const Kind& kind, const Key& key, std::string_view uid
   std::string out = "{\"apiVersion\":" + quote(api_version(*kind.resource)) + ",\"kind\":" + quote(kind.resource->kind) +
                     ",\"metadata\":{\"name\":" + quote(key.name);
   if (!key.name_space.empty()) out += ",\"namespace\":" + quote(key.name_space);
-  return out + ",\"uid\":" + quote(uid) + ",\"resourceVersion\":" + quote(resource_version) + "},\"status\":" + status.bounded_json() + "}";
+  return out + ",\"uid\":" + quote(uid) + ",\"resourceVersion\":" + quote(resource_version) +
+         "},\"status\":" + encode_within_kind(kind, status) + "}";
 }
 
 std::string encode_body(const Action& a, std::string_view uid, std::string_view version) {

@@ -424,6 +424,28 @@ TEST_CASE("manager: a status that settles is written when it has differed for lo
   CHECK(widget(t.api, "w")["status"]["parts"] == 8);
 }
 
+TEST_CASE("manager: a status that is changed by its bounds is written once", "[manager]") {
+  WithAnyLoop t;
+  int passes = 0;
+  t.loop->on_observe = [&](const Snapshot& s, const Key& key) -> std::function<Plan()> {
+    auto w = s.view.get<Widget>("", key.name_space, key.name);
+    if (!w) return nullptr;
+    ++passes;
+    return [w] {
+      const toy::WidgetStatus status{w->spec.parts.value_or(0), "half of \xC3"};
+      return Plan{.status = new_status(kind_of<Widget>, w->metadata, status, status != w->status), .again = 1s};
+    };
+  };
+  make_widget(t.api, "w", 1);
+  t.start();
+  t.world.run_for(20s);
+  CHECK(passes > 10);
+  CHECK(t.api.writes["apply widgets/status"] == 1);
+  edit_widget(t.api, "w", {{"parts", 2}});
+  t.world.run_for(20s);
+  CHECK(t.api.writes["apply widgets/status"] == 2);
+}
+
 TEST_CASE("manager: a lock comes first, stages follow each other, and nothing follows a failure", "[manager]") {
   WithAnyLoop t;
   std::vector<std::string> order;

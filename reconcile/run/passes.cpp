@@ -191,7 +191,8 @@ void Passes::planned(std::size_t i, const Key& key, std::shared_ptr<const Plan> 
                               .status_due = due,
                               .refusals = std::exchange(state.refusals, {}),
                               .reading = [this, i, key] { parts_.turns.leave(runners_[i].keys[key]); },
-                              .logins = shared_.logins},
+                              .logins = shared_.logins,
+                              .stored_status = state.stored_status},
                              [this, i, key](ActResult result) { safely(i, key, "acted", [&] { acted(i, key, std::move(result)); }); });
 }
 
@@ -212,7 +213,10 @@ void Passes::acted(std::size_t i, const Key& key, ActResult result) {
   auto& state = r.keys[key];
   const Plan& plan = *state.plan;
   const auto now = shared_.env.now().mono;
-  if (result.status_written) state.differs_since.reset();
+  if (result.status_written) {
+    state.differs_since.reset();
+    state.stored_status = result.stored_status;
+  }
   const bool same = same_failures(state.memory.failures, result.failures);
   const bool newly_refused = result.refused && !same_refusal(state.memory.refused, result.refused);
   const auto result_name = judge_pass(shared_, r, key, plan, result, same, now);

@@ -397,6 +397,12 @@ void Sender::write_status(std::function<void(bool good)> then) {
       still_refused(Verb::apply, r, s.key, "status", hash_of(s), *refusal);
       then(false);
     });
+  const auto hash = hash_of({s.uid.view(), s.status.bounded_json()});
+  if (const auto& stored = pass_.order.stored_status; stored.hash == hash && stored.resource_version == own_version_) {
+    pass_.result.status_written = true;
+    pass_.result.stored_status = stored;
+    return calls_.later([then = std::move(then)] { then(true); });
+  }
   Call c{.cluster = s.cluster,
          .verb = Verb::apply,
          .resource = &r,
@@ -405,13 +411,14 @@ void Sender::write_status(std::function<void(bool good)> then) {
          .subresource = "status",
          .query = apply_query(pass_.order.field_manager)};
   c.body = encode_status(*s.kind, s.key, s.uid.view(), own_version_, s.status);
-  send(&r, std::move(c), [this, &s, then = std::move(then)](Result<void> end, const std::string& body) {
+  send(&r, std::move(c), [this, &s, hash, then = std::move(then)](Result<void> end, const std::string& body) {
     if (end) {
       ++pass_.result.writes;
       pass_.result.status_written = true;
       const auto answer = read_answer(body);
       moved_own_ = true;
       own_version_ = answer.resource_version;
+      if (!own_version_.empty()) pass_.result.stored_status = {hash, own_version_};
       read_back_.wait_version(s.cluster, s.kind, s.key, answer);
       return then(true);
     }

@@ -32,8 +32,7 @@ std::string outside(std::int64_t n, const std::optional<std::int64_t>& least, co
 }
 
 std::string check_text(std::string_view text, const Rules& rules) {
-  if (auto wrong = outside(static_cast<std::int64_t>(text.size()), rules.min_length, rules.max_length, " bytes"); !wrong.empty())
-    return wrong;
+  if (auto wrong = outside(static_cast<std::int64_t>(text.size()), rules.min_length, {}, " bytes"); !wrong.empty()) return wrong;
   if (!rules.pattern.empty() && !matches(rules.pattern, text)) return quote(text) + " doesn't match " + std::string(rules.pattern);
   return {};
 }

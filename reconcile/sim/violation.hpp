@@ -1,5 +1,6 @@
 // Finds what a CRD's schema would refuse in a described value: lengths, counts, ranges, patterns (Rules, reconcile/base/describe.hpp). CEL
-// rules aren't evaluated. For tests: the simulated API server accepts everything, but a real one refuses the whole write.
+// rules aren't evaluated. For tests: the simulated API server accepts everything, but a real one refuses the whole write. A text that is
+// too long is no violation, because it is bounded when it is sent (json/bounds.hpp); a list that loses items there is one.
 #pragma once
 #include <string>
 

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "reconcile/base/strings.hpp"
+#include "reconcile/json/bounds.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/patch.hpp"
 
@@ -140,13 +141,14 @@ struct Events::Impl {
     Event e;
     char suffix[17];
     std::snprintf(suffix, sizeof suffix, "%016llx", static_cast<unsigned long long>(env.random()));
-    e.metadata.name = std::string(cut(about.key.name, 200)) + "." + suffix;
+    const auto stem = cut(about.key.name, 200);  // the parts of a name must end with a letter or a digit
+    e.metadata.name = std::string(stem.substr(0, stem.find_last_not_of(".-") + 1)) + "." + suffix;
     e.metadata.name_space = about.key.name_space.empty() ? Text("default") : about.key.name_space;  // also for cluster-scoped objects
     e.event_time = {now.wall};
     e.type = note.warning ? "Warning" : "Normal";
-    e.reason = cut(note.reason, max_reason);
-    e.action = cut(note.action.empty() ? note.reason : note.action, max_reason);
-    e.note = cut(note.note, max_note);
+    e.reason = bounded_bytes(note.reason, max_reason);
+    e.action = bounded_bytes(note.action.empty() ? note.reason : note.action, max_reason);
+    e.note = bounded_bytes(note.note, max_note);
     e.reporting_controller = options.controller;
     e.reporting_instance = instance();
     e.regarding = {about.api_version, about.kind, about.key.name_space, about.key.name, about.uid};

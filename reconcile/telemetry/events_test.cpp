@@ -37,6 +37,18 @@ TEST_CASE("an event says who, what and about whom", "[events]") {
                                 Contains("\"uid\":\"u1\"") && Contains("\"name\":\"m1.") && !Contains("series"));
 }
 
+TEST_CASE("an event is valid whatever its note holds, and however long the object's name is", "[events]") {
+  World w;
+  w.machine.key.name = std::string(199, 'a') + "-" + std::string(50, 'b');
+  w.note.note = std::string(2'000, '\xFF');  // each becomes three bytes
+  w.events.emit(w.machine, w.note);
+  w.world.run_for(2s);
+  REQUIRE(w.stored().size() == 1);
+  std::string note;
+  for (int i = 0; i < 1024 / 3; ++i) note += "\xEF\xBF\xBD";
+  CHECK_THAT(w.stored()[0], Contains("\"note\":\"" + note + "\"") && Contains("\"name\":\"" + std::string(199, 'a') + "."));
+}
+
 TEST_CASE("an event of a cluster-scoped object lives in default", "[events]") {
   World w;
   w.events.emit({"endstate.dev/v1alpha1", "ChangeBudget", {"", "b"}, "u2"}, w.note);

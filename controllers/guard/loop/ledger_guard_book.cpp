@@ -117,6 +117,7 @@ void LedgerBook::decide(const api::Cluster& cluster) {
   for (const auto& question : questions_.batch()) requests.insert(requests.end(), question.requests.begin(), question.requests.end());
   auto decision = guard::decide(s, requests);
   metrics_.measure(s.budgets, decision.ledger);
+  budgets_ = s.budgets;
   verdicts_ = std::move(decision.verdicts);
   fresh_.clear();
   for (const auto i : decision.fresh) fresh_.emplace_back(i, requests[i].operation);
@@ -226,10 +227,18 @@ void LedgerBook::not_taken(const Error& error) {
 
 // ---- answering ----
 
+bool LedgerBook::have_budgets_changed() const {
+  GuardSnapshot now;
+  if (const auto cluster = context_.find_cluster()) add_budgets(now, context_.view, *cluster);
+  return !std::equal(budgets_.begin(), budgets_.end(), now.budgets.begin(), now.budgets.end(),
+                     [](const auto& a, const auto& b) { return a == b || (a->metadata.name == b->metadata.name && a->spec == b->spec); });
+}
+
 void LedgerBook::finish_stored() {
   questions_.mark_stored();
   for (const auto& [place, operation] : fresh_) metrics_.add_grant(operation);
   if (distrust_) metrics_.count_distrust(*distrust_);
+  if (!verdicts_.empty() && have_budgets_changed()) return round();  // while the ledger was being stored
   finish(std::move(verdicts_));
 }
 

@@ -62,6 +62,7 @@ class LedgerBook {
   void failed(const reconcile::Error& error);
   void not_taken(const reconcile::Error& error);
 
+  bool have_budgets_changed() const;
   void finish_stored();
   void finish_refused(std::string_view reason, const std::string& message);
   void finish_foreign();
@@ -77,6 +78,7 @@ class LedgerBook {
   // ---- of the batch that is being decided ----
   int tries_ = 0;
   bool reading_ = false;
+  std::vector<reconcile::Ref<v1alpha1::ChangeBudget>> budgets_;  // by which it was decided
   std::vector<reconcile::Verdict> verdicts_;
   std::vector<std::pair<std::size_t, reconcile::Text>> fresh_;  // new grants, until they are stored: index in verdicts_, and operation
   std::optional<Distrust> distrust_;                            // why the ledger was not trusted, until the new one is stored

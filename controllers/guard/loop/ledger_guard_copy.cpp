@@ -13,6 +13,7 @@
 #include "controllers/common/elapsed.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/guard/account.hpp"
+#include "controllers/guard/plan.hpp"
 #include "controllers/guard/unreadable.hpp"
 #include "controllers/guard/zones/zones.hpp"
 #include "reconcile/parse/decode.hpp"
@@ -58,11 +59,18 @@ std::optional<std::vector<Verdict>> LedgerCopy::known_verdicts(const std::vector
   const auto now = context_.env.now().wall;
   std::vector<Verdict> verdicts;
   verdicts.reserve(requests.size());
+  std::vector<PermitRequest> not_begun;
   for (const auto& r : requests) {
     const Text id = r.id();
-    if (!is_under_way(fleet, r, id) && !is_stored(r, id, fleet, now)) return std::nullopt;
     verdicts.emplace_back(reconcile::Granted{id.str()});
+    if (is_under_way(fleet, r, id)) continue;
+    if (!is_stored(r, id, fleet, now)) return std::nullopt;
+    not_begun.push_back(r);
   }
+  if (not_begun.empty()) return verdicts;
+  const auto again = decide(snapshot(*cluster), not_begun);  // a budget may have changed since
+  const auto is_granted = [](const Verdict& verdict) { return std::holds_alternative<reconcile::Granted>(verdict); };
+  if (!again.fresh.empty() || !std::all_of(again.verdicts.begin(), again.verdicts.end(), is_granted)) return std::nullopt;
   return verdicts;
 }
 

@@ -156,6 +156,33 @@ TEST_CASE("a grant is stored before it is answered, in a ledger that belongs to 
   CHECK(w.writes() == before);
 }
 
+TEST_CASE("a lowered limit holds for a stored grant, and a raised one calls it back at once", "[ledger]") {
+  World w;
+  w.cluster();
+  w.machines(2);
+  w.budget({{3600s, 5}});
+  Process p(w.world, w.server, "operator");
+  int called = 0;
+  p.guard.on_room = [&](const PermitRequest&) { ++called; };
+  const auto allow = [&](int most) {
+    const json window{{"durationSeconds", 3600}, {"max", most}};
+    const json limit{{"name", "updates"}, {"operations", json::array({"MachineUpdate"})}, {"windows", json::array({window})}};
+    w.patch<api::ChangeBudget>("b", {{"spec", {{"limits", json::array({limit})}}}});
+    w.world.run_for(500ms);
+  };
+  w.world.run_for(5s);
+  auto request = w.request(0);
+  request.begins = w.world.wall();
+  REQUIRE(w.ask(p, {request}) == "granted");
+  allow(0);
+  CHECK(w.ask(p, {request}) == "WindowFull");
+  CHECK(w.ledger().status.grants.empty());
+  CHECK(called == 0);
+  allow(1);
+  CHECK(called == 1);
+  CHECK(w.ask(p, {request}) == "granted");
+}
+
 TEST_CASE("out of sight nothing is granted, nor what was granted before", "[ledger]") {
   World w;
   w.machines(3);

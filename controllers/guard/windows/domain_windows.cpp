@@ -128,6 +128,17 @@ bool DomainWindows::add(const Text& budget, const Text& limit, seconds duration,
   return true;
 }
 
+std::vector<std::pair<Text, api::LedgerBucket>> DomainWindows::longest(const Text& budget, const Text& limit) const {
+  const Rows* found = nullptr;
+  for (const auto& [name, rows] : windows_)  // sorted by duration
+    if (std::get<0>(name) == budget && std::get<1>(name) == limit) found = &rows;
+  std::vector<std::pair<Text, api::LedgerBucket>> out;
+  if (!found) return out;
+  for (const auto& [domain, buckets] : *found)
+    for (const auto& bucket : buckets) out.emplace_back(domain, bucket);
+  return out;
+}
+
 std::size_t DomainWindows::rows() const {
   std::size_t n = 0;
   for (const auto& [name, rows] : windows_) n += rows.size();

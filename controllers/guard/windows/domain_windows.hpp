@@ -12,6 +12,7 @@
 #include <string>
 #include <tuple>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "apis/v1alpha1/guard_ledger.hpp"
@@ -38,6 +39,12 @@ class DomainWindows {
   // Returns false if there is no room for another window or domain.
   bool add(const reconcile::Text& budget, const reconcile::Text& limit, std::chrono::seconds duration, const reconcile::Text& domain,
            reconcile::WallTime at, std::int64_t times);
+  bool has(const reconcile::Text& budget, const reconcile::Text& limit, std::chrono::seconds duration) const {
+    return windows_.contains({budget, limit, duration.count()});
+  }
+  // Returns the buckets of the longest window of that limit, each with its domain.
+  std::vector<std::pair<reconcile::Text, v1alpha1::LedgerBucket>> longest(const reconcile::Text& budget,
+                                                                          const reconcile::Text& limit) const;
   // Reverts an add() in all windows of that limit.
   void take_back(const reconcile::Text& budget, const reconcile::Text& limit, const reconcile::Text& domain, reconcile::WallTime at);
   // Removes windows that are no longer used, and domains that no longer exist.

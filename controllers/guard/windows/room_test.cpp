@@ -73,6 +73,8 @@ TEST_CASE("unused windows are removed if a budget that was edited needs their ro
     for (auto& b : w.budgets) {
       b->spec.limits.clear();
       add_windows(w, *b, limits, 8, 3600s + 100s * edit, scope);
+      for (auto& l : b->spec.limits)
+        for (auto& window : l.windows) window.max = edit + 1;  // the new windows inherit what has begun
     }
     INFO("edit " << edit << (of_domains ? ", of domains" : ""));
     CHECK(w.one(w.ask(*w.machines.at(static_cast<std::size_t>(2 * edit)))) == "granted");

@@ -77,6 +77,38 @@ void WindowCounts::count(const Window& w, WallTime at, std::int64_t operations) 
   put(ledger_.windows[place].buckets, w.duration, at, operations);
 }
 
+// Returns what the longest window of the limit has counted, by failure domain, if the ledger has nothing for this window.
+std::vector<std::pair<Text, api::LedgerBucket>> WindowCounts::counted_elsewhere(const Window& window) const {
+  const auto& budget = window.budget->metadata.name;
+  const auto& limit = window.limit->name;
+  if (window.whole_cluster ? find(window) != ledger_.windows.cend() : domains_.has(budget, limit, window.duration)) return {};
+  if (!room_.has(window.place(), *window.budget)) return {};
+  const api::LedgerWindow* longest = nullptr;
+  for (const auto& w : ledger_.windows)
+    if (window.whole_cluster && w.budget == budget && w.limit == limit && (!longest || w.duration > longest->duration)) longest = &w;
+  if (!longest) return domains_.longest(budget, limit);
+  std::vector<std::pair<Text, api::LedgerBucket>> out;
+  out.reserve(longest->buckets.size());
+  for (const auto& bucket : longest->buckets) out.emplace_back(Text(), bucket);
+  return out;
+}
+
+// Operations are counted at the start of their bucket, so a short window never holds more than it would have counted itself.
+void WindowCounts::inherit(WallTime now) {
+  std::vector<std::pair<Window, api::LedgerBucket>> found;  // all of it first: counting may remove unused windows to make room
+  for (const auto& budget : budgets_)
+    for (const auto& limit : budget->spec.limits)
+      for (const auto& w : limit.windows) {
+        Window window{.budget = budget.get(), .limit = &limit, .duration = w.duration};
+        window.whole_cluster = api::scope(limit) == api::LimitScope::cluster;
+        for (const auto& [domain, bucket] : counted_elsewhere(window)) {
+          if (!window.whole_cluster) window.domain = domain;
+          if (counts(bucket, w.duration, now, window.whole_cluster ? window_parts : domain_parts)) found.emplace_back(window, bucket);
+        }
+      }
+  for (const auto& [window, bucket] : found) count(window, bucket.start, bucket.used);
+}
+
 // If the ledger was distrusted after the grant, the windows were filled then, and no longer contain the operation.
 void WindowCounts::forget(const api::LedgerGrant& grant) {
   if (ledger_.distrusted && ledger_.distrusted->time >= grant.grant_time) return;

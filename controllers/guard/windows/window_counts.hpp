@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "apis/v1alpha1/change_budget.hpp"
@@ -37,6 +38,9 @@ class WindowCounts {
   std::int64_t used(const Window& window, reconcile::WallTime now) const;
   std::optional<reconcile::WallTime> oldest_ends(const Window& window) const;  // the end of its oldest bucket; nullopt if it is empty
   void count(const Window& window, reconcile::WallTime at, std::int64_t operations);
+  // Fills each window that has no counts from the longest one that its limit has or had. Otherwise an edit of a window's length, or a scope
+  // that is left out, would forget what has begun, and a stricter limit would let more operations go.
+  void inherit(reconcile::WallTime now);
   void forget(const v1alpha1::LedgerGrant& grant);  // reverts the counts of a grant by which nothing has begun
   // Removes the buckets that had left their windows at the time `before`. Returns whether some were from the future, which is a change.
   bool drop_old_buckets(reconcile::WallTime now, reconcile::WallTime before);
@@ -45,6 +49,7 @@ class WindowCounts {
 
  private:
   bool is_asked_for(const reconcile::Text& budget, const reconcile::Text& limit, std::chrono::seconds duration, LedgerSection place) const;
+  std::vector<std::pair<reconcile::Text, v1alpha1::LedgerBucket>> counted_elsewhere(const Window& window) const;
   void make_room(LedgerSection place);
   std::vector<v1alpha1::LedgerWindow>::const_iterator find(const Window& window) const;
 

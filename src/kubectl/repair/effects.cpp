@@ -1,6 +1,5 @@
 #include "src/kubectl/repair/effects.hpp"
 
-#include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/repair/rules.hpp"
 
