@@ -263,9 +263,8 @@ std::optional<std::string> why_given_up(const Pass& p, const api::RepairOrder* o
 
 // A user has given the step more time. The deadline is moved and not computed anew, because a pause may have moved it, too.
 bool extend_deadline(Pass& p, const api::Operation& op, const api::RepairOrder* order) {
-  const auto had = op.timeout.value_or(std::chrono::ceil<std::chrono::seconds>(op.deadline - op.start_time));
-  if (!order || order->timeout <= had) return false;
-  p.status.operation->deadline += order->timeout - had;
+  if (!order || !op.timeout || order->timeout <= *op.timeout) return false;
+  p.status.operation->deadline += order->timeout - *op.timeout;
   p.status.operation->timeout = order->timeout;
   return true;
 }

@@ -195,6 +195,20 @@ struct Scene {
     return out;
   }
 
+  // Plays the machine loop for the step Isolate. Returns whether it was ordered anywhere.
+  bool isolate() {
+    bool any = false;
+    for (const auto& r : caches.all<api::Repair>()) {
+      if (!r->status.order || r->status.order->step != Step::isolate) continue;
+      any = true;
+      edit(r->spec.subject.name.str(), [](api::Machine& m) {
+        reconcile::set_condition(m.status.conditions, {.type = "Isolated", .status = api::ConditionStatus::true_, .reason = "Repairing"},
+                                 now);
+      });
+    }
+    return any;
+  }
+
   // Runs the loop until it has nothing more to write, as the runtime does.
   void run_loop() {
     repair::RepairLoop loop;
@@ -204,7 +218,7 @@ struct Scene {
       const auto plan_it = loop.observe({.view = caches, .now = moment, .memory = memory, .connection = {}}, {"prod", "hz-a"});
       REQUIRE(plan_it);
       const auto plan = plan_it();
-      if (plan.actions.empty()) return;
+      if (plan.actions.empty() && !isolate()) return;
       for (const auto& action : plan.actions) {
         caches.take(action);
         if (!action.mark.empty()) memory.done[action.mark] = moment.mono;
@@ -218,7 +232,8 @@ struct Scene {
     const auto machine = caches.get<api::Machine>("", "prod", name);
     const auto repairs = caches.all<api::Repair>();
     const auto decision = start_repair(*machine, caches.all<api::RepairPolicy>(), open_repair_in(repairs, *machine), rule);
-    REQUIRE(decision.what == WriteDecision::What::write);
+    // If the command refuses, a user can still set the annotation.
+    REQUIRE((decision.what == WriteDecision::What::write) == !machine->metadata.annotations.has(api::annotation::skip_remediation));
     edit(name, [&](api::Machine& m) {
       m.metadata.annotations.set(api::annotation::remediate_machine, start_value(m, rule));
       m.status.signs.push_back(
