@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <utility>
 
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/encode.hpp"
@@ -18,6 +19,7 @@ using reconcile::Call, reconcile::Level, reconcile::Verb;
 
 constexpr std::string_view free_disk_key = "endstate.dev/free-disk";
 constexpr auto old_schema_lasts = 1h;     // then all fields are reported again, because the CRDs may have been upgraded
+constexpr auto echo_lasts = 10s;          // from a report until the watch has shown it
 constexpr int max_rounds_in_a_row = 500;  // an assignment of 32 packages needs far fewer rounds without a pause
 
 reconcile::ReflectorOptions own_assignment(const Text& uid) {
@@ -27,6 +29,7 @@ reconcile::ReflectorOptions own_assignment(const Text& uid) {
 // Removes what CRDs of earlier versions don't have. An API server with such CRDs refuses the whole report because of one such field.
 void remove_new_fields(api::HostAssignmentStatus& status) {
   status.observed_prefetch = {};
+  status.kept.reset();
   if (status.agent) status.agent->system_uuid = status.agent->kernel_version = {};
 }
 
@@ -86,6 +89,7 @@ void HostAgent::on_assignment(const api::HostAssignment* assignment) {
   if (assignment == nullptr) {  // there is nothing to report to; the host stays as it is
     log_(Level::warning, "the HostAssignment is gone: the host is kept as it is", {});
     assigned_ = false;
+    not_passed_.reset();
     reported_.clear();
     lease_.let_go();
     return;
@@ -97,21 +101,34 @@ void HostAgent::on_assignment(const api::HostAssignment* assignment) {
   Order order{.uid = assignment_uid_,
               .generation = assignment->metadata.generation.value_or(0),
               .spec = assignment->spec,
-              .prefetch = prefetch_of(*assignment)};
+              .prefetch = prefetch_of(*assignment),
+              .created = assignment->metadata.creation_timestamp.value_or(WallTime())};
+  // A restore of etcd brings back an earlier report, too, even if the spec is the same.
+  const bool went_back = order_ && precedes(order, *order_);
+  if (fresh || went_back || (!report_call_ && env_.now().mono >= echoes_until_)) reported_ = reconcile::encode(assignment->status);
   if (fresh) {
-    reported_ = reconcile::encode(assignment->status);
     if (!has_status_) take_up(assignment->status);
     lease_.hold(assignment_uid_, assignment->status.agent.has_value());
   }
-  if (options_.assigned) options_.assigned(*assignment);
-  if (order_ == order) return;
+  const bool is_known = order_ == order;
   order_ = std::move(order);
+  pass_on(*assignment);
+  if (is_known) return;
   log_(Level::info, "ordered",
        {{"revision", order_->spec.revision.str()},
         {"generation", std::to_string(order_->generation)},
         {"state", std::string(reconcile::name_of(order_->spec.state))},
         {"packages", std::to_string(order_->spec.packages.size())}});
   work();
+}
+
+// An earlier HostAssignment has an earlier address and CA of the cluster. Only the journal says whether it is one, and the engine's first
+// round reads that.
+void HostAgent::pass_on(const api::HostAssignment& assignment) {
+  if (rounds_ == 0)
+    not_passed_ = assignment;
+  else if (options_.assigned && !(followed_ && precedes(*order_, *followed_)))
+    options_.assigned(assignment);
 }
 
 // Continues with the status that an earlier agent has reported, until this agent has a report of its own.
@@ -142,6 +159,8 @@ void HostAgent::on_round(Round round) {
   const auto done = std::move(job_);  // on_round() may be running inside this job: it must live until the end
   working_ = false;
   ++rounds_;
+  if (round.order) followed_ = round.order;
+  if (const auto waiting = std::exchange(not_passed_, std::nullopt)) pass_on(*waiting);
   if (round.error) {
     if (last_error_ != round.error->message) log_(Level::error, "the host can't be worked on", {{"error", round.error->message}});
     last_error_ = round.error->message;
@@ -157,6 +176,8 @@ void HostAgent::on_round(Round round) {
     log_(event.warning ? Level::warning : Level::info, event.note, {{"reason", event.reason}});
     if (emit_ && assigned_) emit_(event, assignment_uid_);
   }
+  if (round.ignored && !status_.kept && env_.now().mono >= old_schema_until_)
+    log_(Level::warning, "the HostAssignment is older than the one that was followed, as after a restore: the host is kept as it is", {});
   if (round.begin_again && options_.begin_again) {
     log_(Level::info, "another version of the agent takes over", {});
     return options_.begin_again();
@@ -202,7 +223,12 @@ void HostAgent::make_report(const Round& round) {
   };
   std::erase_if(status_.conditions, [&](const auto& c) { return !types(c.type); });
   for (auto c : round.plan.conditions) reconcile::set_condition(status_.conditions, std::move(c), now);
-  status_.observed_generation = round.order->generation;
+  const Order& read = round.ignored ? *round.ignored : *round.order;
+  status_.observed_generation = read.generation;
+  status_.kept.reset();
+  if (round.ignored)
+    status_.kept = {.sequence = std::max(round.order->spec.sequence.value_or(0), read.spec.sequence.value_or(0)),
+                    .machine_uid = round.machine_uid};
   status_.observed_revision = round.order->spec.revision;
   status_.observed_prefetch = round.order->prefetch ? round.order->prefetch->id : Text();
   status_.packages = round.plan.packages;
@@ -214,7 +240,7 @@ void HostAgent::make_report(const Round& round) {
   if (env_.now().mono < old_schema_until_) remove_new_fields(status_);
   status_.capacity = options_.capacity;
   status_.capacity.set(free_disk_key, Text(free_disk(round.free_bytes)));
-  has_status_ = round.order->uid == assignment_uid_;
+  has_status_ = read.uid == assignment_uid_;
   send_report();
 }
 
@@ -247,6 +273,7 @@ void HostAgent::send_report() {
         if (result) {
           engine_.confirm();  // the agent can read its HostAssignment and report, which is all that a new version must prove
           reported_ = sending_;
+          echoes_until_ = env_.now().mono + echo_lasts;
           report_failures_ = 0;
           return send_report();
         }

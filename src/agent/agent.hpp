@@ -2,7 +2,8 @@
 // object's status and a Lease.
 //
 // The engine works on the Env's worker thread, so the Lease is renewed even while a hook takes an hour. If there is no API server or no
-// HostAssignment, the agent keeps the host in the last desired state, without a time limit.
+// HostAssignment, the agent keeps the host in the last desired state, without a time limit. It does the same if a restore of etcd brings
+// back an earlier HostAssignment, and then reports that in status.kept.
 #pragma once
 #include <memory>
 
@@ -24,7 +25,7 @@ struct AgentOptions {
   std::function<void()> idle{};  // called when all work is done for now; may be null
   // Called when all work is done for now, with the files to watch. look() must be called when one of them changes. May be null.
   std::function<void(const std::vector<std::string>&)> watch{};
-  std::function<void(const api::HostAssignment&)> assigned{};  // called with each HostAssignment that was read; may be null
+  std::function<void(const api::HostAssignment&)> assigned{};  // called with each HostAssignment that is followed; may be null
   std::function<void()> begin_again{};                         // called when another version of the agent must take over; may be null
   std::chrono::seconds lease_period{60};                       // between two renewals, +/- 10 %; the Lease expires after three periods
 };
@@ -49,6 +50,7 @@ class HostAgent {
 
  private:
   void on_assignment(const api::HostAssignment* assignment);
+  void pass_on(const api::HostAssignment& assignment);
   void take_up(const api::HostAssignmentStatus& status);
   void work();  // starts a round; if one is running, another follows it
   void on_round(Round round);
@@ -70,7 +72,10 @@ class HostAgent {
   bool assigned_ = false;
   Text assignment_uid_;
   std::optional<Order> order_;
-  std::string reported_;  // the status that the API server holds, as far as the agent knows
+  std::optional<Order> followed_;                  // the engine's, as of its last round
+  std::optional<api::HostAssignment> not_passed_;  // read before the engine's first round had ended
+  reconcile::MonoTime echoes_until_{};             // until then, the watch may still show our own earlier reports
+  std::string reported_;                           // the status that the API server holds, as far as the agent knows
 
   // The work.
   bool working_ = false, work_again_ = false;

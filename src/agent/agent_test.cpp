@@ -29,6 +29,7 @@ struct Rig : Machine {
   std::unique_ptr<reconcile::SimEnv> env;
   std::unique_ptr<HostAgent> agent;
   std::vector<std::string> events, watched;
+  std::string passed_on;  // the revision of the last HostAssignment that the agent has passed on
   std::map<std::string, int> sent;
   std::string report;   // body of the last write of the status
   SystemInfo system{};  // what the agent knows of its host
@@ -47,6 +48,7 @@ struct Rig : Machine {
     AgentOptions options{.host_uid = "h-uid", .identity = "h1", .version = "1"};
     options.system = system;
     options.watch = [this](const std::vector<std::string>& paths) { watched = paths; };
+    options.assigned = [this](const api::HostAssignment& a) { passed_on = a.spec.revision.str(); };
     agent = std::make_unique<HostAgent>(*env, *engine, std::move(options), reconcile::no_log(),
                                         [this](const PackageEvent& event, const Text&) { events.push_back(event.reason); });
     agent->start();
@@ -244,6 +246,93 @@ TEST_CASE("an agent follows its own HostAssignment, reports, and renews its Leas
     CHECK(now.status.observed_generation == 1);
     CHECK(outside_view(r.disk.path()).at("/usr/local/bin/runtime") == "link to: runtime 1\n");
   }
+}
+
+TEST_CASE("a host doesn't go back to a HostAssignment that a restore of etcd has brought back", "[agent]") {
+  Rig r;
+  r.start();
+  const bool numbered = GENERATE(true, false);  // an older operator writes no sequence
+  std::int64_t sequence = 0;
+  const auto assign = [&](Order order) {
+    if (numbered) order.spec.sequence = ++sequence;
+    r.assign(order);
+    r.world.run_for(1min);
+  };
+  const auto runtime = [&](const char* version) { return make_package(r, {.slot = "runtime", .version = version}); };
+  const auto delete_assignment = [&] {
+    r.must({.verb = Verb::remove, .resource = &reconcile::resource_of<api::HostAssignment>, .name = "h-uid"});
+  };
+  auto released = order_of({}, "g0", "m-0");
+  released.spec.state = api::AssignmentState::released;
+  std::shared_ptr<const reconcile::SimApi::Saved> snapshot;
+  SECTION("an older version") {
+    assign(order_of({runtime("1")}));
+    snapshot = r.server.save();
+  }
+  SECTION("a request to reboot") {
+    auto asked = order_of({runtime("2")});
+    asked.spec.requests = {{.id = "q1", .type = api::RequestType::reboot}};
+    assign(asked);
+    snapshot = r.server.save();
+    r.must({.verb = Verb::merge_patch,
+            .resource = &reconcile::resource_of<api::HostAssignment>,
+            .name = "h-uid",
+            .body = R"({"spec":{"requests":null}})"});
+  }
+  SECTION("the release of the Machine before") {
+    assign(released);
+    snapshot = r.server.save();
+    delete_assignment();
+  }
+  SECTION("the Machine before") {
+    assign(order_of({runtime("1")}, "g0", "m-0"));
+    snapshot = r.server.save();
+    assign(released);
+    delete_assignment();
+  }
+  assign(order_of({runtime("2")}, "g2"));
+  REQUIRE(r.until([&] { return r.is_ready("runtime-2"); }));
+  const bool restarts = GENERATE(false, true);
+  if (restarts) r.kill();
+  r.server.restore(snapshot);
+  if (restarts) r.start();
+  r.fault->log.clear();
+  r.world.run_for(5min);
+  CHECK(r.fault->log == std::vector<std::string>());  // nothing on the host was changed
+  CHECK(r.passed_on == "rev-g2");
+  const auto reported = r.read().status;
+  CHECK(reported.observed_revision == "rev-g2");
+  CHECK(reported.kept == api::KeptAssignment{sequence, "m-1"});
+
+  auto next = order_of({runtime("3")}, "g3");
+  next.spec.sequence = sequence + 1;
+  r.must({.verb = Verb::json_patch,
+          .resource = &reconcile::resource_of<api::HostAssignment>,
+          .name = "h-uid",
+          .body = R"([{"op":"add","path":"/spec","value":)" + reconcile::encode(next.spec) + "}]"});
+  CHECK(r.until([&] { return r.is_ready("runtime-3") && !r.read().status.kept; }));
+  CHECK(r.passed_on == "rev-g3");
+  r.kill();
+}
+
+TEST_CASE("an agent reports again what a restore has lost, and follows an operator that drops the sequence", "[agent]") {
+  Rig r;
+  auto first = order_of({make_package(r, {.slot = "runtime", .version = "1"})});
+  first.spec.sequence = 5;
+  r.assign(first);
+  const auto snapshot = r.server.save();
+  r.start();
+  r.world.run_for(2min);
+  REQUIRE(r.is_ready("runtime-1"));
+  r.server.restore(snapshot);
+  CHECK(r.until([&] { return r.is_ready("runtime-1"); }));
+  const auto next = order_of({make_package(r, {.slot = "runtime", .version = "2"})}, "g2");
+  r.must({.verb = Verb::json_patch,
+          .resource = &reconcile::resource_of<api::HostAssignment>,
+          .name = "h-uid",
+          .body = R"([{"op":"add","path":"/spec","value":)" + reconcile::encode(next.spec) + "}]"});
+  CHECK(r.until([&] { return r.is_ready("runtime-2"); }));
+  r.kill();
 }
 
 TEST_CASE("an agent reports which Prefetch it has read, beside the condition about it", "[agent]") {

@@ -24,7 +24,6 @@ std::string service_of(const std::string& slot, const std::string& more = "") {
 }
 
 Order with_request(Order order, Type type, const std::string& slot, const std::string& id = "r1") {
-  order.generation += 1;
   order.spec.requests = {{.id = Text(id), .type = type, .slot = Text(slot)}};
   return order;
 }

@@ -256,7 +256,7 @@ TEST_CASE("the fleet catches up after an outage of the API server", "[fleet]") {
   CHECK(rig.fleet->figures().writes_waiting == 0);
 }
 
-TEST_CASE("after etcd was restored, hosts follow the older HostAssignments that the API server has", "[fleet]") {
+TEST_CASE("after etcd was restored, hosts keep what they have, and report that", "[fleet]") {
   Rig rig(10);
   rig.start();
   REQUIRE(rig.registered());
@@ -278,7 +278,9 @@ TEST_CASE("after etcd was restored, hosts follow the older HostAssignments that 
   rig.server.admit = [](const Call&, const std::string&) { return reconcile::Error{Code::unavailable, "starting"}; };
   rig.world.run_for(10s);
   rig.server.admit = nullptr;
-  CHECK(all_have("kubelet-1.34.3"));
+  rig.world.run_for(3min);
+  CHECK(all_have("kubelet-1.34.4"));
+  CHECK(rig.assignment(0).status.kept == api::KeptAssignment{0, "m-0"});
 }
 
 TEST_CASE("pods run on ready nodes, and are not started again after a restart of the fleet", "[fleet]") {

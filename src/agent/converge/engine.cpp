@@ -121,7 +121,9 @@ Round Engine::round(const std::optional<Order>& order, Now now) {
   // Only look() creates the state folders, so there may be no journal yet: it then counts as empty.
   auto ready = load(now);
   auto seen = ready ? observer_.look(state_.journal) : Result<Seen>(fail(ready.error()));
-  if (seen && order && !(state_.journal.order == order)) {
+  if (seen && order && state_.journal.order && precedes(*order, *state_.journal.order)) {
+    out.ignored = order;
+  } else if (seen && order && !(state_.journal.order == order)) {
     const auto known = understand(*order, out);
     const bool is_new = known && !(state_.journal.order == *known);
     auto taken = is_new ? take(**known) : known ? Result<void>() : fail(known.error());
@@ -133,6 +135,7 @@ Round Engine::round(const std::optional<Order>& order, Now now) {
     return out;
   }
   out.order = state_.journal.order;
+  out.machine_uid = state_.journal.machine_uid;
   out.boot_id = seen->boot_id;
   out.free_bytes = seen->free_bytes;
   const auto target =

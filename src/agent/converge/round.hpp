@@ -22,6 +22,8 @@ struct Round {
   std::optional<Order> order;  // for which the plan was made; nullopt: there has never been one
   // What this agent doesn't know in the newest order, which it therefore doesn't follow. Empty if it knows everything.
   std::string not_understood;
+  std::optional<Order> ignored;  // the order that was given, if it precedes the one that the host follows
+  Text machine_uid;              // of the Machine that owns the disk; empty: none
   std::string boot_id;
   std::uint64_t free_bytes = 0;
 };

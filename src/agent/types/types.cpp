@@ -2,7 +2,14 @@
 
 #include <algorithm>
 
+#include "src/agent/types/assignment_age.hpp"
+
 namespace endstate::agent {
+
+bool precedes(const Order& order, const Order& other) {
+  const auto age_of = [](const Order& o) { return AssignmentAge{o.spec.sequence, o.uid, o.generation, o.created}; };
+  return is_earlier(age_of(order), age_of(other));
+}
 
 SlotRecord* find_slot(Journal& journal, std::string_view slot) {
   const auto at = std::find_if(journal.slots.begin(), journal.slots.end(), [&](const SlotRecord& r) { return r.slot == slot; });

@@ -100,13 +100,16 @@ struct Order {
   std::int64_t generation = 0;
   api::HostAssignmentSpec spec;
   std::optional<api::Prefetch> prefetch;
+  WallTime created{};
   friend bool operator==(const Order&, const Order&) = default;
 };
 consteval auto describe(const Order*) {
   return object("Order is a HostAssignment that the agent has accepted.", field<&Order::uid>("uid", ""),
                 field<&Order::generation>("generation", ""), field<&Order::spec>("spec", ""),
-                field<&Order::prefetch>("prefetch", "prefetch lists the artifacts that will be needed later."));
+                field<&Order::prefetch>("prefetch", "prefetch lists the artifacts that will be needed later."),
+                field<&Order::created>("created", "created is the creationTimestamp of the HostAssignment."));
 }
+bool precedes(const Order& order, const Order& other);  // it was written before the other one, so only a restore can bring it afterwards
 
 // The kind of work on a slot. Revert: go back to the last good version, or remove the package if there was none.
 enum class Work : std::uint8_t { install, update, repair, revert, remove };

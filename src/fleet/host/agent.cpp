@@ -40,10 +40,19 @@ void AgentModel::saw_assignment(Platform& host, KubeletModel& kubelet, const Ass
     return;
   }
   if (!assigned_ || assignment->metadata.uid != assignment_uid_) take_up(host, *assignment, now);
-  // An older generation is followed, too, as the real agent does. The watch shows one only after etcd was restored.
-  const auto generation = assignment->metadata.generation.value_or(0);
-  if (generation == generation_ && assignment->spec == order_) return;
-  generation_ = generation;
+  const auto& meta = assignment->metadata;
+  const AssignmentAge age{assignment->spec.sequence, meta.uid, meta.generation.value_or(0), meta.creation_timestamp.value_or(WallTime())};
+  if (is_earlier(age, followed_)) {  // etcd was restored, with an earlier report
+    if (!kept_ || age.generation != generation_) reported_ = fingerprint(reconcile::encode(assignment->status));
+    kept_ = std::max(followed_.sequence.value_or(0), age.sequence.value_or(0));
+    generation_ = age.generation;
+    report_dirty_ = true;
+    return;
+  }
+  if (!kept_ && age.generation == generation_ && assignment->spec == order_) return;
+  kept_.reset();
+  followed_ = age;
+  generation_ = age.generation;
   order_ = assignment->spec;
   adopt(host, kubelet);
 }
@@ -165,6 +174,7 @@ v1alpha1::HostAssignmentStatus AgentModel::report(const Platform& host) const {
   s.agent = host.agent();
   s.capacity = host.facts.capacity;
   s.conditions = conditions_;
+  if (kept_ && !host.settings->old_schema) s.kept = {.sequence = *kept_, .machine_uid = owner_};
   return s;
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "reconcile/base/env.hpp"
+#include "src/agent/types/assignment_age.hpp"
 #include "src/fleet/host/kubelet.hpp"
 #include "src/fleet/host/lease.hpp"
 #include "src/fleet/host/platform.hpp"
@@ -46,7 +47,9 @@ class AgentModel {
   bool released() const { return order_.state == v1alpha1::AssignmentState::released; }
   v1alpha1::HostAssignmentStatus report(const Platform& host) const;
 
-  AgentSpec order_;  // the spec of the HostAssignment; kept after a deletion, because only a new one changes the host
+  AgentSpec order_;                   // the spec of the HostAssignment; kept after a deletion, because only a new one changes the host
+  AssignmentAge followed_;            // of that spec
+  std::optional<std::int64_t> kept_;  // the sequence to report while the HostAssignment is an earlier one, and is ignored
   Text assignment_uid_;
   std::int64_t generation_ = 0;
   Text owner_;  // uid of the Machine that owns the disk; empty: the disk is clean

@@ -1000,3 +1000,25 @@ TEST_CASE("a write that was not answered is due again at once", "[fleet]") {
   rig.host->put_back(Topic::inventory);
   CHECK(rig.host->wants(Topic::inventory, rig.now.mono));
 }
+
+TEST_CASE("a host ignores an assignment that a restore has brought back, and reports what it keeps", "[fleet]") {
+  Rig rig;
+  rig.moment();
+  rig.assign_usual();
+  rig.moment();
+  const auto restored = rig.assignment;
+  rig.assignment->spec.sequence = 7;
+  rig.assign_usual("1.34.4", "r2");
+  rig.moment();
+  rig.assignment = restored;
+  rig.show();
+  rig.run(1min);
+  CHECK(rig.package_report("kubelet").actual->name == "kubelet-1.34.4");
+  CHECK(rig.assignment->status.observed_revision == "r2");
+  CHECK(rig.assignment->status.kept == api::KeptAssignment{7, "m-1"});
+  rig.assignment->spec.sequence = 8;
+  rig.assign_usual("1.34.5", "r3");
+  rig.moment();
+  CHECK(rig.package_report("kubelet").actual->name == "kubelet-1.34.5");
+  CHECK_FALSE(rig.assignment->status.kept);
+}

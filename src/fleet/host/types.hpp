@@ -50,6 +50,7 @@ struct AgentSpec {
   Text machine_uid, node_name, revision;
   std::vector<AgentPackage> packages;
   std::vector<v1alpha1::HostRequest> requests;
+  std::optional<std::int64_t> sequence{};
   friend bool operator==(const AgentSpec&, const AgentSpec&) = default;
 };
 consteval auto describe(const AgentSpec*) {
@@ -59,7 +60,8 @@ consteval auto describe(const AgentSpec*) {
       field<&S::state>("state", "state says whether the host runs the Machine or removes it."), field<&S::machine_uid>("machineUID", ""),
       field<&S::node_name>("nodeName", "nodeName is the name with which the kubelet registers."), field<&S::revision>("revision", ""),
       field<&S::packages>("packages", "packages lists the packages in the order of installation."),
-      field<&S::requests>("requests", "requests lists actions that the host does once."));
+      field<&S::requests>("requests", "requests lists actions that the host does once."),
+      field<&S::sequence>("sequence", "sequence grows with each change of the spec."));
 }
 struct Assignment {
   ObjectMeta metadata;
