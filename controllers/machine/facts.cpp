@@ -13,8 +13,8 @@
 namespace endstate::machine {
 namespace {
 
-// Whose Node it is follows from our own records, never from what the Node says, because its kubelet may write anything there. Only while
-// nothing is recorded yet, an annotation can say that the Node is not ours.
+// Whose Node it is follows from our own records, as far as there are any, because a kubelet may write to its Node. If the status is lost,
+// the annotation with the Machine's uid counts, which the policy nodes.endstate.dev protects.
 NodeIs owner_of_node(const Pass& p) {
   const Node* node = p.in.node.get();
   if (!node) return NodeIs::absent;
@@ -24,8 +24,8 @@ NodeIs owner_of_node(const Pass& p) {
   if (!p.machine.spec.provider_id.empty() && !(node->spec.provider_id == p.machine.spec.provider_id)) return NodeIs::foreign;
   if (p.machine.metadata.annotations.get(api::annotation::adopt_node) == meta.uid.view()) return NodeIs::ours;
   const auto& annotations = meta.annotations;
-  if (annotations.has(api::annotation::machine_uid) && !(annotations.get(api::annotation::machine_uid) == p.machine.metadata.uid.view()))
-    return NodeIs::foreign;
+  if (annotations.has(api::annotation::machine_uid))
+    return annotations.get(api::annotation::machine_uid) == p.machine.metadata.uid.view() ? NodeIs::ours : NodeIs::foreign;
   // It is ours if the kubelet registered it after the host was assigned to this machine. A Node that existed before isn't.
   const auto& assigned = p.assignment ? p.assignment->metadata.creation_timestamp : std::nullopt;
   return assigned && meta.creation_timestamp && *meta.creation_timestamp >= *assigned ? NodeIs::ours : NodeIs::foreign;
@@ -62,6 +62,20 @@ PackageFacts package_facts(const api::HostAssignment& a) {
   return f;
 }
 
+bool has_other_values(const Pass& p, const api::HostAssignment& a) {
+  const auto values = package_values(p.in);
+  return !values || !(*values == a.spec.values);
+}
+
+// A revision that changes nothing on the host is reached without an operation, and the assignment keeps the name that it has. But the set
+// judges a revision by the result of the operation that names it. So a machine that is at work, or has failed, is assigned the new name.
+bool needs_its_name(const Pass& p, const api::HostAssignment& a) {
+  if (a.spec.revision == p.revision) return false;
+  const auto& op = p.machine.status.operation;
+  if (!p.in_service || has_failed(p) || (p.updating() && (op->revision == p.revision || op->id == a.spec.grant_id))) return true;
+  return !(p.machine.status.revision == p.revision) && has_other_values(p, a);
+}
+
 // Versions are compared by uid, because they are immutable. Digests may be computed in another way by another version of endstate, and an
 // update of endstate must never start a rollout.
 void compare(Pass& p, const api::HostAssignment& a) {
@@ -69,7 +83,7 @@ void compare(Pass& p, const api::HostAssignment& a) {
   const auto& want = p.in.packages;
   const bool same_slots =
       std::equal(have.begin(), have.end(), want.begin(), want.end(), [](const auto& h, const Package& w) { return h.name == w.slot; });
-  p.differs = a.spec.state != api::AssignmentState::active || !(a.spec.revision == p.revision) || !same_slots;
+  p.differs = a.spec.state != api::AssignmentState::active || !same_slots || needs_its_name(p, a);
   if (!same_slots) p.disruption = api::Disruption::restart_service;  // the version of a removed package may be gone, and with it its answer
   for (const Package& w : want) {
     const auto h = std::find_if(have.begin(), have.end(), [&](const auto& x) { return x.name == w.slot; });
@@ -77,6 +91,19 @@ void compare(Pass& p, const api::HostAssignment& a) {
     p.differs = true;
     p.disruption = std::max(p.disruption, disruption(w.version->spec));
   }
+}
+
+// Returns whether a retry still drains. Its packages are those of the assignment, so only the grant shows that the host isn't told yet.
+bool is_retry_draining(const Pass& p, const api::HostAssignment& a) {
+  const auto& op = p.machine.status.operation;
+  return p.updating() && op->revision == p.revision && op->attempt > 0 && op->drain_start_time != WallTime{} &&
+         !(op->id == a.spec.grant_id);
+}
+
+void change_all(Pass& p) {
+  p.differs = true;
+  for (const Package& package : p.in.packages)
+    if (package.version) p.disruption = std::max(p.disruption, disruption(package.version->spec));
 }
 
 // Each new grant makes the agent try all assigned versions, also one that has failed before.
@@ -94,6 +121,12 @@ void leave_unresolved(Pass& p, std::string_view why, std::string message) {
   if (!std::exchange(p.resolved, false)) return;
   p.unresolved_reason = why;
   p.unresolved_message = std::move(message);
+}
+
+// A field that is left out can't be told from an empty list, and to remove all packages is to wipe the host under its pods.
+bool would_lose_all_packages(const Pass& p) {
+  if (!p.in.packages.empty() || !p.in_service || p.machine.metadata.deleting()) return false;
+  return p.assignment ? !p.assignment->spec.packages.empty() : !(p.machine.status.revision == p.revision);
 }
 
 constexpr unsigned dns_address_number = 10;  // within the range of Services, as with kubeadm
@@ -177,12 +210,13 @@ void assess(Pass& p) {
   if (p.assignment) {
     p.packages = package_facts(*p.assignment);
     compare(p, *p.assignment);
-    if (p.retry && !p.differs) {
-      p.differs = true;
-      for (const Package& package : p.in.packages)
-        if (package.version) p.disruption = std::max(p.disruption, disruption(package.version->spec));
-    }
+    p.outdated = is_outdated(p);
+    if (!p.differs && (p.retry || is_retry_draining(p, *p.assignment))) change_all(p);
+    if (p.outdated && !can_restore(p)) change_all(p);  // the assignment says nothing about what the host has
   }
+  if (would_lose_all_packages(p))
+    leave_unresolved(p, reason::invalid_spec,
+                     "spec.packages is empty, but the host has packages and keeps them: list them again, or delete the Machine to wipe it");
   if (p.differs) add_minor_changes(p);
   if (p.differs || !p.assignment) assess_values(p);
   if (p.in.host) {

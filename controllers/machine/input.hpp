@@ -60,6 +60,11 @@ struct Package {  // a package slot of the spec
   // Null: such a version is gone.
   std::vector<Ref<api::MachinePackageVersionSpec>> replaces{};
 };
+struct Installed {  // a package that the host has
+  Text slot;
+  api::PackageIdentity identity;
+  Ref<api::MachinePackageVersion> version;  // null if there is none of that name any more
+};
 struct ExternalConditions {  // from a condition ConfigMap
   Text config_map;
   Result<std::vector<Condition>> conditions = std::vector<Condition>();
@@ -136,6 +141,8 @@ struct MachineInput {
   std::optional<WallTime> heartbeat;  // the kubelet's last one, from heartbeat_query
 
   std::vector<Package> packages;  // in the order of spec.packages
+  // By the report of an agent that ignores its assignment, else by the Machine's status. Read only if the assignment may be lost or old.
+  std::vector<Installed> installed;
   std::vector<ExternalConditions> external;
   std::vector<Ref<GatePod>> gate_pods;  // on the machine's Node, if their watch is up to date
   // For a drain of its Node (drain_facts.hpp): the pods from the API server's watch cache, and from etcd; the volumes that are attached;

@@ -19,6 +19,13 @@ bool is_present(const Node& node, const api::OwnedTaint& t) {
                      [&](const auto& x) { return x.key == t.key && x.effect == name_of(t.effect); });
 }
 
+template <class T>
+bool has(const std::vector<T>& all, const T& one) {
+  return std::find(all.begin(), all.end(), one) != all.end();
+}
+
+}  // namespace
+
 // The record is never empty: when a server-side apply removes the last list of an object, the API server makes null of it, and then
 // refuses that. Returns whether the stored status has this record.
 bool keep_record(Pass& p, api::OwnedNodeParts parts) {
@@ -26,13 +33,6 @@ bool keep_record(Pass& p, api::OwnedNodeParts parts) {
   if (!(parts == api::OwnedNodeParts{})) p.status.owned = std::move(parts);
   return p.status.owned == p.machine.status.owned;
 }
-
-template <class T>
-bool has(const std::vector<T>& all, const T& one) {
-  return std::find(all.begin(), all.end(), one) != all.end();
-}
-
-}  // namespace
 
 const api::NodeTaint* wanted_taint(const Pass& p, std::string_view key, std::string_view effect) {
   for (const auto& t : p.machine.spec.taints)
@@ -66,7 +66,7 @@ std::vector<const reconcile::Taint*> contested_taints(const Pass& p) {
 bool record_owned(Pass& p) {
   const Node& node = *p.in.node;
   const auto before = owned_parts(p);
-  api::OwnedNodeParts now;
+  api::OwnedNodeParts now{.cordon = before.cordon};
   for (const Text& key : before.labels)
     if (p.machine.spec.labels.has(key) || node.metadata.labels.has(key)) now.labels.push_back(key);
   for (const auto& [key, value] : p.machine.spec.labels)

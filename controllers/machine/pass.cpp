@@ -133,12 +133,13 @@ void Pass::check_namespace(const api::Host& host) const {
   if (!mine) throw std::logic_error("Host " + host.metadata.key().str() + " is no Host for Machine " + own.key().str());
 }
 
-void Pass::assign(std::uint8_t stage, std::string_view grant) {
+void Pass::assign(std::uint8_t stage, std::string_view grant, std::optional<std::int64_t> sequence) {
   const api::Host& host = *(in.host ? in.host : in.candidate);
   check_namespace(host);
   api::HostAssignment a;
   if (assignment) a = *assignment;
-  if (!assignment && in.cluster_info) a.spec.cluster_info = *in.cluster_info;  // plan_info.cpp changes it in an assignment that exists
+  if ((!assignment || outdated) && in.cluster_info) a.spec.cluster_info = *in.cluster_info;  // otherwise plan_info.cpp changes it
+  if (outdated) a.spec.requests.clear();
   a.spec.state = api::AssignmentState::active;
   a.spec.node_name = host.metadata.name;
   a.spec.revision = revision;
@@ -146,7 +147,8 @@ void Pass::assign(std::uint8_t stage, std::string_view grant) {
   a.spec.packages.clear();
   for (const Package& package : in.packages) a.spec.packages.push_back(resolve(package));
   a.spec.values = package_values(in).value();  // assess() has found them: the packages are `resolved`
-  put_assignment(std::move(a), stage, "assign revision " + revision + " to host " + host.metadata.name.str());
+  put_assignment(std::move(a), stage, "assign revision " + revision + " to host " + host.metadata.name.str(),
+                 sequence.value_or(next_sequence()));
 }
 
 // The Host on which the machine runs or ran: the claimed one, else the one in its status.
@@ -170,11 +172,18 @@ void Pass::release(std::uint8_t stage) {
     a.spec.revision = revision;
   }
   const std::string why = "undo what was installed on " + (in.host ? in.host->metadata.name.str() : a.spec.node_name.str());
-  put_assignment(std::move(a), stage, why);
+  put_assignment(std::move(a), stage, why, next_sequence());
 }
 
-void Pass::put_assignment(api::HostAssignment a, std::uint8_t stage, std::string why) {
+std::int64_t Pass::next_sequence() const {
+  auto highest = machine.status.assignment_sequence.value_or(0);
+  if (assignment) highest = std::max(highest, highest_sequence(*assignment));
+  return std::max(highest + 1, std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count());
+}
+
+void Pass::put_assignment(api::HostAssignment a, std::uint8_t stage, std::string why, std::int64_t sequence) {
   a.status = {};
+  a.spec.sequence = sequence;
   if (!assignment) a.metadata.name = host_uid_of(in);
   a.metadata.labels.set(api::label::cluster_name, machine.spec.cluster_name);
   a.metadata.annotations.set(api::annotation::machine, key());
@@ -254,6 +263,12 @@ void Pass::drop_finalizer(std::uint8_t stage) {
   out.actions.back().stage = stage;
 }
 
+// The agent's number is bounded, so that a wrong report can't overflow the next one.
+std::int64_t highest_sequence(const api::HostAssignment& a) {
+  constexpr std::int64_t max_sequence = std::int64_t{1} << 52;
+  return std::max(a.spec.sequence.value_or(0), a.status.kept ? std::min(a.status.kept->sequence, max_sequence) : 0);
+}
+
 // ---- questions ----
 
 const api::Operation* Pass::operation(api::OperationType type) const {
@@ -270,11 +285,16 @@ std::chrono::seconds Pass::timeout() const {
   return in.set ? machine_timeout(in.set->spec.rollout) : default_timeout;
 }
 
+const api::Deletion& Pass::limits() const {
+  return status.operation && status.operation->limits ? *status.operation->limits : machine.spec.deletion;
+}
+
 std::chrono::microseconds Pass::left_of_settling(std::chrono::microseconds left) const {
   if (!in.sight.seen || in.sight.since == WallTime{}) return left;
   return std::max<std::chrono::microseconds>(left, sight_settle - (now - std::min(in.sight.since, now)));
 }
-std::chrono::microseconds Pass::left(const api::Operation& op) const {
+std::chrono::microseconds Pass::left(const api::Operation& stored) const {
+  const auto& op = status.operation && status.operation->id == stored.id ? *status.operation : stored;  // the draft has present timeouts
   return left_of_settling(left(op.start_time, op.deadline - op.start_time));
 }
 

@@ -57,10 +57,13 @@ struct Pass : MachineDraft {
   bool is_last = false;       // this pass removes the finalizer, so there will be no object to write a status to
   bool refused_wait = false;  // the guard has refused a moment ago, and isn't asked in this pass
   bool write_now = false;     // the status is written at once, whatever has changed in it
+  bool cordons = false;       // a drain wants to cordon the Node, and the status records that
+  bool node_kept = false;     // the labels and taints of the Node have been looked at
 
   // ---- facts (facts.cpp) ----
   std::string revision;                             // the desired one
   const api::HostAssignment* assignment = nullptr;  // the one of this machine
+  bool outdated = false;                            // a restore has brought it back, and the host has had a later one
   NodeIs node_is = NodeIs::absent;
   bool in_service = false;  // the Node has been open for pods at least once
   bool resolved = true;     // every package of the spec exists, and has the values of its variables
@@ -82,9 +85,12 @@ struct Pass : MachineDraft {
   reconcile::PermitRequest request(std::string_view operation, std::string_view to_revision, std::int64_t attempt) const;
   reconcile::PermitRequest creation_request() const;  // for the next attempt
   void lock();  // writes the draft as the first, guarded action; the actions that the grant permits follow at stage 1
-  void assign(std::uint8_t stage, std::string_view grant);  // guarded: creates or updates the assignment as the spec asks for
+  // Guarded: creates or updates the assignment as the spec asks for.
+  void assign(std::uint8_t stage, std::string_view grant, std::optional<std::int64_t> sequence = std::nullopt);
   void release(std::uint8_t stage);  // guarded: sets the assignment's state to Released; creates it in that state if it is missing
-  void put_assignment(api::HostAssignment a, std::uint8_t stage, std::string why);
+  void put_assignment(api::HostAssignment a, std::uint8_t stage, std::string why, std::int64_t sequence);
+  // Returns a spec.sequence above all known ones. It is the time at least, because nothing else outlives the assignments of a host.
+  std::int64_t next_sequence() const;
   void remove(const reconcile::Kind& kind, std::string connection, const reconcile::ObjectMeta& meta, std::uint8_t stage, std::string why);
   void free_host(const api::Host& host, std::uint8_t stage);
   // Makes sure that the claimed Host has our finalizer, and names the grant by which it was claimed. A Host that an older version claimed
@@ -101,12 +107,13 @@ struct Pass : MachineDraft {
   const api::Operation* operation(api::OperationType type) const;  // the operation in progress if it is of that type, else null
   bool updating() const { return operation(api::OperationType::update) || operation(api::OperationType::rollback); }
   std::chrono::seconds timeout() const;
+  const api::Deletion& limits() const;  // those of the operation in progress if it has any, else those of the spec
   // The one clock of machines (common/elapsed.hpp). Stored times are subtracted nowhere else; hack/checks/seams.sh looks for that.
   std::chrono::microseconds elapsed(WallTime start) const { return endstate::elapsed(start, now, in.gaps); }
   std::chrono::microseconds left(WallTime start, std::chrono::microseconds wait) const { return wait - elapsed(start); }
   // Returns how long the operation still has; 0 or less means that it is late. It is never late in the first 90 s after its cluster came
   // into sight.
-  std::chrono::microseconds left(const api::Operation& op) const;
+  std::chrono::microseconds left(const api::Operation& stored) const;
   std::chrono::microseconds left_of_settling(std::chrono::microseconds left) const;  // `left`, or the rest of these 90 s if that is more
   WallTime blind_since() const;
   // Returns whether the machine is deleted without undoing anything in its cluster, because that is gone or can't be seen. The deletion
@@ -126,6 +133,8 @@ struct Pass : MachineDraft {
 // Returns the error if the guard neither granted nor refused the last request, because it couldn't answer; else null.
 const reconcile::Error* guard_failure(const MachineInput& in);
 
+std::int64_t highest_sequence(const api::HostAssignment& a);  // that of its spec, or the one that its agent keeps
+
 // ---- the parts, in the order in which plan() calls them ----
 
 void assess(Pass& p);       // facts.cpp
@@ -137,7 +146,7 @@ Result<reconcile::Labels> package_values(const MachineInput& in);
 
 // plan_claim.cpp
 void plan_claim(Pass& p);
-void plan_assign(Pass& p);  // for a host that has no assignment yet
+void plan_assign(Pass& p);  // for a host that has no assignment of this machine
 
 // plan_update.cpp
 bool plan_update(Pass& p);  // returns whether an update is in progress or begins
@@ -166,6 +175,8 @@ bool prefetched(Pass& p);   // plan_prefetch.cpp: returns whether the host has t
 void plan_settle(Pass& p);  // plan_settle.cpp: no operation but perhaps the creation is in progress: opens and closes the Node
 // The same file: while an update waits, this opens a Node that was isolated for a repair.
 void end_isolation(Pass& p);
+bool has_failed(const Pass& p);  // the last operation has left the machine broken at the revision that its host has
+std::optional<api::Operation> running_creation(const Pass& p);  // nothing if the host has no assignment yet, or the creation has ended
 
 // plan_delete.cpp
 void plan_delete(Pass& p);
@@ -179,6 +190,8 @@ std::string comeback_mark(std::string_view operation, std::string_view controlle
 bool volumes_detached(Pass& p);  // after the drain: returns whether there are no more volumes to wait for
 
 // plan_node.cpp
+// Guarded: gives the Node what it lacks of our taint and our cordon.
+void close_for_drain(Pass& p, std::uint8_t stage);
 void isolate(Pass& p, std::uint8_t stage);                                                    // guarded
 void add_taint(Pass& p, const reconcile::Taint& taint, std::uint8_t stage, std::string why);  // guarded
 // Removes the taints with that key that are ours. Returns whether this pass does it: not if there are none, or if the API server refused a
@@ -187,13 +200,16 @@ bool remove_taint(Pass& p, std::string_view key, std::string why);
 bool has_taint(const Node& node, std::string_view key);
 bool isolated_by_us(const Node& node);
 bool isolated_by_other(const Node& node);
-bool is_open(const Pass& p);  // the Node is ours, marked as this machine's, and has none of our taints
+bool is_open(const Pass& p);  // the Node is ours, marked as this machine's, and has neither our taints nor our cordon
 // Brings the Node to the desired state step by step, and reports what the API server refuses. Returns whether pods can come. A Node that is
 // isolated for a repair counts as open here, and stays isolated.
 bool keep_node(Pass& p);
 // Does the same, but returns true only when the Node is completely as desired. An operation ends by that.
 bool complete_node(Pass& p);
-void close_node(Pass& p);  // guarded
+// Sets the labels and taints of the spec, and a missing providerID, whatever else the machine does or waits for. It opens nothing.
+void keep_node_spec(Pass& p);
+bool node_follows_spec(const Pass& p);  // the Node has the labels and taints of the spec; true if there is no Node
+void close_node(Pass& p);               // guarded
 bool node_waits(Pass& p);  // returns whether the API server refused a write to the Node a moment ago; reports it until it is tried again
 // Returns why the Node can't be brought to the desired state: the API server refuses it, or another component has set such a taint. Returns
 // null if neither is known. Call it after complete_node() or node_waits().
@@ -208,13 +224,39 @@ bool enter_out_of_service(Pass& p, const api::Operation& op);  // guarded; retur
 bool leave_out_of_service(Pass& p);                            // returns whether this pass removes it, because the host isn't off for long
 
 // node_owned.cpp
-api::OwnedNodeParts owned_parts(const Pass& p);  // the labels and taints on the Node that are recorded as ours
-bool record_owned(Pass& p);                      // records them in the draft; returns whether the stored status has the same record
+api::OwnedNodeParts owned_parts(const Pass& p);        // the labels and taints on the Node that are recorded as ours
+bool record_owned(Pass& p);                            // records them in the draft; returns whether the stored status has the same record
+bool keep_record(Pass& p, api::OwnedNodeParts parts);  // the same for these parts
 // The same for one more taint, which isn't in the spec.
 bool record_taint(Pass& p, std::string_view key, api::TaintEffect effect);
 bool owns_taint(const Pass& p, std::string_view key, std::string_view effect);  // whether the stored status records it as ours
 const api::NodeTaint* wanted_taint(const Pass& p, std::string_view key, std::string_view effect);
 std::vector<const reconcile::Taint*> contested_taints(const Pass& p);  // taints that the spec has with another value, and that aren't ours
+
+// outside/cordon.cpp
+bool cordoned_by_us(const Node& node);
+bool has_cordon_mark(const Node& node);  // we have cordoned it, but somebody may have uncordoned it since
+// Adds our cordon to the patch if the Node has none. Until that is recorded in the status, it only asks for the record.
+void put_cordon(Pass& p, reconcile::JsonPatch& patch);
+void put_uncordon(const Node& node, reconcile::JsonPatch& patch);  // adds the removal of our cordon and its mark, if there are any
+void show_cordon(Pass& p);                                         // sets status.owned.cordon and the condition Cordoned
+
+// outside/pause.cpp
+bool is_withheld(Pass& p, api::OperationType type);  // the machine's set doesn't want that operation now; blockedBy says why
+std::string who_pauses(const MachineInput& in);      // returns a message; "" if the machine isn't paused
+void show_paused_work(Pass& p);                      // keeps the conditions, but doesn't show work as done that waits for the pause
+// The clocks of an operation stand still during a pause. After one, this returns an input in which its times are moved by that much.
+std::optional<MachineInput> after_pause(const MachineInput& in);
+
+// outside/timeouts.cpp
+void set_deadline(const Pass& p, api::Operation& op);  // of an update, a rollback or a deletion that begins
+void follow_timeouts(Pass& p);                         // moves that deadline in the draft if a timeout has changed
+
+// outside/restore.cpp
+bool is_outdated(const Pass& p);
+bool can_restore(const Pass& p);   // what the host has is known and can be assigned again, and no update is about to replace it
+void restore_assignment(Pass& p);  // guarded
+void number_patches(Pass& p);      // raises spec.sequence in the patches that this pass has planned for the assignment
 
 // plan_status.cpp
 void finish_status(Pass& p);                          // sets Ready, Reconciling, Stalled and the packages

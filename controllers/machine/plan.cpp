@@ -35,11 +35,11 @@ reconcile::Plan report_only(Pass& p, std::string_view type, ConditionStatus valu
   return finished(p, settle);
 }
 
-reconcile::Plan plan_paused(Pass& p, bool by_cluster) {
-  return report_only(p, api::condition::paused, ConditionStatus::true_, reason::paused,
-                     by_cluster ? "Cluster " + p.machine.spec.cluster_name.str() + " is paused"
-                                : "spec.paused or the annotation endstate.dev/paused is set",
-                     {});
+reconcile::Plan plan_paused(const MachineInput& in, std::string_view message) {
+  Pass p(in);
+  assess(p);
+  show_paused_work(p);
+  return report_only(p, api::condition::paused, ConditionStatus::true_, reason::paused, message, {});
 }
 
 bool never_hosted(const Pass& p) { return !p.in.host && !p.machine.status.host_ref; }
@@ -65,6 +65,7 @@ reconcile::Plan no_cluster(Pass& p) {
   p.block("Cluster", p.machine.spec.cluster_name, reason::cluster_not_found, message);
   p.keep_conditions();
   p.condition(api::condition::ready, p.in_service ? ConditionStatus::unknown : ConditionStatus::false_, reason::cluster_not_found, message);
+  p.condition(api::condition::reconciling, ConditionStatus::false_, reason::cluster_not_found);
   return report_only(p, api::condition::stalled, ConditionStatus::true_, reason::cluster_not_found, message, {});
 }
 
@@ -138,6 +139,7 @@ void act(Pass& p) {
   }
   if (!p.in.host) return plan_claim(p);
   if (!p.assignment) return plan_assign(p);
+  if (p.outdated && can_restore(p)) return restore_assignment(p);
   work(p);
   for (const auto& host : p.in.more_hosts) p.free_host(*host, 0);  // the reply to the first claim was lost, and a second Host was claimed
 }
@@ -145,7 +147,7 @@ void act(Pass& p) {
 // When the Host has enrolled again, its agent reports with the new identity, and nobody can use the old certificate any more. This patch
 // doesn't change what the host does, so it needs no permit.
 void keep_identity(Pass& p) {
-  if (!p.assignment || !p.in.host || p.assignment->spec.identity == p.in.host->status.identity) return;
+  if (!p.assignment || p.outdated || !p.in.host || p.assignment->spec.identity == p.in.host->status.identity) return;
   for (const Action& a : p.out.actions)
     if (a.kind == &kind_of<api::HostAssignment>) return;  // that write has the new identity, too
   const auto& meta = p.assignment->metadata;
@@ -154,30 +156,6 @@ void keep_identity(Pass& p) {
                                      "host " + p.in.host->metadata.name.str() + " has enrolled again and reports with its new certificate");
   a.cluster = p.in.connection;
   p.out.actions.push_back(std::move(a));
-}
-
-// The clocks of an operation run from its grant, but stand still during a pause. After a pause, this returns an input in which the times of
-// the operation are moved by the length of the pause. The condition Paused says how long that was; the status that is written now doesn't
-// have it any more, so the times are moved only once. The deadline of a creation is counted from its start.
-std::optional<MachineInput> after_pause(const MachineInput& in) {
-  const auto* paused = reconcile::find_condition(in.machine->status.conditions, api::condition::paused);
-  const auto now = std::chrono::floor<std::chrono::seconds>(in.now.wall);
-  if (!in.machine->status.operation || !paused || paused->status != ConditionStatus::true_ || paused->last_transition_time >= now)
-    return std::nullopt;
-  const WallTime since = paused->last_transition_time;
-  auto machine = std::make_shared<api::Machine>(*in.machine);
-  auto& op = *machine->status.operation;
-  // After the pause, as much time has elapsed as before it. Blind gaps are left out as always.
-  const auto resume = [&](WallTime& t) {
-    if (t != WallTime{}) t = began(elapsed(t, since, in.gaps), now, in.gaps);
-  };
-  if (op.deadline != WallTime{}) op.deadline += elapsed(since, now, in.gaps);
-  resume(op.drain_start_time);
-  resume(op.node_deletion_start_time);
-  if (op.type == api::OperationType::create) resume(op.start_time);
-  MachineInput out = in;
-  out.machine = std::move(machine);
-  return out;
 }
 
 reconcile::Plan plan_active(const MachineInput& in) {
@@ -189,12 +167,15 @@ reconcile::Plan plan_active(const MachineInput& in) {
     return std::move(p.out);
   }
   if (!in.sight.seen) return out_of_sight(p);
+  follow_timeouts(p);
   judge_gates(p);
   judge_signs(p);
   report_isolation(p);
   report_replacement(p);
   act(p);
+  number_patches(p);
   keep_identity(p);
+  keep_node_spec(p);
   end_quarantine(p);
   finish_status(p);
   return finished(p, settle_for(p));
@@ -205,11 +186,7 @@ reconcile::Plan plan_active(const MachineInput& in) {
 namespace {
 
 reconcile::Plan plan_own(const MachineInput& in) {
-  const bool by_cluster = in.cluster && is_paused(*in.cluster);
-  if (is_paused(*in.machine) || by_cluster) {
-    Pass p(in);
-    return plan_paused(p, by_cluster);
-  }
+  if (const auto message = who_pauses(in); !message.empty()) return plan_paused(in, message);
   const auto resumed = after_pause(in);
   return plan_active(resumed ? *resumed : in);
 }

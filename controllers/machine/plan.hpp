@@ -10,6 +10,7 @@
 //   Updating      lock, carry out the order of its Repair, wait    repair/orders, repair/fence
 //   Draining      isolated; pods leave by eviction                 plan_drain, plan_volumes
 //   Deleting      lock, drain, release, wipe, free the Host        plan_delete
+//   any           cordons, pauses, changed timeouts, restores      outside/
 //   Failed        a package or a deadline failed; it says which
 //
 // All state is in the objects. If the operator dies after any of its writes, the next pass goes on from what is stored.

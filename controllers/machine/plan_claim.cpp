@@ -79,8 +79,8 @@ void plan_claim(Pass& p) {
   if (!p.resolved) return;  // the gate reports it; no host is claimed before the package exists
   if (p.in.assignment) return claim(p, *p.in.candidate, p.in.assignment->spec.grant_id, false);  // by the grant of the former claim
   auto request = p.creation_request();
-  if (p.refused_wait) {  // then no candidate was chosen
-    p.ask(std::move(request));
+  if (const bool withheld = is_withheld(p, api::OperationType::create); withheld || p.refused_wait) {  // then no candidate was chosen
+    if (!withheld) p.ask(std::move(request));
     return p.condition(api::condition::host_claimed, ConditionStatus::unknown, reason::progressing, "waiting for a permit to claim one");
   }
   if (waits_for_host(p) || name_is_taken(p)) return;
@@ -93,17 +93,18 @@ void plan_claim(Pass& p) {
 }
 
 void plan_assign(Pass& p) {
-  p.status.phase = api::MachinePhase::provisioning;
+  if (!p.in_service) p.status.phase = api::MachinePhase::provisioning;
   if (p.in.assignment && !p.assignment) {
     const std::string message = "Host " + p.in.host->metadata.name.str() + " still carries the assignment of another machine (" +
                                 p.in.assignment->metadata.annotations.get(api::annotation::machine).data() +
-                                "): it was released without a wipe, or the claim was edited by hand";
+                                "): it was released without a wipe, the claim was edited by hand, or the cluster's etcd was restored";
     p.block("HostAssignment", p.in.assignment->metadata.name, reason::host_not_claimable, message);
     p.condition(api::condition::host_claimed, ConditionStatus::false_, reason::host_not_claimable, message);
     p.again(reopen_wait);
     return;
   }
-  if (!p.resolved || name_is_taken(p)) return;
+  if (p.in_service) return restore_assignment(p);
+  if (!p.resolved || name_is_taken(p) || is_withheld(p, api::OperationType::create)) return;
   auto request = p.creation_request();
   const std::string grant = request.id();
   if (!p.ask(std::move(request))) return;

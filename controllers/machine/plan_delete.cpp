@@ -77,7 +77,7 @@ std::chrono::microseconds left_for_node(const Pass& p) {
   const auto& op = p.status.operation;
   const bool begun = op && op->node_deletion_start_time != WallTime{};
   return p.left(begun ? op->node_deletion_start_time : p.machine.metadata.deletion_timestamp.value_or(p.now),
-                node_deletion_timeout(p.machine.spec.deletion));
+                node_deletion_timeout(p.limits()));
 }
 
 // Returns false while the API server refuses to delete the Node (because of a webhook, or a missing right). That is reported, and tried
@@ -120,6 +120,7 @@ void finish(Pass& p, bool wiped) {
     p.out.actions.back().guarded = true;
   }
   if (p.in.host) {
+    if (quarantine_on_delete(p, 2)) return;  // the mark changes the Host's version, so the next pass frees it
     if (keep_assignment && !is_marked(*p.in.host)) {
       mark_unwiped(p, *p.in.host, 2);
       p.warn(reason::not_wiped, "Delete",
@@ -139,13 +140,14 @@ void finish(Pass& p, bool wiped) {
   p.drop_finalizer(3);
 }
 
+bool is_release_ignored(const Pass& p) { return is_ignored(*p.assignment) && !is_wiped(*p.assignment); }
+
 void wait_for_wipe(Pass& p) {
   auto& op = *p.status.operation;
   if (op.node_deletion_start_time == WallTime{}) op.node_deletion_start_time = p.now;
-  const auto left = p.forced().empty()
-                        ? p.left_of_settling(p.left(op.node_deletion_start_time, node_deletion_timeout(p.machine.spec.deletion)))
-                        : std::chrono::microseconds(0);
-  if (!p.assignment || p.assignment->spec.state != api::AssignmentState::released) {
+  const auto left = p.forced().empty() ? p.left_of_settling(p.left(op.node_deletion_start_time, node_deletion_timeout(p.limits())))
+                                       : std::chrono::microseconds(0);
+  if (!p.assignment || p.assignment->spec.state != api::AssignmentState::released || is_release_ignored(p)) {
     p.condition(api::condition::wiped, ConditionStatus::false_, reason::wiping, "the host is told to undo what was installed");
     p.keep_claim(0, {});
     p.release(0);
@@ -180,6 +182,7 @@ bool waits_for_power(Pass& p) {
 
 void begin_deletion(Pass& p) {
   if (held_by_hook(p, api::annotation::pre_drain_hook_prefix) || waits_for_power(p)) return;
+  if (is_withheld(p, api::OperationType::delete_)) return;
   auto request = p.request(api::operation::machine_delete, {}, 0);
   const std::string id = request.id();
   if (!p.ask(std::move(request))) return;
@@ -187,13 +190,13 @@ void begin_deletion(Pass& p) {
   if (before) end_operation(p, *before, api::OperationResult::superseded, reason::superseded, "the machine is being deleted");
   api::Operation op{.id = id, .type = api::OperationType::delete_, .owner = "user", .revision = {}, .start_time = p.now};
   op.drain_start_time = p.now;
-  op.deadline = p.now + drain_timeout(p.machine.spec.deletion) + node_deletion_timeout(p.machine.spec.deletion);
+  set_deadline(p, op);
   p.status.operation = std::move(op);
   p.lock();
   p.note(reason::deleting, "Delete", "taking its pods off, then releasing its host");
   const bool drains = p.in_service && p.node_is == NodeIs::ours && !is_drain_skipped(p);
   if (drains) p.status.phase = api::MachinePhase::draining;
-  if (drains && !isolated_by_us(*p.in.node)) isolate(p, 1);
+  if (drains) close_for_drain(p, 1);
   if (before && is_repair(*before)) withdraw_requests(p, *p.status.operation, 1);  // the host is released only after the drain
 }
 
@@ -239,6 +242,8 @@ void undo(Pass& p) {
     }
     if (held_by_hook(p, api::annotation::pre_terminate_hook_prefix)) return p.again(reopen_wait);
     if (!volumes_detached(p)) return;
+  } else if (is_release_ignored(p) && !p.hold(*op)) {
+    return;
   }
   wait_for_wipe(p);
 }
@@ -264,10 +269,14 @@ bool was_given_up(const MachineRemains& r) {
   return r.assignment->spec.state == api::AssignmentState::active && r.host && !r.host->spec.consumer_ref && is_marked(*r.host);
 }
 
+// Returns whether a restore has brought the assignment back, and the host has been wiped of that machine since.
+bool is_long_gone(const api::HostAssignment& a) { return is_ignored(a) && !(a.status.kept->machine_uid == a.spec.machine_uid); }
+
 Action release_remains(const MachineRemains& r) {
   const auto& meta = r.assignment->metadata;
   MergePatch changes;
   changes.set({"spec", "state"}, api::AssignmentState::released)
+      .set({"spec", "sequence"}, highest_sequence(*r.assignment) + 1)
       .remove({"spec", "packages"})
       .remove({"spec", "files"})
       .remove({"spec", "requests"});
@@ -283,8 +292,8 @@ Action release_remains(const MachineRemains& r) {
 reconcile::Plan plan_remains(const std::vector<MachineRemains>& remains, WallTime now) {
   reconcile::Plan out;
   for (const MachineRemains& r : remains) {
-    const bool given_up = was_given_up(r);
-    if (!given_up && !is_wiped(*r.assignment)) continue;
+    const bool long_gone = is_long_gone(*r.assignment), given_up = !long_gone && was_given_up(r);
+    if (!given_up && !long_gone && !is_wiped(*r.assignment)) continue;
     if (out.permit) {  // a pass has one permit, so the next pass continues with the next machine
       out.again = std::chrono::milliseconds(1'000);
       break;
@@ -307,7 +316,7 @@ reconcile::Plan plan_remains(const std::vector<MachineRemains>& remains, WallTim
     if (r.node && r.node->metadata.annotations.get(api::annotation::machine_uid) == r.assignment->spec.machine_uid.view())
       remove(kind_of<Node>, r.node->metadata);
     remove(kind_of<api::HostAssignment>, r.assignment->metadata);
-    if (!r.host || !is_marked(*r.host)) continue;
+    if (!r.host || !is_marked(*r.host) || (long_gone && !r.assignment->status.kept->machine_uid.empty())) continue;
     Action a = host_phase(*r.host, api::HostPhase::ready,
                           {.type = api::condition::wiped,
                            .status = ConditionStatus::true_,

@@ -1,5 +1,5 @@
-// Drains a node: our taint keeps new pods away, and the present ones are evicted by the eviction API, which respects PodDisruptionBudgets.
-// Pods are never deleted.
+// Drains a node: our taint and our cordon keep new pods away, and the present ones are evicted by the eviction API, which respects
+// PodDisruptionBudgets. Pods are never deleted.
 //
 // As with kubectl drain and Cluster API, pods of DaemonSets, mirror pods and completed pods stay. A pod that tolerates our taint may come
 // back at once. When the pods of one controller have come back twice, they may stay, too. After the deadline, all pods that are left are
@@ -224,7 +224,6 @@ bool close_first(Pass& p, const Drain& d) {
   if (refusal && d.op.type == api::OperationType::delete_ && d.late()) return give_up(p, refusal->message.str());
   p.condition(api::condition::drained, ConditionStatus::false_, refusal ? refusal->reason.view() : reason::draining,
               refusal ? refusal->message.view() : "closing the node first");
-  isolate(p, 0);
   return false;
 }
 
@@ -245,7 +244,8 @@ bool drain(Pass& p, const api::Operation& op) {
     return true;
   }
   const WallTime start = op.drain_start_time == WallTime{} ? op.start_time : op.drain_start_time;
-  const Drain d{op, start, p.left(start, drain_timeout(p.machine.spec.deletion))};
+  const Drain d{op, start, p.left(start, drain_timeout(p.limits()))};
+  close_for_drain(p, 0);
   return isolated_by_us(*p.in.node) ? wait_for_pods(p, d) : close_first(p, d);
 }
 

@@ -21,22 +21,12 @@ namespace {
 // If several components report the same type, the status with the highest severity counts.
 int severity(ConditionStatus s) { return s == ConditionStatus::true_ ? 0 : s == ConditionStatus::unknown ? 1 : 2; }
 
-constexpr std::array own_types = {api::condition::ready,
-                                  api::condition::reconciling,
-                                  api::condition::stalled,
-                                  api::condition::paused,
-                                  api::condition::deleting,
-                                  api::condition::host_claimed,
-                                  api::condition::packages_ready,
-                                  api::condition::node_ready,
-                                  api::condition::scheduling_open,
-                                  api::condition::drained,
-                                  api::condition::agent_alive,
-                                  api::condition::wiped,
-                                  api::condition::external_conditions,
-                                  api::prefetch::condition,
-                                  api::condition::cluster_info,
-                                  api::condition::replacement_wanted};
+constexpr std::array own_types = {api::condition::ready,          api::condition::reconciling,  api::condition::stalled,
+                                  api::condition::paused,         api::condition::deleting,     api::condition::host_claimed,
+                                  api::condition::packages_ready, api::condition::node_ready,   api::condition::scheduling_open,
+                                  api::condition::drained,        api::condition::cordoned,     api::condition::isolated,
+                                  api::condition::agent_alive,    api::condition::wiped,        api::condition::external_conditions,
+                                  api::prefetch::condition,       api::condition::cluster_info, api::condition::replacement_wanted};
 
 // Others may report a status that Kubernetes doesn't have. The API server would refuse it in a Machine.
 ConditionStatus valid_status(ConditionStatus status) { return reconcile::is_known(status) ? status : ConditionStatus::unknown; }

@@ -70,6 +70,7 @@ void put_taints(const Pass& p, Which which, JsonPatch& patch) {
     take_off(patch, i, t);
     --left;
   }
+  if (which.opening && !(isolated_by_us(node) && is_isolated_for_repair(p))) put_uncordon(node, patch);
   if (!which.spec) return;
   for (const auto& want : p.machine.spec.taints) {
     const auto effect = name_of(want.effect);
@@ -127,6 +128,17 @@ void put_marks(const Pass& p, JsonPatch& patch) {
   if (!patch.empty()) annotations.drop(api::annotation::owned);  // the record of an older version; that alone is no reason for a write
 }
 
+// cluster-autoscaler finds a Node by the last part of its providerID (cloudprovider/clusterapi: normalizedProviderString). The field can't
+// be changed once it is set, so it is left to a cloud controller manager that has yet to initialize the Node, and to whoever must set the
+// one in the Machine's spec.
+void put_provider_id(const Pass& p, JsonPatch& patch) {
+  const Node& node = *p.in.node;
+  if (!node.spec.provider_id.empty() || !p.machine.spec.provider_id.empty()) return;
+  if (has_taint(node, "node.cloudprovider.kubernetes.io/uninitialized")) return;
+  const auto& meta = p.machine.metadata;
+  patch.add("/spec/providerID", "endstate://" + meta.name_space.str() + "/" + node.metadata.name.str() + "/" + meta.uid.str());
+}
+
 Action node_patch(const Pass& p, const JsonPatch& patch, std::string why) {
   Action a = write::on(kind_of<Node>, p.in.node->metadata, write::PatchSteps{patch}, std::move(why), false);
   a.cluster = p.in.connection;
@@ -155,7 +167,12 @@ bool adds_closing_taint(const Pass& p, bool opens) {
 
 // Asks for the permit of the operation in progress, or for one of its own if there is none.
 bool may_close(Pass& p) {
-  if (p.updating()) return p.hold(*p.machine.status.operation);
+  const auto& op = p.machine.status.operation;
+  if (op && op->type != api::OperationType::create) return p.hold(*op);
+  if (p.out.permit) {  // a pass has one permit
+    p.again(refusal_settle);
+    return false;
+  }
   auto request = p.request(api::operation::close_scheduling, {}, p.machine.metadata.generation.value_or(0));
   request.lasts = std::chrono::seconds(300);
   return p.ask(std::move(request));
@@ -200,12 +217,13 @@ const reconcile::Outcome* refused_write(const Pass& p) {
 
 // `whole`: the node is opened only after all labels and taints are set. Otherwise a missing label doesn't keep a machine in service closed.
 void put_missing(Pass& p, const Missing& m, bool whole) {
-  if (!is_refused(p)) {
-    const bool opens = is_opening(p), guarded = adds_closing_taint(p, opens);
+  const bool opens = is_opening(p), guarded = adds_closing_taint(p, opens);
+  if (!is_refused(p) && !(guarded && p.in.refused)) {  // labels don't wait for the permit of a taint
     JsonPatch all;
     put_taints(p, {.opening = true, .spec = true}, all);
     put_labels(p, all);
     put_marks(p, all);
+    put_provider_id(p, all);
     return put(p, all, guarded, opens ? "open the node for pods" : "keep the labels and taints of the spec on the node");
   }
   put(p, m.taints, adds_closing_taint(p, false), "keep the taints of the spec on the node");
@@ -215,6 +233,7 @@ void put_missing(Pass& p, const Missing& m, bool whole) {
 
 bool reconcile_node(Pass& p, bool whole) {
   if (p.node_is != NodeIs::ours) return false;
+  p.node_kept = true;
   const bool as_wanted = is_open(p) || (isolated_by_us(*p.in.node) && is_isolated_for_repair(p));
   const bool recorded = record_owned(p);
   const auto contested = contested_taints(p);
@@ -228,6 +247,39 @@ bool reconcile_node(Pass& p, bool whole) {
   if ((recorded || only_opening) && !node_waits(p)) put_missing(p, m, whole);
   return as_wanted && !whole;
 }
+
+// A new Node gets everything with the patch that opens it, unless that takes long: a pod that is its gate may need a label.
+bool is_worth_a_patch(const Pass& p) {
+  constexpr std::chrono::seconds joins_within{60};
+  const auto& created = p.in.node->metadata.creation_timestamp;
+  return p.in_service || p.status.phase == api::MachinePhase::failed || (created && p.elapsed(*created) >= joins_within);
+}
+
+// What else the machine waits for stays in its status.
+void put_spec(Pass& p) {
+  const bool recorded = record_owned(p);
+  const Missing m = missing_parts(p);
+  if (!recorded || (m.labels.empty() && m.taints.empty())) return;
+  const auto blocked_by = p.status.blocked_by;
+  const bool waits = blocked_by ? p.in.node_refused.value_or(node_retry) < node_retry : node_waits(p);
+  if (waits) return p.again(node_retry);
+  if (blocked_by && (p.differs || p.machine.metadata.deleting())) p.refused_wait = false;  // the guard has refused that, and not a taint
+  put(p, m.taints, adds_closing_taint(p, false), "keep the taints of the spec on the node");
+  put(p, m.labels, false, "keep the labels of the spec on the node");
+  if (blocked_by) p.status.blocked_by = blocked_by;
+}
+
+bool writes_node(const Pass& p) {
+  return std::ranges::any_of(p.out.actions, [](const Action& a) { return a.kind == &kind_of<Node>; });
+}
+
+void send_closing(Pass& p, const JsonPatch& patch, std::uint8_t stage, std::string why) {
+  p.out.actions.push_back(node_patch(p, patch, std::move(why)));
+  p.out.actions.back().stage = stage;
+  p.out.actions.back().guarded = true;
+}
+
+Taint isolation() { return {.key = api::taint::isolated, .value = isolated_value, .effect = api::taint::no_schedule, .time_added = {}}; }
 
 }  // namespace
 
@@ -244,7 +296,7 @@ bool isolated_by_other(const Node& node) {
 bool is_open(const Pass& p) {
   if (p.node_is != NodeIs::ours) return false;
   const Node& node = *p.in.node;
-  return !has_taint(node, api::taint::not_ready) && !has_taint(node, api::taint::isolated) &&
+  return !has_taint(node, api::taint::not_ready) && !has_taint(node, api::taint::isolated) && !cordoned_by_us(node) &&
          node.metadata.annotations.get(api::annotation::machine_uid) == p.machine.metadata.uid.view();
 }
 
@@ -269,12 +321,32 @@ const api::BlockedBy* node_refusal(const Pass& p) {
 bool keep_node(Pass& p) { return reconcile_node(p, false); }
 bool complete_node(Pass& p) { return reconcile_node(p, true); }
 
+bool node_follows_spec(const Pass& p) {
+  if (p.node_is != NodeIs::ours) return true;
+  const auto& labels = p.in.node->metadata.labels;
+  const auto is_there = [&](const api::NodeTaint& t) {
+    const Taint* have = find_taint(*p.in.node, t.key, name_of(t.effect));
+    return have && have->value == t.value;
+  };
+  const Missing m = missing_parts(p);  // knows only what is recorded
+  return m.labels.empty() && m.taints.empty() && labels.contains(p.machine.spec.labels) &&
+         std::ranges::all_of(p.machine.spec.taints, is_there);
+}
+
+void keep_node_spec(Pass& p) {
+  if (p.node_is != NodeIs::ours || p.lock_written || p.is_last || writes_node(p) || !is_worth_a_patch(p)) return;
+  if (p.machine.metadata.deleting() && (!p.assignment || p.assignment->spec.state == api::AssignmentState::released)) return;
+  if (!p.node_kept) put_spec(p);
+  if (writes_node(p) || !p.in_service || p.in.node_refused.value_or(node_retry) < node_retry) return;
+  JsonPatch patch;
+  put_provider_id(p, patch);
+  // After somebody has uncordoned the Node, the next cordon is theirs.
+  if (!p.cordons && !cordoned_by_us(*p.in.node)) put_uncordon(*p.in.node, patch);
+  put(p, patch, false, "keep endstate's marks on the node");
+}
+
 void add_taint(Pass& p, const Taint& taint, std::uint8_t stage, std::string why) {
-  if (node_waits(p)) return;
-  Action a = node_patch(p, adding_patch(*p.in.node, taint), std::move(why));
-  a.stage = stage;
-  a.guarded = true;
-  p.out.actions.push_back(std::move(a));
+  if (!node_waits(p)) send_closing(p, adding_patch(*p.in.node, taint), stage, std::move(why));
 }
 
 bool remove_taint(Pass& p, std::string_view key, std::string why) {
@@ -283,6 +355,7 @@ bool remove_taint(Pass& p, std::string_view key, std::string why) {
   JsonPatch patch;
   for (std::size_t i = taints.size(); i-- > 0;)
     if (taints[i].key == key && (is_ours(taints[i]) || owns_taint(p, key, taints[i].effect))) take_off(patch, i, taints[i]);
+  if (key == api::taint::isolated) put_uncordon(*p.in.node, patch);
   if (patch.empty()) return false;
   p.out.actions.push_back(node_patch(p, patch, std::move(why)));
   return true;
@@ -293,9 +366,13 @@ void close_node(Pass& p) {
             "close the node: " + p.worst().type.str() + " is False");
 }
 
-void isolate(Pass& p, std::uint8_t stage) {
-  add_taint(p, {.key = api::taint::isolated, .value = isolated_value, .effect = api::taint::no_schedule, .time_added = {}}, stage,
-            "no new pods, before those that run are moved");
+void isolate(Pass& p, std::uint8_t stage) { add_taint(p, isolation(), stage, "no new pods, before those that run are moved"); }
+
+void close_for_drain(Pass& p, std::uint8_t stage) {
+  const bool isolated = isolated_by_us(*p.in.node);
+  JsonPatch patch = isolated ? JsonPatch() : adding_patch(*p.in.node, isolation());
+  put_cordon(p, patch);
+  if (!patch.empty() && (isolated || !node_waits(p))) send_closing(p, patch, stage, "no new pods, before those that run are moved");
 }
 
 }  // namespace endstate::machine

@@ -16,12 +16,6 @@ bool is_bad_end(const std::optional<api::LastOperation>& last) {
   return last && (last->result == api::OperationResult::failed || last->result == api::OperationResult::lost);
 }
 
-// Returns whether the last operation has left the machine broken at the revision that its host has.
-bool has_failed(const Pass& p) {
-  const auto& last = p.status.last_operation;
-  return is_bad_end(last) && p.assignment && last->revision == p.assignment->spec.revision;
-}
-
 // Returns the creation as an operation. It is in the status only if the creation takes long enough for a write of the status. So its grant
 // and its start are read from the assignment.
 api::Operation creation(const Pass& p) {
@@ -47,12 +41,7 @@ void create(Pass& p) {
   p.status.phase = p.packages.ready ? api::MachinePhase::joining : api::MachinePhase::provisioning;
   p.status.operation = op;
   const bool good = p.gates_status == ConditionStatus::true_;
-  if (good && complete_node(p)) {
-    end_operation(p, op, api::OperationResult::succeeded, failed_before ? reason::recovered : reason::succeeded, {});
-    p.status.node_ref = {p.in.node->metadata.name, p.in.node->metadata.uid};
-    p.status.phase = api::MachinePhase::running;
-    return;
-  }
+  if (good) complete_node(p);  // the next pass finds the Node open (end_creation)
   const auto left = p.left(op);
   const bool late = good ? is_late_for_node(p, op) : left <= left.zero();
   if (!p.packages.failed.empty() || late) {
@@ -66,6 +55,19 @@ void create(Pass& p) {
     return;
   }
   if (left > left.zero()) p.again(left);
+}
+
+// The Node has been opened, but the status doesn't say so: it isn't written yet, or it was lost. So the creation can't be late, however
+// long ago it began. Work that the host hasn't reported yet stays without an end, because the guard counts it by that.
+void end_creation(Pass& p) {
+  if (!p.packages.observed) return;
+  const api::Operation op = creation(p);
+  const auto& last = p.machine.status.last_operation;
+  const bool failed_before = last && last->id == op.id && is_bad_end(last);
+  if (p.packages.failed.empty())
+    end_operation(p, op, api::OperationResult::succeeded, failed_before ? reason::recovered : reason::succeeded, {});
+  else
+    end_operation(p, op, api::OperationResult::failed, reason::package_failed, p.packages_ready().message);
 }
 
 // If many machines are unhealthy at once, the cause is probably not theirs.
@@ -122,7 +124,7 @@ void serve(Pass& p) {
         last->message = {};
         last->end_time = p.now;
       }
-      copy_to_host(p);
+      if (was_in_service(p.machine)) copy_to_host(p);
     } else if (failed) {
       p.status.phase = api::MachinePhase::failed;
     }
@@ -134,19 +136,30 @@ void serve(Pass& p) {
 
 }  // namespace
 
-void plan_settle(Pass& p) {
-  if (was_in_service(p.machine))
-    serve(p);
-  else
-    create(p);  // also if the Node is open already, but the status doesn't say so yet
+bool has_failed(const Pass& p) {
+  const auto& last = p.status.last_operation;
+  return is_bad_end(last) && p.assignment && last->revision == p.assignment->spec.revision;
 }
 
-// An update may wait for days. Meanwhile the Node keeps the labels and taints that it has, but the isolation must end with the repair. As
+std::optional<api::Operation> running_creation(const Pass& p) {
+  const auto& last = p.machine.status.last_operation;
+  if (!p.assignment || (last && last->id == p.assignment->spec.grant_id)) return std::nullopt;
+  return creation(p);
+}
+
+void plan_settle(Pass& p) {
+  if (!p.in_service) return create(p);
+  if (!was_in_service(p.machine)) end_creation(p);
+  serve(p);
+}
+
+// An update may wait for days, but the isolation must end with the repair, or with a drain that was called off. As
 // always, a Node is opened only if every gate is True, and a machine that has failed stays closed.
 void end_isolation(Pass& p) {
-  if (!p.in_service || p.node_is != NodeIs::ours || !isolated_by_us(*p.in.node) || is_isolated_for_repair(p)) return;
+  if (!p.in_service || p.node_is != NodeIs::ours || is_isolated_for_repair(p)) return;
+  if (!isolated_by_us(*p.in.node) && !cordoned_by_us(*p.in.node)) return;
   if (p.gates_status == ConditionStatus::true_ && !has_failed(p))
-    remove_taint(p, api::taint::isolated, "open the node for pods: its repair is over, and the next update still waits");
+    remove_taint(p, api::taint::isolated, "open the node for pods while the next update waits");
 }
 
 }  // namespace endstate::machine

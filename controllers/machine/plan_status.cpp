@@ -31,6 +31,7 @@ std::string why_closed(const Pass& p) {
 }
 
 void show_node(Pass& p) {
+  if (p.in_service && !p.status.node_ref) p.status.node_ref = {p.in.node->metadata.name, p.in.node->metadata.uid};
   if (p.node_is == NodeIs::ours && !p.in.node->status.addresses.empty()) {
     p.status.addresses.clear();
     for (const auto& a : p.in.node->status.addresses)
@@ -68,6 +69,7 @@ std::optional<api::PackageIdentity> assigned(const Pass& p, const Text& slot) {
 }
 
 void show_packages(Pass& p) {
+  if (p.in_service && (!p.assignment || p.outdated)) return;  // the status is the only record of what the host has (outside/restore.cpp)
   p.status.packages.clear();
   for (const Package& package : p.in.packages) {
     api::MachinePackageStatus s;
@@ -99,11 +101,20 @@ void show_packages(Pass& p) {
 void show_revision(Pass& p) {
   const auto& last = p.status.last_operation;
   const bool bad = last && (last->result == api::OperationResult::failed || last->result == api::OperationResult::lost);
-  if (!p.assignment || p.differs || p.status.operation) return;
-  if (bad && last->revision == p.assignment->spec.revision)
+  if (!p.assignment || p.outdated) return;
+  const auto& assigned_revision = p.assignment->spec.revision;
+  if (p.in_service && p.status.revision.empty() && !p.machine.status.node_ref && p.packages.ready)
+    p.status.revision = assigned_revision;  // the status was lost
+  if (p.differs || p.status.operation) return;
+  if (bad && last->revision == assigned_revision)
     p.status.revision = {};
-  else if (p.packages.observed && p.packages.failed.empty())
-    p.status.revision = p.assignment->spec.revision;
+  else if (p.packages.observed && p.packages.failed.empty() && (assigned_revision == p.revision || node_follows_spec(p)))
+    p.status.revision = p.revision;
+}
+
+// Like the boot id, this number is only added to a status that is written anyway.
+void show_sequence(Pass& p) {
+  if (p.assignment && !p.outdated && !(p.status == p.machine.status)) p.status.assignment_sequence = p.assignment->spec.sequence;
 }
 
 // Returns whether the host has still to reboot. A request stays in the list when it is done.
@@ -123,7 +134,7 @@ bool reboot_requested(const api::HostAssignment& a) {
 void show_boot(Pass& p) {
   const auto& before = p.machine.status;
   if (!(p.status.revision == before.revision)) p.status.restarts = 0;
-  if (!p.assignment || !p.assignment->status.agent || p.status.operation) return;
+  if (!p.assignment || p.outdated || !p.assignment->status.agent || p.status.operation) return;
   const auto& boot = p.assignment->status.agent->boot_id;
   if (boot.empty() || before.boot_id == boot) return;
   const bool settled = !before.operation && !before.boot_id.empty() && p.status.revision == before.revision;
@@ -209,7 +220,11 @@ bool same_signs(const std::vector<api::MachineSign>& a, const std::vector<api::M
 }
 
 std::optional<api::Operation> lock_of(const api::MachineStatus& s) {
-  return s.operation && s.operation->type != api::OperationType::create ? s.operation : std::nullopt;
+  if (!s.operation || s.operation->type == api::OperationType::create) return std::nullopt;
+  auto lock = *s.operation;
+  lock.timeout.reset();  // an operation of an older version gets these, which is no news unless they move the deadline
+  lock.limits.reset();
+  return lock;
 }
 
 // For progress under a lock. Most updates end within this time, and so cost two writes of the status.
@@ -221,7 +236,7 @@ std::chrono::milliseconds settle(const api::MachineStatus& before, const api::Ma
   if (step || lock_of(before) != lock_of(after) || before.last_operation != after.last_operation || before.revision != after.revision ||
       before.restarts != after.restarts || before.owned != after.owned || before.node_ref != after.node_ref ||
       differs(api::condition::ready) || differs(api::condition::stalled) || differs(api::condition::paused) ||
-      differs(api::condition::scheduling_open) || differs(api::condition::deleting))
+      differs(api::condition::scheduling_open) || differs(api::condition::deleting) || differs(api::condition::cordoned))
     return {};
   if (!same_signs(before.signs, after.signs)) return {};  // repairs wait for them, and their times begin when they are stored
   // An open node is closed when a gate has been False for some time, so the transition must be written at once. Under a lock no node is
@@ -252,10 +267,12 @@ void finish_status(Pass& p) {
     p.condition(api::condition::host_claimed, ConditionStatus::true_, reason::claimed,
                 p.in.host->metadata.deleting() ? "the Host is being deleted: it goes when this machine has gone" : "");
   show_node(p);
+  show_cordon(p);
   show_packages(p);
   show_revision(p);
   summarize(p);
   show_boot(p);
+  show_sequence(p);
 }
 
 std::chrono::milliseconds settle_for(const Pass& p) { return settle(p.machine.status, p.status); }

@@ -121,11 +121,18 @@ TEST_CASE("an isolation by another component is never removed", "[machine]") {
   CHECK(out.actions.empty());
 }
 
-TEST_CASE("a first taint is added under the version of the whole node, a further one is not", "[machine]") {
+TEST_CASE("a first taint and a cordon are added under the version of the whole node, a further taint is not", "[machine]") {
   auto in = in_service();
   in.packages = {{"kubelet", "k-2", version("k-2", api::Disruption::reboot)}};
   in.machine = changed<api::Machine>(in.machine, [](auto& m) { m.metadata.labels.set("endstate.dev/revision", "rev2"); });
   const Taint isolated{.key = "endstate.dev/isolated", .value = "machine", .effect = "NoSchedule", .time_added = {}};
+  const auto cordoned = plan(with_taints(in, {{.key = "theirs", .value = {}, .effect = "NoSchedule"}}));
+  CHECK(is_patch(find(cordoned, "nodes"), JsonPatch()
+                                              .add("/spec/taints/-", isolated)
+                                              .test("/metadata/resourceVersion", "9")
+                                              .add("/spec/unschedulable", true)
+                                              .add("/metadata/annotations/endstate.dev~1cordon", "drain")));
+  in.node = changed<Node>(in.node, [](Node& n) { n.spec.unschedulable = true; });
   const auto first = plan(in);
   CHECK(
       is_patch(find(first, "nodes"), JsonPatch().test("/metadata/resourceVersion", "9").add("/spec/taints", std::vector<Taint>{isolated})));

@@ -18,7 +18,10 @@ bool is_rollback(const Pass& p) {
   if (!p.in.set || !p.assignment) return false;
   if (p.machine.metadata.annotations.get(api::annotation::rollback_to) == p.revision) return true;
   const auto& rejected = p.in.set->status.rejected_revisions;
-  return std::any_of(rejected.begin(), rejected.end(), [&](const auto& r) { return r.revision == p.assignment->spec.revision; });
+  // A revision that was reached without an operation is only in the status.
+  const auto& reached = p.machine.status.revision;
+  const auto& has = reached.empty() || p.machine.status.operation || has_failed(p) ? p.assignment->spec.revision : reached;
+  return std::any_of(rejected.begin(), rejected.end(), [&](const auto& r) { return r.revision == has; });
 }
 
 std::int64_t next_attempt(const Pass& p, api::OperationType type) {
@@ -40,10 +43,27 @@ void reassign_new(Pass& p) {
   auto request = p.creation_request();
   const std::string grant = request.id();
   p.status.phase = api::MachinePhase::provisioning;
-  if (!p.ask(std::move(request))) return;
+  if (is_withheld(p, api::OperationType::create) || !p.ask(std::move(request))) return;
   p.keep_claim(0, grant);  // the lock of a creation
   p.assign(1, grant);
   p.accept_retry(2);
+}
+
+// Returns whether the set doesn't want the change now. An update in progress ends then, unless the host is still at work on it, and its
+// Node is opened again (end_isolation).
+bool is_called_off(Pass& p, api::OperationType type) {
+  if (!is_withheld(p, type)) return false;
+  const auto& op = p.machine.status.operation;
+  if (!p.updating()) return true;
+  if (op->id == p.assignment->spec.grant_id && p.gates_status != ConditionStatus::true_ && p.packages.failed.empty()) {
+    if (const auto left = p.left(*op); left > left.zero()) {
+      p.again(left);
+      return true;
+    }
+  }
+  end_operation(p, *op, api::OperationResult::superseded, reason::superseded, p.status.blocked_by->message);
+  p.status.phase = api::MachinePhase::running;
+  return true;
 }
 
 void begin_update(Pass& p) {
@@ -53,26 +73,27 @@ void begin_update(Pass& p) {
                            p.revision, attempt);
   const std::string id = request.id();
   const auto before = p.machine.status.operation;
-  if (before) p.status.phase = api::MachinePhase::updating;
+  if (before)
+    p.status.phase = api::MachinePhase::updating;
+  else if (p.status.phase != api::MachinePhase::failed)
+    p.status.phase = api::MachinePhase::running;
+  if (is_called_off(p, type)) return;
   if (!before && type == api::OperationType::update && needs_drain(p) && !prefetched(p)) return;
   if (!p.ask(std::move(request))) return;
   if (before) end_operation(p, *before, api::OperationResult::superseded, reason::superseded, "revision " + p.revision + " is wanted now");
   api::Operation op{.id = id, .type = type, .owner = owner(p), .revision = p.revision, .attempt = attempt, .start_time = p.now};
-  op.deadline = p.now + p.timeout();
   const bool drains = needs_drain(p);
-  if (drains) {
-    op.drain_start_time = p.now;
-    op.deadline += drain_timeout(p.machine.spec.deletion);
-  }
+  if (drains) op.drain_start_time = p.now;
+  set_deadline(p, op);
   p.status.phase = drains ? api::MachinePhase::draining : api::MachinePhase::updating;
   p.status.operation = std::move(op);
   p.lock();
   p.note(type == api::OperationType::rollback ? "RollingBack" : "Updating", "Update", "to revision " + p.revision);
   p.keep_claim(1, {});
-  if (!drains)
+  if (drains)
+    close_for_drain(p, 1);
+  else
     p.assign(1, id);
-  else if (!isolated_by_us(*p.in.node))
-    isolate(p, 1);
   p.accept_retry(2);
 }
 
@@ -109,7 +130,7 @@ bool wait_for_gates(Pass& p, const api::Operation& op) {
 void carry_on(Pass& p, const api::Operation& op) {
   p.status.phase = api::MachinePhase::updating;
   // This comes before the deadline: if the operator was away for a while, an update that has succeeded meanwhile must not fail.
-  if (!p.differs && wait_for_gates(p, op)) return;
+  if (p.differs ? is_called_off(p, op.type) : wait_for_gates(p, op)) return;
   const auto left = p.left(op);
   if (left <= left.zero()) return fail_if_late(p, op);
   p.again(left);

@@ -75,7 +75,7 @@ bool volumes_detached(Pass& p) {
   if (!p.in_service || p.node_is != NodeIs::ours || is_drain_skipped(p) || unreachable || !drained ||
       drained->status != ConditionStatus::true_)
     return true;
-  const std::chrono::nanoseconds left = p.left(drained->last_transition_time, volume_detach_timeout(p.machine.spec.deletion));
+  const std::chrono::nanoseconds left = p.left(drained->last_transition_time, volume_detach_timeout(p.limits()));
   ask_for_volumes(p);
   if (!p.in.volumes) return wait(p, {}, {}, "looking for volumes that are still attached", left);
   if (!*p.in.volumes) {

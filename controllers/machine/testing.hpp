@@ -55,6 +55,7 @@ inline MachineInput in_service() {
   node.metadata = {.name = "h1", .name_space = {}, .uid = "n-uid", .resource_version = "9"};
   node.metadata.annotations = {{"endstate.dev/machine", "default/m1"}, {"endstate.dev/machine-uid", "m-uid"}};
   node.metadata.labels = {{"endstate.dev/cluster-name", "c"}};
+  node.spec.provider_id = "endstate://default/h1/m-uid";
   node.status.conditions.push_back({.type = "Ready", .status = ConditionStatus::true_});
   in.node = std::make_shared<Node>(node);
   api::Machine m;

@@ -54,6 +54,7 @@ Row row_in_service(std::size_t index, const machine_set::Revision& revision, Wal
                                {api::annotation::machine_uid, Text("mu-" + number)}};
   node.metadata.labels = {{api::label::cluster_name, "c"}};
   node.status.conditions.push_back({.type = "Ready", .status = api::ConditionStatus::true_});
+  node.spec.provider_id = "endstate://bench";
   row.node = std::make_shared<reconcile::Node>(node);
   api::Machine m;
   m.metadata = {.name = name,

@@ -22,6 +22,7 @@ inline constexpr std::string_view kubelet_silent = "KubeletSilent";  // and kube
 inline constexpr std::string_view node_name_taken = "NodeNameTaken";
 inline constexpr std::string_view scheduling_open = "SchedulingOpen";
 inline constexpr std::string_view scheduling_closed = "SchedulingClosed";
+inline constexpr std::string_view cordoned = "Cordoned";
 inline constexpr std::string_view draining = "Draining";
 inline constexpr std::string_view drained = "Drained";
 inline constexpr std::string_view drain_blocked = "DrainBlocked";

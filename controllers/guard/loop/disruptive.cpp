@@ -55,6 +55,8 @@ bool taint_disturbs(const Taint& taint, bool opening) {
 
 bool step_disturbs(const JsonPatch::Step& s, bool opening) {
   if (s.op == JsonPatch::Op::test || starts_with(s.path, "/metadata/labels") || starts_with(s.path, "/metadata/annotations")) return false;
+  if (s.path == "/spec/unschedulable") return s.op != JsonPatch::Op::remove;
+  if (s.path == "/spec/providerID") return s.op != JsonPatch::Op::add;
   if (!starts_with(s.path, "/spec/taints")) return true;
   if (s.op == JsonPatch::Op::remove) return false;
   if (s.op != JsonPatch::Op::add) return true;

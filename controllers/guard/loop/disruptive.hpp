@@ -3,7 +3,8 @@
 //   pods             every write, except of annotations
 //   nodes            deletion; taints that keep pods away or evict them; every other change, except of labels and annotations, and the
 //                    removal of taints. If a patch removes one of endstate's own taints, the node becomes schedulable. Such a patch may add
-//                    other NoSchedule taints, because no pod could be scheduled there before.
+//                    other NoSchedule taints, because no pod could be scheduled there before. To uncordon a node, and to give it a
+//                    providerID, disrupts nothing.
 //   hostassignments  every write, except to the status: they say what a host may do now
 //   hosts            deletion
 //

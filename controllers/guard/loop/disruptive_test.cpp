@@ -124,6 +124,8 @@ TEST_CASE("nodes: closing them, evicting pods, and unknown changes are disruptiv
   CHECK(node(JsonPatch().add("/spec/taints", std::vector{taint("a", "PreferNoSchedule"), taint("b", "NoSchedule")})));
   CHECK(node(JsonPatch().replace("/spec/taints/0/effect", "NoExecute")));
   CHECK(node(JsonPatch().replace("/spec/unschedulable", true)));
+  CHECK(node(JsonPatch().add("/spec/unschedulable", true)));
+  CHECK_FALSE(node(JsonPatch().remove("/spec/unschedulable").add("/spec/providerID", "endstate://ns/h1/uid")));
   CHECK(node(JsonPatch().add("/spec", reconcile::NodeSpec())));
   CHECK(node(JsonPatch().replace("/metadata/ownerReferences", std::vector<reconcile::OwnerReference>())));
   // The contents of a raw value are unknown.

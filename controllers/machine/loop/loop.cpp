@@ -12,6 +12,7 @@
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/refusals.hpp"
+#include "controllers/machine_set/consent/consent.hpp"
 #include "controllers/repair/loop/alert_book.hpp"
 #include "reconcile/parse/decode.hpp"
 #include "reconcile/parse/yaml.hpp"
@@ -233,6 +234,27 @@ void read_packages(const Snapshot& s, MachineInput& in) {
   }
 }
 
+void read_installed(const Snapshot& s, MachineInput& in) {
+  const auto add = [&](const auto& reports) {
+    for (const auto& r : reports)
+      if (r.actual) in.installed.push_back({r.name, *r.actual, s.view.get<api::MachinePackageVersion>("", {}, r.actual->name)});
+  };
+  const auto& a = in.assignment;
+  const auto& status = in.machine->status;
+  if (a && is_ignored(*a)) {
+    if (a->status.kept->machine_uid == in.machine->metadata.uid) add(a->status.packages);
+  } else if (!a || a->spec.sequence.value_or(0) < status.assignment_sequence.value_or(0)) {
+    add(status.packages);
+  }
+}
+
+std::size_t hash_of_wish(const reconcile::ObjectMeta& meta) {
+  std::string wanted = std::to_string(meta.generation.value_or(0)) + (meta.deleting() ? "/deleting/" : "/");
+  wanted.append(meta.labels.get(api::label::revision));
+  for (const auto key : {api::annotation::rollback_to, api::annotation::force_delete}) wanted.append("/").append(meta.annotations.get(key));
+  return std::hash<std::string>{}(wanted);
+}
+
 std::string group_of(const api::Machine& m) {
   const auto set = m.metadata.labels.get(api::label::set_name);
   return m.spec.cluster_name.str() + "/" + std::string(set);
@@ -250,13 +272,13 @@ Key key_of(std::string_view text) {
 }
 
 // Collects what machines of that name have left in the cluster, except the machine with `uid`. Returns false if something is left, but the
-// cluster can't be seen now.
+// cluster can't be seen now, or is paused.
 bool read_remains(const Snapshot& s, const Key& key, const api::Cluster& cluster, std::string_view uid, std::vector<MachineRemains>& out) {
   const std::string connection = connection_of(cluster);
   const auto left = s.view.by_index<api::HostAssignment>(connection, assignments_by_name, key.str());
   for (const auto& a : left) {
     if (a->spec.machine_uid == uid || !(a->metadata.labels.get(api::label::cluster_name) == cluster.metadata.name.view())) continue;
-    if (!s.view.sight(connection).seen) return false;
+    if (!s.view.sight(connection).seen || is_paused(cluster)) return false;
     MachineRemains r{.cluster = cluster.metadata.key(), .connection = connection, .assignment = a, .host = {}, .node = {}};
     // Only Hosts of the same namespace are looked up: what a business cluster reports must not end the quarantine of another namespace's
     // Host.
@@ -291,6 +313,13 @@ void look_for_namesake(const Snapshot& s, MachineInput& in) {
                     "its claim off (kubectl patch host " +
                     host + R"( --type=merge -p '{"spec":{"consumerRef":null}}'), and enrol the host if the Host is new; else )" +
                     in.no_candidate;
+}
+
+// Returns whether Velero has restored the Machine with a new uid (pkg/apis/velero/v1: RestoreNameLabel), and its former host is still
+// there. That host runs its pods, so the Machine must not take a second one.
+bool is_restored_beside_its_host(const Snapshot& s, const api::Machine& m) {
+  return m.metadata.labels.has("velero.io/restore-name") &&
+         !s.view.by_index<api::Host>("", hosts_by_consumer_name, m.metadata.key().str()).empty();
 }
 
 HostPool::Used used_by(const api::Host& h) {
@@ -367,6 +396,10 @@ void MachineLoop::choose_host(const Snapshot& s, MachineInput& in) const {
     in.candidate = in.former_host;  // a user has removed the claim, so the Host is claimed again
     return;
   }
+  if (is_restored_beside_its_host(s, *in.machine)) {
+    in.no_candidate = "remove the Machine's label velero.io/restore-name, and it claims another Host";
+    return;
+  }
   if (!in.machine->spec.host_name.empty()) return choose_named_host(s, in);
   HostPool& pool = pools_[name_space.str()];
   // One look at all Hosts costs less than a search of the pool that finds nothing, and more than one that finds a host.
@@ -431,6 +464,17 @@ void MachineLoop::read_kubelet_lease(const Snapshot& s, MachineInput& in) const 
   if (in.sight.since != WallTime{}) unchanged = std::min<std::chrono::nanoseconds>(unchanged, fact->second.time - in.sight.since);
   const auto lasts = std::max(lease->spec.lease_duration.value_or(kubelet_lasts), kubelet_lasts);
   in.kubelet_lease = {.renewed = read.renewed, .is_expired = unchanged >= 2 * lasts};
+}
+
+// The guard's refusal says when to ask again. If something else is wanted by now, such as a rollback or a deletion, that is asked for at
+// once.
+void MachineLoop::read_guard_refusal(const Snapshot& s, MachineInput& in) const {
+  const auto& meta = in.machine->metadata;
+  const Wish wish{.hash = hash_of_wish(meta), .since = s.now.mono};
+  auto& known = wishes_.try_emplace(meta.key(), Wish{.hash = wish.hash, .since = reconcile::MonoTime::min()}).first->second;
+  if (known.hash != wish.hash) known = wish;
+  in.refused = s.memory.refused;
+  in.refused_at = s.memory.refused_at < known.since ? reconcile::MonoTime::min() : s.memory.refused_at;
 }
 
 // Remembers when the API server refused something, so that it isn't tried again at once, however often the machine is looked at.
@@ -509,6 +553,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   if (!in.machine) {
     refusals_.erase(key);
     renewals_.erase(key);
+    wishes_.erase(key);
     return observe_remains(s, key);
   }
   in.cluster = s.view.get<api::Cluster>("", key.name_space, in.machine->spec.cluster_name);
@@ -521,11 +566,14 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   read_node(s, in);
   read_kubelet_lease(s, in);
   read_packages(s, in);
+  read_installed(s, in);
   read_config_maps(s, in);
   read_gate_pods(s, in);
   read_drain(s, in);
-  // A machine that the guard has just refused must not reserve a host.
-  const bool waits = s.memory.refused && s.now.mono < s.memory.refused_at + s.memory.refused->retry_after;
+  read_guard_refusal(s, in);
+  // A machine that the guard has just refused, or that its set holds back, must not reserve a host.
+  const bool waits = (in.refused && s.now.mono < in.refused_at + in.refused->retry_after) ||
+                     (!in.host && in.set && withheld_by_set(*in.set, *in.machine, api::OperationType::create));
   if (!in.host && !in.machine->metadata.deleting() && in.cluster && in.sight.seen && (!waits || in.former_host)) {
     choose_host(s, in);
     look_for_namesake(s, in);
@@ -543,8 +591,6 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   if (in.cluster) read_remains(s, key, *in.cluster, in.machine->metadata.uid, in.remains);
   in.failures = s.memory.failures;
   read_refusals(s, in);
-  in.refused = s.memory.refused;
-  in.refused_at = s.memory.refused_at;
   return [in = std::move(in)] { return plan(in); };
 }
 
@@ -666,6 +712,18 @@ void repair_policy_changed(const View& view, std::string_view, const api::Repair
     if (m->status.omitted_signs) enqueue(m->metadata.key());
 }
 
+// A set edits its Machines themselves, so only those that have work are concerned: whether it may go on, and how long it may take.
+void set_changed(const View& view, std::string_view, const api::MachineSet* before, const api::MachineSet* after, const Enqueue& enqueue) {
+  if (before && after && !consent_changed(*before, *after) && before->spec.rollout.machine_timeout == after->spec.rollout.machine_timeout)
+    return;
+  const auto& meta = (after ? after : before)->metadata;
+  for (const auto& m : view.by_index<api::Machine>("", machines_by_set, owned_in(meta.name_space, meta.uid))) {
+    const auto& status = m->status;
+    if (status.operation || status.blocked_by || m->metadata.deleting() || !(status.revision == desired_revision(*m)))
+      enqueue(m->metadata.key());
+  }
+}
+
 bool is_connected(const api::Cluster& c) { return is_true(c.status.conditions, api::condition::connected); }
 
 void cluster_changed(const View& view, std::string_view, const api::Cluster* before, const api::Cluster* after, const Enqueue& enqueue) {
@@ -687,11 +745,11 @@ void cluster_changed(const View& view, std::string_view, const api::Cluster* bef
 }  // namespace
 
 std::vector<reconcile::Source> MachineLoop::sources() const {
-  using reconcile::own_kind, reconcile::source, reconcile::watched;
+  using reconcile::own_kind, reconcile::source;
   return {own_kind<api::Machine>(),
           source<api::Host>(host_changed),
           source<api::Cluster>(cluster_changed),
-          watched<api::MachineSet>(),  // wakes no machine, because a set edits its Machines themselves
+          source<api::MachineSet>(set_changed),
           source<api::MachinePackageVersion>(package_changed),
           source<api::Repair>(repair_changed),
           source<api::RepairPolicy>(repair_policy_changed),

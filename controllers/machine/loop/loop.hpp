@@ -50,6 +50,12 @@ class MachineLoop final : public reconcile::Loop {
   // When the API server refused something last. It is kept while the Machine's status shows a refusal.
   mutable std::map<reconcile::Key, Refusals> refusals_;
 
+  struct Wish {  // what is wanted of a machine, as far as its requests for permits depend on it
+    std::size_t hash = 0;
+    reconcile::MonoTime since{};
+  };
+  mutable std::map<reconcile::Key, Wish> wishes_;
+
   struct Renewal {
     WallTime renewed;           // as the kubelet's Lease says
     reconcile::MonoTime found;  // when that was read first
@@ -57,6 +63,7 @@ class MachineLoop final : public reconcile::Loop {
   mutable std::map<reconcile::Key, Renewal> renewals_;  // only of machines whose agent is silent
 
   void read_kubelet_lease(const reconcile::Snapshot& snapshot, MachineInput& in) const;
+  void read_guard_refusal(const reconcile::Snapshot& snapshot, MachineInput& in) const;
   void read_refusals(const reconcile::Snapshot& snapshot, MachineInput& in) const;
   void read_info(const reconcile::Snapshot& snapshot, MachineInput& in) const;
   void read_alerts(const reconcile::Snapshot& snapshot, MachineInput& in) const;

@@ -723,7 +723,7 @@ TEST_CASE("a Node that was joined by hand is taken over only if a user asks for 
   w.host("h9");
   w.must({.verb = Verb::create,
           .resource = &resource_of<Node>,
-          .body = R"({"apiVersion":"v1","kind":"Node","metadata":{"name":"h9","labels":{"theirs":"x"}}})"});
+          .body = R"({"apiVersion":"v1","kind":"Node","metadata":{"name":"h9","labels":{"theirs":"x"}},"spec":{}})"});
   w.pod("h9", "p1");
   w.step();
   const auto before = w.get<Node>("h9");

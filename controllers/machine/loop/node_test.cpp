@@ -94,7 +94,8 @@ TEST_CASE_METHOD(NodeWorld, "an update whose label can't be set fails, and can b
   serve();
   refuse("site reliability");
   SECTION("in place: the node stays open all the time") {
-    spec(R"({"labels":{"team":"site reliability"}})", "rev2");
+    package("k-3");
+    spec(R"({"labels":{"team":"site reliability"},"packages":[{"name":"kubelet","versionRef":{"name":"k-3"}}]})", "rev2");
     for (int i = 0; i < 50; ++i) {
       step();
       CHECK(st().operation);
@@ -228,8 +229,8 @@ TEST_CASE_METHOD(NodeWorld, "a taint of ours gets a new value, and one of anothe
     CHECK(taints() == "gpu=theirs:NoSchedule app=a:NoSchedule gpu=ours:NoExecute ");
     REQUIRE(blocked() == "Taint/NodeRefused");
     CHECK(has(st().blocked_by->message, "gpu=theirs:NoSchedule, which endstate didn't set"));
-    REQUIRE(settle([&] { return st().phase == api::MachinePhase::failed; }, 60));
-    CHECK(st().last_operation->reason == "NodeRefused");
+    steps(60);
+    CHECK(running("m1", "rev1"));  // it works, but hasn't reached the revision
     CHECK(node()->spec.taints.size() == 3);
     // The other component removes it.
     patch(resource_of<Node>, "", "h1", "", R"({"spec":{"taints":[{"key":"app","value":"a","effect":"NoSchedule"}]}})");

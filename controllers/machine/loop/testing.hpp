@@ -125,4 +125,16 @@ class TestWorld {
   std::map<std::string, Process, std::less<>> processes_;
 };
 
+// The machine m1 is in service on the host h1, at rev1 with the package k-1. An update to k-2 drains it, and must wait for the pod db.
+struct ProtectedWorld : TestWorld {
+  explicit ProtectedWorld(std::uint64_t seed = 1);
+  void steps(int count) {
+    for (; count > 0; --count) step();
+  }
+  Ref<Node> node() const { return get<Node>("h1"); }
+  bool is_cordoned() const { return node()->spec.unschedulable.value_or(false); }
+
+  bool protects = true;  // a PodDisruptionBudget refuses all evictions
+};
+
 }  // namespace endstate::machine

@@ -144,6 +144,23 @@ void TestWorld::sees_again() {
   if (get<api::Cluster>("c")) patch(resource_of<api::Cluster>, "default", "c", "status", R"({"status":{"blind":)" + gap + "}}");
 }
 
+ProtectedWorld::ProtectedWorld(std::uint64_t seed) : TestWorld(seed) {
+  package("k-1");
+  package("k-2", "Drain");
+  host("h1");
+  machine("m1", "k-1", "rev1");
+  REQUIRE(settle([this] { return running("m1", "rev1"); }, 20));
+  pod("h1", "db");
+  api_server.evict = [this](const std::string&) -> std::optional<reconcile::Error> {
+    if (!protects) return std::nullopt;
+    return reconcile::Error{
+        .code = reconcile::Code::throttled, .message = "disruption budget", .cause = reconcile::Cause::disruption_budget};
+  };
+  granted.clear();
+  writes = 0;
+  write_kinds.clear();
+}
+
 // ---- hosts ----
 
 void TestWorld::agent(const api::Host& host, TestHost& state) {
@@ -162,6 +179,7 @@ void TestWorld::agent(const api::Host& host, TestHost& state) {
   api::HostAssignmentStatus status = assignment->status;
   status.observed_generation = assignment->metadata.generation;
   status.observed_revision = assignment->spec.revision;
+  status.kept.reset();
   status.agent = {.version = "1", .boot_id = state.boot};
   status.packages.clear();
   for (const auto& package : assignment->spec.packages) {

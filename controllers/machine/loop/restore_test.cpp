@@ -1,0 +1,191 @@
+// Tests that nothing on a host changes because a status, a field or a HostAssignment is lost, or is restored from a backup.
+#include <catch2/catch.hpp>
+
+#include "controllers/machine/loop/testing.hpp"
+#include "controllers/machine/pass.hpp"
+
+using namespace endstate;
+using namespace endstate::machine;
+using namespace std::chrono_literals;
+using reconcile::encode, reconcile::resource_of, reconcile::Verb;
+
+namespace {
+
+struct RestoreWorld : ProtectedWorld {
+  void delete_assignment() { must({.verb = Verb::remove, .resource = &resource_of<api::HostAssignment>, .name = host_uid()}); }
+  void replace(const char* part, const std::string& value) {
+    must({.verb = Verb::json_patch,
+          .resource = &resource_of<api::HostAssignment>,
+          .name = host_uid(),
+          .subresource = std::string(part) == "status" ? "status" : "",
+          .body = R"([{"op":"add","path":"/)" + std::string(part) + R"(","value":)" + value + "}]"});
+  }
+  // Brings an earlier assignment back. If the agent `reports`, it says what it keeps instead.
+  void bring_back(const api::HostAssignment& earlier, bool reports) {
+    const auto later = stored();
+    auto status = reports ? later->status : earlier.status;
+    if (reports) status.kept = {.sequence = *later->spec.sequence, .machine_uid = later->spec.machine_uid};
+    replace("spec", encode(earlier.spec));
+    replace("status", encode(status));
+  }
+  void update_to_rev2() {
+    protects = false;
+    update("m1", "k-2", "rev2");
+    REQUIRE(settle([&] { return running("m1", "rev2"); }, 30));
+    pod("h1", "web");
+    granted.clear();
+    write_kinds.clear();
+  }
+  void refuse_updates() {
+    guard = [](const reconcile::PermitRequest& r) -> reconcile::Verdict {
+      if (r.operation != "MachineUpdate") return reconcile::Granted{r.id()};
+      return reconcile::Refused{.kind = "ChangeBudget", .name = "b", .reason = "WindowFull", .message = "full", .retry_after = 2s};
+    };
+  }
+  std::string host_uid() const { return get<api::Host>("h1")->metadata.uid.str(); }
+  Ref<api::HostAssignment> stored() const { return get<api::HostAssignment>(host_uid()); }
+  std::string assigned() const { return stored() && !stored()->spec.packages.empty() ? stored()->spec.packages[0].version.name.str() : ""; }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(RestoreWorld, "a Machine whose status is lost finds its Host, Node and revision again, and touches nothing", "[machine]") {
+  host("h2");
+  patch(resource_of<api::Machine>, "default", "m1", "", R"({"spec":{"labels":{"team":"db"}}})");
+  update_to_rev2();
+  for (int i = 0; i < 30; ++i) step(100s);  // longer than a creation may take
+  steps(200);
+  std::string ready = "True/Ready";
+  SECTION("it is well") {}
+  SECTION("its Node isn't Ready at that moment") {
+    hosts_state["h1"].node_ready = false;
+    ready = "False/NodeUnhealthy";
+  }
+  SECTION("its Node is older than its assignment") {
+    delete_assignment();
+    steps(5);
+  }
+  SECTION("an update waits") {
+    refuse_updates();
+    update("m1", "k-1", "rev3");
+  }
+  granted.clear();
+  write_kinds.clear();
+  patch(resource_of<api::Machine>, "default", "m1", "status", R"({"status":null})");
+  steps(10);
+  const auto found = m("m1");
+  CHECK(found->status.phase == api::MachinePhase::running);
+  CHECK(found->status.revision == "rev2");
+  CHECK(found->status.host_ref == api::UidRef{"h1", Text(host_uid())});
+  CHECK(found->status.node_ref == api::UidRef{"h1", node()->metadata.uid});
+  CHECK(condition("m1", "Ready") == ready);
+  CHECK(condition("m1", "Stalled") == "False/NotStalled");
+  CHECK(granted.empty());
+  write_kinds.erase("apply machines/status");
+  CHECK(write_kinds.empty());
+}
+
+TEST_CASE_METHOD(RestoreWorld, "an assignment that is deleted or restored is written again with what the host has", "[machine]") {
+  auto earlier = *stored();
+  earlier.spec.requests = {{.id = "q1", .type = api::RequestType::reboot}};
+  update_to_rev2();
+  const auto followed = stored()->spec.sequence;
+  CHECK(followed > earlier.spec.sequence);
+  const bool update_waits = GENERATE(false, true);
+  if (update_waits) {
+    package("k-3", "Drain");
+    refuse_updates();
+    update("m1", "k-3", "rev3");
+    steps(5);
+  }
+  SECTION("deleted") { delete_assignment(); }
+  SECTION("restored, before the agent has reported") { bring_back(earlier, false); }
+  SECTION("restored, and only the agent knows it") {
+    bring_back(earlier, true);
+    patch(resource_of<api::Machine>, "default", "m1", "status", R"({"status":{"assignmentSequence":null}})");
+  }
+  for (int i = 0; i < 4; ++i) {  // the host doesn't act meanwhile
+    pass("m1");
+    world.run_for(1s);
+  }
+  REQUIRE(assigned() == "k-2");
+  CHECK(stored()->spec.revision == "rev2");
+  CHECK(stored()->spec.requests.empty());
+  CHECK(stored()->spec.sequence > followed);
+  REQUIRE(granted.size() == 1);
+  CHECK(granted[0].operation == "MachineCreate");
+  steps(10);
+  CHECK(running("m1", "rev2"));
+  CHECK(assigned() == "k-2");
+  CHECK(get<Pod>("web"));
+  CHECK(write_kinds["patch nodes"] == 0);
+  CHECK(write_kinds["create hostassignments"] + write_kinds["update hostassignments"] == 1);
+}
+
+TEST_CASE_METHOD(RestoreWorld, "a deleted assignment whose versions are gone gets a number that the agent ignores", "[machine]") {
+  refuse_updates();
+  update("m1", "k-2", "rev2");
+  steps(5);
+  must({.verb = Verb::remove, .resource = &resource_of<api::MachinePackageVersion>, .name = "k-1"});
+  delete_assignment();
+  steps(3);
+  REQUIRE(stored());
+  CHECK(stored()->spec.sequence == 0);
+}
+
+TEST_CASE_METHOD(RestoreWorld, "a restored assignment of a Machine that is gone is replaced, and wipes nothing", "[machine]") {
+  auto earlier = *stored();
+  earlier.spec.state = GENERATE(api::AssignmentState::active, api::AssignmentState::released);
+  protects = false;
+  remove("m1");
+  REQUIRE(settle([&] { return !m("m1"); }, 40));
+  machine("m1", "k-2", "rev2");
+  REQUIRE(settle([&] { return running("m1", "rev2"); }, 20));
+  const auto followed = stored()->spec.sequence;
+  CHECK(followed > earlier.spec.sequence);
+  bring_back(earlier, true);
+  for (int i = 0; i < 4; ++i) pass("m1");
+  REQUIRE(assigned() == "k-2");
+  CHECK(stored()->spec.state == api::AssignmentState::active);
+  CHECK(stored()->spec.machine_uid == m("m1")->metadata.uid);
+  CHECK(stored()->spec.sequence > followed);
+  CHECK(settle([&] { return running("m1", "rev2"); }, 10));
+}
+
+TEST_CASE_METHOD(RestoreWorld, "an assignment of an older version isn't written because it has no sequence", "[machine]") {
+  patch(resource_of<api::HostAssignment>, "", host_uid(), "", R"({"spec":{"sequence":null}})");
+  patch(resource_of<api::Machine>, "default", "m1", "status", R"({"status":{"assignmentSequence":null}})");
+  steps(20);
+  CHECK(writes == 0);
+}
+
+TEST_CASE_METHOD(RestoreWorld, "a Machine whose packages are left out keeps them, and says so", "[machine]") {
+  update("m1", "", "rev0");
+  if (GENERATE(false, true)) {
+    steps(10);
+    delete_assignment();
+  }
+  steps(10);
+  CHECK(condition("m1", "Stalled") == "True/InvalidSpec");
+  CHECK((!stored() || assigned() == "k-1"));
+  CHECK(granted.empty());
+  update("m1", "k-1", "rev1");
+  CHECK(settle([&] { return running("m1", "rev1") && assigned() == "k-1"; }, 10));
+}
+
+TEST_CASE_METHOD(RestoreWorld, "a Machine that Velero has restored with a new uid takes no second host, and wipes none", "[machine]") {
+  host("h2");
+  patch(resource_of<api::Machine>, "default", "m1", "", R"({"metadata":{"finalizers":null}})");
+  remove("m1");
+  machine("m1", "k-1", "rev1");
+  patch(resource_of<api::Machine>, "default", "m1", "", R"({"metadata":{"labels":{"velero.io/restore-name":"r"}}})");
+  steps(10);
+  CHECK_FALSE(get<api::Host>("h2")->spec.consumer_ref);
+  CHECK_THAT(m("m1")->status.blocked_by->message.str(), Catch::Contains("Host h1 names this Machine by another uid"));
+  remove("m1");
+  steps(5);
+  CHECK_FALSE(m("m1"));
+  CHECK(stored()->metadata.generation == 1);
+  CHECK(node());
+  CHECK(granted.empty());
+}

@@ -1,0 +1,71 @@
+// A pause of the Machine or of its Cluster stops everything. A pause or an abort of its set stops what hasn't reached the host yet: an
+// update or a rollback ends and its Node is opened again, and a deletion, which can't be taken back, waits with its clocks stopped.
+#include "apis/v1alpha1/reasons/common.hpp"
+#include "controllers/machine/pass.hpp"
+#include "controllers/machine_set/consent/consent.hpp"
+
+namespace endstate::machine {
+
+namespace {
+
+// Returns whether the set's pause holds up an operation whose clocks run.
+bool is_held_by_set(const MachineInput& in) {
+  if (!in.set || !is_paused(*in.set)) return false;
+  Pass p(in);
+  assess(p);
+  if (p.operation(api::OperationType::delete_))
+    return p.assignment && p.assignment->spec.state == api::AssignmentState::active && is_withheld(p, api::OperationType::delete_);
+  return !p.in_service && p.differs && !p.machine.metadata.deleting() && is_withheld(p, api::OperationType::create);
+}
+
+}  // namespace
+
+bool is_withheld(Pass& p, api::OperationType type) {
+  const auto no = p.in.set ? withheld_by_set(*p.in.set, p.machine, type) : std::nullopt;
+  if (no) p.block(no->kind, no->name, no->reason, no->message);
+  return no.has_value();
+}
+
+std::string who_pauses(const MachineInput& in) {
+  if (in.cluster && is_paused(*in.cluster)) return "Cluster " + in.machine->spec.cluster_name.str() + " is paused";
+  if (is_paused(*in.machine)) return "spec.paused or the annotation endstate.dev/paused is set";
+  return is_held_by_set(in) ? "MachineSet " + in.set->metadata.name.str() + " is paused" : "";
+}
+
+void show_paused_work(Pass& p) {
+  p.keep_conditions();
+  if (!p.status.operation && !p.in_service) p.status.operation = running_creation(p);  // its start is moved after the pause
+  if (!find_condition(p.status.conditions, api::condition::ready))
+    p.condition(api::condition::ready, ConditionStatus::false_, reason::paused);
+  // The status has the new generation, so tools that wait for it would take the work for done (sigs.k8s.io/cli-utils: kstatus).
+  const bool is_behind = p.differs || !(p.status.revision == p.revision) || p.machine.metadata.deleting() || !node_follows_spec(p);
+  if (is_behind && !is_true(p.status.conditions, api::condition::stalled))
+    p.condition(api::condition::reconciling, ConditionStatus::true_, reason::paused);
+}
+
+// The condition Paused says how long the pause was. The status that is written now doesn't have it any more, so the times are moved only
+// once. The deadline of a creation is counted from its start.
+std::optional<MachineInput> after_pause(const MachineInput& in) {
+  const auto* paused = reconcile::find_condition(in.machine->status.conditions, api::condition::paused);
+  const auto now = std::chrono::floor<std::chrono::seconds>(in.now.wall);
+  if (!in.machine->status.operation || !paused || paused->status != ConditionStatus::true_ || paused->last_transition_time >= now)
+    return std::nullopt;
+  const WallTime since = paused->last_transition_time;
+  auto machine = std::make_shared<api::Machine>(*in.machine);
+  auto& op = *machine->status.operation;
+  // After the pause, as much time has elapsed as before it. Blind gaps are left out as always.
+  const auto resume = [&](WallTime& t) {
+    if (t != WallTime{}) t = began(elapsed(t, since, in.gaps), now, in.gaps);
+  };
+  if (op.deadline != WallTime{}) op.deadline += elapsed(since, now, in.gaps);
+  resume(op.drain_start_time);
+  resume(op.node_deletion_start_time);
+  if (op.type == api::OperationType::create) resume(op.start_time);
+  for (Condition& c : machine->status.conditions)
+    if (c.type == api::condition::drained) resume(c.last_transition_time);  // the wait for volumes begins with it
+  MachineInput out = in;
+  out.machine = std::move(machine);
+  return out;
+}
+
+}  // namespace endstate::machine

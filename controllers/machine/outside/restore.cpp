@@ -1,0 +1,88 @@
+// The HostAssignment of a machine in service may be deleted, or replaced by an older one when its cluster's etcd is restored. The host
+// keeps what it has in both cases (spec.sequence), so the assignment is written again with just that, and with a permit. If the spec asks
+// for something else, an ordinary update follows, with its own permit and its drain.
+#include <algorithm>
+
+#include "controllers/machine/pass.hpp"
+
+namespace endstate::machine {
+
+namespace {
+
+reconcile::PermitRequest restore_request(const Pass& p) {
+  return p.request(api::operation::machine_create, {}, p.machine.status.assignment_sequence.value_or(0));
+}
+
+bool is_installed_version(const Installed& package) {
+  if (!package.version) return false;
+  return package.version->metadata.uid == package.identity.uid ||
+         package.identity.digest == reconcile::hash_of(reconcile::encode(package.version->spec));
+}
+
+// Returns the spec's packages and values for what the host has; nothing if that isn't known, or if one of its versions is gone.
+std::optional<api::HostAssignmentSpec> installed_spec(const Pass& p) {
+  if (p.in.installed.empty() || !std::ranges::all_of(p.in.installed, is_installed_version)) return std::nullopt;
+  api::HostAssignmentSpec spec;
+  MachineInput in = p.in;
+  in.packages.clear();
+  for (const Installed& package : p.in.installed) {
+    in.packages.push_back({package.slot, package.identity.name, package.version});
+    spec.packages.push_back({.name = package.slot, .version = package.identity, .spec = {}});
+    spec.packages.back().spec.raw = reconcile::encode(package.version->spec);
+  }
+  auto values = package_values(in);
+  if (!values) return std::nullopt;
+  spec.values = std::move(*values);
+  return spec;
+}
+
+void assign_installed(Pass& p, api::HostAssignmentSpec installed, const std::string& grant) {
+  api::HostAssignment a = p.assignment ? *p.assignment : api::HostAssignment();
+  const bool reported = p.assignment && is_ignored(a);
+  const bool has_that_info =
+      reported && a.spec.cluster_info && a.status.cluster_info && a.spec.cluster_info->hash == a.status.cluster_info->hash;
+  installed.cluster_info = p.in.cluster_info && !has_that_info ? *p.in.cluster_info : a.spec.cluster_info;
+  installed.node_name = p.in.host->metadata.name;
+  installed.revision = reported ? a.status.observed_revision : p.machine.status.revision;
+  installed.grant_id = grant;
+  a.spec = std::move(installed);
+  p.put_assignment(std::move(a), 0, "assign to host " + p.in.host->metadata.name.str() + " again what it has", p.next_sequence());
+}
+
+}  // namespace
+
+// An older CRD drops spec.sequence. So what was written again counts as current, whatever its number.
+bool is_outdated(const Pass& p) {
+  if (!p.assignment) return false;
+  const auto& spec = p.assignment->spec;
+  if (is_ignored(*p.assignment)) return true;
+  return spec.sequence.value_or(0) < p.machine.status.assignment_sequence.value_or(0) && !(spec.grant_id == restore_request(p).id());
+}
+
+bool can_restore(const Pass& p) { return p.in_service && !(p.assignment && p.updating()) && installed_spec(p); }
+
+void restore_assignment(Pass& p) {
+  auto installed = installed_spec(p);
+  if (!installed && !p.resolved) return;
+  const auto& op = p.machine.status.operation;
+  const bool locked = op && op->type != api::OperationType::create;
+  auto request = restore_request(p);
+  const std::string grant = locked ? op->id.str() : request.id();
+  if (!(locked ? p.hold(*op) : p.ask(std::move(request)))) return;
+  if (installed) return assign_installed(p, std::move(*installed), grant);
+  p.assign(0, grant, 0);  // an agent that has followed any number ignores this, and reports what it has
+}
+
+// A patch adds 1 and doesn't use the clock: if nobody knows yet that the assignment was restored, the agent goes on ignoring it.
+void number_patches(Pass& p) {
+  if (!p.assignment) return;
+  const auto is_order = [](const reconcile::Action& a) {
+    return a.kind == &reconcile::kind_of<api::HostAssignment> && a.guarded && a.get<reconcile::write::Patch>();
+  };
+  if (p.outdated) std::erase_if(p.out.actions, is_order);
+  for (reconcile::Action& a : p.out.actions)
+    if (is_order(a))
+      std::get<reconcile::write::Patch>(a.operation).changes.set({"spec", "sequence"}, p.assignment->spec.sequence.value_or(0) + 1);
+}
+
+}  // namespace endstate::machine
