@@ -12,6 +12,19 @@ namespace write = reconcile::write;
 const reconcile::Kind& set_kind = reconcile::kind_of<api::MachineSet>;
 const reconcile::Kind& machine_kind = reconcile::kind_of<api::Machine>;
 
+// Machine: the keys of the Node's labels that its revision changes. They may say what is installed, so the machine loop sets them only
+// after the update.
+constexpr std::string_view labels_of_revision = "endstate.dev/labels-with-revision";
+
+std::string changed_keys(const Labels& before, const Labels& after) {
+  std::string out;
+  for (const auto& [key, value] : after)
+    if (!before.has(key) || before.get(key) != value.view()) out.append(out.empty() ? "" : ",").append(key.view());
+  for (const auto& [key, value] : before)
+    if (!after.has(key)) out.append(out.empty() ? "" : ",").append(key.view());
+  return out;
+}
+
 // Goes through all described fields, so that a field that is added to the template can't be forgotten here.
 void merge_object(MergePatch& patch, const Path& path, const Type& type, const void* from, const void* to) {
   for (const auto& field : type.fields) {
@@ -64,7 +77,8 @@ Labels old_annotations(const api::Machine& machine, const Revision* from) {
   if (from)
     for (const auto& [key, value] : from->template_.metadata.annotations)
       if (machine.metadata.annotations.has(key)) out.set(key, value);
-  for (const auto key : {api::annotation::operation_timeout, api::annotation::was_unavailable, api::annotation::rollback_to, rejected_mark})
+  for (const auto key : {api::annotation::operation_timeout, api::annotation::was_unavailable, api::annotation::rollback_to, rejected_mark,
+                         labels_of_revision})
     if (machine.metadata.annotations.has(key)) out.set(key, {});
   return out;
 }
@@ -112,7 +126,10 @@ Action edit_machine(const api::MachineSet& set, const api::Machine& machine, con
       if (machine.metadata.labels.has(key)) old_labels.set(key, value);
   MergePatch changes;
   changes.move({"metadata", "labels"}, old_labels, machine_labels(set, to));
-  changes.move({"metadata", "annotations"}, old_annotations(machine, from), machine_annotations(set, to, was_unavailable, back, rejected));
+  auto annotations = machine_annotations(set, to, was_unavailable, back, rejected);
+  const auto keys = changed_keys(machine.spec.labels, to.template_.spec.labels);
+  if (!keys.empty() && !(machine.spec.packages == to.template_.spec.packages)) annotations.set(labels_of_revision, Text(keys));
+  changes.move({"metadata", "annotations"}, old_annotations(machine, from), annotations);
   const auto now = template_part(machine.spec);
   merge_object(changes, {"spec"}, reconcile::type_of<api::MachineTemplateSpec>, &now, &to.template_.spec);
   auto action = write::patch(machine_kind, machine.metadata, std::move(changes), std::move(why));

@@ -43,7 +43,7 @@ TEST_CASE("an edit replaces lists as a whole and takes away what the new templat
   CHECK(encode_body(a) ==
         R"({"metadata":{"labels":{"endstate.dev/cluster-name":"local","endstate.dev/revision":")" + to.hash.str() +
             R"(","endstate.dev/set-name":"workers","pool":"workers","old":null},)"
-            R"("annotations":{"endstate.dev/was-unavailable":null,"note":null}},)"
+            R"("annotations":{"endstate.dev/labels-with-revision":"a,b","endstate.dev/was-unavailable":null,"note":null}},)"
             R"("spec":{"packages":[{"name":"kubelet","versionRef":{"name":"v2"}}],"readinessGates":[],)"
             R"("taints":[{"key":"gpu","effect":"NoSchedule"}],"labels":{"a":"3","b":null},)"
             R"("deletion":{"nodeDrainTimeoutSeconds":null,"nodeDeletionTimeoutSeconds":null,"nodeVolumeDetachTimeoutSeconds":null}}})");
