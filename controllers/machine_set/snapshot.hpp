@@ -52,7 +52,7 @@ struct ClusterFacts {
 };
 
 // What the guard would decide by.
-struct BudgetInput {
+struct SetBudgets {
   std::vector<Ref<api::ChangeBudget>> budgets;      // that select the cluster, by name
   std::vector<guard::ZoneFacts> zones;              // of all zones that their schedules name
   Ref<api::GuardLedger> ledger;                     // null: the cluster has no account yet
@@ -70,7 +70,7 @@ struct MachineHost {
   Ref<api::Host> host;
   Ref<api::HostAssignment> assignment{};  // with the report of its agent; null: not known
 };
-struct PreflightInput : BudgetInput {
+struct PreflightInput : SetBudgets {
   std::vector<Ref<api::MachinePackageVersion>> packages;       // that the template names and that exist
   std::map<std::string, ArtifactAnswer, std::less<>> answers;  // by Query::id
   std::vector<MachineHost> hosts;                              // of machines that aren't being deleted
@@ -127,7 +127,7 @@ struct MachineSetSnapshot {
   Ref<api::MachineSet> after;                          // the set that spec.rollout.after names; null: none, or it doesn't exist
   std::vector<Ref<api::MachineSet>> after_that;        // the sets that this one waits for, as chain_after returns them
   std::optional<PreflightInput> preflight;             // nullopt: none was near when this was made
-  std::optional<BudgetInput> budgets;                  // nullopt: the set deletes no machine now
+  std::optional<SetBudgets> budgets;                  // nullopt: the set deletes no machine now
   std::vector<Ref<api::RepairPolicy>> policies;        // of the namespace: their rules say which signs are faults
   std::optional<Editor> editor;                        // asked for when a change begins; nullopt: not known
   std::vector<Text> unknown_packages;                  // MachinePackageVersions that the template names and that don't exist

@@ -128,7 +128,7 @@ struct Scene {
     s.editor = editor;
     for (const auto& m : machines) s.machines.push_back(std::make_shared<api::Machine>(m));
     s.revisions = revisions;
-    if (!budgets.empty()) s.budgets = BudgetInput{.budgets = budgets, .cluster_machines = s.machines};
+    if (!budgets.empty()) s.budgets = SetBudgets{.budgets = budgets, .cluster_machines = s.machines};
     s.policies = policies;
     if (after) s.after = std::make_shared<api::MachineSet>(*after);
     s.unknown_packages = unknown_packages;

@@ -27,7 +27,7 @@ void read_answers(const reconcile::Memory& memory, PreflightInput& in) {
   }
 }
 
-void read_budgets(const View& view, const MachineSetSnapshot& s, BudgetInput& in) {
+void read_budgets(const View& view, const MachineSetSnapshot& s, SetBudgets& in) {
   const auto& name_space = s.set->metadata.name_space;
   const auto& name = s.set->spec.cluster_name;
   const auto cluster = view.get<api::Cluster>("", name_space, name);
