@@ -1,4 +1,4 @@
-// HostedPass contains what the two halves of plan_hosted share during a pass. No other file includes this header.
+// HostedPass contains what the two halves of plan_hosted share during a pass.
 //
 //   plan_hosted.cpp   HostedPlanner decides on the version of each part, and reports the state and problems
 //   plan_writes.cpp   HostedWriter plans the writes: objects, keys, workloads, repairs, snapshots
@@ -34,6 +34,7 @@ struct HostedPass {
 
   // ---- questions ----
   const reconcile::Workload* found(ControlPlanePart part) const;  // null if it doesn't exist
+  const v1alpha1::ClusterPackageVersion* etcd_package() const;    // of etcd's workload; null if there is none
   std::int64_t replicas(ControlPlanePart part) const { return part == ControlPlanePart::etcd ? site.members : site.replicas; }
   bool rolled_out(ControlPlanePart part, Readiness readiness) const {
     return found(part) && is_rolled_out(*found(part), replicas(part), readiness);
@@ -56,5 +57,8 @@ inline HostedLine is_false(std::string_view why, std::string message = {}) {
 void plan_writes(HostedPass& pass);
 // The same while the Cluster is paused: only what makes its pods stand still, or the rollback after an abort.
 void plan_paused_writes(HostedPass& pass);
+
+void record_release(HostedPass& pass);  // release/history.cpp, for the first half
+void plan_backups(HostedPass& pass);    // controllers/etcd/backups.cpp, for the second
 
 }  // namespace endstate::cluster

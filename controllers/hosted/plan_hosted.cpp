@@ -8,9 +8,7 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/exposure.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
-#include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "apis/v1alpha1/reasons/release.hpp"
-#include "controllers/common/cut.hpp"
 #include "controllers/etcd/snapshots.hpp"
 #include "controllers/etcd/space.hpp"
 #include "controllers/hosted/former.hpp"
@@ -34,8 +32,6 @@ namespace api = v1alpha1;
 namespace reason = api::reason;
 using api::ConditionStatus;
 using namespace std::chrono_literals;
-
-constexpr std::size_t max_history = 20;
 
 class HostedPlanner {
  public:
@@ -269,40 +265,7 @@ class HostedPlanner {
     out_.status.upgrade_plan = decision_.steps;
     if (const auto& p = decision_.problem)
       pass_.problem(p->reason, "ClusterPackageVersion", release_.wanted, p->message, release_.current.empty());
-    record();
-  }
-  void record() {
-    auto& history = out_.history;
-    const bool open = !history.empty() && history.back().result == api::ReleaseResult::none;
-    const bool first = decision_.phase == ReleasePhase::creating && history.empty();
-    if ((decision_.began || first) && !decision_.problem) {
-      if (open) close(history.back(), api::ReleaseResult::superseded, {});
-      history.push_back(
-          {.package_version = release_.wanted, .from = release_.current, .field_manager = {}, .start_time = in_.now, .message = {}});
-      if (!first) pass_.event(false, reason::progressing, "Release", "release of " + release_.wanted + " begins");
-    }
-    if (!decision_.failure.empty()) {
-      if (!history.empty() && history.back().result == api::ReleaseResult::none) history.back().message = cut(decision_.failure, 1024);
-      pass_.event(true, reason::release_failed, "Release", "the release of " + release_.wanted + " has stopped: " + decision_.failure);
-    }
-    if (const auto& end = decision_.end; end && !history.empty() && history.back().result == api::ReleaseResult::none) {
-      if (end->result == api::ReleaseResult::rejected)
-        history.back().message = cut(end->message, 1024);
-      else
-        close(history.back(), end->result, end->message);
-      const bool good = end->result == api::ReleaseResult::complete;
-      pass_.event(!good,
-                  good                                          ? reason::up_to_date
-                  : end->result == api::ReleaseResult::rejected ? reason::release_rejected
-                                                                : reason::rolled_back,
-                  "Release", "release of " + end->package + ": " + (good ? "complete" : end->message));
-    }
-    if (history.size() > max_history) history.erase(history.begin(), history.end() - max_history);
-  }
-  void close(api::Release& release, api::ReleaseResult result, std::string_view message) const {
-    release.result = result;
-    release.end_time = in_.now;
-    if (release.message.empty() || result == api::ReleaseResult::complete) release.message = cut(message, 1024);
+    record_release(pass_);
   }
 
   // ---- the status ----
@@ -372,6 +335,12 @@ class HostedPlanner {
 }  // namespace
 
 const reconcile::Workload* HostedPass::found(ControlPlanePart part) const { return find_workload(in.facts, site, part); }
+
+const api::ClusterPackageVersion* HostedPass::etcd_package() const {
+  const auto* w = found(ControlPlanePart::etcd);
+  const auto it = w ? in.facts.packages.find(w->metadata.annotations.get(api::annotation::package_version)) : in.facts.packages.end();
+  return it == in.facts.packages.end() ? nullptr : it->second.get();
+}
 
 void HostedPass::problem(std::string_view why, std::string kind, std::string name, std::string message, bool serious) {
   if (!out.problem) out.problem = HostedProblem{why, std::move(kind), std::move(name), std::move(message), serious};

@@ -12,7 +12,6 @@
 #include "apis/v1alpha1/reasons/etcd.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "controllers/etcd/members.hpp"
-#include "controllers/etcd/snapshots.hpp"
 #include "controllers/etcd/space.hpp"
 #include "controllers/etcd/steps.hpp"
 #include "controllers/hosted/children/child_fit.hpp"
@@ -81,7 +80,7 @@ class HostedWriter {
     const bool busy = !nothing_else || has_more_to_do();
     members(busy);
     if (!busy && decision_.phase == ReleasePhase::steady && !release_.current.empty()) repair();
-    if (!release_.current.empty() && site_.snapshots.enabled && in_.facts.leaves.contains("apiserver-etcd-client")) take_snapshots();
+    if (!release_.current.empty() && site_.snapshots.enabled && in_.facts.leaves.contains("apiserver-etcd-client")) plan_backups(pass_);
   }
 
   void note_volumes() {
@@ -268,14 +267,8 @@ class HostedWriter {
 
   // ---- etcd's members ----
 
-  // The package version of etcd's workload.
-  const api::ClusterPackageVersion* etcd_package() const {
-    const auto* w = pass_.found(ControlPlanePart::etcd);
-    const auto it = w ? in_.facts.packages.find(w->metadata.annotations.get(api::annotation::package_version)) : in_.facts.packages.end();
-    return it == in_.facts.packages.end() ? nullptr : it->second.get();
-  }
   void members(bool busy) {
-    const auto* package = etcd_package();
+    const auto* package = pass_.etcd_package();
     const auto all_available = std::all_of(std::begin(all_parts), std::end(all_parts),
                                            [&](ControlPlanePart p) { return pass_.rolled_out(p, Readiness::available); });
     auto plan = plan_members({.site = site_,
@@ -325,44 +318,6 @@ class HostedWriter {
     out_.status.repairs = std::move(plan.repairs);
     // A replica is considered unhealthy after some time, which no watch event reports.
     if (out_.control_plane.status != ConditionStatus::true_) pass_.look_again_after(30s);
-  }
-
-  // ---- snapshots of etcd ----
-
-  void take_snapshots() {
-    static const std::vector<api::EtcdSnapshot> none;
-    const auto& there = out_.status.etcd ? out_.status.etcd->snapshots : none;
-    const auto* package = etcd_package();
-    auto plan = plan_snapshots({.site = site_,
-                                .facts = in_.facts,
-                                .there = there,
-                                .package = package ? package->metadata.name.str() : std::string(),
-                                .image = package ? package->spec.components.etcd.image.str() : std::string(),
-                                .etcdutl_image = package ? package->spec.components.etcdutl_image.str() : std::string(),
-                                .member = ready_member(site_, in_.facts),
-                                .before = pass_.snapshot_before,
-                                .since = pass_.snapshot_since,
-                                .now = in_.now});
-    for (auto& a : plan.actions) out_.actions.push_back(std::move(a));
-    pass_.look_again_after(plan.again);
-    if (!pass_.snapshot_before.empty() && !plan.failure.empty())
-      pass_.problem(reason::snapshot_failed, "Job", site_.name_space + "/" + plan.job,
-                    "the release of " + release_.wanted + " waits for a snapshot of etcd: " + plan.failure +
-                        ". To release without one: kubectl annotate cluster.endstate.dev " + site_.name + " " +
-                        std::string(api::annotation::skip_snapshot) + "=" + release_.wanted,
-                    false);
-    report_snapshots(there, plan.failure, plan.unchecked);
-  }
-  void report_snapshots(const std::vector<api::EtcdSnapshot>& there, const std::string& failure, const std::string& unchecked) {
-    WallTime newest{};
-    for (const auto& s : there) newest = std::max(newest, s.time);
-    const auto last = there.empty() ? std::string("none has been taken yet") : "the newest is of " + reconcile::format_rfc3339(newest);
-    if (!failure.empty())
-      out_.backed_up = is_false(reason::snapshot_failed, failure + "; " + last);
-    else if (there.empty() || in_.now - newest > 2 * site_.snapshots.interval + snapshot_limit)
-      out_.backed_up = is_false(reason::snapshot_pending, last);
-    else
-      out_.backed_up = is_true(reason::ready, unchecked.empty() ? last : last + "; " + unchecked);
   }
 
   HostedPass& pass_;
