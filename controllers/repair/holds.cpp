@@ -74,6 +74,35 @@ bool keeps_idle_place(const api::Repair& repair, const api::Machine& machine, Wa
   return is_blocked && order->start_time == WallTime{} && by && now - by->since >= idle_order;
 }
 
+std::optional<api::BlockedBy> by_sight(const RepairSnapshot& s) {
+  const auto name = s.cluster->metadata.name;
+  if (!s.sight.seen) return blocked_by("Cluster", name, api::reason::connection_lost, "the cluster can't be seen: " + s.sight.why);
+  if (s.sight.since == WallTime{} || s.now - s.sight.since >= sight_settle) return std::nullopt;
+  return blocked_by("Cluster", name, api::reason::connection_lost,
+                    "the cluster has just come into sight: nothing is repaired for 90 s, because machines may only seem ill");
+}
+
+std::optional<api::BlockedBy> by_cordon(const RepairSnapshot& s, const api::Repair& repair, const api::Machine& machine) {
+  if (is_by_user(repair) || has_begun(repair.status) || repair.spec.signs.empty()) return std::nullopt;
+  const auto onset = onset_of(repair);
+  if (!is_planned(machine, onset, s.now)) return std::nullopt;
+  return blocked_by("Machine", machine.metadata.name, api::reason::planned_downtime,
+                    "somebody had cordoned the Node before its first sign, as for a planned reboot: it is left alone until " +
+                        reconcile::format_rfc3339(onset + planned_longest));
+}
+
+// Returns when the earlier repairs of the Machine ended. Of a Repair that was deleted, the Machine knows when its last order began.
+std::vector<WallTime> earlier_repairs(const RepairSnapshot& s, const api::Repair& repair, const api::Machine& machine) {
+  std::vector<WallTime> out;
+  for (const auto& r : s.repairs)
+    if (was_treated_by(machine, *r)) out.push_back(r->status.end_time);
+  for (const auto& trace : machine.status.repairs) {
+    const auto is_it = [&](const auto& r) { return r->metadata.uid == trace.uid; };
+    if (trace.uid != repair.metadata.uid && std::none_of(s.repairs.begin(), s.repairs.end(), is_it)) out.push_back(trace.time);
+  }
+  return out;
+}
+
 }  // namespace
 
 bool may_displace(const api::Repair& repair, WallTime now) {
@@ -102,30 +131,24 @@ RepairTally::RepairTally(const RepairSnapshot& s, const std::vector<api::Suspect
       if (!was_in_service(*m) || m->metadata.deleting()) continue;
       ++count.selected;
       const auto faults = faults_of(*m, {&policy, 1});
-      count.unhealthy += !faults.empty() && !explained.by_anything(*m, s.host_of(m->metadata.uid), faults, suspects);
+      if (faults.empty()) continue;
+      const auto* host = s.host_of(m->metadata.uid);
+      count.unhealthy += !explained.by_person(*m, host, faults) && !is_in_group(member_of(*m, host), suspects);
     }
   }
 }
 
 std::optional<api::BlockedBy> RepairTally::hold(const api::Repair& repair, const api::Machine& machine) const {
   if (auto by = stopped_by_policy(repair, machine, s_.policies)) return by;
-  if (auto by = by_sight()) return by;
+  if (auto by = by_sight(s_)) return by;
   if (auto by = wait_for_alerts(repair, machine)) return by;
   if (auto by = by_scope(repair, machine)) return by;
   if (auto by = stopped_by_user(machine, s_.host_of(machine.metadata.uid), set_of(machine))) return by;
-  if (auto by = by_cordon(repair, machine)) return by;
+  if (auto by = by_cordon(s_, repair, machine)) return by;
   if (auto by = by_change(repair, machine)) return by;
   if (auto by = by_creations(repair, machine, true)) return by;
   if (auto by = by_budgets(repair, machine)) return by;
   return by_limits(repair, machine);
-}
-
-RepairTally::Hold RepairTally::by_sight() const {
-  const auto name = s_.cluster->metadata.name;
-  if (!s_.sight.seen) return blocked_by("Cluster", name, api::reason::connection_lost, "the cluster can't be seen: " + s_.sight.why);
-  if (s_.sight.since == WallTime{} || s_.now - s_.sight.since >= sight_settle) return std::nullopt;
-  return blocked_by("Cluster", name, api::reason::connection_lost,
-                    "the cluster has just come into sight: nothing is repaired for 90 s, because machines may only seem ill");
 }
 
 // A user who wants the repair can see the suspicion, and may know better: some of the machines can be dead for good.
@@ -135,15 +158,6 @@ RepairTally::Hold RepairTally::by_scope(const api::Repair& repair, const api::Ma
   if (!suspect) return std::nullopt;
   return blocked_by("Cluster", s_.cluster->metadata.name, api::reason::scope_suspected,
                     "a common cause is suspected: " + describe_suspect(*suspect));
-}
-
-RepairTally::Hold RepairTally::by_cordon(const api::Repair& repair, const api::Machine& machine) const {
-  if (is_by_user(repair) || has_begun(repair.status) || repair.spec.signs.empty()) return std::nullopt;
-  const auto onset = onset_of(repair);
-  if (!is_planned(machine, onset, s_.now)) return std::nullopt;
-  return blocked_by("Machine", machine.metadata.name, api::reason::planned_downtime,
-                    "somebody had cordoned the Node before its first sign, as for a planned reboot: it is left alone until " +
-                        reconcile::format_rfc3339(onset + planned_longest));
 }
 
 RepairTally::Hold RepairTally::by_change(const api::Repair& repair, const api::Machine& machine) const {
@@ -202,22 +216,10 @@ RepairTally::Hold RepairTally::by_max_unhealthy(const Policies& policies, const 
   return std::nullopt;
 }
 
-// Returns when the earlier repairs of the Machine ended. Of a Repair that was deleted, the Machine knows when its last order began.
-std::vector<WallTime> RepairTally::earlier_repairs(const api::Repair& repair, const api::Machine& machine) const {
-  std::vector<WallTime> out;
-  for (const auto& r : s_.repairs)
-    if (was_treated_by(machine, *r)) out.push_back(r->status.end_time);
-  for (const auto& trace : machine.status.repairs) {
-    const auto is_it = [&](const auto& r) { return r->metadata.uid == trace.uid; };
-    if (trace.uid != repair.metadata.uid && std::none_of(s_.repairs.begin(), s_.repairs.end(), is_it)) out.push_back(trace.time);
-  }
-  return out;
-}
-
 RepairTally::Hold RepairTally::by_interval(const Policies& policies, const api::Repair& repair, const api::Machine& machine) const {
   if (!is_first_order(repair)) return std::nullopt;
   WallTime last{};
-  for (const auto time : earlier_repairs(repair, machine)) last = std::max(last, time);
+  for (const auto time : earlier_repairs(s_, repair, machine)) last = std::max(last, time);
   for (const auto& policy : policies)
     if (last != WallTime{} && s_.now - last < api::interval(policy->spec.limits))
       return blocked_by("RepairPolicy", policy->metadata.name, api::reason::repaired_lately,
@@ -244,7 +246,7 @@ std::optional<api::BlockedBy> RepairTally::forbid_repair(const api::Repair& repa
   if (auto why = by_creations(repair, machine, false)) return why;
   if (!is_first_order(repair)) return std::nullopt;
   std::int64_t recent = 0;
-  for (const auto time : earlier_repairs(repair, machine)) recent += s_.now - time < tries_window;
+  for (const auto time : earlier_repairs(s_, repair, machine)) recent += s_.now - time < tries_window;
   for (const auto& policy : policies_for(machine, s_.policies)) {
     // No more ended Repairs of one Machine are kept, so a higher limit would never be reached.
     const auto limit = std::min<std::int64_t>(api::tries(policy->spec.limits), max_kept_a_machine);

@@ -75,9 +75,7 @@ class RepairTally {
  private:
   using Hold = std::optional<api::BlockedBy>;
   using Policies = std::vector<Ref<api::RepairPolicy>>;  // those that select the Machine (policies_for)
-  Hold by_sight() const;
   Hold by_scope(const api::Repair& repair, const api::Machine& machine) const;
-  Hold by_cordon(const api::Repair& repair, const api::Machine& machine) const;
   Hold by_change(const api::Repair& repair, const api::Machine& machine) const;
   Hold by_creations(const api::Repair& repair, const api::Machine& machine, bool can_end) const;
   Hold by_budgets(const api::Repair& repair, const api::Machine& machine) const;
@@ -87,7 +85,6 @@ class RepairTally {
   Hold by_active(const Policies& policies, const api::Repair& repair, const api::Machine& machine) const;
   Hold by_machine(const api::Machine& machine) const;
   Hold by_quarantined(const api::Machine& machine, std::size_t others) const;
-  std::vector<WallTime> earlier_repairs(const api::Repair& repair, const api::Machine& machine) const;
   CreationEvidence& creations() const;
   bool has_spare_host(const api::LabelSelector& selector) const;
   const api::MachineSet* set_of(const api::Machine& machine) const;

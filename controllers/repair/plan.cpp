@@ -125,6 +125,48 @@ std::vector<CaseWrites> stand_still(const RepairSnapshot& s, std::optional<std::
   return out;
 }
 
+// The time of the first sign, also before the status has it.
+WallTime first_seen(const RepairSnapshot& s, const api::Repair& repair) {
+  const Case c{.repair = repair, .machine = nullptr, .host = nullptr, .gaps = s.gaps, .now = s.now};
+  return RepairProgress(c).status.start_time;
+}
+
+// Returns whether there is or was a Repair for what the user has asked for.
+bool is_answered(const RepairSnapshot& s, const api::Machine& machine, const Text& request) {
+  return has_carried_out(machine, request) || std::any_of(s.repairs.begin(), s.repairs.end(), [&](const auto& r) {
+           return r->spec.subject.uid == machine.metadata.uid && r->spec.requested_by == request;
+         });
+}
+
+std::optional<Match> new_request(const RepairSnapshot& s, const api::Machine& machine) {
+  const auto request = request_of(machine);
+  if (request.empty() || is_answered(s, machine, request)) return std::nullopt;
+  return requested(machine, policies_for(machine, s.policies));
+}
+
+// A user's request goes before a Repair that isn't at work: such as one that the mode Observe holds.
+bool gives_way(const RepairSnapshot& s, const api::Repair& repair, const api::RepairStatus& status, const api::Machine& machine) {
+  const bool is_idle = status.phase == RepairPhase::held || status.phase == RepairPhase::needs_human;
+  return is_idle && !(repair.spec.requested_by == request_of(machine)) && new_request(s, machine);
+}
+
+// A bad revision of new Machines, or a sign that only AnySign finds, can concern all Machines without a suspicion.
+bool is_minor(const RepairSnapshot& s, const api::Machine& machine) {
+  return !was_in_service(machine) || faults_of(machine, s.policies).empty();
+}
+
+// Returns the name under which the case can be opened, or nullopt if it is open or has ended for good. `ending` gives way in this pass.
+std::optional<Text> free_name(const RepairSnapshot& s, Text name, const api::Repair* ending) {
+  for (std::size_t tried = 0; tried <= s.repairs.size(); ++tried) {
+    const auto at =
+        std::lower_bound(s.repairs.begin(), s.repairs.end(), name, [](const auto& r, const Text& n) { return r->metadata.name < n; });
+    if (at == s.repairs.end() || (*at)->metadata.name != name) return name;
+    if ((*at)->status.superseded_by.empty() && at->get() != ending) break;
+    name = successor_name(**at);
+  }
+  return std::nullopt;
+}
+
 // Those that wait for limits.active come first, the longest wait before the others, and then the oldest case.
 struct OpenCase {
   WallTime limited_since{};  // the present time if it doesn't wait for that, or no order gives way to it yet (holds.hpp)
@@ -189,19 +231,13 @@ class CasePlanner {
 
   // ---- open Repairs ----
 
-  // The time of the first sign, also before the status has it.
-  WallTime first_seen(const api::Repair& repair) const {
-    const Case c{.repair = repair, .machine = nullptr, .host = nullptr, .gaps = s_.gaps, .now = s_.now};
-    return RepairProgress(c).status.start_time;
-  }
-
   // The machine loop takes the orders of a Machine's first open Repair by name (common/repairs.hpp). The Repairs are sorted like that.
   void find_open() {
     for (const auto& r : s_.repairs) {
       if (is_final(r->status.phase) || r->spec.subject.kind != api::RepairSubjectKind::machine) continue;
       const auto& by = r->status.blocked_by;
       const bool is_limited = by && by->reason == api::reason::repairs_limited && may_displace(*r, s_.now);
-      open_.push_back({.limited_since = is_limited ? by->since : s_.now, .since = first_seen(*r), .repair = r.get()});
+      open_.push_back({.limited_since = is_limited ? by->since : s_.now, .since = first_seen(s_, *r), .repair = r.get()});
       first_.emplace(r->spec.subject.uid, r.get());
     }
     std::stable_sort(open_.begin(), open_.end(), [](const OpenCase& a, const OpenCase& b) {
@@ -222,7 +258,7 @@ class CasePlanner {
     bool orders = false;
     if (const auto* first = first_.at(uid); progress.due && first != &repair)
       hold(c, progress, blocked_by("Repair", first->metadata.name, api::reason::repairs_limited, "another Repair of the Machine is open"));
-    else if (machine && gives_way(repair, progress.status, *machine))
+    else if (machine && gives_way(s_, repair, progress.status, *machine))
       end_case(c, progress, RepairPhase::cancelled, "a user has asked for another repair of the Machine");
     else if (!machine || !yields_to_later_fault(c, progress))
       orders = decide(c, progress);
@@ -231,7 +267,7 @@ class CasePlanner {
       with_repair_.insert(uid);
       at_work_ += progress.status.phase != RepairPhase::needs_human;
       suspected_ += machine && suspicion_about(*machine);
-      minor_ += machine && is_minor(*machine);
+      minor_ += machine && is_minor(s_, *machine);
     }
     if (progress.again) look(*progress.again);
     decided(repair, progress.status, false, orders);
@@ -243,7 +279,7 @@ class CasePlanner {
     const auto later = find_later_fault(s_, c.repair, progress.status, *c.machine);
     if (later.again) look(*later.again);
     if ((!later.takes_over && later.untold.empty()) || suspicion_about(*c.machine)) return false;
-    if (const auto& next = later.takes_over; next && free_name(new_repair(*c.machine, *next).metadata.name, &c.repair)) {
+    if (const auto& next = later.takes_over; next && free_name(s_, new_repair(*c.machine, *next).metadata.name, &c.repair)) {
       progress.status.superseded_by = next->rule->name;
       end_case(c, progress, RepairPhase::cancelled,
                "rule " + next->rule->name.str() + " of RepairPolicy " + next->policy->metadata.name.str() + " takes over");
@@ -303,23 +339,6 @@ class CasePlanner {
 
   // ---- new Repairs ----
 
-  // Returns whether there is or was a Repair for what the user has asked for.
-  bool is_answered(const api::Machine& machine, const Text& request) const {
-    return has_carried_out(machine, request) || std::any_of(s_.repairs.begin(), s_.repairs.end(), [&](const auto& r) {
-             return r->spec.subject.uid == machine.metadata.uid && r->spec.requested_by == request;
-           });
-  }
-  std::optional<Match> new_request(const api::Machine& machine) const {
-    const auto request = request_of(machine);
-    if (request.empty() || is_answered(machine, request)) return std::nullopt;
-    return requested(machine, policies_for(machine, s_.policies));
-  }
-  // A user's request goes before a Repair that isn't at work: such as one that the mode Observe holds.
-  bool gives_way(const api::Repair& repair, const api::RepairStatus& status, const api::Machine& machine) const {
-    const bool is_idle = status.phase == RepairPhase::held || status.phase == RepairPhase::needs_human;
-    return is_idle && !(repair.spec.requested_by == request_of(machine)) && new_request(machine);
-  }
-
   void open_new() {
     for (const auto& m : s_.machines) {
       if (m->status.signs.empty() && !m->metadata.annotations.has(api::annotation::remediate_machine)) continue;
@@ -343,7 +362,7 @@ class CasePlanner {
   }
 
   void open_one(const api::Machine& machine) {
-    auto found = new_request(machine);
+    auto found = new_request(s_, machine);
     const bool by_user = found.has_value();
     if (!by_user) {
       if (!is_ill(machine)) return;  // a request that was answered can still be among its signs
@@ -354,10 +373,10 @@ class CasePlanner {
     const auto* suspect = by_user ? nullptr : suspicion_about(machine);
     if (!found || (suspect && is_recent(*suspect))) return;
     auto repair = new_repair(machine, *found);
-    const auto name = free_name(repair.metadata.name, nullptr);
+    const auto name = free_name(s_, repair.metadata.name, nullptr);
     if (!name) return;  // it has ended, and the signs have stayed: a user has cancelled it
     repair.metadata.name = *name;
-    const bool minor = is_minor(machine);
+    const bool minor = is_minor(s_, machine);
     const bool is_full = at_work_ >= max_open || with_repair_.size() >= max_open_in_all || (suspect && suspected_ >= max_suspected) ||
                          (minor && minor_ >= max_minor);
     if (!by_user && is_full) {
@@ -371,7 +390,7 @@ class CasePlanner {
     add(std::move(writes));
     with_repair_.insert(machine.metadata.uid);
     ++at_work_;
-    const auto since = first_seen(repair);
+    const auto since = first_seen(s_, repair);
     new_.push_back({.repair = std::move(repair), .machine = &machine, .since = since});
   }
 
@@ -390,21 +409,6 @@ class CasePlanner {
     auto progress = advance(c);
     const bool orders = decide(c, progress);
     decided(one.repair, progress.status, true, orders);
-  }
-
-  // A bad revision of new Machines, or a sign that only AnySign finds, can concern all Machines without a suspicion.
-  bool is_minor(const api::Machine& machine) const { return !was_in_service(machine) || faults_of(machine, s_.policies).empty(); }
-
-  // Returns the name under which the case can be opened, or nullopt if it is open or has ended for good. `ending` gives way in this pass.
-  std::optional<Text> free_name(Text name, const api::Repair* ending) const {
-    for (std::size_t tried = 0; tried <= s_.repairs.size(); ++tried) {
-      const auto at =
-          std::lower_bound(s_.repairs.begin(), s_.repairs.end(), name, [](const auto& r, const Text& n) { return r->metadata.name < n; });
-      if (at == s_.repairs.end() || (*at)->metadata.name != name) return name;
-      if ((*at)->status.superseded_by.empty() && at->get() != ending) break;
-      name = successor_name(**at);
-    }
-    return std::nullopt;
   }
 
   // ---- the plan ----

@@ -10,6 +10,7 @@
 #include "controllers/common/cut.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/repairs.hpp"
+#include "controllers/repair/diagnosis/diagnosis.hpp"
 #include "controllers/repair/rules.hpp"
 #include "controllers/repair/stops/explained.hpp"
 
@@ -69,7 +70,8 @@ bool counts_as_unhealthy(const PolicySnapshot& s, const ExplainedMachines& expla
   const auto at = s.hosts.find(machine.metadata.uid);
   const auto* host = at == s.hosts.end() ? nullptr : at->second.get();
   for (const auto& cluster : s.clusters)
-    if (cluster->metadata.name == machine.spec.cluster_name) return !explained.by_anything(machine, host, faults, cluster->status.suspects);
+    if (cluster->metadata.name == machine.spec.cluster_name && is_in_group(member_of(machine, host), cluster->status.suspects))
+      return false;
   return !explained.by_person(machine, host, faults);
 }
 

@@ -233,6 +233,49 @@ std::chrono::microseconds looks_back(const Case& c) {
   return memory_signs > 0 && !has_any(*c.machine, others) ? memory_sign_lasts : std::chrono::microseconds(0);
 }
 
+// ---- what the Machine has done ----
+
+// The Machine may have begun the last order just when that was taken back. Then the order stands: otherwise nobody would wait until the
+// signs go, and the same step would be ordered again. In a cache that is older than the write of the order, `orders` is smaller. If the
+// Machine's cache is the older one, the order may have ended, and is in the history.
+void restore_begun_order(const Case& c, api::RepairStatus& status) {
+  const auto* op = c.machine && c.machine->status.operation ? &*c.machine->status.operation : nullptr;
+  const auto* step = step_of(c, status);
+  if (status.order || !op || !step || !is_order_of(c.repair, *op)) return;
+  if (op->step != step->step || order_number(c.repair, op->revision) != status.orders) return;
+  const bool has_ended = std::any_of(status.history.begin(), status.history.end(),
+                                     [&](const api::RepairRecord& r) { return r.step == step->step && r.start_time == op->start_time; });
+  if (!has_ended) status.order = make_order(c, status, *step);
+}
+
+// Whatever becomes of the Repair in this pass, its history must say whether the Machine has begun the order.
+void see_begin(const Case& c, api::RepairStatus& status) {
+  if (!status.order || !c.machine) return;
+  const auto& machine = c.machine->status;
+  if (machine.operation && machine.operation->revision == status.order->id)
+    status.order->start_time = machine.operation->start_time;
+  else if (const auto& last = last_order_of(*c.machine); last && last->revision == status.order->id && !was_refused(*last))
+    status.order->start_time = last->start_time;
+}
+
+// The Machine carries out an order of this Repair that the status doesn't have: one of the caches is behind. Nothing may be decided
+// before the order has ended.
+bool is_behind(const Case& c, const api::RepairStatus& status) {
+  const auto* op = c.machine && c.machine->status.operation ? &*c.machine->status.operation : nullptr;
+  return op && is_order_of(c.repair, *op) && !(status.order && status.order->id == op->revision);
+}
+
+bool is_left_off(const Case& c, const api::RepairStatus& status) {
+  const auto* bmc = c.host && c.host->status.bmc ? &*c.host->status.bmc : nullptr;
+  return bmc && bmc->power == api::PowerState::off && bmc->off_again_time >= status.start_time;
+}
+
+// What a person who is called must know: how the Machine is, and what came of the steps.
+std::string findings(const Case& c, const api::RepairStatus& status) {
+  const auto signs = list_signs(c.machine->status.signs), tries = list_tries(status.history);
+  return (signs.empty() ? "" : "; signs: " + signs) + (tries.empty() ? "" : "; steps: " + tries);
+}
+
 // ---- the progress ----
 
 class CaseWalk {
@@ -254,10 +297,10 @@ class CaseWalk {
   // Does what doesn't depend on how the Machine is now. Returns whether the Repair goes on.
   bool hear_user() {
     if (is_final(st_.phase)) return false;
-    restore_begun_order();
-    see_begin();
+    restore_begun_order(c_, st_);
+    see_begin(c_, st_);
     acknowledge();
-    if (is_behind()) return false;
+    if (is_behind(c_, st_)) return false;
     if (!c_.machine && c_.repair.spec.subject.kind == api::RepairSubjectKind::machine)
       end(was_replaced() ? RepairPhase::replaced : RepairPhase::cancelled, "the Machine is gone");
     else if (c_.repair.metadata.annotations.has(api::annotation::cancel))
@@ -273,11 +316,11 @@ class CaseWalk {
       if (step->step == RepairStepType::hardware_repair)
         return call_person(c_, out_,
                            blocked_by(c_.host ? "Host" : "Machine", c_.host ? c_.host->metadata.name : c_.machine->metadata.name,
-                                      api::reason::hardware_repair_wanted, "a person must repair the hardware" + findings()));
+                                      api::reason::hardware_repair_wanted, "a person must repair the hardware" + findings(c_, st_)));
       if (step->step == RepairStepType::escalate)
-        return call_person(
-            c_, out_,
-            blocked_by("Machine", c_.machine->metadata.name, api::reason::escalated, "the workflow asks for a person here" + findings()));
+        return call_person(c_, out_,
+                           blocked_by("Machine", c_.machine->metadata.name, api::reason::escalated,
+                                      "the workflow asks for a person here" + findings(c_, st_)));
       if (!reconcile::is_known(step->step))
         return call_person(c_, out_,
                            blocked_by("Machine", c_.machine->metadata.name, api::reason::escalated,
@@ -289,7 +332,7 @@ class CaseWalk {
       next_step(st_);
     }
     call_person(c_, out_,
-                blocked_by("Machine", c_.machine->metadata.name, api::reason::workflow_exhausted, "no step is left" + findings()));
+                blocked_by("Machine", c_.machine->metadata.name, api::reason::workflow_exhausted, "no step is left" + findings(c_, st_)));
   }
 
   void end(RepairPhase phase, std::string_view why) {
@@ -310,7 +353,7 @@ class CaseWalk {
                           .action = reconcile::name_of(phase),
                           .text = std::string(reconcile::name_of(phase)) + " after " + std::to_string(st_.orders) +
                                   (st_.orders == 1 ? " order: " : " orders: ") + std::string(why)});
-    if (phase == RepairPhase::cancelled && c_.machine && is_left_off())
+    if (phase == RepairPhase::cancelled && c_.machine && is_left_off(c_, st_))
       out_.notes.push_back({.warning = true,
                             .reason = api::reason::repair_ended,
                             .action = "LeaveOff",
@@ -318,36 +361,6 @@ class CaseWalk {
   }
 
  private:
-  // The Machine may have begun the last order just when that was taken back. Then the order stands: otherwise nobody would wait until the
-  // signs go, and the same step would be ordered again. In a cache that is older than the write of the order, `orders` is smaller. If the
-  // Machine's cache is the older one, the order may have ended, and is in the history.
-  void restore_begun_order() {
-    const auto* op = c_.machine && c_.machine->status.operation ? &*c_.machine->status.operation : nullptr;
-    const auto* step = step_of(c_, st_);
-    if (st_.order || !op || !step || !is_order_of(c_.repair, *op)) return;
-    if (op->step != step->step || order_number(c_.repair, op->revision) != st_.orders) return;
-    const bool has_ended = std::any_of(st_.history.begin(), st_.history.end(),
-                                       [&](const api::RepairRecord& r) { return r.step == step->step && r.start_time == op->start_time; });
-    if (!has_ended) st_.order = make_order(c_, st_, *step);
-  }
-
-  // Whatever becomes of the Repair in this pass, its history must say whether the Machine has begun the order.
-  void see_begin() {
-    if (!st_.order || !c_.machine) return;
-    const auto& machine = c_.machine->status;
-    if (machine.operation && machine.operation->revision == st_.order->id)
-      st_.order->start_time = machine.operation->start_time;
-    else if (const auto& last = last_order_of(*c_.machine); last && last->revision == st_.order->id && !was_refused(*last))
-      st_.order->start_time = last->start_time;
-  }
-
-  // The Machine carries out an order of this Repair that the status doesn't have: one of the caches is behind. Nothing may be decided
-  // before the order has ended.
-  bool is_behind() const {
-    const auto* op = c_.machine && c_.machine->status.operation ? &*c_.machine->status.operation : nullptr;
-    return op && is_order_of(c_.repair, *op) && !(st_.order && st_.order->id == op->revision);
-  }
-
   void acknowledge() {
     const Text text = cut(c_.repair.metadata.annotations.get(api::annotation::acknowledge), max_annotation);
     if (text.empty())
@@ -362,17 +375,7 @@ class CaseWalk {
     return last && last->step == RepairStepType::replace && last->result == StepResult::timed_out;
   }
 
-  bool is_left_off() const {
-    const auto* bmc = c_.host && c_.host->status.bmc ? &*c_.host->status.bmc : nullptr;
-    return bmc && bmc->power == api::PowerState::off && bmc->off_again_time >= st_.start_time;
-  }
-
   std::string still_ill() const { return "the Machine still has signs: " + list_signs(c_.machine->status.signs); }
-  // What a person who is called must know: how the Machine is, and what came of the steps.
-  std::string findings() const {
-    const auto signs = list_signs(c_.machine->status.signs), tries = list_tries(st_.history);
-    return (signs.empty() ? "" : "; signs: " + signs) + (tries.empty() ? "" : "; steps: " + tries);
-  }
 
   // ---- recovery ----
 

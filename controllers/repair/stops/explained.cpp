@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "controllers/repair/diagnosis/diagnosis.hpp"
 #include "controllers/repair/stops/consent.hpp"
 
 namespace endstate::repair {
@@ -21,12 +20,6 @@ bool ExplainedMachines::by_person(const api::Machine& machine, const api::Host* 
                                   const std::vector<const api::MachineSign*>& faults) const {
   return acknowledged_.contains(machine.metadata.uid) || stopped_by_user(machine, host, nullptr) ||
          std::all_of(faults.begin(), faults.end(), [&](const api::MachineSign* sign) { return is_planned(machine, sign->since, now_); });
-}
-
-bool ExplainedMachines::by_anything(const api::Machine& machine, const api::Host* host, const std::vector<const api::MachineSign*>& faults,
-                                    const std::vector<api::Suspect>& suspects) const {
-  if (by_person(machine, host, faults)) return true;
-  return !suspects.empty() && is_in_group(member_of(machine, host), suspects);
 }
 
 }  // namespace endstate::repair
