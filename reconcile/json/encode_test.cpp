@@ -120,5 +120,3 @@ TEST_CASE("a JSON patch is encoded with escaped pointers, and fails if one of it
   good.test("/metadata/resourceVersion", "7").remove("/spec/taints/0");
   CHECK(before.patch(nlohmann::json::parse(good.json()))["spec"]["taints"] == nlohmann::json{2});
 }
-#include "reconcile/parse/hashed_types_test.cpp"
-TEST_CASE("tmp skip") { WARN("no x: nothing was tested"); }

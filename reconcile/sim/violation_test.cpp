@@ -30,4 +30,3 @@ TEST_CASE("a value that its schema would refuse is named with its field", "[sim]
   CHECK(find_violation(Bounded{"a", 4, {}}) == "count: 4 is more than 3");
   CHECK(find_violation(Bounded{"a", {}, {"a", "b", "c"}}) == "words: 3 items is more than 2");
 }
-#include "controllers/guard/windows/room_test.cpp"
