@@ -6,7 +6,7 @@
 #include <map>
 
 #include "reconcile/base/strings.hpp"
-#include "reconcile/json/encode.hpp"
+#include "reconcile/json/short_hash.hpp"
 
 namespace reconcile {
 namespace {
@@ -111,7 +111,7 @@ std::optional<std::string> bound_text(std::string_view text, const Rules& rules)
     if (out == text) return std::nullopt;
     return out;
   }
-  const auto hash = hash_of(text);
+  const auto hash = short_hash(text);
   if (rules.pattern.empty()) return stem_and_hash(out, "...", hash, most);
   out = stem_and_hash(name_like(out), "-", hash, most);
   return matches_pattern(rules.pattern, out) ? out : std::string();

@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "reconcile/json/bounds.hpp"
+#include "reconcile/json/short_hash.hpp"
 
 namespace reconcile {
 namespace {
@@ -227,13 +228,6 @@ std::string pointer(std::string_view key) {
   return out;
 }
 
-std::string hash_of(std::string_view canonical) {
-  constexpr std::string_view alphabet = "bcdfghjklmnpqrstvwxz2456789";
-  std::uint64_t hash = 14695981039346656037ULL;
-  for (const char c : canonical) hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211ULL;
-  std::string out;
-  for (int i = 0; i < 10; ++i, hash /= alphabet.size()) out += alphabet[hash % alphabet.size()];
-  return out;
-}
+std::string hash_of(std::string_view canonical) { return short_hash(canonical); }
 
 }  // namespace reconcile
