@@ -1,5 +1,6 @@
 #include "src/kubectl/repair/effects.hpp"
 
+#include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/repair/rules.hpp"
 
