@@ -2,7 +2,6 @@
 #include <catch2/catch.hpp>
 
 #include "controllers/guard/testing.hpp"
-#include "controllers/guard/zones/zones.hpp"
 
 using namespace endstate;
 using namespace endstate::guard;
@@ -50,7 +49,6 @@ TEST_CASE("a permit whose lock isn't taken holds only while the budgets allow it
   SECTION("a freeze") {
     b.spec.schedules = {
         {.name = "freeze", .type = api::ScheduleType::deny, .cron = "* * * * *", .duration = 3600s, .operations = l.operations}};
-    w.zones = zones_of({w.budgets[0]}, w.now);
     left = 0;
   }
   SECTION("a budget that can't be read") {
