@@ -19,7 +19,7 @@ bool is_off(const RepairWorld& w) { return w.host.status.bmc && w.host.status.bm
 
 }  // namespace
 
-TEST_CASE("a machine stays isolated as long as its Repair wants it, and its Node is written once", "[repair]") {
+TEST_CASE("a machine stays isolated as long as its Repair wants it, and its taint is written once", "[repair]") {
   RepairWorld w;
   w.repair.status.isolated = true;
   w.live(20);
@@ -36,7 +36,8 @@ TEST_CASE("a machine stays isolated as long as its Repair wants it, and its Node
     w.change_to("rev2", "k-2", api::Disruption::drain);
     w.live(12);
     CHECK(w.machine.status.revision == "rev2");
-    CHECK(w.node_writes == 1);
+    CHECK(w.node_writes == 2);  // the cordon, which ends with the isolation
+    CHECK(cordoned_by_us(w.node));
   }
   SECTION("through an order") {
     w.order(Step::reboot);
@@ -45,11 +46,13 @@ TEST_CASE("a machine stays isolated as long as its Repair wants it, and its Node
     CHECK(w.node_writes == 1);
   }
   CHECK(w.machine.status.last_operation->result == api::OperationResult::succeeded);
+  const int writes_before = w.node_writes;
   w.repair.status.isolated = false;
   w.repair.status.order.reset();
   w.live(10);
   CHECK_FALSE(w.has_taint(isolated));
-  CHECK(w.node_writes == 2);
+  CHECK_FALSE(w.node.spec.unschedulable.value_or(false));
+  CHECK(w.node_writes == writes_before + 1);
 }
 
 TEST_CASE("a Node is isolated only while its machine is certainly ill, and that can always end", "[repair]") {

@@ -205,12 +205,20 @@ class RepairWorld {
     }
   }
 
+  void set_cordon(bool on) {
+    node.spec.unschedulable = on;
+    node.metadata.annotations.erase(api::annotation::cordon);
+    if (on) node.metadata.annotations.set(api::annotation::cordon, "drain");
+  }
+
   void patch_node(const reconcile::JsonPatch& patch) {
     ++node_writes;
     constexpr std::string_view list = "/spec/taints";
     auto& taints = node.spec.taints;
     for (const auto& s : patch.steps()) {
-      if (s.op == reconcile::JsonPatch::Op::test || !s.path.starts_with(list)) continue;
+      if (s.op == reconcile::JsonPatch::Op::test) continue;
+      if (s.path == "/spec/unschedulable") set_cordon(s.op == reconcile::JsonPatch::Op::add);
+      if (!s.path.starts_with(list)) continue;
       if (s.op == reconcile::JsonPatch::Op::remove)
         taints.erase(taints.begin() + std::stoi(s.path.substr(list.size() + 1)));
       else if (const auto* one = s.value.as<reconcile::Taint>())
