@@ -84,6 +84,7 @@ bool record_owned(Pass& p) {
 }
 
 bool record_taint(Pass& p, std::string_view key, api::TaintEffect effect) {
+  p.node_kept = true;  // record_owned() would drop it, because it is neither in the spec nor on the Node yet
   auto now = owned_parts(p);
   const api::OwnedTaint one{key, effect};
   if (!has(now.taints, one) && now.taints.size() < max_taints) now.taints.push_back(one);
