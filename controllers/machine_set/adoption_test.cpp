@@ -126,8 +126,7 @@ TEST_CASE("if there are more than replicas, none is adopted, none is created, an
   CHECK((stalled->status == api::ConditionStatus::true_ && stalled->reason == "TooManyToAdopt"));
 }
 
-TEST_CASE("adopted machines of a known older revision are updated by steps; those of an unknown one at once, and not as a rollback",
-          "[machine_set][adoption]") {
+TEST_CASE("adopted machines of another revision are updated by steps, whether it is stored or not", "[machine_set][adoption]") {
   auto scene = made_again(4, "v2");
   scene.set.spec.rollout.steps = {step_of("canary", {1, false})};
   scene.set.spec.rollout.max_unavailable = api::IntOrPercent{2, false};
@@ -139,12 +138,12 @@ TEST_CASE("adopted machines of a known older revision are updated by steps; thos
   scene.machines = std::exchange(scene.orphans, {});
   auto p = scene.pass();
   CHECK(p.status->rejected_revisions.empty());
-  CHECK(actions_of(p, Verb::merge_patch, "Machine").size() == (known ? 1U : 2U));
+  CHECK(actions_of(p, Verb::merge_patch, "Machine").size() == 1);
   for (const auto* a : actions_of(p, Verb::merge_patch, "Machine")) {
     CHECK(encode_body(*a).find(revision_for("v2").view()) != std::string::npos);
     CHECK(encode_body(*a).find("rollback-to\":\"") == std::string::npos);
   }
-  if (known) CHECK((p.status->current_revision == revision_for("v1") && p.status->rollout->step == "canary"));
+  CHECK((p.status->current_revision == revision_for("v1") && p.status->rollout->step == "canary"));
 }
 
 TEST_CASE("a set adopts no machine while its cluster can't be seen, while it is paused, or when it is deleted", "[machine_set][adoption]") {
