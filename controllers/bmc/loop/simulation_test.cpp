@@ -389,6 +389,7 @@ TEST_CASE("bmc loop: BMCs cost nothing while all is well, and little while a mac
 }
 
 TEST_CASE("bmc loop: a reinstallation works with the habits of real BMCs", "[bmc]") {
+  const auto answer_takes = GENERATE(0s, 11s);
   Rig r;
   const auto only_if = [&](int status, const std::function<bool(const HttpCall&, const json&)>& is_good) {
     r.device.objects = [=](const HttpCall& call, const json& boot) {
@@ -413,7 +414,7 @@ TEST_CASE("bmc loop: a reinstallation works with the habits of real BMCs", "[bmc
   SECTION("a login has no Location") { r.device.has_location = false; }
   r.agent(false);
   r.start();
-  r.op->process.env.http_takes = GENERATE(0s, 11s);
+  r.op->process.env.http_takes = answer_takes;
   r.lock("op-1", "Reinstall");
   CHECK(r.result_of("op-1") == "Done");
   CHECK(r.device.is_on());

@@ -42,7 +42,7 @@ struct World : LoopWorld {
     process->manager.start();
   }
   Result<HttpAnswer> answer(const HttpCall& call) {
-    const bool up = call.url.ends_with("query=vector%281%29");
+    const bool up = call.url.find("query=vector%281%29&") != std::string::npos;
     asked += up ? 0 : 1;
     if (number.empty()) return fail(Code::unavailable, "connection refused");
     const json value{1700000000, up ? "1" : number};
