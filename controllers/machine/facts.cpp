@@ -123,8 +123,10 @@ void leave_unresolved(Pass& p, std::string_view why, std::string message) {
   p.unresolved_message = std::move(message);
 }
 
-// A field that is left out can't be told from an empty list, and to remove all packages is to wipe the host under its pods.
+// A field that is left out can't be told from an empty list, and to remove all packages is to wipe the host under its pods. For a set, the
+// API server tells them apart.
 bool would_lose_all_packages(const Pass& p) {
+  if (p.in.set && p.in.set->spec.template_.spec.packages.empty()) return false;
   if (!p.in.packages.empty() || !p.in_service || p.machine.metadata.deleting()) return false;
   return p.assignment ? !p.assignment->spec.packages.empty() : !(p.machine.status.revision == p.revision);
 }

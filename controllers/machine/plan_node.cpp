@@ -107,16 +107,24 @@ struct MapPatch {
   }
 };
 
+// The set names the labels that come with the machine's packages (machine_set/write.cpp). They wait until these are installed.
+bool waits_for_packages(const Pass& p, const Text& key) {
+  const auto keys = p.machine.metadata.annotations.get("endstate.dev/labels-with-revision");
+  const bool judged = !p.gates.empty();  // not during a pause
+  if (keys.empty() || !p.in_service || (!p.differs && (!judged || p.packages_ready().status == ConditionStatus::true_))) return false;
+  return ("," + std::string(keys) + ",").find("," + key.str() + ",") != std::string::npos;
+}
+
 void put_labels(const Pass& p, JsonPatch& patch) {
   const auto& meta = p.in.node->metadata;
   MapPatch labels{patch, "/metadata/labels", meta.labels, meta.resource_version};
   const auto& wanted = p.machine.spec.labels;
   labels.set(api::label::cluster_name, p.machine.spec.cluster_name);
   for (const auto& [key, value] : wanted)
-    if (is_owned_label(p, key)) labels.set(key, value);
+    if (is_owned_label(p, key) && !waits_for_packages(p, key)) labels.set(key, value);
   if (!p.machine.status.owned) return;
   for (const Text& key : p.machine.status.owned->labels)
-    if (!wanted.has(key)) labels.drop(key);
+    if (!wanted.has(key) && !waits_for_packages(p, key)) labels.drop(key);
 }
 
 // These annotations say whose Node it is, for people and for the caches' indexes. They prove nothing.

@@ -228,6 +228,18 @@ TEST_CASE_METHOD(WordWorld, "labels and taints reach the Node whatever its machi
   CHECK(blocked() == waits_for);
 }
 
+TEST_CASE_METHOD(WordWorld, "a label that comes with a package reaches the Node when that is installed", "[machine]") {
+  update("m1", "k-2", "rev2");
+  patch(resource_of<api::Machine>, "default", "m1", "",
+        R"({"metadata":{"annotations":{"endstate.dev/labels-with-revision":"driver"}},"spec":{"labels":{"driver":"2","team":"db"}}})");
+  steps(10);
+  CHECK(node()->metadata.labels.has("team"));
+  CHECK_FALSE(node()->metadata.labels.has("driver"));
+  protects = false;
+  wait(120s);
+  CHECK(node()->metadata.labels.get("driver") == "2");
+}
+
 TEST_CASE_METHOD(WordWorld, "labels don't wait while a budget refuses a taint that closes the Node", "[machine]") {
   refuse("CloseScheduling");
   edit(R"({"labels":{"team":"db"},"taints":[{"key":"db","effect":"NoExecute"}]})");
