@@ -31,6 +31,6 @@ unit_test(agent_tests FOLDERS ${folders}
   LINK endstate_agent_parts endstate_loops reconcile_sim PkgConfig::ARCHIVE PkgConfig::HTTPLIB nlohmann_json::nlohmann_json OpenSSL::Crypto)
 
 # The cases that need systemd, by themselves: the lane `hosts` runs them inside a machine.
-add_executable(systemd_tests EXCLUDE_FROM_ALL services/systemd_test.cpp)
+add_executable(systemd_tests EXCLUDE_FROM_ALL services/systemd_test.cpp world_test.cpp)
 target_link_libraries(systemd_tests PRIVATE catch_main endstate_agent_parts PkgConfig::ARCHIVE nlohmann_json::nlohmann_json OpenSSL::Crypto)
 test_options(systemd_tests)
