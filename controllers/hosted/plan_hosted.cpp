@@ -364,7 +364,9 @@ HostedPlan plan_hosted(const HostedInput& in) {
   auto out = HostedPlanner(in).run();
   if (!in.paused) return out;
   const HostedInput resumed{.cluster = in.cluster, .facts = in.facts, .paused = false, .connection = in.connection, .now = in.now};
-  out.differs = HostedPlanner(resumed).run().differs;
+  auto would = HostedPlanner(resumed).run();  // a pause hides neither an edit that waits nor a release that has failed
+  out.differs = would.differs;
+  if (!out.problem && would.problem && would.problem->kind == "ClusterPackageVersion") out.problem = std::move(would.problem);
   return out;
 }
 

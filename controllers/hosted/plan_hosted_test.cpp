@@ -419,6 +419,7 @@ struct MetaCluster {
       const auto package = std::string(w.metadata.annotations.get(api::annotation::package_version));
       const bool good = !broken.contains(package + "/" + name.substr(5));
       w.status.observed_generation = w.metadata.generation;
+      if (spec.value("paused", false)) continue;
       w.status.replicas = good ? n : n + 1;
       w.status.updated_replicas = good ? n : 1;
       w.status.ready_replicas = w.status.available_replicas = name == "hz-a-etcd" && !store ? 0 : n;
