@@ -167,7 +167,8 @@ TEST_CASE("what stands in another namespace is no part of a set, whatever owner 
   revision["metadata"] = meta;
   revision["revision"] = 99;
   create_foreign(static_cast<const ControllerRevision*>(nullptr), revision);
-  REQUIRE(w.patch<api::MachineSet>("web", {{"spec", {{"replicas", 3}, {"template", {{"spec", {{"labels", {{"x", "y"}}}}}}}}}}));
+  REQUIRE(w.patch<api::MachineSet>(
+      "web", json::parse(R"({"spec":{"replicas":3,"template":{"spec":{"readinessGates":[{"conditionType":"X"}]}}}})")));
   w.world.run_for(60s);
   CHECK(in("default") == 3);
   CHECK(in("theirs") == 3);
