@@ -96,7 +96,7 @@ void plan_assign(Pass& p) {
   if (!p.in_service) p.status.phase = api::MachinePhase::provisioning;
   if (p.in.assignment && !p.assignment) {
     const std::string message = "Host " + p.in.host->metadata.name.str() + " still carries the assignment of another machine (" +
-                                p.in.assignment->metadata.annotations.get(api::annotation::machine).data() +
+                                std::string(p.in.assignment->metadata.annotations.get(api::annotation::machine)) +
                                 "): it was released without a wipe, the claim was edited by hand, or the cluster's etcd was restored";
     p.block("HostAssignment", p.in.assignment->metadata.name, reason::host_not_claimable, message);
     p.condition(api::condition::host_claimed, ConditionStatus::false_, reason::host_not_claimable, message);
