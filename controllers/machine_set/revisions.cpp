@@ -96,11 +96,16 @@ class RevisionPlanner {
     return std::tuple(is_current && is_equal, r.hash == status.update_revision, is_current, machines_with(r.hash) > 0, is_equal,
                       machines_with(r.hash), r.number);
   }
+  // A return to older packages with other settings is a new revision, so that a user can say with an annotation: try these again.
+  bool is_that_of_template(const Revision& r) const {
+    const auto& status = set_.status;
+    const bool is_used = r.hash == status.update_revision || r.hash == status.current_revision || machines_with(r.hash) > 0;
+    return is_used ? same_rolled_out(r.template_.spec, template_.spec) : r.canonical == canonical_;
+  }
   std::size_t find_or_add_update() {
     std::optional<std::size_t> best;
     for (std::size_t i = 0; i < out_.all.size(); ++i)
-      if (same_rolled_out(out_.all[i].template_.spec, template_.spec) && (!best || fitness(out_.all[i]) > fitness(out_.all[*best])))
-        best = i;
+      if (is_that_of_template(out_.all[i]) && (!best || fitness(out_.all[i]) > fitness(out_.all[*best]))) best = i;
     if (best) return *best;
     const auto hash = free_hash();
     out_.all.push_back({.hash = hash, .name = revision_name(set_.metadata.name, hash), .template_ = template_, .canonical = canonical_});

@@ -84,6 +84,20 @@ TEST_CASE("a label that comes with a package comes and goes with it, and one tha
   CHECK((with_node_label(scene, "driver") == 0 && with_node_label(scene, "tier") == 4));
 }
 
+TEST_CASE("a return to rejected packages is tried again only if the template differs in something else", "[machine_set]") {
+  auto scene = at_canary(4);
+  abort_rollout(scene);
+  run_set(scene);
+  finish_updates(scene);
+  edit_template(scene, "v1");
+  run_set(scene);
+  edit_template(scene, "v2");
+  const bool differs = GENERATE(false, true);
+  if (differs) scene.set.spec.template_.metadata.annotations.set("try", "2");
+  run_set(scene);
+  CHECK(given(scene, "v2") == (differs ? 1 : 0));
+}
+
 TEST_CASE("what can disturb pods is rolled out", "[machine_set]") {
   auto scene = settled(4, "v1");
   scene.set.spec.template_.spec.taints = {{.key = "evict", .effect = api::TaintEffect::no_execute}};
