@@ -55,12 +55,14 @@ YAML
   cat
 }
 
-# change VERSION ROUND: what a user would do by editing the set. The round makes it a revision of its own: what was rejected once is never
-# tried again.
+# change VERSION ROUND: what a user would do by editing the set. Each round has its own copy of the package version, and so is a revision of
+# its own: what was rejected once is never tried again.
 change() {
-  kubectl patch "$SET" --type merge -p "$(jq -n --arg version "$1" --arg round "$2" '
-    {spec: {template: {metadata: {annotations: {"example.com/round": $round}},
-                       spec: {packages: [{name: "kubelet", versionRef: {name: $version}}]}}}}')" >/dev/null
+  local copy=$1-round-$2
+  kubectl get machinepackageversion "$1" -o json | jq --arg name "$copy" '{apiVersion, kind, spec,
+    metadata: {name: $name, annotations: (.metadata.annotations | {"fleet.endstate.dev/fault"})}}' | kubectl apply -f - >/dev/null &&
+    kubectl patch "$SET" --type merge -p "$(jq -n --arg name "$copy" '
+      {spec: {template: {spec: {packages: [{name: "kubelet", versionRef: {name: $name}}]}}}}')" >/dev/null
 }
 
 # look: one read of the set, taken apart into globals; `line` is a summary of it.
