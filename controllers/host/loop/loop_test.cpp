@@ -45,7 +45,7 @@ TEST_CASE("a Host says that its Machine is gone, and is released on a person's w
     w.create<api::Machine>({{"metadata", {{"name", "m"}}}, {"spec", {{"clusterName", "blue"}}}});
   }
   SECTION("somebody also removes the claim") { w.patch<api::Host>("h1", {{"spec", {{"consumerRef", nullptr}}}}); }
-  REQUIRE(w.until([&] { return w.why() == "MachineGone"; }, 10s));
+  REQUIRE(w.until([&] { return w.why() == "MachineGone"; }, 40s));  // a Host without a claim is polled
   w.op.guard.open = false;
   w.patch<api::Host>("h1", {{"metadata", {{"annotations", {{"endstate.dev/release-host", w.machine_uid}}}}}});
   w.world.run_for(60s);
