@@ -369,6 +369,7 @@ void put_machine(FleetView& view, int number) {
   node.metadata = {.name = host, .name_space = {}, .uid = "uid-node-" + n, .resource_version = "9"};
   node.metadata.annotations = {{"endstate.dev/machine", "default/" + machine}, {"endstate.dev/machine-uid", m.metadata.uid.view()}};
   node.metadata.labels = {{"endstate.dev/cluster-name", "c"}};
+  node.spec.provider_id = Text("metal://" + n);
   node.status.conditions.push_back({.type = "Ready", .status = ConditionStatus::true_});
   for (const char* type : {"MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable", "KernelDeadlock", "ReadonlyFilesystem"})
     node.status.conditions.push_back({.type = type, .status = ConditionStatus::false_});
