@@ -417,10 +417,10 @@ spec:
               type: object
               properties:
                 observedGeneration:
-                  description: observedGeneration is the metadata.generation that this status was computed from.
+                  description: observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.
                   type: integer
                   format: int64
-                  minimum: 0
+                  minimum: -1
                 usage:
                   description: usage lists the usage of each limit in the first 64 selected Clusters.
                   type: array
@@ -659,6 +659,8 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+              default:
+                observedGeneration: -1
           required:
             - spec
           x-kubernetes-validations:

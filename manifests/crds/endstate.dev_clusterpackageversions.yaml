@@ -353,10 +353,10 @@ spec:
               type: object
               properties:
                 observedGeneration:
-                  description: observedGeneration is the metadata.generation of the object that this status is based on.
+                  description: observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.
                   type: integer
                   format: int64
-                  minimum: 0
+                  minimum: -1
                 inUseCount:
                   description: inUseCount is the number of objects that use the version. A deleted version is kept until this is 0.
                   type: integer
@@ -435,5 +435,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+              default:
+                observedGeneration: -1
           required:
             - spec

@@ -155,7 +155,7 @@ spec:
                         - rule: self == oldSelf
                           message: "type can't change: create another Cluster"
                     replicas:
-                      description: replicas is the number of pods of each component except etcd. It is allowed for type Hosted only. Defaults to 3.
+                      description: replicas is the number of pods of each component except etcd. It is allowed for type Hosted only. Defaults to 3, but a control plane that has more keeps them.
                       type: integer
                       format: int64
                       minimum: 1
@@ -212,7 +212,7 @@ spec:
                               minimum: 60
                               maximum: 604800
                             keep:
-                              description: keep is the number of snapshots that are kept. A new snapshot replaces the oldest one, but a scheduled snapshot never replaces the latest one that was taken before a release. Defaults to 5.
+                              description: keep is the number of snapshots that are kept. A new snapshot replaces the oldest one, but a scheduled snapshot never replaces the latest one that was taken before a release. Defaults to 5, but more are kept if they exist.
                               type: integer
                               format: int64
                               minimum: 2
@@ -458,7 +458,7 @@ spec:
                   description: paused says whether endstate makes no changes to the cluster, its MachineSets and its Machines. Defaults to false.
                   type: boolean
                 addons:
-                  description: "addons lists the settings of the package version's add-ons for this cluster. An edit needs the permit ControlPlaneUpdate. It is allowed for type Hosted only. An add-on that isn't listed is enabled, with its default values."
+                  description: "addons lists the settings of the package version's add-ons for this cluster. An edit needs the permit ControlPlaneUpdate. It is allowed for type Hosted only. An add-on that isn't listed is enabled, with its default values, unless it was disabled: then it stays so until it is listed again."
                   type: array
                   items:
                     description: ClusterAddon holds the settings of one add-on in one cluster.
@@ -505,10 +505,10 @@ spec:
               type: object
               properties:
                 observedGeneration:
-                  description: observedGeneration is the metadata.generation of the object that this status is based on.
+                  description: observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.
                   type: integer
                   format: int64
-                  minimum: 0
+                  minimum: -1
                 phase:
                   description: "phase is a summary of the Cluster's state for people. Programs should read the conditions instead."
                   type: string
@@ -867,6 +867,14 @@ spec:
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
+                    abortedInPause:
+                      description: abortedInPause says whether the release was aborted while the Cluster was paused. Its rollback then runs in spite of the pause. It is not set otherwise.
+                      type: boolean
+                    etcdReplicas:
+                      description: etcdReplicas is the number of members of an etcd that existed before this Cluster, for example before a restore. It is set only if the spec has another number.
+                      type: integer
+                      format: int64
+                      minimum: 0
                 machines:
                   description: machines counts the Machines that belong to the cluster.
                   type: object
@@ -1219,6 +1227,9 @@ spec:
                     - type
               required:
                 - phase
+              default:
+                observedGeneration: -1
+                phase: Pending
           required:
             - spec
           x-kubernetes-validations:

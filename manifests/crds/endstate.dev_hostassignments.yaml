@@ -616,6 +616,11 @@ spec:
                     type: string
                     maxLength: 253
                   maxProperties: 16
+                sequence:
+                  description: sequence is a number that grows with each change of what the host may do, also from one Machine to the next. The agent ignores a spec with a lower number than it has followed, as after a restore of etcd. If it is not set, the agent compares generations and creation times instead.
+                  type: integer
+                  format: int64
+                  minimum: 0
               required:
                 - state
                 - machineUID
@@ -829,5 +834,20 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+                kept:
+                  description: kept describes the later spec that the host keeps while it ignores this one, as after a restore of etcd. observedRevision, packages and requests are about that spec. It is not set while the host follows spec.
+                  type: object
+                  properties:
+                    sequence:
+                      description: sequence is the number that the next spec must exceed.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    machineUID:
+                      description: machineUID is the UID of the Machine that the host runs. It is empty if the host is wiped.
+                      type: string
+                      maxLength: 64
+                  required:
+                    - sequence
           required:
             - spec

@@ -153,7 +153,7 @@ spec:
                           type: object
                           properties:
                             type:
-                              description: type is the type of a sign in status.signs of the Machine, for example NodeReady or KernelDeadlock.
+                              description: type is the type of a sign in status.signs of the Machine, for example NodeReady or KernelDeadlock. AnySign stands for every sign, and is meant for a last rule that calls a person.
                               type: string
                               minLength: 1
                               maxLength: 316
@@ -211,7 +211,7 @@ spec:
                                 - LeaveBehind
                                 - OutOfService
                             timeoutSeconds:
-                              description: timeoutSeconds is the number of seconds that a try may take, from its permit until the signs are gone. After that the next try begins, or the next step. Defaults to 600.
+                              description: timeoutSeconds is the number of seconds that a try may take, from its permit until the signs are gone. After that the next try begins, or the next step. A higher value holds for open Repairs, too. Defaults to 600.
                               type: integer
                               format: int64
                               minimum: 10
@@ -297,7 +297,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 maxUnhealthy:
-                  description: "maxUnhealthy limits how many of the selected Machines of a Cluster may be unhealthy: a readiness gate is not True, or they have all signs of a rule of this policy. If there are more, no further repair begins. It is a number, or a percentage of the selected Machines, rounded down but at least 1. Defaults to 20%."
+                  description: "maxUnhealthy limits how many of the selected Machines of a Cluster may be unhealthy: a readiness gate is not True, or they have all signs of a rule of this policy. If there are more, no further repair begins. Machines of a suspected group, and those that a person attends to, don't count. It is a number, or a percentage of the selected Machines, rounded down but at least 1. Defaults to 20%."
                   x-kubernetes-int-or-string: true
                   anyOf:
                     - type: integer
@@ -349,10 +349,10 @@ spec:
               type: object
               properties:
                 observedGeneration:
-                  description: observedGeneration is the metadata.generation that this status was computed from.
+                  description: observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.
                   type: integer
                   format: int64
-                  minimum: 0
+                  minimum: -1
                 machines:
                   description: machines is the number of Machines that the policy selects.
                   type: integer
@@ -419,5 +419,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+              default:
+                observedGeneration: -1
           required:
             - spec

@@ -212,7 +212,7 @@ spec:
                           - LeaveBehind
                           - OutOfService
                       timeoutSeconds:
-                        description: timeoutSeconds is the number of seconds that a try may take, from its permit until the signs are gone. After that the next try begins, or the next step. Defaults to 600.
+                        description: timeoutSeconds is the number of seconds that a try may take, from its permit until the signs are gone. After that the next try begins, or the next step. A higher value holds for open Repairs, too. Defaults to 600.
                         type: integer
                         format: int64
                         minimum: 10
@@ -246,6 +246,10 @@ spec:
                         message: after is allowed for Evict only
                   maxItems: 16
                   x-kubernetes-list-type: atomic
+                failedRevision:
+                  description: failedRevision is the revision with which the Machine has failed to come into service. It is empty if the Machine has been in service.
+                  type: string
+                  maxLength: 63
               required:
                 - clusterName
                 - subject
@@ -257,10 +261,10 @@ spec:
               type: object
               properties:
                 observedGeneration:
-                  description: observedGeneration is the metadata.generation that this status was computed from.
+                  description: observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.
                   type: integer
                   format: int64
-                  minimum: 0
+                  minimum: -1
                 phase:
                   description: "phase is the phase of the Repair: Held (blockedBy says by what), Running, NeedsHuman (no step is left, or none is allowed), Recovered, Replaced or Cancelled."
                   type: string
@@ -358,6 +362,10 @@ spec:
                       description: endTime is the time when the Machine had done it. It is not set before that.
                       type: string
                       format: date-time
+                    policies:
+                      description: policies is a hash of the RepairPolicies that have allowed the order. After a change of one of them, the Machine begins only when the order has been allowed again.
+                      type: string
+                      maxLength: 63
                   required:
                     - id
                     - step
@@ -516,7 +524,43 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+                admitted:
+                  description: "admitted lists how many Machines were unhealthy when the Repair began. Later faults of other Machines don't stop it, but a maxUnhealthy that is lowered below this number does."
+                  type: array
+                  items:
+                    description: RepairAdmission records how many Machines a RepairPolicy counted as unhealthy when a Repair began.
+                    type: object
+                    properties:
+                      policy:
+                        description: policy names the RepairPolicy.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                        pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                      unhealthy:
+                        description: unhealthy is the number of Machines that its maxUnhealthy counted.
+                        type: integer
+                        format: int64
+                        minimum: 0
+                    required:
+                      - policy
+                  maxItems: 16
+                  x-kubernetes-list-type: atomic
+                suspectsHost:
+                  description: suspectsHost says that the Host is quarantined if the Machine is deleted now. Defaults to false.
+                  type: boolean
+                supersededBy:
+                  description: supersededBy names the rule that the Repair has given way to. If its own signs are still there afterwards, another Repair is opened for them.
+                  type: string
+                  maxLength: 63
+                messageTime:
+                  description: messageTime is the time when the numbers in the message of blockedBy were last brought up to date. It is not set if they are those from the beginning of the wait.
+                  type: string
+                  format: date-time
               required:
                 - phase
+              default:
+                observedGeneration: -1
+                phase: Held
           required:
             - spec

@@ -224,6 +224,14 @@ groups:
       summary: "{{ $value }} machines in namespace {{ $labels.namespace }} wait for hosts, but none is free."
       description: Add hosts, end the maintenance of some, or scale a set down.
       runbook_url: docs/runbook/alerts/EndstateHostsExhausted.md
+  - alert: EndstateHostOrphaned
+    expr: sum by (namespace) (endstate_hosts_orphaned) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $value }} hosts in namespace {{ $labels.namespace }} are claimed by Machines that are gone."
+      description: They may still run pods, and nothing updates them. Their condition Orphaned says how to release them.
+      runbook_url: docs/runbook/alerts/EndstateHostOrphaned.md
   - alert: EndstateClusterNotConnected
     expr: max by (namespace, cluster) (endstate_cluster_condition{condition="Connected",status!="True"}) == 1
     for: 5m

@@ -268,6 +268,14 @@ spec:
                         description: expireTime is the time when the permission ends if the operation has not begun. If it is not set, the permission ends after 60 seconds.
                         type: string
                         format: date-time
+                      attempt:
+                        description: attempt counts the earlier tries of the operation. Only earlier versions of endstate set it.
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      unavailable:
+                        description: unavailable says whether the Machine was unavailable before. Only earlier versions of endstate set it.
+                        type: boolean
                     required:
                       - id
                       - operation

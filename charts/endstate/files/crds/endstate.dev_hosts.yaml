@@ -64,6 +64,20 @@ spec:
           jsonPath: ".spec.hardware.serialNumber"
           description: "The manufacturer's serial number."
           priority: 1
+        - name: Orphaned
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Orphaned\")].reason"
+          description: Why the Host is claimed although its Machine is gone.
+        - name: Quarantined
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Quarantined\")].status"
+          description: Whether the Host is in quarantine.
+          priority: 1
+        - name: BMC
+          type: string
+          jsonPath: ".status.bmc.check.reason"
+          description: "The result of the check of the Host's BMC."
+          priority: 1
       subresources:
         status: {}
       schema:
@@ -176,7 +190,7 @@ spec:
                       maxLength: 512
                       pattern: "^https?://[^ /@]+$"
                     systemID:
-                      description: "systemID is the ID of the Host in the BMC's collection of systems. It is required if the BMC has several."
+                      description: "systemID is the ID of the Host in the BMC's collection of systems. If it is not set, the system with the Host's serial number or UUID is used. It is required if the BMC has more than 16 systems."
                       type: string
                       maxLength: 128
                       pattern: "^[-A-Za-z0-9_.]*$"
@@ -207,6 +221,12 @@ spec:
                     insecureSkipTLSVerify:
                       description: "insecureSkipTLSVerify says that the BMC's certificate is not checked. Anyone on the network between endstate and the BMC can then read the password. Defaults to false."
                       type: boolean
+                    timeoutSeconds:
+                      description: timeoutSeconds limits how many seconds endstate waits for an answer. Defaults to 60.
+                      type: integer
+                      format: int64
+                      minimum: 1
+                      maximum: 300
                   required:
                     - address
               required:
@@ -254,7 +274,7 @@ spec:
                       type: string
                       maxLength: 128
                 bmc:
-                  description: bmc is what endstate knows from the BMC of the Host. It is not set before the BMC is needed.
+                  description: bmc is what endstate knows from the BMC of the Host. It is not set before the BMC was asked.
                   type: object
                   properties:
                     power:
@@ -300,6 +320,38 @@ spec:
                       description: offAgainTime is the time when the power was read as Off again, at least 10 seconds later. Only then the Host counts as switched off.
                       type: string
                       format: date-time
+                    bootRequests:
+                      description: bootRequests counts the requests to set or to take back the boot from the network in that operation. Each is counted before it is sent. If it is not set, there was none.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    networkBoot:
+                      description: networkBoot is true if the Host is switched on to boot from the network in that operation, and false if that was given up. It is not set before this is decided.
+                      type: boolean
+                    onDueTime:
+                      description: onDueTime is the time since which endstate may have switched the Host off, and has to switch it on again. It stays when the operation ends, until the power is read as On.
+                      type: string
+                      format: date-time
+                    check:
+                      description: check is the result of the check of spec.bmc. It is not set before the first check.
+                      type: object
+                      properties:
+                        reason:
+                          description: reason is Ready if the BMC accepts the login, belongs to the Host and offers to switch its power. Otherwise it is a CamelCase word that says what is wrong. docs/runbook has a page for each.
+                          type: string
+                          maxLength: 128
+                        message:
+                          description: message is a human-readable explanation of the reason.
+                          type: string
+                          maxLength: 1024
+                        digest:
+                          description: digest identifies the settings that were checked. If they change, the BMC is checked again.
+                          type: string
+                          maxLength: 64
+                        time:
+                          description: time is the time when the check first had this result.
+                          type: string
+                          format: date-time
                   required:
                     - power
                 capacity:
@@ -310,7 +362,7 @@ spec:
                     maxLength: 32
                   maxProperties: 32
                 conditions:
-                  description: "conditions lists the conditions of the Host: Enrolled, TokenOpen, Joined, Wiped and Quarantined. Each of them is set only if it applies. No Machine claims a Host while Quarantined is True."
+                  description: "conditions lists the conditions of the Host: Enrolled, TokenOpen, Joined, Wiped, Orphaned and Quarantined. Each of them is set only if it applies. No Machine claims a Host while Quarantined is True."
                   type: array
                   items:
                     description: Condition describes one aspect of the state of the object, as metav1.Condition does.

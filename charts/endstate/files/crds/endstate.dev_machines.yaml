@@ -299,10 +299,10 @@ spec:
               type: object
               properties:
                 observedGeneration:
-                  description: observedGeneration is the metadata.generation that this status was computed from.
+                  description: observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.
                   type: integer
                   format: int64
-                  minimum: 0
+                  minimum: -1
                 phase:
                   description: "phase is a summary for people: Pending (has no Host), Provisioning (packages are being installed), Joining (the Node is not open for pods yet), Running, Updating, Draining, Deleting or Failed. Programs should read the conditions."
                   type: string
@@ -380,6 +380,34 @@ spec:
                     byBMC:
                       description: "byBMC says whether the step is carried out by the Host's baseboard management controller, because its agent is silent or can't do it. Defaults to false."
                       type: boolean
+                    timeoutSeconds:
+                      description: timeoutSeconds is the number of seconds that the deadline allows for an update or a rollback, without its drain. The deadline moves when the Machine or its set gets another timeout.
+                      type: integer
+                      format: int64
+                      minimum: 1
+                      maximum: 604800
+                    limits:
+                      description: limits holds the time limits that an operation with a drain uses. They follow spec.deletion. One that is left out there keeps its value until the operation ends.
+                      type: object
+                      properties:
+                        nodeDrainTimeoutSeconds:
+                          description: nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that the operation continues, and pods that could not be evicted are left on the Node. Defaults to 600.
+                          type: integer
+                          format: int64
+                          minimum: 1
+                          maximum: 604800
+                        nodeDeletionTimeoutSeconds:
+                          description: nodeDeletionTimeoutSeconds limits how many seconds a deletion waits, after the drain, until the host has removed what was installed and the Node is deleted. After that the Machine is deleted anyway, and a Host that has not confirmed the removal is marked Failed. Defaults to 300.
+                          type: integer
+                          format: int64
+                          minimum: 1
+                          maximum: 86400
+                        nodeVolumeDetachTimeoutSeconds:
+                          description: nodeVolumeDetachTimeoutSeconds limits how many seconds a deletion waits, after the drain, until all volumes are detached from the Node. After that the deletion continues. Defaults to 300.
+                          type: integer
+                          format: int64
+                          minimum: 1
+                          maximum: 86400
                   required:
                     - id
                     - type
@@ -533,6 +561,9 @@ spec:
                           - effect
                       maxItems: 32
                       x-kubernetes-list-type: atomic
+                    cordon:
+                      description: cordon says whether endstate has set spec.unschedulable of the Node, for a drain. Defaults to false.
+                      type: boolean
                 failureDomain:
                   description: failureDomain is the location of the Host, as <idc>/<rack>. Rollouts spread updates over failure domains, and budgets can limit changes in each of them.
                   type: string
@@ -707,6 +738,86 @@ spec:
                   type: integer
                   format: int64
                   minimum: 0
+                repairs:
+                  description: repairs lists the last 10 Repairs whose orders the Machine has carried out, the newest last. The limits of RepairPolicies count them, also if they were deleted.
+                  type: array
+                  items:
+                    description: RepairTrace records that a Machine has carried out an order of a Repair.
+                    type: object
+                    properties:
+                      name:
+                        description: name is the name of the Repair.
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                      uid:
+                        description: uid is the UID of the Repair.
+                        type: string
+                        maxLength: 64
+                      time:
+                        description: time is the time when the Machine began the last order of that Repair.
+                        type: string
+                        format: date-time
+                    required:
+                      - name
+                  maxItems: 10
+                  x-kubernetes-list-type: atomic
+                lastOrder:
+                  description: lastOrder is the order of a Repair that ended last while the Machine had not been in service. lastOperation then keeps the result of the creation.
+                  type: object
+                  properties:
+                    id:
+                      description: id is the ID of the grant by which the change budgets had permitted the operation.
+                      type: string
+                      minLength: 1
+                      maxLength: 64
+                    type:
+                      description: type is the kind of the operation.
+                      type: string
+                      enum:
+                        - Create
+                        - Update
+                        - Repair
+                        - Reinstall
+                        - Rollback
+                        - Delete
+                    revision:
+                      description: revision is the revision that the operation should have brought the Machine to. It is empty for a deletion.
+                      type: string
+                      maxLength: 63
+                    attempt:
+                      description: attempt counts the attempts of the same operation for the same revision, starting at 0.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    result:
+                      description: result is the result of the operation. Lost means that the host failed in the meantime, which does not count against the revision. Superseded means that another operation replaced it.
+                      type: string
+                      enum:
+                        - Succeeded
+                        - Failed
+                        - Lost
+                        - Superseded
+                    reason:
+                      description: reason is the cause as one CamelCase word. docs/runbook has a page for each reason.
+                      type: string
+                      maxLength: 128
+                    message:
+                      description: message is a human-readable explanation of the result.
+                      type: string
+                      maxLength: 1024
+                    startTime:
+                      description: startTime is the time when the operation was granted.
+                      type: string
+                      format: date-time
+                    endTime:
+                      description: endTime is the time when the operation ended.
+                      type: string
+                      format: date-time
+                  required:
+                    - id
+                    - type
+                    - result
                 recoveries:
                   description: recoveries lists the last times when all signs had gone. If there are 5 within 30 minutes, the Machine has the sign Flapping.
                   type: array
@@ -761,8 +872,16 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+                assignmentSequence:
+                  description: "assignmentSequence is the highest spec.sequence that the Machine's HostAssignment has had. An assignment with a lower one was restored from a backup, and is written again."
+                  type: integer
+                  format: int64
+                  minimum: 0
               required:
                 - phase
+              default:
+                observedGeneration: -1
+                phase: Pending
           required:
             - spec
           x-kubernetes-validations:

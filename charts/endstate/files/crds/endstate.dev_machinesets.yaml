@@ -109,7 +109,7 @@ spec:
                     - rule: self == oldSelf
                       message: "clusterName can't change: create another MachineSet"
                 replicas:
-                  description: replicas is the number of Machines that the set should have. Defaults to 1.
+                  description: replicas is the number of Machines that the set should have. If it is left out, the set keeps the number that it has, and endstate writes that number here. A new set has 1.
                   type: integer
                   format: int64
                   minimum: 0
@@ -133,7 +133,7 @@ spec:
                     - rule: self == oldSelf
                       message: "selector can't change: create another MachineSet"
                 template:
-                  description: template describes the Machines of the set. A change of it creates a new revision and starts a rollout.
+                  description: template describes the Machines of the set. A change of its packages, readiness gates or NoExecute taints creates a new revision and starts a rollout. Other changes are made in place, on all Machines at once.
                   type: object
                   properties:
                     metadata:
@@ -674,7 +674,7 @@ spec:
                   minimum: 0
                   maximum: 100
                 paused:
-                  description: paused tells endstate not to create, update or delete Machines of the set. Operations that are already in progress on a Machine continue. The annotation endstate.dev/paused has the same effect. Defaults to false.
+                  description: paused tells endstate not to create, update or delete Machines of the set, including those that wait for a budget or a drain. A host that is already being changed finishes. The annotation endstate.dev/paused has the same effect. Defaults to false.
                   type: boolean
               required:
                 - clusterName
@@ -683,17 +683,24 @@ spec:
               x-kubernetes-validations:
                 - rule: "has(self.template.metadata.labels) && self.selector.matchLabels.all(k, k in self.template.metadata.labels && self.template.metadata.labels[k] == self.selector.matchLabels[k])"
                   message: "selector must match the template: give template.metadata.labels every label of selector.matchLabels, with the same value"
+                - rule: "has(self.template.spec.packages) || !has(oldSelf.template.spec.packages) || size(oldSelf.template.spec.packages) == 0"
+                  message: "template.spec.packages is left out, which would remove all packages from all hosts: write `packages: []` if you mean that"
             status:
               description: status is the observed state of the MachineSet. It is written by endstate.
               type: object
               properties:
                 observedGeneration:
-                  description: observedGeneration is the metadata.generation that this status was computed from.
+                  description: observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.
+                  type: integer
+                  format: int64
+                  minimum: -1
+                replicas:
+                  description: replicas is the number of Machines that the set has, including those that are being deleted.
                   type: integer
                   format: int64
                   minimum: 0
-                replicas:
-                  description: replicas is the number of Machines that the set has, including those that are being deleted.
+                desiredReplicas:
+                  description: desiredReplicas is the last value of spec.replicas that endstate has acted on. It applies while that field is left out.
                   type: integer
                   format: int64
                   minimum: 0
@@ -1024,6 +1031,9 @@ spec:
                           description: since is the time from which the object has been blocked.
                           type: string
                           format: date-time
+                    abortedInPause:
+                      description: abortedInPause says that the rollout was aborted while the set was paused, so its Machines go back in spite of the pause. It is not set once they are back or the set is resumed.
+                      type: boolean
                   required:
                     - revision
                     - phase
@@ -1043,6 +1053,10 @@ spec:
                       description: retry is the last value of the annotation endstate.dev/retry that was carried out.
                       type: string
                       maxLength: 253
+                timeoutsHash:
+                  description: timeoutsHash is a hash of the time limits that all Machines of the set have been given. It shows whether they have been edited since.
+                  type: string
+                  maxLength: 63
                 selector:
                   description: selector is spec.selector in text form. The scale subresource uses it.
                   type: string
@@ -1244,6 +1258,8 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+              default:
+                observedGeneration: -1
           required:
             - spec
           x-kubernetes-validations:

@@ -61,7 +61,7 @@ spec:
                   type: object
                   properties:
                     address:
-                      description: address is the base URL of the server, without /api/v1. If secretRef is set, it must begin with https://, unless the server is on the same host as endstate.
+                      description: address is the base URL of the server, without /api/v1. If a Secret is used, it must begin with https://, unless the server is on the same host as endstate.
                       type: string
                       minLength: 1
                       maxLength: 512
@@ -96,8 +96,67 @@ spec:
                       format: int64
                       minimum: 1
                       maximum: 60
+                    basicAuthRef:
+                      description: "basicAuthRef refers to a Secret in the same namespace that has the keys `username` and `password`, for basic authentication."
+                      type: object
+                      properties:
+                        name:
+                          description: name is the name of the object that is referred to.
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                      required:
+                        - name
+                    headers:
+                      description: headers lists further HTTP headers of each query, for example the tenant of Mimir.
+                      type: array
+                      items:
+                        description: QueryHeader is an HTTP header that is sent with each query.
+                        type: object
+                        properties:
+                          name:
+                            description: name is the name of the header, for example X-Scope-OrgID.
+                            type: string
+                            minLength: 1
+                            maxLength: 128
+                            pattern: "^[-A-Za-z0-9]+$"
+                          value:
+                            description: value is the value of the header, in printable ASCII. Everyone who can read the MetricSource sees it.
+                            type: string
+                            minLength: 1
+                            maxLength: 1024
+                            pattern: "^[!-~]([ -~]*[!-~])?$"
+                          secretRef:
+                            description: "secretRef refers to a Secret in the same namespace that has the value under the key `token`."
+                            type: object
+                            properties:
+                              name:
+                                description: name is the name of the object that is referred to.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                            required:
+                              - name
+                        required:
+                          - name
+                        x-kubernetes-validations:
+                          - rule: "has(self.value) != has(self.secretRef)"
+                            message: a header needs either value or secretRef
+                          - rule: "!(self.name.lowerAscii() in ['connection', 'content-length', 'transfer-encoding', 'upgrade'])"
+                            message: "this header belongs to the connection and can't be set: remove it"
+                          - rule: "self.name.lowerAscii() != 'authorization' || !has(self.value)"
+                            message: "credentials don't belong in a MetricSource: put the header's value into a Secret, and set secretRef"
+                      maxItems: 8
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
                   required:
                     - address
+                  x-kubernetes-validations:
+                    - rule: "(has(self.secretRef) ? 1 : 0) + (has(self.basicAuthRef) ? 1 : 0) + (has(self.headers) && self.headers.exists(h, h.name.lowerAscii() == 'authorization') ? 1 : 0) <= 1"
+                      message: set only one of secretRef, basicAuthRef and a header Authorization
               required:
                 - prometheus
             status:
@@ -105,10 +164,10 @@ spec:
               type: object
               properties:
                 observedGeneration:
-                  description: observedGeneration is the metadata.generation that this status was computed from.
+                  description: observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.
                   type: integer
                   format: int64
-                  minimum: 0
+                  minimum: -1
                 conditions:
                   description: "conditions lists the conditions of the MetricSource: Ready, Reconciling, Stalled and Reachable. Reachable says whether the server answers. It is checked at least once a minute."
                   type: array
@@ -155,5 +214,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+              default:
+                observedGeneration: -1
           required:
             - spec
