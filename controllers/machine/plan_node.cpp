@@ -65,7 +65,8 @@ void put_taints(const Pass& p, Which which, JsonPatch& patch) {
   for (std::size_t i = taints.size(); i-- > 0;) {
     const Taint& t = taints[i];
     const auto* want = wanted_taint(p, t.key, t.effect);
-    const bool other = which.spec && owns_taint(p, t.key, t.effect) && !(want && want->value == t.value);
+    const bool is_fence = !want && t.key == "node.kubernetes.io/out-of-service";  // repair/fence.cpp says when that one goes
+    const bool other = which.spec && !is_fence && owns_taint(p, t.key, t.effect) && !(want && want->value == t.value);
     if (!(which.opening && is_opened_by(p, t)) && !other) continue;
     take_off(patch, i, t);
     --left;

@@ -199,6 +199,12 @@ TEST_CASE("Kubernetes may delete the pods of a host only while it is proved to b
   CHECK(w.pods.empty());
   CHECK(w.has_taint(out_of_service));
   CHECK(is_off(w));
+  const auto node_writes = w.node_writes;
+  for (int i = 0; i < 6; ++i) {
+    live(1);
+    CHECK(w.has_taint(out_of_service));
+  }
+  CHECK(w.node_writes == node_writes);
   SECTION("the next step switches it on") {
     w.order(Step::reboot);
     live(10);
