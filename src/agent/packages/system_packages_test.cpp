@@ -183,7 +183,6 @@ TEST_CASE("a Debian package is installed, updated, rolled back without its artif
   }
   SECTION("a request to recover it installs it again, although nothing differs") {
     auto order = b.order(one);
-    order.generation = 2;
     order.spec.requests = {{.id = "r1", .type = api::RequestType::recover_package, .slot = "tool"}};
     b.fault->log.clear();
     round = b.settle(order);
