@@ -152,6 +152,7 @@ func TestArgoCD(t *testing.T) {
 			observed + "phase: Updating, conditions: [" + ready + `, {type: Reconciling, status: "True", reason: Progressing}]`, "Progressing"},
 		{"a control plane that answers during its rollback", "Cluster", observed + "phase: RollingBack, conditions: [" + ready + "]", "Degraded"},
 		{"a partition", "MachineSet", observed + `conditions: [{type: Ready, status: "False", reason: PartitionReached}]`, "Suspended"},
+		{"a Repair whose machine has recovered", "Repair", observed + "phase: Recovered, conditions: [" + ready + "]", "Healthy"},
 		{"a cancelled Repair", "Repair", observed + `phase: Cancelled, conditions: [{type: Ready, status: "False", reason: RepairEnded}]`,
 			"Healthy"},
 		{"a failed Host", "Host", "phase: Failed", "Degraded"},
