@@ -252,6 +252,7 @@ TEST_CASE("a host doesn't go back to a HostAssignment that a restore of etcd has
   Rig r;
   r.start();
   const bool numbered = GENERATE(true, false);  // an older operator writes no sequence
+  const bool restarts = GENERATE(false, true);
   std::int64_t sequence = 0;
   const auto assign = [&](Order order) {
     if (numbered) order.spec.sequence = ++sequence;
@@ -292,7 +293,6 @@ TEST_CASE("a host doesn't go back to a HostAssignment that a restore of etcd has
   }
   assign(order_of({runtime("2")}, "g2"));
   REQUIRE(r.until([&] { return r.is_ready("runtime-2"); }));
-  const bool restarts = GENERATE(false, true);
   if (restarts) r.kill();
   r.server.restore(snapshot);
   if (restarts) r.start();
