@@ -32,14 +32,6 @@ class NamePattern {
   bool valid_;
 };
 
-bool matches_pattern(std::string_view pattern, std::string_view text) {
-  if (pattern.empty()) return true;
-  thread_local std::map<std::string, NamePattern, std::less<>> compiled;  // as many as the descriptions have
-  auto found = compiled.find(pattern);
-  if (found == compiled.end()) found = compiled.try_emplace(std::string(pattern), pattern).first;
-  return found->second.matches(text);
-}
-
 bool is_ascii_text(std::string_view text) {
   unsigned char all = 0;
   for (const char c : text) all |= static_cast<unsigned char>(c);
@@ -86,6 +78,14 @@ std::string name_like(std::string_view text) {
 }
 
 }  // namespace
+
+bool matches_pattern(std::string_view pattern, std::string_view text) {
+  if (pattern.empty()) return true;
+  thread_local std::map<std::string, NamePattern, std::less<>> compiled;
+  auto found = compiled.find(pattern);
+  if (found == compiled.end()) found = compiled.try_emplace(std::string(pattern), pattern).first;
+  return found->second.matches(text);
+}
 
 std::size_t utf8_length(std::string_view text) {
   const auto byte = [&](std::size_t i) { return i < text.size() ? static_cast<unsigned char>(text[i]) : 0U; };

@@ -25,6 +25,9 @@ std::string bounded_text(std::string_view text, std::size_t max_length);
 // Returns at most `bytes` bytes of valid UTF-8. For Kubernetes' own types, such as events, whose limits count bytes.
 std::string bounded_bytes(std::string_view text, std::size_t bytes);
 
+// Returns whether the text matches a POSIX extended regular expression. Each is compiled once in a thread, so it must be a constant.
+bool matches_pattern(std::string_view pattern, std::string_view text);
+
 // Returns the length of the UTF-8 sequence at the front, or 0 if it isn't one (RFC 3629: no overlong forms, no surrogates, up to U+10FFFF).
 std::size_t utf8_length(std::string_view text);
 

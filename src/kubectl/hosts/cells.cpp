@@ -1,38 +1,19 @@
 #include "src/kubectl/hosts/cells.hpp"
 
-#include <regex.h>
-
 #include <algorithm>
 #include <sstream>
 
 #include "controllers/common/network.hpp"
 #include "reconcile/base/strings.hpp"
+#include "reconcile/json/bounds.hpp"
 
 namespace endstate::kubectl {
 namespace {
 
 auto bad_cell(std::string why) { return reconcile::fail(reconcile::Code::invalid, std::move(why)); }
 
-class CellPattern {
- public:
-  explicit CellPattern(const std::string& pattern) {
-    if (::regcomp(&regex_, ("^(" + pattern + ")$").c_str(), REG_EXTENDED | REG_NOSUB) != 0) throw std::logic_error(pattern);
-  }
-  CellPattern(const CellPattern&) = delete;
-  CellPattern& operator=(const CellPattern&) = delete;
-  ~CellPattern() { ::regfree(&regex_); }
-
-  bool matches(const std::string& cell) const { return ::regexec(&regex_, cell.c_str(), 0, nullptr, 0) == 0; }
-
- private:
-  regex_t regex_{};
-};
-
-// Returns whether the whole cell matches an extended regular expression. Each is compiled once, and kept until the program ends.
-bool cell_is(const std::string& cell, const std::string& pattern) {
-  static std::map<std::string, CellPattern> compiled;
-  return compiled.try_emplace(pattern, pattern).first->second.matches(cell);
-}
+// Returns whether the whole cell matches an extended regular expression.
+bool cell_is(const std::string& cell, const std::string& pattern) { return reconcile::matches_pattern("^(" + pattern + ")$", cell); }
 
 constexpr const char* cell_dns_label = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 constexpr const char* cell_label_word = "[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?";
