@@ -170,6 +170,7 @@ struct Operation {
   std::optional<bool> by_bmc{};
   std::optional<std::chrono::seconds> timeout{};
   std::optional<Deletion> limits{};
+  std::optional<bool> reboot{};
   friend bool operator==(const Operation&, const Operation&) = default;
 };
 consteval auto describe(const Operation*) {
@@ -205,12 +206,16 @@ consteval auto describe(const Operation*) {
                         "byBMC says whether the step is carried out by the Host's baseboard management controller, because its agent is "
                         "silent or can't do it. Defaults to false."),
       field<&S::timeout>("timeoutSeconds",
-                         "timeoutSeconds is the number of seconds that the deadline allows for an update or a rollback, without its drain. "
-                         "The deadline moves when the Machine or its set gets another timeout.",
+                         "timeoutSeconds is the number of seconds that the deadline allows for a repair step, or for an update or a "
+                         "rollback without its drain and its reboot. The deadline moves when the Machine, its set or the step gets another "
+                         "timeout.",
                          duration(1, 604'800)),
       field<&S::limits>("limits",
                         "limits holds the time limits that an operation with a drain uses. They follow spec.deletion. One that is left out "
-                        "there keeps its value until the operation ends."));
+                        "there keeps its value until the operation ends."),
+      field<&S::reboot>("reboot",
+                        "reboot is true if the host is rebooted when it has installed the packages of this update or rollback. Defaults to "
+                        "false."));
 }
 
 enum class OperationResult : std::uint8_t { succeeded, failed, lost, superseded };
@@ -913,7 +918,9 @@ consteval auto describe(const HostAssignmentSpec*) {
       field<&S::files>(
           "files", "files lists files that the host gets in addition to those of its packages. endstate does not set it in this version.",
           list(32, "path")),
-      field<&S::requests>("requests", "requests lists actions that the host does once, such as a reboot. Repairs set it.", list(16, "id")),
+      field<&S::requests>("requests",
+                          "requests lists actions that the host does once: the step of a repair, or the reboot that a package needs.",
+                          list(16, "id")),
       field<&S::values>("values",
                         "values maps the names of the variables that the packages use, such as clusterDNS, clusterDomain and nodeIP, to "
                         "what they are for this host. It is not set if the packages use none of them.",

@@ -237,7 +237,7 @@ enum class Disruption : std::uint8_t { none, restart_service, drain, reboot };
 consteval auto describe(const Disruption*) {
   return names(
       "Disruption says how much the installation of a package disturbs the workloads on a machine. For Drain and Reboot the Node is "
-      "drained first.",
+      "drained first. For Reboot the host is rebooted when all packages are installed, and the package's probes run after that.",
       "None", "RestartService", "Drain", "Reboot");
 }
 
@@ -279,7 +279,8 @@ consteval auto describe(const MachinePackageVersionSpec*) {
                        list(32, "name")),
       field<&S::disruption>("disruption",
                             "disruption says how much the installation of the package disturbs the workloads on a machine. For Drain and "
-                            "Reboot the Node is drained first. Defaults to RestartService."),
+                            "Reboot the Node is drained first. For Reboot the host is rebooted when all packages are installed, and the "
+                            "package's probes run after that. Defaults to RestartService."),
       field<&S::minor_change_disruption>(
           "minorChangeDisruption",
           "minorChangeDisruption takes the place of disruption, if it is larger, when the package replaces or is replaced by a version "

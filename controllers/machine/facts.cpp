@@ -211,6 +211,7 @@ void assess(Pass& p) {
   p.retry = failed && !p.machine.status.operation && p.machine.metadata.annotations.get(api::annotation::retry) == p.revision;
   if (p.assignment) {
     p.packages = package_facts(*p.assignment);
+    assess_reboot(p);
     compare(p, *p.assignment);
     p.outdated = is_outdated(p);
     if (!p.differs && (p.retry || is_retry_draining(p, *p.assignment))) change_all(p);
@@ -220,6 +221,7 @@ void assess(Pass& p) {
     leave_unresolved(p, reason::invalid_spec,
                      "spec.packages is empty, but the host has packages and keeps them: list them again, or delete the Machine to wipe it");
   if (p.differs) add_minor_changes(p);
+  if (p.differs && change_needs_reboot(p)) p.disruption = api::Disruption::reboot;
   if (p.differs || !p.assignment) assess_values(p);
   if (p.in.host) {
     p.status.host_ref = {p.in.host->metadata.name, p.in.host->metadata.uid};

@@ -72,6 +72,7 @@ reconcile::PermitRequest Pass::request(std::string_view operation, std::string_v
   auto permit = machine_permit(machine, host.get(), operation, to_revision, attempt, now);
   permit.forced = !forced().empty() && machine.metadata.deleting();
   permit.lasts = timeout() + drain_timeout(machine.spec.deletion) + std::chrono::seconds(600);
+  if (disruption == api::Disruption::reboot) permit.lasts += timeout();
   return permit;
 }
 
@@ -140,6 +141,7 @@ void Pass::assign(std::uint8_t stage, std::string_view grant, std::optional<std:
   if (assignment) a = *assignment;
   if ((!assignment || outdated) && in.cluster_info) a.spec.cluster_info = *in.cluster_info;  // otherwise plan_info.cpp changes it
   if (outdated) a.spec.requests.clear();
+  std::erase_if(a.spec.requests, [&](const auto& r) { return r.id == a.spec.grant_id && !(r.id == grant); });  // reboot/reboot.cpp
   a.spec.state = api::AssignmentState::active;
   a.spec.node_name = host.metadata.name;
   a.spec.revision = revision;

@@ -155,6 +155,15 @@ bool is_late_for_node(const Pass& p, const api::Operation& op);  // the deadline
 void fail_for_node(Pass& p, const api::Operation& op);
 bool wants_rollback(const Pass& p);  // the host has another revision than is wanted, and its set takes it back
 
+// reboot/reboot.cpp
+bool change_needs_reboot(const Pass& p);  // a package that needs one goes, or the host still owes one
+bool includes_reboot(const Pass& p);      // the work on the present assignment
+void assess_reboot(Pass& p);              // a reboot that the agent has given up counts as a package that has failed
+void judge_reboot(const Pass& p, Gate& packages);
+bool is_reboot_due(const Pass& p);
+void ask_for_reboot(Pass& p);              // guarded
+bool is_node_of_this_boot(const Pass& p);  // until the kubelet of this boot has reported, the Node shows how it was before
+
 // repair/orders.cpp: carries out the order of the machine's Repair
 bool continue_repair(Pass& p);                     // returns whether an order is in progress
 bool begin_repair(Pass& p);                        // returns whether an order begins, or ends at once because nobody can carry it out

@@ -170,6 +170,7 @@ Gate packages_gate(const Pass& p) {
     // While the agent repairs a package of a machine in service, the machine counts neither as healthy nor as broken.
     if (p.in_service && !p.machine.status.operation && !f.drifted) g.status = ConditionStatus::unknown;
   }
+  judge_reboot(p, g);
   if (p.assignment && p.silent() && p.in.agent_silence) {
     g.status = ConditionStatus::unknown;
     g.reason = reason::agent_silent;

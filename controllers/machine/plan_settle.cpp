@@ -31,7 +31,7 @@ api::Operation creation(const Pass& p) {
           .revision = a.spec.revision,
           .attempt = last && last->type == api::OperationType::create ? last->attempt + (ended ? 0 : 1) : 0,
           .start_time = start,
-          .deadline = start + p.timeout()};
+          .deadline = start + p.timeout() * (includes_reboot(p) ? 2 : 1)};
 }
 
 void create(Pass& p) {
@@ -55,6 +55,7 @@ void create(Pass& p) {
     return;
   }
   if (left > left.zero()) p.again(left);
+  if (!failed_before && is_reboot_due(p) && p.ask(p.creation_request())) ask_for_reboot(p);
 }
 
 // The Node has been opened, but the status doesn't say so: it isn't written yet, or it was lost. So the creation can't be late, however

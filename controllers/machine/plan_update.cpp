@@ -84,6 +84,7 @@ void begin_update(Pass& p) {
   api::Operation op{.id = id, .type = type, .owner = owner(p), .revision = p.revision, .attempt = attempt, .start_time = p.now};
   const bool drains = needs_drain(p);
   if (drains) op.drain_start_time = p.now;
+  if (p.disruption == api::Disruption::reboot) op.reboot = true;
   set_deadline(p, op);
   p.status.phase = drains ? api::MachinePhase::draining : api::MachinePhase::updating;
   p.status.operation = std::move(op);
@@ -134,6 +135,7 @@ void carry_on(Pass& p, const api::Operation& op) {
   const auto left = p.left(op);
   if (left <= left.zero()) return fail_if_late(p, op);
   p.again(left);
+  if (is_reboot_due(p) && p.hold(op)) ask_for_reboot(p);
   if (!p.differs || !p.resolved) return;
   const bool drains = needs_drain(p);
   if (drains) p.status.phase = api::MachinePhase::draining;

@@ -127,7 +127,7 @@ struct MachineSetSnapshot {
   Ref<api::MachineSet> after;                          // the set that spec.rollout.after names; null: none, or it doesn't exist
   std::vector<Ref<api::MachineSet>> after_that;        // the sets that this one waits for, as chain_after returns them
   std::optional<PreflightInput> preflight;             // nullopt: none was near when this was made
-  std::optional<SetBudgets> budgets;                  // nullopt: the set deletes no machine now
+  std::optional<SetBudgets> budgets;                   // nullopt: the set deletes no machine now
   std::vector<Ref<api::RepairPolicy>> policies;        // of the namespace: their rules say which signs are faults
   std::optional<Editor> editor;                        // asked for when a change begins; nullopt: not known
   std::vector<Text> unknown_packages;                  // MachinePackageVersions that the template names and that don't exist

@@ -28,6 +28,8 @@ source "$ROOT/e2e/hosts/enrol.sh"
 source "$ROOT/e2e/hosts/stories.sh"
 # shellcheck source=e2e/hosts/repair.sh
 source "$ROOT/e2e/hosts/repair.sh"
+# shellcheck source=e2e/hosts/system.sh
+source "$ROOT/e2e/hosts/system.sh"
 # shellcheck source=e2e/hosts/adopt.sh
 source "$ROOT/e2e/hosts/adopt.sh"
 # shellcheck source=e2e/scenarios/cases.sh
@@ -39,7 +41,7 @@ count=${E2E_REAL_HOSTS:-2}
 api=https://$net.1:$((PORT_BASE + 443))
 shop=http://$net.1:$((PORT_BASE + 95))
 all_stories="systemd rights surface kubelet_certificates containerd kubelet bad no_room drain drift crash_loop agent kill enrol_again
-  network power disk idle npd recover reboot hung mismatch crun adopt"
+  network power disk idle npd recover reboot system hung mismatch crun adopt"
 stories=${E2E_STORIES:-$all_stories}
 ((EUID == 0)) || fail "hosts are booted as root"
 for program in endstate-agent endstate-operator kubectl-endstate; do

@@ -397,7 +397,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 disruption:
-                  description: disruption says how much the installation of the package disturbs the workloads on a machine. For Drain and Reboot the Node is drained first. Defaults to RestartService.
+                  description: "disruption says how much the installation of the package disturbs the workloads on a machine. For Drain and Reboot the Node is drained first. For Reboot the host is rebooted when all packages are installed, and the package's probes run after that. Defaults to RestartService."
                   type: string
                   enum:
                     - None

@@ -184,6 +184,17 @@ void Fleet::set_own_fault(std::uint32_t index, const reconcile::ObjectMeta& meta
   apply_faults(index);
 }
 
+void Fleet::set_fault(std::uint32_t index, std::optional<Fault> fault) {
+  own_faults_[index] = std::move(fault);
+  apply_faults(index);
+  runner_.kick(index);
+}
+
+void Fleet::switch_power(std::uint32_t index, bool on) {
+  models_.hosts[index].switch_power(on, env_.now());
+  runner_.kick(index);
+}
+
 void Fleet::on_package(const PackageNote* before, const PackageNote* after) {
   const auto value = [](const PackageNote* p) { return p != nullptr ? p->metadata.annotations.get(fault_annotation) : std::string_view(); };
   if (value(before) == value(after)) return;

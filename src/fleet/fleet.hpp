@@ -81,6 +81,9 @@ class Fleet {
   FleetFigures figures() const;
   const HostModel& host(std::uint32_t index) const { return models_.hosts[index]; }
   std::size_t host_count() const { return models_.hosts.size(); }
+  // For a simulation in the same process: a fault of which no annotation tells, and a BMC.
+  void set_fault(std::uint32_t index, std::optional<Fault> fault);
+  void switch_power(std::uint32_t index, bool on);
 
  private:
   struct Watch {

@@ -26,12 +26,15 @@ void follow_limits(const Pass& p, api::Operation& op) {
   op.limits = limits;
 }
 
+// A reboot gets as much time again as the installation.
+int timeouts_in(const api::Operation& op) { return op.reboot.value_or(false) ? 2 : 1; }
+
 }  // namespace
 
 void set_deadline(const Pass& p, api::Operation& op) {
   const bool deletes = op.type == api::OperationType::delete_;
   if (!deletes) op.timeout = p.timeout();
-  op.deadline = op.start_time + (deletes ? node_deletion_timeout(p.machine.spec.deletion) : p.timeout());
+  op.deadline = op.start_time + (deletes ? node_deletion_timeout(p.machine.spec.deletion) : p.timeout() * timeouts_in(op));
   if (op.drain_start_time == WallTime{}) return;
   op.limits = limits_with(p.machine.spec.deletion, {});
   op.deadline += drain_timeout(*op.limits);
@@ -44,7 +47,7 @@ void follow_timeouts(Pass& p) {
   auto& op = *p.status.operation;
   if (op.drain_start_time != WallTime{} && (deletes || p.differs)) follow_limits(p, op);
   if (deletes) return;
-  op.deadline += p.timeout() - op.timeout.value_or(p.timeout());
+  op.deadline += (p.timeout() - op.timeout.value_or(p.timeout())) * timeouts_in(op);
   op.timeout = p.timeout();
 }
 

@@ -187,13 +187,7 @@ std::optional<OrderEnd> reported_by_bmc(const Pass& p, const api::Operation& op,
   return OrderEnd{api::OperationResult::succeeded, reason::succeeded, {}};
 }
 
-// Returns whether the Node is Ready again after a reboot. Until the kubelet of this boot has reported, the Node shows how it was before.
-bool is_node_back(const Pass& p) {
-  if (p.node_ready().status != ConditionStatus::true_) return false;
-  const auto& agent = p.assignment->status.agent;
-  const auto& seen = p.in.node->status.node_info.boot_id;
-  return !agent || agent->boot_id.empty() || seen.empty() || seen == agent->boot_id;
-}
+bool is_node_back(const Pass& p) { return p.node_ready().status == ConditionStatus::true_ && is_node_of_this_boot(p); }
 
 // Until a rebooted machine can have pods again, the guard must count it as under way. If its Node isn't Ready at the deadline, the order
 // was carried out all the same, and the Repair finds that it didn't help.

@@ -39,7 +39,7 @@ std::optional<seconds> median(const std::vector<Ref<api::Machine>>& machines, st
   return *middle;
 }
 
-// Returns whether a package that the template has and the current revision hasn't wants the machine to be drained.
+// Returns whether a package that comes wants the machine to be drained, or one that goes wants it to be rebooted.
 bool will_drain(const PreviewInput& in) {
   if (!in.packages) return false;
   std::map<std::string_view, const api::MachinePackageVersion*> by_name;
@@ -48,7 +48,13 @@ bool will_drain(const PreviewInput& in) {
   for (const auto& r : in.revisions)
     if (r.hash == in.set->status.current_revision)
       for (const auto& slot : r.template_.spec.packages) had.emplace(slot.version_ref.name.view(), slot.name.view());
-  for (const auto& slot : in.set->spec.template_.spec.packages) {
+  const auto& wanted = in.set->spec.template_.spec.packages;
+  for (const auto& [version, its_slot] : had) {
+    const auto old = by_name.find(version);
+    const bool stays = std::ranges::any_of(wanted, [&, name = version](const auto& slot) { return slot.version_ref.name == name; });
+    if (!stays && old != by_name.end() && disruption(old->second->spec) == api::Disruption::reboot) return true;
+  }
+  for (const auto& slot : wanted) {
     const auto it = by_name.find(slot.version_ref.name.view());
     if (had.contains(slot.version_ref.name.view()) || it == by_name.end()) continue;
     if (it->second->spec.disruption.value_or(api::Disruption::none) >= api::Disruption::drain) return true;

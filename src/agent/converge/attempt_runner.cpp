@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "reconcile/base/strings.hpp"
 #include "src/agent/converge/attempt.hpp"
 #include "src/agent/converge/change.hpp"
+#include "src/agent/packages/kernel.hpp"
 #include "src/agent/types/reasons.hpp"
 
 namespace endstate::agent {
@@ -79,12 +81,48 @@ Result<std::optional<std::chrono::nanoseconds>> AttemptRunner::probe_slot(const 
     auto wait = confirm_version(record, own_version(seen_, engine_.confirmed));
     if (!wait || *wait) return wait;
   }
-  return probe(engine_.host, context_of(record, seen_), memory, now_.mono);
+  const auto context = context_of(record, seen_);
+  const bool repairs_unbooted = record.attempt->work == Work::repair && awaits_boot(record, seen_);
+  if (needs_boot(context) || repairs_unbooted) return std::nullopt;  // check_after_boot() probes it
+  return probe(engine_.host, context, memory, now_.mono);
+}
+
+Result<void> AttemptRunner::check_after_boot(const TargetSlot& target) {
+  auto next = engine_.journal;
+  auto& record = *find_slot(next, target.slot);
+  auto asked = record;
+  asked.attempt = Attempt{.work = Work::update, .phase = InstallPhase::probe, .to = record.good};
+  const auto context = context_of(asked, seen_);
+  auto& memory = engine_.memory[target.slot.str()];
+  auto checked = check_kernel(engine_.host, *context.to);
+  if (checked) {
+    const auto wait = probe(engine_.host, context, memory, now_.mono);
+    if (wait && *wait) {
+      memory.not_before = now_.mono + **wait;
+      return {};
+    }
+    if (!wait) checked = fail(wait.error());
+  }
+  if (!checked && checked.error().code == Code::cancelled) return checked;
+  record.installed_in_boot = checked ? Text() : Text(seen_.boot_id);
+  record.failure.reset();
+  if (!checked) {
+    const auto& error = checked.error();
+    record.failure = PackageFailure{.order = target.order,
+                                    .version = target.version,
+                                    .reason = error.reason.empty() ? Text(reason::install_failed) : Text(error.reason),
+                                    .message = "after the reboot: " + std::string(reconcile::cut(error.message, 900))};
+    out_.events.push_back({true, record.failure->reason.str(), "slot " + target.slot.str() + ", " + record.failure->message.str()});
+  }
+  memory = {};
+  return engine_.save(next);
 }
 
 Result<void> AttemptRunner::end_phase(Journal& journal, SlotRecord& record, const PhaseContext& context) {
   const auto work = record.attempt->work;
   const auto slot = record.slot;
+  const bool installs = (work == Work::install || work == Work::update) && record.attempt->phase == InstallPhase::probe;
+  if (installs) record.installed_in_boot = needs_boot(context) ? Text(seen_.boot_id) : Text();
   const auto ending = advance(record);
   if (ending == Ending::removed) std::erase_if(journal.slots, [&](const SlotRecord& r) { return r.slot == slot; });
   if (auto saved = engine_.save(journal); !saved) return saved;

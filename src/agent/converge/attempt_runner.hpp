@@ -13,6 +13,10 @@ class AttemptRunner {
 
   Result<void> begin(const ConvergeStep& step);
   Result<void> run_phase(const ConvergeStep& step);
+  // A package with `disruption: Reboot` is checked after the next boot, for which the operator asks: its kernel must run, and its probes
+  // must succeed. If it fails, it stays installed, because only another reboot could take it back. It is checked again after a new order
+  // and another boot.
+  Result<void> check_after_boot(const TargetSlot& target);
 
  private:
   Result<std::optional<std::chrono::nanoseconds>> probe_slot(const SlotRecord& record, SlotMemory& memory);

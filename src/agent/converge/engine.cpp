@@ -192,6 +192,7 @@ Result<void> Engine::perform(const ConvergeStep& step, const HostTarget& target,
     case Do::reserve: return state_.host.write(state_path("reserve"), std::string(settings_.reserve, '\0'), 0600);
     case Do::request: return request(step, seen, now);
     case Do::forget: return forget();
+    case Do::check_boot: return AttemptRunner(state_, seen, now, out).check_after_boot(*target.find(step.slot));
   }
   return {};
 }

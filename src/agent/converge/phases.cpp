@@ -182,6 +182,13 @@ Result<Wait> confirm_version(const SlotRecord& record, const OwnVersion& own) {
   return Wait(std::chrono::seconds(1));  // no limit here, because the watchdog ends a trial that takes too long
 }
 
+bool needs_boot(const PhaseContext& context) {
+  const auto work = context.record.attempt->work;
+  if (context.to == nullptr || (work != Work::install && work != Work::update)) return false;
+  const auto spec = spec_of(*context.to);
+  return spec && disruption(*spec) == api::Disruption::reboot;
+}
+
 Result<Wait> probe(HostSystem& host, const PhaseContext& context, SlotMemory& memory, MonoTime now) {
   if (context.to == nullptr) return Wait();
   auto spec = spec_of(*context.to);

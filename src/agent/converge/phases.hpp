@@ -30,6 +30,7 @@ PhaseContext context_of(const SlotRecord& record, const Seen& seen);
 
 Result<void> run_hooks(HostSystem& host, const PhaseContext& context);  // of the phases Prepare and Finish
 Result<void> start_service(HostSystem& host, const PhaseContext& context);
+bool needs_boot(const PhaseContext& context);  // the attempt installs a version with `disruption: Reboot`
 // Checks the service and the probes once. Returns nullopt if all is well, or the time to wait before the next check.
 Result<std::optional<std::chrono::nanoseconds>> probe(HostSystem& host, const PhaseContext& context, SlotMemory& memory, MonoTime now);
 

@@ -37,6 +37,7 @@ class Planning {
     if (auto step = get_ready()) return step;
     if (auto step = bring_in()) return step;
     if (auto step = repair()) return step;
+    if (auto step = check_boot()) return step;
     if (auto step = prefetch()) return step;
     return tidy();
   }
@@ -256,6 +257,14 @@ class Planning {
     for (const auto& r : in_.journal.requests)
       if (is_recovery(r) && r.slot == slot) return r.id;
     return {};
+  }
+
+  // Comes after repair(), which starts the services that a boot doesn't.
+  std::optional<ConvergeStep> check_boot() {
+    for (const auto& t : in_.target.slots)
+      if (is_good(in_, t) && awaits_boot_check(*find_slot(in_.journal, t.slot), in_.seen) && !waits(t.slot))
+        return ConvergeStep{.what = Do::check_boot, .slot = t.slot, .why = t.version.name.str()};
+    return std::nullopt;
   }
 
   // ---- prefetching ----

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "apis/v1alpha1/reasons/machine.hpp"
 #include "reconcile/base/strings.hpp"
 #include "src/agent/converge/attempt.hpp"
 #include "src/agent/types/reasons.hpp"
@@ -85,6 +86,8 @@ void of_good(api::PackageReport& r, const ConvergeInput& in, const SlotRecord& r
   const auto seen = in.seen.slots.find(record.slot.view());
   if (seen != in.seen.slots.end() && seen->second.unit_unknown)
     return set_state(r, State::unknown, reason::service_failed, "systemd doesn't answer");
+  if (awaits_boot_check(record, in.seen)) return set_state(r, State::probing);
+  if (awaits_boot(record, in.seen)) return set_state(r, State::ready, api::reason::reboot_required, "it takes effect with the next boot");
   set_state(r, State::ready);
 }
 
@@ -97,7 +100,7 @@ api::PackageReport report_of(const ConvergeInput& in, const TargetSlot& t) {
     of_attempt(r, in, *record);
   else if (t.error)
     set_state(r, State::failed, t.error->reason, t.error->message);
-  else if (has_failed(in, t))
+  else if (has_failed(in, t) && !awaits_boot_check(*record, in.seen))
     of_failure(r, *record->failure);
   else if (is_good(in, t))
     of_good(r, in, *record);

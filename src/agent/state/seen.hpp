@@ -41,6 +41,13 @@ struct Seen {
   std::optional<Trial> trial;  // of a new agent version
 };
 
+inline bool awaits_boot(const SlotRecord& record, const Seen& seen) {
+  return !record.installed_in_boot.empty() && record.installed_in_boot == seen.boot_id;
+}
+inline bool awaits_boot_check(const SlotRecord& record, const Seen& seen) {
+  return !record.installed_in_boot.empty() && !awaits_boot(record, seen);
+}
+
 // Returns the first file of a generation that isn't as it was staged, or "" if there is none.
 Result<std::string> damage_of(HostSystem& host, const std::string& id, const PackageManifest& manifest);
 

@@ -201,6 +201,7 @@ struct SlotRecord {
   std::vector<SysctlBefore> sysctls;
   std::vector<PackageBefore> packages;
   std::vector<WallTime> repairs;  // times of the latest repairs (repair_window); at most max_repairs
+  Text installed_in_boot{};       // set until a good version that needs a reboot has been checked in a later boot
   friend bool operator==(const SlotRecord&, const SlotRecord&) = default;
 };
 consteval auto describe(const SlotRecord*) {
@@ -215,7 +216,8 @@ consteval auto describe(const SlotRecord*) {
       field<&S::displaced>("displaced", "displaced lists the files of the host that the package has replaced."),
       field<&S::sysctls>("sysctls", "sysctls lists the kernel parameters as they were before the package was installed."),
       field<&S::packages>("packages", "packages lists the packages of the distribution as they were before the slot changed them."),
-      field<&S::repairs>("repairs", "repairs lists the times of the latest repairs."));
+      field<&S::repairs>("repairs", "repairs lists the times of the latest repairs."),
+      field<&S::installed_in_boot>("installedInBoot", "installedInBoot is the boot after which the good generation must be checked."));
 }
 
 struct RequestRecord {

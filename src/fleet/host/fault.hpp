@@ -7,8 +7,9 @@
 //   name    = the name of a MachinePackageVersion
 //
 // Without package= a fault is always active. With it, the fault is active only where that package version is being installed (InstallFails,
-// Slow) or is installed (all others). With share= it affects this percentage of the hosts, always the same ones for the same seed and
-// package. every= is allowed for Reboots only: the time between two reboots (5 to 86400 s; unset: 60).
+// Slow) or is installed (all others; with `disruption: Reboot`, from the next boot on). With share= it affects this percentage of the
+// hosts, always the same ones for the same seed and package. every= is allowed for Reboots only: the time between two reboots (5 to
+// 86400 s; unset: 60).
 //
 // With heals= the fault ends on a host that has carried out a request to restart a service or to reboot (Restart), or to reboot (Reboot).
 // It doesn't come back until it is removed and set again, or the fleet is restarted. Without heals= no request ends the fault.

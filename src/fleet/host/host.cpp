@@ -91,6 +91,12 @@ void HostModel::set_faults(Faults faults) {
   platform_.faults = std::move(faults);
 }
 
+void HostModel::switch_power(bool on, Now now) {
+  if (std::exchange(platform_.on, on) || !on) return;
+  platform_.heal(Cure::reboot);
+  agent_.reboot(platform_, kubelet_, now);
+}
+
 // ---- what the host does ----
 
 void HostModel::advance(Now now) {

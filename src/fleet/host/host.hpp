@@ -62,6 +62,7 @@ class HostModel {
   void saw_node(const SeenNode& node, Now now);
   void saw_node_go(const Text& node_uid, Now now);  // the Node with that uid was deleted
   void set_faults(Faults faults);                   // faults that don't affect this host, or are healed, are ignored
+  void switch_power(bool on, Now now);              // as a BMC does it; to be switched on is a reboot
 
   void advance(Now now);
   // Returns when advance() must be called again, or when the next write is due. Always later than `now`; max(): not before the next event.
@@ -80,6 +81,9 @@ class HostModel {
   bool is_enrolled() const { return registered_ && enrolled_; }
   bool runs_pods() const { return kubelet_runs() && kubelet_.node().exists; }
   HostState state() const;
+  bool has(FaultKind fault) const { return platform_.has(fault); }
+  bool is_on() const { return platform_.on; }
+  std::uint64_t boots() const { return platform_.boots; }
 
   // ---- its work for its users ----
   bool serves() const;  // the Node is Ready, and a revision has been installed

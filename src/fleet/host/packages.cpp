@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string>
 
+#include "apis/v1alpha1/reasons/machine.hpp"
+
 namespace endstate::fleet {
 namespace {
 
@@ -73,8 +75,13 @@ void Packages::restore(const std::vector<v1alpha1::PackageReport>& reports) {
     slot.actual = r.actual;
     slot.state = r.state == State::ready ? State::ready : State::probing;
     slot.attempts = r.attempts;
+    slot.awaits_boot = r.reason == v1alpha1::reason::reboot_required;
     slots_.push_back(std::move(slot));
   }
+}
+
+void Packages::booted() {
+  for (auto& slot : slots_) slot.awaits_boot = false;
 }
 
 void Packages::wipe() { want({}); }
@@ -152,6 +159,7 @@ bool Packages::apply(Slot& slot, bool fails, MonoTime now, Random& random, doubl
     ++applied;
     slot.actual = slot.want.version;
     slot.actual_version = slot.want.spec.version;
+    slot.awaits_boot = slot.want.spec.disruption == v1alpha1::Disruption::reboot;
     enter(slot, State::probing);
     return true;
   }
@@ -209,7 +217,7 @@ const Packages::Slot* Packages::find_package(std::string_view package_name) cons
 }
 
 bool Packages::installed(std::string_view package_version) const {
-  return std::any_of(slots_.begin(), slots_.end(), [&](const Slot& s) { return s.actual && s.actual->name == package_version; });
+  return std::ranges::any_of(slots_, [&](const Slot& s) { return s.actual && s.actual->name == package_version && !s.awaits_boot; });
 }
 
 const Fault* Packages::find(const Faults& faults, FaultKind kind) const {
@@ -221,9 +229,11 @@ const Fault* Packages::find(const Faults& faults, FaultKind kind) const {
 std::vector<v1alpha1::PackageReport> Packages::report() const {
   std::vector<v1alpha1::PackageReport> out;
   out.reserve(slots_.size());
-  for (const auto& s : slots_)
+  for (const auto& s : slots_) {
     out.push_back(
         {.name = s.want.name, .actual = s.actual, .state = s.state, .reason = s.reason, .message = s.message, .attempts = s.attempts});
+    if (s.awaits_boot && s.state == State::ready) out.back().reason = v1alpha1::reason::reboot_required;
+  }
   return out;
 }
 

@@ -32,6 +32,7 @@ class Packages {
     Text reason{}, message{};
     std::int64_t attempts = 0;
     bool removing = false;
+    bool awaits_boot = false;       // `actual` has disruption: Reboot, and takes effect with the next boot
     std::optional<MonoTime> due{};  // when the state ends; unset: it was just entered, or ends by an event
   };
 
@@ -39,6 +40,7 @@ class Packages {
   void want(const std::vector<AgentPackage>& packages);
   // Continues with the packages of the last report, because a host's disk outlives the simulator.
   void restore(const std::vector<v1alpha1::PackageReport>& reports);
+  void booted();
   void wipe();    // removes all packages, step by step
   void forget();  // removes all packages at once; desired ones are then installed again
 
@@ -51,7 +53,7 @@ class Packages {
   bool any_failed() const;
   const Slot* find(std::string_view name) const;                  // by slot name; may be null
   const Slot* find_package(std::string_view package_name) const;  // by package name; may be null
-  bool installed(std::string_view package_version) const;         // whether this MachinePackageVersion is on the disk
+  bool installed(std::string_view package_version) const;         // whether this MachinePackageVersion is in effect
   const Fault* find(const Faults& faults, FaultKind kind) const;  // an active fault, for any package or an installed one; may be null
   bool holds(const Faults& faults, FaultKind kind) const { return find(faults, kind) != nullptr; }
   std::vector<v1alpha1::PackageReport> report() const;

@@ -35,18 +35,22 @@ struct Platform {
   Faults faults;              // without those that are healed
   std::vector<Fault> healed;  // by a request; they are ignored until they are set anew
   std::uint64_t boots = 0;
+  bool on = true;  // its power
   std::string boot_id;
   Packages packages;  // what is on the disk
 
   // Returns whether the host has this fault now.
-  bool has(FaultKind kind) const { return packages.holds(faults, kind); }
+  bool has(FaultKind kind) const { return (kind == FaultKind::host_down && !on) || packages.holds(faults, kind); }
   // Returns how long some work takes this time.
   std::chrono::nanoseconds delay(std::chrono::nanoseconds low, std::chrono::nanoseconds high) {
     return random.between(low, high, settings->pace.scale);
   }
   // Does what is due on the disk. Returns true if something in the report has changed.
   bool install(Now now) { return packages.advance(now.mono, faults, random, settings->pace); }
-  void reboot() { boot_id = uuid_of(facts.seed, boot_id, ++boots); }
+  void reboot() {
+    boot_id = uuid_of(facts.seed, boot_id, ++boots);
+    packages.booted();
+  }
   // Ends the present faults for which this is a cure. A reboot also restarts all services.
   void heal(Cure by) {
     std::erase_if(faults.all, [&](const Fault& f) {

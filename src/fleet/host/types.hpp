@@ -25,13 +25,15 @@ using v1alpha1::PackageIdentity;
 struct AgentPackageSpec {
   Text package_name, version;
   std::vector<v1alpha1::PackageRequirement> requires_;
+  std::optional<v1alpha1::Disruption> disruption{};
   friend bool operator==(const AgentPackageSpec&, const AgentPackageSpec&) = default;
 };
 consteval auto describe(const AgentPackageSpec*) {
   using S = AgentPackageSpec;
   return object("AgentPackageSpec is the part of a package's spec that a simulated host uses.", field<&S::package_name>("packageName", ""),
                 field<&S::version>("version", ""),
-                field<&S::requires_>("requires", "requires lists the packages that must be Ready before this one is installed."));
+                field<&S::requires_>("requires", "requires lists the packages that must be Ready before this one is installed."),
+                field<&S::disruption>("disruption", ""));
 }
 struct AgentPackage {
   Text name;

@@ -495,7 +495,7 @@ spec:
                             x-kubernetes-list-map-keys:
                               - name
                           disruption:
-                            description: disruption says how much the installation of the package disturbs the workloads on a machine. For Drain and Reboot the Node is drained first. Defaults to RestartService.
+                            description: "disruption says how much the installation of the package disturbs the workloads on a machine. For Drain and Reboot the Node is drained first. For Reboot the host is rebooted when all packages are installed, and the package's probes run after that. Defaults to RestartService."
                             type: string
                             enum:
                               - None
@@ -574,7 +574,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - path
                 requests:
-                  description: requests lists actions that the host does once, such as a reboot. Repairs set it.
+                  description: "requests lists actions that the host does once: the step of a repair, or the reboot that a package needs."
                   type: array
                   items:
                     description: HostRequest is an action that a host does once.

@@ -381,7 +381,7 @@ spec:
                       description: "byBMC says whether the step is carried out by the Host's baseboard management controller, because its agent is silent or can't do it. Defaults to false."
                       type: boolean
                     timeoutSeconds:
-                      description: timeoutSeconds is the number of seconds that the deadline allows for an update or a rollback, without its drain. The deadline moves when the Machine or its set gets another timeout.
+                      description: timeoutSeconds is the number of seconds that the deadline allows for a repair step, or for an update or a rollback without its drain and its reboot. The deadline moves when the Machine, its set or the step gets another timeout.
                       type: integer
                       format: int64
                       minimum: 1
@@ -408,6 +408,9 @@ spec:
                           format: int64
                           minimum: 1
                           maximum: 86400
+                    reboot:
+                      description: reboot is true if the host is rebooted when it has installed the packages of this update or rollback. Defaults to false.
+                      type: boolean
                   required:
                     - id
                     - type
