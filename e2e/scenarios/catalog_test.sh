@@ -180,7 +180,7 @@ kill -TERM "$verify"
 wait "$verify" || true
 check "an interrupted run cleans up" no_run
 start_verify
-within 20 has_pod webhook 2>/dev/null
+check "another run begins" within 90 has_pod webhook # when the namespace of the last one is gone
 kill -KILL "$verify"
 wait "$verify" 2>/dev/null || true
 check "the next run after a killed one" gives 1 "FAILED   pods" -- endstate verify prod --timeout 1s

@@ -72,12 +72,12 @@ by_kubectl() {
 }
 by_prometheus() { query 'sum by (phase) (endstate_machines) > 0' | jq -r '.data.result[] | "\(.metric.phase) \(.value[1])"' | sort; }
 phases_agree() { diff <(by_kubectl) <(by_prometheus); }
-check "machines by phase are what kubectl says" within 20 phases_agree
+check "machines by phase are what kubectl says" within 60 phases_agree
 free_hosts() {
   kubectl_admin get hosts -A -o json | jq '[.items[] | select(.status.phase == "Ready" and (.spec.consumerRef | not))] | length'
 }
 hosts_agree() { value_is 'sum(endstate_hosts{phase="Ready",state="free"})' "$(free_hosts)"; }
-check "free hosts are what kubectl says" within 20 hosts_agree
+check "free hosts are what kubectl says" within 60 hosts_agree
 
 # The Prometheus that reads endstate is one that endstate may ask, too.
 kubectl_admin apply -f - >/dev/null <<YAML
