@@ -45,13 +45,15 @@ SimServer::Reply SimApi::serve(const Call& call) {
   }
   auto done = impl_->writer.write(call);
   if (!done) return {fail(std::move(done.error())), {}};
-  if (is_dry_run(call)) return {{}, {done->dump()}};
+  if (is_dry_run(call)) return {{}, {std::move(*done)}};
   const auto query = parse_query(call.query);
   const auto manager = query.find("fieldManager");
   ++writes[std::string(verb_name(call.verb)) + " " + std::string(call.resource->plural) +
            (call.subresource.empty() ? "" : "/" + call.subresource)];
   if (written) written(call, manager == query.end() ? std::string_view() : std::string_view(manager->second));
-  return {{}, {done->dump()}};
+  Reply reply;
+  reply.frames.push_back(std::move(*done));
+  return reply;
 }
 
 Result<Handle> SimApi::serve_watch(const Call& call, Push push, End end) {
@@ -72,13 +74,13 @@ Result<std::string> SimApi::request(Call call) {
 std::optional<std::string> SimApi::get(const Resource& resource, std::string_view name_space, std::string_view name) const {
   const auto& s = impl_->storage.shelf(resource);
   const auto it = s.objects.find({resource.namespaced ? std::string(name_space) : "", std::string(name)});
-  return it == s.objects.end() ? std::nullopt : std::optional(it->second.dump());
+  return it == s.objects.end() ? std::nullopt : std::optional(it->second->text);
 }
 
 std::vector<std::string> SimApi::list(const Resource& resource, std::string_view name_space) const {
   std::vector<std::string> out;
   for (const auto& [key, object] : impl_->storage.shelf(resource).objects)
-    if (name_space.empty() || key.first == name_space) out.push_back(object.dump());
+    if (name_space.empty() || key.first == name_space) out.push_back(object->text);
   return out;
 }
 

@@ -38,13 +38,12 @@ SimServer& SimFence::as(const std::string& who) {
 }
 
 void SimFence::note() {
-  Seen now{.at = world_.now(), .holder = {}, .generation = 0};
-  if (const auto text = api_.get(*names_.resource, "", names_.name)) {
-    const auto spec = nlohmann::json::parse(*text).value("spec", nlohmann::json::object());
-    now.holder = spec.value("holder", "");
-    now.generation = spec.value("generation", std::int64_t{0});
+  if (auto text = api_.get(*names_.resource, "", names_.name).value_or("{}"); text != noted_) {
+    const auto spec = nlohmann::json::parse(text).value("spec", nlohmann::json::object());
+    Seen now{.at = world_.now(), .holder = spec.value("holder", ""), .generation = spec.value("generation", std::int64_t{0})};
+    if (seen_.empty() || seen_.back().holder != now.holder || seen_.back().generation != now.generation) seen_.push_back(std::move(now));
+    noted_ = std::move(text);
   }
-  if (seen_.empty() || seen_.back().holder != now.holder || seen_.back().generation != now.generation) seen_.push_back(std::move(now));
   while (seen_.size() > 1 && seen_[1].at + lag <= world_.now()) seen_.pop_front();
 }
 

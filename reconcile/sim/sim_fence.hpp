@@ -57,6 +57,7 @@ class SimFence {
   SimApi& api_;
   const FenceOptions names_;
   std::string asking_;  // the sender of the call that is being served; empty: a test
+  std::string noted_;   // the fence as it was read last
   std::deque<Seen> seen_;
   std::map<std::string, std::unique_ptr<Front>> fronts_;
 };

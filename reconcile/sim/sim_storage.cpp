@@ -47,8 +47,18 @@ struct Filter {
 
 std::string shelf_name(const Resource& r) { return std::string(r.plural) + "." + std::string(r.group); }
 
-std::string event_text(std::string_view type, const json& object) {
-  return "{\"type\":\"" + std::string(type) + "\",\"object\":" + object.dump() + "}";
+const json& owners_of(const json& object) {
+  static const json none = json::array();
+  const auto& metadata = object.at("metadata");
+  const auto owners = metadata.find("ownerReferences");
+  return owners == metadata.end() ? none : *owners;
+}
+
+std::string event_text(std::string_view type, const std::string& object) {
+  std::string text;
+  text.reserve(object.size() + 32);
+  text.append(R"({"type":")").append(type).append(R"(","object":)").append(object).append("}");
+  return text;
 }
 Filter filter_of(const Call& c, const std::map<std::string, std::string>& query) {
   Filter f{c.name_space, {}, {}};
@@ -64,7 +74,7 @@ std::uint64_t wanted_version(const std::map<std::string, std::string>& query) {
 }  // namespace
 
 struct SimStorage::Watcher {
-  std::string shelf;
+  const Shelf* shelf;
   const Resource* resource;
   Filter filter;
   bool bookmarks;
@@ -87,20 +97,20 @@ SimStorage::Shelf& SimStorage::shelf(const Resource& r) {
 // Returns the event for a watcher, if its filter matches. For the watcher, an object that no longer matches was deleted, and one that
 // begins to match was added.
 std::optional<std::string> SimStorage::event_for(const Watcher& w, const Happened& h) {
-  const bool was = !h.before.is_null() && w.filter.matches(h.before), is = !h.gone && w.filter.matches(h.after);
+  const bool was = h.before && w.filter.matches(h.before->value), is = !h.gone && w.filter.matches(h.after->value);
   if (!was && !is) return std::nullopt;
-  const char* type = !was ? "ADDED" : is ? "MODIFIED" : "DELETED";
-  json object = h.after;
-  if (was && !is && !h.gone) {  // it doesn't match any more: send the last matching state with the new version
-    object = h.before;
-    object["metadata"]["resourceVersion"] = h.after["metadata"]["resourceVersion"];
-  }
-  return event_text(type, object);
+  if (is || h.gone) return event_text(!was ? "ADDED" : is ? "MODIFIED" : "DELETED", h.after->text);
+  json object = h.before->value;  // it doesn't match any more: send the last matching state with the new version
+  object["metadata"]["resourceVersion"] = h.after->value["metadata"]["resourceVersion"];
+  return event_text("DELETED", object.dump());
 }
 
 void SimStorage::publish(Happened h) {
-  for (const auto& weak : std::list(watchers_))
-    if (const auto w = weak.lock(); w && w->shelf == h.shelf)
+  std::vector<std::weak_ptr<Watcher>> concerned;  // a push may open or end a watch
+  for (const auto& weak : watchers_)
+    if (const auto w = weak.lock(); w && w->shelf == h.shelf) concerned.push_back(weak);
+  for (const auto& weak : concerned)
+    if (const auto w = weak.lock())
       if (auto e = event_for(*w, h)) w->push(std::move(*e));
   history_.push_back(std::move(h));
   while (history_.size() > options_.history) {
@@ -109,70 +119,63 @@ void SimStorage::publish(Happened h) {
   }
 }
 
-json SimStorage::commit(Shelf& s, const ObjectKey& key, json object) {
-  auto it = s.objects.find(key);
-  json before = it == s.objects.end() ? json() : it->second;
-  if (!before.is_null()) {
-    json same = object;
-    same["metadata"]["resourceVersion"] = before["metadata"]["resourceVersion"];
-    if (same == before) return before;  // a no-op
+SimStorage::Object SimStorage::commit(Shelf& s, const ObjectKey& key, json object) {
+  const auto it = s.objects.find(key);
+  Object before = it == s.objects.end() ? nullptr : it->second;
+  auto& metadata = object["metadata"];
+  if (before) {
+    metadata["resourceVersion"] = before->value["metadata"]["resourceVersion"];
+    if (object == before->value) return before;  // a no-op
   }
-  object["metadata"]["resourceVersion"] = std::to_string(++version_);
-  const auto& metadata = object["metadata"];
-  if (metadata.contains("deletionTimestamp") && (!metadata.contains("finalizers") || metadata["finalizers"].empty())) {
-    erase(s, key, object);
-    return object;
-  }
-  s.objects[key] = object;
-  publish({version_, shelf_name(*s.resource), before, object});
-  if (metadata.contains("ownerReferences")) later(world_.between(100ms, 1s), [this, &s, key] { collect(s, key); });
-  return object;
+  metadata["resourceVersion"] = std::to_string(++version_);
+  if (metadata.contains("deletionTimestamp") && (!metadata.contains("finalizers") || metadata["finalizers"].empty()))
+    return erase(s, key, std::move(object));
+  const bool has_owners = metadata.contains("ownerReferences");
+  if (!before) uids_.insert(metadata.value("uid", ""));
+  auto after = s.objects[key] = std::make_shared<const Version>(std::move(object));
+  publish({version_, &s, std::move(before), after});
+  if (has_owners) later(world_.between(100ms, 1s), [this, &s, key] { collect(s, key); });
+  return after;
 }
 
-void SimStorage::erase(Shelf& s, const ObjectKey& key, json last) {
-  const json before = s.objects.at(key);
+SimStorage::Object SimStorage::erase(Shelf& s, const ObjectKey& key, json last) {
+  const Object before = s.objects.at(key);
+  const std::string uid = before->value["metadata"]["uid"];
   s.objects.erase(key);
-  std::erase_if(s.applied, [&](const auto& a) { return a.first.starts_with(key.first + "/" + key.second + "|"); });
+  uids_.erase(uid);
+  std::erase_if(s.applied, [prefix = key.first + "/" + key.second + "|"](const auto& a) { return a.first.starts_with(prefix); });
   last["metadata"]["resourceVersion"] = std::to_string(version_);
-  publish({version_, shelf_name(*s.resource), before, last, true});
-  const std::string uid = before["metadata"]["uid"];
+  auto after = std::make_shared<const Version>(std::move(last));
+  publish({version_, &s, before, after, true});
   for (auto& [name, other] : shelves_)
     for (auto& [k, o] : other.objects)
-      for (const auto& owner : o["metadata"].value("ownerReferences", json::array()))
+      for (const auto& owner : owners_of(o->value))
         if (owner.value("uid", "") == uid) later(world_.between(100ms, 1s), [this, &of = other, k = k] { collect(of, k); });
-}
-
-bool SimStorage::is_alive(const std::string& uid) const {
-  for (const auto& [name, s] : shelves_)
-    for (const auto& [k, o] : s.objects)
-      if (o["metadata"]["uid"] == uid) return true;
-  return false;
+  return after;
 }
 
 // The garbage collector (pkg/controller/garbagecollector): deletes an object if it has owners and none of them exists any more.
 void SimStorage::collect(Shelf& s, const ObjectKey& key) {
   const auto it = s.objects.find(key);
-  if (it == s.objects.end() || it->second["metadata"].contains("deletionTimestamp")) return;
-  const auto owners = it->second["metadata"].value("ownerReferences", json::array());
+  if (it == s.objects.end() || it->second->value["metadata"].contains("deletionTimestamp")) return;
+  const auto& owners = owners_of(it->second->value);
   if (owners.empty()) return;
   for (const auto& owner : owners)
-    if (is_alive(owner.value("uid", ""))) return;
+    if (uids_.contains(owner.value("uid", ""))) return;
   remove(s, key);
 }
 
-json SimStorage::remove(Shelf& s, const ObjectKey& key) {
-  json object = s.objects.at(key);
+SimStorage::Object SimStorage::remove(Shelf& s, const ObjectKey& key) {
+  json object = s.objects.at(key)->value;
   auto& metadata = object["metadata"];
   if (metadata.contains("finalizers") && !metadata["finalizers"].empty()) {
-    if (metadata.contains("deletionTimestamp")) return object;
+    if (metadata.contains("deletionTimestamp")) return s.objects.at(key);
     metadata["deletionTimestamp"] = format_rfc3339(world_.wall());
     metadata["generation"] = metadata.value("generation", 1) + 1;
-    return commit(s, key, object);
+    return commit(s, key, std::move(object));
   }
   ++version_;
-  object["metadata"]["resourceVersion"] = std::to_string(version_);
-  erase(s, key, object);
-  return object;
+  return erase(s, key, std::move(object));
 }
 
 std::optional<Error> SimStorage::too_large(std::uint64_t wanted) const {
@@ -198,12 +201,12 @@ SimServer::Reply SimStorage::list(const Call& c) {
   SimServer::Reply reply;
   std::string more, last;
   for (const auto& [key, object] : shelf(*c.resource).objects) {
-    if (!filter.matches(object) || (!from.empty() && key.first + "/" + key.second <= from)) continue;
+    if (!filter.matches(object->value) || (!from.empty() && key.first + "/" + key.second <= from)) continue;
     if (limit != 0 && reply.frames.size() == limit) {
       more = last;
       break;
     }
-    json item = object;
+    json item = object->value;
     item.erase("apiVersion");
     item.erase("kind");
     reply.frames.push_back(item.dump());
@@ -218,7 +221,7 @@ SimServer::Reply SimStorage::list(const Call& c) {
 std::string SimStorage::bookmark(const Resource& r, bool initial_end) const {
   json object{{"kind", r.kind}, {"apiVersion", api_version(r)}, {"metadata", {{"resourceVersion", std::to_string(version_)}}}};
   if (initial_end) object["metadata"]["annotations"] = {{"k8s.io/initial-events-end", "true"}};
-  return event_text("BOOKMARK", object);
+  return event_text("BOOKMARK", object.dump());
 }
 
 void SimStorage::bookmark_later(const std::weak_ptr<Watcher>& weak) {
@@ -247,11 +250,11 @@ Result<Handle> SimStorage::watch(const Call& c, SimServer::Push push, SimServer:
   if (auto error = too_large(from)) return fail(std::move(*error));
   if (!initial && from != 0 && from < forgotten_)
     return fail(Error{Code::gone, "too old resource version: " + std::to_string(from), 0ms, "Expired"});
-  auto w = std::make_shared<Watcher>(Watcher{shelf_name(*c.resource), c.resource, filter_of(c, query), is("allowWatchBookmarks", "true"),
-                                             std::move(push), std::move(end)});
+  auto w = std::make_shared<Watcher>(
+      Watcher{&shelf(*c.resource), c.resource, filter_of(c, query), is("allowWatchBookmarks", "true"), std::move(push), std::move(end)});
   if (initial || from == 0) {
     for (const auto& [key, object] : shelf(*c.resource).objects)
-      if (w->filter.matches(object)) w->push(event_text("ADDED", object));
+      if (w->filter.matches(object->value)) w->push(event_text("ADDED", object->text));
     if (initial && w->bookmarks) w->push(bookmark(*c.resource, true));
   } else {
     for (const auto& h : history_)
@@ -279,10 +282,14 @@ void SimStorage::forget_history() {
   ++version_;
 }
 
-// The shelves themselves are not replaced, because timers of the garbage collector refer to them.
+// The shelves themselves are not replaced, because watches and timers of the garbage collector refer to them.
 void SimStorage::restore(const Saved& saved) {
   for (auto& [name, s] : shelves_) s.objects.clear();
-  for (const auto& [name, s] : saved.shelves) shelves_[name] = s;
+  uids_.clear();
+  for (const auto& [name, s] : saved.shelves) {
+    shelves_[name] = s;
+    for (const auto& [key, object] : s.objects) uids_.insert(object->value["metadata"].value("uid", ""));
+  }
   version_ = saved.version;
   history_.clear();
   forgotten_ = saved.version;

@@ -12,6 +12,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -29,9 +30,16 @@ inline Error unprocessable(std::string message) { return {Code::invalid, std::mo
 class SimStorage {
  public:
   using ObjectKey = std::pair<std::string, std::string>;  // namespace, name
-  struct Shelf {                                          // all objects of one resource
+  // One version of an object. It is shared by the shelf, the history and snapshots, and its text is made once for all who read it.
+  struct Version {
+    explicit Version(nlohmann::json object) : value(std::move(object)), text(value.dump()) {}
+    nlohmann::json value;
+    std::string text;
+  };
+  using Object = std::shared_ptr<const Version>;
+  struct Shelf {  // all objects of one resource
     const Resource* resource = nullptr;
-    std::map<ObjectKey, nlohmann::json> objects;
+    std::map<ObjectKey, Object> objects;
     std::map<std::string, nlohmann::json> applied;  // by "namespace/name|manager|subresource"; written by SimWriter
   };
   struct Saved {
@@ -46,9 +54,9 @@ class SimStorage {
   Shelf& shelf(const Resource& resource);
   std::uint64_t version() const { return version_; }
   // Stores an object after a write. If it was waiting for its last finalizer to be removed, it is deleted.
-  nlohmann::json commit(Shelf& shelf, const ObjectKey& key, nlohmann::json object);
+  Object commit(Shelf& shelf, const ObjectKey& key, nlohmann::json object);
   // Deletes an object. If it has finalizers, it is only marked for deletion.
-  nlohmann::json remove(Shelf& shelf, const ObjectKey& key);
+  Object remove(Shelf& shelf, const ObjectKey& key);
 
   SimServer::Reply list(const Call& call);
   Result<Handle> watch(const Call& call, SimServer::Push push, SimServer::End end);
@@ -63,15 +71,14 @@ class SimStorage {
   struct Watcher;
   struct Happened {
     std::uint64_t version;
-    std::string shelf;
-    nlohmann::json before, after;  // `before` is null if it was added; if it was deleted, `after` is its last state, with the new version
+    const Shelf* shelf;
+    Object before, after;  // `before` is null if it was added; if it was deleted, `after` is its last state, with the new version
     bool gone = false;
   };
   void later(std::chrono::nanoseconds delay, std::function<void()> task);
   static std::optional<std::string> event_for(const Watcher& watcher, const Happened& happened);
   void publish(Happened happened);
-  void erase(Shelf& shelf, const ObjectKey& key, nlohmann::json last);
-  bool is_alive(const std::string& uid) const;
+  Object erase(Shelf& shelf, const ObjectKey& key, nlohmann::json last);
   void collect(Shelf& shelf, const ObjectKey& key);
   std::optional<Error> too_large(std::uint64_t wanted) const;
   std::string bookmark(const Resource& resource, bool initial_end) const;
@@ -81,6 +88,7 @@ class SimStorage {
   const SimApiOptions& options_;
   std::uint64_t version_ = 100, forgotten_ = 0;
   std::map<std::string, Shelf> shelves_;
+  std::set<std::string> uids_;  // of all objects
   std::deque<Happened> history_;
   std::list<std::weak_ptr<Watcher>> watchers_;
   // A timer can't be cancelled in the world, so each one first checks whether this object still exists.

@@ -66,6 +66,12 @@ void merge_applied(json& object, const json& applied) {
   }
 }
 
+const json& metadata_of(const json& object) {
+  static const json none = json::object();
+  const auto metadata = object.find("metadata");
+  return metadata == object.end() ? none : *metadata;
+}
+
 Error conflict(std::string message) { return {Code::conflict, std::move(message), 0ms, "Conflict"}; }
 
 Result<json> parse_body(const std::string& body) {
@@ -93,6 +99,15 @@ bool is_status(const Call& c) {
 // Nodes and Pods keep a status that comes with their creation (kubelets register so).
 bool shelf_takes_status_apart(const Resource& r) { return r.plural != "nodes" && r.plural != "pods"; }
 
+// Returns whether `other` has all fields of the object, apart from its metadata.
+bool is_content_in(const json& object, const json& other) {
+  for (auto field = object.begin(); field != object.end(); ++field) {
+    const auto same = other.find(field.key());
+    if (field.key() != "metadata" && (same == other.end() || *same != *field)) return false;
+  }
+  return true;
+}
+
 std::string applied_name(const SimStorage::ObjectKey& key, const std::string& manager, const Call& c) {
   return key.first + "/" + key.second + "|" + manager + "|" + c.subresource;
 }
@@ -113,11 +128,10 @@ std::optional<Error> SimWriter::settle(const Call& c, const json& before, json& 
   after["apiVersion"] = before["apiVersion"];
   after["kind"] = before["kind"];
   if (is_status(c)) {
-    json only = before;
-    if (after.contains("status"))
-      only["status"] = after["status"];
-    else
-      only.erase("status");
+    json only = json::object();
+    for (auto field = before.begin(); field != before.end(); ++field)
+      if (field.key() != "status") only[field.key()] = *field;
+    if (after.contains("status")) only["status"] = std::move(after["status"]);
     after = std::move(only);
     return std::nullopt;
   }
@@ -127,12 +141,7 @@ std::optional<Error> SimWriter::settle(const Call& c, const json& before, json& 
     else
       after.erase("status");
   }
-  const auto content = [&](json o) {
-    o.erase("metadata");
-    if (has_status(*c.resource)) o.erase("status");
-    return o;
-  };
-  if (content(before) != content(after)) metadata["generation"] = metadata.value("generation", 1) + 1;
+  if (!is_content_in(before, after) || !is_content_in(after, before)) metadata["generation"] = metadata.value("generation", 1) + 1;
   if (metadata.contains("deletionTimestamp"))
     for (const auto& f : metadata.value("finalizers", json::array()))
       if (const auto old = before["metadata"].value("finalizers", json::array()); std::find(old.begin(), old.end(), f) == old.end())
@@ -140,9 +149,9 @@ std::optional<Error> SimWriter::settle(const Call& c, const json& before, json& 
   return std::nullopt;
 }
 
-Result<json> SimWriter::create(const Call& c) {
+Result<std::string> SimWriter::create(const Call& c) {
   auto parsed = parse_body(c.body);
-  if (!parsed) return parsed;
+  if (!parsed) return fail(parsed.error());
   if (c.subresource == "eviction") return evict(c);
   if (!c.subresource.empty()) return fail(not_found(c));
   json object = std::move(*parsed);
@@ -172,77 +181,78 @@ Result<json> SimWriter::create(const Call& c) {
   object["apiVersion"] = api_version(*c.resource);
   object["kind"] = c.resource->kind;
   if (auto refused = admitted(c, object)) return fail(std::move(*refused));
-  if (is_dry_run(c)) return object;
-  return storage_.commit(s, key, std::move(object));
+  if (is_dry_run(c)) return object.dump();
+  return storage_.commit(s, key, std::move(object))->text;
 }
 
 std::optional<Error> SimWriter::admitted(const Call& c, const json& object) const {
   return admit_ ? admit_(c, object.dump()) : std::nullopt;
 }
 
-Result<json> SimWriter::evict(const Call& c) {
+Result<std::string> SimWriter::evict(const Call& c) {
   auto& s = storage_.shelf(*c.resource);
   const ObjectKey key{c.name_space, c.name};
   const auto it = s.objects.find(key);
   if (it == s.objects.end()) return fail(not_found(c));
   auto body = parse_body(c.body);
-  if (!body) return body;
+  if (!body) return fail(body.error());
   const auto preconditions = body->value("/deleteOptions/preconditions"_json_pointer, json::object());
-  if (auto refused = check_preconditions(preconditions, it->second, c)) return fail(std::move(*refused));
+  if (auto refused = check_preconditions(preconditions, it->second->value, c)) return fail(std::move(*refused));
   if (evict_)
-    if (auto refused = evict_(it->second.dump())) {
+    if (auto refused = evict_(it->second->text)) {
       if (refused->code == Code::throttled) refused->cause = Cause::disruption_budget;
       return fail(std::move(*refused));
     }
-  if (auto refused = admitted(c, it->second)) return fail(std::move(*refused));
+  if (auto refused = admitted(c, it->second->value)) return fail(std::move(*refused));
   storage_.remove(s, key);
-  return json{{"kind", "Status"}, {"apiVersion", "v1"}, {"status", "Success"}, {"code", 201}};
+  return json{{"kind", "Status"}, {"apiVersion", "v1"}, {"status", "Success"}, {"code", 201}}.dump();
 }
 
-Result<json> SimWriter::change(const Call& c) {
+Result<std::string> SimWriter::change(const Call& c) {
   auto& s = storage_.shelf(*c.resource);
   const ObjectKey key{c.resource->namespaced ? c.name_space : "", c.name};
   if (!c.subresource.empty() && !(is_status(c) && has_status(*c.resource))) return fail(not_found(c));
   auto body = parse_body(c.body);
-  if (!body) return body;
+  if (!body) return fail(body.error());
   const auto it = s.objects.find(key);
   if (c.verb == Verb::apply) return apply(c, s, key, std::move(*body));
   if (it == s.objects.end()) return fail(not_found(c));
-  json after = it->second;
+  const json& stored = it->second->value;
+  json after;
   if (c.verb == Verb::json_patch) {
     try {
-      after = after.patch(*body);
+      after = stored.patch(*body);
     } catch (const json::exception&) {
       auto error = unprocessable("the server rejected our request due to an error in our request");
       error.cause = Cause::failed_test;
       return fail(std::move(error));
     }
   } else {
-    const json wanted = body->value("metadata", json::object());
-    if (auto stale = check_preconditions(wanted, it->second, c)) return fail(std::move(*stale));
-    if (c.verb == Verb::update)
+    if (auto stale = check_preconditions(metadata_of(*body), stored, c)) return fail(std::move(*stale));
+    if (c.verb == Verb::update) {
       after = std::move(*body);
-    else
+    } else {
+      after = stored;
       after.merge_patch(*body);
+    }
   }
   // A JSON patch may also contain its preconditions as values.
-  if (auto stale = check_preconditions(after.value("metadata", json::object()), it->second, c)) return fail(std::move(*stale));
+  if (auto stale = check_preconditions(metadata_of(after), stored, c)) return fail(std::move(*stale));
   return store_change(c, s, key, std::move(after));
 }
 
-Result<json> SimWriter::store_change(const Call& c, Shelf& s, const ObjectKey& key, json after) {
-  const json before = s.objects.at(key);
-  if (auto wrong = settle(c, before, after)) return fail(std::move(*wrong));
+Result<std::string> SimWriter::store_change(const Call& c, Shelf& s, const ObjectKey& key, json after) {
+  if (auto wrong = settle(c, s.objects.at(key)->value, after)) return fail(std::move(*wrong));
   if (auto refused = admitted(c, after)) return fail(std::move(*refused));
-  return storage_.commit(s, key, std::move(after));
+  return storage_.commit(s, key, std::move(after))->text;
 }
 
-Result<json> SimWriter::apply(const Call& c, Shelf& s, const ObjectKey& key, json wanted) {
+Result<std::string> SimWriter::apply(const Call& c, Shelf& s, const ObjectKey& key, json wanted) {
   const auto query = parse_query(c.query);
   const auto manager = query.find("fieldManager");
   if (manager == query.end() || manager->second.empty())
     return fail(Code::invalid, "PatchOptions.meta.k8s.io \"\" is invalid: fieldManager: Required value: is required for apply patch");
-  json metadata = wanted.value("metadata", json::object());
+  const json& metadata = metadata_of(wanted);
   auto it = s.objects.find(key);
   if (it == s.objects.end()) {
     if (!c.subresource.empty()) return fail(not_found(c));
@@ -259,14 +269,14 @@ Result<json> SimWriter::apply(const Call& c, Shelf& s, const ObjectKey& key, jso
     if (made) s.applied[applied_name(key, manager->second, c)] = intent(c, wanted);
     return made;
   }
-  if (auto stale = check_preconditions(metadata, it->second, c)) return fail(std::move(*stale));
-  const json now = intent(c, wanted);
+  if (auto stale = check_preconditions(metadata, it->second->value, c)) return fail(std::move(*stale));
+  json now = intent(c, std::move(wanted));
   const auto name = applied_name(key, manager->second, c);
-  json after = it->second;
+  json after = it->second->value;
   if (const auto last = s.applied.find(name); last != s.applied.end()) remove_dropped(after, last->second, now);
   merge_applied(after, now);
   auto stored = store_change(c, s, key, std::move(after));
-  if (stored) s.applied[name] = now;
+  if (stored) s.applied[name] = std::move(now);
   return stored;
 }
 
@@ -274,7 +284,7 @@ Result<json> SimWriter::apply(const Call& c, Shelf& s, const ObjectKey& key, jso
 json SimWriter::intent(const Call& c, json wanted) const {
   wanted.erase("apiVersion");
   wanted.erase("kind");
-  if (c.subresource == "status") return wanted.contains("status") ? json{{"status", wanted["status"]}} : json::object();
+  if (c.subresource == "status") return wanted.contains("status") ? json{{"status", std::move(wanted["status"])}} : json::object();
   if (has_status(*c.resource)) wanted.erase("status");
   if (wanted.contains("metadata"))
     for (const char* field : {"name", "namespace", "uid", "resourceVersion", "generation", "creationTimestamp", "managedFields"})
@@ -282,27 +292,29 @@ json SimWriter::intent(const Call& c, json wanted) const {
   return wanted;
 }
 
-Result<json> SimWriter::destroy(const Call& c) {
+Result<std::string> SimWriter::destroy(const Call& c) {
   auto& s = storage_.shelf(*c.resource);
   const ObjectKey key{c.resource->namespaced ? c.name_space : "", c.name};
   const auto it = s.objects.find(key);
   if (it == s.objects.end()) return fail(not_found(c));
   if (!c.body.empty()) {
     auto body = parse_body(c.body);
-    if (!body) return body;
-    if (auto stale = check_preconditions(body->value("preconditions", json::object()), it->second, c)) return fail(std::move(*stale));
+    if (!body) return fail(body.error());
+    if (auto stale = check_preconditions(body->value("preconditions", json::object()), it->second->value, c))
+      return fail(std::move(*stale));
   }
-  if (auto refused = admitted(c, it->second)) return fail(std::move(*refused));
-  const json last = storage_.remove(s, key);
-  if (s.objects.contains(key)) return last;  // it still has finalizers
+  if (auto refused = admitted(c, it->second->value)) return fail(std::move(*refused));
+  const auto last = storage_.remove(s, key);
+  if (s.objects.contains(key)) return last->text;  // it still has finalizers
   return json{{"kind", "Status"},
               {"apiVersion", "v1"},
               {"metadata", json::object()},
               {"status", "Success"},
-              {"details", {{"name", c.name}, {"kind", c.resource->plural}, {"uid", last["metadata"]["uid"]}}}};
+              {"details", {{"name", c.name}, {"kind", c.resource->plural}, {"uid", last->value["metadata"]["uid"]}}}}
+      .dump();
 }
 
-Result<json> SimWriter::write(const Call& c) {
+Result<std::string> SimWriter::write(const Call& c) {
   if (is_dry_run(c) && c.verb != Verb::create) return fail(Code::invalid, "only a create can be a dry run here");
   switch (c.verb) {
     case Verb::create: return create(c);

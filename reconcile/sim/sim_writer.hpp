@@ -26,18 +26,18 @@ class SimWriter {
   SimWriter(SimWorld& world, SimStorage& storage, const SimApiOptions& options, const Admit& admit, const Evict& evict)
       : world_(world), storage_(storage), options_(options), admit_(admit), evict_(evict) {}
 
-  Result<nlohmann::json> write(const Call& call);  // all verbs except get, list and watch
+  Result<std::string> write(const Call& call);  // all verbs except get, list and watch; returns the body of the reply
 
  private:
   using Shelf = SimStorage::Shelf;
   using ObjectKey = SimStorage::ObjectKey;
 
-  Result<nlohmann::json> create(const Call& call);
-  Result<nlohmann::json> evict(const Call& call);
-  Result<nlohmann::json> change(const Call& call);
-  Result<nlohmann::json> store_change(const Call& call, Shelf& shelf, const ObjectKey& key, nlohmann::json after);
-  Result<nlohmann::json> apply(const Call& call, Shelf& shelf, const ObjectKey& key, nlohmann::json wanted);
-  Result<nlohmann::json> destroy(const Call& call);
+  Result<std::string> create(const Call& call);
+  Result<std::string> evict(const Call& call);
+  Result<std::string> change(const Call& call);
+  Result<std::string> store_change(const Call& call, Shelf& shelf, const ObjectKey& key, nlohmann::json after);
+  Result<std::string> apply(const Call& call, Shelf& shelf, const ObjectKey& key, nlohmann::json wanted);
+  Result<std::string> destroy(const Call& call);
   bool has_status(const Resource& resource) const { return !options_.without_status.contains(resource.plural); }
   std::optional<Error> settle(const Call& call, const nlohmann::json& before, nlohmann::json& after) const;
   std::optional<Error> admitted(const Call& call, const nlohmann::json& object) const;
