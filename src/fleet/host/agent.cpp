@@ -42,6 +42,11 @@ void AgentModel::saw_assignment(Platform& host, KubeletModel& kubelet, const Ass
   if (!assigned_ || assignment->metadata.uid != assignment_uid_) take_up(host, *assignment, now);
   const auto& meta = assignment->metadata;
   const AssignmentAge age{assignment->spec.sequence, meta.uid, meta.generation.value_or(0), meta.creation_timestamp.value_or(WallTime())};
+  // A restore of etcd brings back an earlier report, also if the spec is the same, or has been written again since.
+  const bool went_back =
+      is_older(meta.resource_version, assignment_version_) || (age.generation <= generation_ && !kept_ && assignment->spec != order_);
+  assignment_version_ = meta.resource_version;
+  if (went_back) reported_ = fingerprint(reconcile::encode(assignment->status));
   if (is_earlier(age, followed_)) {  // etcd was restored, with an earlier report
     if (!kept_ || age.generation != generation_) reported_ = fingerprint(reconcile::encode(assignment->status));
     kept_ = std::max(followed_.sequence.value_or(0), age.sequence.value_or(0));

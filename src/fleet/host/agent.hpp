@@ -50,7 +50,7 @@ class AgentModel {
   AgentSpec order_;                   // the spec of the HostAssignment; kept after a deletion, because only a new one changes the host
   AssignmentAge followed_;            // of that spec
   std::optional<std::int64_t> kept_;  // the sequence to report while the HostAssignment is an earlier one, and is ignored
-  Text assignment_uid_;
+  Text assignment_uid_, assignment_version_;
   std::int64_t generation_ = 0;
   Text owner_;  // uid of the Machine that owns the disk; empty: the disk is clean
   Text served_;

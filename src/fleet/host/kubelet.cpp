@@ -181,6 +181,8 @@ Call KubeletModel::create_call(const Platform& host, Now now) const {
   node.spec.taints.push_back({.key = v1alpha1::taint::not_ready, .effect = v1alpha1::taint::no_schedule});
   // The Node is created with its status, like by a kubelet, which saves a write: registry/core/node/strategy.go keeps the status.
   node.status = status(host, now);
+  // This one follows by an apply, because no later apply could remove a condition that came with the creation.
+  std::erase_if(node.status.conditions, [](const auto& c) { return c.type == kernel_deadlock; });
   return {.verb = Verb::create,
           .resource = &reconcile::resource_of<SeenNode>,
           .query = "fieldManager=" + std::string(kubelet_manager),
