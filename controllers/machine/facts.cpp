@@ -26,8 +26,10 @@ NodeIs owner_of_node(const Pass& p) {
   const auto& annotations = meta.annotations;
   if (annotations.has(api::annotation::machine_uid))
     return annotations.get(api::annotation::machine_uid) == p.machine.metadata.uid.view() ? NodeIs::ours : NodeIs::foreign;
-  // It is ours if the kubelet registered it after the host was assigned to this machine. A Node that existed before isn't.
-  const auto& assigned = p.assignment ? p.assignment->metadata.creation_timestamp : std::nullopt;
+  // It is ours if the kubelet registered it after the host was assigned to this machine. A Node that existed before isn't. If the status
+  // has a Node's addresses, an earlier assignment may have been lost.
+  auto assigned = p.assignment ? p.assignment->metadata.creation_timestamp : std::nullopt;
+  if (!known && !p.machine.status.addresses.empty()) assigned = p.machine.metadata.creation_timestamp;
   return assigned && meta.creation_timestamp && *meta.creation_timestamp >= *assigned ? NodeIs::ours : NodeIs::foreign;
 }
 
@@ -214,7 +216,7 @@ void assess(Pass& p) {
     assess_reboot(p);
     compare(p, *p.assignment);
     p.outdated = is_outdated(p);
-    if (!p.differs && (p.retry || is_retry_draining(p, *p.assignment))) change_all(p);
+    if (!p.differs && (p.retry || is_retry_draining(p, *p.assignment) || resumes_reboot(p))) change_all(p);
     if (p.outdated && !can_restore(p)) change_all(p);  // the assignment says nothing about what the host has
   }
   if (would_lose_all_packages(p))

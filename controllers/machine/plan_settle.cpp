@@ -42,6 +42,8 @@ void create(Pass& p) {
   p.status.operation = op;
   const bool good = p.gates_status == ConditionStatus::true_;
   if (good) complete_node(p);  // the next pass finds the Node open (end_creation)
+  // Also after the deadline: the machine has no pods, and recovers when its host is back.
+  if (is_reboot_due(p) && !(failed_before && is_withheld(p, op.type)) && p.ask(p.creation_request())) ask_for_reboot(p);
   const auto left = p.left(op);
   const bool late = good ? is_late_for_node(p, op) : left <= left.zero();
   if (!p.packages.failed.empty() || late) {
@@ -55,7 +57,6 @@ void create(Pass& p) {
     return;
   }
   if (left > left.zero()) p.again(left);
-  if (!failed_before && is_reboot_due(p) && p.ask(p.creation_request())) ask_for_reboot(p);
 }
 
 // The Node has been opened, but the status doesn't say so: it isn't written yet, or it was lost. So the creation can't be late, however

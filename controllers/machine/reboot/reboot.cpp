@@ -1,7 +1,7 @@
 // Reboots a host for its packages (disruption: Reboot), once for all of them, when they are installed.
 //
 // The reboot is a request in the HostAssignment, which every version of the agent carries out. Its id is that of the assignment's grant, so
-// an operation asks once, whenever the operator dies. Until it is done, the gate PackagesReady is False: that keeps the Node closed, also
+// an operation asks once, whenever the operator dies. Until it is done, the gate PackagesReady isn't True: that keeps the Node closed, also
 // after the operation has run out of time.
 #include <algorithm>
 
@@ -61,6 +61,13 @@ bool change_needs_reboot(const Pass& p) {
   return owes_reboot(p) || std::ranges::any_of(p.assignment->spec.packages, [&](const auto& h) { return goes(h) && is_reboot_package(h); });
 }
 
+bool resumes_reboot(const Pass& p) {
+  const auto& a = *p.assignment;
+  const auto& op = p.machine.status.operation;
+  if (op) return p.updating() && op->reboot.value_or(false) && op->revision == p.revision && !(op->id == a.spec.grant_id);
+  return p.in_service && p.packages.ready && package_needs_boot(a) && !is_reboot_asked(a) && !waits_with_pods(p);
+}
+
 bool includes_reboot(const Pass& p) { return p.assignment && (is_reboot_asked(*p.assignment) || package_needs_boot(*p.assignment)); }
 
 void assess_reboot(Pass& p) {
@@ -75,9 +82,9 @@ void assess_reboot(Pass& p) {
 void judge_reboot(const Pass& p, Gate& packages) {
   if (!p.assignment || p.outdated || !p.packages.failed.empty() || waits_with_pods(p)) return;
   const auto& a = *p.assignment;
-  const auto waits = [&](std::string_view why, std::string_view message) {
-    packages = {packages.type, ConditionStatus::false_, why, message};
-  };
+  // Between two operations nothing is broken that a repair could mend.
+  const auto status = p.in_service && !p.machine.status.operation ? ConditionStatus::unknown : ConditionStatus::false_;
+  const auto waits = [&](std::string_view why, std::string_view message) { packages = {packages.type, status, why, message}; };
   if (is_reboot_asked(a) && !is_reboot_done(a))
     waits(reason::rebooting, "the host was asked to reboot, and hasn't reported from its new boot yet");
   else if (packages.status != ConditionStatus::true_)
