@@ -234,9 +234,10 @@ std::chrono::milliseconds settle(const api::MachineStatus& before, const api::Ma
   const bool step = before.phase != after.phase && !(is_early(before.phase) && is_early(after.phase));
   const auto differs = [&](std::string_view type) { return status_of(before, type) != status_of(after, type); };
   if (step || lock_of(before) != lock_of(after) || before.last_operation != after.last_operation || before.revision != after.revision ||
-      before.restarts != after.restarts || before.owned != after.owned || before.node_ref != after.node_ref ||
-      differs(api::condition::ready) || differs(api::condition::stalled) || differs(api::condition::paused) ||
-      differs(api::condition::scheduling_open) || differs(api::condition::deleting) || differs(api::condition::cordoned))
+      before.last_order != after.last_order || before.restarts != after.restarts || before.owned != after.owned ||
+      before.node_ref != after.node_ref || differs(api::condition::ready) || differs(api::condition::stalled) ||
+      differs(api::condition::paused) || differs(api::condition::scheduling_open) || differs(api::condition::deleting) ||
+      differs(api::condition::cordoned))
     return {};
   if (!same_signs(before.signs, after.signs)) return {};  // repairs wait for them, and their times begin when they are stored
   // An open node is closed when a gate has been False for some time, so the transition must be written at once. Under a lock no node is
