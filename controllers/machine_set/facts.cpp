@@ -42,6 +42,9 @@ bool is_in_suspected_place(const MachineSetSnapshot& s, const api::Machine& m) {
   });
 }
 
+// That a person asks for a repair says nothing about the revision.
+bool is_wish(const api::MachineSign& sign) { return sign.source == api::SignSource::user; }
+
 // A rollout has the same view of a machine's health as a repair: what a rule would repair speaks against the revision that brought it.
 void judge_faults(const MachineSetSnapshot& s, const Revisions& revisions, MachineFact& f, Facts& out) {
   const auto& m = *f.machine;
@@ -51,8 +54,10 @@ void judge_faults(const MachineSetSnapshot& s, const Revisions& revisions, Machi
   if (!f.ready || !f.settled || !rollout || !(f.revision == revisions.update) || revisions.update == revisions.current) return;
   const auto& last = m.status.last_operation;
   const auto updated = last && last->revision == f.revision ? last->start_time : rollout->start_time;
-  const bool is_new = std::ranges::any_of(faults, [&](const api::MachineSign* sign) { return sign->since >= updated; });
-  if (!is_new || is_in_suspected_place(s, m)) return;
+  const bool is_new = std::ranges::any_of(faults, [&](const api::MachineSign* sign) { return sign->since >= updated && !is_wish(*sign); });
+  if (!is_new) return;
+  f.ailing = is_in_suspected_place(s, m);  // then the fault doesn't speak against the revision, but the machine can't speak for it
+  if (f.ailing) return;
   const auto found = repair::match(m, repair::policies_for(m, s.policies), s.now, s.cluster.gaps);
   f.ill = found.match.has_value();
   f.ailing = f.ill || found.again.has_value();
@@ -134,6 +139,7 @@ Standing standing(const MachineFact& f, const Text& r, const Window& window) {
   if (f.in_flight) return Standing::pending;
   if (f.settled && status.revision == r) {
     if (f.ready || f.unseen) return f.ill ? Standing::unhealthy : Standing::pending;
+    if (!status.signs.empty() && std::ranges::all_of(status.signs, is_wish)) return Standing::ignored;  // it is isolated for that repair
     return was_never_well(f, r) ? Standing::ignored : Standing::unhealthy;
   }
   const auto& last = status.last_operation;

@@ -49,7 +49,9 @@ void complete_rollout(RolloutState& r) {
   plan.new_machines = r.update;
   plan.need = 0;
   r.count_permits();
-  r.note(false, api::reason::rollout_complete, "every machine has revision " + r.update.str() + r.asked_by());
+  const auto behind = std::ranges::count_if(r.facts.live, [](const MachineFact& f) { return f.has_node && !f.settled; });
+  const auto except = behind == 0 ? "" : ", except " + std::to_string(behind) + " that are out of service";
+  r.note(false, api::reason::rollout_complete, "every machine has revision " + r.update.str() + except + r.asked_by());
   end_change(plan, api::ChangeResult::complete, {}, r.s.now);
 }
 
