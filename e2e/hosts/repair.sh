@@ -157,6 +157,7 @@ story_reboot() {
     when: [{type: KernelDeadlock}]
     workflow: [{step: Reboot, timeoutSeconds: 400, verifySeconds: 5}]
 YAML
+  shorten_shutdown h1
   in_host h1 systemd-run --quiet --unit=e2e-stop --property='ExecStop=/usr/bin/touch /var/lib/e2e-stopped' \
     systemd-inhibit --what=shutdown --mode=delay --who=e2e-inhibitor sleep infinity
   is_inhibited() { in_host h1 systemd-inhibit --list --no-pager | grep e2e-inhibitor; }

@@ -25,6 +25,12 @@ system_set() { # KERNEL-VERSION
       - {name: microcode, versionRef: {name: microcode-1}}"
 }
 
+# The containers of this lane ignore SIGTERM, so a shutdown would wait 90 s for them.
+shorten_shutdown() { # NAME
+  in_host "$1" sh -c 'mkdir -p /etc/systemd/system.conf.d &&
+    printf "[Manager]\nDefaultTimeoutStopSec=10s\n" >/etc/systemd/system.conf.d/e2e.conf && systemctl daemon-reload'
+}
+
 # boot_until PHASE: starts each host that has rebooted, until the rollout has that phase. A line of $boots is a host and its Node's cordon.
 boot_until() {
   local name deadline=$((SECONDS + 300))
@@ -46,6 +52,7 @@ story_system() {
   system_package kernel 1 "boot/vmlinuz-$(uname -r)"
   system_package kernel 2 boot/vmlinuz-9.9.9
   system_package microcode 1 usr/share/e2e-microcode
+  for name in $(all_hosts); do shorten_shutdown "$name"; done
   good_set
   check "nothing else is under way" within 120 rollout_is Complete
   system_set 1
