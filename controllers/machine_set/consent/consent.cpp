@@ -6,7 +6,7 @@
 
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
-#include "controllers/machine_set/rollout/requests.hpp"
+#include "reconcile/base/strings.hpp"
 
 namespace endstate {
 namespace {
@@ -24,8 +24,8 @@ bool is_rejected_in(const MachineSet& set, std::string_view revision) {
 
 bool is_abort_pending(const MachineSet& set, std::string_view revision) {
   const auto value = set.metadata.annotations.get(v1alpha1::annotation::reject);
-  return !value.empty() && machine_set::parse_request(value).revision == revision &&
-         !(set.status.handled.reject == machine_set::handled_value(value)) && !(set.status.current_revision == revision);
+  return !value.empty() && value.substr(0, value.find_first_of("/@")) == revision &&
+         !(set.status.handled.reject == reconcile::cut(value, 253)) && !(set.status.current_revision == revision);
 }
 
 // Of two words that contradict each other, the later one holds: a deletion, an abort, or an edit of one Machine during a pause.

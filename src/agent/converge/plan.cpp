@@ -11,6 +11,23 @@
 namespace endstate::agent {
 namespace {
 
+// Returns whether two generations differ in something that a running process may have read.
+bool generations_differ(const Seen& seen, const Text& a, const Text& b) {
+  const auto& x = seen.generations.find(a.view());
+  const auto& y = seen.generations.find(b.view());
+  if (x == seen.generations.end() || y == seen.generations.end()) return true;
+  const auto alike = [](const ManifestEntry& p, const ManifestEntry& q) {
+    return p.path == q.path && p.mode == q.mode && p.sha256 == q.sha256 && p.target == q.target;
+  };
+  if (!(x->second.manifest->folders == y->second.manifest->folders)) return true;
+  const auto& p = x->second.manifest->entries;
+  const auto& q = y->second.manifest->entries;
+  const auto& s = x->second.manifest->system;
+  const auto& t = y->second.manifest->system;
+  const bool same_package = s && t ? s->format == t->format && s->name == t->name && s->version == t->version : !s && !t;
+  return !same_package || !std::equal(p.begin(), p.end(), q.begin(), q.end(), alike);
+}
+
 class Planning {
  public:
   explicit Planning(const ConvergeInput& in) : in_(in), again_(in.now.mono + look_period) {}
@@ -189,26 +206,10 @@ class Planning {
       if (to.empty() || !unmet_requirement(in_, t).empty() || waits(t.slot)) continue;
       const auto* record = find_slot(in_.journal, t.slot);
       const bool fresh = record == nullptr || record->good.empty();
-      return begin(t.slot, fresh ? Work::install : Work::update, to, t.order, fresh || differ(record->good, to), t.version.name.str());
+      return begin(t.slot, fresh ? Work::install : Work::update, to, t.order, fresh || generations_differ(in_.seen, record->good, to),
+                   t.version.name.str());
     }
     return std::nullopt;
-  }
-
-  // Returns whether two generations differ in something that a running process may have read.
-  bool differ(const Text& a, const Text& b) const {
-    const auto& x = in_.seen.generations.find(a.view());
-    const auto& y = in_.seen.generations.find(b.view());
-    if (x == in_.seen.generations.end() || y == in_.seen.generations.end()) return true;
-    const auto alike = [](const ManifestEntry& p, const ManifestEntry& q) {
-      return p.path == q.path && p.mode == q.mode && p.sha256 == q.sha256 && p.target == q.target;
-    };
-    if (!(x->second.manifest->folders == y->second.manifest->folders)) return true;
-    const auto& p = x->second.manifest->entries;
-    const auto& q = y->second.manifest->entries;
-    const auto& s = x->second.manifest->system;
-    const auto& t = y->second.manifest->system;
-    const bool same_package = s && t ? s->format == t->format && s->name == t->name && s->version == t->version : !s && !t;
-    return !same_package || !std::equal(p.begin(), p.end(), q.begin(), q.end(), alike);
   }
 
   // ---- repairing ----
