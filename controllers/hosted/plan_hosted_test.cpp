@@ -480,9 +480,12 @@ struct MetaCluster {
 };
 
 MetaCluster running(std::int64_t replicas = 3) {
-  MetaCluster m(replicas);
-  m.settle();
+  static std::map<std::int64_t, MetaCluster> made;  // most cases begin with it, and it takes longer than they do
+  auto [at, is_new] = made.try_emplace(replicas, replicas);
+  if (is_new) at->second.settle();
+  MetaCluster m = at->second;
   REQUIRE(m.is("Ready", ConditionStatus::true_));
+  m.sent = std::make_shared<reconcile::SimTrace>(0);
   m.operations.clear();
   m.writes = 0;
   return m;

@@ -33,9 +33,9 @@ std::optional<reconcile::Action> stop_replacing(ControlPlanePart part, const rec
   const auto& s = w.status;
   // A member is missing for a moment while it is replaced, so a StatefulSet is judged by its revisions.
   const bool old_pods = part == ControlPlanePart::etcd ? s.current_revision != s.update_revision : s.replicas > s.updated_replicas;
-  if (!old_pods || s.observed_generation < w.metadata.generation || w.metadata.deleting() || w.metadata.annotations.has(stopped_note))
+  if (s.observed_generation < w.metadata.generation || w.metadata.deleting() || old_pods == w.metadata.annotations.has(stopped_note))
     return std::nullopt;
-  return standstill_patch(part, w, true);
+  return standstill_patch(part, w, old_pods);  // after a rollback there may be nothing left to stop
 }
 
 std::optional<reconcile::Action> go_on_replacing(ControlPlanePart part, const reconcile::Workload& w) {
