@@ -128,11 +128,18 @@ bool wait_for_gates(Pass& p, const api::Operation& op) {
   return true;
 }
 
+// The deadline also has time for a drain and an installation. A host that stays away after its reboot needs its repair sooner.
+std::chrono::microseconds left_of(const Pass& p, const api::Operation& op) {
+  if (!op.reboot.value_or(false) || !p.in.agent_silence || !p.silent()) return p.left(op);
+  const auto silent = std::min(std::chrono::ceil<std::chrono::microseconds>(*p.in.agent_silence), p.elapsed(op.start_time));
+  return std::min(p.left(op), p.left_of_settling(p.timeout() - silent));
+}
+
 void carry_on(Pass& p, const api::Operation& op) {
   p.status.phase = api::MachinePhase::updating;
   // This comes before the deadline: if the operator was away for a while, an update that has succeeded meanwhile must not fail.
   if (p.differs ? is_called_off(p, op.type) : wait_for_gates(p, op)) return;
-  const auto left = p.left(op);
+  const auto left = left_of(p, op);
   if (left <= left.zero()) return fail_if_late(p, op);
   p.again(left);
   if (is_reboot_due(p) && p.hold(op)) ask_for_reboot(p);

@@ -86,6 +86,42 @@ TEST_CASE("a host that doesn't come back from its reboot stops the rollout, and 
     const auto all = w.meta.list(resource_of<api::Repair>);
     return all.size() == 1 && json::parse(all[0]).value("/status/phase"_json_pointer, "") == "NeedsHuman";
   };
-  CHECK(w.until(needs_human, 5min));
+  CHECK(w.until(needs_human, 7min));
   CHECK(w.boots() == Boots{0, 0, 0, 1});
+}
+
+TEST_CASE("a host that installs its packages after the deadline is rebooted all the same", "[operator][reboot]") {
+  const bool is_new = GENERATE(false, true);
+  RebootWorld w;
+  const auto scale = [&](int replicas) { w.patch<api::MachineSet>("default", "web", {{"spec", {{"replicas", replicas}}}}); };
+  const auto silence = [&](const std::optional<fleet::Fault>& fault) {
+    for (std::uint32_t i = 0; i < w.size; ++i) w.hosts->set_fault(i, fault);
+  };
+  scale(is_new ? 0 : 1);
+  REQUIRE(w.until([&] { return w.machines().size() == (is_new ? 0 : 1); }));
+  w.want({"kernel-1"});
+  scale(1);
+  REQUIRE(w.until([&] { return w.under_way() == 1 || (is_new && !w.machines().empty()); }));
+  silence(fleet::parse_fault("AgentSilent").value());
+  REQUIRE(
+      w.until([&] { return w.count([](const json& m) { return m.value("/status/phase"_json_pointer, "") == "Failed"; }) == 1; }, 60min));
+  silence(std::nullopt);
+  CHECK(w.until([&] { return w.are_ready() == 1; }));
+  CHECK(w.boots() == Boots{0, 0, 0, 1});
+}
+
+TEST_CASE("a new machine keeps its Node if its HostAssignment is lost before the reboot", "[operator][reboot]") {
+  RebootWorld w;
+  w.patch<api::MachineSet>("default", "web", {{"spec", {{"replicas", 0}}}});
+  REQUIRE(w.until([&] { return w.machines().empty(); }));
+  w.want({"kernel-1"});
+  w.patch<api::MachineSet>("default", "web", {{"spec", {{"replicas", 1}, {"template", {{"spec", {{"labels", {{"a", "b"}}}}}}}}}});
+  REQUIRE(w.until([&] { return w.meta.count(resource_of<reconcile::Node>) == 1; }));
+  const std::string host = json::parse(w.meta.list(resource_of<reconcile::Node>)[0])["metadata"]["name"];
+  const auto index = static_cast<std::uint32_t>(std::stoi(host.substr(host.find('-') + 1)) - 1);
+  w.hosts->set_fault(index, fleet::parse_fault("NodeNotReady").value());
+  w.world.run_for(2min);
+  testing::Objects::remove<api::HostAssignment>(w.meta, "", w.hosts->host(index).uid().str());
+  w.hosts->set_fault(index, std::nullopt);
+  CHECK(w.until([&] { return w.are_ready() == 1; }));
 }

@@ -320,3 +320,47 @@ TEST_CASE("leaders are killed again and again: no limit is exceeded, and every m
   CHECK(w.most <= 2);
   CHECK(w.orders.size() == 4);
 }
+
+TEST_CASE("a canary's own fault rejects its revision, a person's repair doesn't, and one of its rack holds the step",
+          "[operator][repair]") {
+  RepairWorld w(14, 30);
+  w.policy({rule("kernel", "KernelDeadlock", {step("Isolate"), step("Reboot", 300)})});
+  const json canary{{"name", "canary"},
+                    {"updated", 1},
+                    {"pause", {{"type", "Duration"}, {"seconds", 240}}},
+                    {"analysis", {{"health", {{"maxUnhealthy", 0}}}}}};
+  w.patch<api::MachineSet>("default", "web", {{"spec", {{"rollout", {{"steps", json::array({canary})}}}}}});
+  w.upgrade("k-2");
+  REQUIRE(w.until([&] { return w.ended("Succeeded") == 1; }));
+  const auto all = w.machines();
+  const auto updated = *std::ranges::find_if(all, [](const json& m) { return m["spec"]["packages"][0]["versionRef"]["name"] == "k-2"; });
+  const int number = std::stoi(updated["status"]["hostRef"]["name"].get<std::string>().substr(5));
+  std::string expected;
+  SECTION("its own fault") {
+    w.fault(number, "KernelDeadlock");
+    expected = "RolledBack";
+  }
+  SECTION("a person's repair") {
+    w.patch<api::Machine>("default", updated["metadata"]["name"],
+                          {{"metadata", {{"annotations", {{"endstate.dev/remediate-machine", "kernel"}}}}}});
+    expected = "Complete";
+  }
+  SECTION("its rack") {
+    for (int i = (number - 1) % 10 + 1; i <= 30; i += 10) w.fault(i, "KernelDeadlock");
+    expected = "Progressing";
+  }
+  w.world.run_for(10min);
+  CHECK(testing::Objects::object<api::MachineSet>(w.meta, "default", "web")["status"]["rollout"]["phase"] == expected);
+  CHECK((w.ended("Succeeded") > 1) == (expected == "Complete"));
+}
+
+TEST_CASE("a new machine whose host is dead and has no BMC calls a person", "[operator][repair]") {
+  RepairWorld w(15, 3);
+  w.policy({rule("silent", "AgentAlive", {step("Reboot", 300), step("HardwareRepair")})});
+  w.patch<api::MachineSet>("default", "web", {{"spec", {{"replicas", 2}}}});
+  REQUIRE(w.until([&] { return w.machines().size() == 2; }));
+  for (std::uint32_t i = 0; i < 3; ++i)
+    if (!w.hosts->host(i).serves()) w.hosts->switch_power(i, false);
+  w.patch<api::MachineSet>("default", "web", {{"spec", {{"replicas", 3}}}});
+  CHECK(w.watch([&] { return w.in_phase("NeedsHuman") == 1; }, 20min));
+}

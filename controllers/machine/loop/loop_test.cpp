@@ -1346,7 +1346,12 @@ TEST_CASE_METHOD(Ready, "unexpected reboots are counted until the machine gets a
   update("m1", "k-reboot", "rev2");
   step();
   REQUIRE(m("m1")->status.operation);
-  its_host().boot = "b4";  // the package needs this reboot
+  on_report = [&](const api::Host&, const api::HostAssignment& a, api::HostAssignmentStatus& status) {
+    if (a.spec.requests.empty() || !status.requests.empty()) return;
+    its_host().boot = "b4";  // the package needs this reboot
+    status.agent->boot_id = "b4";
+    status.requests = {{.id = a.spec.requests[0].id, .state = api::RequestState::done}};
+  };
   REQUIRE(settle([&] { return running("m1", "rev2"); }, 60));
   CHECK(m("m1")->status.restarts == 0);
   CHECK(m("m1")->status.boot_id == "b4");
