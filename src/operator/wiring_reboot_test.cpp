@@ -68,8 +68,12 @@ TEST_CASE("a new machine is rebooted for its packages before it gets pods", "[op
   REQUIRE(w.until([&] { return w.machines().empty(); }));
   w.want({"kernel-1"});
   w.patch<api::MachineSet>("default", "web", {{"spec", {{"replicas", 1}}}});
-  REQUIRE(w.until([&] { return w.are_ready() == 1; }));
-  CHECK(w.boots() == Boots{0, 0, 0, 1});
+  const bool edited = GENERATE(false, true);  // between its reboot and its first pod
+  REQUIRE(w.until([&] { return w.boots().back() == 1; }));
+  if (edited) w.want({"kernel-2"});
+  w.world.run_for(5min);
+  CHECK(w.are_ready() == 1);
+  CHECK(w.boots() == Boots{0, 0, 0, edited ? 2U : 1U});
 }
 
 TEST_CASE("a host that doesn't come back from its reboot stops the rollout, and is handed to a repair", "[operator][reboot]") {
