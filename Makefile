@@ -1,7 +1,7 @@
 # Every target calls a script, whose header describes its environment variables. `make help` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help setup build up down demo test cluster conformance chaos soak trouble gitops e2e upgrade e2e-hosts bench bench-build bench-load image release hooks sim-trace lint format generate
-export SIM_SEEDS SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
+.PHONY: help setup build up down demo test cluster conformance chaos soak trouble gitops e2e upgrade e2e-hosts bench bench-build bench-load image release hooks sim sim-trace fuzz lint format generate
+export SIM_SEED SIM_SEEDS SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -24,7 +24,7 @@ demo: ## show the main features on simulated hosts: create, scale, upgrade, roll
 	@hack/setup.sh --packages
 	@e2e/demo/demo.sh
 
-test: ## run the unit tests, and the integration tests on a separate real API server
+test: ## run the unit tests, the simulation of the whole system, and the integration tests on a separate real API server
 	@hack/setup.sh
 	@hack/test.sh
 
@@ -86,6 +86,13 @@ release: ## write the files of a release to RELEASE_DIR=build/dist: .deb, image,
 
 hooks: ## let git check each commit: its format, its message, and who writes to the API ('git config --unset core.hooksPath' undoes it)
 	@git config core.hooksPath hack/hooks
+
+sim: ## play the whole operator against simulated faults and people; SIM_SEEDS=200 seeds from SIM_SEED=1
+	@hack/setup.sh --packages
+	@e2e/sim/run.sh
+
+fuzz: ## run libFuzzer on the parsers, each for FUZZ_SECONDS=600; FUZZ_TARGETS="cron csv" selects them
+	@e2e/fuzz/run.sh
 
 sim-trace: ## hash all API calls of the simulations with SIM_SEEDS=1000 random seeds, to check that a refactoring changes none
 	@hack/setup.sh --packages

@@ -12,6 +12,20 @@ add_executable(soak_recorder soak/recorder.cpp)
 target_link_libraries(soak_recorder PRIVATE soak_judge reconcile endstate_common CLI11::CLI11)
 unit_test(soak_tests FOLDERS soak LINK soak_judge endstate_fleet_parts)
 
+# The whole operator in a simulated world (`make sim`).
+embed(sample_policy.cpp e2e/sim/manifests.hpp endstate::sim::sample_policy_yaml ${CMAKE_SOURCE_DIR}/manifests/samples/repair_policy.yaml)
+folder_sources(world sim)
+folder_sources(judge sim/judge)
+add_library(sim_judge STATIC ${judge})
+add_executable(whole_sim sim/main.cpp ${world} ${sample_policy.cpp})
+set_source_files_properties(sim/main.cpp ${sample_policy.cpp} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+target_link_libraries(sim_judge PUBLIC endstate_operator_parts endstate_fleet_parts reconcile_sim nlohmann_json::nlohmann_json)
+target_link_libraries(whole_sim PRIVATE sim_judge CLI11::CLI11)
+
+# fuzz/CMakeLists.txt builds them with libFuzzer (`make fuzz`). They are compiled here, too, so that no change breaks them unseen.
+add_library(fuzz_targets STATIC fuzz/targets.cpp fuzz/main.cpp)
+target_link_libraries(fuzz_targets PRIVATE endstate_plans reconcile)
+
 # A lying API server for e2e/trouble.
 add_executable(trouble_flood trouble/flood.cpp)
 target_link_libraries(trouble_flood PRIVATE PkgConfig::HTTPLIB CLI11::CLI11 OpenSSL::SSL OpenSSL::Crypto Threads::Threads)

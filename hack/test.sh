@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# test.sh: unit tests, then integration tests against a real API server of their own (`make test`).
+# test.sh: unit tests, the simulation, then integration tests against a real API server of their own (`make test`).
 #
-#   TEST_STAGES      of "unit integration scenarios", in that order (default: all)
-#   TEST_PRESET      the CMake preset whose unit tests run (default release); integration and scenarios always take release
+#   TEST_STAGES      of "unit sim integration scenarios", in that order (default: all)
+#   TEST_PRESET      the CMake preset whose unit tests run (default release); all other stages take release
 #   TEST_PORT_BASE   where their ports begin (default 17000; 1000 of them)
 #   TEST_RESULTS     a file that gets a line "<passed> <failed> <skipped> <what>" a stage: how .ci/run counts
 #
@@ -15,7 +15,7 @@ export RUN_DIR=.run/test PORT_BASE=${TEST_PORT_BASE:-17000}
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 cd "$ROOT"
-TEST_STAGES=${TEST_STAGES:-unit integration scenarios}
+TEST_STAGES=${TEST_STAGES:-unit sim integration scenarios}
 TEST_PRESET=${TEST_PRESET:-release}
 results=${TEST_RESULTS:-$(mktemp)}
 
@@ -53,6 +53,15 @@ run_unit() {
   grep -a '^skipped - ' "$log" || true
   # shellcheck disable=SC2046
   record "unit tests ($TEST_PRESET)" "$status" $(count_catch "$log")
+}
+
+# A fixed set of seeds, of which RECONCILE_SEED_PERCENT plays a part, as in the unit tests.
+run_sim() {
+  local status=0 log=$RUN_DIR/sim.log
+  mkdir -p "$RUN_DIR"
+  SIM_SEED=1 SIM_SEEDS=$((2 * ${RECONCILE_SEED_PERCENT:-100})) e2e/sim/run.sh 2>&1 | tee "$log" || status=$?
+  build/release/whole_sim --check-itself 2>&1 | tee -a "$log" || status=$?
+  record simulation "$status" "$(grep -c '^ok - ' "$log" || true)" "$(grep -c '^not ok - ' "$log" || true)"
 }
 
 run_integration() {

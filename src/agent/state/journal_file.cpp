@@ -14,6 +14,8 @@ constexpr std::size_t max_journal = std::size_t{16} << 20U;
 std::string journal_path() { return state_path("journal.json"); }
 std::string journal_before_path() { return state_path("journal.before.json"); }
 
+}  // namespace
+
 // Unknown enum values are accepted in what only describes the past, but not in an attempt that has begun.
 Result<Journal> parse_journal(std::string_view text) {
   reconcile::Pool pool;
@@ -25,8 +27,6 @@ Result<Journal> parse_journal(std::string_view text) {
       return fail(Code::invalid, "a newer agent has begun work on slot " + r.slot.str() + " that this one doesn't know");
   return journal;
 }
-
-}  // namespace
 
 // A newer agent that was reverted may have left a journal that this agent can't read. During its trial it changed nothing else, so the copy
 // from before the trial is still correct.

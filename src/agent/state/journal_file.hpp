@@ -5,7 +5,8 @@
 
 namespace endstate::agent {
 
-Result<Journal> read_journal(HostSystem& host);  // if there is no file, the journal is empty
+Result<Journal> parse_journal(std::string_view text);  // pure
+Result<Journal> read_journal(HostSystem& host);        // if there is no file, the journal is empty
 // If the disk is full, this deletes the reserve and tries again.
 Result<void> write_journal(HostSystem& host, const Journal& journal);
 // To be called before a new version of the agent starts on trial. That one may write a journal that this version can't read, and then be

@@ -1,0 +1,39 @@
+// A blindfold falsifies what the operator reads, so that it behaves as if it had a fault. Each must make the judge find that a certain
+// invariant is broken: that shows that the judge can fail.
+#pragma once
+#include <string>
+#include <string_view>
+
+namespace endstate::sim {
+
+struct Blindfold {
+  std::string_view name, invariant;
+  std::string_view text, becomes;  // in every answer to the operator
+  std::string_view only_with{};    // ... that contains this, too
+  bool needs_dead_host = false;    // seeds without one are passed over
+
+  std::string apply(std::string answer) const {
+    if (answer.find(only_with) == std::string::npos) return answer;
+    for (auto at = answer.find(text); at != std::string::npos; at = answer.find(text, at + becomes.size()))
+      answer.replace(at, text.size(), becomes);
+    return answer;
+  }
+};
+
+inline constexpr Blindfold blindfolds[] = {
+    {"pauses", "stop", "endstate.dev/paused", "example.com/paused"},
+    {"freezes", "stop", R"("schedules")", R"("unseen")", R"("clusterSelector")"},
+    {"concurrency", "limits", R"("maxConcurrent")", R"("unseen")", R"("clusterSelector")"},
+    {"windows", "limits", R"("windows")", R"("unseen")", R"("clusterSelector")"},
+    {"ready-node", "healthy", R"("KubeletReady","status":"True")", R"("KubeletReady","status":"False")", "example.com/marked"},
+    {"analysis", "canary", R"("analysis":{"checks":[{"count")", R"("unseen":{"checks":[{"count")"},
+    {"metric", "good-revision", R"([0,"0"])", R"([0,"1"])"},
+    {"broken-node", "status", R"("KubeletNotReady","status":"False")", R"("KubeletNotReady","status":"True")"},
+    {"pods", "drain", R"("metadata":{)", R"("metadata":{"annotations":{"kubernetes.io/config.mirror":"1"},)", R"("nodeName":"host)"},
+    {"reboots", "reboot", "RebootRequired", "Unseen"},
+    {"second-reboot", "power", R"("step":"Evict"},{"step":"Reboot","timeoutSeconds":900},{"step":"H)", R"("step":"Evict"},{"step":"H)", "",
+     true},
+    {"policy", "ends", R"("mode":"Act")", R"("mode":"Observe")", "", true},
+};
+
+}  // namespace endstate::sim

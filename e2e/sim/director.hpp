@@ -1,0 +1,38 @@
+// Carries out the steps of a story, and keeps the truth. faults.cpp has the steps that are faults, people.cpp those of people and tools,
+// and kubernetes.cpp what the controllers of a real cluster would do meanwhile.
+#pragma once
+#include "e2e/sim/manifests.hpp"
+#include "e2e/sim/stage.hpp"
+
+namespace endstate::sim {
+
+// Returns false if the step is no fault.
+bool cause_fault(Stage& stage, const Step& step);
+
+class People {
+ public:
+  explicit People(Stage& stage) : stage_(stage) {}
+  void install();  // creates the Cluster, its set, its budget and its policy
+  void act(const Step& step);
+
+ private:
+  void release(const Release& release);
+  void push(const Versions& versions);
+  void scale(const Step& step);
+  void steer(const Step& step);
+  void forbid(const Step& step);
+  void say(const std::string& word, const Step& step, const std::string& text, const std::function<bool(bool)>& write);
+  void until_done(const std::function<bool()>& write);
+  void handle_repair(const Step& step);
+  void lose(const Step& step);
+  const api::Machine* choose_machine(const Step& step) const;
+
+  Stage& stage_;
+  std::vector<Versions> good_;  // the good templates so far
+  int releases_ = 0, shift_ = 0, requests_ = 0;
+};
+
+// To be called every few seconds: notes how the hosts are, marks Nodes that can't be reached, and starts a pod on each open Node.
+void run_kubernetes(Stage& stage);
+
+}  // namespace endstate::sim

@@ -1,0 +1,104 @@
+#include "e2e/sim/director.hpp"
+
+namespace endstate::sim {
+namespace {
+
+std::string for_time(seconds time) { return " for " + clock_text(time); }
+
+void break_host(Stage& stage, std::uint32_t index, std::string_view fault, std::optional<seconds> lasts) {
+  auto& host = stage.truth.hosts[index];
+  if (host.dead) return;
+  stage.site.hosts().set_fault(index, fleet::parse_fault(fault).value());
+  ++host.faults;
+  host.last_harmed = stage.now();
+  host.dead = !lasts;
+  if (!lasts) return;
+  stage.after(*lasts, [&stage, &host, index] {
+    if (--host.faults == 0) stage.site.hosts().set_fault(index, std::nullopt);
+  });
+}
+
+void fail_rack(Stage& stage, const Step& step) {
+  const auto rack = step.who % stage.setup.racks;
+  stage.tell(stage.site.hosts().host(rack).facts().rack + " has no network" + for_time(step.lasts));
+  for (auto index = rack; index < stage.setup.hosts(); index += stage.setup.racks) break_host(stage, index, "HostDown", step.lasts);
+}
+
+void trouble(Stage& stage, int& count, const Step& step, const std::string& text) {
+  stage.tell(text + for_time(step.lasts));
+  ++count;
+  stage.site.apply_troubles();
+  stage.after(step.lasts, [&stage, &count] {
+    --count;
+    stage.site.apply_troubles();
+    if (&count == &stage.site.troubles.api_down && count == 0) stage.records.follow(stage.site.meta, stage.site.business());
+  });
+}
+
+void harm_leader(Stage& stage, const Step& step) {
+  const auto leader = stage.site.leader();
+  if (!leader) return;
+  if (step.move == Move::leader_frozen) {
+    stage.tell("the leader is frozen" + for_time(step.lasts));
+    stage.truth.last_disturbed = std::max(stage.truth.last_disturbed, stage.now() + step.lasts);
+    return stage.site.freeze_operator(*leader, step.lasts);
+  }
+  stage.tell("the leader is killed, and stays away" + for_time(step.lasts));
+  stage.site.kill_operator(*leader);
+  stage.after(step.lasts, [&stage, replica = *leader] { stage.site.start_operator(replica); });
+}
+
+// As docs/restore-etcd.md does it, with revisions that go on growing. The Nodes are then written once, as their kubelets would.
+void restore(Stage& stage, const std::shared_ptr<const reconcile::SimApi::Saved>& snapshot, seconds age) {
+  auto& server = stage.site.business();
+  if (stage.site.troubles.api_down > 0) return;
+  stage.tell("the cluster's etcd is restored from the snapshot that is " + clock_text(age) + " old");
+  const auto version = server.version();
+  server.restore(snapshot);
+  while (server.version() <= version) server.forget_history();
+  stage.records.follow(stage.site.meta, server);
+  stage.truth.last_restored = stage.now();
+  std::erase_if(stage.truth.words, [](const auto& word) { return word.first.starts_with("cordon "); });
+  for (auto& host : stage.truth.hosts) {
+    host.last_harmed = stage.now();
+    stage.site.patch(reconcile::resource_of<reconcile::Node>, host.name,
+                     {{"metadata", {{"annotations", {{"example.com/restored", std::to_string(version)}}}}}});
+  }
+}
+
+}  // namespace
+
+bool cause_fault(Stage& stage, const Step& step) {
+  auto& troubles = stage.site.troubles;
+  const auto index = step.who % stage.setup.hosts();
+  const auto& name = stage.truth.hosts[index].name;
+  switch (step.move) {
+    case Move::host_breaks:
+      stage.tell(name + " has the fault " + std::string(host_faults[step.how]) + for_time(step.lasts));
+      break_host(stage, index, host_faults[step.how], step.lasts);
+      return true;
+    case Move::host_dies:
+      stage.tell(name + " dies for good");
+      break_host(stage, index, "HostDown", std::nullopt);
+      return true;
+    case Move::rack_fails: fail_rack(stage, step); return true;
+    case Move::network_loses: trouble(stage, troubles.lossy, step, "the operators' network loses requests and replies"); return true;
+    case Move::cluster_out_of_sight: trouble(stage, troubles.out_of_sight, step, "the operators can't reach the cluster"); return true;
+    case Move::api_server_down: trouble(stage, troubles.api_down, step, "the cluster's API server is down"); return true;
+    case Move::pods_protected: trouble(stage, troubles.pods_protected, step, "a PodDisruptionBudget forbids evictions"); return true;
+    case Move::bmcs_down: trouble(stage, stage.site.bmcs().down, step, "no BMC answers"); return true;
+    case Move::prometheus_down:
+      stage.truth.metrics_failed = true;
+      trouble(stage, troubles.prometheus_down, step, "Prometheus is down");
+      return true;
+    case Move::leader_killed:
+    case Move::leader_frozen: harm_leader(stage, step); return true;
+    case Move::cluster_restored:
+      if (stage.setup.own_cluster)
+        stage.after(step.lasts, [&stage, snapshot = stage.site.business().save(), age = step.lasts] { restore(stage, snapshot, age); });
+      return true;
+    default: return false;
+  }
+}
+
+}  // namespace endstate::sim

@@ -1,0 +1,228 @@
+#include "e2e/sim/judge/judge.hpp"
+#include "e2e/sim/manifests.hpp"
+
+namespace endstate::sim {
+namespace {
+
+using api::OperationType;
+
+constexpr seconds well_for_sure{120};  // a host that has been well for so long has reported it
+constexpr seconds grant_lasts{60};     // the guard counts an operation up to this long before it begins
+constexpr std::int64_t most_assignments = 200;
+
+bool is_update(const api::Machine& m) { return m.status.operation && m.status.operation->type == OperationType::update; }
+bool is_ready(const api::Machine& m) { return reconcile::is_true(m.status.conditions, api::condition::ready); }
+
+bool asks_for_reboot(const api::HostAssignment* before, const api::HostAssignment& after) {
+  return std::ranges::any_of(after.spec.requests, [&](const api::HostRequest& r) {
+    return r.type == api::RequestType::reboot && (before == nullptr || std::ranges::count(before->spec.requests, r) == 0);
+  });
+}
+
+}  // namespace
+
+// ---- Machines ----
+
+void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
+  if (after == nullptr) return;
+  const auto name = after->metadata.name.str();
+  if (before == nullptr) out_already_.erase(name);
+  if (is_ready(*after))
+    unready_.erase(name);
+  else
+    unready_.try_emplace(name, stage_.now());
+  if (before != nullptr && before->spec.packages != after->spec.packages) {
+    if (is_ready(*before))
+      out_already_.erase(name);
+    else
+      out_already_.insert(name);
+  }
+  auto& revision =
+      revisions_.try_emplace(std::string(after->metadata.labels.get(api::label::revision)), Revision{stage_.now(), has_bad_version(*after)})
+          .first->second;
+  if (after->status.host_ref) revision.hosts.insert(after->status.host_ref->name.str());
+  if (!is_by_operator()) return;
+  if (before == nullptr) {
+    check_pauses(name + " is created", false);
+    const auto live = std::ranges::count_if(records_.machines.all, [](const auto& m) { return !m.second.metadata.deleting(); });
+    if (live > truth_.replicas && is_known(truth_.scaled))
+      fail("limits", name + " is machine " + std::to_string(live) + " of " + std::to_string(truth_.replicas));
+    return;
+  }
+  if (after->metadata.deleting() && !before->metadata.deleting()) saw_deletion(*after);
+  const auto& op = after->status.operation;
+  const bool begins = op && op->type != OperationType::create && !(before->status.operation && before->status.operation->id == op->id);
+  if (begins) saw_operation(*before, *after, *op);
+  check_ready(*before, *after);
+}
+
+void Judge::check_pauses(const std::string& what, bool is_asked_for) {
+  if (holds("pause cluster")) fail("stop", what + " while the Cluster is paused");
+  if (!holds("pause set") || is_asked_for) return;
+  fail("stop", what + " while the set is paused");
+}
+
+void Judge::check_healthy(const api::Machine& machine, const std::string& what) {
+  if (truth_.repair_asked.contains(machine.metadata.uid.view()) || !machine.status.host_ref) return;
+  const auto& host = *truth_.host(machine.status.host_ref->name);
+  const auto well = std::chrono::floor<seconds>(stage_.now() - std::max(host.last_unwell, truth_.last_restored));
+  if (well > well_for_sure) fail("healthy", what + ", but its host has been well for " + clock_text(well));
+}
+
+void Judge::saw_operation(const api::Machine& before, const api::Machine& machine, const api::Operation& op) {
+  const std::string what =
+      std::string(op.step ? reconcile::name_of(*op.step) : reconcile::name_of(op.type)) + " of " + named(machine) + " begins";
+  stage_.tell("    " + what + (op.step || op.revision.empty() ? "" : ", to revision " + op.revision.str()));
+  const bool deleted_by_person = truth_.deleted.contains(machine.metadata.uid.view());
+  const bool goes_back = op.type == OperationType::rollback || op.type == OperationType::delete_;
+  check_pauses(what, deleted_by_person || (goes_back && !truth_.ever_aborted.empty()));
+  if (op.type != OperationType::rollback && !(op.type == OperationType::delete_ && stage_.setup.recreate) && holds("freeze"))
+    fail("stop", what + " in a freeze");
+  if (op.type == OperationType::update && holds("abort " + op.revision.str()) && records_.set().status.current_revision != op.revision)
+    fail("stop", what + " after its revision was aborted");
+  if (op.step) {
+    if (holds("observe") && !truth_.repair_asked.contains(machine.metadata.uid.view())) fail("stop", what + " in the mode Observe");
+    if (holds("skip " + machine.metadata.name.str())) fail("stop", what + " against skip-remediation");
+    if (holds("cancel " + op.revision.str().substr(0, 8))) fail("stop", what + " for a Repair that a person has ended");
+    check_healthy(machine, what);
+  }
+  if (machine.status.host_ref)  // the reboot of an operation that this one replaces may be under way
+    boots_[machine.metadata.name.str()] = model_of(stage_, machine.status.host_ref->name).boots() + (before.status.operation ? 1 : 0);
+  check_limits(before, op);
+}
+
+void Judge::check_limits(const api::Machine& before, const api::Operation& op) {
+  const auto& setup = stage_.setup;
+  const auto exceeds = [&](std::int64_t count, std::int64_t limit, const char* what) {
+    if (count > limit) fail("limits", "with " + named(before) + ", " + std::to_string(count) + what + std::to_string(limit));
+  };
+  const auto count = [&](const auto& matches) {
+    return std::ranges::count_if(records_.machines.all, [&](const auto& m) { return matches(m.second); });
+  };
+  if (op.type == OperationType::update) {
+    updates_.push_back(stage_.now());
+    while (stage_.now() - updates_.front() > budget_period - grant_lasts) updates_.pop_front();
+    exceeds(std::ssize(updates_), setup.budget_window, " updates begin in one window of ");
+    exceeds(count(is_update), setup.budget_concurrent, " updates run at once, and maxConcurrent is ");
+  }
+  if (!is_ready(before) || before.status.operation || before.metadata.deleting() ||
+      truth_.words.contains("cordon " + before.status.host_ref->name.str()))
+    return;
+  const auto is_unavailable = [&](const api::Machine& m) {
+    const auto since = unready_.find(m.metadata.name.view());
+    if (!m.status.node_ref || m.metadata.deleting()) return false;
+    return m.status.operation || (since != unready_.end() && is_known(since->second) && !truth_.host(m.status.node_ref->name)->well);
+  };
+  exceeds(count(is_unavailable), setup.budget_unavailable, " machines are unavailable, and the budget's maxUnavailable is ");
+}
+
+void Judge::saw_deletion(const api::Machine& machine) {
+  const auto what = named(machine) + " is deleted";
+  stage_.tell("    " + what);
+  check_pauses(what, stage_.setup.recreate && !truth_.ever_aborted.empty());
+  const auto* repair = records_.open_repair_of(machine);
+  const auto live = std::ranges::count_if(records_.machines.all, [](const auto& m) { return !m.second.metadata.deleting(); });
+  if (live >= truth_.replicas || !is_known(truth_.scaled) || stage_.setup.recreate || !machine.status.node_ref) return;
+  if (repair == nullptr) return fail("limits", what + ", which leaves " + std::to_string(live) + " of " + std::to_string(truth_.replicas));
+  check_healthy(machine, what + " for a repair");
+}
+
+// ---- hosts ----
+
+void Judge::saw_claim(const api::Host* before, const api::Host* after) {
+  if (before == nullptr || after == nullptr || !is_by_operator() || !after->spec.consumer_ref) return;
+  const auto what = after->metadata.name.str() + " is claimed by " + after->spec.consumer_ref->name.str();
+  if (before->spec.consumer_ref) {
+    if (before->spec.consumer_ref->uid != after->spec.consumer_ref->uid) fail("owners", what + ", but had a Machine");
+    return;
+  }
+  stage_.tell("    " + what);
+  check_pauses(what, stage_.setup.recreate && !truth_.ever_aborted.empty());
+}
+
+void Judge::saw_assignment(const api::HostAssignment* before, const api::HostAssignment* after) {
+  if (after == nullptr || !is_by_operator()) return;
+  const auto host = after->spec.node_name.str();
+  if (after->metadata.generation > most_assignments) return fail("ends", "the HostAssignment of " + host + " is written for ever");
+  const auto* machine = records_.machine_on(host);
+  if (machine == nullptr || machine->metadata.uid != after->spec.machine_uid) return;
+  if (after->spec.state == api::AssignmentState::released) {
+    if (!machine->metadata.deleting()) fail("permit", host + " is wiped, but its Machine isn't deleted");
+    return;
+  }
+  for (const auto& package : after->spec.packages) {
+    const auto* slot = model_of(stage_, host).packages().find(package.name);
+    const bool was_told = before != nullptr && std::ranges::count(before->spec.packages, package) > 0;
+    const bool has_it = slot != nullptr &&
+                        (slot->want.version.name == package.version.name || (slot->actual && slot->actual->name == package.version.name));
+    if (!was_told && !has_it) check_new_packages(*machine, *after, package.version.name.str());
+  }
+  if (!asks_for_reboot(before, *after) || !machine->status.node_ref) return;
+  const auto& op = machine->status.operation;
+  if (!op) return fail("permit", host + " is told to reboot, but " + machine->metadata.name.str() + " has no operation");
+  if (!op->step) check_drained(*machine, host + " is rebooted for its packages");
+}
+
+void Judge::check_new_packages(const api::Machine& machine, const api::HostAssignment& assignment, const std::string& version) {
+  const auto what = named(machine) + " is told to install " + version;
+  const auto& op = machine.status.operation;
+  if (machine.status.node_ref) {
+    if (!op || op->id != assignment.spec.grant_id) return fail("permit", what + " without the lock of its grant");
+    check_pauses(what, op->type == OperationType::rollback && !truth_.ever_aborted.empty());
+    if (truth_.versions.at(version)->disruption != "RestartService") check_drained(machine, what);
+  }
+  if (!truth_.is_bad(version)) return;
+  const auto holders = std::ranges::count_if(records_.assignments.all, [&](const auto& entry) {
+    const auto& spec = entry.second.spec;
+    const auto* its = records_.machine_on(spec.node_name);
+    const auto is_version = [&](const api::PackageSlot& p) { return p.version_ref.name == version; };
+    return its != nullptr && !its->metadata.deleting() && !out_already_.contains(its->metadata.name.view()) &&
+           !truth_.repair_asked.contains(its->metadata.uid.view()) && std::ranges::any_of(its->spec.packages, is_version) &&
+           std::ranges::any_of(spec.packages, [&](const auto& p) { return p.version.name == version; });
+  });
+  if (holders > stage_.setup.canary) fail("canary", what + ", which is bad and is on " + std::to_string(holders) + " machines now");
+}
+
+void Judge::check_drained(const api::Machine& machine, const std::string& what) {
+  const auto& op = *machine.status.operation;
+  const auto* pod = records_.pods.find(machine.status.node_ref->name);
+  const auto& host = *truth_.host(machine.status.node_ref->name);
+  const auto since_start = stage_.site.world.wall() - op.start_time;
+  if (pod != nullptr && since_start < drain_limit && stage_.now() - host.last_harmed > since_start + well_for_sure)
+    fail("drain", what + " while its Node has a pod");
+}
+
+// ---- Nodes and pods ----
+
+void Judge::saw_node(const reconcile::Node* before, const reconcile::Node* after) {
+  if (before == nullptr || !is_by_operator()) return;
+  const auto host = before->metadata.name.str();
+  if (after == nullptr) {
+    const auto* machine = records_.machine_on(host);
+    if (machine != nullptr && !machine->metadata.deleting() && machine->status.node_ref &&
+        machine->status.node_ref->uid == before->metadata.uid)
+      fail("permit", "the Node " + host + " is deleted, but its Machine isn't");
+    stage_.truth.words.erase("cordon " + host);
+    return;
+  }
+  if (truth_.words.contains("cordon " + host) && !after->spec.unschedulable.value_or(false))
+    fail("owners", "the cordon that a person has put on " + host + " is removed");
+}
+
+void Judge::saw_pod(const reconcile::Pod* before, const reconcile::Pod* after) {
+  if (after != nullptr || !is_by_operator()) return;
+  const auto host = before->spec.node_name.str();
+  const auto* machine = records_.machine_on(host);
+  const auto* node = records_.nodes.find(host);
+  const auto what = "the pod on " + host + " is evicted";
+  if (machine == nullptr || !machine->status.operation) {
+    if (is_known(truth_.host(host)->last_harmed)) fail("permit", what + " without an operation");
+    return;
+  }
+  if (machine->status.operation->step) check_healthy(*machine, what + " for a repair");
+  if (node != nullptr && !node->spec.unschedulable.value_or(false) && node->spec.taints.empty() && is_known(truth_.last_restored))
+    fail("drain", what + " while its Node is open");
+  if (holds("pause cluster")) fail("stop", what + " while the Cluster is paused");
+}
+
+}  // namespace endstate::sim

@@ -1,0 +1,94 @@
+#include "e2e/sim/judge/judge.hpp"
+
+namespace endstate::sim {
+namespace {
+
+// An agent counts as silent after three periods of its Lease, and this is a little more.
+constexpr seconds noticed_within{240};
+
+bool is_complete(const api::MachineSet& set) {
+  return set.status.rollout && set.status.rollout->phase == api::RolloutPhase::complete &&
+         set.status.rollout->revision == set.status.update_revision && set.status.observed_generation == set.metadata.generation;
+}
+
+}  // namespace
+
+void Judge::check_ready(const api::Machine& before, const api::Machine& machine) {
+  const auto& status = machine.status;
+  if (!status.host_ref || machine.metadata.deleting()) return;
+  const auto& model = model_of(stage_, status.host_ref->name);
+  const auto& host = *truth_.host(status.host_ref->name);
+  const auto& op = before.status.operation;
+  const auto& last = status.last_operation;
+  if (op && !status.operation && last && last->id == op->id) {
+    stage_.tell("    " + named(machine) + " ends: " + std::string(reconcile::name_of(last->result)) + " " + last->message.str());
+    const auto boots = boots_.find(machine.metadata.name.view());
+    const bool undisturbed = host.last_harmed < stage_.now() - (stage_.site.world.wall() - op->start_time) && !has_bad_version(machine);
+    if (op->type == api::OperationType::update && boots != boots_.end() && model.boots() > boots->second + 1 && undisturbed &&
+        stage_.now() - host.last_panicked > std::chrono::hours(1))
+      fail("reboot", named(machine) + " was rebooted " + std::to_string(model.boots() - boots->second) + " times for one update");
+  }
+  if (!reconcile::is_true(status.conditions, api::condition::ready) || reconcile::is_true(before.status.conditions, api::condition::ready))
+    return;
+  if (!is_known(truth_.last_restored + noticed_within)) return;
+  if (!model.serves() && stage_.now() - host.last_served > noticed_within && is_known(stage_.now() - seconds(5)))
+    fail("status", named(machine) + " is Ready, but its host has not served for " +
+                       clock_text(std::chrono::floor<seconds>(stage_.now() - host.last_served)));
+  for (const auto& slot : model.packages().slots())
+    if (slot.awaits_boot) fail("reboot", named(machine) + " is Ready, but has not booted " + slot.actual->name.str());
+}
+
+void Judge::saw_set(const api::MachineSet* before, const api::MachineSet* after) {
+  if (before == nullptr || after == nullptr || !is_by_operator()) return;
+  auto spec = after->spec;
+  if (!before->spec.replicas) spec.replicas.reset();
+  if (!(spec == before->spec)) fail("owners", "the operator has changed the set's spec");
+  const auto& status = after->status;
+  const auto phase = [](const api::MachineSet& s) {
+    const auto& r = s.status.rollout;
+    return r ? r->revision.str() + " is " + std::string(reconcile::name_of(r->phase)) + " " + r->step.str() : std::string();
+  };
+  if (status.rollout && phase(*before) != phase(*after))
+    stage_.tell("    the rollout of " + phase(*after) + " " + status.rollout->message.str());
+  for (const auto& rejected : status.rejected_revisions)
+    if (std::ranges::count(before->status.rejected_revisions, rejected.revision, &api::RejectedRevision::revision) == 0)
+      check_rejection(rejected);
+  if (const auto current = revisions_.find(status.current_revision.view()); current != revisions_.end() && current->second.bad)
+    fail("canary", "the bad revision " + current->first + " has become the current one");
+  if (!is_complete(*after) || is_complete(*before)) return;
+  for (const auto& [name, machine] : records_.machines.all) {
+    if (machine.metadata.deleting() || !reconcile::is_true(machine.status.conditions, api::condition::ready)) continue;
+    for (const auto& [slot, version] : truth_.wanted)
+      if (!model_of(stage_, machine.status.host_ref->name).packages().installed(version))
+        fail("status", "the rollout is Complete, but " + named(machine) + " doesn't run " + version);
+  }
+}
+
+// A fault that a host gets while it has a revision can't be told from one of the revision.
+void Judge::check_rejection(const api::RejectedRevision& rejected) {
+  const auto text = "revision " + rejected.revision.str() + " is rejected: " + rejected.reason.str() + ", " + rejected.message.str();
+  stage_.tell("    " + text);
+  const auto revision = revisions_.find(rejected.revision.view());
+  if (revision == revisions_.end() || revision->second.bad || truth_.ever_aborted.contains(rejected.revision.view())) return;
+  const auto is_harmed = [&](const std::string& host) { return truth_.host(host)->last_harmed >= revision->second.first_seen; };
+  if (std::ranges::none_of(revision->second.hosts, is_harmed)) fail("good-revision", "the good " + text);
+}
+
+void Judge::saw_repair(const api::Repair* before, const api::Repair* after) {
+  if (after == nullptr || !is_by_operator()) return;
+  const auto state = [](const api::Repair& r) {
+    return std::string(reconcile::name_of(r.status.phase)) + (r.status.blocked_by ? ", " + r.status.blocked_by->reason.str() : "");
+  };
+  if (before == nullptr || state(*before) == state(*after)) return;
+  stage_.tell("    Repair " + after->metadata.name.str() + " (" + after->spec.rule.str() + ") is " + state(*after));
+  const auto* machine = records_.machines.find(after->spec.subject.name);
+  if (after->status.phase != api::RepairPhase::recovered || machine == nullptr || !machine->status.host_ref) return;
+  const auto& model = model_of(stage_, machine->status.host_ref->name);
+  const auto& rule = after->spec.rule;
+  const bool stays = (rule == "kernel" && model.has(fleet::FaultKind::kernel_deadlock)) || (rule == "unreachable" && !model.runs_pods());
+  const auto& host = *truth_.host(machine->status.host_ref->name);
+  if (stays && stage_.now() - std::max(host.last_well, truth_.last_restored) > noticed_within && !model.has(fleet::FaultKind::host_down))
+    fail("status", "Repair " + after->metadata.name.str() + " has Recovered, but " + named(*machine) + " still has its fault");
+}
+
+}  // namespace endstate::sim

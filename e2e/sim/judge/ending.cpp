@@ -1,0 +1,141 @@
+#include "e2e/sim/judge/judge.hpp"
+
+namespace endstate::sim {
+namespace {
+
+using Problem = std::optional<std::string>;
+
+std::string condition_text(const std::vector<reconcile::Condition>& conditions, std::string_view type) {
+  const auto* c = reconcile::find_condition(conditions, type);
+  return std::string(type) +
+         (c == nullptr ? " is missing" : "=" + std::string(reconcile::name_of(c->status)) + " " + c->reason.str() + " " + c->message.str());
+}
+
+class Ending {
+ public:
+  explicit Ending(Stage& stage) : stage_(stage), records_(stage.records), truth_(stage.truth), set_(records_.set()) {}
+
+  Problem of_power() const {
+    for (const auto& host : truth_.hosts) {
+      const auto* machine = records_.machine_on(host.name);
+      if (!model_of(stage_, host.name).is_on() && !(machine != nullptr && truth_.left_alone.contains(machine->metadata.uid.view())))
+        return host.name + " is left off";
+    }
+    return std::nullopt;
+  }
+
+  Problem of_machines() const {
+    for (const auto& [name, machine] : records_.machines.all)
+      if (auto problem = of_machine(machine)) return named(machine) + " " + *problem;
+    for (const auto& [name, host] : records_.hosts.all)
+      if (host.spec.consumer_ref && records_.machine_on(name) == nullptr) return name + " is claimed by a Machine that is gone";
+    return std::nullopt;
+  }
+
+  Problem of_set() const {
+    const auto& status = set_.status;
+    if (status.observed_generation != set_.metadata.generation) return "the set's last edit isn't observed";
+    const auto ready = std::ranges::count_if(records_.machines.all, [](const auto& m) { return is_ready(m.second); });
+    if (status.ready_replicas != ready)
+      return "the set says that " + std::to_string(status.ready_replicas) + " machines are Ready, and " + std::to_string(ready) + " are";
+    if (is_stalled_rightly()) return std::nullopt;
+    const auto stalled = condition_text(status.conditions, api::condition::stalled);
+    if (std::ssize(records_.machines.all) != truth_.replicas)
+      return "the set has " + std::to_string(records_.machines.all.size()) + " of " + std::to_string(truth_.replicas) + " machines; " +
+             stalled;
+    const auto phase = status.rollout ? status.rollout->phase : api::RolloutPhase::complete;
+    if (phase == api::RolloutPhase::complete || phase == api::RolloutPhase::rolled_back) return std::nullopt;
+    return "the rollout is " + std::string(reconcile::name_of(phase)) + ": " + status.rollout->message.str() + "; " + stalled;
+  }
+
+ private:
+  static bool is_ready(const api::Machine& m) { return reconcile::is_true(m.status.conditions, api::condition::ready); }
+
+  bool is_broken(const api::Machine& m) const {
+    return m.status.host_ref && stage_.now() - truth_.host(m.status.host_ref->name)->last_unwell < seconds(10);
+  }
+
+  bool has_free_host() const {
+    return std::ranges::any_of(records_.hosts.all, [](const auto& entry) {
+      const api::Host& h = entry.second;
+      return !h.spec.consumer_ref && h.status.phase == api::HostPhase::ready && !reconcile::is_true(h.status.conditions, "Quarantined");
+    });
+  }
+
+  // A set that is Stalled fires an alert. Its reason must be true.
+  bool is_stalled_rightly() const {
+    const auto* stalled = reconcile::find_condition(set_.status.conditions, api::condition::stalled);
+    if (stalled == nullptr || stalled->status != reconcile::ConditionStatus::true_) return false;
+    const bool any_broken = std::ranges::any_of(records_.machines.all, [&](const auto& m) { return is_broken(m.second); });
+    if (stalled->reason == "NoFreeHost") return !has_free_host();
+    if (stalled->reason == "AnalysisInconclusive") return truth_.metrics_failed || any_broken || was_canary_harmed();
+    return any_broken || !has_free_host();
+  }
+
+  // Then Prometheus had no data for the revision.
+  bool was_canary_harmed() const {
+    const auto& analysis = set_.status.rollout->analysis;
+    const auto began = analysis ? stage_.now() - (stage_.site.world.wall() - analysis->start_time) : never;
+    return std::ranges::any_of(truth_.hosts, [&](const HostTruth& h) { return h.last_harmed + seconds(300) > began; });
+  }
+
+  bool calls_a_person(const api::Machine& m) const {
+    if (truth_.left_alone.contains(m.metadata.uid.view()) || !records_.cluster().status.suspects.empty()) return true;
+    const auto* repair = records_.open_repair_of(m);
+    if (repair == nullptr) return false;
+    const auto& held = repair->status.blocked_by;
+    return repair->status.phase == api::RepairPhase::needs_human || (held && held->reason == "TooManyUnhealthy");
+  }
+
+  Problem of_machine(const api::Machine& m) const {
+    const auto* repair = records_.open_repair_of(m);
+    const auto waits = m.status.blocked_by ? "; it waits: " + m.status.blocked_by->message.str() : std::string();
+    if (m.status.operation) return "has an operation: " + std::string(reconcile::name_of(m.status.operation->type)) + waits;
+    if (!m.status.host_ref) return has_free_host() ? Problem("has no host" + waits) : std::nullopt;
+    if (is_broken(m) && calls_a_person(m)) return std::nullopt;
+    if (repair != nullptr && repair->status.phase == api::RepairPhase::needs_human && truth_.repair_asked.contains(m.metadata.uid.view()))
+      return std::nullopt;
+    if (repair != nullptr)
+      return "has a Repair that is " + std::string(reconcile::name_of(repair->status.phase)) +
+             (repair->status.blocked_by ? ": " + repair->status.blocked_by->message.str() : "");
+    if (is_broken(m)) return "is broken, and nobody is called; " + condition_text(m.status.conditions, api::condition::ready) + waits;
+    if (m.metadata.deleting()) return is_stalled_rightly() ? std::nullopt : Problem("is still being deleted" + waits);
+    if (!is_ready(m)) return "is well, but has " + condition_text(m.status.conditions, api::condition::ready) + waits;
+    const auto* node = records_.nodes.find(m.status.host_ref->name);
+    if (node == nullptr || !node->spec.taints.empty()) return "is Ready, but its Node isn't open";
+    if (node->metadata.annotations.has(api::annotation::cordon)) return "is Ready, but its Node has endstate's cordon";
+    return is_stalled_rightly() ? std::nullopt : of_packages(m, *node);
+  }
+
+  Problem of_packages(const api::Machine& m, const reconcile::Node& node) const {
+    const auto& packages = model_of(stage_, m.status.host_ref->name).packages();
+    const bool went_back = set_.status.rollout && set_.status.rollout->phase == api::RolloutPhase::rolled_back;
+    for (const auto& p : m.spec.packages) {
+      const auto& version = p.version_ref.name;
+      if (!packages.installed(version)) return "doesn't run " + version.str() + ", which its spec has";
+      if (truth_.is_bad(version)) return "still has the bad " + version.str();
+      if (!went_back && version != truth_.wanted.at(p.name.str())) return "has " + version.str() + ", which the template hasn't";
+    }
+    for (const auto& [key, value] : set_.spec.template_.spec.labels)
+      if (!went_back && !(value == node.metadata.labels.get(key))) return "lacks the label " + key.str() + "=" + value.str();
+    return std::nullopt;
+  }
+
+  Stage& stage_;
+  const Records& records_;
+  const Truth& truth_;
+  const api::MachineSet& set_;
+};
+
+}  // namespace
+
+std::optional<Violation> Judge::unfinished() const {
+  const Ending ending(stage_);
+  if (auto problem = ending.of_power()) return Violation{"power", std::move(*problem), stage_.time()};
+  auto problem = ending.of_set();
+  if (!problem) problem = ending.of_machines();
+  if (problem) return Violation{"ends", std::move(*problem), stage_.time()};
+  return std::nullopt;
+}
+
+}  // namespace endstate::sim

@@ -1,0 +1,74 @@
+// Judge checks every write of the operators against the invariants of README.md. It sees the stored objects, the hosts as they really are,
+// and what people have said. It calls no code of the operator.
+#pragma once
+#include <deque>
+#include <optional>
+#include <string>
+
+#include "e2e/sim/stage.hpp"
+
+namespace endstate::sim {
+
+struct Violation {
+  std::string invariant, text;
+  seconds at{};
+};
+
+class Judge {
+ public:
+  explicit Judge(Stage& stage);  // follows the records from now on
+  Judge(const Judge&) = delete;
+  Judge& operator=(const Judge&) = delete;
+
+  const std::optional<Violation>& violation() const { return violation_; }  // the first one
+  // ending.cpp: returns what is neither in its desired state nor left to a person for a true cause, or nullopt if there is nothing.
+  std::optional<Violation> unfinished() const;
+
+ private:
+  void fail(std::string_view invariant, std::string text);
+  bool is_by_operator();
+  // An operator can't know a word at once. Returns whether it must know what happened at that time.
+  bool is_known(MonoTime since) const;
+  bool holds(std::string_view word) const;
+  bool has_bad_version(const api::Machine& machine) const;
+
+  // changes.cpp: what is done to machines
+  void saw_machine(const api::Machine* before, const api::Machine* after);
+  void saw_operation(const api::Machine& before, const api::Machine& machine, const api::Operation& op);
+  void saw_deletion(const api::Machine& machine);
+  void check_pauses(const std::string& what, bool is_asked_for);
+  void check_healthy(const api::Machine& machine, const std::string& what);
+  void check_limits(const api::Machine& before, const api::Operation& op);
+  void saw_claim(const api::Host* before, const api::Host* after);
+  void saw_assignment(const api::HostAssignment* before, const api::HostAssignment* after);
+  void check_new_packages(const api::Machine& machine, const api::HostAssignment& assignment, const std::string& version);
+  void check_drained(const api::Machine& machine, const std::string& what);
+  void saw_node(const reconcile::Node* before, const reconcile::Node* after);
+  void saw_pod(const reconcile::Pod* before, const reconcile::Pod* after);
+
+  // claims.cpp: what statuses say
+  void check_ready(const api::Machine& before, const api::Machine& machine);
+  void saw_set(const api::MachineSet* before, const api::MachineSet* after);
+  void check_rejection(const api::RejectedRevision& rejected);
+  void saw_repair(const api::Repair* before, const api::Repair* after);
+
+  Stage& stage_;
+  const Records& records_;
+  const Truth& truth_;
+  std::optional<Violation> violation_;
+  std::deque<MonoTime> updates_;                          // when they began
+  std::map<std::string, MonoTime, std::less<>> unready_;  // since when a Machine isn't Ready
+  std::set<std::string, std::less<>> out_already_;        // Machines that weren't Ready when they got their present revision
+  struct Revision {
+    MonoTime first_seen{};
+    bool bad = false;
+    std::set<std::string> hosts;  // whose Machines have had it
+  };
+  std::map<std::string, Revision, std::less<>> revisions_;
+  std::map<std::string, std::uint64_t, std::less<>> boots_;  // of each Machine's host when its update began
+};
+
+const fleet::HostModel& model_of(Stage& stage, std::string_view host);
+std::string named(const api::Machine& machine);  // "web-x7k2p on host-0007"
+
+}  // namespace endstate::sim

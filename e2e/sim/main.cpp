@@ -1,0 +1,91 @@
+// whole_sim plays seeds of the simulation, and tells the story of those that break an invariant. run.sh starts it.
+#include <CLI/CLI.hpp>
+#include <ctime>
+#include <iostream>
+
+#include "e2e/sim/play.hpp"
+
+namespace {
+
+using namespace endstate::sim;
+
+struct SimOptions {
+  std::uint64_t first = 1, count = 1, stride = 1;
+  int stories = 1;
+  bool tell = false, whole = false, blind = false;
+  std::string blindfold;
+  Watching watching;
+};
+
+void tell(const Story& story, const Outcome& outcome) {
+  std::cout << describe(story.setup) << '\n';
+  for (const auto& line : outcome.lines) std::cout << line << '\n';
+  if (const auto& v = outcome.violation) std::cout << clock_text(v->at) << "  BROKEN (" << v->invariant << "): " << v->text << '\n';
+}
+
+// Returns the number of seeds that have failed.
+std::uint64_t play_seeds(const SimOptions& options) {
+  std::uint64_t failed = 0, played = 0;
+  seconds simulated{};
+  for (auto seed = options.first; seed < options.first + options.count; seed += options.stride, ++played) {
+    auto story = story_of(seed);
+    auto outcome = play(story, options.watching);
+    simulated += outcome.simulated;
+    if (const auto v = outcome.violation) {
+      std::cout << "not ok - seed " << seed << " breaks '" << v->invariant << "': " << v->text << std::endl;
+      if (std::cmp_greater(++failed, options.stories)) continue;
+      if (!options.whole) {
+        story = shrink(story, *v, nullptr);
+        outcome = play(story, options.watching);
+      }
+    }
+    if (outcome.violation || options.tell) tell(story, outcome);
+  }
+  const double cpu = static_cast<double>(std::clock()) / CLOCKS_PER_SEC;
+  std::cout << "played " << played << " failed " << failed << " simulated " << simulated.count() << " cpu " << cpu << std::endl;
+  return failed;
+}
+
+bool is_found(const Blindfold& blindfold) {
+  constexpr std::uint64_t most_seeds = 100;
+  const auto what =
+      "the judge finds '" + std::string(blindfold.invariant) + "' broken by the blindfold '" + std::string(blindfold.name) + "'";
+  for (std::uint64_t seed = 1; seed <= most_seeds; ++seed) {
+    const auto story = story_of(seed);
+    if (blindfold.needs_dead_host && !(story.setup.bmcs && std::ranges::count(story.steps, Move::host_dies, &Step::move) > 0)) continue;
+    const auto violation = play(story, {.blindfold = &blindfold}).violation;
+    if (!violation || violation->invariant != blindfold.invariant) continue;
+    std::cout << "ok - " << what << ", at seed " << seed << ": " << violation->text << std::endl;
+    return true;
+  }
+  std::cout << "not ok - " << what << std::endl;
+  return false;
+}
+
+// Returns whether the simulation itself can be trusted.
+bool check_itself(const std::string& only) {
+  const auto first = play(story_of(1)), second = play(story_of(1));
+  const bool same = first.trace == second.trace && first.lines == second.lines;
+  std::cout << (same ? "ok" : "not ok") << " - a seed replays exactly" << std::endl;
+  const auto is_missed = [&](const Blindfold& b) { return (only.empty() || b.name == only) && !is_found(b); };
+  return std::ranges::count_if(blindfolds, is_missed) == 0 && same;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  SimOptions options;
+  CLI::App app("Plays the whole operator in a simulated world");
+  app.add_option("--first", options.first, "The first seed");
+  app.add_option("--count", options.count, "How many seeds");
+  app.add_option("--stride", options.stride, "Plays only each Nth of them, so that N processes can share them")->check(CLI::PositiveNumber);
+  app.add_option("--stories", options.stories, "How many failing seeds are shrunk and told");
+  app.add_flag("--tell", options.tell, "Tells the story of a good seed, too");
+  app.add_flag("--whole", options.whole, "Doesn't shrink");
+  app.add_flag("--log", options.watching.log, "Adds the operators' log to the story");
+  app.add_option("--dump", options.watching.dump, "Ends the story with the objects that contain this text");
+  app.add_flag("--check-itself", options.blind, "Shows that a seed replays, and that the judge can fail");
+  app.add_option("--blindfold", options.blindfold, "With --check-itself: only this one");
+  CLI11_PARSE(app, argc, argv);
+  return (options.blind ? check_itself(options.blindfold) : play_seeds(options) == 0) ? 0 : 1;
+}

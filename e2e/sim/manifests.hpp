@@ -1,0 +1,27 @@
+// The objects that the simulated team keeps in Git.
+#pragma once
+#include <map>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <string_view>
+
+#include "e2e/sim/story.hpp"
+
+namespace endstate::sim {
+
+using Versions = std::map<std::string, std::string, std::less<>>;  // by slot
+
+inline constexpr seconds budget_period{600}, drain_limit{180};
+
+std::string_view sample_policy_yaml();  // manifests/samples/repair_policy.yaml
+
+nlohmann::json cluster_manifest(const Setup& setup);
+nlohmann::json budget_manifest(const Setup& setup);
+nlohmann::json freeze_schedules();
+nlohmann::json policy_manifest();  // the sample, in the mode Act
+nlohmann::json metric_source_manifest();
+nlohmann::json package_manifest(const std::string& name, std::string_view slot, const Release& release);
+// Without replicas, as for an autoscaler. `shift` is the value of a label of the Nodes.
+nlohmann::json set_manifest(const Setup& setup, const Versions& versions, int shift);
+
+}  // namespace endstate::sim

@@ -1,0 +1,122 @@
+#include "e2e/sim/play.hpp"
+
+#include "e2e/sim/director.hpp"
+
+namespace endstate::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr seconds tick{5};
+constexpr seconds stays_settled = 10min;
+constexpr seconds time_to_settle = 6h;  // the sample policy repairs a machine once an hour, and calls a person after three times
+
+class Performance {
+ public:
+  Performance(const Story& story, const Watching& watching)
+      : story_(story), watching_(watching), stage_(story, watching.blindfold, log()), people_(stage_), judge_(stage_) {}
+
+  Outcome run() {
+    auto violation = begin();
+    if (!violation) violation = perform();
+    if (!watching_.dump.empty()) dump();
+    return {std::move(violation), std::chrono::floor<seconds>(stage_.now().time_since_epoch()), stage_.site.world.trace(),
+            std::move(stage_.lines)};
+  }
+
+ private:
+  reconcile::Log log() {
+    if (!watching_.log) return reconcile::no_log();
+    return [this](reconcile::Level, std::string_view message, std::initializer_list<reconcile::LogField> fields) {
+      std::string line = "        " + std::string(message);
+      for (const auto& f : fields) line.append(" ").append(f.key).append("=").append(f.value);
+      stage_.tell(line);
+    };
+  }
+
+  // Returns false if an invariant is broken meanwhile.
+  bool run_until(MonoTime end) {
+    while (!judge_.violation() && stage_.now() < end) {
+      stage_.site.world.run_for(std::min<std::chrono::nanoseconds>(tick, end - stage_.now()));
+      run_kubernetes(stage_);
+    }
+    return !judge_.violation();
+  }
+
+  std::optional<Violation> begin() {
+    auto& site = stage_.site;
+    for (std::uint32_t i = 0; i < story_.setup.hosts(); ++i) stage_.truth.hosts.push_back({.name = site.hosts().host(i).facts().name});
+    stage_.records.follow(site.meta, site.business());
+    site.world.run_for(5s);  // until the fleet has created its Hosts
+    people_.install();
+    site.start_operator(0);
+    site.start_operator(1);
+    if (!run_until(stage_.now() + 4min)) return judge_.violation();
+    if (auto violation = judge_.unfinished()) return violation;
+    site.patch(reconcile::resource_of<reconcile::Node>, stage_.records.nodes.all.begin()->first,
+               {{"metadata", {{"annotations", {{"example.com/marked", "for a blindfold"}}}}}});
+    stage_.began = stage_.now();
+    stage_.lines.clear();
+    return std::nullopt;
+  }
+
+  std::optional<Violation> perform() {
+    MonoTime quiet = stage_.now();
+    for (const auto& step : story_.steps) {
+      if (!run_until(stage_.began + step.at)) return judge_.violation();
+      if (!cause_fault(stage_, step)) people_.act(step);
+      quiet = std::max(quiet, stage_.now() + step.lasts);
+    }
+    if (!run_until(quiet)) return judge_.violation();
+    for (MonoTime settled = quiet; stage_.now() < settled + stays_settled;) {
+      if (!run_until(stage_.now() + 1min)) return judge_.violation();
+      auto violation = judge_.unfinished();
+      if (violation && stage_.now() > quiet + time_to_settle) return violation;
+      if (violation) settled = stage_.now();
+    }
+    return std::nullopt;
+  }
+
+  void dump() {
+    using reconcile::resource_of;
+    auto& site = stage_.site;
+    const auto add = [&](const reconcile::SimApi& server, const reconcile::Resource& resource) {
+      for (auto& text : server.list(resource))
+        if (text.find(watching_.dump) != std::string::npos) stage_.lines.push_back(std::move(text));
+    };
+    for (const auto* kind : {&resource_of<api::Cluster>, &resource_of<api::MachineSet>, &resource_of<api::Machine>, &resource_of<api::Host>,
+                             &resource_of<api::Repair>})
+      add(site.meta, *kind);
+    add(site.business(), resource_of<api::HostAssignment>);
+    add(site.business(), resource_of<reconcile::Node>);
+  }
+
+  const Story& story_;
+  const Watching& watching_;
+  Stage stage_;
+  People people_;
+  Judge judge_;
+};
+
+}  // namespace
+
+Outcome play(const Story& story, const Watching& watching) { return Performance(story, watching).run(); }
+
+// Leaves out halves, quarters and so on, and at last single steps, as delta debugging does (Zeller and Hildebrandt, 2002).
+Story shrink(Story story, const Violation& violation, const Blindfold* blindfold) {
+  std::erase_if(story.steps, [&](const Step& step) { return step.at > violation.at; });
+  for (auto size = std::ssize(story.steps) / 2; size > 0; size /= 2) {
+    for (std::ptrdiff_t first = 0; first < std::ssize(story.steps);) {
+      Story shorter = story;
+      shorter.steps.erase(shorter.steps.begin() + first, shorter.steps.begin() + std::min(first + size, std::ssize(story.steps)));
+      const auto found = play(shorter, {.blindfold = blindfold}).violation;
+      if (found && found->invariant == violation.invariant)
+        story = std::move(shorter);
+      else
+        first += size;
+    }
+  }
+  return story;
+}
+
+}  // namespace endstate::sim

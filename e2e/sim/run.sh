@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# run.sh (`make sim`): plays seeds of the whole system's simulation on all cores. A failing seed is shrunk, and its story is printed.
+#
+#   SIM_SEEDS   how many (default 200)
+#   SIM_SEED    the first one (default 1). Without SIM_SEEDS, only this one is played, and its story is printed even if it is good
+set -euo pipefail
+# shellcheck source=hack/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
+cd "$ROOT"
+first=${SIM_SEED:-1} count=${SIM_SEEDS:-200} options=()
+[[ -z ${SIM_SEED:-} || -n ${SIM_SEEDS:-} ]] || count=1 options=(--tell)
+[[ $first =~ ^[1-9][0-9]{0,17}$ ]] || fail "SIM_SEED must be a number from 1, not '$first'"
+[[ $count =~ ^[1-9][0-9]{0,8}$ ]] || fail "SIM_SEEDS must be a number from 1, not '$count'"
+hack/build.sh release whole_sim
+
+logs=$(mktemp -d) players=()
+trap 'kill "${players[@]}" 2>/dev/null || true; rm -rf "$logs"' EXIT
+cores=$(nproc)
+((cores <= count)) || cores=$count
+for ((i = 0; i < cores; i++)); do
+  build/release/whole_sim --first $((first + i)) --count $((count - i)) --stride "$cores" "${options[@]}" >"$logs/$i" &
+  players+=($!)
+done
+status=0
+for pid in "${players[@]}"; do wait "$pid" || status=1; done
+players=()
+grep -hv '^played ' "$logs"/* || true
+awk -v count="$count" -v status="$status" '
+  /^played / { played += $2; failed += $4; simulated += $6; cpu += $8 }
+  END {
+    if (played < count) print "not ok - the simulation has crashed"
+    if (played) printf "%s - %d of %d seeds break no invariant: %.0f simulated hours, %.2f seeds a second on one core\n",
+      status ? "not ok" : "ok", played - failed, played, simulated / 3600, played / cpu
+  }' "$logs"/*
+exit "$status"

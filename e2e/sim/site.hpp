@@ -1,0 +1,77 @@
+// Site is the simulated world: API servers, two replicas of the real operator, the fleet's hosts, and a Prometheus. It has no will of its
+// own: director.hpp makes things happen in it.
+#pragma once
+#include <array>
+#include <functional>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <string>
+
+#include "e2e/sim/blindfold.hpp"
+#include "e2e/sim/bmcs.hpp"
+#include "e2e/sim/story.hpp"
+#include "reconcile/sim/sim_fence.hpp"
+#include "src/fleet/fleet.hpp"
+
+namespace endstate::sim {
+
+inline constexpr std::string_view the_namespace = "default", the_cluster = "blue", the_set = "web", the_policy = "default",
+                                  the_budget = "fleet";
+
+// Faults of the operators' surroundings. Each counts the steps that cause it now.
+struct Troubles {
+  int lossy = 0, out_of_sight = 0, api_down = 0, prometheus_down = 0, pods_protected = 0;
+};
+
+class Site {
+ public:
+  Site(const Story& story, const Blindfold* blindfold, reconcile::Log log);
+  ~Site();
+  Site(const Site&) = delete;
+  Site& operator=(const Site&) = delete;
+
+  reconcile::SimWorld world;
+  reconcile::SimApi meta{world, {.history = 300}};
+  reconcile::SimApi& business() { return setup_.own_cluster ? own_ : meta; }
+  fleet::Fleet& hosts() { return *hosts_; }
+  Bmcs& bmcs() { return bmcs_; }
+
+  Troubles troubles;
+  void apply_troubles();
+  void start_operator(std::size_t replica);
+  std::optional<std::size_t> leader() const;  // the replica that has written the Lease last, if it runs
+  void kill_operator(std::size_t replica);
+  void freeze_operator(std::size_t replica, seconds time);
+
+  // During a write: the operator that has sent it, or "". `holder` is the one that has written the Lease last.
+  std::string writer, holder;
+
+  // Writes as a user. An object that has gone meanwhile is no error, and so these return whether they did it.
+  bool create(const reconcile::Resource& resource, const nlohmann::json& object);
+  bool apply(const reconcile::Resource& resource, const nlohmann::json& object);
+  bool patch(const reconcile::Resource& resource, std::string_view name, const nlohmann::json& changes, std::string subresource = {});
+  bool remove(const reconcile::Resource& resource, std::string_view name);
+
+ private:
+  struct Replica;
+  class Door;
+  class HostsDoor;
+  bool request(reconcile::Call call);
+  reconcile::Result<reconcile::HttpAnswer> answer_http(const reconcile::HttpCall& call);
+  reconcile::Result<reconcile::HttpAnswer> answer_query(const reconcile::HttpCall& call) const;
+
+  Setup setup_;
+  const Blindfold* blindfold_;
+  reconcile::Log log_;
+  reconcile::SimApi own_{world, {.history = 300}};
+  reconcile::SimFence fence_;
+  reconcile::SimEnv hosts_env_{world, "fleet"};
+  std::unique_ptr<fleet::Fleet> hosts_;
+  Bmcs bmcs_;
+  std::vector<std::unique_ptr<reconcile::SimServer>> doors_;  // calls that a dead operator has sent still arrive
+  std::array<std::unique_ptr<Replica>, 2> replicas_;
+  int started_ = 0;
+  bool api_is_down_ = false;
+};
+
+}  // namespace endstate::sim

@@ -1,0 +1,128 @@
+#include "e2e/sim/story.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+
+#include "src/fleet/host/random.hpp"
+
+namespace endstate::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+struct Odds {
+  Move move;
+  std::uint32_t weight;
+  seconds shortest{}, longest{};
+};
+constexpr Odds odds[] = {
+    {Move::host_breaks, 14, 10s, 50min},
+    {Move::host_dies, 2},
+    {Move::rack_fails, 2, 1min, 20min},
+    {Move::network_loses, 3, 30s, 15min},
+    {Move::cluster_out_of_sight, 3, 10s, 15min},
+    {Move::api_server_down, 2, 5s, 6min},
+    {Move::leader_killed, 5, 1s, 3min},
+    {Move::leader_frozen, 3, 2s, 2min},
+    {Move::cluster_restored, 2, 30s, 15min},
+    {Move::prometheus_down, 1, 30s, 10min},
+    {Move::bmcs_down, 1, 30s, 20min},
+    {Move::pods_protected, 3, 1min, 20min},
+    {Move::release, 12},
+    {Move::revert, 2},
+    {Move::apply_from_git, 3},
+    {Move::scale, 4},
+    {Move::edit_labels, 2},
+    {Move::pause_set, 4, 30s, 15min},
+    {Move::pause_cluster, 2, 30s, 15min},
+    {Move::abort, 3},
+    {Move::retry, 2},
+    {Move::promote, 2},
+    {Move::cordon, 3, 1min, 30min},
+    {Move::freeze, 3, 1min, 20min},
+    {Move::observe_only, 1, 1min, 20min},
+    {Move::skip_remediation, 1, 1min, 20min},
+    {Move::start_repair, 2},
+    {Move::cancel_repair, 2},
+    {Move::delete_repair, 1},
+    {Move::delete_machine, 2},
+    {Move::delete_node, 1},
+    {Move::delete_assignment, 1},
+    {Move::delete_revisions, 1},
+    {Move::delete_ledger, 1},
+    {Move::lose_set_status, 1},
+    {Move::lose_machine_status, 1},
+};
+
+class Dice {
+ public:
+  explicit Dice(std::uint64_t seed) : random_(seed * 7'919 + 17) {}
+  std::uint32_t below(std::uint64_t limit) { return static_cast<std::uint32_t>(random_.next() % limit); }
+  std::uint32_t from(std::uint32_t low, std::uint32_t high) { return low + below(high - low + 1); }
+  seconds between(seconds low, seconds high) { return low + seconds(below(static_cast<std::uint64_t>((high - low).count()) + 1)); }
+
+ private:
+  fleet::Random random_;
+};
+
+Setup setup_of(Dice& dice) {
+  Setup s;
+  s.machines = std::min({dice.from(20, 50), dice.from(20, 50), dice.from(20, 50)});  // small ones find as much, and sooner
+  s.spare_hosts = dice.from(3, 6);
+  s.racks = dice.from(4, 8);
+  s.own_cluster = dice.below(3) > 0;
+  s.bmcs = dice.below(3) > 0;
+  s.recreate = dice.below(8) == 0;
+  s.canary = dice.from(1, 2);
+  s.max_unavailable = dice.from(3, 8);
+  s.budget_unavailable = dice.from(5, 12);
+  s.budget_concurrent = dice.from(2, 8);
+  s.budget_window = dice.from(12, 60);
+  return s;
+}
+
+// Each story leaves out a random half of the moves, so that the rare ones meet more often (Groce et al., "Swarm Testing", 2012).
+std::vector<Odds> moves_of(Dice& dice) {
+  std::vector<Odds> urn;
+  for (const auto& o : odds)
+    if (o.move == Move::release || o.move == Move::host_breaks || dice.below(2) == 0) urn.insert(urn.end(), o.weight, o);
+  return urn;
+}
+
+}  // namespace
+
+Story story_of(std::uint64_t seed) {
+  Dice dice(seed);
+  Story story{.seed = seed, .setup = setup_of(dice)};
+  const auto urn = moves_of(dice);
+  seconds at{};
+  while (true) {
+    // Half of the steps come soon after another one: faults hide where two things meet.
+    at += dice.below(2) == 0 ? dice.between(0s, 45s) : dice.between(1min, 12min);
+    if (at > 80min) return story;
+    const auto& o = urn[dice.below(urn.size())];
+    Step step{.at = at, .move = o.move, .who = dice.below(1'000), .how = dice.below(1'000), .lasts = dice.between(o.shortest, o.longest)};
+    if (o.move == Move::release) step.how = dice.below(2) == 0 ? dice.below(good_releases) : dice.below(std::size(releases));
+    if (o.move == Move::host_breaks) step.how = dice.below(std::size(host_faults));
+    story.steps.push_back(step);
+  }
+}
+
+std::string describe(const Setup& s) {
+  const auto n = [](std::int64_t number) { return std::to_string(number); };
+  return n(s.machines) + " machines on " + n(s.hosts()) + " hosts in " + n(s.racks) + " racks, " + (s.bmcs ? "with" : "without") +
+         " BMCs, in " + (s.own_cluster ? "a cluster of their own" : "the meta cluster") +
+         "\nrollouts: " + (s.recreate ? "Recreate" : "InPlace") + ", a canary of " + n(s.canary) + ", maxUnavailable " +
+         n(s.max_unavailable) + "\nthe budget: maxUnavailable " + n(s.budget_unavailable) + ", " + n(s.budget_concurrent) +
+         " updates at once and " + n(s.budget_window) + " in 10 minutes";
+}
+
+std::string clock_text(seconds time) {
+  std::array<char, 32> text{};
+  const auto all = static_cast<int>(time.count());
+  std::snprintf(text.data(), text.size(), "%d:%02d:%02d", all / 3600, all / 60 % 60, all % 60);
+  return text.data();
+}
+
+}  // namespace endstate::sim

@@ -1,0 +1,109 @@
+// A story is all that happens to the operator in one simulation: the size of its world, and what faults and people do, and when. It is
+// plain data, so steps can be left out to find the few that matter. Pure.
+#pragma once
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace endstate::sim {
+
+using std::chrono::seconds;
+
+enum class Move : std::uint8_t {
+  // Faults. Each ends by itself after Step::lasts, unless it says otherwise.
+  host_breaks,  // Step::how is an index of host_faults
+  host_dies,    // for good
+  rack_fails,
+  network_loses,
+  cluster_out_of_sight,
+  api_server_down,
+  leader_killed,
+  leader_frozen,
+  cluster_restored,  // from a snapshot that is Step::lasts old
+  prometheus_down,
+  bmcs_down,
+  pods_protected,
+  // People and tools. What has a Step::lasts is taken back after it.
+  release,  // Step::how is an index of releases
+  revert,
+  apply_from_git,
+  scale,
+  edit_labels,
+  pause_set,
+  pause_cluster,
+  abort,
+  retry,
+  promote,
+  cordon,
+  freeze,
+  observe_only,
+  skip_remediation,
+  start_repair,
+  cancel_repair,
+  delete_repair,
+  delete_machine,
+  delete_node,
+  delete_assignment,
+  delete_revisions,
+  delete_ledger,
+  lose_set_status,
+  lose_machine_status,
+};
+
+struct Release {
+  std::string_view text;
+  std::string_view slot, disruption;
+  std::string_view fault;  // of every host that runs it, as the fleet reads it; empty: the release is good
+};
+inline constexpr Release releases[] = {
+    {"a good kubelet", "kubelet", "RestartService", ""},
+    {"a good kubelet that needs a drain", "kubelet", "Drain", ""},
+    {"a good kernel", "kernel", "Reboot", ""},
+    {"a kubelet that can't be installed", "kubelet", "RestartService", "InstallFails"},
+    {"a kubelet that is never Ready", "kubelet", "Drain", "NodeNotReady"},
+    {"a kubelet that fails requests", "kubelet", "RestartService", "WorkFails"},
+    {"a kernel that deadlocks", "kernel", "Reboot", "KernelDeadlock"},
+    {"a kernel that panics every minute", "kernel", "Reboot", "Reboots"},
+    {"a kernel that doesn't boot", "kernel", "Reboot", "HostDown"},
+};
+inline constexpr std::size_t good_releases = 3;
+
+inline constexpr std::string_view host_faults[] = {"NodeNotReady,heals=Restart",
+                                                   "NodeNotReady,heals=Reboot",
+                                                   "NodeNotReady",
+                                                   "KernelDeadlock,heals=Reboot",
+                                                   "KernelDeadlock",
+                                                   "AgentSilent",
+                                                   "HostDown,heals=Reboot",
+                                                   "HostDown"};
+
+struct Step {
+  seconds at{};  // counted from the time when all machines are in service
+  Move move{};
+  std::uint32_t who = 0;  // chooses among the hosts, machines or Repairs that there are then
+  std::uint32_t how = 0;
+  seconds lasts{};
+};
+
+struct Setup {
+  std::uint32_t machines = 20, spare_hosts = 4, racks = 5;
+  bool own_cluster = false;  // the machines' cluster has an API server of its own
+  bool bmcs = false;
+  bool recreate = false;  // rollout.type
+  std::int64_t canary = 1, max_unavailable = 2;
+  std::int64_t budget_unavailable = 6, budget_concurrent = 3, budget_window = 20;  // the last: updates in 10 minutes
+  std::uint32_t hosts() const { return machines + spare_hosts; }
+};
+
+struct Story {
+  std::uint64_t seed = 1;
+  Setup setup;
+  std::vector<Step> steps;  // by time
+};
+
+Story story_of(std::uint64_t seed);
+std::string describe(const Setup& setup);
+std::string clock_text(seconds time);  // "1:02:03"
+
+}  // namespace endstate::sim

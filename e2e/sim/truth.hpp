@@ -1,0 +1,55 @@
+// Truth is what really happened, and what people have really said. The director writes it, and the judge compares the operator with it.
+#pragma once
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "e2e/sim/story.hpp"
+#include "reconcile/base/time.hpp"
+
+namespace endstate::sim {
+
+using reconcile::MonoTime;
+
+inline constexpr MonoTime never{-std::chrono::hours(1'000)};
+
+struct HostTruth {
+  std::string name;
+  bool well = false;  // it runs what it was told, and has no fault that shows in its Node or its agent
+  MonoTime last_well = never, last_unwell = never;
+  MonoTime last_harmed = never;  // by a fault of its own or by a person, and not by what was installed
+  MonoTime last_heard = never;   // its kubelet
+  MonoTime last_served = never, last_panicked = never;
+  int faults = 0;  // counts the steps that break it now
+  bool dead = false;
+};
+
+struct Truth {
+  std::vector<HostTruth> hosts;
+  std::map<std::string, const Release*, std::less<>> versions;  // of all packages
+  std::map<std::string, std::string, std::less<>> wanted;       // the version of each slot in the template
+
+  // Words by which people forbid something, and since when they hold: "pause", "freeze", "abort REVISION", "cordon HOST", ...
+  std::map<std::string, MonoTime, std::less<>> words;
+  std::set<std::string, std::less<>> repair_asked;  // Machines, by uid
+  std::set<std::string, std::less<>> left_alone;    // the same: a person has cancelled or deleted its Repair
+  std::set<std::string, std::less<>> deleted;       // the same: a person has deleted it
+  std::set<std::string, std::less<>> ever_aborted;  // revisions
+  std::int64_t replicas = 0;
+  MonoTime scaled = never;
+
+  MonoTime last_disturbed = never;  // the operators' view may be late: by the network, a freeze, or an API server
+  MonoTime last_restored = never;
+  bool metrics_failed = false;
+
+  HostTruth* host(std::string_view name) {
+    for (auto& h : hosts)
+      if (h.name == name) return &h;
+    return nullptr;
+  }
+  const HostTruth* host(std::string_view name) const { return const_cast<Truth*>(this)->host(name); }
+  bool is_bad(std::string_view version) const { return !versions.find(version)->second->fault.empty(); }
+};
+
+}  // namespace endstate::sim
