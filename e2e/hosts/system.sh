@@ -2,7 +2,7 @@
 # The story of a system upgrade, which needs a reboot. To be sourced after stories.sh.
 #
 # A container that reboots ends, so this script plays the firmware and starts it again. All hosts run the kernel of this machine.
-# shellcheck disable=SC2154 # variables of run.sh and of the other parts
+# shellcheck disable=SC2034,SC2154 # variables of run.sh and of the other parts
 
 # system_package NAME VERSION FILE: installs this empty file. Its probe succeeds only in a later boot, because /run is empty then.
 system_package() {

@@ -86,7 +86,7 @@ void merge(json& into, json&& from) {
     }
   }
   const auto current = from.find("current-context");
-  if (!into.contains("current-context") && current != from.end() && !current->is_null() && *current != "")
+  if (!into.contains("current-context") && current != from.end() && !current->is_null() && current->dump() != R"("")")
     into["current-context"] = current->is_string() ? current->get<std::string>() : current->dump();
 }
 
