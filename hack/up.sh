@@ -41,6 +41,13 @@ start_cluster() {
   touch "$RUN_DIR/foreign-cluster"
 }
 
+# It looks for new kinds only every 30 s. Until it knows ours, a deletion with --cascade=orphan would take a set's machines along.
+restart_garbage_collector() {
+  is_running controller-manager || return 0
+  stop_processes 10 controller-manager >/dev/null
+  COMPONENTS=controller-manager "$ROOT/e2e/kubernetes/up.sh" >/dev/null
+}
+
 # The operator's pod, which runs here and not in the cluster: no scheduler has this name, so it stays Pending. The token is bound to it.
 make_operator_pod() {
   kubectl_admin apply --server-side --force-conflicts --field-manager=endstate-install -f - >/dev/null <<'YAML'
@@ -126,8 +133,10 @@ programs=(endstate-operator)
 for program in "${programs[@]}"; do
   [[ -x $BUILD_BIN/$program ]] || fail "no $BUILD_BIN/$program: run 'make build'"
 done
+is_running controller-manager && had_controllers=1 || had_controllers=
 start_cluster
 [[ -n ${WITHOUT_INSTALL:-} ]] || "$ROOT/hack/install.sh"
+[[ -n $had_controllers${WITHOUT_INSTALL:-} ]] || restart_garbage_collector
 start_tokens
 read -ra operator_args <<<"${OPERATOR_ARGS:-}"
 [[ -z ${HOSTED_CONTROL_PLANES:-} ]] || operator_args+=(--hosted-control-planes)
