@@ -25,6 +25,14 @@ spec:
     kubeControllerManager: {image: "endstate.invalid/kube-controller-manager:1"}
     kubeScheduler: {image: "endstate.invalid/kube-scheduler:1"}
 ---
+# It has no subscribers, so its release never ends, and the operator keeps the Approval that rights.sh adds.
+apiVersion: endstate.dev/v1alpha1
+kind: ReleaseChannel
+metadata: {name: fence, labels: {e2e: fence}}
+spec:
+  release: {id: fence, author: nobody, controlPlane: {packageVersion: {name: fence}}}
+  waves: [{name: all, clusterSelector: {}, approval: {after: true, group: "system:masters"}}]
+---
 # Two machines, because their HostAssignments, Nodes and GuardLedger are needed.
 apiVersion: endstate.dev/v1alpha1
 kind: MachineSet

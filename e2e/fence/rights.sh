@@ -16,7 +16,7 @@ find_rights() {
     jq -r --slurpfile served "$RUN_DIR/served.json" -f e2e/fence/rights.jq >"$RUN_DIR/rights.tsv" &&
     (($(wc -l <"$RUN_DIR/rights.tsv") > 50)) # a short list would prove nothing
 }
-# certificate_request: prints the one object that objects.yaml can't have, because its content must be a valid request.
+# certificate_request: prints an object that objects.yaml can't have, because its content must be a valid request.
 certificate_request() {
   local request
   request=$(openssl req -new -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -keyout /dev/null -subj /CN=fence 2>/dev/null)
@@ -29,6 +29,12 @@ spec:
   signerName: kubernetes.io/kube-apiserver-client
   usages: [client auth]
 YAML
+}
+# approve: creates another one, which must have the uid and the hash of its channel.
+approve() {
+  kubectl get releasechannel fence -o json | jq '{apiVersion, kind: "Approval", metadata: {name: "fence", labels: {e2e: "fence"}},
+    spec: {channel: (.metadata | {name, uid}), releaseHash: .status.releaseHash, wave: "all", gate: "After", decision: "Approve",
+      approvedBy: "endstate-admin"}}' | kubectl apply -f -
 }
 
 # only_the_leader VERB RESOURCE FOLDER NAMESPACE APIVERSION KIND
@@ -67,6 +73,7 @@ try_rights() {
 story_rights() {
   local leading idle
   leading=$(leader) idle=$(other "$leading")
+  check "there is an Approval to ask with" within 45 approve # an API server may need 30 s to know the kind of a parameter
   try_rights .
 }
 

@@ -92,6 +92,13 @@ may $operator delete rolebindings.rbac.authorization.k8s.io -n endstate-system
 may_not $operator list rolebindings.rbac.authorization.k8s.io -n default
 may $operator get validatingadmissionpolicybindings.admissionregistration.k8s.io/agents.endstate.dev
 may_not $operator list validatingadmissionpolicybindings.admissionregistration.k8s.io
+for kind in validatingadmissionpolicies validatingadmissionpolicybindings; do
+  for name in approvals releases; do may $operator get "$kind.admissionregistration.k8s.io/$name.endstate.dev"; done
+done
+may $operator patch releasechannels.endstate.dev --subresource=status
+may $operator delete approvals.endstate.dev
+for verb in patch govern author-for-others; do may_not $operator $verb releasechannels.endstate.dev; done
+may_not $operator create approvals.endstate.dev
 may $operator patch certificatesigningrequests.certificates.k8s.io --subresource=approval
 may_not $operator patch certificatesigningrequests.certificates.k8s.io --subresource=status
 may_not $operator approve signers.certificates.k8s.io/kubernetes.io/legacy-unknown
@@ -285,6 +292,13 @@ may_not admin-user create changebudgets.endstate.dev
 for right in join-meta,clusters restore-keys,clusters break-glass,clusters claim,hosts adopt-node,machines; do
   may_not admin-user "${right%,*}" "${right#*,}.endstate.dev" -n default
 done
+# Even bound for the whole cluster, Kubernetes' own roles only read channels and approvals.
+kubectl_admin create clusterrolebinding admin-everywhere --clusterrole=admin --user=wide-admin >/dev/null
+check "an admin of all namespaces may list channels" within 10 can wide-admin list releasechannels.endstate.dev
+may wide-admin list approvals.endstate.dev
+may_not wide-admin patch releasechannels.endstate.dev
+may_not wide-admin create approvals.endstate.dev
+may_not admin-user list releasechannels.endstate.dev -A
 as_editor() { kubectl_admin --as=edit-user "$@"; }
 lone_machine() { # ANNOTATION
   as_editor create -f - <<YAML

@@ -40,7 +40,7 @@ data:
     if status.phase == "RollingBack" or ready.reason == "RollingBack" then
       return health("Degraded", holds("Reconciling") and conditions.Reconciling or ready)
     end
-    if ready.reason == "WaitingForPromotion" or ready.reason == "PartitionReached" then
+    if ready.reason == "WaitingForPromotion" or ready.reason == "PartitionReached" or ready.reason == "WaitingForApproval" then
       return health("Suspended", ready)
     end
     if holds("Reconciling") then
@@ -59,6 +59,7 @@ data:
   resource.customizations.health.endstate.dev_MetricSource: *reported
   resource.customizations.health.endstate.dev_RepairPolicy: *reported
   resource.customizations.health.endstate.dev_Repair: *reported
+  resource.customizations.health.endstate.dev_ReleaseChannel: *reported
 
   # A Host is a line of the inventory: a sync waits neither for its enrolment nor for the end of its maintenance.
   resource.customizations.health.endstate.dev_Host: |
@@ -75,6 +76,8 @@ data:
     return {status = "Healthy"}
   resource.customizations.health.endstate.dev_GuardLedger: *record
   resource.customizations.health.endstate.dev_Fence: *record
+  # A decision has no status. Its ReleaseChannel reports whether it counts.
+  resource.customizations.health.endstate.dev_Approval: *record
 
   # endstate writes which Machine has a Host, and cluster-autoscaler the size of a set that has its annotation.
   resource.customizations.ignoreDifferences.endstate.dev_Host: |

@@ -26,6 +26,8 @@ rules:
   - metricsources
   - repairpolicies
   - repairs
+  - releasechannels
+  - approvals
   verbs: [get, list, watch]
 # The operator changes only metadata: it adds and removes finalizers, and removes annotations that it has carried out. It never writes a
 # user's spec, but RBAC can't express that.
@@ -60,7 +62,17 @@ rules:
   - metricsources/status
   - repairpolicies/status
   - repairs/status
+  - releasechannels/status
   verbs: [patch]
+# The operator deletes the Approvals of past releases. It can't create one, and can't edit a ReleaseChannel.
+- apiGroups: [endstate.dev]
+  resources: [approvals]
+  verbs: [delete]
+# It counts Approvals only while the API server checks them (manifests/policies/releases.yaml).
+- apiGroups: [admissionregistration.k8s.io]
+  resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
+  resourceNames: [approvals.endstate.dev, releases.endstate.dev]
+  verbs: [get]
 # The Fence names the leader. manifests/policies/fence.yaml lets an operator write only its own name there.
 - apiGroups: [endstate.dev]
   resources: [fences]

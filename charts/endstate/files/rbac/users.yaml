@@ -9,7 +9,7 @@
 # these roles say (docs/security.md).
 #
 # Change budgets and package versions have no namespace. Bind endstate-policy-admin to the users who may write them. A budget has no effect
-# on users who can edit it.
+# on users who can edit it. Release channels and approvals have no namespace either: their roles are at the end of this file.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -34,6 +34,8 @@ rules:
   - repairpolicies
   - repairs
   - fences
+  - releasechannels
+  - approvals
   verbs: [get, list, watch]
 - apiGroups: [endstate.dev]
   resources: [machinesets/scale]
@@ -116,3 +118,57 @@ rules:
 - apiGroups: [endstate.dev]
   resources: [hosts]
   verbs: [claim]
+---
+# The roles for ReleaseChannels need a ClusterRoleBinding, and are bound to nobody by default. manifests/policies/releases.yaml limits them.
+# For single channels, copy a role and add resourceNames. To see the Clusters of a release, a user also needs endstate-view.
+#
+# To release versions in one's own name, to take them back, and to pause and resume a channel.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: endstate-releaser
+rules:
+- apiGroups: [endstate.dev]
+  resources: [releasechannels]
+  verbs: [get, list, watch, update, patch]
+- apiGroups: [endstate.dev]
+  resources: [approvals]
+  verbs: [get, list, watch]
+---
+# To approve and reject releases, and to take back one's own decision. The user must also be in the group that the wave names.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: endstate-release-approver
+rules:
+- apiGroups: [endstate.dev]
+  resources: [releasechannels]
+  verbs: [get, list, watch]
+- apiGroups: [endstate.dev]
+  resources: [approvals]
+  verbs: [get, list, watch, create, delete]
+---
+# To create and delete channels, to change their waves, gates and namespaces, and to delete the decisions of others. A gate has no effect on
+# users who can edit it.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: endstate-release-governor
+rules:
+- apiGroups: [endstate.dev]
+  resources: [releasechannels]
+  verbs: [get, list, watch, create, update, patch, delete, govern]
+- apiGroups: [endstate.dev]
+  resources: [approvals]
+  verbs: [get, list, watch, delete]
+---
+# For the account of a GitOps tool, which applies releases that people have written. Nothing checks the author that it names, so ask for
+# `count: 2` at the gates. If it also has endstate-release-governor, whoever can merge into its repository can lift them.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: endstate-release-gitops
+rules:
+- apiGroups: [endstate.dev]
+  resources: [releasechannels]
+  verbs: [get, list, watch, update, patch, author-for-others]
