@@ -43,10 +43,20 @@ names() {
   for kind in crd_lines constants metrics flags; do "$kind" "$1" || fail "no $kind in ${1:-the working tree}: has their form changed?"; done
 }
 
+# no_longer_required: prints the lines of `old` that may be gone because a field of a spec has got an alternative: a rule demands either
+# this field, or a switch that is new. No old object has that switch, so each is still valid.
+no_longer_required() {
+  local crd path field switch rule='- rule: "has\(self\.(\w+)\) != \(has\(self\.(\w+)\) && self\.\4\)"'
+  sed -nE "s/^crd (\S+) (\.spec|\.spec\.\S+)\.x-kubernetes-validations $rule$/\1 \2 \3 \4/p" <<<"$new" |
+    while read -r crd path field switch; do
+      grep -qxF "crd $crd $path $switch:" <<<"$old" || printf '%s\n' "crd $crd $path required:" "crd $crd $path.required - $field"
+    done
+}
+
 old=$(names "$1" | sort -u)
 new=$(names "${2:-}" | sort -u)
 # A minimum that has become lower refuses nothing that was valid.
-gone=$(comm -23 <(echo "$old") <(echo "$new") | awk '
+gone=$(comm -23 <(echo "$old") <({ echo "$new" && no_longer_required; } | sort -u) | awk '
   function place() { return $1 " " $2 " " $3 }
   NR == FNR { if ($4 == "minimum:") minimum[place()] = $5; next }
   !($4 == "minimum:" && place() in minimum && minimum[place()] < $5) { print "- " $0 }' <(echo "$new") -)

@@ -30,6 +30,13 @@ check "another description changes no name" compare_after 's/description: .*/des
 check "a new reason is allowed" compare_after '/ claimed = /{p;s/claimed = "Claimed"/other = "Other"/}' apis/v1alpha1/reasons/machine.hpp
 refuses "a renamed field is noticed" ".status.phase type: string" compare_after 's/^\( *\)phase:$/\1stage:/' "$machines"
 refuses "a changed limit of a field is noticed" "maxLength: 253" compare_after 's/maxLength: 253/maxLength: 63/' "$machines"
+# without_required PATTERN TEXT: a Machine's clusterName is no longer required, and the line of PATTERN is followed by TEXT.
+without_required() { compare_after "/^ \{16\}- clusterName$/d; /$1/a\\$2" "$machines"; }
+either_or() { printf '%16s- rule: "has(self.%s) != (has(self.%s) && self.%s)"' '' "$1" "$2" "$2"; }
+rules='^ \{14\}x-kubernetes-validations:$'
+check "a required field may get a new switch as its alternative" without_required "$rules" "$(either_or clusterName anywhere)"
+refuses "not one that objects may have already" ".spec.required - clusterName" without_required "$rules" "$(either_or clusterName paused)"
+refuses "a rule for another field is no excuse" ".spec.required - clusterName" without_required "$rules" "$(either_or hostName anywhere)"
 refuses "a renamed reason is noticed" "- name NoFreeHost" compare_after 's/"NoFreeHost"/"NoHost"/' apis/v1alpha1/reasons/machine.hpp
 refuses "a renamed label is noticed" "- name endstate.dev/set-uid" compare_after 's|/set-uid"|/set-id"|' apis/v1alpha1/names.hpp
 refuses "a renamed metric is noticed" "- metric endstate_hosts" compare_after 's/endstate_hosts/endstate_servers/' docs/metrics.md
