@@ -13,6 +13,10 @@ e2e/kubernetes/down.sh
 trap 'e2e/kubernetes/down.sh' EXIT
 COMPONENTS="etcd apiserver" e2e/kubernetes/up.sh
 hack/install.sh
+# No operator runs, so no channel has a hash that an Approval could name. channel_test.sh tests this policy.
+kubectl_admin delete validatingadmissionpolicybinding approvals.endstate.dev >/dev/null
+takes_approvals() { sed '/^---/,$d' manifests/invalid/approval_edited.yaml | kubectl_admin create --dry-run=server -f -; }
+within 30 takes_approvals || fail "the policy is still in force"
 
 parts=$(mktemp -d)
 for file in manifests/invalid/*.yaml; do

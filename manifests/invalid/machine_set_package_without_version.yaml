@@ -1,4 +1,4 @@
-# expect: spec.template.spec.packages[0].versionRef
+# expect: give either versionRef or `fromChannel: true`
 apiVersion: endstate.dev/v1alpha1
 kind: MachineSet
 metadata: {name: bad, namespace: default}

@@ -1,0 +1,10 @@
+# expect: spec.approvedBy: Required value
+apiVersion: endstate.dev/v1alpha1
+kind: Approval
+metadata: {name: bad}
+spec:
+  channel: {name: stable, uid: 0c6f5e4a}
+  releaseHash: 5d41402a
+  wave: all
+  gate: Before
+  decision: Approve

@@ -1,0 +1,7 @@
+# expect: an approval needs `before: true` or `after: true`
+apiVersion: endstate.dev/v1alpha1
+kind: ReleaseChannel
+metadata: {name: bad}
+spec:
+  release: {id: one, author: alice, packages: [{name: kubelet, versionRef: {name: kubelet-1.34.4}}]}
+  waves: [{name: all, clusterSelector: {}, approval: {before: false, group: sre}}]

@@ -1,0 +1,7 @@
+# expect: spec.release.id in body should match
+apiVersion: endstate.dev/v1alpha1
+kind: ReleaseChannel
+metadata: {name: bad}
+spec:
+  release: {id: January 2027, author: alice, packages: [{name: kubelet, versionRef: {name: kubelet-1.34.4}}]}
+  waves: [{name: all, clusterSelector: {}}]

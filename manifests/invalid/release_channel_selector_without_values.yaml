@@ -1,0 +1,7 @@
+# expect: values must be given for In and NotIn
+apiVersion: endstate.dev/v1alpha1
+kind: ReleaseChannel
+metadata: {name: bad}
+spec:
+  release: {id: one, author: alice, packages: [{name: kubelet, versionRef: {name: kubelet-1.34.4}}]}
+  waves: [{name: all, clusterSelector: {matchExpressions: [{key: tier, operator: In}]}}]
