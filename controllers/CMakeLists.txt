@@ -1,10 +1,11 @@
 # Purity goes by folder. `loop` (observes, speaks to the runtime) and `keys` (makes and reads keys) may do what they need; `zones` asks the system's
 # tzdata; `testing` has only headers, for tests; everything else is plans, and links nothing that does I/O.
-set(plans addons bmc cluster cluster_info common enrolment etcd guard guard/schedule guard/windows host hosted hosted/children hosted/past
-  hosted/reach hosted/release machine machine/outside machine/reboot machine/repair machine_set machine_set/checks machine_set/consent
+set(plans addons bmc channel channel/preview cluster cluster_info common enrolment etcd guard guard/schedule guard/windows host hosted hosted/children hosted/past
+  hosted/reach hosted/release machine machine/outside machine/reboot machine/repair machine_set machine_set/channel
+  machine_set/checks machine_set/consent
   machine_set/preview machine_set/rollout machine_set/settings metric_source observe package pki repair repair/diagnosis repair/stops
   repair/writes)
-set(loops addons/loop bmc/loop cluster/loop enrolment/loop guard/loop host/loop machine/loop machine_set/loop metric_source/loop
+set(loops addons/loop bmc/loop channel/loop cluster/loop enrolment/loop guard/loop host/loop machine/loop machine_set/loop metric_source/loop
   observe/loop package/loop repair/loop)
 
 folder_sources(files ${plans})

@@ -3,6 +3,7 @@
 #include "apis/v1alpha1/common.hpp"
 #include "apis/v1alpha1/exposure.hpp"
 #include "apis/v1alpha1/placement.hpp"
+#include "apis/v1alpha1/subscription.hpp"
 
 namespace endstate::v1alpha1 {
 
@@ -319,12 +320,29 @@ consteval auto describe(const ClusterAddon*) {
 }
 inline bool enabled(const ClusterAddon& a) { return a.enabled.value_or(true); }
 
+struct PackageVersionRef {
+  Text name;
+  std::optional<bool> from_channel{};
+  friend bool operator==(const PackageVersionRef&, const PackageVersionRef&) = default;
+};
+consteval auto describe(const PackageVersionRef*) {
+  using S = PackageVersionRef;
+  return object("PackageVersionRef names a ClusterPackageVersion, or leaves that to the Cluster's ReleaseChannel.",
+                field<&S::name>("name", "name is the name of the ClusterPackageVersion.",
+                                {.min_length = 1, .max_length = 253, .pattern = dns_subdomain}),
+                field<&S::from_channel>("fromChannel",
+                                        "fromChannel says that the control plane runs the version that the ReleaseChannel in channelRef "
+                                        "gives it. Defaults to false."))
+      .check("has(self.name) != (has(self.fromChannel) && self.fromChannel)", "give either name or `fromChannel: true`");
+}
+
 struct ClusterSpec {
-  std::optional<NameRef> package_version;
+  std::optional<PackageVersionRef> package_version;
   std::optional<ClusterNetwork> cluster_network;
   ControlPlane control_plane;
   std::optional<bool> paused;
   std::vector<ClusterAddon> addons{};
+  std::optional<NameRef> channel_ref{};
   friend bool operator==(const ClusterSpec&, const ClusterSpec&) = default;
 };
 consteval auto describe(const ClusterSpec*) {
@@ -335,6 +353,10 @@ consteval auto describe(const ClusterSpec*) {
                  "packageVersion",
                  "packageVersion refers to the ClusterPackageVersion that a Hosted control plane should run. Changing it starts a release, "
                  "and changing it back starts a rollback. It is required for type Hosted and not allowed for type External."),
+             field<&S::channel_ref>("channelRef",
+                                    "channelRef refers to the ReleaseChannel that the Cluster subscribes to. Its control plane and the "
+                                    "packages of its MachineSets follow the channel where they say fromChannel. If it is removed, they "
+                                    "keep what they have."),
              field<&S::cluster_network>(
                  "clusterNetwork",
                  "clusterNetwork describes the networks of the cluster's pods and Services. It can't be changed or removed once it is set.",
@@ -787,6 +809,7 @@ struct ClusterStatus {
   std::vector<Suspect> suspects;
   std::vector<Release> history;
   std::vector<Condition> conditions;
+  std::optional<ChannelTurn> channel{};
   friend bool operator==(const ClusterStatus&, const ClusterStatus&) = default;
 };
 consteval auto describe(const ClusterStatus*) {
@@ -813,13 +836,14 @@ consteval auto describe(const ClusterStatus*) {
                           "suspects lists the groups of Machines that probably broke for a common cause, the widest first. It is empty if "
                           "there is none.",
                           {.max_items = 100, .atomic = true}),
+      field<&S::channel>("channel", "channel describes what the Cluster's ReleaseChannel has given it last, and how that has ended."),
       field<&S::history>("history", "history lists the last 20 releases of a Hosted control plane, the newest last.",
                          {.max_items = 20, .atomic = true}),
       field<&S::conditions>(
           "conditions",
           "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, "
           "Deleting and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, "
-          "AddonsReady and AddonsAvailable.",
+          "AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed.",
           condition_list));
 }
 
@@ -850,6 +874,8 @@ inline constexpr Column cluster_columns[] = {
     {"Age", "date", ".metadata.creationTimestamp", "Time since the Cluster was created."},
     {"Type", "string", ".spec.controlPlane.type", "Who runs the control plane: Hosted or External.", 1},
     {"Package version", "string", ".spec.packageVersion.name", "ClusterPackageVersion that the control plane should run.", 1},
+    {"Channel", "string", ".spec.channelRef.name", "ReleaseChannel that the Cluster subscribes to.", 1},
+    {"Release", "string", ".status.channel.release.id", "Release that the channel has given it last.", 1},
     {"Rejected", "string", ".status.controlPlane.rejectedPackageVersion", "ClusterPackageVersion whose release failed.", 1},
     {"Reason", "string", ".status.conditions[?(@.type==\"Ready\")].reason", "Reason of the condition Ready.", 1},
 };

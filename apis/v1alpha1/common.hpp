@@ -60,6 +60,28 @@ consteval auto describe(const NameRef*) {
                 field<&NameRef::name>("name", "name is the name of the object that is referred to.", required_name));
 }
 
+struct PackageSlot {
+  Text name;
+  NameRef version_ref;
+  friend bool operator==(const PackageSlot&, const PackageSlot&) = default;
+};
+consteval auto describe(const PackageSlot*) {
+  return object("PackageSlot is a named place for one package on a host.",
+                field<&PackageSlot::name>("name",
+                                          "name is the name of the slot and the key of the list. It stays the same when the package is "
+                                          "upgraded; an upgrade changes versionRef.",
+                                          slot_name),
+                field<&PackageSlot::version_ref>(
+                    "versionRef", "versionRef refers to the MachinePackageVersion that is installed in the slot.", {.required = true}));
+}
+
+// Returns the version in the slot of that name, or an empty text if there is no such slot.
+inline Text version_in(const std::vector<PackageSlot>& slots, const Text& name) {
+  for (const auto& slot : slots)
+    if (slot.name == name) return slot.version_ref.name;
+  return {};
+}
+
 // The status of a package version lists its users as ObjectRefs.
 struct ObjectRef {
   Text kind, name_space, name;
@@ -194,12 +216,13 @@ consteval auto describe(const MetricCheck*) {
       field<&MetricCheck::name>("name", "name is the name of the check. It identifies the check in the status.", slot_name),
       field<&MetricCheck::source_ref>("sourceRef",
                                       "sourceRef refers to the MetricSource that is queried. It must be in the namespace of the MachineSet "
-                                      "or, for a ChangeBudget, of the Cluster.",
+                                      "or, for a ChangeBudget, of the Cluster. For a ReleaseChannel it is looked for in "
+                                      "endstate-system, and then in the namespace of each Cluster.",
                                       {.required = true}),
       field<&MetricCheck::query>(
           "query",
           "query is the query in the language of the source (PromQL). The answer must be exactly one number. The variables $(namespace), "
-          "$(cluster), $(set), $(revision) and $(step) are replaced; a ChangeBudget knows only the first two.",
+          "$(cluster), $(set), $(revision) and $(step) are replaced; a ChangeBudget and a ReleaseChannel know only the first two.",
           {.required = true, .min_length = 1, .max_length = 4096}),
       field<&MetricCheck::operator_>(
           "operator",

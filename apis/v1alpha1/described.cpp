@@ -1,19 +1,13 @@
 // Instantiates the descriptions of this API once for all programs (reconcile/base/describe_once.hpp).
-#include "apis/v1alpha1/change_budget.hpp"
-#include "apis/v1alpha1/cluster.hpp"
-#include "apis/v1alpha1/fence.hpp"
-#include "apis/v1alpha1/guard_ledger.hpp"
-#include "apis/v1alpha1/machine_set.hpp"
-#include "apis/v1alpha1/metric_source.hpp"
-#include "apis/v1alpha1/packages.hpp"
+#include "apis/v1alpha1/kinds.hpp"
 #include "apis/v1alpha1/prefetch.hpp"
-#include "apis/v1alpha1/repair.hpp"
 #include "reconcile/base/describe_once.hpp"
 
 namespace reconcile {
 
 using namespace endstate::v1alpha1;  // NOLINT(google-build-using-namespace): this file is about nothing else
 
+template struct TypeOf<Approval>;
 template struct TypeOf<ChangeBudget>;
 template struct TypeOf<Cluster>;
 template struct TypeOf<ClusterPackageVersion>;
@@ -27,6 +21,7 @@ template struct TypeOf<MachineSet>;
 template struct TypeOf<MetricSource>;
 template struct TypeOf<Prefetch>;
 template struct TypeOf<std::optional<Prefetch>>;  // in an agent's order
+template struct TypeOf<ReleaseChannel>;
 template struct TypeOf<Repair>;
 template struct TypeOf<RepairPolicy>;
 

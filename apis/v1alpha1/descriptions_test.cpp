@@ -4,14 +4,7 @@
 #include <catch2/catch.hpp>
 #include <set>
 
-#include "apis/v1alpha1/change_budget.hpp"
-#include "apis/v1alpha1/cluster.hpp"
-#include "apis/v1alpha1/fence.hpp"
-#include "apis/v1alpha1/guard_ledger.hpp"
-#include "apis/v1alpha1/machine_set.hpp"
-#include "apis/v1alpha1/metric_source.hpp"
-#include "apis/v1alpha1/packages.hpp"
-#include "apis/v1alpha1/repair.hpp"
+#include "apis/v1alpha1/kinds.hpp"
 
 using namespace endstate::v1alpha1;
 using reconcile::Type;
@@ -49,21 +42,8 @@ std::vector<std::string> wrong_in(const char* kind) {
 
 }  // namespace
 
-TEST_CASE("each field is described by a sentence that begins with its name", "[apis][descriptions]") {
-  const std::vector<std::string> none;
-  CHECK(wrong_in<Cluster>("Cluster") == none);
-  CHECK(wrong_in<ClusterPackageVersion>("ClusterPackageVersion") == none);
-  CHECK(wrong_in<MachineSet>("MachineSet") == none);
-  CHECK(wrong_in<Machine>("Machine") == none);
-  CHECK(wrong_in<MachinePackageVersion>("MachinePackageVersion") == none);
-  CHECK(wrong_in<Host>("Host") == none);
-  CHECK(wrong_in<HostAssignment>("HostAssignment") == none);
-  CHECK(wrong_in<ChangeBudget>("ChangeBudget") == none);
-  CHECK(wrong_in<GuardLedger>("GuardLedger") == none);
-  CHECK(wrong_in<Fence>("Fence") == none);
-  CHECK(wrong_in<MetricSource>("MetricSource") == none);
-  CHECK(wrong_in<RepairPolicy>("RepairPolicy") == none);
-  CHECK(wrong_in<Repair>("Repair") == none);
+TEMPLATE_LIST_TEST_CASE("each field is described by a sentence that begins with its name", "[apis][descriptions]", Kinds) {
+  CHECK(wrong_in<TestType>(resource(static_cast<const TestType*>(nullptr)).kind.data()) == std::vector<std::string>());
 }
 
 TEST_CASE("a description that isn't such a sentence is found", "[apis][descriptions]") {

@@ -11,21 +11,6 @@ namespace endstate::v1alpha1 {
 
 // ---- Machine ----
 
-struct PackageSlot {
-  Text name;
-  NameRef version_ref;
-  friend bool operator==(const PackageSlot&, const PackageSlot&) = default;
-};
-consteval auto describe(const PackageSlot*) {
-  return object("PackageSlot is a named place for one package on a host.",
-                field<&PackageSlot::name>("name",
-                                          "name is the name of the slot and the key of the list. It stays the same when the package is "
-                                          "upgraded; an upgrade changes versionRef.",
-                                          slot_name),
-                field<&PackageSlot::version_ref>(
-                    "versionRef", "versionRef refers to the MachinePackageVersion that is installed in the slot.", {.required = true}));
-}
-
 struct Deletion {
   std::optional<std::chrono::seconds> node_drain_timeout, node_deletion_timeout, node_volume_detach_timeout;
   friend bool operator==(const Deletion&, const Deletion&) = default;

@@ -1,5 +1,7 @@
 // A MachineSet keeps a number of identical Machines, and applies a change of its template to them step by step.
 #pragma once
+#include <algorithm>
+
 #include "apis/v1alpha1/machine.hpp"
 
 namespace endstate::v1alpha1 {
@@ -37,10 +39,43 @@ consteval auto describe(const TemplateMeta*) {
                                         {.max_length = 4096, .max_properties = 32}));
 }
 
+// Revisions and Machines never have fromChannel: a set's loop puts the version in its place first (controllers/machine_set/channel/).
+struct TemplateSlot {
+  Text name;
+  NameRef version_ref;
+  std::optional<bool> from_channel{};
+  friend bool operator==(const TemplateSlot&, const TemplateSlot&) = default;
+};
+consteval auto describe(const TemplateSlot*) {
+  using S = TemplateSlot;
+  return object("TemplateSlot is a named place for one package on the hosts of a set.",
+                field<&S::name>("name",
+                                "name is the name of the slot and the key of the list. It stays the same when the package is upgraded.",
+                                slot_name),
+                field<&S::version_ref>("versionRef", "versionRef refers to the MachinePackageVersion that is installed in the slot."),
+                field<&S::from_channel>("fromChannel",
+                                        "fromChannel says that the slot has the version that the Cluster's ReleaseChannel gives for a "
+                                        "package of this name. Defaults to false."))
+      .check("has(self.versionRef) != (has(self.fromChannel) && self.fromChannel)", "give either versionRef or `fromChannel: true`");
+}
+inline bool is_from_channel(const TemplateSlot& slot) { return slot.from_channel.value_or(false); }
+inline bool operator==(const TemplateSlot& a, const PackageSlot& b) { return a.name == b.name && a.version_ref == b.version_ref; }
+inline bool operator==(const std::vector<TemplateSlot>& a, const std::vector<PackageSlot>& b) {
+  return std::equal(a.begin(), a.end(), b.begin(), b.end());
+}
+// Converts the slots of a template to those of a Machine, or the other way round.
+template <class To, class From>
+std::vector<To> slots_as(const std::vector<From>& slots) {
+  std::vector<To> out;
+  out.reserve(slots.size());
+  for (const auto& slot : slots) out.push_back({slot.name, slot.version_ref});
+  return out;
+}
+
 // The template has no defaults in its schema. A new default would change every template, and with it every revision, when endstate is
 // upgraded.
 struct MachineTemplateSpec {
-  std::vector<PackageSlot> packages;
+  std::vector<TemplateSlot> packages;
   std::vector<ReadinessGate> readiness_gates;
   std::vector<NodeTaint> taints;
   Labels labels;
@@ -74,7 +109,7 @@ consteval auto describe(const MachineTemplate*) {
 inline MachineSpec machine_spec(const MachineTemplateSpec& t, Text cluster_name) {
   MachineSpec spec;
   spec.cluster_name = std::move(cluster_name);
-  spec.packages = t.packages;
+  spec.packages = slots_as<PackageSlot>(t.packages);
   spec.readiness_gates = t.readiness_gates;
   spec.taints = t.taints;
   spec.labels = t.labels;
@@ -644,6 +679,23 @@ consteval auto describe(const HandledWords*) {
       field<&S::retry>("retry", "retry is the last value of the annotation endstate.dev/retry that was carried out.", text(253)));
 }
 
+struct ChannelPackages {
+  std::vector<PackageSlot> packages, current_packages;
+  bool reached = false;
+  WallTime reached_time{};
+  friend bool operator==(const ChannelPackages&, const ChannelPackages&) = default;
+};
+consteval auto describe(const ChannelPackages*) {
+  using S = ChannelPackages;
+  return object(
+      "ChannelPackages describes the packages of a set that come from its Cluster's ReleaseChannel.",
+      field<&S::packages>("packages", "packages lists the versions that stand for fromChannel in updateRevision.", list(32, "name")),
+      field<&S::current_packages>("currentPackages", "currentPackages lists the versions that currentRevision has in these slots.",
+                                  list(32, "name")),
+      field<&S::reached>("reached", "reached says whether the Machines have got the versions in packages."),
+      field<&S::reached_time>("reachedTime", "reachedTime is the time since which they have them."));
+}
+
 struct MachineSetStatus {
   std::optional<std::int64_t> observed_generation;
   std::int64_t replicas = 0, ready_replicas = 0, available_replicas = 0, up_to_date_replicas = 0;
@@ -656,6 +708,7 @@ struct MachineSetStatus {
   std::vector<Condition> conditions;
   std::optional<std::int64_t> desired_replicas{};
   Text timeouts_hash{};
+  std::optional<ChannelPackages> channel{};
   friend bool operator==(const MachineSetStatus&, const MachineSetStatus&) = default;
 };
 consteval auto describe(const MachineSetStatus*) {
@@ -691,11 +744,12 @@ consteval auto describe(const MachineSetStatus*) {
                                "they have been edited since.",
                                text(63)),
       field<&S::selector>("selector", "selector is spec.selector in text form. The scale subresource uses it.", text(4096)),
+      field<&S::channel>("channel", "channel describes the packages that say fromChannel. It is not set if there are none."),
       field<&S::history>("history", "history lists the last 20 changes of the template, the newest last.",
                          {.max_items = 20, .atomic = true}),
       field<&S::conditions>("conditions",
                             "conditions lists the conditions of the MachineSet: Ready, Reconciling, Stalled, Available, RollingOut, "
-                            "ScalingUp, ScalingDown and UpToDate. ReplicaFailure and Paused are set only while they apply.",
+                            "ScalingUp, ScalingDown and UpToDate. ReplicaFailure, Paused and Subscribed are set only while they apply.",
                             condition_list));
 }
 

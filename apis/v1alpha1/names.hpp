@@ -142,6 +142,8 @@ inline constexpr std::string_view external_conditions = "ExternalConditionsReada
 inline constexpr std::string_view agent_alive = "AgentAlive";
 // MetricSource.
 inline constexpr std::string_view reachable = "Reachable";
+// Cluster with a channelRef, and MachineSet with a package from the channel.
+inline constexpr std::string_view subscribed = "Subscribed";
 // ChangeBudget.
 inline constexpr std::string_view ledgers_trusted = "LedgersTrusted";
 }  // namespace condition

@@ -8,7 +8,7 @@ using v1alpha1::ReleaseResult;
 TEST_CASE("add-ons are those of the last requested version that was released successfully, not of one in between", "[addons]") {
   v1alpha1::Cluster c;
   const auto is = [&](const char* wanted, const char* now) {
-    c.spec.package_version = v1alpha1::NameRef{wanted};
+    c.spec.package_version = v1alpha1::PackageVersionRef{wanted};
     c.status.control_plane.package_version = now;
     return addons::package_of(c).str();
   };

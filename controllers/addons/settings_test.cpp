@@ -17,7 +17,7 @@ struct World {
   World() {
     cluster.metadata = {.name = "hz-a", .name_space = "prod", .uid = "u1", .generation = 2, .finalizers = {api::finalizer::cluster}};
     cluster.spec.control_plane.type = api::ControlPlaneType::hosted;
-    cluster.spec.package_version = api::NameRef{"v1"};
+    cluster.spec.package_version = api::PackageVersionRef{"v1"};
     cluster.spec.addons = {{.name = "network", .enabled = false}, {.name = "coredns", .values = {{"replicas", "4"}}}};
   }
   // Stores what is written without a permit, and returns the plan that follows.

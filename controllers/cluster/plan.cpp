@@ -95,6 +95,7 @@ class ClusterStatusWriter {
     status_.conditions.clear();
     status_.addons.clear();
     status_.suspects.clear();
+    status_.channel.reset();
     status_.observed_generation = s_.cluster->metadata.generation;
     if (hosted_) status_.operations = under_way(s_.cluster->status.operations, hosted_->unsettled, s_.now);
     status_.phase = phase(s_, link, hosted_);
@@ -279,13 +280,14 @@ bool only_counters(const api::ClusterStatus& a, const api::ClusterStatus& b) {
   return without_counters(a) == without_counters(b);
 }
 
-// Returns the part of the status that belongs to this loop. The add-ons and the suspected groups belong to others (controllers/addons/ and
-// controllers/repair/).
+// Returns the part of the status that belongs to this loop. The add-ons, the suspected groups and the turn belong to others
+// (controllers/addons/, controllers/repair/ and controllers/channel/).
 api::ClusterStatus own_part(api::ClusterStatus status) {
   status.addons.clear();
   status.suspects.clear();
+  status.channel.reset();
   for (const auto type : {api::condition::addons_ready, api::condition::addons_available, api::condition::addons_restarted,
-                          api::condition::kubernetes_service_ready, api::condition::common_fault})
+                          api::condition::kubernetes_service_ready, api::condition::common_fault, api::condition::subscribed})
     std::erase_if(status.conditions, [&](const api::Condition& c) { return c.type == type; });
   // The API server merges the lists of two field managers, possibly in a different order.
   std::sort(status.conditions.begin(), status.conditions.end(), [](const auto& a, const auto& b) { return a.type.view() < b.type.view(); });

@@ -62,10 +62,13 @@ std::vector<reconcile::Ref<v1alpha1::MachineSet>> sets_of(const reconcile::View&
 // Value: "<namespace>/<cluster name>".
 inline constexpr reconcile::Index sets_by_cluster = reconcile::index<v1alpha1::MachineSet>(
     "cluster", [](const v1alpha1::MachineSet& s, auto& emit) { emit(path(s.metadata.name_space, s.spec.cluster_name)); });
-// Value: the name of a MachinePackageVersion in the template.
+// Value: the name of a MachinePackageVersion in the template, or of one that stands for fromChannel in it.
 inline constexpr reconcile::Index sets_by_package =
     reconcile::index<v1alpha1::MachineSet>("package", [](const v1alpha1::MachineSet& s, auto& emit) {
-      for (const auto& slot : s.spec.template_.spec.packages) emit(slot.version_ref.name.view());
+      for (const auto& slot : s.spec.template_.spec.packages)
+        if (!is_from_channel(slot)) emit(slot.version_ref.name.view());
+      if (s.status.channel)
+        for (const auto& slot : s.status.channel->packages) emit(slot.version_ref.name.view());
     });
 // Value: "<namespace>/<name>" of the set in spec.rollout.after.
 inline constexpr reconcile::Index sets_by_after =

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "apis/v1alpha1/names.hpp"
+#include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/exposure.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
@@ -61,8 +62,23 @@ class HostedPlanner {
     return std::move(out_);
   }
 
+  HostedPlan wait_for_channel() {
+    stop_release();
+    describe();
+    const auto* subscribed = reconcile::find_condition(in_.cluster.status.conditions, api::condition::subscribed);
+    const bool is_refused = subscribed != nullptr && subscribed->status == ConditionStatus::false_;
+    const std::string waits = "packageVersion says fromChannel, and no ReleaseChannel has given the Cluster a version yet";
+    out_.phase = api::ClusterPhase::pending;
+    out_.control_plane = is_false(reason::waiting_for_channel, waits);
+    if (is_refused || !in_.cluster.spec.channel_ref)
+      pass_.problem(reason::waiting_for_channel, "Cluster", site_.name,
+                    waits + ": " + (is_refused ? subscribed->message.str() : "set spec.channelRef"));
+    return std::move(out_);
+  }
+
   HostedPlan run() {
     observe();
+    if (release_.wanted.empty() && release_.current.empty()) return wait_for_channel();
     // A release to a version without the tunnel's server is refused, and a new control plane isn't created with it.
     if (auto missing = missing_tunnel_server(in_, release_.wanted)) {
       no_tunnel_server_ = std::move(missing);

@@ -72,7 +72,7 @@ struct MetaCluster {
     cluster.spec.control_plane.type = api::ControlPlaneType::hosted;
     cluster.spec.control_plane.replicas = replicas;
     cluster.spec.control_plane.etcd = api::Etcd{.replicas = replicas, .storage = {}};
-    cluster.spec.package_version = api::NameRef{"v1.33.1"};
+    cluster.spec.package_version = api::PackageVersionRef{"v1.33.1"};
     api::ClusterNetwork network;
     network.services.cidr_blocks = {"10.112.0.0/16"};
     cluster.spec.cluster_network = network;
@@ -669,7 +669,7 @@ TEST_CASE("pods are directed to a new endpoint only after the operator has used 
 
 TEST_CASE("a release changes one part at a time, each under its own permit, and only parts that differ", "[hosted][plan]") {
   auto m = running();
-  m.cluster.spec.package_version = api::NameRef{"v1.34.4"};
+  m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};
   m.pass();
   m.tick(1s);
   CHECK(m.cluster.status.phase == ClusterPhase::updating);
@@ -691,7 +691,7 @@ TEST_CASE("a release that changes etcd or the API server waits for a snapshot th
     return m.facts.workloads["hz-a-" + std::string(part)].metadata.annotations.get(api::annotation::package_version);
   };
   const auto taken = m.cluster.status.control_plane.etcd->snapshots.size();
-  m.cluster.spec.package_version = api::NameRef{"v1.34.4"};
+  m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};
   SECTION("the snapshot succeeds, and the release continues") {
     m.pass();
     CHECK(version("apiserver") == "v1.33.1");
@@ -733,7 +733,7 @@ TEST_CASE("a release that changes etcd or the API server waits for a snapshot th
       CHECK(version("apiserver") == "v1.34.4");
     }
     SECTION("the reference is changed back: nothing waits any more") {
-      m.cluster.spec.package_version = api::NameRef{"v1.33.1"};
+      m.cluster.spec.package_version = api::PackageVersionRef{"v1.33.1"};
       m.settle(5);
       CHECK(m.is("Stalled", ConditionStatus::false_));
     }
@@ -742,7 +742,7 @@ TEST_CASE("a release that changes etcd or the API server waits for a snapshot th
     auto p = std::make_shared<api::ClusterPackageVersion>(*m.facts.packages["v1.33.1"]);
     p->spec.components.kube_scheduler.args = {"--v=2"};
     m.facts.packages["other"] = p;
-    m.cluster.spec.package_version = api::NameRef{"other"};
+    m.cluster.spec.package_version = api::PackageVersionRef{"other"};
     m.jobs_fail = "no";
     m.settle(20);
     CHECK(version("scheduler") == "other");
@@ -761,7 +761,7 @@ TEST_CASE("a release completes with one or two snapshots, even if the operator d
   for (unsigned seed = 1; seed <= 4; ++seed) {
     auto m = running();
     const auto jobs = m.jobs;
-    m.cluster.spec.package_version = api::NameRef{"v1.34.4"};
+    m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};
     Random random(seed * 2654435761u);
     for (int i = 0; i < 60; ++i) {
       m.pass(random(3) == 0 ? 1000 : random(3));
@@ -780,7 +780,7 @@ TEST_CASE("scheduled snapshots replace the oldest one, but not the one from befo
   auto m = running();
   m.cluster.spec.control_plane.etcd->snapshots =
       api::EtcdSnapshots{.enabled = {}, .interval = 600s, .keep = 3, .storage_class_name = {}, .size = {}};
-  m.cluster.spec.package_version = api::NameRef{"v1.34.4"};
+  m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};
   m.settle(20);
   for (int i = 0; i < 20; ++i) {
     m.tick(600s);
@@ -821,7 +821,7 @@ TEST_CASE("a broken release is rolled back under ControlPlaneRollback, with an e
   auto m = running();
   m.add_package("v1.33.9");
   m.broken.insert("v1.33.9/" + std::string(part));
-  m.cluster.spec.package_version = api::NameRef{"v1.33.9"};
+  m.cluster.spec.package_version = api::PackageVersionRef{"v1.33.9"};
   m.settle(120);
   CHECK(m.cluster.status.control_plane.package_version == "v1.33.1");
   CHECK(m.cluster.status.control_plane.rejected_package_version == "v1.33.9");
@@ -831,14 +831,14 @@ TEST_CASE("a broken release is rolled back under ControlPlaneRollback, with an e
   CHECK(std::count(m.operations.begin(), m.operations.end(), "ControlPlaneRollback") >= 1);
   for (const auto& [name, w] : m.facts.workloads) CHECK(w.metadata.annotations.get(api::annotation::package_version) == "v1.33.1");
   CHECK(m.idle());
-  m.cluster.spec.package_version = api::NameRef{"v1.33.1"};
+  m.cluster.spec.package_version = api::PackageVersionRef{"v1.33.1"};
   m.settle(3);
   CHECK(m.is("Stalled", ConditionStatus::false_));
 }
 
 TEST_CASE("a release can't fail during a freeze or a pause, and continues afterwards", "[hosted][plan]") {
   auto m = running();
-  m.cluster.spec.package_version = api::NameRef{"v1.34.4"};
+  m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};
   SECTION("a freeze of an hour") {
     m.no = reconcile::Refused{};
     m.settle(20);
@@ -867,7 +867,7 @@ TEST_CASE("a release can't fail during a freeze or a pause, and continues afterw
 
 TEST_CASE("an API server that never works is rolled back in time, although the cluster can't be seen", "[hosted][plan]") {
   auto m = running(1);
-  m.cluster.spec.package_version = api::NameRef{"v1.34.4"};
+  m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};
   m.broken.insert("v1.34.4/apiserver");
   const auto began = m.now;
   while (m.cluster.status.control_plane.rejected_package_version.empty() && m.now - began < 1h) {
@@ -882,7 +882,7 @@ TEST_CASE("an API server that never works is rolled back in time, although the c
 TEST_CASE("if the scheduler fails after the API server's minor upgrade, the release stops until a fixed version is released",
           "[hosted][plan]") {
   auto m = running();
-  m.cluster.spec.package_version = api::NameRef{"v1.34.4"};
+  m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};
   m.broken.insert("v1.34.4/scheduler");
   std::vector<std::string> warnings;
   for (int i = 0; i < 120; ++i) {
@@ -900,7 +900,7 @@ TEST_CASE("if the scheduler fails after the API server's minor upgrade, the rele
   CHECK(m.cluster.status.history.back().message.str().find("kubeScheduler") == 0);
   CHECK(m.idle());
   m.add_package("v1.34.5");
-  m.cluster.spec.package_version = api::NameRef{"v1.34.5"};
+  m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.5"};
   m.settle(40);
   CHECK(m.cluster.status.control_plane.package_version == "v1.34.5");
   CHECK(m.is("Stalled", ConditionStatus::false_));
@@ -927,7 +927,7 @@ TEST_CASE("an object that the API server refuses delays only what needs it", "[h
   m.settle(3);
   CHECK(m.facts.workloads.contains("hz-a-scheduler"));
   if (name == std::string("hz-a-etcd")) return;  // its StatefulSet has that name, too
-  m.cluster.spec.package_version = api::NameRef{"v1.34.4"};
+  m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};
   m.settle(40);
   CHECK(m.cluster.status.control_plane.package_version == "v1.34.4");
 }
@@ -948,7 +948,7 @@ TEST_CASE("an expanded volume isn't shrunk, and changes that Kubernetes doesn't 
       CHECK(m.idle());
       CHECK(m.why("Stalled") == api::reason::invalid_spec);
       CHECK(m.is("Ready", ConditionStatus::true_));
-      m.cluster.spec.package_version = api::NameRef{"v1.34.4"};
+      m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};
       m.settle(40);
       CHECK(m.cluster.status.control_plane.package_version == "v1.34.4");
     }
@@ -959,7 +959,7 @@ TEST_CASE("an expanded volume isn't shrunk, and changes that Kubernetes doesn't 
     spec["volumeClaimTemplates"][0]["spec"]["resources"]["requests"]["storage"] = "20Gi";
     w.spec.raw = spec.dump();
     CHECK(m.idle());
-    m.cluster.spec.package_version = api::NameRef{"v1.34.4"};
+    m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};
     m.settle(40);
     CHECK(json::parse(w.spec.raw.view())["volumeClaimTemplates"] == spec["volumeClaimTemplates"]);
     CHECK(m.cluster.status.control_plane.package_version == "v1.34.4");
@@ -969,18 +969,18 @@ TEST_CASE("an expanded volume isn't shrunk, and changes that Kubernetes doesn't 
 TEST_CASE("a part that a release doesn't change is rolled back with the others, each time", "[hosted][plan]") {
   auto m = running();
   m.add_package("v1.33.2"), m.add_package("v1.33.3");  // with the same etcd
-  m.cluster.spec.package_version = api::NameRef{"v1.33.2"};
+  m.cluster.spec.package_version = api::PackageVersionRef{"v1.33.2"};
   m.settle(60);
   REQUIRE(m.cluster.status.control_plane.package_version == "v1.33.2");
   m.broken.insert("v1.33.3/apiserver");
   for (int time = 0; time < 2; ++time) {
-    m.cluster.spec.package_version = api::NameRef{"v1.33.3"};
+    m.cluster.spec.package_version = api::PackageVersionRef{"v1.33.3"};
     for (int i = 0; i < 200 && m.cluster.status.phase != api::ClusterPhase::rolling_back; ++i) m.pass(), m.tick();
     REQUIRE(m.cluster.status.phase == api::ClusterPhase::rolling_back);
     for (int i = 0; i < 8; ++i) m.pass(), m.tick();
     CHECK(m.cluster.status.history.back().result == api::ReleaseResult::rolled_back);
     for (const auto& [name, w] : m.facts.workloads) CHECK(w.metadata.annotations.get(api::annotation::package_version) == "v1.33.2");
-    m.cluster.spec.package_version = api::NameRef{"v1.33.2"};
+    m.cluster.spec.package_version = api::PackageVersionRef{"v1.33.2"};
     m.settle(10);
   }
 }
@@ -991,7 +991,7 @@ TEST_CASE("a webhook that changes pods doesn't block a creation or a release, no
   m.settle(60);
   CHECK(m.is("Ready", ConditionStatus::true_));
   CHECK(m.idle());
-  m.cluster.spec.package_version = api::NameRef{"v1.34.4"};
+  m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};
   m.settle(60);
   CHECK(m.cluster.status.control_plane.package_version == "v1.34.4");
   CHECK(m.idle());
@@ -1177,7 +1177,7 @@ TEST_CASE("API servers verify the kubelets' certificates, except those that were
     p->spec.components.kube_api_server.args = {"--v=" + version};
     if (!arg.empty()) p->spec.components.kube_api_server.args.emplace_back(arg);
     m.facts.packages[version] = p;
-    m.cluster.spec.package_version = api::NameRef{version};
+    m.cluster.spec.package_version = api::PackageVersionRef{version};
     m.settle(40);
     REQUIRE(m.cluster.status.control_plane.package_version == version);
   };
@@ -1210,7 +1210,7 @@ TEST_CASE("new control planes sign short-lived certificates; existing ones aren'
     p->spec.components.kube_controller_manager.args = {"--v=" + version};
     for (const auto& arg : args) p->spec.components.kube_controller_manager.args.emplace_back(arg);
     m.facts.packages[version] = p;
-    m.cluster.spec.package_version = api::NameRef{version};
+    m.cluster.spec.package_version = api::PackageVersionRef{version};
     m.settle(40);
     REQUIRE(m.cluster.status.control_plane.package_version == version);
   };
@@ -1244,7 +1244,7 @@ TEST_CASE("an invalid Cluster is refused before anything is created", "[hosted][
   CHECK(m.why("Stalled") == api::reason::invalid_spec);
   CHECK(m.facts.workloads.empty());
   MetaCluster missing;
-  missing.cluster.spec.package_version = api::NameRef{"gone"};
+  missing.cluster.spec.package_version = api::PackageVersionRef{"gone"};
   missing.settle(10);
   CHECK(missing.why("Stalled") == api::reason::package_not_found);
   CHECK(missing.facts.workloads.empty());
@@ -1369,7 +1369,7 @@ TEST_CASE("while a member of etcd is down, the others keep their pods, and delet
   auto next = std::make_shared<api::ClusterPackageVersion>(*m.facts.packages["v1.33.1"]);
   next->spec.components.etcd.image = "r/etcd:3.6.5";
   m.facts.packages["next"] = next;
-  m.cluster.spec.package_version = api::NameRef{"next"};
+  m.cluster.spec.package_version = api::PackageVersionRef{"next"};
   const auto is_changed = [&] { return m.facts.workloads["hz-a-etcd"].spec.raw.view().find("r/etcd:3.6.5") != std::string_view::npos; };
   m.set_first_member(ConditionStatus::false_);
   m.facts.workloads.erase("hz-a-scheduler");
@@ -1389,7 +1389,7 @@ TEST_CASE("a member of etcd that was down before a release delays it, but isn't 
   auto m = running();
   m.set_first_member(ConditionStatus::false_);
   m.settle(3);
-  m.cluster.spec.package_version = api::NameRef{"v1.34.4"};  // with the same etcd
+  m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};  // with the same etcd
   m.settle(20);
   m.tick(3600s);
   m.settle(5);
@@ -1829,7 +1829,7 @@ TEST_CASE("the tunnel's server restarts for its image, its certificate and each 
   const auto before = generation();
   SECTION("a release in which nothing else differs") {
     add_tunnel_package(m, "next", "r/proxy-server:2");
-    m.cluster.spec.package_version = api::NameRef{"next"};
+    m.cluster.spec.package_version = api::PackageVersionRef{"next"};
     for (int i = 0; i < 40; ++i) {
       m.pass(), m.pass(), m.tick();
       REQUIRE_THAT(api_policy(m), !Catch::Contains("10250"));
@@ -1861,7 +1861,7 @@ TEST_CASE("a package without the tunnel's server is refused for a Cluster with a
     m.settle(25);
     CHECK((m.why("Ready") == api::reason::tunnel_server_missing && m.writes == 0));
     add_tunnel_package(m, "next");
-    m.cluster.spec.package_version = api::NameRef{"next"};
+    m.cluster.spec.package_version = api::PackageVersionRef{"next"};
     m.settle(25);
     CHECK((m.is("Ready", ConditionStatus::true_) && has_sidecar(m)));
   }
@@ -1871,7 +1871,7 @@ TEST_CASE("a package without the tunnel's server is refused for a Cluster with a
     auto last = std::make_shared<api::ClusterPackageVersion>(*m.facts.packages["v1.35.0"]);
     last->spec.components.konnectivity_server = api::Component{.image = "r/proxy-server:1"};
     m.facts.packages["v1.35.0"] = last;
-    m.cluster.spec.package_version = api::NameRef{GENERATE("v1.34.4", "v1.35.0")};
+    m.cluster.spec.package_version = api::PackageVersionRef{GENERATE("v1.34.4", "v1.35.0")};
     m.settle(25);
     CHECK_THAT(blocked(m), Catch::StartsWith("TunnelServerMissing") && Catch::Contains("v1.34.4"));
     CHECK((m.is("Ready", ConditionStatus::true_) && has_sidecar(m) && m.operations.empty()));
@@ -1887,17 +1887,17 @@ TEST_CASE("API servers that write their own endpoints keep their template until 
   CHECK((m.writes == 0 && writes_endpoints()));
   SECTION("a release of another component") {
     derive(m, "next", [](api::Components& c) { c.kube_scheduler.image = "r/other:1"; });
-    m.cluster.spec.package_version = api::NameRef{"next"};
+    m.cluster.spec.package_version = api::PackageVersionRef{"next"};
     m.settle(25);
     CHECK((m.cluster.status.control_plane.package_version == "next" && api_pod(m).dump() == former));
   }
   SECTION("a release of the API server") {
     m.add_package("v1.33.2");
-    m.cluster.spec.package_version = api::NameRef{"v1.33.2"};
+    m.cluster.spec.package_version = api::PackageVersionRef{"v1.33.2"};
     m.settle(25);
     CHECK_FALSE(writes_endpoints());
     CHECK(api_pod(m)["spec"]["containers"][0]["securityContext"]["capabilities"]["add"] == json{"NET_BIND_SERVICE"});
-    m.cluster.spec.package_version = api::NameRef{"v1.33.1"};
+    m.cluster.spec.package_version = api::PackageVersionRef{"v1.33.1"};
     m.settle(25);
     CHECK(api_pod(m).dump() == former);
   }
@@ -1964,7 +1964,7 @@ TEST_CASE("snapshots count without their check if etcd's image has no etcdutl, u
   CHECK((m.is("EtcdBackedUp", ConditionStatus::true_) && m.cluster.status.control_plane.etcd->snapshots.size() == 2));
   CHECK_THAT(message(), Catch::Contains("r/etcd:3.6.4 has no etcdutl") && Catch::Contains("etcdutlImage"));
   derive(m, "next", [](api::Components& c) { c.etcdutl_image = "r/tools:1", c.kube_api_server.image = "r/other:1"; });
-  m.cluster.spec.package_version = api::NameRef{"next"};
+  m.cluster.spec.package_version = api::PackageVersionRef{"next"};
   m.settle(25);
   REQUIRE(m.cluster.status.control_plane.package_version == "next");
   snapshot();
@@ -1987,7 +1987,7 @@ bool stands_still(const MetaCluster& m, const std::string& part) {
 void release_until(MetaCluster& m, const std::string& version, const std::string& part) {
   m.add_package(version);
   m.broken.insert(version + "/" + part);
-  m.cluster.spec.package_version = api::NameRef{version};
+  m.cluster.spec.package_version = api::PackageVersionRef{version};
   for (int i = 0; i < 30 && runs(m, part) != version; ++i) m.settle(1);
   m.settle(2);
   REQUIRE(runs(m, part) == version);
@@ -2027,7 +2027,7 @@ TEST_CASE("a pause also stops the pods of the component that is being changed", 
     CHECK(m.cluster.status.control_plane.package_version == "v1.33.9");
   }
   SECTION("a version that was reverted meanwhile gets no further pod") {
-    m.cluster.spec.package_version = api::NameRef{"v1.33.1"};
+    m.cluster.spec.package_version = api::PackageVersionRef{"v1.33.1"};
     m.settle(3);
     CHECK(runs(m, "apiserver") == "v1.33.9");
     m.cluster.spec.paused = false;
@@ -2132,7 +2132,7 @@ TEST_CASE("an edit is Reconciling until it is carried out, also while a pause or
   CHECK(m.is("Reconciling", ConditionStatus::false_));
   m.cluster.metadata.generation = 3;
   SECTION("replicas") { m.cluster.spec.control_plane.replicas = 5; }
-  SECTION("a version") { m.cluster.spec.package_version = api::NameRef{"v1.34.4"}; }
+  SECTION("a version") { m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"}; }
   m.settle(2);
   CHECK(m.is("Reconciling", ConditionStatus::true_));
   m.cluster.spec.paused = false;
@@ -2181,7 +2181,7 @@ TEST_CASE("a lost status skips no step of a release", "[hosted][plan]") {
   SECTION("the snapshot comes first, also if only the volumes and the keys are left") {
     restore(m);
     if (GENERATE(false, true)) m.facts.workloads.clear();
-    m.cluster.spec.package_version = api::NameRef{"v1.34.4"};
+    m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};
     m.jobs_fail = "no space";
     m.settle(12);
     for (const auto* part : {"etcd", "apiserver", "scheduler"}) CHECK(runs(m, part) == "v1.33.1");

@@ -11,6 +11,7 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/etcd.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
+#include "controllers/channel/turn.hpp"
 #include "controllers/etcd/members.hpp"
 #include "controllers/etcd/space.hpp"
 #include "controllers/etcd/steps.hpp"
@@ -233,6 +234,7 @@ class HostedWriter {
     const bool same = there.metadata.annotations.get(api::annotation::package_version) == target;
     const bool stopped = decision_.phase == ReleasePhase::stopped;
     if (decision_.phase == ReleasePhase::rolling_back || (stopped && !same)) return api::operation::control_plane_rollback;
+    if (!same && channel::follows(in_.cluster) && channel::goes_back(in_.cluster)) return api::operation::control_plane_rollback;
     if (changes_tunnel(there, wanted)) return api::operation::control_plane_update;
     const bool renewed = pod_annotation(there.spec, tunnel_certificate) != pod_annotation(wanted.spec, tunnel_certificate);
     if (same && (renewed || trust_of(there) != wanted_trust(in_.facts, part))) return api::operation::certificate_rotation;

@@ -27,7 +27,8 @@ ClusterFacts facts_of(const api::Cluster& cluster, const reconcile::Sight& sight
                    .why_not_ready = {},
                    .version = cluster.status.control_plane.version,
                    .break_glass = is_glass_broken(cluster, now),
-                   .suspects = cluster.status.suspects};
+                   .suspects = cluster.status.suspects,
+                   .is_upgrading = cluster.status.phase == api::ClusterPhase::updating};
   if (const auto* ready = reconcile::find_condition(cluster.status.conditions, api::condition::ready)) {
     out.ready = ready->status;
     if (ready->status != api::ConditionStatus::true_) out.why_not_ready = ready->message;

@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/machine_set/adoption.hpp"
+#include "controllers/machine_set/channel/channel.hpp"
 #include "controllers/machine_set/consent/consent.hpp"
 #include "controllers/machine_set/consent/deletions.hpp"
 #include "controllers/machine_set/consent/withdrawal.hpp"
@@ -338,8 +339,13 @@ MachineSetPlan only(std::vector<Action> actions) {
 
 // spec.replicas is set here.
 MachineSetPlan plan_sized(const MachineSetSnapshot& s) {
-  auto revisions = plan_revisions(s);
   const bool deleting = s.set->metadata.deleting();
+  if (s.channel && s.channel->unknown && !deleting) {
+    MachineSetPlan waiting;
+    write_status(s, status_without_versions(s), waiting, true);
+    return waiting;
+  }
+  auto revisions = plan_revisions(s);
   const bool acts = !deleting && (!stands_still(s) || is_aborted_in_pause(s, revisions));
   if (acts && !s.orphan_revisions.empty()) return only(adopt_revisions(s));
   if (acts && revisions.is_new()) {

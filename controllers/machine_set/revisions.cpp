@@ -62,6 +62,7 @@ class RevisionPlanner {
     out_.update = out_.all[update].hash;
     find_current();
     find_rejection();
+    find_way_back();
     edit_and_store(update);
     return std::move(out_);
   }
@@ -129,6 +130,20 @@ class RevisionPlanner {
                              .reason = api::reason::revision_rejected,
                              .message = "the set's status was lost, and its machines say that they went back from this revision",
                              .time = s_.now});
+  }
+
+  // When the channel takes a release back, a revision that the set had before is its current one again. So the machines go back to it as
+  // after a rejection: without steps, and as rollbacks.
+  void find_way_back() {
+    if (!s_.channel || !s_.channel->goes_back) return;
+    if (std::ranges::find(out_.rejected, out_.update, &api::RejectedRevision::revision) != out_.rejected.end()) return;
+    const auto is_template = [&](const Text& hash) {
+      const auto* r = out_.find(hash);
+      return r != nullptr && same_rolled_out(r->template_.spec, template_.spec);
+    };
+    for (const auto& change : set_.status.history)
+      if (is_template(change.from) || (change.result == api::ChangeResult::complete && is_template(change.revision)))
+        out_.current = out_.update;
   }
 
   // Returns the entries of `before` that the template doesn't have, and a machine still has.

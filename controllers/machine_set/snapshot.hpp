@@ -15,6 +15,7 @@
 #include "apis/v1alpha1/repair.hpp"
 #include "controllers/common/elapsed.hpp"
 #include "controllers/guard/schedule/schedule.hpp"
+#include "controllers/machine_set/problem.hpp"
 #include "controllers/metric_source/metric_answer.hpp"
 #include "reconcile/cache/sight.hpp"
 #include "reconcile/cache/view.hpp"
@@ -49,6 +50,18 @@ struct ClusterFacts {
   Text why_not_ready{}, version{};       // version: of its API server; empty: not known yet
   bool break_glass = false;              // a user has lifted some limits of its budgets
   std::vector<api::Suspect> suspects{};  // groups of machines that broke together
+  bool is_upgrading = false;             // a release of its control plane is under way, and new kubelets wait for its end
+};
+
+// What the Cluster's ReleaseChannel means for a set with packages that say fromChannel (channel/channel.hpp).
+struct ChannelFacts {
+  std::vector<api::PackageSlot> packages;  // the versions that stand for fromChannel
+  std::optional<Problem> unknown;          // a version isn't known, so the set can do nothing
+  std::optional<Problem> unsubscribed;     // why some of them aren't from a present turn
+  std::optional<Problem> hold;             // why no further machine may get them now
+  Text release;                            // for people: "release 2027-01-a of ReleaseChannel stable"
+  WallTime turn_start{};
+  bool goes_back = false;  // the turn is a rollback, and lasts
 };
 
 // What the guard would decide by.
@@ -119,6 +132,7 @@ std::vector<Ref<api::MachineSet>> chain_after(const api::MachineSet& set, const 
 struct MachineSetSnapshot {
   Ref<api::MachineSet> set;
   ClusterFacts cluster;
+  std::optional<ChannelFacts> channel;                               // nullopt: no package says fromChannel
   std::vector<Ref<api::Machine>> machines;                           // whose controller is this set (by uid); by key
   std::vector<Revision> revisions;                                   // labelled with the set's uid
   std::vector<Ref<api::Machine>> orphans;                            // without an owner, and the set may adopt them (adoption.hpp)

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/cut.hpp"
+#include "controllers/machine_set/channel/channel.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
 
 namespace endstate::machine_set {
@@ -47,6 +49,7 @@ class MachineSetStatusWriter {
     st.selector = selector_text(s_.set->spec.selector.match_labels);
     st.history = std::move(rollout_.history);
     st.handled = std::move(rollout_.handled);
+    st.channel = channel_status(s_, revisions_, st);
     deadline();
     conditions();
     return std::move(out_);
@@ -107,6 +110,8 @@ class MachineSetStatusWriter {
     if (findings_.blocked && !waits_for_control_plane()) return findings_.blocked;
     if (rollout_.stalled) return rollout_.stalled;
     if (findings_.replicas.problem) return findings_.replicas.problem;
+    if (s_.channel && s_.channel->unsubscribed && s_.channel->unsubscribed->reason == api::reason::not_in_release)
+      return s_.channel->unsubscribed;
     return late_;
   }
 
@@ -131,6 +136,9 @@ class MachineSetStatusWriter {
     const bool new_ = out_.status.up_to_date_replicas == facts_.live_count() && facts_.live_count() >= replicas_;
     set("UpToDate", new_, {new_ ? api::reason::up_to_date : api::reason::not_up_to_date, "", {}, {}});
     if (findings_.refusal) set("ReplicaFailure", true, *findings_.refusal);
+    if (const auto& c = s_.channel)
+      set(api::condition::subscribed, !c->unsubscribed,
+          c->unsubscribed.value_or(Problem{api::reason::subscribed, c->release.str(), {}, {}}));
     if (findings_.paused) set("Paused", true, {api::reason::paused, paused_text(), {}, {}});
   }
 

@@ -46,7 +46,7 @@ void merge_object(MergePatch& patch, const Path& path, const Type& type, const v
 }
 
 api::MachineTemplateSpec template_part(const api::MachineSpec& spec) {
-  return {.packages = spec.packages,
+  return {.packages = api::slots_as<api::TemplateSlot>(spec.packages),
           .readiness_gates = spec.readiness_gates,
           .taints = spec.taints,
           .labels = spec.labels,

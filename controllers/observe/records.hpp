@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/machine.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
+#include "apis/v1alpha1/release_channel.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "reconcile/cache/view.hpp"
 
@@ -21,6 +22,7 @@ struct Records {  // all objects of these kinds in the meta cluster
   std::vector<reconcile::Ref<v1alpha1::MetricSource>> sources;
   std::vector<reconcile::Ref<v1alpha1::Repair>> repairs;
   std::vector<reconcile::Ref<v1alpha1::RepairPolicy>> policies;
+  std::vector<reconcile::Ref<v1alpha1::ReleaseChannel>> channels{};
 };
 
 }  // namespace endstate::observe

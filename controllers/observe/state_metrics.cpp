@@ -9,6 +9,7 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
+#include "controllers/observe/channel_metrics.hpp"
 #include "controllers/observe/family.hpp"
 #include "controllers/observe/repair_metrics.hpp"
 
@@ -288,8 +289,7 @@ std::vector<GaugeFamily> state_metrics(const Records& records) {
                   &hosted.in_use,
                   &hosted.quota})
     out.push_back(std::move(f->out));
-  auto repairs = repair_metrics(records);
-  out.insert(out.end(), std::make_move_iterator(repairs.begin()), std::make_move_iterator(repairs.end()));
+  for (const auto count : {repair_metrics, channel_metrics}) std::ranges::move(count(records), std::back_inserter(out));
   return out;
 }
 

@@ -54,6 +54,16 @@ spec:
           jsonPath: ".spec.packageVersion.name"
           description: ClusterPackageVersion that the control plane should run.
           priority: 1
+        - name: Channel
+          type: string
+          jsonPath: ".spec.channelRef.name"
+          description: ReleaseChannel that the Cluster subscribes to.
+          priority: 1
+        - name: Release
+          type: string
+          jsonPath: ".status.channel.release.id"
+          description: Release that the channel has given it last.
+          priority: 1
         - name: Rejected
           type: string
           jsonPath: ".status.controlPlane.rejectedPackageVersion"
@@ -85,6 +95,22 @@ spec:
               properties:
                 packageVersion:
                   description: packageVersion refers to the ClusterPackageVersion that a Hosted control plane should run. Changing it starts a release, and changing it back starts a rollback. It is required for type Hosted and not allowed for type External.
+                  type: object
+                  properties:
+                    name:
+                      description: name is the name of the ClusterPackageVersion.
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                    fromChannel:
+                      description: fromChannel says that the control plane runs the version that the ReleaseChannel in channelRef gives it. Defaults to false.
+                      type: boolean
+                  x-kubernetes-validations:
+                    - rule: "has(self.name) != (has(self.fromChannel) && self.fromChannel)"
+                      message: "give either name or `fromChannel: true`"
+                channelRef:
+                  description: channelRef refers to the ReleaseChannel that the Cluster subscribes to. Its control plane and the packages of its MachineSets follow the channel where they say fromChannel. If it is removed, they keep what they have.
                   type: object
                   properties:
                     name:
@@ -1135,6 +1161,139 @@ spec:
                       - scope
                   maxItems: 100
                   x-kubernetes-list-type: atomic
+                channel:
+                  description: "channel describes what the Cluster's ReleaseChannel has given it last, and how that has ended."
+                  type: object
+                  properties:
+                    name:
+                      description: name is the name of the ReleaseChannel.
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                    wave:
+                      description: wave is the name of the wave in which the Cluster had its turn.
+                      type: string
+                      maxLength: 63
+                    release:
+                      description: release lists the versions that the Cluster should have. It is not set before its first turn.
+                      type: object
+                      properties:
+                        id:
+                          description: id is the id of the release. It is empty for what a Cluster ran before it subscribed.
+                          type: string
+                          maxLength: 63
+                        controlPlane:
+                          description: controlPlane is the name of the ClusterPackageVersion.
+                          type: string
+                          maxLength: 253
+                        packages:
+                          description: packages lists the MachinePackageVersions by the names of their slots.
+                          type: array
+                          items:
+                            description: PackageSlot is a named place for one package on a host.
+                            type: object
+                            properties:
+                              name:
+                                description: name is the name of the slot and the key of the list. It stays the same when the package is upgraded; an upgrade changes versionRef.
+                                type: string
+                                minLength: 1
+                                maxLength: 63
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                              versionRef:
+                                description: versionRef refers to the MachinePackageVersion that is installed in the slot.
+                                type: object
+                                properties:
+                                  name:
+                                    description: name is the name of the object that is referred to.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 253
+                                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                                required:
+                                  - name
+                            required:
+                              - name
+                              - versionRef
+                          maxItems: 32
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                    previous:
+                      description: previous lists the versions to which the Cluster goes back if the release fails.
+                      type: object
+                      properties:
+                        id:
+                          description: id is the id of the release. It is empty for what a Cluster ran before it subscribed.
+                          type: string
+                          maxLength: 63
+                        controlPlane:
+                          description: controlPlane is the name of the ClusterPackageVersion.
+                          type: string
+                          maxLength: 253
+                        packages:
+                          description: packages lists the MachinePackageVersions by the names of their slots.
+                          type: array
+                          items:
+                            description: PackageSlot is a named place for one package on a host.
+                            type: object
+                            properties:
+                              name:
+                                description: name is the name of the slot and the key of the list. It stays the same when the package is upgraded; an upgrade changes versionRef.
+                                type: string
+                                minLength: 1
+                                maxLength: 63
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                              versionRef:
+                                description: versionRef refers to the MachinePackageVersion that is installed in the slot.
+                                type: object
+                                properties:
+                                  name:
+                                    description: name is the name of the object that is referred to.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 253
+                                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                                required:
+                                  - name
+                            required:
+                              - name
+                              - versionRef
+                          maxItems: 32
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                    rollback:
+                      description: rollback says that the Cluster goes back to versions that it had. Its MachineSets then take no steps, and ChangeBudgets count the changes as rollbacks.
+                      type: boolean
+                    controlPlane:
+                      description: "controlPlane says when a control plane that follows the channel changes. It goes up First and down Last. It Stays if it can't go down to the version of the release."
+                      type: string
+                      enum:
+                        - First
+                        - Last
+                        - Stays
+                    startTime:
+                      description: startTime is the time at which the turn began.
+                      type: string
+                      format: date-time
+                    endTime:
+                      description: endTime is the time at which it ended.
+                      type: string
+                      format: date-time
+                    result:
+                      description: result says how it ended. Skipped means that the Cluster was out of sight, and gets another turn when it is back.
+                      type: string
+                      enum:
+                        - Complete
+                        - Failed
+                        - Skipped
+                    message:
+                      description: message is a human-readable explanation of the result.
+                      type: string
+                      maxLength: 512
+                  required:
+                    - name
                 history:
                   description: history lists the last 20 releases of a Hosted control plane, the newest last.
                   type: array
@@ -1180,7 +1339,7 @@ spec:
                   maxItems: 20
                   x-kubernetes-list-type: atomic
                 conditions:
-                  description: "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, Deleting and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, AddonsReady and AddonsAvailable."
+                  description: "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, Deleting and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed."
                   type: array
                   items:
                     description: Condition describes one aspect of the state of the object, as metav1.Condition does.

@@ -4,13 +4,7 @@
 #include <set>
 #include <sstream>
 
-#include "apis/v1alpha1/change_budget.hpp"
-#include "apis/v1alpha1/cluster.hpp"
-#include "apis/v1alpha1/fence.hpp"
-#include "apis/v1alpha1/guard_ledger.hpp"
-#include "apis/v1alpha1/machine_set.hpp"
-#include "apis/v1alpha1/metric_source.hpp"
-#include "apis/v1alpha1/repair.hpp"
+#include "apis/v1alpha1/kinds.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/parse/decode.hpp"
@@ -22,15 +16,7 @@ using json = nlohmann::json;
 
 namespace {
 
-constexpr ApiKind kinds[] = {
-    api_kind<Cluster>(),        api_kind<ClusterPackageVersion>(),
-    api_kind<MachineSet>(),     api_kind<MachinePackageVersion>(),
-    api_kind<Machine>(),        api_kind<Host>(),
-    api_kind<HostAssignment>(), api_kind<ChangeBudget>(),
-    api_kind<GuardLedger>(),    api_kind<MetricSource>(),
-    api_kind<RepairPolicy>(),   api_kind<Repair>(),
-    api_kind<Fence>(),
-};
+constexpr auto kinds = map_kinds([]<class T>() { return api_kind<T>(); });
 
 // Gives every field a value that differs from its default and from that of its neighbours.
 void fill(const Type& type, void* out, int& n) {
@@ -94,9 +80,10 @@ void walk_all(const F& visit) {
 
 }  // namespace
 
-TEMPLATE_TEST_CASE("every API type filled with values reads back what it wrote", "[apis]", Cluster, ClusterPackageVersion, MachineSet,
-                   MachinePackageVersion, Machine, Host, HostAssignment, ChangeBudget, GuardLedger, MetricSource, RepairPolicy, Repair,
-                   Fence, Node, Pod, PodList, reconcile::Lease, ConfigMap, ControllerRevision) {
+TEMPLATE_LIST_TEST_CASE("every API type filled with values reads back what it wrote", "[apis]", Kinds) { round_trip<TestType>(); }
+
+TEMPLATE_TEST_CASE("every type of Kubernetes filled with values reads back what it wrote", "[apis]", Node, Pod, PodList, reconcile::Lease,
+                   ConfigMap, ControllerRevision) {
   round_trip<TestType>();
 }
 
@@ -166,6 +153,7 @@ TEST_CASE("nothing has a default but the status that a loop will write", "[apis]
     "Machine.status": {"observedGeneration": -1, "phase": "Pending"},
     "Repair.status": {"observedGeneration": -1, "phase": "Held"},
     "MachineSet.status": {"observedGeneration": -1},
+    "ReleaseChannel.status": {"observedGeneration": -1},
     "ClusterPackageVersion.status": {"observedGeneration": -1},
     "MachinePackageVersion.status": {"observedGeneration": -1},
     "ChangeBudget.status": {"observedGeneration": -1},
@@ -215,7 +203,7 @@ TEST_CASE("every kind has names and columns, and if it has a status, conditions"
     CHECK(columns.size() >= 4);
     CHECK(std::any_of(columns.begin(), columns.end(), [](const json& c) { return c["name"] == "Age"; }));
     CHECK(std::any_of(columns.begin(), columns.end(), [](const json& c) { return c.value("priority", 0) == 1; }));
-    if (!kind.crd->status) continue;  // a Fence is only a desired state
+    if (!kind.crd->status) continue;  // a Fence and an Approval have no status
     const auto& status = version["schema"]["openAPIV3Schema"]["properties"]["status"]["properties"];
     if (kind.resource->kind != "GuardLedger") {
       CHECK(status.contains("conditions"));

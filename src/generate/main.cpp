@@ -9,13 +9,7 @@
 #include <set>
 #include <string>
 
-#include "apis/v1alpha1/change_budget.hpp"
-#include "apis/v1alpha1/cluster.hpp"
-#include "apis/v1alpha1/fence.hpp"
-#include "apis/v1alpha1/guard_ledger.hpp"
-#include "apis/v1alpha1/machine_set.hpp"
-#include "apis/v1alpha1/metric_source.hpp"
-#include "apis/v1alpha1/repair.hpp"
+#include "apis/v1alpha1/kinds.hpp"
 #include "reconcile/parse/schema.hpp"
 #include "reconcile/parse/yaml.hpp"
 
@@ -25,16 +19,7 @@ namespace fs = std::filesystem;
 namespace v1alpha1 = endstate::v1alpha1;
 using reconcile::api_kind, reconcile::ApiKind;
 
-// In the order of the reference page.
-constexpr ApiKind kinds[] = {
-    api_kind<v1alpha1::Cluster>(),        api_kind<v1alpha1::ClusterPackageVersion>(),
-    api_kind<v1alpha1::MachineSet>(),     api_kind<v1alpha1::MachinePackageVersion>(),
-    api_kind<v1alpha1::Machine>(),        api_kind<v1alpha1::Host>(),
-    api_kind<v1alpha1::HostAssignment>(), api_kind<v1alpha1::ChangeBudget>(),
-    api_kind<v1alpha1::GuardLedger>(),    api_kind<v1alpha1::MetricSource>(),
-    api_kind<v1alpha1::RepairPolicy>(),   api_kind<v1alpha1::Repair>(),
-    api_kind<v1alpha1::Fence>(),
-};
+constexpr auto kinds = v1alpha1::map_kinds([]<class T>() { return api_kind<T>(); });
 
 constexpr std::string_view header = "# Generated from apis/v1alpha1 by `make generate`; edit the described types, not this.\n";
 constexpr std::string_view introduction =

@@ -3,7 +3,7 @@ embed(policies.cpp src/kubectl/commands/policies.hpp endstate::kubectl::policies
 embed(setup.cpp src/kubectl/hosts/script.hpp endstate::kubectl::setup_source ${CMAKE_CURRENT_SOURCE_DIR}/hosts/setup.sh)
 add_library(endstate_kubectl_policies STATIC ${policies.cpp} ${setup.cpp})
 
-set(folders . args client commands hosts input repair rollout text)
+set(folders . args client commands hosts input release repair rollout text)
 folder_sources(files ${folders})
 add_library(endstate_kubectl_parts STATIC ${files})
 target_link_libraries(endstate_kubectl_parts PUBLIC endstate_kubectl_policies endstate_plans endstate_zones reconcile endstate_common PRIVATE CLI11::CLI11 nlohmann_json::nlohmann_json OpenSSL::Crypto)
@@ -17,7 +17,7 @@ embed(catalog_machines.cpp ${embedded} endstate::kubectl::catalog_machine_packag
 embed(catalog_plane.cpp ${embedded} endstate::kubectl::catalog_control_plane_yaml ${catalog}/control_plane.yaml ${catalog_addons})
 embed(catalog_cluster.cpp ${embedded} endstate::kubectl::catalog_cluster_yaml ${catalog}/cluster.yaml)
 add_library(endstate_kubectl_catalog STATIC ${catalog_versions.cpp} ${catalog_machines.cpp} ${catalog_plane.cpp} ${catalog_cluster.cpp})
-set(cluster_folders objects catalog verify create)
+set(cluster_folders objects catalog verify create upgrade)
 folder_sources(files ${cluster_folders})
 add_library(endstate_kubectl_clusters STATIC ${files})
 target_link_libraries(endstate_kubectl_clusters PUBLIC endstate_kubectl_parts endstate_kubectl_catalog endstate_keys nlohmann_json::nlohmann_json

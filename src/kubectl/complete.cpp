@@ -9,6 +9,7 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
+#include "apis/v1alpha1/release_channel.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "controllers/common/indexes.hpp"
 #include "reconcile/base/strings.hpp"
@@ -56,6 +57,8 @@ void add_objects(const std::string& typed, Completion& out) {
     if (kind == "Cluster") add_names<api::Cluster>(client, name_space, before, typed, out);
     if (kind == "Machine") add_names<api::Machine>(client, name_space, before, typed, out);
     if (kind == "ChangeBudget") add_names<api::ChangeBudget>(client, name_space, before, typed, out);
+    if (kind == "ReleaseChannel") add_names<api::ReleaseChannel>(client, name_space, before, typed, out);
+    if (kind == "Approval") add_names<api::Approval>(client, name_space, before, typed, out);
     if (kind == "RepairPolicy") add_names<api::RepairPolicy>(client, name_space, before, typed, out);
     if (kind == "MetricSource") add_names<api::MetricSource>(client, name_space, before, typed, out);
     if (kind == "MachinePackageVersion") add_names<api::MachinePackageVersion>(client, name_space, before, typed, out);
@@ -69,8 +72,11 @@ void add_objects(const std::string& typed, Completion& out) {
 }
 
 // Returns the kinds of the one name that a command takes without its kind (none: it takes no name), or nullopt if it needs the kind.
-std::optional<std::vector<std::string>> kinds_of_only_name(const std::string& command) {
+std::optional<std::vector<std::string>> kinds_of_only_name(const std::string& parent, const std::string& command) {
   using Kinds = std::vector<std::string>;
+  if (parent == "release") return Kinds{"ReleaseChannel"};
+  if (parent == "upgrade") return Kinds{"Cluster"};
+  if (command == "fleet") return Kinds{};
   if (command == "kubeconfig" || command == "rights" || command == "verify") return Kinds{"Cluster"};
   if (command == "top" || command == "doctor" || command == "leader" || command == "list" || command == "version") return Kinds{};
   if (command == "add" || command == "sources" || command == "lock" || command == "export" || command == "cluster") return Kinds{};
@@ -88,6 +94,7 @@ Completion complete(const std::vector<std::string>& words, const CommandNames& c
   if (words.empty()) return out;
   const auto* at = &commands;
   std::vector<std::string> positional;
+  std::string parent;
   std::string open;  // a flag whose value is the next word
   for (std::size_t i = 0; i + 1 < words.size(); ++i) {
     const auto& word = words[i];
@@ -103,7 +110,7 @@ Completion complete(const std::vector<std::string>& words, const CommandNames& c
     } else {
       const auto sub = std::find_if(at->below.begin(), at->below.end(), [&](const CommandNames& c) { return c.name == word; });
       if (sub != at->below.end())
-        at = &*sub;
+        parent = std::exchange(at, &*sub)->name;
       else
         positional.push_back(word);
     }
@@ -120,7 +127,7 @@ Completion complete(const std::vector<std::string>& words, const CommandNames& c
     for (const auto& sub : at->below) offer(sub.name, sub.what, typed, out);
   } else if (at->name == "import") {
     out.files = positional.empty();
-  } else if (const auto kinds = kinds_of_only_name(at->name)) {
+  } else if (const auto kinds = kinds_of_only_name(parent, at->name)) {
     out.with_kind = false;
     out.files = at->name == "export" && positional.empty();
     if (positional.empty()) out.kinds = *kinds;

@@ -11,8 +11,10 @@
 #include "src/kubectl/complete.hpp"
 #include "src/kubectl/create/run.hpp"
 #include "src/kubectl/hosts/run.hpp"
+#include "src/kubectl/release/run.hpp"
 #include "src/kubectl/repair/run.hpp"
 #include "src/kubectl/rollout/run.hpp"
+#include "src/kubectl/upgrade/run.hpp"
 
 int main(int argc, char** argv) {
   using namespace endstate::kubectl;
@@ -58,6 +60,9 @@ int main(int argc, char** argv) {
   Client client(*credentials, {.timeout = args.common.request_timeout});
   const Session session{client, name_space, std::cout, std::cerr};
   if (const auto* rollout = std::get_if<RolloutArgs>(&args.command)) return run_rollout(session, *rollout);
+  if (const auto* release = std::get_if<ReleaseArgs>(&args.command)) return run_release(session.in(""), *release);
+  if (const auto* fleet = std::get_if<FleetArgs>(&args.command)) return run_fleet(session, *fleet, args.common.name_space.empty());
+  if (const auto* upgrade = std::get_if<UpgradeArgs>(&args.command)) return run_upgrade_cluster(session, *upgrade);
   if (const auto* diff = std::get_if<DiffArgs>(&args.command)) return run_diff(session, *diff, std::cin);
   if (const auto* kubeconfig = std::get_if<KubeconfigArgs>(&args.command)) return run_kubeconfig(session, *kubeconfig);
   if (inventory != nullptr) return run_import(session, *inventory, std::cin);

@@ -1,5 +1,6 @@
 // endstate-operator: runs all loops of the meta cluster in one process. This file connects them to the real environment (wiring.hpp); each
 // part's header describes it.
+#include <fstream>
 #include <iostream>
 #include <thread>
 
@@ -26,6 +27,12 @@ int refuse(const std::string& why) {
   return 2;
 }
 
+// The file is opened for each line, so that it can be rotated.
+observe::WriteLine change_writer(const std::string& path) {
+  if (path.empty()) return [](const std::string& line) { return (std::cout << line + "\n" << std::flush).good(); };
+  return [path](const std::string& line) { return (std::ofstream(path, std::ios::app) << line + "\n" << std::flush).good(); };
+}
+
 // Members are constructed in this order and destroyed in reverse order, so a member may refer only to those before it.
 struct Operator {
   Operator(const OperatorOptions& options, const reconcile::Credentials& credentials, const reconcile::Log& log)
@@ -49,7 +56,8 @@ struct Operator {
                 .hosted_control_planes = options.hosted_control_planes,
                 .network = options.network,
                 .bmc_ranges = options.bmc_ranges,
-                .resolve = addons::NameResolver()},
+                .resolve = addons::NameResolver(),
+                .change_log = change_writer(options.change_log)},
                metrics, log) {
     metrics.set("build_info", "1: the version that runs.", {{"version", version}}, 1);
   }
@@ -121,6 +129,9 @@ int main(int argc, char** argv) {
   if (const auto good = reconcile::validate({.name_space = options.name_space, .name = options.lease_name, .identity = options.identity});
       !good)
     return refuse(good.error().message);
+
+  if (!options.change_log.empty() && !std::ofstream(options.change_log, std::ios::app))
+    return refuse("--change-log: " + options.change_log + " can't be written");
 
   const auto log = stderr_log(options.log_level);
   Operator program(options, *credentials, log);

@@ -74,6 +74,9 @@ std::variant<OperatorOptions, int> parse_options(int argc, const char* const* ar
          "is called")
       ->delimiter(',')
       ->take_all();
+  app.add_option("--change-log", o.change_log,
+                 "A file to which each change of a channel, a set or a control plane is appended as a line of JSON; absent: the standard "
+                 "output");
   app.add_option("--workers", o.workers, "Threads that run plans")->check(CLI::Range(1, 64))->capture_default_str();
   if (const auto code = parse(app, argc, argv)) return *code;
   const auto parsed = parse_level(level);

@@ -24,7 +24,8 @@ struct OperatorOptions {
   cluster::HostedNetwork network{};    // of Hosted control planes
   // --bmc-ranges: the networks in which baseboard management controllers are, as CIDRs. Empty: no BMC is ever called.
   std::vector<std::string> bmc_ranges{};
-  int workers = 1;  // number of threads that run plans
+  int workers = 1;           // number of threads that run plans
+  std::string change_log{};  // a file; "": the standard output
 };
 
 // Returns the options, or an exit code if the program must end now (0 for --help and --version, 2 after an error message).

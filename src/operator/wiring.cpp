@@ -84,7 +84,7 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
       enrolment_({.hosted = options.hosted_control_planes}),
       manager_(env, caches_, guard_,
                {&cluster_, &addons_, &machine_set_, &machine_, &repair_, &repair_policy_, &bmc_, &package_, &cluster_package_, &budget_,
-                &checks_, &metric_source_, &enrolment_, &kubernetes_service_, &host_},
+                &checks_, &metric_source_, &enrolment_, &kubernetes_service_, &host_, &channel_},
                {.program = "endstate",
                 .instance = options.identity,
                 .lease = &leadership,
@@ -97,7 +97,8 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
                                 reconcile::WallTime now) { return own_kubeconfig(kubeconfig, issuer, name, now); },
                 .own_name = cluster::name_in_clusters(options.identity)},
                metrics, log),
-      exporter_(env, caches_, metrics, [&env, &leadership] { return leadership.may_act(env.now().mono); }) {
+      exporter_(env, caches_, metrics, [&env, &leadership] { return leadership.may_act(env.now().mono); }),
+      change_log_(env, caches_, options.change_log, log) {
   guard_.on_room = [this](const reconcile::PermitRequest& request) {
     manager_.let_in(guard::is_of_machines(request) ? "machine" : "cluster", request.subject);
   };
@@ -116,6 +117,7 @@ void Wiring::lead(bool leading, std::optional<reconcile::WallTime> unseen_since)
   if (!leading) alerts_.clear();
   guard_.lead(leading);
   manager_.lead(leading);
+  change_log_.lead(leading);
 }
 
 // An alert names a Machine or its Node, which has the name of the Host.

@@ -15,6 +15,7 @@
 #include "controllers/addons/loop/loop.hpp"
 #include "controllers/addons/loop/service_loop.hpp"
 #include "controllers/bmc/loop/loop.hpp"
+#include "controllers/channel/loop/loop.hpp"
 #include "controllers/cluster/loop/loop.hpp"
 #include "controllers/enrolment/loop/loop.hpp"
 #include "controllers/guard/loop/ledger_guard.hpp"
@@ -23,6 +24,7 @@
 #include "controllers/machine/loop/loop.hpp"
 #include "controllers/machine_set/loop/loop.hpp"
 #include "controllers/metric_source/loop/loop.hpp"
+#include "controllers/observe/loop/change_log.hpp"
 #include "controllers/observe/loop/state_metrics.hpp"
 #include "controllers/package/loop/cluster.hpp"
 #include "controllers/package/loop/loop.hpp"
@@ -42,6 +44,7 @@ struct WiringOptions {
   cluster::HostedNetwork network{};
   std::vector<std::string> bmc_ranges{};  // as OperatorOptions::bmc_ranges; empty: no baseboard management controller is called
   addons::ResolveName resolve{};          // null: no DNS name is resolved
+  observe::WriteLine change_log{};        // null: changes go to the log
 };
 
 // Returns the fence of the meta cluster, for LeaseOptions. `address` is where this process serves its metrics.
@@ -91,8 +94,10 @@ class Wiring {
   guard::ChecksLoop checks_;
   metric_source::MetricSourceLoop metric_source_;
   enrolment::EnrolmentLoop enrolment_;
+  channel::ChannelLoop channel_;
   reconcile::Manager manager_;
   observe::StateExporter exporter_;
+  observe::ChangeLog change_log_;
 };
 
 }  // namespace endstate

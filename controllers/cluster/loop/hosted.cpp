@@ -111,7 +111,7 @@ void read_workloads(const View& view, const std::string& cluster, HostedFacts& o
 // Only a release to another version needs the kubelets' versions. Otherwise thousands of Nodes would be copied for nothing.
 void read_nodes(const View& view, const api::Cluster& cluster, HostedFacts& out) {
   const auto& plane = cluster.status.control_plane;
-  const auto wanted = cluster.spec.package_version.value_or(api::NameRef{}).name;
+  const auto wanted = cluster.spec.package_version.value_or(api::PackageVersionRef{}).name;
   if (wanted.empty() || plane.package_version.empty() || wanted == plane.package_version || wanted == plane.rejected_package_version)
     return;
   const auto connection = connection_of(cluster);

@@ -1,5 +1,6 @@
 #include "controllers/cluster/loop/loop.hpp"
 
+#include "controllers/channel/turn.hpp"
 #include "controllers/cluster/admins.hpp"
 #include "controllers/cluster/loop/hosted.hpp"
 #include "controllers/cluster/plan.hpp"
@@ -29,11 +30,25 @@ void machine_changed(const View&, std::string_view, const api::Machine* before, 
   enqueue({m.metadata.name_space, m.spec.cluster_name});
 }
 
-// A Cluster needs to know only whether a MachineSet exists and whether it is being deleted.
+// A Cluster needs to know only whether a MachineSet exists, whether it is being deleted, and whether it has its channel's packages.
 void set_changed(const View&, std::string_view, const api::MachineSet* before, const api::MachineSet* after, const Enqueue& enqueue) {
-  if (before && after && before->metadata.deleting() == after->metadata.deleting()) return;
+  if (before && after && before->metadata.deleting() == after->metadata.deleting() && before->status.channel == after->status.channel)
+    return;
   const auto& set = *(after ? after : before);
   enqueue({set.metadata.name_space, set.spec.cluster_name});
+}
+
+void channel_changed(const View& view, std::string_view, const api::ReleaseChannel* before, const api::ReleaseChannel* after,
+                     const Enqueue& enqueue) {
+  for (const auto& cluster : channel::clusters_to_wake(view, before, after))
+    if (channel::follows(*cluster)) enqueue(cluster->metadata.key());
+}
+
+// The plans see a control plane that says fromChannel as one that names its version.
+void name_version(const View& view, ClusterSnapshot& s) {
+  auto cluster = std::make_shared<api::Cluster>(*s.cluster);
+  cluster->spec.package_version->name = channel::wanted_control_plane(*s.cluster, channel::channel_of(view, *s.cluster).get(), s.sets);
+  s.cluster = std::move(cluster);
 }
 
 }  // namespace
@@ -59,7 +74,9 @@ std::function<reconcile::Plan()> ClusterLoop::observe(const reconcile::Snapshot&
   s.machines = view.by_index<api::Machine>("", machines_by_cluster, key.str());
   s.hosted_on = options_.hosted;
   if (options_.hosted && s.cluster->spec.control_plane.type == api::ControlPlaneType::hosted) {
-    s.hosted = observe_hosted(given, *s.cluster);
+    const bool follows = channel::follows(*s.cluster);
+    if (follows) name_version(view, s);
+    if (!follows || is_fresh<api::ReleaseChannel, api::MachineSet>(view)) s.hosted = observe_hosted(given, *s.cluster);
     s.hosted.network = options_.network;
   }
   // An answer that was given to earlier credentials doesn't apply to the current ones.
@@ -75,7 +92,8 @@ std::function<reconcile::Plan()> ClusterLoop::observe(const reconcile::Snapshot&
 
 std::vector<reconcile::Source> ClusterLoop::sources() const {
   std::vector<reconcile::Source> all{reconcile::own_kind<api::Cluster>(), reconcile::source<api::Machine>(machine_changed),
-                                     reconcile::source<api::MachineSet>(set_changed)};
+                                     reconcile::source<api::MachineSet>(set_changed),
+                                     reconcile::source<api::ReleaseChannel>(channel_changed)};
   if (options_.hosted)
     for (auto& source : hosted_sources()) all.push_back(std::move(source));
   return all;

@@ -17,7 +17,8 @@ namespace write = reconcile::write;
 namespace {
 
 // Desired states, records, and objects that only their own loop uses.
-constexpr std::array<std::string_view, 12> harmless{"machines",
+constexpr std::array<std::string_view, 13> harmless{"machines",
+                                                    "approvals",
                                                     "machinesets",
                                                     "controllerrevisions",
                                                     "clusters",

@@ -26,11 +26,15 @@ Kubelets kubelets_of(const std::vector<std::shared_ptr<const reconcile::Node>>& 
   return out;
 }
 
+Minor oldest_kubelet(const VersionFacts& api_server) {
+  const auto& own = *api_server.kubernetes;
+  return {own.major, own.minor - (own.minor < 28 ? 2 : 3)};
+}
+
 std::string skew_of(const Kubelets& kubelets, const VersionFacts& to) {
   const auto behaves = behaves_as(to);
   if (!behaves) return {};
-  const int reach = to.kubernetes->minor < 28 ? 2 : 3;
-  const Minor oldest{to.kubernetes->major, to.kubernetes->minor - reach};
+  const auto oldest = oldest_kubelet(to);
   Kubelets::Group old, young;
   for (const auto& [minor, group] : kubelets.by_minor) {
     if (minor < oldest) add(old, group);

@@ -24,6 +24,8 @@ struct Kubelets {
 };
 Kubelets kubelets_of(const std::vector<std::shared_ptr<const reconcile::Node>>& nodes);
 
+Minor oldest_kubelet(const VersionFacts& api_server);
+
 // Returns why the known kubelets don't allow that version, with the number and names of machines, or "" if they do.
 std::string skew_of(const Kubelets& kubelets, const VersionFacts& to);
 

@@ -11,7 +11,7 @@ namespace {
 
 using api::ChangeResult;
 
-const api::PackageSlot* slot_of(const std::vector<api::PackageSlot>& slots, const Text& name) {
+const api::TemplateSlot* slot_of(const std::vector<api::TemplateSlot>& slots, const Text& name) {
   for (const auto& s : slots)
     if (s.name == name) return &s;
   return nullptr;

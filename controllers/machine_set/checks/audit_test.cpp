@@ -11,7 +11,7 @@ using reconcile::Verb;
 
 namespace {
 
-api::MachineTemplate with(std::vector<api::PackageSlot> packages) {
+api::MachineTemplate with(std::vector<api::TemplateSlot> packages) {
   auto t = template_of("x");
   t.spec.packages = std::move(packages);
   return t;

@@ -69,7 +69,7 @@ class Checker {
  private:
   static bool names(const Revision& r, const Text& package) {
     const auto& slots = r.template_.spec.packages;
-    return std::any_of(slots.begin(), slots.end(), [&](const api::PackageSlot& slot) { return slot.version_ref.name == package; });
+    return std::any_of(slots.begin(), slots.end(), [&](const api::TemplateSlot& slot) { return slot.version_ref.name == package; });
   }
 
   Found artifacts_reachable() {
@@ -97,6 +97,7 @@ class Checker {
     const auto no = [&](const std::string& why) { return failed(what + " " + why, "MachinePackageVersion", p.metadata.name); };
     const auto ours = parse_version(p.spec.version);
     if (!ours) return no("has a version that doesn't begin with two numbers: give it Kubernetes' own, or skip the check VersionSkew");
+    if (s_.cluster.is_upgrading) return pending("waits for the release of the control plane of Cluster " + s_.set->spec.cluster_name.str());
     if (s_.cluster.version.empty())
       return pending("waits for Cluster " + s_.set->spec.cluster_name.str() + " to say the version of its API server");
     const auto theirs = parse_version(s_.cluster.version);

@@ -45,6 +45,11 @@ bool waits_with_rollout(const MachineSet& set, const Machine& m, std::string_vie
          !(last && last->revision == revision);
 }
 
+const v1alpha1::BlockedBy* hold_by_channel(const MachineSet& set) {
+  const auto& rollout = set.status.rollout;
+  return rollout && rollout->blocked_by && rollout->blocked_by->kind == "ReleaseChannel" ? &*rollout->blocked_by : nullptr;
+}
+
 }  // namespace
 
 bool has_unseen_word(const MachineSet& set) {
@@ -69,6 +74,8 @@ std::optional<v1alpha1::BlockedBy> withheld_by_set(const MachineSet& set, const 
     return because(v1alpha1::reason::waiting_for_set, "doesn't roll revision " + std::string(revision) + " out any more");
   if (machine.status.operation) return std::nullopt;  // limits say what may begin
   if (has_unseen_word(set)) return because(v1alpha1::reason::waiting_for_set, "was edited, and its limits are being applied");
+  if (const auto* hold = hold_by_channel(set); hold && status.update_revision == revision)
+    return because(hold->reason.view(), "waits: " + hold->message.str());
   if (waits_with_rollout(set, machine, revision)) return because(v1alpha1::reason::machines_lost, "has paused its rollout for lost hosts");
   return std::nullopt;
 }
@@ -83,7 +90,8 @@ bool consent_changed(const MachineSet& before, const MachineSet& after) {
   const auto &a = before.status, &b = after.status;
   return is_paused(before) != is_paused(after) || !pause_shown_by(before) != !pause_shown_by(after) ||
          has_unseen_word(before) != has_unseen_word(after) || rollout_of(before) != rollout_of(after) ||
-         abort_of(before) != abort_of(after) || !(a.handled.reject == b.handled.reject) || !(a.update_revision == b.update_revision) ||
+         !hold_by_channel(before) != !hold_by_channel(after) || abort_of(before) != abort_of(after) ||
+         !(a.handled.reject == b.handled.reject) || !(a.update_revision == b.update_revision) ||
          !(a.current_revision == b.current_revision) || !(a.rejected_revisions == b.rejected_revisions);
 }
 

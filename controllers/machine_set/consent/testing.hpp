@@ -27,7 +27,8 @@ inline void patch_machine(api::Machine& m, const nlohmann::json& body) {
   m.metadata.annotations = patched_labels(m.metadata.annotations, body, "/metadata/annotations");
   m.spec.labels = patched_labels(m.spec.labels, body, "/spec/labels");
   const auto spec = body.value("spec", nlohmann::json::object());
-  if (spec.contains("packages")) m.spec.packages = template_of(spec["packages"][0]["versionRef"]["name"].get<std::string>()).spec.packages;
+  if (spec.contains("packages"))
+    m.spec.packages = api::machine_spec(template_of(spec["packages"][0]["versionRef"]["name"].get<std::string>()).spec, {}).packages;
   if (spec.contains("taints")) {
     m.spec.taints.clear();
     for (const auto& t : spec["taints"])

@@ -6,11 +6,13 @@
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
 #include "apis/v1alpha1/packages.hpp"
+#include "controllers/channel/turn.hpp"
 #include "controllers/common/cluster_sight.hpp"
 #include "controllers/common/fresh.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/adoption.hpp"
+#include "controllers/machine_set/channel/channel.hpp"
 #include "controllers/machine_set/checks/audit.hpp"
 #include "controllers/machine_set/checks/probe.hpp"
 #include "controllers/machine_set/cluster_facts.hpp"
@@ -79,6 +81,13 @@ void read_cluster(const reconcile::Snapshot& given, MachineSetSnapshot& s) {
   if (!cluster) return;
   const auto connection = connection_of(*cluster);
   s.cluster = facts_of(*cluster, cluster_sight(given, connection), s.now);
+}
+
+void read_channel(const View& view, MachineSetSnapshot& s) {
+  if (!channel::follows(*s.set)) return;
+  s.fresh = s.fresh && is_fresh<api::ReleaseChannel>(view);
+  const auto cluster = view.get<api::Cluster>("", s.set->metadata.name_space, s.set->spec.cluster_name);
+  follow_channel(s, cluster.get(), cluster ? channel::channel_of(view, *cluster).get() : nullptr);
 }
 
 // ---- what a step's analysis reads ----
@@ -226,15 +235,23 @@ void revision_changed(const View& view, std::string_view, const ControllerRevisi
   for (const auto& set : sets_of(view, *(after ? after : before))) enqueue(set->metadata.key());
 }
 
+void enqueue_sets(const View& view, const api::Cluster& cluster, const Enqueue& enqueue) {
+  for (const auto& set : view.by_index<api::MachineSet>("", sets_by_cluster, cluster.metadata.key().str())) enqueue(set->metadata.key());
+}
+
 void cluster_changed(const View& view, std::string_view, const api::Cluster* before, const api::Cluster* after, const Enqueue& enqueue) {
   const auto ready = [](const api::Cluster& c) { return reconcile::is_true(c.status.conditions, api::condition::ready); };
   if (before && after && is_paused(*before) == is_paused(*after) && before->metadata.deleting() == after->metadata.deleting() &&
       ready(*before) == ready(*after) && before->status.control_plane.version == after->status.control_plane.version &&
-      takes_machines(*before) == takes_machines(*after) && before->status.blind == after->status.blind)
+      takes_machines(*before) == takes_machines(*after) && before->status.blind == after->status.blind &&
+      !channel::has_turn_changed(*before, *after))
     return;
-  const auto& meta = (after ? after : before)->metadata;
-  for (const auto& set : view.by_index<api::MachineSet>("", sets_by_cluster, path(meta.name_space, meta.name)))
-    enqueue(set->metadata.key());
+  enqueue_sets(view, *(after ? after : before), enqueue);
+}
+
+void channel_changed(const View& view, std::string_view, const api::ReleaseChannel* before, const api::ReleaseChannel* after,
+                     const Enqueue& enqueue) {
+  for (const auto& cluster : channel::clusters_to_wake(view, before, after)) enqueue_sets(view, *cluster, enqueue);
 }
 
 void package_changed(const View& view, std::string_view, const api::MachinePackageVersion* before, const api::MachinePackageVersion* after,
@@ -288,6 +305,7 @@ std::function<reconcile::Plan()> MachineSetLoop::observe(const reconcile::Snapsh
   }
   read_orphans(view, s);
   read_cluster(given, s);
+  read_channel(view, s);
   read_packages(view, s);
   choose_names(view, s);
   read_taken_names(given.memory, s);
@@ -315,6 +333,7 @@ std::vector<reconcile::Source> MachineSetLoop::sources() const {
           source<api::Machine>(machine_changed),
           source<ControllerRevision>(revision_changed, {.selector = "labelSelector=endstate.dev%2Fset-uid"}),
           source<api::Cluster>(cluster_changed),
+          source<api::ReleaseChannel>(channel_changed),
           source<api::MachinePackageVersion>(package_changed),
           source<api::MetricSource>(metric_source_changed),
           source<api::ChangeBudget>(budget_changed),

@@ -24,6 +24,7 @@ struct PreviewInput {
   Ref<api::MachineSet> set;  // the set as it would be stored, with its present status
   bool exists = true;        // false: the set would be created, so its machines' names aren't known
   ClusterFacts cluster;
+  std::optional<ChannelFacts> channel{};                                 // `set` has the versions for fromChannel already
   std::vector<Ref<api::Machine>> machines;                               // the set's own
   std::vector<Ref<api::Machine>> orphans;                                // without an owner, and the set would adopt them (adoption.hpp)
   std::vector<Ref<api::Machine>> others;                                 // the rest of the same cluster: budgets count them too

@@ -93,6 +93,7 @@ MachineSetSnapshot snapshot_of(const PreviewWorld& w, bool with_preflight) {
   MachineSetSnapshot s;
   s.set = std::make_shared<api::MachineSet>(w.set);
   s.cluster = w.in.cluster;
+  s.channel = w.in.channel;
   s.cluster.paused = false;
   s.cluster.sight = {.seen = true};  // the simulation assumes that it can be seen
   s.orphans = w.orphans;

@@ -68,8 +68,7 @@ void roll_back(RolloutState& r, const api::RejectedRevision& why) {
   } else if (st.phase != RolloutPhase::rolled_back && r.count(plan.current)[Standing::pending] == 0) {
     st.phase = RolloutPhase::rolled_back;
     end_change(plan, ChangeResult::rolled_back, why.message, r.s.now);
-    r.note(true, "RolledBack",
-           "revision " + r.update.str() + r.asked_by() + " is rejected; every machine has revision " + plan.current.str());
+    r.note(true, "RolledBack", "revision " + r.update.str() + r.asked_by() + " is rejected; " + r.who_has(plan.current));
   }
   const bool is_back = st.phase == RolloutPhase::rolled_back;
   st.message = "revision " + r.update.str() + " was rejected at step " + why.step.str() + ": " + why.message.str() +
@@ -78,6 +77,13 @@ void roll_back(RolloutState& r, const api::RejectedRevision& why) {
   // Until all machines are back the set is Reconciling. Then it is Stalled, because a user must decide what to do next.
   (is_back ? plan.stalled : plan.waiting) =
       Problem{is_back ? api::reason::revision_rejected : api::reason::rolling_back, st.message.str(), {}, {}};
+}
+
+void mark_taken_back(RolloutState& r) {
+  auto& history = r.plan.history;
+  if (history.empty() || history.back().result != ChangeResult::complete || history.back().revision == r.update) return;
+  history.back().result = ChangeResult::rolled_back;
+  history.back().message = "it was complete, and was taken back to " + r.s.channel->release.str();
 }
 
 }  // namespace
@@ -91,6 +97,7 @@ void restore_current(RolloutState& r) {
   if (!(st.revision == r.update)) {
     const bool was_under_way = !st.revision.empty() && st.phase != RolloutPhase::complete && st.phase != RolloutPhase::rolled_back;
     end_change(plan, ChangeResult::superseded, "the template went back to revision " + r.update.str(), r.s.now);
+    if (r.s.channel && r.s.channel->goes_back) mark_taken_back(r);
     // Without an earlier rollout (machines were adopted, or the status was lost) the machines don't go back, but forward.
     const auto begin = st.revision.empty() ? RolloutPhase::progressing : RolloutPhase::rolling_back;
     r.start(off > 0 ? begin : RolloutPhase::complete);

@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "apis/v1alpha1/reasons/replica_failure.hpp"
+#include "controllers/machine_set/channel/channel.hpp"
 #include "controllers/machine_set/checks/analysis.hpp"
 #include "controllers/machine_set/checks/audit.hpp"
 #include "controllers/machine_set/rollout/refusals.hpp"
@@ -49,9 +50,7 @@ void complete_rollout(RolloutState& r) {
   plan.new_machines = r.update;
   plan.need = 0;
   r.count_permits();
-  const auto behind = std::ranges::count_if(r.facts.live, [](const MachineFact& f) { return f.has_node && !f.settled; });
-  const auto except = behind == 0 ? "" : ", except " + std::to_string(behind) + " that are out of service";
-  r.note(false, api::reason::rollout_complete, "every machine has revision " + r.update.str() + except + r.asked_by());
+  r.note(false, api::reason::rollout_complete, r.who_has(r.update) + r.asked_by());
   end_change(plan, api::ChangeResult::complete, {}, r.s.now);
 }
 
@@ -250,6 +249,10 @@ void go_forward(RolloutState& r) {
   r.plan.direction = RolloutPlan::Direction::forward;
   begin_change(r);
   learn_editor(r);
+  if (r.s.channel && r.s.channel->hold && brings_channel_packages(r.s, r.revisions)) {
+    st.pause_start_time = {};  // a step's pause begins again, so no promotion times out meanwhile
+    return pause_rollout(r, *r.s.channel->hold, false);
+  }
   if (has_no_machine(r)) return complete_rollout(r);
   if (r.blocked) return pause_rollout(r, *r.blocked, false);
   if (st.step.empty()) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "apis/v1alpha1/reasons/machine_set.hpp"
+#include "controllers/channel/turn.hpp"
 #include "controllers/machine_set/checks/preflight.hpp"
 #include "controllers/machine_set/rollout/rollout_state.hpp"
 
@@ -47,7 +48,7 @@ std::optional<Problem> waits_for_set(const MachineSetSnapshot& s) {
   if (!is_complete && waits_in_a_ring(s)) return problem_with(ring_text(s));
   if (!is_complete) return problem_with("MachineSet " + name.str() + " isn't Complete yet");
   for (const auto& slot : s.set->spec.template_.spec.packages)
-    for (const auto& theirs : other.spec.template_.spec.packages)
+    for (const auto& theirs : channel::packages_of(other))
       if (theirs.name == slot.name && !(theirs.version_ref == slot.version_ref))
         return problem_with("MachineSet " + name.str() + " has " + theirs.version_ref.name.str() + " in slot " + slot.name.str() +
                             ", not " + slot.version_ref.name.str());

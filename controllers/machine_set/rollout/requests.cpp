@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/cut.hpp"
+#include "controllers/machine_set/channel/channel.hpp"
 #include "controllers/machine_set/checks/analysis.hpp"
 #include "controllers/machine_set/consent/consent.hpp"
 #include "controllers/machine_set/write.hpp"
@@ -45,6 +46,14 @@ void retry(const MachineSetSnapshot& s, const Revisions& revisions, RolloutPlan&
   rollout.rejected.erase(it);
   if (revisions.update == asked.revision) rollout.status = {};  // it starts again
   done(s, rollout, key, false, "RetryAccepted", "revision " + std::string(asked.revision) + " is tried again");
+}
+
+// A turn that began after the rejection is the channel's request to try its versions again.
+void retry_for_channel(const MachineSetSnapshot& s, const Revisions& revisions, RolloutPlan& rollout) {
+  const auto it = std::ranges::find(rollout.rejected, revisions.update, &api::RejectedRevision::revision);
+  if (!s.channel || it == rollout.rejected.end() || it->time >= s.channel->turn_start || !brings_channel_packages(s, revisions)) return;
+  rollout.rejected.erase(it);
+  rollout.status = {};
 }
 
 // Ends what the step waits for: its pause, after which its analysis begins, or else the analysis. is_gate_open (forward.cpp) reads this.
@@ -100,6 +109,7 @@ RolloutRequest parse_request(std::string_view value) {
 
 bool apply_requests(const MachineSetSnapshot& s, const Revisions& revisions, const std::vector<ResolvedStep>& steps, RolloutPlan& rollout) {
   if (!is_paused(*s.set)) {  // these wait for the end of a pause
+    retry_for_channel(s, revisions, rollout);
     retry(s, revisions, rollout);
     promote(s, revisions, steps, rollout);
   }

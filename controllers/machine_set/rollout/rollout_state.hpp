@@ -52,6 +52,12 @@ struct RolloutState {
     return plan.history.empty() || !(plan.history.back().revision == update) ? "" : by_whom(plan.history.back());
   }
 
+  std::string who_has(const Text& revision) const {
+    const auto behind = std::ranges::count_if(facts.live, [](const MachineFact& f) { return f.has_node && !f.settled; });
+    return "every machine has revision " + revision.str() +
+           (behind == 0 ? "" : ", except " + std::to_string(behind) + " that are out of service");
+  }
+
   // ---- changes of the plan ----
 
   void start(api::RolloutPhase phase) {

@@ -142,7 +142,7 @@ class Updater {
   // Says whether an edit to the current revision is a rollback: the machine's revision was rejected, its change was reverted, or the
   // partition was raised. Other machines only catch up with a complete rollout (they missed it, were edited by hand or were adopted).
   bool is_rollback(const MachineFact& f) const {
-    if (!rollout_.all_back || rollout_.is_rejected(f.revision)) return true;
+    if (!rollout_.all_back || rollout_.is_rejected(f.revision) || (s_.channel && s_.channel->goes_back)) return true;
     for (auto change = rollout_.history.rbegin(); change != rollout_.history.rend(); ++change) {
       if (change->result == api::ChangeResult::complete) return false;
       if (change->from == rollout_.current && change->revision == f.revision) return true;

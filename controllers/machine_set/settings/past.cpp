@@ -43,7 +43,7 @@ std::optional<Revision> revision_from_machines(const MachineSetSnapshot& s, cons
   if (!most) return std::nullopt;
   Revision r{.hash = hash, .name = revision_name(s.set->metadata.name, hash), .number = 1};
   r.template_.metadata = s.set->spec.template_.metadata;  // a Machine doesn't say which of its labels are from a template
-  r.template_.spec = {.packages = most->packages,
+  r.template_.spec = {.packages = api::slots_as<api::TemplateSlot>(most->packages),
                       .readiness_gates = most->readiness_gates,
                       .taints = most->taints,
                       .labels = most->labels,

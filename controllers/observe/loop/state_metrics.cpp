@@ -14,10 +14,10 @@ namespace {
 
 constexpr std::chrono::seconds first_period{1};  // until this process leads and its caches are synced
 
-const reconcile::Kind* const kinds[] = {&reconcile::kind_of<api::Cluster>,      &reconcile::kind_of<api::MachineSet>,
-                                        &reconcile::kind_of<api::Machine>,      &reconcile::kind_of<api::Host>,
-                                        &reconcile::kind_of<api::ChangeBudget>, &reconcile::kind_of<api::MetricSource>,
-                                        &reconcile::kind_of<api::Repair>,       &reconcile::kind_of<api::RepairPolicy>};
+const reconcile::Kind* const kinds[] = {
+    &reconcile::kind_of<api::Cluster>, &reconcile::kind_of<api::MachineSet>,   &reconcile::kind_of<api::Machine>,
+    &reconcile::kind_of<api::Host>,    &reconcile::kind_of<api::ChangeBudget>, &reconcile::kind_of<api::MetricSource>,
+    &reconcile::kind_of<api::Repair>,  &reconcile::kind_of<api::RepairPolicy>, &reconcile::kind_of<api::ReleaseChannel>};
 
 }  // namespace
 
@@ -50,7 +50,8 @@ void StateExporter::count() {
                                                    .budgets = caches_.list<api::ChangeBudget>(""),
                                                    .sources = caches_.list<api::MetricSource>(""),
                                                    .repairs = caches_.list<api::Repair>(""),
-                                                   .policies = caches_.list<api::RepairPolicy>("")});
+                                                   .policies = caches_.list<api::RepairPolicy>(""),
+                                                   .channels = caches_.list<api::ReleaseChannel>("")});
   counting_ = env_.compute([this, records]() -> std::function<void()> {
     auto families = std::make_shared<std::vector<reconcile::GaugeFamily>>(state_metrics(*records));
     return [this, families] { show(*families); };

@@ -3,7 +3,9 @@
 #include <set>
 
 #include "apis/v1alpha1/cluster.hpp"
+#include "controllers/channel/turn.hpp"
 #include "controllers/common/fresh.hpp"
+#include "controllers/package/loop/channels.hpp"
 #include "controllers/package/plan.hpp"
 
 namespace endstate::package {
@@ -19,6 +21,8 @@ std::set<std::string> versions_of(const api::Cluster& c) {
   };
   if (c.spec.package_version) add(c.spec.package_version->name);
   add(plane.package_version);
+  if (const auto* turn = channel::turn_of(c); turn && channel::follows(c))
+    add(turn->release.control_plane), add(turn->previous.control_plane);
   for (const auto& step : plane.upgrade_plan) {
     if (step.state == api::PlanStepState::done && !(step.to == plane.package_version)) add(step.to);  // pods may still have this version
     if (step.state != api::PlanStepState::done) add(step.to), add(step.from);
@@ -52,13 +56,14 @@ std::function<reconcile::Plan()> ClusterPackageLoop::observe(const reconcile::Sn
     if (s.first_users.size() < max_users)
       s.first_users.push_back({.kind = "Cluster", .name_space = c->metadata.name_space, .name = c->metadata.name});
   }
-  s.complete = is_fresh<api::Cluster>(given.view);
+  add_channels(given.view, s);
+  s.complete = is_fresh<api::Cluster, api::ReleaseChannel>(given.view);
   if (!s.complete) s.unknown = "the meta cluster's caches are not up to date";
   return [s = std::move(s)] { return plan(s); };
 }
 
 std::vector<reconcile::Source> ClusterPackageLoop::sources() const {
-  return {reconcile::own_kind<api::ClusterPackageVersion>(), reconcile::source<api::Cluster>(cluster_changed)};
+  return {reconcile::own_kind<api::ClusterPackageVersion>(), reconcile::source<api::Cluster>(cluster_changed), channel_source(kind())};
 }
 
 }  // namespace endstate::package

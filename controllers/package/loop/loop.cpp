@@ -2,9 +2,11 @@
 
 #include <set>
 
+#include "controllers/channel/turn.hpp"
 #include "controllers/common/fresh.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/package/loop/channels.hpp"
 #include "controllers/package/plan.hpp"
 #include "reconcile/parse/decode.hpp"
 
@@ -25,6 +27,18 @@ constexpr reconcile::Index revisions_by_package =
     reconcile::index<ControllerRevision>("package", [](const ControllerRevision& r, auto& emit) {
       for (const auto& name : packages_of(r)) emit(name);
     });
+
+// What the Cluster's turn gives it, and what it would go back to.
+std::set<std::string> packages_of_turn(const api::Cluster& c) {
+  std::set<std::string> names;
+  if (const auto* turn = channel::turn_of(c))
+    for (const auto* content : {&turn->release, &turn->previous})
+      for (const auto& slot : content->packages) names.insert(slot.version_ref.name.str());
+  return names;
+}
+constexpr reconcile::Index clusters_by_package = reconcile::index<api::Cluster>("machine-package", [](const api::Cluster& c, auto& emit) {
+  for (const auto& name : packages_of_turn(c)) emit(name);
+});
 
 // Returns whether a set may go back to this revision: it is the current one, or that of the template. Older revisions are only history.
 bool is_way_back(const View& view, const ControllerRevision& r) {
@@ -67,15 +81,17 @@ class Users {
 
 void read(const View& view, PackageSnapshot& s) {
   Users users(view, s);
+  add_channels(view, s);
   users.add_all<api::MachineSet>("", sets_by_package);
   for (const auto& r : view.by_index<ControllerRevision>("", revisions_by_package, s.metadata->name))
     if (is_way_back(view, *r)) users.add(*r);
+  users.add_all<api::Cluster>("", clusters_by_package);
   users.add_all<api::Machine>("", machines_by_package);
   const auto unknown = [&](const std::string& why) {
     s.complete = false;
     s.unknown = why;
   };
-  if (!is_fresh<api::MachineSet, ControllerRevision, api::Machine, api::Cluster>(view))
+  if (!is_fresh<api::MachineSet, ControllerRevision, api::Machine, api::Cluster, api::ReleaseChannel>(view))
     unknown("the meta cluster's caches are not up to date");
   std::set<std::string> connections{""};
   for (const auto& c : view.list<api::Cluster>(""))
@@ -117,7 +133,7 @@ void set_changed(const View& view, std::string_view, const api::MachineSet* befo
       before, after,
       [](const api::MachineSet& s) {
         std::set<std::string> names;
-        for (const auto& slot : s.spec.template_.spec.packages) names.insert(slot.version_ref.name.str());
+        for (const auto& slot : channel::packages_of(s)) names.insert(slot.version_ref.name.str());
         return names;
       },
       enqueue);
@@ -126,6 +142,10 @@ void set_changed(const View& view, std::string_view, const api::MachineSet* befo
     return;
   for (const auto& r : revisions_of(view, *(after ? after : before)))
     for (const auto& name : packages_of(*r)) enqueue({{}, name});
+}
+
+void turn_changed(const View&, std::string_view, const api::Cluster* before, const api::Cluster* after, const Enqueue& enqueue) {
+  if (!before || !after || channel::has_turn_changed(*before, *after)) names_changed(before, after, packages_of_turn, enqueue);
 }
 
 void revision_changed(const View&, std::string_view, const ControllerRevision* before, const ControllerRevision* after,
@@ -162,13 +182,14 @@ std::function<reconcile::Plan()> PackageLoop::observe(const reconcile::Snapshot&
 }
 
 std::vector<reconcile::Source> PackageLoop::sources() const {
-  using reconcile::own_kind, reconcile::source, reconcile::watched;
+  using reconcile::own_kind, reconcile::source;
   return {own_kind<api::MachinePackageVersion>(),
           source<api::Machine>(machine_changed),
           source<api::MachineSet>(set_changed),
           source<ControllerRevision>(revision_changed, {.selector = "labelSelector=endstate.dev%2Fset-uid"}),
           source<api::HostAssignment>(assignment_changed, {.remote = true}),
-          watched<api::Cluster>()};
+          source<api::Cluster>(turn_changed),
+          channel_source(kind())};
 }
 
 }  // namespace endstate::package

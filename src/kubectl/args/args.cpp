@@ -23,18 +23,9 @@ constexpr int most_words = 100;              // in such a text, if it isn't quot
 constexpr int most_targets = 10'000;
 constexpr std::chrono::hours no_request_timeout{24};
 
-constexpr const char* codes_of_status =
-    "Exit codes: 0 complete, 1 failed (rejected, rolled back, stalled), 2 wrong command line,\n"
-    "3 paused or waiting for a person (--watch=false only), 4 not over yet (--timeout, or --watch=false),\n"
-    "5 the API server can't be reached or rejected the request.";
 constexpr const char* codes_of_verb =
     "Exit codes: 0 done, or nothing to do; 1 refused, with the reason; 2 wrong command line;\n"
     "5 the API server can't be reached or rejected the request.";
-constexpr const char* codes_of_request =
-    "Exit codes: 0 done, or nothing to do; 1 it can't have its effect, with the reason; 2 wrong command line;\n"
-    "4 the operator hasn't answered in time; 5 the API server can't be reached or rejected the request.";
-constexpr const char* codes_of_read =
-    "Exit codes: 0 good; 2 wrong command line; 5 the API server can't be reached or rejected the request.";
 constexpr const char* codes_of_one =
     "Exit codes: 0 good; 1 there is none, with the reason; 2 wrong command line;\n"
     "5 the API server can't be reached or rejected the request.";
@@ -190,13 +181,15 @@ class Builder {
     rights();
     doctor();
     leader();
-    add_cluster_commands(app, {.command = [this](CLI::App& parent, auto... texts) { return sub(parent, texts...); },
-                               .on_parsed =
-                                   [this](CLI::App* command, Make make) {
-                                     commands_.push_back({command, std::move(make)});
-                                   },
-                               .wrong = wrong,
-                               .seconds = parse_seconds});
+    const CommandTools tools{.command = [this](CLI::App& parent, auto... texts) { return sub(parent, texts...); },
+                             .on_parsed =
+                                 [this](CLI::App* command, Make make) {
+                                   commands_.push_back({command, std::move(make)});
+                                 },
+                             .wrong = wrong,
+                             .seconds = parse_seconds};
+    add_release_commands(app, tools);
+    add_cluster_commands(app, tools);
     version_command();
     add_globals(app);
   }

@@ -45,6 +45,22 @@ struct RolloutArgs {
   DryRun dry_run = DryRun::none;         // all commands that write
   std::string output;                    // status, history: "", json
 };
+enum class ReleaseVerb : std::uint8_t { status, history, approve, reject, pause, resume, undo };
+struct ReleaseArgs {
+  ReleaseVerb verb{};
+  std::string channel;              // "": the only one (status and history)
+  bool watch = true;                // status
+  std::chrono::seconds timeout{0};  // status; 0: no limit
+  std::string output;               // status, history: "", json
+  std::string wave, gate, comment;  // approve, reject; without a wave: the next gate
+  std::string release;              // approve, reject: the id that the channel must have; undo: the one to go back to
+  WaitArgs wait;                    // all commands that write
+  DryRun dry_run = DryRun::none;
+};
+struct FleetArgs {
+  std::string selector;
+  std::string output;  // "", json, csv
+};
 struct DiffArgs {
   std::vector<std::string> files;
   std::optional<ObjectArg> target;
@@ -104,7 +120,7 @@ struct TopArgs {
 struct Args {
   Common common;
   std::variant<RolloutArgs, DiffArgs, DescribeArgs, KubeconfigArgs, TopArgs, EnrolArgs, RepairArgs, RightsArgs, DoctorArgs, LeaderArgs,
-               CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs>
+               CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs>
       command;
 };
 

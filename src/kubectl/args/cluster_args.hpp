@@ -1,4 +1,4 @@
-// The arguments of the commands that set up a cluster: catalog, create cluster and verify.
+// The arguments of the commands that set up a cluster: catalog, create cluster, upgrade cluster and verify.
 #pragma once
 #include <chrono>
 #include <cstdint>
@@ -42,6 +42,14 @@ struct CreateClusterArgs {
   std::chrono::seconds timeout{1200};
   bool wait = true, verify = true;
   Delivery delivery = Delivery::create;
+};
+
+struct UpgradeArgs {
+  std::string cluster;
+  CatalogOptions source;
+  Delivery delivery = Delivery::create;  // never yaml
+  bool wait = true;
+  std::chrono::seconds timeout{0};  // 0: no limit
 };
 
 struct VerifyArgs {

@@ -1,4 +1,4 @@
-// The flags of the commands catalog, create cluster and verify.
+// The flags of the commands catalog, create cluster, upgrade cluster and verify.
 #include <CLI/CLI.hpp>
 #include <memory>
 
@@ -154,6 +154,33 @@ void add_create_cluster(CLI::App& parent, const CommandTools& tools) {
   tools.on_parsed(app, [flags, app, tools] { return made_create_args(*flags, *app, tools); });
 }
 
+void add_upgrade_cluster(CLI::App& parent, const CommandTools& tools) {
+  const auto flags = std::make_shared<TypedFlags<UpgradeArgs>>();
+  flags->timeout = "0s";
+  auto* app = tools.command(parent, "cluster", "Takes a cluster to a version of the catalog: its control plane, and then its workers",
+                            "Exit codes: 0 it has the version; 1 refused, or the upgrade has failed; 2 wrong command line or lock;\n"
+                            "4 not over yet (--timeout); 5 the API server can't be reached or rejected the request.");
+  app->add_option("name", flags->words, "The cluster's name")->expected(0, 1);
+  app->add_option("--kubernetes", flags->args.source.version, "The version, like v1.34.3");
+  add_download_flags(*app, flags->args.source, about_reading_a_lock);
+  app->add_flag("--check", flags->args.source.check, "Compares the mirror and the registry with the lock; --check=false: trusts them");
+  app->add_flag("--dry-run{client}", flags->dry_run, "Only says what would be changed")->check(CLI::IsMember({"none", "client"}));
+  app->add_flag("--wait,!--no-wait", flags->args.wait,
+                "Follows the upgrade to its end; without this, endstate carries it out all the same");
+  app->add_option("--timeout", flags->timeout, "Longest wait for that; 0s: no limit")->capture_default_str();
+  tools.on_parsed(app, [flags, tools]() -> MadeArgs {
+    auto args = flags->args;
+    if (flags->words.size() != 1 || (args.source.version.empty() && args.source.lock.empty()))
+      return tools.wrong("name the cluster and the version, as in: upgrade cluster NAME --kubernetes v1.34.3");
+    args.cluster = flags->words.front();
+    const auto timeout = tools.seconds(flags->timeout);
+    if (!timeout) return tools.wrong("--timeout: give a time like 90s, 10m or 1h");
+    args.timeout = *timeout;
+    args.delivery = flags->delivery();
+    return Args{{}, std::move(args)};
+  });
+}
+
 void add_verify_command(CLI::App& root, const CommandTools& tools) {
   const auto flags = std::make_shared<TypedFlags<VerifyArgs>>();
   flags->timeout = "3m";
@@ -188,6 +215,7 @@ void add_cluster_commands(CLI::App& root, const CommandTools& tools) {
   add_catalog_verb(*catalog, tools, CatalogVerb::export_, "export",
                    "Saves the files of a release for a mirror, and prints the commands that copy its images");
   add_create_cluster(*root.add_subcommand("create", "Creates the objects of a new cluster")->require_subcommand(1), tools);
+  add_upgrade_cluster(*root.add_subcommand("upgrade", "Takes a cluster to another version of Kubernetes")->require_subcommand(1), tools);
   add_verify_command(root, tools);
 }
 

@@ -1,4 +1,4 @@
-// Lets the commands catalog, create cluster and verify be added to the command line from a file of their own (cluster_commands.cpp).
+// Lets commands be added to the command line from files of their own (cluster_commands.cpp, release_commands.cpp).
 #pragma once
 #include <chrono>
 #include <functional>
@@ -14,6 +14,16 @@ namespace endstate::kubectl {
 
 struct Args;
 
+inline constexpr const char* codes_of_request =
+    "Exit codes: 0 done, or nothing to do; 1 it can't have its effect, with the reason; 2 wrong command line;\n"
+    "4 the operator hasn't answered in time; 5 the API server can't be reached or rejected the request.";
+inline constexpr const char* codes_of_status =
+    "Exit codes: 0 complete, 1 failed (rejected, rolled back, stalled), 2 wrong command line,\n"
+    "3 paused or waiting for a person (--watch=false only), 4 not over yet (--timeout, or --watch=false),\n"
+    "5 the API server can't be reached or rejected the request.";
+inline constexpr const char* codes_of_read =
+    "Exit codes: 0 good; 2 wrong command line; 5 the API server can't be reached or rejected the request.";
+
 // What these commands share with all others.
 struct CommandTools {
   // Adds a command with the common flags, and with the text about its exit codes.
@@ -25,5 +35,6 @@ struct CommandTools {
 };
 
 void add_cluster_commands(CLI::App& root, const CommandTools& tools);
+void add_release_commands(CLI::App& root, const CommandTools& tools);
 
 }  // namespace endstate::kubectl

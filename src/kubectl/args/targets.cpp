@@ -2,25 +2,13 @@
 
 #include <algorithm>
 
-#include "apis/v1alpha1/change_budget.hpp"
-#include "apis/v1alpha1/cluster.hpp"
-#include "apis/v1alpha1/fence.hpp"
-#include "apis/v1alpha1/guard_ledger.hpp"
-#include "apis/v1alpha1/machine_set.hpp"
-#include "apis/v1alpha1/metric_source.hpp"
-#include "apis/v1alpha1/repair.hpp"
+#include "apis/v1alpha1/kinds.hpp"
 #include "reconcile/base/strings.hpp"
 
 namespace endstate::kubectl {
 namespace {
 
 constexpr std::size_t longest_typo = 128;  // letters that are compared
-
-template <class T>
-constexpr KindNames names_of_kind(const reconcile::Kind* kind = &reconcile::kind_of<T>) {
-  const auto names = crd(static_cast<const T*>(nullptr));
-  return {&reconcile::resource_of<T>, names.singular, names.short_name, kind};
-}
 
 bool is_among_kinds(const KindNames* kind, const std::vector<std::string>& kinds) {
   return kind != nullptr && std::ranges::find(kinds, kind->resource->kind) != kinds.end();
@@ -39,20 +27,11 @@ reconcile::Result<std::string> read_kind(const std::string& word, const std::vec
 }  // namespace
 
 std::span<const KindNames> own_kinds() {
-  namespace api = v1alpha1;
-  static constexpr KindNames all[] = {names_of_kind<api::MachineSet>(),
-                                      names_of_kind<api::Cluster>(),
-                                      names_of_kind<api::Machine>(),
-                                      names_of_kind<api::Host>(),
-                                      names_of_kind<api::ChangeBudget>(),
-                                      names_of_kind<api::Repair>(),
-                                      names_of_kind<api::RepairPolicy>(),
-                                      names_of_kind<api::MetricSource>(),
-                                      names_of_kind<api::MachinePackageVersion>(),
-                                      names_of_kind<api::ClusterPackageVersion>(),
-                                      names_of_kind<api::HostAssignment>(nullptr),
-                                      names_of_kind<api::GuardLedger>(nullptr),
-                                      names_of_kind<api::Fence>(nullptr)};
+  static constexpr auto all = v1alpha1::map_kinds([]<class T>() {
+    const auto names = crd(static_cast<const T*>(nullptr));
+    const auto* kind = v1alpha1::is_written_by_users<T> ? &reconcile::kind_of<T> : nullptr;
+    return KindNames{&reconcile::resource_of<T>, names.singular, names.short_name, kind};
+  });
   return all;
 }
 

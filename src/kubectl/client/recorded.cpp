@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "controllers/channel/turn.hpp"
 #include "controllers/machine_set/names.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
 #include "reconcile/parse/decode.hpp"
@@ -35,6 +36,31 @@ std::vector<Recorded> recorded(const api::MachineSet& set, const std::vector<rec
   return out;
 }
 
+std::string present_template(const api::MachineSet& set) {
+  auto t = set.spec.template_;
+  t.spec.packages = api::slots_as<api::TemplateSlot>(channel::packages_of(set));
+  return machine_set::canonical_template(t);
+}
+
+Result<std::string> template_to_restore(const api::MachineSet& set, const Recorded& revision) {
+  if (!channel::follows(set)) return revision.template_;
+  reconcile::Pool pool;
+  auto t = reconcile::decode<api::MachineTemplate>(revision.template_, pool);
+  if (!t) return fail(std::move(t.error()));
+  const auto present = channel::packages_of(set);
+  for (auto& slot : t->spec.packages) {
+    const auto own = std::ranges::find(set.spec.template_.spec.packages, slot.name, &api::TemplateSlot::name);
+    if (own == set.spec.template_.spec.packages.end() || !is_from_channel(*own)) continue;
+    if (!(slot.version_ref.name == api::version_in(present, slot.name)))
+      return fail(Code::invalid, "revision " + std::to_string(revision.number) + " has " + slot.version_ref.name.str() + ", but the slot " +
+                                     slot.name.str() +
+                                     " says fromChannel: take the release back (kubectl endstate release undo), or give " +
+                                     "the slot a versionRef");
+    slot = *own;
+  }
+  return machine_set::canonical_template(*t);
+}
+
 Result<const Recorded*> undo_target(const api::MachineSet& set, const std::vector<Recorded>& revisions,
                                     std::optional<std::int64_t> number) {
   const auto who = "machineset/" + set.metadata.name.str();
@@ -49,7 +75,7 @@ Result<const Recorded*> undo_target(const api::MachineSet& set, const std::vecto
   }
   // If a rollout is running, return the last revision that was completed. Otherwise return the newest one that differs from the template
   // and wasn't rejected.
-  const auto canonical = machine_set::canonical_template(set.spec.template_);
+  const auto canonical = present_template(set);
   const Recorded* best = nullptr;
   for (const auto& r : revisions) {
     if (r.template_ == canonical) continue;

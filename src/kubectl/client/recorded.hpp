@@ -29,4 +29,9 @@ reconcile::Result<const Recorded*> undo_target(const v1alpha1::MachineSet& set, 
 bool is_paused_by_annotation(const v1alpha1::MachineSet& set);
 const v1alpha1::RejectedRevision* rejection(const v1alpha1::MachineSet& set, const reconcile::Text& revision);
 
+// Returns the set's template as its revision has it: canonical, and with versions for fromChannel.
+std::string present_template(const v1alpha1::MachineSet& set);
+// Returns the template of a revision, in which the slots that follow the channel still do. Fails if it has other versions in them.
+reconcile::Result<std::string> template_to_restore(const v1alpha1::MachineSet& set, const Recorded& revision);
+
 }  // namespace endstate::kubectl

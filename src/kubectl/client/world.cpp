@@ -5,10 +5,12 @@
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
+#include "controllers/channel/turn.hpp"
 #include "controllers/common/host_selector.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/guard/zones/zones.hpp"
 #include "controllers/machine_set/adoption.hpp"
+#include "controllers/machine_set/channel/channel.hpp"
 #include "controllers/machine_set/cluster_facts.hpp"
 #include "controllers/machine_set/names.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
@@ -172,6 +174,27 @@ void World::add_orphan_revisions(machine_set::PreviewInput& in) {
       in.revisions.push_back(std::move(r));
 }
 
+void World::assume(const Ref<api::Cluster>& cluster) {
+  auto& all = std::get<std::vector<Ref<api::Cluster>>>(overrides_.lists);
+  std::erase_if(all, [&](const auto& other) { return other->metadata.key() == cluster->metadata.key(); });
+  all.push_back(cluster);
+}
+
+// Tenants can't read the channel, so the preview takes for granted that it holds nothing.
+void World::read_channel(machine_set::PreviewInput& in) {
+  if (!channel::follows(*in.set)) return;
+  const api::ReleaseChannel running{};
+  machine_set::MachineSetSnapshot s{.set = in.set, .machines = in.machines, .orphans = in.orphans};
+  machine_set::follow_channel(s, cluster(*in.set).value_or(nullptr).get(), &running);
+  in.set = s.set;
+  if (const auto& why = s.channel->unknown ? s.channel->unknown : s.channel->unsubscribed)
+    note(
+        "machineset/" + in.set->metadata.name.str() + ": " + why->message +
+        (s.channel->unknown ? "; it would wait for that, and is previewed without these packages" : "; it keeps the versions that it has"));
+  s.channel->unknown = s.channel->hold = std::nullopt;
+  in.channel = std::move(s.channel);
+}
+
 void World::read_packages(machine_set::PreviewInput& in) {
   if (!packages_) {
     packages_ = may_list<api::MachinePackageVersion>({}, "machinepackageversions.endstate.dev",
@@ -185,14 +208,18 @@ void World::read_packages(machine_set::PreviewInput& in) {
 
 void World::read_hosts(machine_set::PreviewInput& in) {
   std::string why;
-  auto hosts = may_list<api::Host>(in.set->metadata.name_space, "hosts.endstate.dev", "enough free hosts are assumed", &why);
-  if (!hosts) return cannot(in, {PreflightCheck::disk_room}, why);
-  overrides_.put_into(*hosts, in.set->metadata.name_space);
+  const auto name_space = in.set->metadata.name_space.str();
+  if (!hosts_.contains(name_space)) {
+    auto hosts = may_list<api::Host>(name_space, "hosts.endstate.dev", "enough free hosts are assumed", &why);
+    if (!hosts) return cannot(in, {PreflightCheck::disk_room}, why);
+    overrides_.put_into(*hosts, name_space);
+    hosts_[name_space] = std::move(*hosts);
+  }
   std::set<std::string_view> own;
   for (const auto& m : in.machines)
     if (m->status.host_ref) own.insert(m->status.host_ref->name.view());
   in.free_hosts.emplace();
-  for (const auto& h : *hosts) {
+  for (const auto& h : hosts_[name_space]) {
     const bool selected = selects(in.set->spec.template_.spec.host_selector, *h);
     if (selected && claimable(*h)) in.free_hosts->emplace_back(api::failure_domain(h->spec.hardware));
     if (!own.contains(h->metadata.name.view())) continue;
@@ -231,6 +258,7 @@ Result<machine_set::PreviewInput> World::input(Ref<api::MachineSet> set, bool ex
   }
   add_orphan_revisions(in);
   read_cluster(in);
+  read_channel(in);
   read_packages(in);
   read_hosts(in);
   if (const auto& after = set->spec.rollout.after) {

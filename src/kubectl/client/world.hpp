@@ -12,6 +12,7 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
+#include "apis/v1alpha1/release_channel.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "controllers/machine_set/preview/preview.hpp"
 #include "src/kubectl/client/client.hpp"
@@ -24,7 +25,7 @@ struct Overrides {
   template <class... T>
   using Lists = std::tuple<std::vector<Ref<T>>...>;
   Lists<v1alpha1::ChangeBudget, v1alpha1::MachinePackageVersion, v1alpha1::Cluster, v1alpha1::MetricSource, v1alpha1::MachineSet,
-        v1alpha1::Machine, v1alpha1::Host, v1alpha1::RepairPolicy>
+        v1alpha1::Machine, v1alpha1::Host, v1alpha1::RepairPolicy, v1alpha1::ReleaseChannel, v1alpha1::ClusterPackageVersion>
       lists{};
 
   template <class T>
@@ -49,6 +50,8 @@ class World {
 
   // Returns an error only if not even the machines can be read.
   Result<machine_set::PreviewInput> input(Ref<v1alpha1::MachineSet> set, bool exists);
+  // From now on, previews see this Cluster in the place of the one with its name.
+  void assume(const Ref<v1alpha1::Cluster>& cluster);
   // What could not be read, and how that affects the preview; without duplicates.
   const std::vector<std::string>& notes() const { return notes_; }
 
@@ -73,6 +76,7 @@ class World {
   static void cannot(machine_set::PreviewInput& in, std::initializer_list<v1alpha1::PreflightCheck> checks, const std::string& why);
   void read_cluster(machine_set::PreviewInput& in);
   void add_orphan_revisions(machine_set::PreviewInput& in);
+  void read_channel(machine_set::PreviewInput& in);
   void read_packages(machine_set::PreviewInput& in);
   void read_hosts(machine_set::PreviewInput& in);
   void note(std::string text);
@@ -84,6 +88,7 @@ class World {
   std::vector<std::string> notes_;
   std::string why_no_budgets_, why_no_packages_;                         // the reason if they could not be read
   std::map<std::string, std::vector<Ref<v1alpha1::Machine>>> machines_;  // by namespace
+  std::map<std::string, std::vector<Ref<v1alpha1::Host>>> hosts_;
   std::optional<std::optional<std::vector<Ref<v1alpha1::ChangeBudget>>>> budgets_;
   std::optional<std::optional<std::vector<Ref<v1alpha1::MachinePackageVersion>>>> packages_;
 };

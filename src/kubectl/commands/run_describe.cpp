@@ -118,6 +118,8 @@ int describe_object(const Session& s, World& world, const ScopedObject& o) {
   if (o.kind == "ChangeBudget") return describe_alone<api::ChangeBudget>(s, o.name);
   if (o.kind == "Repair") return describe_alone<api::Repair>(s, o.name);
   if (o.kind == "RepairPolicy") return describe_alone<api::RepairPolicy>(s, o.name);
+  if (o.kind == "ReleaseChannel") return describe_alone<api::ReleaseChannel>(s, o.name);
+  if (o.kind == "Approval") return describe_alone<api::Approval>(s, o.name);
   if (o.kind == "MetricSource") return describe_alone<api::MetricSource>(s, o.name);
   if (o.kind == "MachinePackageVersion") return describe_alone<api::MachinePackageVersion>(s, o.name);
   return describe_alone<api::ClusterPackageVersion>(s, o.name);

@@ -14,6 +14,7 @@
 #include "src/kubectl/input/kinds.hpp"
 #include "src/kubectl/input/manifests.hpp"
 #include "src/kubectl/input/selector.hpp"
+#include "src/kubectl/release/preview.hpp"
 #include "src/kubectl/repair/what_if.hpp"
 #include "src/kubectl/text/changes.hpp"
 #include "src/kubectl/text/preview_text.hpp"
@@ -88,12 +89,14 @@ struct DiffReport {
   std::vector<machine_set::Preview> previews;
   std::vector<RepairReport> repairs;
   std::vector<std::string> notes;
+  std::vector<channel::ChannelPreview> releases{};
 };
 consteval auto describe(const DiffReport*) {
   using S = DiffReport;
   return reconcile::object("What an apply would do.", reconcile::field<&S::objects>("objects", "The objects.", {.required = true}),
                            reconcile::field<&S::previews>("previews", "The rollouts.", {.required = true}),
                            reconcile::field<&S::repairs>("repairs", "What the RepairPolicies change now.", {.required = true}),
+                           reconcile::field<&S::releases>("releases", "The releases of the ReleaseChannels; absent: none."),
                            reconcile::field<&S::notes>("notes", "What was not checked, and why.", {.required = true}));
 }
 
@@ -113,6 +116,7 @@ class Differ {
     if (stop) return s_.fail(plain(stop->why), stop->code);
     if (auto error = decode_all()) return s_.fail(*error);
     if (auto error = preview_sets()) return s_.fail(*error);
+    if (auto error = preview_channels()) return s_.fail(*error);
     preview_policies();
     print();
     return std::any_of(wanted_.begin(), wanted_.end(), [](const ObjectToApply& w) { return w.is_change(); }) ? exit_code::no
@@ -184,8 +188,10 @@ class Differ {
     const auto revisions = recorded(**set, *objects);
     const auto to = undo_target(**set, revisions, args_.to_revision);
     if (!to) return Stop{to.error().message, exit_code::usage};
-    w.after = with_template(w.before, (*to)->template_);
-    const auto patch = reconcile::JsonPatch().replace("/spec/template", reconcile::Value::raw((*to)->template_));
+    const auto restored = template_to_restore(**set, **to);
+    if (!restored) return Stop{restored.error().message, exit_code::usage};
+    w.after = with_template(w.before, *restored);
+    const auto patch = reconcile::JsonPatch().replace("/spec/template", reconcile::Value::raw(*restored));
     if (auto stop = dry_run(w, {.verb = reconcile::Verb::json_patch, .body = patch.json()}, "machineset/" + w.name)) return stop;
     return add(std::move(w));
   }
@@ -212,7 +218,9 @@ class Differ {
     if (reply.error().code != Code::forbidden)
       return Stop{where + ": the API server would refuse it: " + explain_error(reply.error()), exit_code::server,
                   reply.error().code == Code::invalid};
-    notes_.push_back("you have no right to write " + w.title() + ": whether the API server would take it was not checked");
+    const bool by_policy = reply.error().message.find("ValidatingAdmissionPolicy") != std::string::npos;
+    notes_.push_back(by_policy ? "the API server would refuse " + w.title() + " from you: " + reply.error().message
+                               : "you have no right to write " + w.title() + ": whether the API server would take it was not checked");
     return std::nullopt;
   }
 
@@ -324,6 +332,15 @@ class Differ {
     return std::nullopt;
   }
 
+  std::optional<Error> preview_channels() {
+    for (const auto& one : files_.of<api::ReleaseChannel>()) {
+      auto preview = preview_release(s_.client, one, files_, args_.machine_time, notes_);
+      if (!preview) return preview.error();
+      releases_.push_back(std::move(*preview));
+    }
+    return std::nullopt;
+  }
+
   // Finds out what the new and edited RepairPolicies would change now. Those of a namespace may select the same Machines, and then only one
   // of them decides. So they are previewed together.
   void preview_policies() {
@@ -360,12 +377,13 @@ class Differ {
       const bool unchanged = (w == nullptr || !w->is_change()) && p.result.end == machine_set::PreviewEnd::nothing;
       if (!unchanged) s_.out << "\n" << preview_text(p.result, args_.all, p.offset);
     }
+    for (const auto& r : releases_) s_.out << "\n" << release_preview_text(r, args_.all);
     for (const auto& p : policies_) s_.out << "\n" << policy_preview_text(p.names, p.changes, args_.all);
     for (const auto& n : notes_) s_.err << "note: " << plain(n) << "\n";
   }
 
   void print_json() const {
-    DiffReport out{.notes = notes_};
+    DiffReport out{.notes = notes_, .releases = releases_};
     for (const auto& w : wanted_) out.objects.push_back({w.kind->resource->kind, w.name_space, w.name, w.before.empty(), w.changes});
     for (const auto& p : previews_) {
       auto& preview = out.previews.emplace_back(p.result);
@@ -400,6 +418,7 @@ class Differ {
   Overrides files_;
   std::vector<OffsetPreview> previews_;
   std::vector<PolicyPreview> policies_;
+  std::vector<channel::ChannelPreview> releases_;
   std::map<reconcile::Key, Done> done_;
   std::vector<std::string> notes_;
 };

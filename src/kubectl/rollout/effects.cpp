@@ -71,4 +71,8 @@ std::string still_running(const std::vector<Ref<api::Machine>>& machines, const 
   return "these have begun, and what a host or a pod is doing already is finished: " + some_of(all, most_running_operations);
 }
 
+RequestEffect effect_of(RolloutVerb verb, const api::ReleaseChannel& /*asked*/, const api::ReleaseChannel& now) {
+  return effect_of_pause(verb == RolloutVerb::pause, now);
+}
+
 }  // namespace endstate::kubectl

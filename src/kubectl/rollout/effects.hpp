@@ -5,6 +5,7 @@
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
+#include "apis/v1alpha1/release_channel.hpp"
 #include "src/kubectl/client/effect.hpp"
 
 namespace endstate::kubectl {
@@ -16,5 +17,6 @@ RequestEffect effect_of(RolloutVerb verb, const v1alpha1::Cluster& asked, const 
 
 // Returns what is still running after a pause, such as "Update of workers-5prt2", or "". `cluster` is null for the pause of a set.
 std::string still_running(const std::vector<Ref<v1alpha1::Machine>>& machines, const v1alpha1::Cluster* cluster);
+RequestEffect effect_of(RolloutVerb verb, const v1alpha1::ReleaseChannel& asked, const v1alpha1::ReleaseChannel& now);
 
 }  // namespace endstate::kubectl

@@ -22,7 +22,7 @@ FieldOwners field_owners(std::string_view object) {
     const bool is_flux = manager == "kustomize-controller" || manager == "helm-controller";
     if (!is_flux && !manager.starts_with("argocd-")) continue;
     if (annotates || owns("/f:spec/f:paused")) out.of_pause = is_flux ? "Flux" : "Argo CD";
-    if (owns("/f:spec/f:template")) out.of_template = is_flux ? "Flux" : "Argo CD";
+    if (owns("/f:spec/f:template") || owns("/f:spec/f:release")) out.of_template = is_flux ? "Flux" : "Argo CD";
   }
   out.flux_ends_pause = by_flux && by_kubectl;
   return out;

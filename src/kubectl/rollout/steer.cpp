@@ -19,7 +19,8 @@ struct SentRequest {
   LookAtEffect look{};
 };
 
-// Steers one MachineSet or Cluster. All other objects are only read for a better answer: the user may have no right to do so.
+// Steers one MachineSet, Cluster or ReleaseChannel. All other objects are only read for a better answer: the user may have no right to do
+// so.
 template <class T>
 class Steering {
  public:
@@ -106,7 +107,12 @@ class Steering {
     return effect;
   }
 
-  std::string running_in(const T& object) const {
+  static std::string running_in(const api::ReleaseChannel& channel) {
+    const auto is_changing = [](const api::WaveStatus& wave) { return wave.updating > 0; };
+    return std::ranges::any_of(channel.status.waves, is_changing) ? "machines and control planes that have begun finish their change" : "";
+  }
+  template <class Owner>
+  std::string running_in(const Owner& object) const {
     const auto selector = is_set ? std::string(api::label::set_name) + "=" + name_ : std::string();
     auto machines = s_.client.template list<api::Machine>(s_.name_space, reconcile::encode_query({{"labelSelector", selector}}));
     if (!machines) return "operations that have begun may still be running; its machines can't be listed";
@@ -130,8 +136,9 @@ int steer_rollouts(const Session& s, const RolloutArgs& args, const std::vector<
   int code = exit_code::good;
   std::vector<SentRequest> all;
   for (const auto& o : objects) {
-    auto sent = o.kind == "Cluster" ? Steering<api::Cluster>(s.in(o.name_space), args, o.name).send(deadline)
-                                    : Steering<api::MachineSet>(s.in(o.name_space), args, o.name).send(deadline);
+    auto sent = o.kind == "ReleaseChannel" ? Steering<api::ReleaseChannel>(s.in(""), args, o.name).send(deadline)
+                : o.kind == "Cluster"      ? Steering<api::Cluster>(s.in(o.name_space), args, o.name).send(deadline)
+                                           : Steering<api::MachineSet>(s.in(o.name_space), args, o.name).send(deadline);
     if (!sent) {
       code = worse_exit_code(code, s.fail(sent.error()));
       continue;

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/reasons/machine_set.hpp"
+#include "controllers/channel/turn.hpp"
 #include "controllers/common/machine_state.hpp"
-#include "controllers/machine_set/names.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
 #include "reconcile/json/patch.hpp"
 
@@ -199,7 +199,9 @@ WriteDecision abort_release(const api::Cluster& cluster, const Pausable& own) {
   if (cluster.spec.control_plane.type != api::ControlPlaneType::hosted || !cluster.spec.package_version)
     return {What::refused,
             "endstate doesn't run the control plane of " + own.name + ": there is nothing to abort. Name its MachineSets instead"};
-  const auto wanted = cluster.spec.package_version->name.str(), request = "the abort of release " + wanted + " of " + own.name;
+  const auto* turn = channel::follows(cluster) ? channel::turn_of(cluster) : nullptr;
+  const auto wanted = (turn != nullptr ? turn->release.control_plane : cluster.spec.package_version->name).str();
+  const auto request = "the abort of release " + wanted + " of " + own.name;
   const bool stands_still = own.paused() && !own.aborted_in_pause && !plane.upgrade_plan.empty();
   if (plane.rejected_package_version == wanted && !stands_still) return {What::nothing, "release " + wanted + " is rejected already"};
   const bool has_steps = std::ranges::any_of(plane.upgrade_plan, [](const auto& step) { return step.state != api::PlanStepState::done; });
@@ -221,12 +223,14 @@ WriteDecision undo(const RolloutArgs& args, const api::MachineSet& set, const st
                                ": " + why->message.str() +
                                ". --force puts it back all the same; it is tried only after: kubectl endstate rollout retry " +
                                name_of_set(set)};
-  if (to.template_ == machine_set::canonical_template(set.spec.template_))
+  if (to.template_ == present_template(set))
     return {What::nothing,
             name_of_set(set) + " has the template of revision " + std::to_string(to.number) + " (" + to.hash.str() + ") already"};
+  const auto restored = template_to_restore(set, to);
+  if (!restored) return {What::refused, restored.error().message};
   reconcile::JsonPatch patch;
   patch.test("/metadata/uid", set.metadata.uid).test("/metadata/resourceVersion", set.metadata.resource_version);
-  patch.replace("/spec/template", Value::raw(to.template_));
+  patch.replace("/spec/template", Value::raw(*restored));
   // It is no part of a revision.
   if (const auto& selector = set.spec.template_.spec.host_selector) patch.add("/spec/template/spec/hostSelector", *selector);
   const auto title = "revision " + std::to_string(to.number) + " (" + to.hash.str() + ")";
@@ -254,7 +258,7 @@ std::string paused_by_cluster(const api::MachineSet& set, const api::Cluster* cl
 
 bool is_template_seen(const api::MachineSet& set, const std::vector<Recorded>& revisions) {
   if (set.status.observed_generation.value_or(-1) >= set.metadata.generation.value_or(1)) return true;
-  const auto canonical = machine_set::canonical_template(set.spec.template_);
+  const auto canonical = present_template(set);
   return std::ranges::any_of(revisions,
                              [&](const Recorded& r) { return r.hash == set.status.update_revision && r.template_ == canonical; });
 }
@@ -286,6 +290,11 @@ WriteDecision decide(RolloutVerb verb, const api::Cluster& cluster, const FieldO
   if (verb == RolloutVerb::resume) return resume(own, owners);
   if (cluster.metadata.deleting()) return {What::refused, own.name + " is being deleted"};
   return verb == RolloutVerb::abort ? abort_release(cluster, own) : WriteDecision{What::refused, "not a verb for Clusters"};
+}
+
+WriteDecision decide(RolloutVerb verb, const api::ReleaseChannel& channel, const FieldOwners& owners) {
+  const Pausable own{channel.metadata, "releasechannel/" + channel.metadata.name.str(), channel.spec.paused.value_or(false), false};
+  return verb == RolloutVerb::pause ? pause(own, owners) : resume(own, owners);
 }
 
 }  // namespace endstate::kubectl

@@ -7,6 +7,7 @@
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
+#include "apis/v1alpha1/release_channel.hpp"
 #include "src/kubectl/args/args.hpp"
 #include "src/kubectl/client/decision.hpp"
 #include "src/kubectl/client/recorded.hpp"
@@ -24,5 +25,7 @@ WriteDecision decide(const RolloutArgs& args, const v1alpha1::MachineSet& set, c
                      const v1alpha1::Cluster* cluster = nullptr, const FieldOwners& owners = {});
 // Pause, resume and abort of a Cluster.
 WriteDecision decide(RolloutVerb verb, const v1alpha1::Cluster& cluster, const FieldOwners& owners = {});
+// Pause and resume of a ReleaseChannel.
+WriteDecision decide(RolloutVerb verb, const v1alpha1::ReleaseChannel& channel, const FieldOwners& owners = {});
 
 }  // namespace endstate::kubectl

@@ -269,7 +269,7 @@ TEST_CASE("a request has its effect when the status says so", "[verbs]") {
 TEST_CASE("a Cluster is paused and resumed, and a release of its control plane is aborted", "[verbs]") {
   api::Cluster c;
   c.spec.control_plane.type = api::ControlPlaneType::hosted;
-  c.spec.package_version = api::NameRef{"v1"};
+  c.spec.package_version = api::PackageVersionRef{"v1"};
   c.status.control_plane.package_version = "v1";
   CHECK(decide(RolloutVerb::pause, c).what == What::write);
   CHECK(decide(RolloutVerb::resume, c).what == What::nothing);

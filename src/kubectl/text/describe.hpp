@@ -11,6 +11,7 @@
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
 #include "apis/v1alpha1/packages.hpp"
+#include "apis/v1alpha1/release_channel.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "reconcile/cache/view.hpp"
 #include "src/kubectl/text/describe_hosted.hpp"
@@ -34,6 +35,8 @@ TextTree tree_of(const v1alpha1::Machine& machine, const v1alpha1::Host* host, r
 TextTree tree_of(const v1alpha1::Host& host, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::ChangeBudget& budget, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::RepairPolicy& policy, reconcile::WallTime now);
+TextTree tree_of(const v1alpha1::ReleaseChannel& channel, reconcile::WallTime now);
+TextTree tree_of(const v1alpha1::Approval& approval, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::MetricSource& source, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::MachinePackageVersion& package, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::ClusterPackageVersion& package, reconcile::WallTime now);

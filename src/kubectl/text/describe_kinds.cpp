@@ -103,6 +103,29 @@ TextTree tree_of(const api::RepairPolicy& policy, WallTime now) {
   return with_spec_and_conditions(policy, std::move(root), now);
 }
 
+TextTree tree_of(const api::ReleaseChannel& channel, WallTime now) {
+  const auto& st = channel.status;
+  TextTree root{"release " + channel.spec.release.id.str() + ", " + std::string(name_of(st.phase))};
+  for (const auto& wave : st.waves) {
+    auto& line = root.add("wave " + wave.name.str() + ": " + std::string(name_of(wave.phase)) + ", " + std::to_string(wave.updated) +
+                          " of " + counted(wave.clusters, "cluster") + " done");
+    for (const auto& c : st.clusters)
+      if (c.wave == wave.name)
+        line.add("Cluster " + c.name_space.str() + "/" + c.name.str() + ": " + std::string(name_of(c.state)) +
+                 (c.message.empty() ? "" : ": " + c.message.str()));
+  }
+  for (const auto& c : st.clusters)
+    if (c.wave.empty()) root.add("Cluster " + c.name_space.str() + "/" + c.name.str() + " is left out: " + c.message.str());
+  return with_spec_and_conditions(channel, std::move(root), now);
+}
+
+TextTree tree_of(const api::Approval& approval, WallTime now) {
+  TextTree root{"Approval " + approval.metadata.name.str() + ": " + std::string(name_of(approval.spec.decision)) + " by " +
+                approval.spec.approved_by.str() + ", " + age(approval.metadata.creation_timestamp.value_or(WallTime{}), now) + " ago"};
+  add_encoded("spec", approval.spec, root);
+  return root;
+}
+
 TextTree tree_of(const api::MetricSource& source, WallTime now) {
   return with_spec_and_conditions(source, {source.spec.prometheus.address.str()}, now);
 }

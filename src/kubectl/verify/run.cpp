@@ -183,8 +183,9 @@ Result<std::vector<ClusterCheck>> probe_until_good(const Session& s, const Verif
 }
 
 std::string verify_image_of(const Session& s, const v1alpha1::Cluster& cluster) {
-  if (cluster.spec.package_version)
-    if (const auto package = s.client.get<v1alpha1::ClusterPackageVersion>("", cluster.spec.package_version->name.view()))
+  const auto& wanted = cluster.spec.package_version;
+  if (const auto& name = wanted && !wanted->name.empty() ? wanted->name : cluster.status.control_plane.package_version; !name.empty())
+    if (const auto package = s.client.get<v1alpha1::ClusterPackageVersion>("", name.view()))
       if (const auto image = (*package)->metadata.annotations.get(v1alpha1::annotation::verify_image); !image.empty())
         return std::string(image);
   return default_verify_image();

@@ -168,11 +168,11 @@ spec:
                           description: packages lists the packages that are installed on the host, in the order of installation.
                           type: array
                           items:
-                            description: PackageSlot is a named place for one package on a host.
+                            description: TemplateSlot is a named place for one package on the hosts of a set.
                             type: object
                             properties:
                               name:
-                                description: name is the name of the slot and the key of the list. It stays the same when the package is upgraded; an upgrade changes versionRef.
+                                description: name is the name of the slot and the key of the list. It stays the same when the package is upgraded.
                                 type: string
                                 minLength: 1
                                 maxLength: 63
@@ -189,9 +189,14 @@ spec:
                                     pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                                 required:
                                   - name
+                              fromChannel:
+                                description: "fromChannel says that the slot has the version that the Cluster's ReleaseChannel gives for a package of this name. Defaults to false."
+                                type: boolean
                             required:
                               - name
-                              - versionRef
+                            x-kubernetes-validations:
+                              - rule: "has(self.versionRef) != (has(self.fromChannel) && self.fromChannel)"
+                                message: "give either versionRef or `fromChannel: true`"
                           maxItems: 32
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
@@ -509,7 +514,7 @@ spec:
                                       maxLength: 63
                                       pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                                     sourceRef:
-                                      description: sourceRef refers to the MetricSource that is queried. It must be in the namespace of the MachineSet or, for a ChangeBudget, of the Cluster.
+                                      description: sourceRef refers to the MetricSource that is queried. It must be in the namespace of the MachineSet or, for a ChangeBudget, of the Cluster. For a ReleaseChannel it is looked for in endstate-system, and then in the namespace of each Cluster.
                                       type: object
                                       properties:
                                         name:
@@ -521,7 +526,7 @@ spec:
                                       required:
                                         - name
                                     query:
-                                      description: "query is the query in the language of the source (PromQL). The answer must be exactly one number. The variables $(namespace), $(cluster), $(set), $(revision) and $(step) are replaced; a ChangeBudget knows only the first two."
+                                      description: "query is the query in the language of the source (PromQL). The answer must be exactly one number. The variables $(namespace), $(cluster), $(set), $(revision) and $(step) are replaced; a ChangeBudget and a ReleaseChannel know only the first two."
                                       type: string
                                       minLength: 1
                                       maxLength: 4096
@@ -1061,6 +1066,81 @@ spec:
                   description: selector is spec.selector in text form. The scale subresource uses it.
                   type: string
                   maxLength: 4096
+                channel:
+                  description: channel describes the packages that say fromChannel. It is not set if there are none.
+                  type: object
+                  properties:
+                    packages:
+                      description: packages lists the versions that stand for fromChannel in updateRevision.
+                      type: array
+                      items:
+                        description: PackageSlot is a named place for one package on a host.
+                        type: object
+                        properties:
+                          name:
+                            description: name is the name of the slot and the key of the list. It stays the same when the package is upgraded; an upgrade changes versionRef.
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                            pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                          versionRef:
+                            description: versionRef refers to the MachinePackageVersion that is installed in the slot.
+                            type: object
+                            properties:
+                              name:
+                                description: name is the name of the object that is referred to.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                            required:
+                              - name
+                        required:
+                          - name
+                          - versionRef
+                      maxItems: 32
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                    currentPackages:
+                      description: currentPackages lists the versions that currentRevision has in these slots.
+                      type: array
+                      items:
+                        description: PackageSlot is a named place for one package on a host.
+                        type: object
+                        properties:
+                          name:
+                            description: name is the name of the slot and the key of the list. It stays the same when the package is upgraded; an upgrade changes versionRef.
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                            pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                          versionRef:
+                            description: versionRef refers to the MachinePackageVersion that is installed in the slot.
+                            type: object
+                            properties:
+                              name:
+                                description: name is the name of the object that is referred to.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                            required:
+                              - name
+                        required:
+                          - name
+                          - versionRef
+                      maxItems: 32
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                    reached:
+                      description: reached says whether the Machines have got the versions in packages.
+                      type: boolean
+                    reachedTime:
+                      description: reachedTime is the time since which they have them.
+                      type: string
+                      format: date-time
                 history:
                   description: history lists the last 20 changes of the template, the newest last.
                   type: array
@@ -1213,7 +1293,7 @@ spec:
                   maxItems: 20
                   x-kubernetes-list-type: atomic
                 conditions:
-                  description: "conditions lists the conditions of the MachineSet: Ready, Reconciling, Stalled, Available, RollingOut, ScalingUp, ScalingDown and UpToDate. ReplicaFailure and Paused are set only while they apply."
+                  description: "conditions lists the conditions of the MachineSet: Ready, Reconciling, Stalled, Available, RollingOut, ScalingUp, ScalingDown and UpToDate. ReplicaFailure, Paused and Subscribed are set only while they apply."
                   type: array
                   items:
                     description: Condition describes one aspect of the state of the object, as metav1.Condition does.

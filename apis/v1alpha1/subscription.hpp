@@ -1,0 +1,69 @@
+// What a ReleaseChannel gives to one Cluster. It stands in the Cluster's status, where tenants can read it.
+#pragma once
+#include "apis/v1alpha1/common.hpp"
+
+namespace endstate::v1alpha1 {
+
+struct ReleaseContent {
+  Text id, control_plane;
+  std::vector<PackageSlot> packages;
+  friend bool operator==(const ReleaseContent&, const ReleaseContent&) = default;
+};
+consteval auto describe(const ReleaseContent*) {
+  using S = ReleaseContent;
+  return object(
+      "ReleaseContent lists the versions of a release.",
+      field<&S::id>("id", "id is the id of the release. It is empty for what a Cluster ran before it subscribed.", text(63)),
+      field<&S::control_plane>("controlPlane", "controlPlane is the name of the ClusterPackageVersion.", text(253)),
+      field<&S::packages>("packages", "packages lists the MachinePackageVersions by the names of their slots.", list(32, "name")));
+}
+inline bool is_empty(const ReleaseContent& c) { return c.control_plane.empty() && c.packages.empty(); }
+// Ids don't count. The packages of a ReleaseContent are sorted by name.
+inline bool same_versions(const ReleaseContent& a, const ReleaseContent& b) {
+  return a.control_plane == b.control_plane && a.packages == b.packages;
+}
+
+enum class ControlPlaneOrder : std::uint8_t { first, last, stays };
+consteval auto describe(const ControlPlaneOrder*) {
+  return names("ControlPlaneOrder says when the control plane changes in a turn.", "First", "Last", "Stays");
+}
+
+enum class TurnResult : std::uint8_t { none, complete, failed, skipped };
+consteval auto describe(const TurnResult*) {
+  return names("TurnResult says how the turn of a Cluster has ended. It is empty while the turn lasts.", "", "Complete", "Failed",
+               "Skipped");
+}
+
+// A turn lasts from the moment when the Cluster may change until it has the release, has soaked and has passed the checks.
+struct ChannelTurn {
+  Text name, wave;
+  ReleaseContent release, previous;
+  std::optional<bool> rollback;
+  std::optional<ControlPlaneOrder> control_plane;
+  WallTime start_time{}, end_time{};
+  TurnResult result{};
+  Text message;
+  friend bool operator==(const ChannelTurn&, const ChannelTurn&) = default;
+};
+consteval auto describe(const ChannelTurn*) {
+  using S = ChannelTurn;
+  return object(
+      "ChannelTurn describes the last turn that a ReleaseChannel has given to a Cluster.",
+      field<&S::name>("name", "name is the name of the ReleaseChannel.", required_name),
+      field<&S::wave>("wave", "wave is the name of the wave in which the Cluster had its turn.", text(63)),
+      field<&S::release>("release", "release lists the versions that the Cluster should have. It is not set before its first turn."),
+      field<&S::previous>("previous", "previous lists the versions to which the Cluster goes back if the release fails."),
+      field<&S::rollback>("rollback",
+                          "rollback says that the Cluster goes back to versions that it had. Its MachineSets then take no steps, and "
+                          "ChangeBudgets count the changes as rollbacks."),
+      field<&S::control_plane>("controlPlane",
+                               "controlPlane says when a control plane that follows the channel changes. It goes up First and down Last. "
+                               "It Stays if it can't go down to the version of the release."),
+      field<&S::start_time>("startTime", "startTime is the time at which the turn began."),
+      field<&S::end_time>("endTime", "endTime is the time at which it ended."),
+      field<&S::result>(
+          "result", "result says how it ended. Skipped means that the Cluster was out of sight, and gets another turn when it is back."),
+      field<&S::message>("message", "message is a human-readable explanation of the result.", text(512)));
+}
+
+}  // namespace endstate::v1alpha1

@@ -1,0 +1,92 @@
+#include "controllers/channel/loop/loop.hpp"
+
+#include <openssl/sha.h>
+
+#include <array>
+
+#include "controllers/channel/plan.hpp"
+#include "controllers/common/fresh.hpp"
+#include "controllers/common/marks.hpp"
+
+namespace endstate::channel {
+namespace {
+
+using reconcile::Enqueue, reconcile::Key, reconcile::View;
+
+constexpr reconcile::Index approvals_by_channel =
+    reconcile::index<api::Approval>("channel", [](const api::Approval& a, auto& emit) { emit(a.spec.channel.name.view()); });
+
+// SHA-256, because with the short hash of names an author could find a second release that the approvals of the first one fit.
+Text release_hash_of(const api::ReleaseChannelSpec& spec) {
+  const auto text = approved_text(spec);
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+  SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data());
+  constexpr std::string_view digits = "0123456789abcdef";
+  std::string hex;
+  for (const auto byte : digest) hex.append({digits[byte / 16U], digits[byte % 16U]});
+  return hex;
+}
+
+void enqueue_channels_of(const api::Cluster* cluster, const Enqueue& enqueue) {
+  if (cluster != nullptr) clusters_by_channel.values(cluster, [&](std::string_view name) { enqueue({{}, name}); });
+}
+
+void cluster_changed(const View&, std::string_view, const api::Cluster* before, const api::Cluster* after, const Enqueue& enqueue) {
+  enqueue_channels_of(before, enqueue);
+  enqueue_channels_of(after, enqueue);
+}
+
+void set_changed(const View& view, std::string_view, const api::MachineSet* before, const api::MachineSet* after, const Enqueue& enqueue) {
+  const auto& set = *(after != nullptr ? after : before);
+  enqueue_channels_of(view.get<api::Cluster>("", set.metadata.name_space, set.spec.cluster_name).get(), enqueue);
+}
+
+void approval_changed(const View&, std::string_view, const api::Approval* before, const api::Approval* after, const Enqueue& enqueue) {
+  enqueue({{}, (after != nullptr ? after : before)->spec.channel.name});
+}
+
+// For kinds of which a channel needs to know only whether an object exists. There are few channels.
+template <class T>
+void came_or_went(const View& view, std::string_view, const T* before, const T* after, const Enqueue& enqueue) {
+  if (before != nullptr && after != nullptr) return;
+  for (const auto& channel : view.list<api::ReleaseChannel>("")) enqueue(channel->metadata.key());
+}
+
+}  // namespace
+
+const reconcile::Kind& ChannelLoop::kind() const { return reconcile::kind_of<api::ReleaseChannel>; }
+
+std::function<reconcile::Plan()> ChannelLoop::observe(const reconcile::Snapshot& given, const Key& key) const {
+  const auto& view = given.view;
+  ChannelSnapshot s{.name = key.name,
+                    .channel = view.get<api::ReleaseChannel>("", {}, key.name),
+                    .clusters = view.by_index<api::Cluster>("", clusters_by_channel, key.name),
+                    .approvals = view.by_index<api::Approval>("", approvals_by_channel, key.name)};
+  if (!s.channel && s.clusters.empty() && s.approvals.empty()) return nullptr;
+  s.sets = view.list<api::MachineSet>("");
+  s.packages = view.list<api::MachinePackageVersion>("");
+  s.control_planes = view.list<api::ClusterPackageVersion>("");
+  s.metric_sources = view.list<api::MetricSource>("");
+  s.facts = given.memory.facts;
+  s.fresh = is_fresh<api::ReleaseChannel, api::Approval, api::Cluster, api::MachineSet, api::MachinePackageVersion,
+                     api::ClusterPackageVersion, api::MetricSource>(view);
+  s.caught_up = given.memory.done.contains(caught_up);
+  s.now = std::chrono::floor<std::chrono::seconds>(given.now.wall);
+  return [s = std::move(s)]() mutable {
+    if (s.channel) s.release_hash = release_hash_of(s.channel->spec);
+    return plan(s);
+  };
+}
+
+std::vector<reconcile::Source> ChannelLoop::sources() const {
+  using reconcile::source;
+  return {reconcile::own_kind<api::ReleaseChannel>(),
+          source<api::Cluster>(cluster_changed),
+          source<api::MachineSet>(set_changed),
+          source<api::Approval>(approval_changed),
+          source<api::MachinePackageVersion>(came_or_went<api::MachinePackageVersion>),
+          source<api::ClusterPackageVersion>(came_or_went<api::ClusterPackageVersion>),
+          source<api::MetricSource>(came_or_went<api::MetricSource>)};
+}
+
+}  // namespace endstate::channel

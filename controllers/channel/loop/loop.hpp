@@ -1,0 +1,16 @@
+// The channel loop: one key for each ReleaseChannel, and for each name in a channelRef that no channel has. It observes what plan.hpp
+// needs.
+#pragma once
+#include "reconcile/run/loop.hpp"
+
+namespace endstate::channel {
+
+class ChannelLoop final : public reconcile::Loop {
+ public:
+  std::string_view name() const override { return "channel"; }
+  const reconcile::Kind& kind() const override;
+  std::vector<reconcile::Source> sources() const override;
+  std::function<reconcile::Plan()> observe(const reconcile::Snapshot& given, const reconcile::Key& key) const override;
+};
+
+}  // namespace endstate::channel

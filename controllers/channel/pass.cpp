@@ -1,0 +1,36 @@
+#include "controllers/channel/pass.hpp"
+
+#include <algorithm>
+
+namespace endstate::channel {
+
+using api::ChannelResult, api::TurnResult;
+
+const api::WaveRecord* ChannelPass::record_of(const api::Wave& wave) const {
+  const auto& all = status.history.back().waves;
+  const auto at = std::ranges::find(all, wave.name, &api::WaveRecord::name);
+  return at == all.end() ? nullptr : &*at;
+}
+
+bool ChannelPass::has_ended(const api::Wave& wave) const {
+  const auto* own = record_of(wave);
+  return status.history.back().result == ChannelResult::complete || (own != nullptr && own->end_time != WallTime{});
+}
+
+bool ChannelPass::has_failed_now(const Subscriber& c) const {
+  return c.has(release()) && c.turn()->result == TurnResult::failed && c.turn()->start_time >= status.history.back().start_time;
+}
+
+bool ChannelPass::has_completed(const Subscriber& c) const {
+  if (!c.has(release()) || c.turn()->result != TurnResult::complete) return false;
+  return c.turn()->wave == c.wave->name || !is_on_trial() || has_ended(*c.wave);
+}
+
+std::string ChannelPass::ahead_of(const Subscriber& c, const api::ReleaseContent& offered) const {
+  if (c.turn() != nullptr) return {};
+  const auto running = running_in(c);
+  const auto* own = last_record_of(status.history, running);
+  return own != nullptr && has_failed(*own) ? std::string() : versions.ahead_of(running, offered);
+}
+
+}  // namespace endstate::channel

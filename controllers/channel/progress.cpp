@@ -1,0 +1,103 @@
+#include "controllers/channel/progress.hpp"
+
+#include <algorithm>
+
+#include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/guard.hpp"
+#include "apis/v1alpha1/reasons/hosted.hpp"
+#include "apis/v1alpha1/reasons/machine_set.hpp"
+#include "controllers/common/machine_state.hpp"
+
+namespace endstate::channel {
+namespace {
+
+namespace reason = api::reason;
+using reconcile::find_condition, reconcile::is_true;
+
+const api::Condition* stall_of(const std::vector<api::Condition>& conditions) {
+  return is_true(conditions, api::condition::stalled) ? find_condition(conditions, api::condition::stalled) : nullptr;
+}
+
+bool is_planned(const Text& why) {
+  constexpr std::string_view planned[] = {reason::schedule_closed,       reason::window_full, reason::step_pause,
+                                          reason::waiting_for_promotion, reason::analyzing,   reason::analysis_inconclusive,
+                                          reason::partition_reached};
+  return std::ranges::count(planned, why.view()) > 0;
+}
+
+// A release of a control plane has deadlines of its own, so only what keeps it from beginning or going on counts here.
+TurnProgress progress_of_control_plane(const api::Cluster& cluster) {
+  const auto& status = cluster.status;
+  const auto& turn = *turn_of(cluster);
+  TurnProgress out{
+      .last = turn.start_time, .reason = reason::progressing, .message = "the control plane gets " + turn.release.control_plane.str()};
+  if (const auto& by = status.blocked_by) {
+    out = {.last = std::max(out.last, by->since),
+           .excused = is_planned(by->reason),
+           .reason = by->reason,
+           .message = "the control plane: " + by->message.str()};
+  } else {
+    out.excused = !status.control_plane.package_version.empty();
+  }
+  return out;
+}
+
+void add_progress_of(const api::MachineSet& set, TurnProgress& out) {
+  const auto& status = set.status;
+  if (!status.rollout) return;
+  const auto& rollout = *status.rollout;
+  const auto *stalled = stall_of(status.conditions), *rolling = find_condition(status.conditions, api::condition::rolling_out);
+  const auto why = rollout.blocked_by ? rollout.blocked_by->reason : rolling != nullptr ? rolling->reason : Text();
+  const bool waits_for_schedule = why == reason::preflight_failed && stalled == nullptr;
+  out.excused = out.excused || is_planned(why) || waits_for_schedule || is_true(status.conditions, api::condition::paused);
+  out.last = std::max({out.last, rollout.last_progress_time, rollout.blocked_by ? rollout.blocked_by->since : WallTime{}});
+  if (!out.reason.empty() && !rollout.blocked_by && stalled == nullptr) return;
+  out.reason = stalled != nullptr ? stalled->reason : why;
+  const auto& words = stalled != nullptr ? stalled->message : rollout.blocked_by ? rollout.blocked_by->message : rollout.message;
+  out.message = "MachineSet " + set.metadata.name.str() + (words.empty() ? "" : ": " + words.str());
+}
+
+}  // namespace
+
+std::string failure_in(const Subscriber& c) {
+  const auto& turn = *c.turn();
+  const auto& status = c.cluster->status;
+  if (!has_control_plane(*c.cluster) && !status.history.empty() && status.history.back().package_version == turn.release.control_plane) {
+    const auto* stalled = stall_of(status.conditions);
+    const bool has_stopped = stalled != nullptr && stalled->reason == reason::release_failed;
+    if (has_stopped || status.control_plane.rejected_package_version == turn.release.control_plane)
+      return "the control plane failed with " + turn.release.control_plane.str() + ": " + status.history.back().message.str();
+  }
+  for (const auto* set : c.sets) {
+    if (has_packages(*set, turn.release) || !set->status.channel) continue;
+    const auto is_of_turn = [&](const api::PackageSlot& slot) {
+      const auto wanted = api::version_in(turn.release.packages, slot.name);
+      return wanted.empty() || wanted == slot.version_ref.name;
+    };
+    if (!std::ranges::all_of(set->status.channel->packages, is_of_turn)) continue;  // its status is about the turn before
+    for (const auto& rejected : set->status.rejected_revisions)
+      if (rejected.revision == set->status.update_revision && rejected.time >= turn.start_time)
+        return "MachineSet " + set->metadata.name.str() + " rejected it: " + rejected.message.str();
+  }
+  return {};
+}
+
+TurnProgress progress_in(const Subscriber& c) {
+  const auto& turn = *c.turn();
+  const auto has_them = [&](const auto* set) { return has_packages(*set, turn.release); };
+  const bool is_last = turn.control_plane == api::ControlPlaneOrder::last;
+  TurnProgress out{.last = c.reached_time};
+  if (!has_control_plane(*c.cluster) && (!is_last || std::ranges::all_of(c.sets, has_them))) {
+    out = progress_of_control_plane(*c.cluster);
+    out.last = std::max(out.last, c.reached_time);
+  } else {
+    for (const auto* set : c.sets)
+      if (!has_them(set)) add_progress_of(*set, out);
+  }
+  if (const auto part = paused_part(c); !part.empty())
+    return {.last = out.last, .excused = true, .reason = reason::paused, .message = part + " is paused"};
+  out.excused = out.excused || is_true(c.cluster->status.conditions, api::condition::paused);
+  return out;
+}
+
+}  // namespace endstate::channel

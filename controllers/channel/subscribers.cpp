@@ -1,0 +1,133 @@
+#include "controllers/channel/subscribers.hpp"
+
+#include <algorithm>
+
+#include "apis/v1alpha1/reasons/channel.hpp"
+#include "apis/v1alpha1/reasons/cluster.hpp"
+#include "controllers/common/elapsed.hpp"
+#include "controllers/common/machine_state.hpp"
+#include "controllers/machine_set/consent/consent.hpp"
+
+namespace endstate::channel {
+namespace {
+
+using std::chrono::seconds;
+
+bool may_subscribe(const api::ReleaseChannel& channel, const Text& name_space) {
+  const auto& all = channel.spec.namespaces;
+  if (all.empty()) return name_space == "default";
+  return std::ranges::any_of(all, [&](const Text& one) { return one == "*" || one == name_space; });
+}
+
+// Sets either the wave or the refusal.
+void place(const ChannelSnapshot& s, Subscriber& c) {
+  const auto& meta = c.cluster->metadata;
+  const auto refuse = [&](std::string_view reason, const std::string& what) {
+    c.refusal = ChannelProblem{reason, "ReleaseChannel " + s.name.str() + " " + what};
+    c.say(api::SubscriberState::left_out, reason, c.refusal->message);
+  };
+  if (!s.channel) return refuse(api::reason::channel_not_found, "doesn't exist: the Cluster keeps what it has");
+  if (!may_subscribe(*s.channel, meta.name_space))
+    return refuse(api::reason::not_permitted,
+                  "doesn't list the namespace " + meta.name_space.str() + " in spec.namespaces: ask its owners");
+  const auto& waves = s.channel->spec.waves;
+  const auto wave = std::ranges::find_if(waves, [&](const api::Wave& w) { return api::matches(w.cluster_selector, meta.labels); });
+  if (wave == waves.end()) return refuse(api::reason::no_wave, "has no wave that selects the Cluster's labels: it stays as it is");
+  if (!follows(*c.cluster) && std::ranges::none_of(c.sets, [](const auto* set) { return follows(*set); }))
+    return refuse(api::reason::nothing_follows, "has nothing to change here: neither packageVersion nor a set's package says fromChannel");
+  c.wave = &*wave;
+}
+
+// By the stored status, so that the plugin's preview comes to the same result.
+void look_at_sight(const ChannelSnapshot& s, Subscriber& c, std::optional<seconds>& again) {
+  const auto& status = c.cluster->status;
+  const auto* connected = reconcile::find_condition(status.conditions, api::condition::connected);
+  const bool has_gap = !status.blind.empty() && status.blind.back().end_time == WallTime{};
+  const bool is_unborn = c.cluster->spec.control_plane.type == api::ControlPlaneType::hosted && status.control_plane.version.empty();
+  if (is_unborn || (!has_gap && connected != nullptr && connected->status == api::ConditionStatus::true_)) return;
+  const auto since = has_gap ? status.blind.back().start_time : connected != nullptr ? connected->last_transition_time : s.now;
+  const auto left = std::min(longest_wait_for_sight, api::progress_deadline(*c.wave)) - std::chrono::floor<seconds>(s.now - since);
+  c.sight = left.count() > 0 ? ClusterSight::unseen : ClusterSight::lost;
+  if (left.count() > 0) reconcile::look_again(again, left);
+}
+
+void look_at_turn(Subscriber& c) {
+  const auto* turn = c.turn();
+  if (turn == nullptr) return;
+  c.reached = has_control_plane(*c.cluster);
+  c.reached_time = turn->start_time;
+  if (const auto& history = c.cluster->status.history; follows(*c.cluster) && !history.empty())
+    c.reached_time = std::max(c.reached_time, history.back().end_time);
+  bool rolls_back = false;
+  for (const auto* set : c.sets) {
+    if (!set->status.channel && !follows(*set)) continue;
+    c.reached = c.reached && has_packages(*set, turn->release);
+    if (set->status.channel) c.reached_time = std::max(c.reached_time, set->status.channel->reached_time);
+    rolls_back = rolls_back || (set->status.rollout && set->status.rollout->phase == api::RolloutPhase::rolling_back);
+  }
+  const bool is_given_up = c.sight == ClusterSight::lost && turn->rollback.value_or(false);
+  c.busy = c.is_in_turn() ? !c.reached && !is_given_up : turn->result == api::TurnResult::failed && rolls_back;
+}
+
+}  // namespace
+
+void Subscriber::end_turn(api::TurnResult result, const std::string& why, WallTime now) {
+  if (!next) next = *turn();
+  next->wave = wave->name;
+  next->result = result;
+  next->message = why;
+  next->end_time = now;
+}
+
+seconds Subscriber::since(WallTime start, WallTime now) const {
+  return std::chrono::floor<seconds>(elapsed(start, now, blind_gaps(*cluster, {.seen = true, .since = now}, now)));
+}
+
+std::vector<Subscriber> subscribers_of(const ChannelSnapshot& s, std::optional<seconds>& again) {
+  std::vector<Subscriber> out;
+  out.reserve(s.clusters.size());
+  for (const auto& cluster : s.clusters)
+    if (cluster->spec.channel_ref && !cluster->metadata.deleting()) out.push_back({.cluster = cluster.get()});
+  const auto key_of = [](const Subscriber& c) { return std::pair(c.cluster->metadata.name_space.view(), c.cluster->metadata.name.view()); };
+  std::ranges::sort(out, {}, key_of);
+  for (const auto& set : s.sets) {
+    const std::pair key(set->metadata.name_space.view(), set->spec.cluster_name.view());
+    const auto at = std::ranges::lower_bound(out, key, {}, key_of);
+    if (at != out.end() && key_of(*at) == key && !set->metadata.deleting()) at->sets.push_back(set.get());
+  }
+  for (auto& c : out) {
+    place(s, c);
+    if (c.wave == nullptr) continue;
+    look_at_sight(s, c, again);
+    look_at_turn(c);
+  }
+  return out;
+}
+
+api::ReleaseContent running_in(const Subscriber& c) {
+  api::ReleaseContent out;
+  if (follows(*c.cluster)) out.control_plane = c.cluster->status.control_plane.package_version;
+  auto sets = c.sets;
+  std::ranges::stable_sort(sets, std::greater(), [](const auto* set) { return set->status.replicas; });
+  for (const auto* set : sets)
+    if (set->status.channel)
+      for (const auto& slot : set->status.channel->current_packages)
+        if (api::version_in(out.packages, slot.name).empty()) out.packages.push_back(slot);
+  std::ranges::sort(out.packages, {}, &api::PackageSlot::name);
+  return out;
+}
+
+bool is_running_known(const Subscriber& c) {
+  return c.cluster->status.observed_generation.value_or(-1) >= 0 && std::ranges::all_of(c.sets, [](const auto* set) {
+           return !follows(*set) || (set->status.channel && set->status.observed_generation == set->metadata.generation);
+         });
+}
+
+std::string paused_part(const Subscriber& c) {
+  if (is_paused(*c.cluster)) return "the Cluster";
+  for (const auto* set : c.sets)
+    if (is_paused(*set) && follows(*set)) return "MachineSet " + set->metadata.name.str();
+  return {};
+}
+
+}  // namespace endstate::channel

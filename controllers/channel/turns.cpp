@@ -1,0 +1,175 @@
+// Which Cluster gets which versions now. A Cluster is owed one of three things, and gets it when its wave has a free place:
+//
+//   the release            if its wave is open
+//   what it had before     if it has versions that have failed, and onFailure takes it back; the last wave goes first
+//   the last complete one  if it has joined since, or has missed it
+#include <algorithm>
+
+#include "apis/v1alpha1/reasons/channel.hpp"
+#include "apis/v1alpha1/reasons/cluster.hpp"
+#include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/machine_set.hpp"
+#include "controllers/channel/pass.hpp"
+
+namespace endstate::channel {
+namespace {
+
+using api::ReleaseContent, api::SubscriberState, api::TurnResult;
+
+struct Debt {
+  enum class Kind : std::uint8_t { release, taking_back, catching_up } kind{};
+  const ReleaseContent* versions = nullptr;  // null: nothing is owed
+};
+
+bool lacks_release(const ChannelPass& p, const Subscriber& c) {
+  if (!c.has(p.release())) return true;
+  const auto result = c.turn()->result;
+  return result != TurnResult::none && !p.has_completed(c) && !p.has_failed_now(c);
+}
+
+bool must_go_back(const ChannelPass& p, const Subscriber& c) {
+  const auto* turn = c.turn();
+  if (turn == nullptr || turn->rollback.value_or(false) || is_empty(turn->previous) || same_versions(turn->previous, turn->release))
+    return false;
+  const auto* record = last_record_of(p.status.history, turn->release);
+  if (record == nullptr || !has_failed(*record) || !record->action || record->action == api::ChannelFailureAction::pause) return false;
+  return record->action == api::ChannelFailureAction::rollback_all || turn->wave == record->failed_wave ||
+         turn->result == TurnResult::failed;
+}
+
+Debt debt_to(const ChannelPass& p, const WaveState& wave, const Subscriber& c) {
+  if (wave.open && !p.stop) return {Debt::Kind::release, lacks_release(p, c) ? &p.release() : nullptr};
+  if (must_go_back(p, c)) return {Debt::Kind::taking_back, &c.turn()->previous};
+  const auto* good = last_complete(p.status.history);
+  if (good == nullptr || good == &p.status.history.back()) return {};
+  const auto* turn = c.turn();
+  const bool has_missed =
+      turn == nullptr || (c.has(good->release) ? turn->result == TurnResult::skipped : turn->start_time < good->start_time);
+  return {Debt::Kind::catching_up, has_missed && !c.has(p.release()) ? &good->release : nullptr};
+}
+
+// A Cluster that only catches up with versions that have completed before doesn't go back to them, and so keeps to freezes.
+bool is_rollback(const ChannelPass& p, const Subscriber& c, const Debt& debt) {
+  if (debt.kind != Debt::Kind::release) return debt.kind == Debt::Kind::taking_back;
+  if (c.turn() == nullptr || c.has(p.release()) || !p.status.history.back().way_back.value_or(false)) return false;
+  const auto is_completion = [&](const auto& r) {
+    return r.result == api::ChannelResult::complete && same_versions(r.release, p.release());
+  };
+  const auto first = std::ranges::find_if(p.status.history, is_completion);
+  return first == p.status.history.end() || c.turn()->start_time >= first->start_time;
+}
+
+// Returns where the Cluster would go back to: the last versions that it had, and that no failure or newer release has cut short.
+ReleaseContent way_back_of(const ChannelPass& p, const Subscriber& c) {
+  const auto* turn = c.turn();
+  if (turn == nullptr) {
+    auto running = running_in(c);
+    const auto* good = way_back_from(p.status.history, p.release());
+    const bool is_of_channel = is_empty(running) || last_record_of(p.status.history, running) != nullptr;
+    return good != nullptr && is_of_channel ? good->release : running;
+  }
+  const auto& history = p.status.history;
+  const bool is_good = last_completion_of(history, turn->release) != nullptr || last_record_of(history, turn->release) == nullptr;
+  return turn->rollback.value_or(false) || (is_good && c.reached && turn->result != TurnResult::failed) ? turn->release : turn->previous;
+}
+
+// Says whether a first turn disturbs nothing: the Cluster is still to be created, or runs these versions.
+bool changes_nothing(const Subscriber& c, const ReleaseContent& versions) {
+  if (c.turn() != nullptr) return false;
+  const auto& plane = c.cluster->status.control_plane.package_version;
+  if (follows(*c.cluster) && !plane.empty() && !(plane == versions.control_plane)) return false;
+  return std::ranges::all_of(c.sets, [&](const api::MachineSet* set) {
+    const auto& has = set->status.channel;
+    if (!has || set->status.replicas == 0) return true;
+    return has->reached &&
+           std::ranges::all_of(has->packages, [&](const auto& slot) { return std::ranges::count(versions.packages, slot) > 0; });
+  });
+}
+
+// Says whether only the places of its wave may keep the Cluster from getting the versions. If not, the subscriber is told why.
+bool is_ready_for(const ChannelPass& p, Subscriber& c, const Debt& debt) {
+  const auto refuse = [&](SubscriberState state, ChannelProblem why) {
+    c.say(state, why.reason, why.message);
+    c.refusal = std::move(why);
+    return false;
+  };
+  const auto& versions = *debt.versions;
+  if (c.turn() == nullptr) {
+    if (!is_running_known(c)) return false;
+    if (const auto newer = p.ahead_of(c, versions); !newer.empty())
+      return refuse(SubscriberState::left_out,
+                    {api::reason::ahead_of_release, "the Cluster runs " + newer + ", which is newer than " + release_text(versions) +
+                                                        ": it stays as it is until a release has caught up"});
+  }
+  const bool may_be_one_way = debt.kind != Debt::Kind::release || p.channel.spec.release.one_way.value_or(false);
+  if (auto why = p.versions.misfit(c, versions, is_rollback(p, c, debt), may_be_one_way))
+    return refuse(SubscriberState::blocked, std::move(*why));
+  const auto part = paused_part(c);
+  if (!part.empty()) c.say(SubscriberState::blocked, api::reason::paused, part + " is paused");
+  return part.empty() && c.sight == ClusterSight::seen;
+}
+
+void begin_turn(ChannelPass& p, Subscriber& c, const Debt& debt) {
+  const bool rollback = is_rollback(p, c, debt);
+  api::ChannelTurn turn{.name = p.s.name,
+                        .wave = c.wave->name,
+                        .release = *debt.versions,
+                        .previous = debt.kind == Debt::Kind::taking_back ? ReleaseContent() : way_back_of(p, c),
+                        .rollback = rollback ? std::optional(true) : std::nullopt,
+                        .control_plane = p.versions.order_of(c, *debt.versions, rollback),
+                        .start_time = p.s.now};
+  if (c.has(turn.release)) turn.previous = c.turn()->previous;
+  if (debt.kind == Debt::Kind::taking_back)
+    turn.message = release_text(c.turn()->release) + " has failed" +
+                   (c.turn()->result == TurnResult::failed ? " here: " + c.turn()->message.str() : "");
+  c.next = std::move(turn);
+  c.reached = false;
+  c.busy = true;
+  c.say(rollback ? SubscriberState::rolling_back : SubscriberState::updating,
+        rollback ? api::reason::rolling_back : api::reason::progressing);
+}
+
+// Returns whether Clusters of the wave are still being taken back. `may_take_back` is false while those of a later wave are.
+bool serve_wave(ChannelPass& p, const WaveState& wave, bool may_take_back) {
+  const auto size = std::ssize(wave.clusters);
+  auto places = std::max<std::int64_t>(1, api::scaled(api::max_concurrent(*wave.spec), size, false)) -
+                std::ranges::count_if(wave.clusters, [](const auto* c) { return c->busy; });
+  std::vector<std::pair<Subscriber*, Debt>> line;
+  bool goes_on = false;
+  for (auto* c : wave.clusters) {
+    auto debt = debt_to(p, wave, *c);
+    goes_on = goes_on || (c->busy && c->is_in_turn() && c->turn()->rollback.value_or(false) && paused_part(*c).empty());
+    if (debt.versions == nullptr) {
+      // People should learn what will hold a wave before it comes.
+      if (p.is_in_flight() && !p.stop && !c->has(p.release()) && c->state == SubscriberState::waiting)
+        is_ready_for(p, *c, {Debt::Kind::release, &p.release()});
+      continue;
+    }
+    const bool is_ready = is_ready_for(p, *c, debt), takes_back = debt.kind == Debt::Kind::taking_back;
+    goes_on = goes_on || (takes_back && (is_ready || c->sight == ClusterSight::unseen));
+    // The end of a turn is stored before the next one begins, so that its cause can be read.
+    if (is_ready && !c->next && !is_paused(p.channel) && (may_take_back || !takes_back)) line.emplace_back(c, debt);
+  }
+  for (const auto& [c, debt] : line) {
+    const bool needs_place = !c->busy && !changes_nothing(*c, *debt.versions);
+    if (needs_place && places <= 0) continue;
+    places -= needs_place ? 1 : 0;
+    begin_turn(p, *c, debt);
+  }
+  return goes_on;
+}
+
+}  // namespace
+
+void give_turns(ChannelPass& p) {
+  bool is_taking_back = false;
+  for (auto wave = p.waves.rbegin(); wave != p.waves.rend(); ++wave)
+    is_taking_back = serve_wave(p, *wave, !is_taking_back) || is_taking_back;
+  auto& record = p.record();
+  if (is_taking_back || record.result != api::ChannelResult::failed || record.action == api::ChannelFailureAction::pause) return;
+  record.result = api::ChannelResult::rolled_back;
+  record.end_time = p.s.now;
+  p.note(true, api::reason::rolled_back, "Release", release_text(record.release) + " is taken back");
+}
+
+}  // namespace endstate::channel

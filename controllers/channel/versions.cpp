@@ -1,0 +1,134 @@
+#include "controllers/channel/versions.hpp"
+
+#include <algorithm>
+
+#include "apis/v1alpha1/reasons/channel.hpp"
+#include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/hosted.hpp"
+#include "controllers/hosted/release/kubelets.hpp"
+
+namespace endstate::channel {
+namespace {
+
+using cluster::VersionFacts;
+
+// As controllers/hosted/release/ allows it: neither the minor version that the API server behaves as, nor that of etcd, goes down.
+bool can_go(const VersionFacts& from, const VersionFacts& to) {
+  return behaves_as(to) >= behaves_as(from) && (!from.etcd || !to.etcd || *to.etcd >= *from.etcd);
+}
+
+std::optional<ChannelProblem> lack_of(const Subscriber& c, const api::ReleaseContent& release) {
+  const auto lacks = [&](const std::string& what, const std::string& who) {
+    return ChannelProblem{api::reason::not_in_release, release_text(release) + " has no " + what + ", and " + who +
+                                                           " says fromChannel: name a version there, or release one"};
+  };
+  if (follows(*c.cluster) && release.control_plane.empty()) return lacks("controlPlane", "the Cluster's packageVersion");
+  for (const auto* set : c.sets)
+    for (const auto& slot : set->spec.template_.spec.packages)
+      if (is_from_channel(slot) && api::version_in(release.packages, slot.name).empty())
+        return lacks("package " + slot.name.str(), "MachineSet " + set->metadata.name.str());
+  return std::nullopt;
+}
+
+}  // namespace
+
+VersionJudge::VersionJudge(const ChannelSnapshot& s) : s_(s) {
+  for (const auto& version : s.control_planes) control_planes_[version->metadata.name.str()] = cluster::facts_of(version->spec);
+}
+
+const api::MachinePackageVersion* VersionJudge::package(const Text& name) const {
+  const auto at = std::ranges::lower_bound(s_.packages, name.view(), {}, [](const auto& p) { return p->metadata.name.view(); });
+  return at != s_.packages.end() && (*at)->metadata.name == name ? at->get() : nullptr;
+}
+
+const VersionFacts* VersionJudge::control_plane(const Text& name) const {
+  const auto at = control_planes_.find(name.view());
+  return at != control_planes_.end() && at->second.kubernetes ? &at->second : nullptr;
+}
+
+// Returns the end of a sentence about the package, or nothing if it fits. What can't be compared is left to the set's pre-flight.
+std::string VersionJudge::skew(const Text& package_name, const VersionFacts& server) const {
+  const auto* p = package(package_name);
+  if (p == nullptr || (!(p->spec.package_name == "kubelet") && !(p->spec.package_name == "kube-proxy"))) return {};
+  const auto minor = cluster::minor_of(p->spec.version);
+  if (!minor || (*minor <= *behaves_as(server) && *minor >= cluster::oldest_kubelet(server))) return {};
+  return package_name.str() + " (" + text(*minor) + ") would be " + (*minor > *behaves_as(server) ? "newer" : "too much older") +
+         " than the API server (" + text(*behaves_as(server)) + "), which works with " + text(cluster::oldest_kubelet(server)) + " to " +
+         text(*behaves_as(server));
+}
+
+std::optional<ChannelProblem> VersionJudge::problem_of(const api::ReleaseContent& release) const {
+  const auto missing = [&](const std::string& what) {
+    return ChannelProblem{api::reason::package_not_found, what + " doesn't exist: create it, or edit the release"};
+  };
+  if (!release.control_plane.empty() && !control_planes_.contains(release.control_plane.view()))
+    return missing("ClusterPackageVersion " + release.control_plane.str());
+  const auto* server = control_plane(release.control_plane);
+  for (const auto& slot : release.packages) {
+    if (package(slot.version_ref.name) == nullptr) return missing("MachinePackageVersion " + slot.version_ref.name.str());
+    if (auto why = server != nullptr ? skew(slot.version_ref.name, *server) : std::string(); !why.empty())
+      return ChannelProblem{api::reason::version_skew, "in " + release_text(release) + ", " + why};
+  }
+  return std::nullopt;
+}
+
+std::optional<api::ControlPlaneOrder> VersionJudge::order_of(const Subscriber& c, const api::ReleaseContent& release, bool rollback) const {
+  if (!follows(*c.cluster)) return std::nullopt;
+  const auto *from = control_plane(control_plane_heading(*c.cluster)), *to = control_plane(release.control_plane);
+  if (from == nullptr || to == nullptr) return api::ControlPlaneOrder::first;
+  if (!can_go(*from, *to)) return api::ControlPlaneOrder::stays;
+  const bool goes_up = cluster::older(from->full, to->full) || behaves_as(*from) < behaves_as(*to);
+  return !goes_up && (rollback || cluster::older(to->full, from->full)) ? api::ControlPlaneOrder::last : api::ControlPlaneOrder::first;
+}
+
+// A control plane goes up first, so it must also fit the kubelets that run now.
+std::optional<ChannelProblem> VersionJudge::skew_in(const Subscriber& c, const api::ReleaseContent& release,
+                                                    bool changes_control_plane) const {
+  const auto& plane = c.cluster->status.control_plane;
+  const VersionFacts reported{.kubernetes = cluster::minor_of(plane.version), .etcd = {}, .emulated = {}, .full = {}, .line = {}};
+  const auto* running = control_plane(control_plane_heading(*c.cluster));
+  const auto* server = changes_control_plane ? control_plane(release.control_plane) : running != nullptr ? running : &reported;
+  if (server == nullptr || !server->kubernetes) return std::nullopt;
+  const bool goes_up = running != nullptr && server->kubernetes > running->kubernetes;
+  for (const auto* set : c.sets)
+    for (const auto& slot : set->spec.template_.spec.packages) {
+      const bool is_told = is_from_channel(slot);
+      if (!is_told && !changes_control_plane) continue;
+      auto why = skew(is_told ? api::version_in(release.packages, slot.name) : slot.version_ref.name, *server);
+      if (why.empty() && is_told && goes_up && set->status.channel)
+        why = skew(api::version_in(set->status.channel->current_packages, slot.name), *server);
+      if (!why.empty())
+        return ChannelProblem{api::reason::version_skew,
+                              "with " + release_text(release) + ", in MachineSet " + set->metadata.name.str() + " " + why};
+    }
+  return std::nullopt;
+}
+
+std::optional<ChannelProblem> VersionJudge::misfit(const Subscriber& c, const api::ReleaseContent& release, bool way_back,
+                                                   bool may_be_one_way) const {
+  if (auto lack = way_back ? std::nullopt : lack_of(c, release)) return lack;
+  if (!follows(*c.cluster)) return skew_in(c, release, false);
+  const auto heading = control_plane_heading(*c.cluster);
+  const auto *from = control_plane(heading), *to = control_plane(release.control_plane);
+  const bool stays = to == nullptr || heading == release.control_plane || (from != nullptr && !can_go(*from, *to));
+  if (way_back || from == nullptr || to == nullptr) return skew_in(c, release, !stays);
+  if (!can_go(*from, *to))
+    return ChannelProblem{api::reason::version_skew,
+                          "the control plane can't go down from " + heading.str() + " to " + release.control_plane.str()};
+  if (!may_be_one_way && !can_go(*to, *from))
+    return ChannelProblem{api::reason::one_way, "the control plane couldn't go back from " + release.control_plane.str() + " to " +
+                                                    heading.str() + ": set `release.oneWay: true` if you accept that"};
+  return skew_in(c, release, !stays);
+}
+
+std::string VersionJudge::ahead_of(const api::ReleaseContent& running, const api::ReleaseContent& release) const {
+  const auto *from = control_plane(running.control_plane), *to = control_plane(release.control_plane);
+  if (from != nullptr && to != nullptr && cluster::older(to->full, from->full)) return running.control_plane.str();
+  for (const auto& slot : running.packages) {
+    const auto *has = package(slot.version_ref.name), *gets = package(api::version_in(release.packages, slot.name));
+    if (has != nullptr && gets != nullptr && cluster::older(gets->spec.version, has->spec.version)) return slot.version_ref.name.str();
+  }
+  return {};
+}
+
+}  // namespace endstate::channel

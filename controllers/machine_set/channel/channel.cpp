@@ -1,0 +1,165 @@
+#include "controllers/machine_set/channel/channel.hpp"
+
+#include <algorithm>
+#include <memory>
+
+#include "apis/v1alpha1/reasons/channel.hpp"
+#include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/machine_set.hpp"
+#include "controllers/channel/turn.hpp"
+#include "controllers/common/machine_state.hpp"
+#include "controllers/machine_set/consent/consent.hpp"
+
+namespace endstate::machine_set {
+namespace {
+
+// Returns what the set has in that slot: as it was told last, as its template was, or as all of its machines agree. Empty: not known.
+Text version_kept(const MachineSetSnapshot& s, const Text& slot) {
+  const auto& status = s.set->status;
+  if (status.channel)
+    if (auto told = api::version_in(status.channel->packages, slot); !told.empty()) return told;
+  std::optional<Text> agreed;
+  for (const auto* some : {&s.machines, &s.orphans})
+    for (const auto& m : *some) {
+      auto has = api::version_in(m->spec.packages, slot);
+      if (!status.update_revision.empty() && status.update_revision == m->metadata.labels.get(api::label::revision)) return has;
+      if (!m->metadata.deleting()) agreed = !agreed || *agreed == has ? has : Text();
+    }
+  return agreed.value_or(Text());
+}
+
+Problem why_no_turn(const api::MachineSet& set, const api::Cluster* cluster) {
+  const auto& name = set.spec.cluster_name;
+  if (cluster == nullptr)
+    return {api::reason::cluster_not_found, "Cluster " + name.str() + " doesn't exist in namespace " + set.metadata.name_space.str(),
+            "Cluster", name};
+  if (!cluster->spec.channel_ref)
+    return {
+        api::reason::channel_not_found, "packages say fromChannel, but Cluster " + name.str() + " has no channelRef", "ReleaseChannel", {}};
+  const auto& channel = cluster->spec.channel_ref->name;
+  const auto* c = reconcile::find_condition(cluster->status.conditions, api::condition::subscribed);
+  if (c != nullptr && c->status == api::ConditionStatus::false_ && !(c->reason == api::reason::nothing_follows))
+    return {c->reason, c->message.str(), "ReleaseChannel", channel};
+  return {api::reason::waiting_for_channel, "ReleaseChannel " + channel.str() + " hasn't given Cluster " + name.str() + " a turn yet",
+          "ReleaseChannel", channel};
+}
+
+std::optional<Problem> hold_of(const api::Cluster& cluster, const api::ReleaseChannel* channel) {
+  const auto& turn = *channel::turn_of(cluster);
+  if (auto why = channel::why_held(cluster, channel)) return Problem{why->reason, std::move(why->message), "ReleaseChannel", turn.name};
+  if (turn.result != api::TurnResult::none || turn.control_plane != api::ControlPlaneOrder::first || channel::has_control_plane(cluster))
+    return std::nullopt;
+  return Problem{api::reason::waiting_for_control_plane, "the control plane gets " + turn.release.control_plane.str() + " first", "Cluster",
+                 cluster.metadata.name};
+}
+
+ChannelFacts facts_of_turn(const api::MachineSet& set, const api::Cluster* cluster, const api::ReleaseChannel* channel) {
+  ChannelFacts out;
+  const auto* turn = cluster != nullptr ? channel::turn_of(*cluster) : nullptr;
+  if (turn == nullptr) {
+    out.unsubscribed = out.hold = why_no_turn(set, cluster);
+    return out;
+  }
+  out.hold = hold_of(*cluster, channel);
+  out.release = channel::release_text(turn->release) + " of ReleaseChannel " + turn->name.str();
+  out.turn_start = turn->result == api::TurnResult::none ? turn->start_time : WallTime{};
+  out.goes_back = channel::goes_back(*cluster);
+  return out;
+}
+
+std::vector<api::PackageSlot> slots_in(const Revision* revision, const ChannelFacts& facts) {
+  std::vector<api::PackageSlot> out;
+  if (revision == nullptr) return out;
+  const auto& has = revision->template_.spec.packages;
+  for (const auto& slot : facts.packages)
+    if (const auto at = std::ranges::find(has, slot.name, &api::TemplateSlot::name); at != has.end())
+      out.push_back({at->name, at->version_ref});
+  return out;
+}
+
+bool have_machines_got(const MachineSetSnapshot& s, const api::MachineSetStatus& next) {
+  const auto& rollout = *next.rollout;
+  if (!(rollout.revision == next.update_revision) || rollout.phase == api::RolloutPhase::rolling_back) return false;
+  if (next.current_revision == next.update_revision) return rollout.phase == api::RolloutPhase::complete;
+  // Something else of the template is being rolled out.
+  return std::ranges::all_of(s.machines, [&](const auto& m) {
+    return std::ranges::all_of(s.channel->packages, [&](const auto& slot) { return std::ranges::count(m->spec.packages, slot) > 0; });
+  });
+}
+
+}  // namespace
+
+void follow_channel(MachineSetSnapshot& s, const api::Cluster* cluster, const api::ReleaseChannel* channel) {
+  const auto* turn = cluster != nullptr ? channel::turn_of(*cluster) : nullptr;
+  auto facts = facts_of_turn(*s.set, cluster, channel);
+  auto set = std::make_shared<api::MachineSet>(*s.set);
+  auto& slots = set->spec.template_.spec.packages;
+  for (auto& slot : slots) {
+    if (!is_from_channel(slot)) continue;
+    auto version = turn != nullptr ? api::version_in(turn->release.packages, slot.name) : Text();
+    if (version.empty() && turn != nullptr)
+      facts.unsubscribed =
+          Problem{api::reason::not_in_release,
+                  facts.release.str() + " has no package " + slot.name.str() + ": give the slot a versionRef, or release one",
+                  "ReleaseChannel", turn->name};
+    if (version.empty()) version = version_kept(s, slot.name);
+    if (version.empty()) facts.unknown = facts.unsubscribed;
+    slot = {slot.name, {version}};
+    if (!version.empty()) facts.packages.push_back({slot.name, {version}});
+  }
+  std::erase_if(slots, [](const auto& slot) { return slot.version_ref.name.empty(); });
+  // The first revision of a set takes no steps, so a hold must keep it from being made.
+  if (!facts.unknown && set->status.current_revision.empty() && s.machines.empty() && s.orphans.empty()) facts.unknown = facts.hold;
+  const auto& before = set->status.channel;
+  if (facts.turn_start != WallTime{} && before && before->current_packages != facts.packages)
+    s.editor = Editor{Text("ReleaseChannel/" + turn->name.str()), facts.turn_start};
+  s.set = std::move(set);
+  s.channel = std::move(facts);
+}
+
+bool brings_channel_packages(const MachineSetSnapshot& s, const Revisions& revisions) {
+  return slots_in(revisions.find(revisions.current), *s.channel) != s.channel->packages;
+}
+
+std::optional<api::ChannelPackages> channel_status(const MachineSetSnapshot& s, const Revisions& revisions,
+                                                   const api::MachineSetStatus& next) {
+  if (!s.channel) return std::nullopt;
+  const auto& before = s.set->status.channel;
+  if (before && before->reached && before->packages == s.channel->packages) return before;
+  api::ChannelPackages out{.packages = s.channel->packages, .current_packages = slots_in(revisions.find(revisions.current), *s.channel)};
+  out.reached = out.current_packages == out.packages && have_machines_got(s, next);
+  if (out.reached) out.reached_time = s.now;
+  return out;
+}
+
+api::MachineSetStatus status_without_versions(const MachineSetSnapshot& s) {
+  const auto& why = *s.channel->unknown;
+  auto status = s.set->status;
+  status.observed_generation = s.set->metadata.generation;
+  status.replicas = std::ssize(s.machines);
+  status.ready_replicas = std::ranges::count_if(s.machines, [](const auto& m) { return is_available(*m); });
+  if (!status.channel) status.channel.emplace();
+  status.channel->reached = false;
+  const auto set = [&](std::string_view type, bool holds, const Text& reason, const std::string& message) {
+    reconcile::set_condition(status.conditions,
+                             {.type = type,
+                              .status = holds ? api::ConditionStatus::true_ : api::ConditionStatus::false_,
+                              .reason = reason,
+                              .message = message,
+                              .last_transition_time = s.now,
+                              .observed_generation = s.set->metadata.generation},
+                             s.now);
+  };
+  const bool ends_by_itself = why.reason == api::reason::waiting_for_channel || why.reason == api::reason::waiting_for_control_plane;
+  set(api::condition::ready, false, why.reason, why.message);
+  set(api::condition::reconciling, ends_by_itself, why.reason, why.message);
+  set(api::condition::stalled, !ends_by_itself, why.reason, why.message);
+  set(api::condition::subscribed, false, why.reason, why.message);
+  if (is_paused(*s.set) || s.cluster.paused)
+    set(api::condition::paused, true, api::reason::paused, s.cluster.paused ? "its Cluster is paused" : "it is paused");
+  else
+    std::erase_if(status.conditions, [](const auto& c) { return c.type == api::condition::paused; });
+  return status;
+}
+
+}  // namespace endstate::machine_set

@@ -1,0 +1,25 @@
+// A set whose template has packages that say fromChannel. Pure.
+#pragma once
+#include <optional>
+
+#include "apis/v1alpha1/release_channel.hpp"
+#include "controllers/machine_set/revisions.hpp"
+#include "controllers/machine_set/snapshot.hpp"
+
+namespace endstate::machine_set {
+
+// Replaces s.set by one whose template names all versions, and fills s.channel. It needs s.machines and s.orphans; `cluster` and `channel`
+// are null if they don't exist. A version is that of the Cluster's turn. Without one, the set keeps what it has, and never guesses.
+void follow_channel(MachineSetSnapshot& s, const api::Cluster* cluster, const api::ReleaseChannel* channel);
+
+// Says whether the template's revision has other versions from the channel than the current one.
+bool brings_channel_packages(const MachineSetSnapshot& s, const Revisions& revisions);
+
+// Returns status.channel. `next` is the rest of the new status.
+std::optional<api::ChannelPackages> channel_status(const MachineSetSnapshot& s, const Revisions& revisions,
+                                                   const api::MachineSetStatus& next);
+
+// Returns the whole status while ChannelFacts::unknown is set.
+api::MachineSetStatus status_without_versions(const MachineSetSnapshot& s);
+
+}  // namespace endstate::machine_set

@@ -1,0 +1,120 @@
+#include "src/kubectl/release/fleet.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "controllers/common/machine_state.hpp"
+#include "src/kubectl/text/text.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+namespace api = v1alpha1;
+using reconcile::Ref, reconcile::Text;
+
+void add_turn(const api::Cluster& cluster, const std::vector<Ref<api::MachineSet>>& sets, ClusterInFleet& out) {
+  if (!cluster.spec.channel_ref) return;
+  out.channel = cluster.spec.channel_ref->name;
+  out.state = "Waiting";
+  if (const auto* turn = channel::turn_of(cluster)) {
+    const auto has_it = [&](const auto& set) {
+      return !(set->spec.cluster_name == out.name && set->metadata.name_space == out.name_space) ||
+             channel::has_packages(*set, turn->release);
+    };
+    out.wave = turn->wave, out.release = turn->release.id, out.message = turn->message;
+    out.state = turn->result != api::TurnResult::none                                      ? reconcile::name_of(turn->result)
+                : channel::goes_back(cluster)                                              ? "RollingBack"
+                : channel::has_control_plane(cluster) && std::ranges::all_of(sets, has_it) ? "Soaking"
+                                                                                           : "Updating";
+  }
+  const auto* subscribed = reconcile::find_condition(cluster.status.conditions, api::condition::subscribed);
+  if (subscribed != nullptr && subscribed->status == api::ConditionStatus::false_)
+    out.state = subscribed->reason, out.message = subscribed->message;
+}
+
+// A Machine's spec is what it should have. If it hasn't got that yet, it runs what others with its present revision run.
+void add_machines(const std::vector<const api::Machine*>& machines, ClusterInFleet& out) {
+  std::map<std::string, const api::Machine*, std::less<>> by_revision;
+  for (const auto* m : machines) by_revision.try_emplace(desired_revision(*m), m);
+  std::map<std::pair<Text, Text>, std::int64_t> counts;
+  for (const auto* m : machines) {
+    ++out.machines;
+    out.ready += is_available(*m) ? 1 : 0;
+    const auto like = by_revision.find(m->status.revision.view());
+    if (like == by_revision.end())
+      ++out.unknown;
+    else
+      for (const auto& slot : like->second->spec.packages) ++counts[{slot.name, slot.version_ref.name}];
+  }
+  for (const auto& [what, count] : counts) out.packages.push_back({what.first, what.second, count});
+}
+
+std::string packages_text(const ClusterInFleet& c) {
+  std::string out;
+  for (const auto& p : c.packages)
+    out.append(out.empty() ? "" : ", ")
+        .append(p.version.view())
+        .append(p.machines == c.machines ? "" : " (" + std::to_string(p.machines) + ")");
+  if (c.unknown > 0) out.append(out.empty() ? "" : ", ").append("changing (" + std::to_string(c.unknown) + ")");
+  return out;
+}
+
+std::string csv_line(const std::vector<std::string>& cells) {
+  std::string out;
+  for (const auto& given : cells) {
+    auto cell = plain(given);
+    const auto first = cell.find_first_not_of(' ');
+    if (first != std::string::npos && std::string_view("=+-@").find(cell[first]) != std::string_view::npos) cell.insert(0, "'");
+    const bool is_quoted = cell.find_first_of(",;\"") != std::string::npos;
+    out.append(&given == &cells.front() ? "" : ",").append(is_quoted ? "\"" : "");
+    for (const char c : cell) out.append(c == '"' ? 2 : 1, c);
+    out.append(is_quoted ? "\"" : "");
+  }
+  return out + "\n";
+}
+
+}  // namespace
+
+FleetReport fleet_of(const std::vector<Ref<api::Cluster>>& clusters, const std::vector<Ref<api::MachineSet>>& sets,
+                     const std::vector<Ref<api::Machine>>& machines) {
+  std::map<reconcile::Key, std::vector<const api::Machine*>> by_cluster;
+  for (const auto& m : machines) by_cluster[{m->metadata.name_space, m->spec.cluster_name}].push_back(m.get());
+  FleetReport out;
+  for (const auto& cluster : clusters) {
+    const auto& plane = cluster->status.control_plane;
+    auto& row = out.clusters.emplace_back(
+        ClusterInFleet{cluster->metadata.name_space, cluster->metadata.name, plane.version, plane.package_version});
+    add_turn(*cluster, sets, row);
+    add_machines(by_cluster[cluster->metadata.key()], row);
+  }
+  return out;
+}
+
+std::string fleet_table(const FleetReport& fleet) {
+  if (fleet.clusters.empty()) return {};
+  std::vector<std::vector<std::string>> rows{
+      {"NAMESPACE", "CLUSTER", "KUBERNETES", "CHANNEL", "WAVE", "RELEASE", "STATE", "READY", "PACKAGES"}};
+  for (const auto& c : fleet.clusters) {
+    auto& row = rows.emplace_back();
+    for (const auto* text : {&c.name_space, &c.name, &c.kubernetes, &c.channel, &c.wave, &c.release, &c.state})
+      row.push_back(text->empty() ? "-" : plain(*text));
+    row.push_back(std::to_string(c.ready) + "/" + std::to_string(c.machines));
+    row.push_back(packages_text(c));
+  }
+  return table(rows);
+}
+
+std::string fleet_csv(const FleetReport& fleet) {
+  auto out = csv_line(
+      {"namespace", "cluster", "kubernetes", "controlPlane", "channel", "wave", "release", "state", "slot", "version", "machines"});
+  for (const auto& c : fleet.clusters) {
+    auto packages = c.packages;
+    if (packages.empty() || c.unknown > 0) packages.push_back({.machines = packages.empty() ? c.machines : c.unknown});
+    for (const auto& p : packages)
+      out += csv_line({c.name_space.str(), c.name.str(), c.kubernetes.str(), c.control_plane.str(), c.channel.str(), c.wave.str(),
+                       c.release.str(), c.state.str(), p.slot.str(), p.version.str(), std::to_string(p.machines)});
+  }
+  return out;
+}
+
+}  // namespace endstate::kubectl

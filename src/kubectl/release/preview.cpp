@@ -1,0 +1,138 @@
+#include "src/kubectl/release/preview.hpp"
+
+#include <memory>
+
+#include "src/kubectl/text/text.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+namespace api = v1alpha1;
+using machine_set::PreviewEnd, reconcile::WallTime, std::chrono::seconds;
+
+// Each pod of the four components is replaced and soaks, one after the other.
+seconds least_time_of_control_plane(const api::ControlPlane& plane) {
+  return api::soak(plane.rollout.value_or(api::ControlPlaneRollout{})) *
+         (3 * api::replicas(plane) + api::replicas(plane.etcd.value_or(api::Etcd{})));
+}
+
+void add_hold(std::string text, channel::ClusterWork& work) {
+  if (std::ranges::count(work.holds, text) == 0) work.holds.emplace_back(text);
+}
+
+class WorkEstimator {
+ public:
+  WorkEstimator(World& world, const channel::ChannelSnapshot& s, std::optional<seconds> machine_time)
+      : world_(world), control_planes_(s.control_planes), machine_time_(machine_time) {}
+
+  channel::ClusterWork operator()(const api::Cluster& given, const std::vector<Ref<api::MachineSet>>& sets, WallTime start) const {
+    const auto& turn = *channel::turn_of(given);
+    const auto of_control_plane = channel::has_control_plane(given) ? seconds(0) : least_time_of_control_plane(given.spec.control_plane);
+    const bool is_first = of_control_plane.count() > 0 && turn.control_plane == api::ControlPlaneOrder::first;
+    auto cluster = std::make_shared<api::Cluster>(given);
+    for (const auto& version : control_planes_)
+      if (is_first && version->metadata.name == turn.release.control_plane)
+        cluster->status.control_plane.version = version->spec.kubernetes_version;
+    world_.assume(cluster);
+    channel::ClusterWork work{.duration = seconds(0)};
+    for (const auto& set : sets)
+      if (!channel::has_packages(*set, turn.release)) add_set(set, is_first ? start + of_control_plane : start, work);
+    if (work.duration) *work.duration += of_control_plane;
+    return work;
+  }
+
+ private:
+  void add_set(const Ref<api::MachineSet>& set, WallTime start, channel::ClusterWork& work) const {
+    const auto title = "MachineSet " + set->metadata.name.str() + ": ";
+    auto in = world_.input(set, !set->metadata.uid.empty());
+    if (!in) return add_hold(title + "it isn't counted: " + in.error().message, work);
+    in->now = start;
+    in->machine_time = machine_time_;
+    const auto preview = machine_set::preview(*in);
+    work.machines += preview.touched;
+    for (const auto& step : preview.steps) {
+      for (const auto& limit : step.limits)
+        if (limit.kind == "ChangeBudget") add_hold("ChangeBudget " + limit.name.str() + " (" + limit.reason.str() + ")", work);
+      if (step.then.view().find("promot") != std::string_view::npos) add_hold(title + "a promotion after step " + step.name.str(), work);
+    }
+    if (preview.end == PreviewEnd::complete || preview.end == PreviewEnd::nothing) {
+      if (work.duration) work.duration = std::max(*work.duration, preview.duration);
+      return;
+    }
+    work.duration.reset();
+    add_hold(title + (!preview.why.empty()        ? preview.why.str()
+                      : !preview.problems.empty() ? preview.problems.front().str()
+                                                  : "it ends as " + std::string(reconcile::name_of(preview.end))),
+             work);
+  }
+
+  World& world_;
+  const std::vector<Ref<api::ClusterPackageVersion>> control_planes_;
+  const std::optional<seconds> machine_time_;
+};
+
+template <class T>
+Result<void> read_all(Client& client, const Overrides& files, std::vector<Ref<T>>& out) {
+  auto all = client.list<T>("");
+  if (!all) return reconcile::fail(std::move(all.error()));
+  out = std::move(*all);
+  files.put_into(out);
+  return {};
+}
+
+// Objects that subscribe with these very files have no status about it yet. Their loops would write one at once.
+void assume_observed(World& world, channel::ChannelSnapshot& s) {
+  for (auto& set : s.sets) {
+    const bool is_observed = set->status.channel && set->status.observed_generation == set->metadata.generation;
+    if (!channel::follows(*set) || is_observed) continue;
+    auto copy = std::make_shared<api::MachineSet>(*set);
+    const auto in = world.input(set, !set->metadata.uid.empty());
+    const auto has = in && in->channel ? in->channel->packages : std::vector<api::PackageSlot>();
+    copy->status.channel = {.packages = has, .current_packages = has, .reached = true};
+    copy->status.observed_generation = copy->metadata.generation;
+    set = std::move(copy);
+  }
+}
+
+std::string time_text(const std::optional<seconds>& time) {
+  return !time ? "-" : time->count() == 0 ? "now" : "+" + reconcile::format_duration(*time);
+}
+
+}  // namespace
+
+Result<channel::ChannelPreview> preview_release(Client& client, const Ref<api::ReleaseChannel>& wanted, const Overrides& files,
+                                                std::optional<seconds> machine_time, std::vector<std::string>& notes) {
+  channel::ChannelSnapshot s{.name = wanted->metadata.name, .channel = wanted, .now = std::chrono::floor<seconds>(client.now())};
+  for (const auto& read : {read_all(client, files, s.clusters), read_all(client, files, s.sets), read_all(client, files, s.packages),
+                           read_all(client, files, s.control_planes)})
+    if (!read) return reconcile::fail(read.error());
+  std::erase_if(s.clusters, [&](const auto& c) { return !c->spec.channel_ref || !(c->spec.channel_ref->name == s.name); });
+  World observer(client, files), world(client, files);
+  assume_observed(observer, s);
+  auto out = channel::preview_channel(s, WorkEstimator(world, s, machine_time));
+  notes.insert(notes.end(), world.notes().begin(), world.notes().end());
+  return out;
+}
+
+std::string release_preview_text(const channel::ChannelPreview& p, bool all) {
+  std::string out = "ReleaseChannel " + p.channel.str() + ", release " + p.release.str() + (p.way_back ? ", a way back" : "") + "\n";
+  std::vector<std::vector<std::string>> waves{{"WAVE", "BEGINS", "ENDS", "APPROVALS"}};
+  for (const auto& w : p.waves) waves.push_back({w.name.str(), time_text(w.begin), time_text(w.end), plain(w.approvals)});
+  std::vector<std::vector<std::string>> clusters{{"CLUSTER", "WAVE", "BEGINS", "HAS IT", "MACHINES", "HELD BY"}};
+  std::int64_t changed = 0, machines = 0;
+  for (const auto& c : p.clusters) {
+    changed += c.begin ? 1 : 0;
+    machines += c.machines;
+    if (!all && !c.begin && c.end) continue;
+    clusters.push_back({c.name_space.str() + "/" + c.name.str(), c.wave.empty() ? "-" : c.wave.str(), time_text(c.begin), time_text(c.end),
+                        std::to_string(c.machines), c.holds.empty() ? "" : plain(some_of(c.holds, all ? c.holds.size() : 3))});
+  }
+  if (p.completes && changed == 0 && clusters.size() == 1) return out + "No cluster would change.\n";
+  out += "\n" + table(waves) + (clusters.size() > 1 ? "\n" + table(clusters) : "") + "\n";
+  out += counted(changed, "cluster") + " with " + counted(machines, "machine") + " would get a turn. ";
+  if (!p.completes) return out + "The release would not complete: " + plain(p.why) + "\n";
+  return out + "The release would take at least " + reconcile::format_duration(p.duration) +
+         ", if every approval comes at once and nothing fails.\n";
+}
+
+}  // namespace endstate::kubectl

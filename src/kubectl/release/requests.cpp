@@ -1,0 +1,152 @@
+#include "src/kubectl/release/requests.hpp"
+
+#include <algorithm>
+
+#include "apis/v1alpha1/reasons/channel.hpp"
+#include "controllers/channel/history.hpp"
+#include "reconcile/base/strings.hpp"
+#include "reconcile/json/encode.hpp"
+#include "reconcile/json/patch.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+namespace api = v1alpha1;
+using api::ApprovalDecision, api::WaveGate, reconcile::Code, reconcile::fail;
+
+struct GateOfWave {
+  reconcile::Text wave;
+  WaveGate gate{};
+  bool is_next = true;  // of its wave, so the status shows who has approved it
+};
+
+// A release can be rejected at any time. An approval ahead of time must name its wave, so that a repeated command opens no second gate.
+Result<GateOfWave> next_gate(const api::ReleaseChannel& channel, bool rejects) {
+  const auto& waves = channel.status.waves;
+  const auto waiting = std::ranges::find(waves, api::WavePhase::waiting_for_approval, &api::WaveStatus::phase);
+  const auto next = waiting != waves.end() ? waiting : std::ranges::find_if(waves, [](const auto& w) { return w.gate.has_value(); });
+  if (next == waves.end() || !next->gate)
+    return fail(Code::invalid, std::string("the release has no gate left") +
+                                   (rejects ? "; to take it back: kubectl endstate release undo " + channel.metadata.name.str() : ""));
+  if (waiting == waves.end() && !rejects)
+    return fail(Code::invalid, "the release waits at no gate now; --wave " + next->name.str() + " approves the next one ahead of time");
+  return GateOfWave{next->name, *next->gate};
+}
+
+Result<GateOfWave> named_gate(const ReleaseArgs& args, const api::ReleaseChannel& channel) {
+  const auto wave = std::ranges::find(channel.spec.waves, args.wave, &api::Wave::name);
+  const auto status = std::ranges::find(channel.status.waves, args.wave, &api::WaveStatus::name);
+  if (wave == channel.spec.waves.end() || status == channel.status.waves.end()) {
+    std::string all;
+    for (const auto& w : channel.spec.waves) all.append(all.empty() ? "" : ", ").append(w.name.view());
+    return fail(Code::invalid, "there is no wave " + args.wave + "; there are: " + all);
+  }
+  if (!wave->approval) return fail(Code::invalid, "wave " + args.wave + " needs no approval");
+  const auto gate = args.gate.empty()       ? status->gate.value_or(WaveGate::before)
+                    : args.gate == "Before" ? WaveGate::before
+                                            : WaveGate::after;
+  if (!args.gate.empty() && !has_gate(*wave, gate)) return fail(Code::invalid, "wave " + args.wave + " has no gate " + args.gate);
+  if (!status->gate || gate < *status->gate) return fail(Code::invalid, "that gate of wave " + args.wave + " has passed");
+  return GateOfWave{wave->name, gate, gate == *status->gate};
+}
+
+std::string why_no_decision(const ReleaseArgs& args, const api::ReleaseChannel& channel) {
+  const auto& id = channel.spec.release.id;
+  if (!is_spec_seen(channel)) return "the operator hasn't seen the last edit of the channel, and nothing was written. Does it run?";
+  if (!args.release.empty() && !(id == args.release)) return "the channel has release " + id.str() + " now, and not " + args.release;
+  const auto& record = channel.status.history.back();
+  if (record.result != api::ChannelResult::none)
+    return "release " + id.str() + " is over: " + std::string(reconcile::name_of(record.result));
+  return record.way_back.value_or(false) ? "release " + id.str() + " is a way back, and has no gates" : "";
+}
+
+}  // namespace
+
+bool is_spec_seen(const api::ReleaseChannel& channel) {
+  return channel.status.observed_generation == channel.metadata.generation && !channel.status.history.empty();
+}
+
+GateDecision decide_gate(const ReleaseArgs& args, const api::ReleaseChannel& channel, const std::string& user) {
+  if (auto why = why_no_decision(args, channel); !why.empty()) return {{WriteDecision::What::refused, std::move(why)}};
+  const bool rejects = args.verb == ReleaseVerb::reject;
+  const auto at = args.wave.empty() ? next_gate(channel, rejects) : named_gate(args, channel);
+  if (!at) return {{WriteDecision::What::refused, at.error().message}};
+  api::Approval approval;
+  auto& spec = approval.spec;
+  spec = {.channel = {channel.metadata.name, channel.metadata.uid},
+          .release_hash = channel.status.release_hash,
+          .wave = at->wave,
+          .gate = at->gate,
+          .decision = rejects ? ApprovalDecision::reject : ApprovalDecision::approve,
+          .approved_by = user};
+  approval.metadata.name = channel.metadata.name.str() + "-" + at->wave.str() + "-" + reconcile::hash_of(reconcile::encode(spec));
+  spec.comment = args.comment;
+  const auto what =
+      "release " + channel.spec.release.id.str() + ", " + reconcile::lower(reconcile::name_of(at->gate)) + " wave " + at->wave.str();
+  const auto& resource = reconcile::resource_of<api::Approval>;
+  return {{.what = WriteDecision::What::write,
+           .message = what + (rejects ? ": rejected by " : ": approved by ") + user + " (approval/" + approval.metadata.name.str() + ")",
+           .body = reconcile::encode_object(reconcile::api_version(resource), resource.kind, reconcile::type_of<api::Approval>, &approval),
+           .request = rejects || at->is_next ? "the decision about " + what : ""},
+          spec};
+}
+
+RequestEffect effect_of_decision(const api::ApprovalSpec& spec, const api::ReleaseChannel& now) {
+  using Is = RequestEffect::Is;
+  if (!(now.status.release_hash == spec.release_hash) || !(now.metadata.uid == spec.channel.uid))
+    return {Is::missed, "the channel was edited meanwhile"};
+  const auto& record = now.status.history.back();
+  const auto is_it = [&](const api::ApprovalRecord& a) {
+    return a.wave == spec.wave && a.gate == spec.gate && a.decision == spec.decision && a.approved_by == spec.approved_by;
+  };
+  if (std::ranges::any_of(record.approvals, is_it)) return {Is::reached};
+  if (record.result != api::ChannelResult::none) return {Is::missed, "the release has ended meanwhile"};
+  const auto* ready = reconcile::find_condition(now.status.conditions, api::condition::ready);
+  if (ready != nullptr && ready->reason == api::reason::approvals_not_enforced) return {Is::missed, ready->message.str()};
+  const auto wave = std::ranges::find(now.status.waves, spec.wave, &api::WaveStatus::name);
+  const bool approves = spec.decision == ApprovalDecision::approve;
+  if (wave == now.status.waves.end() || !wave->gate || *wave->gate > spec.gate)
+    return {approves ? Is::reached : Is::missed, "the gate has passed without it"};
+  if (!approves || std::ranges::count(wave->approved_by, spec.approved_by) == 0) return {};
+  const auto needed = std::ranges::find(now.spec.waves, spec.wave, &api::Wave::name);
+  const auto missing = needed != now.spec.waves.end() && needed->approval ? count(*needed->approval) - std::ssize(wave->approved_by) : 0;
+  return {Is::reached,
+          missing > 0 ? std::to_string(missing) + " more of the group " + needed->approval->group.str() + " must approve" : ""};
+}
+
+WriteDecision decide_undo(const ReleaseArgs& args, const api::ReleaseChannel& channel, const std::string& user, const FieldOwners& owners) {
+  const auto& history = channel.status.history;
+  const auto name = "releasechannel/" + channel.metadata.name.str();
+  const auto present = channel::content_of(channel.spec.release);
+  const auto named = std::find_if(history.rbegin(), history.rend(),
+                                  [&](const auto& r) { return r.result == api::ChannelResult::complete && r.release.id == args.release; });
+  const auto* to = args.release.empty() ? channel::way_back_from(history, present) : named != history.rend() ? &*named : nullptr;
+  if (to == nullptr)
+    return {WriteDecision::What::refused, name + " has no " + (args.release.empty() ? "earlier release" : "release " + args.release) +
+                                              " that was complete; kubectl endstate release history " + channel.metadata.name.str() +
+                                              " lists them"};
+  const auto& id = to->release.id;
+  if (same_versions(to->release, present))
+    return {WriteDecision::What::nothing, name + " has the versions of release " + id.str() + " already"};
+  api::ChannelRelease release{
+      .id = id == present.id ? std::string(reconcile::cut(id, 58)) + "-back" : id.str(), .author = user, .packages = to->release.packages};
+  if (!to->release.control_plane.empty()) release.control_plane = {{to->release.control_plane}};
+  reconcile::JsonPatch patch;
+  patch.test("/metadata/uid", channel.metadata.uid).test("/metadata/generation", channel.metadata.generation.value_or(1));
+  WriteDecision out{.what = WriteDecision::What::write,
+                    .message = name + " goes back to release " + id.str(),
+                    .body = patch.replace("/spec/release", reconcile::Value::raw(reconcile::encode(release))).json(),
+                    .json_patch = true,
+                    .request = "the return of " + name + " to release " + id.str()};
+  if (is_paused(channel)) out.held = "the channel is paused; to end that: kubectl endstate release resume " + channel.metadata.name.str();
+  if (!owners.of_template.empty())
+    out.notes.push_back(owners.of_template + " applies this release, and puts the other one back unless you revert the change in Git");
+  return out;
+}
+
+RequestEffect effect_of_undo(const api::ReleaseChannel& asked, const api::ReleaseChannel& now) {
+  if (now.spec.release != asked.spec.release) return {RequestEffect::Is::missed, "another client has changed the release again"};
+  return {now.status.observed_generation >= asked.metadata.generation ? RequestEffect::Is::reached : RequestEffect::Is::awaited};
+}
+
+}  // namespace endstate::kubectl

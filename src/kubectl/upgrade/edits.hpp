@@ -1,0 +1,32 @@
+// The edits that take one Cluster and its sets to a release of the catalog. Pure.
+#pragma once
+#include <string>
+#include <vector>
+
+#include "apis/v1alpha1/packages.hpp"
+#include "controllers/channel/turn.hpp"
+
+namespace endstate::kubectl {
+
+struct UpgradeInput {
+  reconcile::Ref<v1alpha1::Cluster> cluster;
+  std::vector<reconcile::Ref<v1alpha1::MachineSet>> sets;                         // of that Cluster
+  std::vector<reconcile::Ref<v1alpha1::MachinePackageVersion>> packages{};        // that exist
+  std::vector<reconcile::Ref<v1alpha1::ClusterPackageVersion>> control_planes{};  // the same
+  reconcile::Ref<v1alpha1::ClusterPackageVersion> target{};
+  std::vector<reconcile::Ref<v1alpha1::MachinePackageVersion>> target_packages{};
+};
+
+struct UpgradeEdit {
+  bool is_set = false;
+  std::string name, change;  // change: for people
+  std::string patch;         // a JSON patch that holds only for the versions that were read
+};
+struct UpgradeEdits {
+  std::vector<UpgradeEdit> edits;  // that of the Cluster first
+  std::vector<std::string> notes;
+};
+// The error says why the upgrade is refused.
+reconcile::Result<UpgradeEdits> upgrade_edits(const UpgradeInput& in);
+
+}  // namespace endstate::kubectl

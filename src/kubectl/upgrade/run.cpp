@@ -1,0 +1,155 @@
+#include "src/kubectl/upgrade/run.hpp"
+
+#include <map>
+
+#include "reconcile/transport/url.hpp"
+#include "src/kubectl/catalog/publishers.hpp"
+#include "src/kubectl/catalog/run.hpp"
+#include "src/kubectl/catalog/stored.hpp"
+#include "src/kubectl/client/decision.hpp"
+#include "src/kubectl/client/plain.hpp"
+#include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/text/progress.hpp"
+#include "src/kubectl/upgrade/edits.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+namespace api = v1alpha1;
+using namespace std::chrono_literals;
+using reconcile::Code, reconcile::resource_of;
+
+constexpr auto upgrade_poll = 1s;
+constexpr auto upgrade_patience = 60s;  // with a cause that may go away by itself, and with an operator that hasn't seen an edit
+
+Result<UpgradeInput> read_upgraded(const Session& s, const std::string& name) {
+  auto cluster = s.client.get<api::Cluster>(s.name_space, name);
+  if (!cluster) return reconcile::fail(std::move(cluster.error()));
+  auto sets = s.client.list<api::MachineSet>(s.name_space);
+  if (!sets) return reconcile::fail(std::move(sets.error()));
+  std::erase_if(*sets, [&](const auto& set) { return !(set->spec.cluster_name == name) || set->metadata.deleting(); });
+  return UpgradeInput{std::move(*cluster), std::move(*sets)};
+}
+
+// Without flags about it, the new version comes from where the present one came from. `present` is a text of source_of().
+CatalogOptions with_present_source(CatalogOptions options, const std::string& present) {
+  if (!options.mirror.empty() || !options.registry.empty() || !options.archs.empty()) return options;
+  const auto words = split_at(present, ' ');
+  for (std::size_t i = 0; i + 1 < words.size(); i += 2) {
+    if (words[i] == "--arch") options.archs = split_at(words[i + 1], ',');
+    if (words[i] == "--mirror") options.mirror = words[i + 1];
+    if (words[i] == "--registry") options.registry = words[i + 1];
+  }
+  return options;
+}
+
+Result<CatalogPackages> packages_for_upgrade(CatalogOptions options, const api::Cluster& cluster, const std::vector<StoredRelease>& stored,
+                                             std::ostream& log) {
+  for (const auto& release : stored)
+    if (cluster.status.control_plane.package_version == dig_text(release.packages.cluster, "metadata.name"))
+      options = with_present_source(std::move(options), release.source);
+  const bool says_source = !options.mirror.empty() || !options.registry.empty() || !options.archs.empty();
+  const auto source = source_of(options, options.archs.empty() ? std::vector<std::string>{"amd64"} : options.archs);
+  for (const auto& release : stored)
+    if (options.lock.empty() && release.complete && release.version == options.version && (!says_source || release.source == source))
+      return release.packages;
+  const auto lock = obtain_lock(options, log);
+  if (!lock) return reconcile::fail(lock.error());
+  if (const auto good = options.check ? check_copies(*lock, options, log) : Result<void>(); !good) return reconcile::fail(good.error());
+  return catalog_packages(*lock, options);
+}
+
+Result<void> read_versions(Client& client, const CatalogPackages& target, UpgradeInput& in) {
+  auto packages = client.list<api::MachinePackageVersion>("");
+  if (!packages) return reconcile::fail(std::move(packages.error()));
+  auto control_planes = client.list<api::ClusterPackageVersion>("");
+  if (!control_planes) return reconcile::fail(std::move(control_planes.error()));
+  in.packages = std::move(*packages);
+  in.control_planes = std::move(*control_planes);
+  in.target = client.read<api::ClusterPackageVersion>(target.cluster.dump()).value();
+  for (const auto& package : target.machine) in.target_packages.push_back(client.read<api::MachinePackageVersion>(package.dump()).value());
+  return {};
+}
+
+// The sets are edited when the Cluster's status shows the release, because that is what holds their new kubelets.
+Result<void> write_edit(const Session& s, const UpgradeEdit& edit) {
+  const auto reply = s.client.send({.verb = reconcile::Verb::json_patch,
+                                    .resource = edit.is_set ? &resource_of<api::MachineSet> : &resource_of<api::Cluster>,
+                                    .name_space = s.name_space,
+                                    .name = edit.name,
+                                    .query = reconcile::encode_query({{"fieldManager", field_manager}}),
+                                    .body = edit.patch});
+  if (!reply) return reconcile::fail(reply.error());
+  for (const auto began = s.client.mono(); !edit.is_set && s.client.mono() - began < upgrade_patience; s.client.sleep(250ms))
+    if (const auto now = s.client.get<api::Cluster>(s.name_space, edit.name);
+        now && (*now)->status.observed_generation == (*now)->metadata.generation)
+      break;
+  return {};
+}
+
+Progress progress_of_control_plane(const api::Cluster& c) {
+  using Is = Progress::Verdict;
+  const auto& plane = c.status.control_plane;
+  if (!c.spec.package_version || (plane.package_version == c.spec.package_version->name && c.status.phase == api::ClusterPhase::running))
+    return {Is::complete, "has Kubernetes " + plane.version.str()};
+  const auto* stalled = reconcile::find_condition(c.status.conditions, api::condition::stalled);
+  if (stalled != nullptr && stalled->status == api::ConditionStatus::true_) return {Is::failed, stalled->message.str()};
+  if (c.status.blocked_by) return {Is::going, "waits: " + c.status.blocked_by->message.str()};
+  const auto step = std::ranges::find_if(plane.upgrade_plan, [](const auto& one) { return one.state != api::PlanStepState::done; });
+  return {Is::going, step != plane.upgrade_plan.end() ? step->component.str() + " gets " + step->to.str() : "waits for the operator"};
+}
+
+int follow_upgrade(const Session& s, const UpgradeArgs& args) {
+  const auto began = s.client.mono();
+  auto well = began;
+  std::map<std::string, std::string> shown;
+  for (;; s.client.sleep(upgrade_poll)) {
+    const auto in = read_upgraded(s, args.cluster);
+    const auto now = s.client.mono();
+    if (!in && (in.error().code == Code::not_found || now - well >= upgrade_patience)) return s.fail(in.error());
+    if (!in) continue;
+    bool is_complete = true, has_failed = false;
+    const auto show = [&](const std::string& what, const Progress& p) {
+      if (std::exchange(shown[what], p.line) != p.line) s.out << what << " " << plain(p.line) << std::endl;
+      is_complete = is_complete && p.verdict == Progress::Verdict::complete;
+      has_failed = has_failed || p.verdict == Progress::Verdict::failed;
+    };
+    show("cluster/" + args.cluster, progress_of_control_plane(*in->cluster));
+    if (is_complete)
+      for (const auto& set : in->sets) show("machineset/" + set->metadata.name.str(), progress_of(*set));
+    if (is_complete) return exit_code::good;
+    if (!has_failed) well = now;
+    if (now - well >= upgrade_patience)
+      return s.fail("the upgrade needs your help: kubectl endstate describe cluster/" + args.cluster, exit_code::no);
+    if (args.timeout > 0s && now - began >= args.timeout)
+      return s.fail("not over after " + reconcile::format_duration(args.timeout) + " (--timeout); the upgrade goes on", exit_code::pending);
+  }
+}
+
+}  // namespace
+
+int run_upgrade_cluster(const Session& s, const UpgradeArgs& args) {
+  const auto options = checked_options(args.source);
+  if (!options) return report_catalog_error(options.error(), s.err);
+  auto in = read_upgraded(s, args.cluster);
+  if (!in) return s.fail(in.error());
+  const auto stored = stored_releases(s.client);
+  if (!stored) return s.fail(stored.error());
+  const auto target = packages_for_upgrade(*options, *in->cluster, *stored, s.err);
+  if (!target) return report_catalog_error(target.error(), s.err);
+  if (const auto read = read_versions(s.client, *target, *in); !read) return s.fail(read.error());
+  const auto plan = upgrade_edits(*in);
+  if (!plan) return s.fail(plain(plan.error().message), exit_code::no);
+  for (const auto& note : plan->notes) s.err << "note: " << plain(note) << "\n";
+  const bool writes = args.delivery == Delivery::create;
+  for (const auto& object : plan->edits.empty() ? std::vector<Json>() : target->objects())
+    if (const auto made = create_missing(s.client, object, args.delivery, s.out); !made) return s.fail(made.error());
+  for (const auto& edit : plan->edits) {
+    if (const auto written = writes ? write_edit(s, edit) : Result<void>(); !written) return s.fail(written.error());
+    s.out << (edit.is_set ? "machineset/" : "cluster/") << edit.name << ": " << edit.change << (writes ? "" : " (dry run)") << std::endl;
+  }
+  if (plan->edits.empty()) s.out << "cluster/" << args.cluster << " names these versions already" << std::endl;
+  return writes && args.wait ? follow_upgrade(s, args) : exit_code::good;
+}
+
+}  // namespace endstate::kubectl
