@@ -10,7 +10,7 @@ dashboard_expressions() {
   jq -r '[.. | objects | .expr? // empty | strings] +
     [.templating.list[] | select(.type == "query") | .definition | capture("label_values\\((?<e>.*), *[a-z]+\\)").e] | .[] |
     gsub("\\$__rate_interval"; "2m") | gsub("\\$namespace"; "default") | gsub("\\$cluster"; "hz-a") | gsub("\\$set"; "workers") |
-    gsub("\\s+"; " ")' \
+    gsub("\\$channel"; "stable") | gsub("\\s+"; " ")' \
     "$ROOT"/manifests/dashboards/*.json | sort -u
 }
 

@@ -98,8 +98,8 @@ prometheusRule:
   runbookBaseUrl: ""
 
 dashboards:
-  # Installs Grafana dashboards (fleet, cluster, rollout, repair) as ConfigMaps with the label grafana_dashboard: "1", for Grafana's
-  # sidecar.
+  # Installs Grafana dashboards (fleet, cluster, rollout, release, repair) as ConfigMaps with the label grafana_dashboard: "1", for
+  # Grafana's sidecar.
   enabled: false
   labels: {}
   annotations: {}

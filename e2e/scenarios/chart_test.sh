@@ -109,7 +109,9 @@ dashboard_is_there() {
   kubectl_admin get configmaps -n endstate-system -l grafana_dashboard=1 -o json |
     jq -j --arg key "endstate-$1.json" '.items[].data[$key] // empty' | cmp - "manifests/dashboards/$1.json"
 }
-for dashboard in fleet cluster rollout repair; do check "the dashboard $dashboard is there, as it is" dashboard_is_there "$dashboard"; done
+for dashboard in fleet cluster rollout release repair; do
+  check "the dashboard $dashboard is there, as it is" dashboard_is_there "$dashboard"
+done
 check "the upgrade is in the Deployment" \
   test "$(kubectl_admin get deployment -n endstate-system endstate-operator -o jsonpath='{.spec.replicas}')" = 3
 

@@ -130,6 +130,54 @@ kubectl_admin patch guardledger hz-a --subresource status --type merge -p '{"sta
 kubectl_admin scale machineset workers --replicas 21 >/dev/null # so that a permit is asked for
 check "an account edited by hand: EndstateLedgerUntrusted fires" within 60 fires EndstateLedgerUntrusted
 
+# --- a release ---
+kubectl_admin apply -f - >/dev/null <<'YAML'
+apiVersion: endstate.dev/v1alpha1
+kind: ReleaseChannel
+metadata: {name: stable}
+spec:
+  release: {id: good, author: alice, packages: [{name: kubelet, versionRef: {name: kubelet-1.34.3}}]}
+  waves: [{name: all, clusterSelector: {}, approval: {after: true, count: 2, group: sre}}]
+---
+apiVersion: endstate.dev/v1alpha1
+kind: Cluster
+metadata: {name: hz-b, namespace: default}
+spec: {channelRef: {name: stable}, controlPlane: {type: External}}
+---
+apiVersion: endstate.dev/v1alpha1
+kind: Cluster
+metadata: {name: hz-typo, namespace: default}
+spec: {channelRef: {name: stabel}, controlPlane: {type: External}}
+---
+apiVersion: endstate.dev/v1alpha1
+kind: MachineSet
+metadata: {name: followers, namespace: default}
+spec:
+  clusterName: hz-b
+  replicas: 1
+  selector: {matchLabels: {pool: followers}}
+  template:
+    metadata: {labels: {pool: followers}}
+    spec: {packages: [{name: runtime, versionRef: {name: containerd-1.7.20}}, {name: kubelet, fromChannel: true}]}
+YAML
+at_gate() {
+  value_is 'endstate_channel_approvals_missing{channel="stable",wave="all",gate="After"}' 2 &&
+    value_is 'endstate_channel_clusters{channel="stable",wave="all",state="UpToDate"}' 1 &&
+    value_is 'endstate_cluster_release_info{cluster="hz-b",release="good",result="Complete"}' 1
+}
+check "a release waits at its gate, and Prometheus knows for how many approvals" within 60 at_gate
+check "a Cluster whose channel doesn't exist is reported" \
+  within 30 value_is 'endstate_cluster_unsubscribed{cluster="hz-typo",channel="stabel",reason="ChannelNotFound"}' 1
+kubectl_admin patch releasechannel stable --type merge \
+  -p '{"spec": {"release": {"id": "bad", "packages": [{"name": "kubelet", "versionRef": {"name": "kubelet-1.34.5-bad"}}]},
+  "onFailure": {"action": "Pause"}}}' >/dev/null
+check "a bad release: EndstateReleaseFailed fires" within 60 fires EndstateReleaseFailed
+one_alert_for_it() {
+  value_is 'endstate_channel_stalled{channel="stable",reason="ReleaseFailed"}' 1 &&
+    value_is 'count(endstate_rollout_rejected{set="followers"})' 1 && value_is 'ALERTS{cluster="hz-b"}' none
+}
+check "and no alert of the set that has rejected it" within 30 one_alert_for_it
+
 # --- everything that is asked for is there ---
 expressions_answer() {
   local expression bad=0

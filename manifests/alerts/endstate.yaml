@@ -103,7 +103,10 @@ groups:
 - name: endstate-rollouts
   rules:
   - alert: EndstateRolloutRejected
-    expr: max by (namespace, cluster, set, reason) (endstate_rollout_rejected) == 1
+    # If that has failed the cluster's turn in a release, EndstateReleaseFailed or EndstateReleaseFailedInCluster fires instead.
+    expr: |
+      max by (namespace, cluster, set, reason) (endstate_rollout_rejected) == 1
+        unless on (namespace, cluster) endstate_cluster_release_info{result="Failed"}
     labels: {severity: warning}
     annotations:
       summary: "The new revision of MachineSet {{ $labels.namespace }}/{{ $labels.set }} was rejected: {{ $labels.reason }}."
@@ -151,6 +154,80 @@ groups:
       summary: "MetricSource {{ $labels.namespace }}/{{ $labels.name }} doesn't answer."
       description: Rollouts with checks on it pause, and budgets whose breaker uses it block forward changes. Its condition Reachable has the cause.
       runbook_url: docs/runbook/alerts/EndstateMetricSourceUnreachable.md
+- name: endstate-releases
+  rules:
+  - alert: EndstateReleaseFailed
+    expr: |
+      max by (channel, release, wave) (endstate_channel_release_info)
+        and on (channel) endstate_channel_phase{phase=~"Failed|RollingBack|RolledBack"} == 1
+    labels: {severity: warning}
+    annotations:
+      summary: "Release {{ $labels.release }} of ReleaseChannel {{ $labels.channel }} has failed in wave {{ $labels.wave }}."
+      description: Too many clusters failed with it, or somebody rejected it. No further cluster gets it, and those that have it go back unless onFailure says Pause. Revert the release, or correct it.
+      runbook_url: docs/runbook/alerts/EndstateReleaseFailed.md
+  - alert: EndstateReleaseFailedInCluster
+    # A cluster that fails on its way back has another release than the one that has failed, and so is reported.
+    expr: |
+      max by (namespace, cluster, channel, release) (endstate_cluster_release_info{result="Failed"})
+        unless on (channel, release) (
+          endstate_channel_release_info and on (channel) endstate_channel_phase{phase=~"Failed|RollingBack|RolledBack"} == 1)
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "Cluster {{ $labels.namespace }}/{{ $labels.cluster }} has failed to get release {{ $labels.release }} of ReleaseChannel {{ $labels.channel }}."
+      description: The channel goes on without it, and doesn't try again. The Cluster's status.channel.message has the cause. Mend that, then raise release.attempt of the channel.
+      runbook_url: docs/runbook/alerts/EndstateReleaseFailedInCluster.md
+  - alert: EndstateChannelStalled
+    expr: max by (channel, reason) (endstate_channel_stalled{reason!~"ReleaseFailed|ReleaseRejected|ClusterFailed"}) == 1
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "ReleaseChannel {{ $labels.channel }} is stalled: {{ $labels.reason }}."
+      description: Its release doesn't go on without a user's action. Its condition Stalled has the cause, and docs/runbook has a page for the reason.
+      runbook_url: docs/runbook/alerts/EndstateChannelStalled.md
+  - alert: EndstateReleaseWaitsForApproval
+    expr: max by (channel, wave, gate) (endstate_channel_approvals_missing) > 0 unless on (channel) endstate_channel_stalled
+    for: 24h
+    labels: {severity: warning}
+    annotations:
+      summary: "ReleaseChannel {{ $labels.channel }} has waited for a day at the gate {{ $labels.gate }} of wave {{ $labels.wave }}."
+      description: "{{ $value }} more of the wave's group must approve the release, or one must reject it."
+      runbook_url: docs/runbook/alerts/EndstateReleaseWaitsForApproval.md
+  - alert: EndstateReleaseSlow
+    expr: |
+      max by (channel) (time() - endstate_channel_release_start_timestamp_seconds) > 14 * 86400
+        and on (channel) endstate_channel_phase{phase=~"Progressing|Paused"} == 1
+        unless on (channel) (endstate_channel_stalled or endstate_channel_approvals_missing)
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "The release of ReleaseChannel {{ $labels.channel }} has been in flight for {{ $value | humanizeDuration }}."
+      description: Its clusters run different versions in the meantime. Look for a forgotten pause, a freeze, or a step of a rollout that waits for its promotion.
+      runbook_url: docs/runbook/alerts/EndstateReleaseSlow.md
+  - alert: EndstateClustersBehind
+    # A cluster counts as Skipped while it is out of sight, which EndstateClusterNotConnected reports, and as Waiting when it is back.
+    expr: |
+      sum by (channel, wave) (endstate_channel_clusters{state=~"Waiting|Updating"}) > 0
+        and on (channel) endstate_channel_phase{phase="Complete"} == 1
+        unless on (channel) endstate_channel_stalled{reason!="ClusterFailed"}
+    for: 24h
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $value }} clusters of wave {{ $labels.wave }} lack the release of ReleaseChannel {{ $labels.channel }}, which is complete."
+      description: They were skipped or have joined late, and haven't caught up for a day. Look for a pause or a freeze in them.
+      runbook_url: docs/runbook/alerts/EndstateClustersBehind.md
+  - alert: EndstateClusterNotSubscribed
+    # AheadOfRelease ends by itself. A Hosted Cluster that can't be created without a version is stalled, and reported as that.
+    expr: |
+      max by (namespace, cluster, channel, reason) (endstate_cluster_unsubscribed{reason!="AheadOfRelease"}) == 1
+        unless on (channel, reason) endstate_channel_stalled
+        unless on (namespace, cluster) endstate_cluster_condition{condition="Stalled",status="True",reason="WaitingForChannel"}
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "Cluster {{ $labels.namespace }}/{{ $labels.cluster }} gets no release of ReleaseChannel {{ $labels.channel }}: {{ $labels.reason }}."
+      description: It names that channel, but keeps the versions that it has. Its condition Subscribed has the cause, and docs/runbook has a page for the reason.
+      runbook_url: docs/runbook/alerts/EndstateClusterNotSubscribed.md
 - name: endstate-guard
   rules:
   - alert: EndstateBreakerOpen
@@ -273,7 +350,10 @@ groups:
       description: When it is full, it refuses writes. The condition EtcdSpaceLow has the figures.
       runbook_url: docs/runbook/alerts/EndstateEtcdSpaceLow.md
   - alert: EndstateObjectStalled
-    expr: max by (kind, namespace, name, reason) (endstate_object_stalled{kind!="MetricSource",reason!~"RevisionRejected|ProgressDeadlineExceeded|AnalysisInconclusive|MachinesLost|RollbackTooLarge|PreflightFailed|NotReachable"}) == 1
+    # A new set that only repeats why its Cluster isn't subscribed is left to EndstateClusterNotSubscribed.
+    expr: |
+      max by (kind, namespace, name, reason) (endstate_object_stalled{kind!="MetricSource",reason!~"RevisionRejected|ProgressDeadlineExceeded|AnalysisInconclusive|MachinesLost|RollbackTooLarge|PreflightFailed|NotReachable"}) == 1
+        unless on (kind, namespace, reason) label_replace(endstate_cluster_unsubscribed{reason!="AheadOfRelease"}, "kind", "MachineSet", "", "")
     for: 15m
     labels: {severity: warning}
     annotations:
