@@ -29,6 +29,13 @@ func policy(name, more string) string {
   when: [{type: KernelDeadlock, forSeconds: 1}], workflow: [{step: RestartService, verifySeconds: 1}]}], `+more+"}")
 }
 
+// channel has one wave, which the tests' administrator must approve.
+func channel(name, version string) string {
+	return document("ReleaseChannel", name, `{namespaces: [`+namespace+`],
+  release: {id: one, author: somebody, packages: [{name: kubelet, versionRef: {name: `+version+`}}]},
+  waves: [{name: all, clusterSelector: {}, approval: {before: true, group: "system:masters"}}]}`)
+}
+
 // kinds returns the plural of each kind that the API server has in endstate's group.
 func kinds(t *testing.T) map[string]string {
 	found, err := discovery.NewDiscoveryClientForConfigOrDie(config).ServerResourcesForGroupVersion(group + "/v1alpha1")
@@ -99,10 +106,25 @@ func TestEveryKind(t *testing.T) {
 			return fmt.Errorf("the operator has reported on none")
 		})
 	})
+	step(t, "a ReleaseChannel is suspended at a gate, and Current once that is approved", func(t *testing.T) {
+		releases := newKustomization(t, "releases")
+		files := []string{
+			kubelet("released"), channel("released", "released"),
+			document("Cluster", "released", "{controlPlane: {type: External}, channelRef: {name: released}}"),
+			strings.Replace(set{name: "released", version: "released"}.String(), "versionRef: {name: released}", "fromChannel: true", 1),
+		}
+		releases.apply(t, files...)
+		eventually(t, func() error { return differs(t, &list(t, "releasechannels", "")[0], suspended) })
+		releases.applyUnchanged(t, files...)
+		kubectl(t, "endstate release approve released")
+		must(t, releases.wait())
+		must(t, differs(t, &list(t, "releasechannels", "")[0], current))
+		releases.prune(t)
+	})
 	for kind := range plurals {
 		t.Run("a new "+kind, func(t *testing.T) {
 			wanted := progressing
-			if kind == "Host" || kind == "HostAssignment" || kind == "GuardLedger" || kind == "Fence" {
+			if slices.Contains([]string{"Host", "HostAssignment", "GuardLedger", "Fence", "Approval"}, kind) {
 				wanted = current // no loop reports on them, so nothing may wait for that
 			}
 			if len(versions[kind]()) == 0 {
@@ -132,6 +154,7 @@ func TestWhatNeedsAPerson(t *testing.T) {
 		set{name: "no-cluster", version: "missing"}.String(),
 		document("Machine", "no-cluster", "{clusterName: missing, packages: [{name: kubelet, versionRef: {name: missing}}]}"),
 		document("MetricSource", "stalled", fmt.Sprintf("{prometheus: {address: %q}}", prometheus(t))),
+		channel("stalled", "missing"),
 		policy("stalled", "alerts: [{name: alerts, sourceRef: {name: missing}}]"),
 		document("ChangeBudget", "stalled", `{clusterSelector: {matchLabels: {selects: nothing}},
   schedules: [{name: night, type: Deny, cron: "0 25 * * *", durationSeconds: 60, operations: [MachineUpdate]}]}`))
