@@ -1,7 +1,7 @@
 # Every target calls a script, whose header describes its environment variables. `make help` lists the targets.
 .DEFAULT_GOAL := help
 .PHONY: help setup build up down demo test cluster conformance chaos soak trouble gitops e2e upgrade e2e-hosts bench bench-build bench-load image release hooks sim sim-trace fuzz lint format generate
-export SIM_SEED SIM_SEEDS SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
+export SIM_SEED SIM_SEEDS SIM_STORIES SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)

@@ -23,7 +23,8 @@ bool ChannelPass::has_failed_now(const Subscriber& c) const {
 
 bool ChannelPass::has_completed(const Subscriber& c) const {
   if (!c.has(release()) || c.turn()->result != TurnResult::complete) return false;
-  return c.turn()->wave == c.wave->name || !is_on_trial() || has_ended(*c.wave);
+  const bool has_soaked_here = c.turn()->wave == c.wave->name && c.turn()->end_time >= status.history.back().start_time;
+  return has_soaked_here || !is_on_trial() || has_ended(*c.wave);
 }
 
 std::string ChannelPass::ahead_of(const Subscriber& c, const api::ReleaseContent& offered) const {

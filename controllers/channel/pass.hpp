@@ -43,7 +43,7 @@ struct ChannelPass {
   bool has_ended(const api::Wave& wave) const;
   // Says whether the Cluster's turn with the release has failed in this attempt.
   bool has_failed_now(const Subscriber& c) const;
-  // Says whether it has ended well. A Cluster that has come from another wave must soak, and be checked, in this one, too.
+  // Says whether it has ended well. A turn in another wave or in an earlier attempt proves nothing, and is repeated.
   bool has_completed(const Subscriber& c) const;
   // Returns the first version of a Cluster without a turn that is newer than these, for people. Versions that have failed don't count.
   std::string ahead_of(const Subscriber& c, const api::ReleaseContent& offered) const;

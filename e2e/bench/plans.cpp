@@ -17,6 +17,7 @@
 
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
+#include "controllers/channel/testing.hpp"
 #include "controllers/guard/fleet.hpp"
 #include "controllers/guard/windows/domain_windows.hpp"
 #include "controllers/repair/diagnosis/diagnosis.hpp"
@@ -63,6 +64,32 @@ void plan_rows(const bench::TableWorld& world, const std::string& when) {
   const auto once = [&] { (void)machine_set::plan(snapshot); };
   row(measure(false, once), 5, "ms", ("plan of the set, " + when + ", warm").c_str());
   row(measure(true, once), 5, "ms", ("plan of the set, " + when + ", cold").c_str());
+}
+
+// A release through 1,000 clusters in four waves, with checks, in which a tenth of a wave changes at once.
+void channel_rows() {
+  using namespace channel::testing;
+  const Names waves{"test", "canary", "early", "prod"};
+  Names clusters;
+  for (std::size_t i = 0; i < 1'000; ++i)
+    clusters.push_back(waves[i < 10 ? 0 : i < 50 ? 1 : i < 250 ? 2 : 3] + "-" + std::to_string(1'000 + i));
+  std::ranges::sort(clusters);
+  auto fleet = released(FleetScene(waves, clusters));
+  for (auto& wave : fleet.spec().waves) {
+    wave.max_concurrent = reconcile::IntOrPercent{10, true};
+    wave.checks = {
+        {.name = "errors", .source_ref = {"prometheus"}, .query = "errors", .operator_ = v1alpha1::CheckOperator::less, .threshold = "1"}};
+  }
+  fleet.release("1.33.2");
+  double slowest = 0;
+  for (fleet.wait(10s); fleet.status().phase != v1alpha1::ChannelPhase::complete; fleet.wait(60s)) {
+    for (const auto& name : fleet.changing()) channel::reach_turn({"default", name}, fleet.s);
+    slowest = std::max(slowest, measure(false, [&] { (void)channel::plan(fleet.s); }));
+  }
+  int writes = 0;
+  for (const auto& [name, count] : fleet.writes) writes = std::max(writes, count);
+  row(slowest, 5, "ms", "slowest plan of a channel, 1000 clusters");
+  row(writes, 2, "writes", "of the channel for one cluster and release");
 }
 
 // The input of a busy guard: 500 operations under way, 300 failure domains, every bucket of every window filled (also of those with scope
@@ -253,6 +280,7 @@ int main() {
   guard_rows(world, machines);
   repair_rows(world, 0, "all well");
   repair_rows(world, 3, "3 racks off");
+  channel_rows();
   if (rollout > 0 && !simulate_rollout(rollout)) {
     std::fprintf(stderr, "plan_bench: the rollout does not complete\n");
     return 1;

@@ -11,6 +11,7 @@ struct Blindfold {
   std::string_view text, becomes;  // in every answer to the operator
   std::string_view only_with{};    // ... that contains this, too
   bool needs_dead_host = false;    // seeds without one are passed over
+  bool of_releases = false;        // it is for the stories of releases
 
   std::string apply(std::string answer) const {
     if (answer.find(only_with) == std::string::npos) return answer;
@@ -34,6 +35,14 @@ inline constexpr Blindfold blindfolds[] = {
     {"second-reboot", "power", R"("step":"Evict"},{"step":"Reboot","timeoutSeconds":900},{"step":"H)", R"("step":"Evict"},{"step":"H)", "",
      true},
     {"policy", "ends", R"("mode":"Act")", R"("mode":"Observe")", "", true},
+    {"gates", "gate", R"("approval":)", R"("unseen":)", "", false, true},
+    {"soak", "gate", R"("soakSeconds":)", R"("unseen":)", "", false, true},
+    {"channel-pause", "stop", "endstate.dev/paused", "example.com/paused", "", false, true},
+    {"wave-concurrency", "limits", R"("maxConcurrent":)", R"("maxConcurrent":9)", "ReleaseChannel", false, true},
+    {"wave-checks", "bad-release", R"([0,"0.5"])", R"([0,"0"])", "", false, true},
+    {"wave-metric", "good-release", R"([0,"0"])", R"([0,"1"])", "", false, true},
+    {"reached", "status", R"("reached":false)", R"("reached":true)", "", false, true},
+    {"on-failure", "ends", R"("action":"RollbackAll","maxClusters")", R"("action":"Pause","maxClusters")", "", false, true},
 };
 
 }  // namespace endstate::sim

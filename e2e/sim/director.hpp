@@ -6,11 +6,14 @@
 
 namespace endstate::sim {
 
+// Counts a trouble for the time of the step.
+void trouble(Stage& stage, int& count, const Step& step, const std::string& text);
 // Returns false if the step is no fault.
 bool cause_fault(Stage& stage, const Step& step);
 
 class People {
  public:
+  static constexpr seconds time_to_install{240};
   explicit People(Stage& stage) : stage_(stage) {}
   void install();  // creates the Cluster, its set, its budget and its policy
   void act(const Step& step);

@@ -24,17 +24,6 @@ void fail_rack(Stage& stage, const Step& step) {
   for (auto index = rack; index < stage.setup.hosts(); index += stage.setup.racks) break_host(stage, index, "HostDown", step.lasts);
 }
 
-void trouble(Stage& stage, int& count, const Step& step, const std::string& text) {
-  stage.tell(text + for_time(step.lasts));
-  ++count;
-  stage.site.apply_troubles();
-  stage.after(step.lasts, [&stage, &count] {
-    --count;
-    stage.site.apply_troubles();
-    if (&count == &stage.site.troubles.api_down && count == 0) stage.records.follow(stage.site.meta, stage.site.business());
-  });
-}
-
 void harm_leader(Stage& stage, const Step& step) {
   const auto leader = stage.site.leader();
   if (!leader) return;
@@ -67,6 +56,17 @@ void restore(Stage& stage, const std::shared_ptr<const reconcile::SimApi::Saved>
 }
 
 }  // namespace
+
+void trouble(Stage& stage, int& count, const Step& step, const std::string& text) {
+  stage.tell(text + for_time(step.lasts));
+  ++count;
+  stage.site.apply_troubles();
+  stage.after(step.lasts, [&stage, &count] {
+    --count;
+    stage.site.apply_troubles();
+    if (&count == &stage.site.troubles.api_down && count == 0) stage.records.follow(stage.site.meta, stage.site.business());
+  });
+}
 
 bool cause_fault(Stage& stage, const Step& step) {
   auto& troubles = stage.site.troubles;

@@ -40,7 +40,7 @@ void People::install() {
 }
 
 void People::act(const Step& step) {
-  if (stage_.site.troubles.api_down > 0) return;
+  if (cause_fault(stage_, step) || stage_.site.troubles.api_down > 0) return;
   switch (step.move) {
     case Move::release: return release(releases[step.how]);
     case Move::revert:

@@ -1,6 +1,8 @@
 #include "e2e/sim/play.hpp"
 
 #include "e2e/sim/director.hpp"
+#include "e2e/sim/releases/judge.hpp"
+#include "e2e/sim/releases/team.hpp"
 
 namespace endstate::sim {
 namespace {
@@ -11,6 +13,7 @@ constexpr seconds tick{5};
 constexpr seconds stays_settled = 10min;
 constexpr seconds time_to_settle = 6h;  // the sample policy repairs a machine once an hour, and calls a person after three times
 
+template <class Actors, class Referee>
 class Performance {
  public:
   Performance(const Story& story, const Watching& watching)
@@ -51,7 +54,7 @@ class Performance {
     people_.install();
     site.start_operator(0);
     site.start_operator(1);
-    if (!run_until(stage_.now() + 4min)) return judge_.violation();
+    if (!run_until(stage_.now() + Actors::time_to_install)) return judge_.violation();
     if (auto violation = judge_.unfinished()) return violation;
     site.patch(reconcile::resource_of<reconcile::Node>, stage_.records.nodes.all.begin()->first,
                {{"metadata", {{"annotations", {{"example.com/marked", "for a blindfold"}}}}}});
@@ -64,7 +67,7 @@ class Performance {
     MonoTime quiet = stage_.now();
     for (const auto& step : story_.steps) {
       if (!run_until(stage_.began + step.at)) return judge_.violation();
-      if (!cause_fault(stage_, step)) people_.act(step);
+      people_.act(step);
       quiet = std::max(quiet, stage_.now() + step.lasts);
     }
     if (!run_until(quiet)) return judge_.violation();
@@ -85,7 +88,7 @@ class Performance {
         if (text.find(watching_.dump) != std::string::npos) stage_.lines.push_back(std::move(text));
     };
     for (const auto* kind : {&resource_of<api::Cluster>, &resource_of<api::MachineSet>, &resource_of<api::Machine>, &resource_of<api::Host>,
-                             &resource_of<api::Repair>})
+                             &resource_of<api::Repair>, &resource_of<api::ReleaseChannel>})
       add(site.meta, *kind);
     add(site.business(), resource_of<api::HostAssignment>);
     add(site.business(), resource_of<reconcile::Node>);
@@ -94,13 +97,16 @@ class Performance {
   const Story& story_;
   const Watching& watching_;
   Stage stage_;
-  People people_;
-  Judge judge_;
+  Actors people_;
+  Referee judge_;
 };
 
 }  // namespace
 
-Outcome play(const Story& story, const Watching& watching) { return Performance(story, watching).run(); }
+Outcome play(const Story& story, const Watching& watching) {
+  return story.setup.clusters > 0 ? Performance<ReleaseTeam, ReleaseJudge>(story, watching).run()
+                                  : Performance<People, Judge>(story, watching).run();
+}
 
 // Leaves out halves, quarters and so on, and at last single steps, as delta debugging does (Zeller and Hildebrandt, 2002).
 Story shrink(Story story, const Violation& violation, const Blindfold* blindfold) {

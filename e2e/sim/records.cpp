@@ -34,6 +34,7 @@ void Records::follow(reconcile::SimApi& meta, reconcile::SimApi& business) {
   watch(meta, repairs);
   watch(meta, policies);
   watch(meta, budgets);
+  watch(meta, channels);
   watch(business, assignments);
   watch(business, nodes);
   watch(business, pods);

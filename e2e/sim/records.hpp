@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
+#include "apis/v1alpha1/release_channel.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/sim/sim_api.hpp"
@@ -37,6 +38,7 @@ class Records {
   Stored<api::Repair> repairs;
   Stored<api::RepairPolicy> policies;
   Stored<api::ChangeBudget> budgets;
+  Stored<api::ReleaseChannel> channels;
   Stored<api::HostAssignment> assignments;  // their names are the uids of the Hosts
   Stored<reconcile::Node> nodes;
   Stored<reconcile::Pod> pods;  // each has the name of its Node

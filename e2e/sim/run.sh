@@ -3,6 +3,7 @@
 #
 #   SIM_SEEDS   how many (default 200)
 #   SIM_SEED    the first one (default 1). Without SIM_SEEDS, only this one is played, and its story is printed even if it is good
+#   SIM_STORIES of "machines releases" (default: both)
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
@@ -17,19 +18,30 @@ logs=$(mktemp -d) players=()
 trap 'kill "${players[@]}" 2>/dev/null || true; rm -rf "$logs"' EXIT
 cores=$(nproc)
 ((cores <= count)) || cores=$count
-for ((i = 0; i < cores; i++)); do
-  build/release/whole_sim --first $((first + i)) --count $((count - i)) --stride "$cores" "${options[@]}" >"$logs/$i" &
-  players+=($!)
+
+play() { # STORIES
+  local i pid status=0 flags=("${options[@]}")
+  [[ $1 == machines ]] || flags+=(--releases)
+  for ((i = 0; i < cores; i++)); do
+    build/release/whole_sim --first $((first + i)) --count $((count - i)) --stride "$cores" "${flags[@]}" >"$logs/$i" &
+    players+=($!)
+  done
+  for pid in "${players[@]}"; do wait "$pid" || status=1; done
+  players=()
+  grep -hv '^played ' "$logs"/* || true
+  awk -v count="$count" -v status="$status" -v stories="$1" '
+    /^played / { played += $2; failed += $4; simulated += $6; cpu += $8 }
+    END {
+      if (played < count) print "not ok - the simulation has crashed"
+      if (played) printf "%s - %d of %d seeds of %s break no invariant: %.0f simulated hours, %.2f seeds a second on one core\n",
+        status ? "not ok" : "ok", played - failed, played, stories, simulated / 3600, played / cpu
+    }' "$logs"/*
+  return "$status"
+}
+
+failed=0
+for stories in ${SIM_STORIES:-machines releases}; do
+  [[ $stories == @(machines|releases) ]] || fail "SIM_STORIES may have 'machines' and 'releases', not '$stories'"
+  play "$stories" || failed=1
 done
-status=0
-for pid in "${players[@]}"; do wait "$pid" || status=1; done
-players=()
-grep -hv '^played ' "$logs"/* || true
-awk -v count="$count" -v status="$status" '
-  /^played / { played += $2; failed += $4; simulated += $6; cpu += $8 }
-  END {
-    if (played < count) print "not ok - the simulation has crashed"
-    if (played) printf "%s - %d of %d seeds break no invariant: %.0f simulated hours, %.2f seeds a second on one core\n",
-      status ? "not ok" : "ok", played - failed, played, simulated / 3600, played / cpu
-  }' "$logs"/*
-exit "$status"
+exit "$failed"

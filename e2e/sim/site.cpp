@@ -130,7 +130,7 @@ Site::~Site() = default;
 void Site::start_operator(std::size_t replica) {
   auto& r = replicas_.at(replica) = std::make_unique<Replica>(world, "operator-" + std::to_string(++started_), log_);
   r->env.serve("", *doors_.emplace_back(std::make_unique<Door>(*this, fence_.as(r->name), r->name)));
-  r->env.reachable(own_kubeconfig(), *doors_.emplace_back(std::make_unique<Door>(*this, own_, r->name)));
+  r->env.reachable(own_kubeconfig(), *doors_.emplace_back(std::make_unique<Door>(*this, business(), r->name)));
   r->env.on_http = [this](const HttpCall& call) { return answer_http(call); };
   apply_troubles();
   r->start();
@@ -156,6 +156,7 @@ void Site::apply_troubles() {
     if (!r) continue;
     r->env.set_faults(troubles.lossy > 0 ? lossy : reconcile::SimFaults{});
     r->env.cut(setup_.own_cluster ? std::string(the_namespace) + "/" + std::string(the_cluster) : "", troubles.out_of_sight > 0);
+    for (const auto& [name, count] : troubles.unseen) r->env.cut(std::string(the_namespace) + "/" + name, count > 0);
   }
   if (std::exchange(api_is_down_, troubles.api_down > 0) == (troubles.api_down > 0)) return;
   if (api_is_down_)
@@ -179,6 +180,7 @@ Result<HttpAnswer> Site::answer_query(const HttpCall& call) const {
   json samples = json::array();
   const auto add = [&](const char* value) { samples.push_back({{"metric", json::object()}, {"value", {0, value}}}); };
   if (asked.find("vector") != std::string::npos) add("1");
+  if (fails_requests && asked.find("errors") != std::string::npos) add(fails_requests(asked) ? "0.5" : "0");
   for (const auto& serving : hosts_->figures().serving)
     if (asked.find(serving.revision.view()) != std::string::npos) add(serving.failing > 0 ? "0.5" : "0");
   return HttpAnswer{200, json{{"status", "success"}, {"data", {{"resultType", "vector"}, {"result", samples}}}}.dump(), {}};

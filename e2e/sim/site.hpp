@@ -3,6 +3,7 @@
 #pragma once
 #include <array>
 #include <functional>
+#include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -21,6 +22,7 @@ inline constexpr std::string_view the_namespace = "default", the_cluster = "blue
 // Faults of the operators' surroundings. Each counts the steps that cause it now.
 struct Troubles {
   int lossy = 0, out_of_sight = 0, api_down = 0, prometheus_down = 0, pods_protected = 0;
+  std::map<std::string, int> unseen{};  // out_of_sight for one of several clusters, by its name
 };
 
 class Site {
@@ -37,6 +39,7 @@ class Site {
   Bmcs& bmcs() { return bmcs_; }
 
   Troubles troubles;
+  std::function<bool(std::string_view query)> fails_requests;  // if it is set, it answers the queries for errors
   void apply_troubles();
   void start_operator(std::size_t replica);
   std::optional<std::size_t> leader() const;  // the replica that has written the Lease last, if it runs

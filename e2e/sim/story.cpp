@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <span>
 
 #include "src/fleet/host/random.hpp"
 
@@ -55,6 +56,26 @@ constexpr Odds odds[] = {
     {Move::lose_machine_status, 1},
 };
 
+constexpr Odds release_odds[] = {
+    {Move::release, 12},
+    {Move::revert, 4},
+    {Move::retry_release, 2},
+    {Move::pause_channel, 4, 30s, 10min},
+    {Move::reject_release, 2},
+    {Move::leave_channel, 3, 30s, 20min},
+    {Move::move_to_wave, 3, 30s, 20min},
+    {Move::pause_cluster, 2, 30s, 15min},
+    {Move::freeze, 2, 1min, 20min},
+    {Move::cluster_out_of_sight, 5, 10s, 15min},
+    {Move::network_loses, 3, 30s, 10min},
+    {Move::leader_killed, 5, 1s, 3min},
+    {Move::leader_frozen, 3, 2s, 2min},
+    {Move::prometheus_down, 2, 30s, 10min},
+    {Move::lose_turn, 1},
+    {Move::lose_channel_status, 1},
+    {Move::recreate_channel, 1, 5s, 5min},
+};
+
 class Dice {
  public:
   explicit Dice(std::uint64_t seed) : random_(seed * 7'919 + 17) {}
@@ -83,24 +104,20 @@ Setup setup_of(Dice& dice) {
 }
 
 // Each story leaves out a random half of the moves, so that the rare ones meet more often (Groce et al., "Swarm Testing", 2012).
-std::vector<Odds> moves_of(Dice& dice) {
+std::vector<Odds> moves_of(Dice& dice, std::span<const Odds> all) {
   std::vector<Odds> urn;
-  for (const auto& o : odds)
+  for (const auto& o : all)
     if (o.move == Move::release || o.move == Move::host_breaks || dice.below(2) == 0) urn.insert(urn.end(), o.weight, o);
   return urn;
 }
 
-}  // namespace
-
-Story story_of(std::uint64_t seed) {
-  Dice dice(seed);
-  Story story{.seed = seed, .setup = setup_of(dice)};
-  const auto urn = moves_of(dice);
+Story with_steps(Story story, Dice& dice, std::span<const Odds> all, seconds length) {
+  const auto urn = moves_of(dice, all);
   seconds at{};
   while (true) {
     // Half of the steps come soon after another one: faults hide where two things meet.
     at += dice.below(2) == 0 ? dice.between(0s, 45s) : dice.between(1min, 12min);
-    if (at > 80min) return story;
+    if (at > length) return story;
     const auto& o = urn[dice.below(urn.size())];
     Step step{.at = at, .move = o.move, .who = dice.below(1'000), .how = dice.below(1'000), .lasts = dice.between(o.shortest, o.longest)};
     if (o.move == Move::release) step.how = dice.below(2) == 0 ? dice.below(good_releases) : dice.below(std::size(releases));
@@ -109,8 +126,31 @@ Story story_of(std::uint64_t seed) {
   }
 }
 
+}  // namespace
+
+Story story_of(std::uint64_t seed) {
+  Dice dice(seed);
+  return with_steps({.seed = seed, .setup = setup_of(dice)}, dice, odds, 80min);
+}
+
+Story release_story_of(std::uint64_t seed) {
+  constexpr std::string_view actions[] = {"RollbackAll", "RollbackAll", "RollbackWave", "Pause"};
+  Dice dice(seed);
+  const auto clusters = dice.from(5, 7);
+  const Setup setup{.machines = 2 * clusters,
+                    .spare_hosts = 0,
+                    .clusters = clusters,
+                    .wave_concurrent = dice.from(1, 2),
+                    .soak = dice.between(0s, 3min),
+                    .on_failure = actions[dice.below(std::size(actions))]};
+  return with_steps({.seed = seed, .setup = setup}, dice, release_odds, 50min);
+}
+
 std::string describe(const Setup& s) {
   const auto n = [](std::int64_t number) { return std::to_string(number); };
+  if (s.clusters > 0)
+    return n(s.clusters) + " clusters of 2 machines in the waves test, canary and prod; " + n(s.wave_concurrent) + " at once, a soak of " +
+           n(s.soak.count()) + " s, and " + std::string(s.on_failure) + " on a failure";
   return n(s.machines) + " machines on " + n(s.hosts()) + " hosts in " + n(s.racks) + " racks, " + (s.bmcs ? "with" : "without") +
          " BMCs, in " + (s.own_cluster ? "a cluster of their own" : "the meta cluster") +
          "\nrollouts: " + (s.recreate ? "Recreate" : "InPlace") + ", a canary of " + n(s.canary) + ", maxUnavailable " +

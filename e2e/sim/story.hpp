@@ -49,6 +49,15 @@ enum class Move : std::uint8_t {
   delete_ledger,
   lose_set_status,
   lose_machine_status,
+  // Only in stories of releases (releases/).
+  retry_release,
+  pause_channel,
+  reject_release,
+  leave_channel,
+  move_to_wave,
+  lose_turn,
+  lose_channel_status,
+  recreate_channel,
 };
 
 struct Release {
@@ -93,6 +102,11 @@ struct Setup {
   bool recreate = false;  // rollout.type
   std::int64_t canary = 1, max_unavailable = 2;
   std::int64_t budget_unavailable = 6, budget_concurrent = 3, budget_window = 20;  // the last: updates in 10 minutes
+  // A story of releases has several clusters, which share the machines, and a ReleaseChannel with three waves.
+  std::uint32_t clusters = 0;
+  std::int64_t wave_concurrent = 1;
+  seconds soak{};
+  std::string_view on_failure{};
   std::uint32_t hosts() const { return machines + spare_hosts; }
 };
 
@@ -102,7 +116,8 @@ struct Story {
   std::vector<Step> steps;  // by time
 };
 
-Story story_of(std::uint64_t seed);
+Story story_of(std::uint64_t seed);          // of one set of machines
+Story release_story_of(std::uint64_t seed);  // of releases through several clusters
 std::string describe(const Setup& setup);
 std::string clock_text(seconds time);  // "1:02:03"
 

@@ -25,7 +25,26 @@ struct HostTruth {
   bool dead = false;
 };
 
+// In a story of releases.
+struct ClusterTruth {
+  std::string name;
+  std::size_t wave = 0;
+  std::set<std::size_t> waves{};  // all that it has been in
+  MonoTime interrupted = never;   // until when something has kept its turn from going as usual
+  bool is_forgotten = false;      // its turn, or the channel's history, was lost at some time
+};
+enum class Flaw : std::uint8_t { none, install_fails, errors_everywhere, errors_from_canary };
+struct ReleaseTruth {
+  Flaw flaw{};
+  std::set<std::string> approved{};  // "WAVE/GATE"
+  bool is_rejected = false;          // in its last attempt
+};
+
 struct Truth {
+  std::vector<ClusterTruth> clusters;
+  std::vector<ReleaseTruth> releases;  // the package of release N is kubelet-N
+  std::size_t release = 0;             // in the channel's spec
+
   std::vector<HostTruth> hosts;
   std::map<std::string, const Release*, std::less<>> versions;  // of all packages
   std::map<std::string, std::string, std::less<>> wanted;       // the version of each slot in the template
