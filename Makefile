@@ -1,6 +1,6 @@
 # Every target calls a script, whose header describes its environment variables. `make help` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help setup build up down demo test cluster conformance chaos soak trouble gitops e2e upgrade e2e-hosts bench bench-build bench-load image release hooks sim sim-trace fuzz lint format generate
+.PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts bench bench-build bench-load image release hooks sim sim-trace fuzz lint format generate
 export SIM_SEED SIM_SEEDS SIM_STORIES SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
 
 help: ## show this list
@@ -41,6 +41,10 @@ chaos: ## kill the operator CHAOS_KILLS=50 times during rollouts, and check that
 soak: ## break many of 2,000 simulated hosts for 30 minutes, and check that endstate repairs them and no others; SOAK_SEED, SOAK_MIX
 	@hack/setup.sh --without-helm
 	@e2e/soak/run.sh
+
+fleet: ## release to 40 clusters with 2,000 simulated machines: in waves, with approvals, under kills, and back; FLEET_SHORT=1
+	@hack/setup.sh --without-helm
+	@e2e/fleet/run.sh
 
 trouble: ## test lost connections, overloaded clusters, damaged records and deletions; TROUBLE_STORIES="killed ledger" selects scenarios
 	@hack/setup.sh --without-helm

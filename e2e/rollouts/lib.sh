@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Helpers for e2e/rollouts, chaos, soak and trouble: a MachineSet for the whole fleet, its status, and chaos_recorder. To be sourced after
-# hack/lib.sh. Every wait has a deadline and shows the progress.
+# Helpers for e2e/rollouts, chaos, fleet, soak and trouble: a MachineSet for the whole fleet, its status, and chaos_recorder. To be sourced
+# after hack/lib.sh. Every wait has a deadline and shows the progress.
 
 readonly SET=machineset.endstate.dev/fleet
 kubectl() { kubectl_admin --namespace default "$@"; }

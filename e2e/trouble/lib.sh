@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What the stories of e2e/trouble share. To be sourced after hack/lib.sh, e2e/scenarios/cases.sh and e2e/rollouts/lib.sh.
+# What the stories of e2e/trouble and e2e/fleet share. To be sourced after hack/lib.sh, e2e/scenarios/cases.sh and e2e/rollouts/lib.sh.
 
 kubectl() { kubectl_admin "$@"; } # of all namespaces: each story names its own
 now_ms() { echo $((${EPOCHREALTIME/./} / 1000)); }
@@ -69,6 +69,10 @@ fleet_up() {
   start_process "fleet-$2" "$BUILD_BIN/endstate-fleet" --kubeconfig "$RUN_DIR/fleet.kubeconfig" --hosts "$3" \
     --namespace "$1" --host-prefix "$2-" --seed "$4" --http-address "127.0.0.1:$4" --delay-scale 0 --log-level warning
   disown "$(<"$RUN_DIR/fleet-$2.pid")"
+}
+fleets_down() {
+  local file
+  for file in "$RUN_DIR"/fleet-*.pid; do [[ ! -e $file ]] || stop_processes 5 "$(basename "$file" .pid)"; done
 }
 
 # recorded_between FROM TO WHAT [PATTERN of namespace/name]: how many such events the recorder has between two times in ms.

@@ -48,7 +48,7 @@ unset ENDSTATE_KUBECONFIG # no cluster but its own
 stop_all() {
   local file
   for file in "$RUN_DIR"/relay-*.pid; do [[ ! -e $file ]] || relay_down "$(basename "${file#*relay-}" .pid)"; done
-  for file in "$RUN_DIR"/fleet-*.pid; do [[ ! -e $file ]] || stop_processes 5 "$(basename "$file" .pid)"; done
+  fleets_down
   stop_processes 5 recorder
   neighbours_down
   hack/down.sh >/dev/null
