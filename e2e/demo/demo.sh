@@ -17,13 +17,15 @@ cd "$ROOT"
 export FLEET_DELAY_SCALE=${FLEET_DELAY_SCALE:-0.05} # hosts install and wipe 20 times as fast as real ones
 if [[ -n ${DEMO_SHORT:-} ]]; then
   export SIM_HOSTS=${SIM_HOSTS:-40}
-  start=20 more=30 fewer=24
+  start=20 more=30 fewer=24 each=1
 else
   export SIM_HOSTS=${SIM_HOSTS:-200}
-  start=100 more=150 fewer=120
+  start=100 more=150 fewer=120 each=3
 fi
 readonly set=machineset.endstate.dev/workers good=kubelet-1.34.4 bad=kubelet-1.34.5-bad
 kubectl() { kubectl_admin --namespace default "$@"; }
+# shellcheck source=e2e/demo/releases.sh
+source e2e/demo/releases.sh
 
 # --- steps --------------------------------------------------------------------------------------------------------------------------------
 # A step is begin ..., any number of await ..., end. The table is made from these.
@@ -143,7 +145,7 @@ left_behind() {
   {
     kubectl get clusters.endstate.dev,machinesets.endstate.dev,machines.endstate.dev,guardledgers.endstate.dev,nodes -o name &&
       kubectl get hostassignments.endstate.dev,machinepackageversions.endstate.dev,changebudgets.endstate.dev -o name &&
-      kubectl get controllerrevisions.apps -o name &&
+      kubectl get releasechannels.endstate.dev,approvals.endstate.dev,controllerrevisions.apps -o name &&
       kubectl get leases -n endstate-system -o name | sed -n '\|/host-|p' &&
       kubectl get hosts.endstate.dev -o json | jq -r '.items[] | select(.spec.consumerRef) | "claimed host/\(.metadata.name)"'
   } | sed -e 's|/.*||' | sort | uniq -c | awk '{ count = $1; $1 = ""; printf "%s%s%s", separator, count, $0; separator = ", " }'
@@ -176,12 +178,14 @@ hosts() { kubectl get hosts.endstate.dev -o name | wc -l; }
 fleet_size=$(hosts)
 ((fleet_size >= more)) || fail "the fleet has $fleet_size hosts, the demo needs $more: 'make down' and start again"
 others=$(kubectl get machines.endstate.dev --all-namespaces -o json |
-  jq '[.items[] | select(.metadata.labels["endstate.dev/set-name"] != "workers")] | length')
+  jq '[.items[] | select(.metadata.labels | .["endstate.dev/set-name"] != "workers" and .demo == null)] | length')
 ((others == 0)) ||
   fail "this cluster has $others machines that are not the demo's: 'make down' first, or give another RUN_DIR and PORT_BASE"
-if [[ -n $(kubectl get -f manifests/samples --ignore-not-found -o name) ]]; then
+write_subscribers
+if [[ -n $(kubectl get -f manifests/samples -f "$subscribers_file" --ignore-not-found -o name) ]]; then
   begin "Clear away what an earlier demo left"
-  kubectl delete -f manifests/samples --ignore-not-found --wait=false >/dev/null
+  kubectl delete -f manifests/samples -f "$subscribers_file" --ignore-not-found --wait=false >/dev/null
+  heal_hosts
   await 300 nothing_left
 fi
 
@@ -249,8 +253,10 @@ begin "The user takes the bad version out again"
 await 120 back_at_current
 end
 
+chapter_releases
+
 begin "Delete everything"
-kubectl delete -f "$RUN_DIR/demo.yaml" --wait=false >/dev/null 2>&1
+kubectl delete -f "$RUN_DIR/demo.yaml" -f "$subscribers_file" --wait=false >/dev/null 2>&1
 await 600 nothing_left
 expect "$(hosts)" "$fleet_size" "the number of Hosts"
 end
