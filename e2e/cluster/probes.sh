@@ -110,3 +110,23 @@ calls_of() {
     { if ($1 in last && $4 - last[$1] > gap) gap = $4 - last[$1]; last[$1] = $4 }
     END { printf "%d %d %.1f\n", calls, failed, gap }' "$RUN_DIR/calls.txt"
 }
+
+# Each second, a line "<the API server's version> <each kubelet's>" in RUN_DIR/versions.log. The kubelets are read first, so an upgrade
+# between the two calls can't look like a violation.
+start_versions() {
+  # shellcheck disable=SC2016 # the inner shell expands them
+  start_process versions bash -c 'while sleep 1; do
+      kubelets=$("$@" get nodes -o jsonpath="{.items[*].status.nodeInfo.kubeletVersion}") &&
+        server=$("$@" get --raw /version | jq -er .gitVersion) && echo "$server $kubelets"
+    done' versions "$(kubectl_binary)" --kubeconfig "$RUN_DIR/prod.kubeconfig" --server "https://$balancer_address:6443" \
+    --tls-server-name "$api_name" --request-timeout 10s
+}
+# The log must cover the upgrade: it has an old API server, and a new kubelet.
+api_server_went_first() {
+  grep '^v1\.' "$RUN_DIR/versions.log" | uniq -c | awk '
+    function minor(version) { split(version, part, "."); return part[2] + 0 }
+    { print }
+    NR == 1 { old = minor($2) }
+    { for (i = 3; i <= NF; i++) { newer += minor($i) > minor($2); upgraded += minor($i) > old } }
+    END { exit newer || !upgraded }'
+}

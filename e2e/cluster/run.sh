@@ -2,8 +2,10 @@
 # run.sh: the life of a real cluster (`make e2e E2E_LANES=cluster`, as root). It is made by up.sh in the minor version before, with a DNS
 # name as its endpoint. Then it is used, upgraded and given a new CA by the commands of the manual.
 #
-#   E2E_STORIES   of "works again upgrade rotation" (default: all)
-#   KEEP=1        leaves the cluster running, and takes one that is running already
+#   E2E_STORIES     of "works again upgrade rotation" (default: all)
+#   E2E_UPGRADE_BY  channel (default): the upgrade is one edit of a ReleaseChannel; command: it is `kubectl endstate upgrade cluster`
+#   E2E_NO_BUILD    not empty: uses the existing programs without building them
+#   KEEP=1          leaves the cluster running, and takes one that is running already
 set -euo pipefail
 export CLUSTER_KUBERNETES=previous
 # shellcheck source=e2e/cluster/lib.sh
@@ -17,6 +19,9 @@ source e2e/cluster/site.sh
 source e2e/cluster/commands.sh
 # shellcheck source=e2e/cluster/probes.sh
 source e2e/cluster/probes.sh
+# shellcheck source=e2e/cluster/upgrade.sh
+source e2e/cluster/upgrade.sh
+[[ ${E2E_UPGRADE_BY:-channel} =~ ^(channel|command)$ ]] || fail "E2E_UPGRADE_BY: channel or command, not '$E2E_UPGRADE_BY'"
 
 plugin() { on_site "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" "$@"; }
 cluster_has() { kubectl_admin get clusters.endstate.dev prod -o json | jq -e "$1"; }
@@ -71,43 +76,6 @@ story_again() {
   check "and, run a second time, have changed nothing" diff "$RUN_DIR/desired.json" <(desired_state)
 }
 
-released() { cluster_has ".status.controlPlane.packageVersion == \"$1\"" && condition_is Ready True && condition_is AddonsAvailable True; }
-nodes_run() { [[ $(kubectl_prod get nodes -o jsonpath='{.items[*].status.nodeInfo.kubeletVersion}') == "$1 $1" ]]; }
-none_failed() { # WHAT
-  local calls failed
-  read -r calls failed _ < <(calls_of "$1")
-  grep -E "\] $1 failed" "$RUN_DIR/calls.txt" || true
-  ((calls > 100 && failed == 0))
-}
-soon_again() { calls_of "$1" | awk -v most="$2" '{ print; exit !($1 > 100 && $3 <= most) }'; }
-# run_printed KIND: the command that `catalog add` has printed for this kind.
-run_printed() {
-  local line
-  line=$(grep "^ *kubectl patch $1" "$RUN_DIR/upgrade.txt") && KUBECONFIG=$RUN_DIR/kubeconfig eval "${line/NAME/prod}"
-}
-story_upgrade() {
-  local version what began=$SECONDS
-  version=$(version_in "$(kube_bin_dir)")
-  publish "$(kube_bin_dir)"
-  plugin catalog add "$version" "${from_this_site[@]}" 2>&1 | tee "$RUN_DIR/upgrade.txt"
-  start_probes
-  check "the control plane is told to go to $version" run_printed clusters
-  check "it gets there, with its add-ons" within 600 released "$(kubectl_admin get ecl prod -o jsonpath='{.spec.packageVersion.name}')"
-  check "the workers are told to follow" run_printed machinesets
-  check "they get there" plugin rollout status machineset/prod-workers --timeout 600s
-  check "their kubelets are $version" nodes_run "$version"
-  stop_probes
-  say "the upgrade took $((SECONDS - began)) s"
-  for what in api service webhook; do
-    calls_of "$what" | awk -v what="$what" '{ print "calls to the " what ": " $1 ", failed: " $2 ", longest gap: " $3 " s" }'
-  done
-  check "no call of a pod to the API has failed" none_failed api
-  check "no call of a pod to a Service has failed" none_failed service
-  check "the webhook was never away for 30 s" soon_again webhook 30
-  check "upgraded: kubectl endstate verify passes" plugin verify prod
-  uses_it "upgraded"
-}
-
 cluster_cas() { cluster_has '.status.controlPlane.certificates[] | select(.name == "ca") | .fingerprints' | jq -c .; }
 has_another_ca() {
   local now
@@ -128,7 +96,7 @@ story_rotation() {
 
 trap '[[ -n ${KEEP:-} ]] || e2e/cluster/down.sh' EXIT
 if [[ -z ${KEEP:-} ]] || ! is_running "${servers[0]}"; then
-  hack/build.sh release programs
+  [[ -n ${E2E_NO_BUILD:-} ]] || hack/build.sh release programs
   e2e/cluster/up.sh
   report 0 "the README's four commands give a cluster that passes kubectl endstate verify"
 fi

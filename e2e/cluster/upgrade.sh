@@ -1,0 +1,83 @@
+# shellcheck shell=bash
+# The story `upgrade` of run.sh: control plane and workers go to the next minor version, under the calls of probes.sh.
+# shellcheck disable=SC2154 # variables of lib.sh and commands.sh
+
+released() { cluster_has ".status.controlPlane.packageVersion == \"$1\"" && condition_is Ready True && condition_is AddonsAvailable True; }
+nodes_run() { [[ $(kubectl_prod get nodes -o jsonpath='{.items[*].status.nodeInfo.kubeletVersion}') == "$1 $1" ]]; }
+none_failed() { # WHAT
+  local calls failed
+  read -r calls failed _ < <(calls_of "$1")
+  grep -E "\] $1 failed" "$RUN_DIR/calls.txt" || true
+  ((calls > 100 && failed == 0))
+}
+soon_again() { calls_of "$1" | awk -v most="$2" '{ print; exit !($1 > 100 && $3 <= most) }'; }
+
+# catalog_release VERSION: the part of a release that names the catalog's packages.
+catalog_release() {
+  plugin catalog add "$1" "${from_this_site[@]}" -o yaml | kubectl_admin create --dry-run=client -o json -f - | jq -s '{
+    controlPlane: {packageVersion: {name: (.[] | select(.kind == "ClusterPackageVersion") | .metadata.name)}},
+    packages: map(select(.kind == "MachinePackageVersion") | {name: .spec.packageName, versionRef: {name: .metadata.name}})}'
+}
+# What a restart of a control plane's pod, or any change of a host, would change.
+what_runs() {
+  local objects='if .items == [] then error("no objects") else .items[] | [.kind, .metadata.name, .metadata.uid, .metadata.generation] end'
+  kubectl_admin get machines.endstate.dev,deployments,statefulsets -o json | jq -c "$objects" &&
+    kubectl_prod get hostassignments -o json | jq -c "$objects"
+}
+runs_as_before() { what_runs | diff "$RUN_DIR/what-runs.json" -; }
+
+# A channel with one wave, whose first release is what the cluster runs.
+prepare_channel() { # VERSION
+  local packages
+  plugin catalog add "$1" "${from_this_site[@]}"
+  what_runs >"$RUN_DIR/what-runs.json"
+  packages=$(kubectl_admin get machineset prod-workers -o json | jq .spec.template.spec.packages)
+  cluster_has .spec.packageVersion | jq --argjson packages "$packages" '{apiVersion: "endstate.dev/v1alpha1", kind: "ReleaseChannel",
+    metadata: {name: "prod"}, spec: {waves: [{name: "all", clusterSelector: {}}],
+      release: {id: "first", author: "endstate-admin", controlPlane: {packageVersion: .}, packages: $packages}}}' |
+    kubectl_admin create -f -
+  kubectl_admin patch clusters.endstate.dev prod --type merge \
+    -p '{"spec": {"channelRef": {"name": "prod"}, "packageVersion": {"name": null, "fromChannel": true}}}'
+  kubectl_admin patch machineset prod-workers --type merge \
+    -p "$(jq '{spec: {template: {spec: {packages: map({name, fromChannel: true})}}}}' <<<"$packages")"
+  check "the cluster subscribes to a channel, and has its first release" within 120 has_release first
+  check "that has touched neither the control plane nor a host" holds 10 runs_as_before
+}
+has_release() { cluster_has ".status.channel | .release.id == \"$1\" and .result == \"Complete\""; }
+upgrade_by_channel() { # VERSION RELEASE
+  check "one edit of the channel releases $1" kubectl_admin patch releasechannel prod --type merge \
+    -p "$(jq --arg id "$1" '{spec: {release: (. + {id: $id, oneWay: true})}}' <<<"$2")"
+  check "the release completes" plugin release status prod --timeout 900s
+}
+
+upgrade_by_command() { # VERSION
+  check "kubectl endstate upgrade cluster completes" \
+    plugin upgrade cluster prod --kubernetes "$1" "${from_this_site[@]}" --timeout 900s
+}
+
+story_upgrade() {
+  local version release what began by=${E2E_UPGRADE_BY:-channel}
+  version=$(version_in "$(kube_bin_dir)")
+  publish "$(kube_bin_dir)"
+  release=$(catalog_release "$version")
+  [[ $by != channel ]] || prepare_channel "$version"
+  began=$SECONDS
+  start_probes
+  start_versions
+  "upgrade_by_$by" "$version" "$release"
+  check "the control plane is at $version, with its add-ons" within 120 released "$(jq -r .controlPlane.packageVersion.name <<<"$release")"
+  check "the workers have completed their rollout" plugin rollout status machineset/prod-workers --watch=false
+  check "their kubelets are $version" nodes_run "$version"
+  stop_probes
+  stop_processes 10 versions
+  say "the upgrade took $((SECONDS - began)) s"
+  for what in api service webhook; do
+    calls_of "$what" | awk -v what="$what" '{ print "calls to the " what ": " $1 ", failed: " $2 ", longest gap: " $3 " s" }'
+  done
+  check "no kubelet was ever newer than the API server" api_server_went_first
+  check "no call of a pod to the API has failed" none_failed api
+  check "no call of a pod to a Service has failed" none_failed service
+  check "the webhook was never away for 30 s" soon_again webhook 30
+  check "upgraded: kubectl endstate verify passes" plugin verify prod
+  uses_it "upgraded"
+}
