@@ -38,5 +38,5 @@ embed(catalog_addons.cpp controllers/addons/loop/testing.hpp endstate::addons::c
 add_library(endstate_test_addons STATIC EXCLUDE_FROM_ALL ${catalog_addons.cpp})
 set_target_properties(endstate_test_addons PROPERTIES UNITY_BUILD OFF)  # clang-tidy would read a group whose source isn't generated yet
 
-unit_test(plan_tests FOLDERS ${plans} ../apis/v1alpha1 LINK endstate_plans reconcile_sim)  # and nothing impure: plans are pure
+unit_test(plan_tests FOLDERS ${plans} ../apis/v1alpha1/all LINK endstate_plans reconcile_sim)  # and nothing impure: plans are pure
 unit_test(loop_tests FOLDERS ${loops} pki/keys guard/zones LINK endstate_loops endstate_test_addons reconcile_sim nlohmann_json::nlohmann_json)

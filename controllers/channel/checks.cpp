@@ -129,7 +129,7 @@ void sort_candidates(const ChannelPass& p, std::vector<Candidate>& candidates) {
 void run_checks(ChannelPass& p) {
   std::vector<Candidate> waiting;
   for (auto& c : p.subscribers)
-    if (c.wave != nullptr && !c.wave->checks.empty() && c.sight == ClusterSight::seen && is_soaking(p, c))
+    if (c.wave != nullptr && !c.wave->checks.empty() && c.sight == SubscriberSight::seen && is_soaking(p, c))
       waiting.push_back({&c, key_text(c)});
   const bool is_crowded = waiting.size() > p.status.checks.size();
   auto room = static_cast<std::ptrdiff_t>(api::max_check_queries);

@@ -38,9 +38,9 @@ void end_turn_of(ChannelPass& p, Subscriber& c) {
   const auto& turn = *c.turn();
   if (const auto why = c.reached ? std::string() : failure_in(c); !why.empty()) return c.end_turn(TurnResult::failed, why, p.s.now);
   // A rollback goes on by itself when the Cluster is back. Anything else must wait for a place in its wave again.
-  if (c.sight == ClusterSight::lost && !turn.rollback.value_or(false))
+  if (c.sight == SubscriberSight::lost && !turn.rollback.value_or(false))
     return c.end_turn(TurnResult::skipped, "it was out of sight", p.s.now);
-  if (c.sight != ClusterSight::seen) return;
+  if (c.sight != SubscriberSight::seen) return;
   if (!c.reached) return follow_change(p, c);
   if (is_soaking(p, c)) {
     const auto left = soak_left(p, c);

@@ -98,7 +98,7 @@ void read_approvals(ChannelPass& p) {
   if (enforced.until == WallTime{}) return;
   for (const auto* a : present) {
     const bool is_own = a->spec.decision == api::ApprovalDecision::approve && a->spec.approved_by == p.channel.spec.release.author;
-    if (time_of(*a) < enforced.since || is_own)
+    if (time_of(*a) <= enforced.since + 1s || is_own)  // an API server loads new policies once a second
       remove(*a, "the API server didn't check it");
     else if (time_of(*a) + 1s < enforced.until)
       p.approvals.push_back(a);

@@ -27,6 +27,15 @@ bool ChannelPass::has_completed(const Subscriber& c) const {
   return has_soaked_here || !is_on_trial() || has_ended(*c.wave);
 }
 
+bool ChannelPass::keeps_failed_release(const Subscriber& c) const {
+  const auto& record = status.history.back();
+  const auto* turn = c.turn();
+  if (turn == nullptr || !has_failed(record) || record.action == api::ChannelFailureAction::pause) return false;
+  if (turn->rollback.value_or(false)) return turn->result != TurnResult::complete || turn->control_plane == api::ControlPlaneOrder::stays;
+  if (!c.has(release()) || same_versions(turn->previous, turn->release)) return false;
+  return record.action == api::ChannelFailureAction::rollback_all || turn->wave == record.failed_wave || turn->result == TurnResult::failed;
+}
+
 std::string ChannelPass::ahead_of(const Subscriber& c, const api::ReleaseContent& offered) const {
   if (c.turn() != nullptr) return {};
   const auto running = running_in(c);

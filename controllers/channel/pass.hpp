@@ -45,6 +45,8 @@ struct ChannelPass {
   bool has_failed_now(const Subscriber& c) const;
   // Says whether it has ended well. A turn in another wave or in an earlier attempt proves nothing, and is repeated.
   bool has_completed(const Subscriber& c) const;
+  // Says whether the release has failed, and the Cluster should be rid of it but isn't yet.
+  bool keeps_failed_release(const Subscriber& c) const;
   // Returns the first version of a Cluster without a turn that is newer than these, for people. Versions that have failed don't count.
   std::string ahead_of(const Subscriber& c, const api::ReleaseContent& offered) const;
   void note(bool warning, std::string_view reason, const std::string& action, const std::string& text) {

@@ -18,18 +18,27 @@ using api::ChannelPhase, api::ChannelResult, api::SubscriberState, api::TurnResu
 void complete_state(const ChannelPass& p, Subscriber& c) {
   const auto* turn = c.turn();
   if (turn != nullptr && turn->result == TurnResult::failed) return c.say(SubscriberState::failed, reason::cluster_failed, turn->message);
-  if (p.has_completed(c)) return c.say(SubscriberState::up_to_date);
-  if (c.sight != ClusterSight::seen)
-    return c.say(SubscriberState::out_of_sight, reason::waiting_for_connection,
-                 c.sight == ClusterSight::lost ? "it is skipped, and gets its turn when it is back" : "its wave waits for it for a while");
+  if (c.state == SubscriberState::blocked && c.sight == SubscriberSight::seen) return;
+  const bool must_leave = p.keeps_failed_release(c);
+  if (p.has_completed(c) && !must_leave) return c.say(SubscriberState::up_to_date);
+  if (c.sight != SubscriberSight::seen)
+    return c.say(
+        SubscriberState::out_of_sight, reason::waiting_for_connection,
+        c.sight == SubscriberSight::lost ? "it is skipped, and gets its turn when it is back" : "its wave waits for it for a while");
   if (c.next && c.next->result == TurnResult::complete) c.say(SubscriberState::waiting);
+  if (!must_leave || c.state != SubscriberState::waiting) return;
+  if (turn->rollback.value_or(false) && turn->result == TurnResult::complete)
+    c.say(SubscriberState::blocked, reason::one_way, turn->message);
+  else if (!turn->rollback.value_or(false) && is_empty(turn->previous))
+    c.say(SubscriberState::blocked, reason::release_failed, "it had no versions before to which it could go back");
 }
 
 WavePhase phase_of(const ChannelPass& p, const api::Wave& wave, const api::WaveStatus& counts) {
   const auto& record = p.status.history.back();
   if (has_failed(record) && record.failed_wave == wave.name) return WavePhase::failed;
   if (p.has_ended(wave)) return WavePhase::complete;
-  if (p.status.wave == wave.name && p.wait && p.wait->reason != reason::empty_wave) return WavePhase::waiting_for_approval;
+  if (p.status.wave == wave.name && p.wait && p.wait->reason != reason::empty_wave && p.wait->reason != reason::progressing)
+    return WavePhase::waiting_for_approval;
   const auto* own = p.record_of(wave);
   if (own == nullptr || own->start_time == WallTime{}) return WavePhase::pending;
   const bool all_have_it = counts.soaking + counts.updated + counts.failed + counts.skipped >= counts.clusters;
@@ -53,9 +62,9 @@ api::WaveStatus status_of(ChannelPass& p, const WaveState& wave) {
     out.updated += c->state == SubscriberState::up_to_date ? 1 : 0;
     out.failed += c->state == SubscriberState::failed ? 1 : 0;
     out.skipped +=
-        c->state == SubscriberState::left_out || (c->state == SubscriberState::out_of_sight && c->sight == ClusterSight::lost) ? 1 : 0;
+        c->state == SubscriberState::left_out || (c->state == SubscriberState::out_of_sight && c->sight == SubscriberSight::lost) ? 1 : 0;
     p.status.updated += c->has(p.release()) && c->reached ? 1 : 0;
-    if (!is_soaking(p, *c) || c->sight != ClusterSight::seen) continue;
+    if (!is_soaking(p, *c) || c->sight != SubscriberSight::seen) continue;
     ++out.soaking;
     const auto left = soak_left(p, *c);
     if (left.count() > 0) out.soak_end_time = std::max<WallTime>(out.soak_end_time, p.s.now + left);
@@ -94,14 +103,23 @@ const Subscriber* first_in(const std::vector<Subscriber*>& clusters, SubscriberS
   return at == clusters.end() ? nullptr : *at;
 }
 
+std::string exceptions_to_rollback(const ChannelPass& p) {
+  const auto stays = [&](const Subscriber& c) { return c.wave != nullptr && p.keeps_failed_release(c); };
+  const auto first = std::ranges::find_if(p.subscribers, stays);
+  if (first == p.subscribers.end()) return {};
+  const auto others = std::ranges::count_if(p.subscribers, stays) - 1;
+  return ", except in Cluster " + first->cluster->metadata.key().str() + (first->message.empty() ? "" : " (" + first->message.str() + ")") +
+         (others > 0 ? " and " + std::to_string(others) + " more" : "");
+}
+
 Verdict verdict_on_failure(const ChannelPass& p) {
   const auto& record = p.status.history.back();
   const bool is_rejected = !record.approvals.empty() && record.approvals.back().decision == api::ApprovalDecision::reject;
   const auto why = is_rejected ? reason::release_rejected : reason::release_failed;
   const auto what = release_text(record.release) + " has failed in wave " + record.failed_wave.str() + ": " + record.message.str();
-  const std::string next = "Revert the edit, release other versions, or raise release.attempt";
+  const std::string next = "Revert the edit, release other versions, or raise release.attempt to " + std::to_string(record.attempt + 1);
   if (record.result == ChannelResult::rolled_back)
-    return {ChannelPhase::rolled_back, Verdict::Is::stalled, why, what + ". It is taken back. " + next};
+    return {ChannelPhase::rolled_back, Verdict::Is::stalled, why, what + ". It is taken back" + exceptions_to_rollback(p) + ". " + next};
   if (record.action == api::ChannelFailureAction::pause)
     return {ChannelPhase::failed, Verdict::Is::stalled, why, what + ". onFailure says Pause, so no Cluster goes back. " + next};
   if (is_paused(p.channel))

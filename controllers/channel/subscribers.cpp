@@ -47,7 +47,7 @@ void look_at_sight(const ChannelSnapshot& s, Subscriber& c, std::optional<second
   if (is_unborn || (!has_gap && connected != nullptr && connected->status == api::ConditionStatus::true_)) return;
   const auto since = has_gap ? status.blind.back().start_time : connected != nullptr ? connected->last_transition_time : s.now;
   const auto left = std::min(longest_wait_for_sight, api::progress_deadline(*c.wave)) - std::chrono::floor<seconds>(s.now - since);
-  c.sight = left.count() > 0 ? ClusterSight::unseen : ClusterSight::lost;
+  c.sight = left.count() > 0 ? SubscriberSight::unseen : SubscriberSight::lost;
   if (left.count() > 0) reconcile::look_again(again, left);
 }
 
@@ -65,7 +65,7 @@ void look_at_turn(Subscriber& c) {
     if (set->status.channel) c.reached_time = std::max(c.reached_time, set->status.channel->reached_time);
     rolls_back = rolls_back || (set->status.rollout && set->status.rollout->phase == api::RolloutPhase::rolling_back);
   }
-  const bool is_given_up = c.sight == ClusterSight::lost && turn->rollback.value_or(false);
+  const bool is_given_up = c.sight == SubscriberSight::lost && turn->rollback.value_or(false);
   c.busy = c.is_in_turn() ? !c.reached && !is_given_up : turn->result == api::TurnResult::failed && rolls_back;
 }
 

@@ -12,13 +12,13 @@ namespace endstate::channel {
 // shorter.
 inline constexpr std::chrono::seconds longest_wait_for_sight{300};
 
-enum class ClusterSight : std::uint8_t { seen, unseen, lost };
+enum class SubscriberSight : std::uint8_t { seen, unseen, lost };
 
 struct Subscriber {
   const api::Cluster* cluster = nullptr;
   std::vector<const api::MachineSet*> sets{};  // all that aren't being deleted
   const api::Wave* wave = nullptr;             // null: it takes no part in releases
-  ClusterSight sight{};
+  SubscriberSight sight{};
   std::optional<ChannelProblem> refusal{};  // why its condition Subscribed is False
 
   // Its turn as it will be stored: the pass ends it, or begins another one. Null: it has had none.

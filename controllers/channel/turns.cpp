@@ -106,7 +106,7 @@ bool is_ready_for(const ChannelPass& p, Subscriber& c, const Debt& debt) {
     return refuse(SubscriberState::blocked, std::move(*why));
   const auto part = paused_part(c);
   if (!part.empty()) c.say(SubscriberState::blocked, api::reason::paused, part + " is paused");
-  return part.empty() && c.sight == ClusterSight::seen;
+  return part.empty() && c.sight == SubscriberSight::seen;
 }
 
 void begin_turn(ChannelPass& p, Subscriber& c, const Debt& debt) {
@@ -143,10 +143,13 @@ bool serve_wave(ChannelPass& p, const WaveState& wave, bool may_take_back) {
       // People should learn what will hold a wave before it comes.
       if (p.is_in_flight() && !p.stop && !c->has(p.release()) && c->state == SubscriberState::waiting)
         is_ready_for(p, *c, {Debt::Kind::release, &p.release()});
+      // A set may be added or edited after the turn of its Cluster.
+      if (p.record().result == api::ChannelResult::complete && p.has_completed(*c) && (c->refusal = lack_of(*c, p.release())))
+        c->say(SubscriberState::blocked, c->refusal->reason, c->refusal->message);
       continue;
     }
     const bool is_ready = is_ready_for(p, *c, debt), takes_back = debt.kind == Debt::Kind::taking_back;
-    goes_on = goes_on || (takes_back && (is_ready || c->sight == ClusterSight::unseen));
+    goes_on = goes_on || (takes_back && (is_ready || c->sight == SubscriberSight::unseen));
     // The end of a turn is stored before the next one begins, so that its cause can be read.
     if (is_ready && !c->next && !is_paused(p.channel) && (may_take_back || !takes_back)) line.emplace_back(c, debt);
   }
@@ -169,7 +172,7 @@ void give_turns(ChannelPass& p) {
   if (is_taking_back || record.result != api::ChannelResult::failed || record.action == api::ChannelFailureAction::pause) return;
   record.result = api::ChannelResult::rolled_back;
   record.end_time = p.s.now;
-  p.note(true, api::reason::rolled_back, "Release", release_text(record.release) + " is taken back");
+  p.note(true, api::reason::rolled_back, "Release", release_text(record.release) + " is taken back wherever that is possible now");
 }
 
 }  // namespace endstate::channel

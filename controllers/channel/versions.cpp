@@ -17,6 +17,8 @@ bool can_go(const VersionFacts& from, const VersionFacts& to) {
   return behaves_as(to) >= behaves_as(from) && (!from.etcd || !to.etcd || *to.etcd >= *from.etcd);
 }
 
+}  // namespace
+
 std::optional<ChannelProblem> lack_of(const Subscriber& c, const api::ReleaseContent& release) {
   const auto lacks = [&](const std::string& what, const std::string& who) {
     return ChannelProblem{api::reason::not_in_release, release_text(release) + " has no " + what + ", and " + who +
@@ -29,8 +31,6 @@ std::optional<ChannelProblem> lack_of(const Subscriber& c, const api::ReleaseCon
         return lacks("package " + slot.name.str(), "MachineSet " + set->metadata.name.str());
   return std::nullopt;
 }
-
-}  // namespace
 
 VersionJudge::VersionJudge(const ChannelSnapshot& s) : s_(s) {
   for (const auto& version : s.control_planes) control_planes_[version->metadata.name.str()] = cluster::facts_of(version->spec);

@@ -31,4 +31,7 @@ class VersionJudge {
   cluster::Versions control_planes_;
 };
 
+// Returns the first part of the Cluster that asks for a version which the release doesn't have.
+std::optional<ChannelProblem> lack_of(const Subscriber& c, const api::ReleaseContent& release);
+
 }  // namespace endstate::channel

@@ -2,7 +2,9 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/reasons/channel.hpp"
+#include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
+#include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/channel/pass.hpp"
 
 namespace endstate::channel {
@@ -104,15 +106,25 @@ bool pass_gate(ChannelPass& p, const api::Wave& wave, WaveGate gate) {
   return true;
 }
 
-// A Cluster without machines and without a control plane of the release shows nothing about it.
+// A Cluster without a Ready machine and without a control plane of the release shows nothing about it.
 bool is_witness(const ChannelPass& p, const Subscriber& c) {
-  return p.has_completed(c) &&
-         (follows(*c.cluster) || std::ranges::any_of(c.sets, [](const auto* set) { return follows(*set) && set->status.replicas > 0; }));
+  return p.has_completed(c) && (follows(*c.cluster) || std::ranges::any_of(c.sets, [](const auto* set) {
+                                  return follows(*set) && set->status.ready_replicas > 0;
+                                }));
+}
+
+// The first revision of a set is complete at once, so the turn of a new Cluster may end before it has a machine.
+bool awaits_first_machine(ChannelPass& p, const Subscriber& c) {
+  const auto wants_machines = [](const auto* set) { return follows(*set) && api::replicas(*set) > 0; };
+  if (!p.has_completed(c) || std::ranges::none_of(c.sets, wants_machines)) return false;
+  const auto left = api::progress_deadline(*c.wave) - c.since(c.turn()->end_time, p.s.now);
+  if (left.count() > 0) reconcile::look_again(p.again, left);
+  return left.count() > 0;
 }
 
 // A way back doesn't wait for a Cluster that can't begin: the others need it more.
 bool holds_wave(const ChannelPass& p, const Subscriber& c) {
-  if (p.has_completed(c) || p.has_failed_now(c) || c.sight == ClusterSight::lost) return false;
+  if (p.has_completed(c) || p.has_failed_now(c) || c.sight == SubscriberSight::lost) return false;
   if (!p.ahead_of(c, p.release()).empty()) return false;
   return p.is_on_trial() || (paused_part(c).empty() && (c.has(p.release()) || !p.versions.misfit(c, p.release(), true, true)));
 }
@@ -122,12 +134,17 @@ bool is_done(ChannelPass& p, const WaveState& wave) {
   if (!p.is_on_trial() || wave.spec->optional.value_or(false) ||
       std::ranges::any_of(wave.clusters, [&](auto* c) { return is_witness(p, *c); }))
     return true;
+  if (std::ranges::any_of(wave.clusters, [&](const auto* c) { return awaits_first_machine(p, *c); })) {
+    p.wait = ChannelProblem{api::reason::progressing, "wave " + wave.spec->name.str() + " waits for its first Ready machine"};
+    return false;
+  }
   p.wait_needs_person = true;
-  p.wait = ChannelProblem{api::reason::empty_wave,
-                          "wave " + wave.spec->name.str() +
-                              (wave.clusters.empty() ? " selects no subscriber: correct its clusterSelector"
-                                                     : " has no Cluster on which the release was tried: look at its Clusters") +
-                              ", or mark it `optional: true`"};
+  p.wait = ChannelProblem{
+      api::reason::empty_wave,
+      "wave " + wave.spec->name.str() +
+          (wave.clusters.empty() ? " selects no subscriber: subscribe Clusters (channelRef and fromChannel), correct its clusterSelector"
+                                 : " has no Cluster on which the release was tried: look at its Clusters") +
+          ", or mark it `optional: true`"};
   return false;
 }
 

@@ -34,6 +34,19 @@ namespace reason = api::reason;
 using api::ConditionStatus;
 using namespace std::chrono_literals;
 
+HostedPlan wait_for_channel(HostedPass& pass) {
+  const auto& cluster = pass.in.cluster;
+  const auto* subscribed = reconcile::find_condition(cluster.status.conditions, api::condition::subscribed);
+  const bool is_refused = subscribed != nullptr && subscribed->status == ConditionStatus::false_;
+  const std::string waits = "packageVersion says fromChannel, and no ReleaseChannel has given the Cluster a version yet";
+  pass.out.phase = api::ClusterPhase::pending;
+  pass.out.control_plane = is_false(reason::waiting_for_channel, waits);
+  if (is_refused || !cluster.spec.channel_ref)
+    pass.problem(reason::waiting_for_channel, "Cluster", pass.site.name,
+                 waits + ": " + (is_refused ? subscribed->message.str() : "set spec.channelRef"));
+  return std::move(pass.out);
+}
+
 class HostedPlanner {
  public:
   explicit HostedPlanner(const HostedInput& in) : in_(in), site_(site_of(in.cluster)) {
@@ -62,23 +75,9 @@ class HostedPlanner {
     return std::move(out_);
   }
 
-  HostedPlan wait_for_channel() {
-    stop_release();
-    describe();
-    const auto* subscribed = reconcile::find_condition(in_.cluster.status.conditions, api::condition::subscribed);
-    const bool is_refused = subscribed != nullptr && subscribed->status == ConditionStatus::false_;
-    const std::string waits = "packageVersion says fromChannel, and no ReleaseChannel has given the Cluster a version yet";
-    out_.phase = api::ClusterPhase::pending;
-    out_.control_plane = is_false(reason::waiting_for_channel, waits);
-    if (is_refused || !in_.cluster.spec.channel_ref)
-      pass_.problem(reason::waiting_for_channel, "Cluster", site_.name,
-                    waits + ": " + (is_refused ? subscribed->message.str() : "set spec.channelRef"));
-    return std::move(out_);
-  }
-
   HostedPlan run() {
     observe();
-    if (release_.wanted.empty() && release_.current.empty()) return wait_for_channel();
+    if (release_.wanted.empty() && release_.current.empty()) return stop_release(), describe(), wait_for_channel(pass_);
     // A release to a version without the tunnel's server is refused, and a new control plane isn't created with it.
     if (auto missing = missing_tunnel_server(in_, release_.wanted)) {
       no_tunnel_server_ = std::move(missing);

@@ -1,5 +1,6 @@
 #include "controllers/machine_set/cluster_facts.hpp"
 
+#include "apis/v1alpha1/reasons/hosted.hpp"
 #include "controllers/common/broken_glass.hpp"
 #include "controllers/common/machine_state.hpp"
 
@@ -11,6 +12,22 @@ std::string why_not(const api::Cluster& c) {
     if (const auto* found = reconcile::find_condition(c.status.conditions, type); found && found->status != api::ConditionStatus::true_)
       return std::string(type) + " is not True: " + found->message.str();
   return "its control plane isn't there";
+}
+
+// While kube-proxy is being replaced on a node, its Services keep the endpoints of pods that a drain evicts.
+bool are_addons_rolling(const api::Cluster& c, WallTime now) {
+  constexpr std::chrono::seconds until_applied{15}, longest_wait{900};
+  const auto* available = reconcile::find_condition(c.status.conditions, api::condition::addons_available);
+  if (available == nullptr || c.status.history.empty()) return false;
+  const auto& release = c.status.history.back();
+  if (release.from.empty() || release.end_time == WallTime{} || now >= release.end_time + longest_wait) return false;
+  if (available->status == api::ConditionStatus::true_) return now < release.end_time + until_applied;
+  return available->last_transition_time >= release.start_time;
+}
+
+bool is_upgrading(const api::Cluster& c, WallTime now) {
+  if (c.status.blocked_by && c.status.blocked_by->reason == api::reason::version_skew) return false;  // it waits for the kubelets
+  return c.status.phase == api::ClusterPhase::updating || are_addons_rolling(c, now);
 }
 
 }  // namespace
@@ -28,7 +45,7 @@ ClusterFacts facts_of(const api::Cluster& cluster, const reconcile::Sight& sight
                    .version = cluster.status.control_plane.version,
                    .break_glass = is_glass_broken(cluster, now),
                    .suspects = cluster.status.suspects,
-                   .is_upgrading = cluster.status.phase == api::ClusterPhase::updating};
+                   .is_upgrading = is_upgrading(cluster, now)};
   if (const auto* ready = reconcile::find_condition(cluster.status.conditions, api::condition::ready)) {
     out.ready = ready->status;
     if (ready->status != api::ConditionStatus::true_) out.why_not_ready = ready->message;

@@ -88,6 +88,26 @@ TEST_CASE("a Hosted cluster takes machines when what they need there has been ap
   CHECK(facts_of(c, epoch).waits_for.empty());
 }
 
+TEST_CASE("new kubelets wait for a control plane and its add-ons, but not for ever, and not if it waits for them", "[machine_set]") {
+  api::Cluster c;
+  c.status.phase = api::ClusterPhase::updating;
+  CHECK(facts_of(c, epoch).is_upgrading);
+  c.status.blocked_by = api::BlockedBy{.reason = "VersionSkew"};
+  CHECK_FALSE(facts_of(c, epoch).is_upgrading);
+
+  c.status = {.phase = api::ClusterPhase::running};
+  const auto end = epoch + seconds(100);
+  c.status.history = {{.package_version = "v2", .from = "v1", .start_time = epoch, .end_time = end}};
+  c.status.conditions = {{.type = "AddonsAvailable", .status = api::ConditionStatus::true_}};
+  CHECK(facts_of(c, end + seconds(1)).is_upgrading);
+  CHECK_FALSE(facts_of(c, end + seconds(15)).is_upgrading);
+  c.status.conditions = {{.type = "AddonsAvailable", .status = api::ConditionStatus::false_, .last_transition_time = end}};
+  CHECK(facts_of(c, end + seconds(899)).is_upgrading);
+  CHECK_FALSE(facts_of(c, end + seconds(900)).is_upgrading);
+  c.status.conditions[0].last_transition_time = epoch - seconds(1);
+  CHECK_FALSE(facts_of(c, end + seconds(20)).is_upgrading);
+}
+
 TEST_CASE("the finalizer comes before anything else", "[machine_set]") {
   Scene scene;
   scene.set = set_of(3, "v1");

@@ -17,11 +17,11 @@
 
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
-#include "controllers/channel/testing.hpp"
 #include "controllers/guard/fleet.hpp"
 #include "controllers/guard/windows/domain_windows.hpp"
 #include "controllers/repair/diagnosis/diagnosis.hpp"
 #include "controllers/repair/plan.hpp"
+#include "controllers/testing/fleet_scene.hpp"
 #include "e2e/bench/table_world.hpp"
 #include "reconcile/json/encode.hpp"
 

@@ -15,7 +15,7 @@ set(parsers reconcile/transport/frames.cpp reconcile/transport/api_error.cpp rec
   controllers/metric_source/metric_answer.cpp controllers/repair/alerts.cpp controllers/guard/schedule/cron.cpp
   controllers/common/network.cpp src/agent/state/journal_file.cpp src/kubectl/hosts/csv.cpp src/kubectl/hosts/cells.cpp
   src/kubectl/hosts/inventory.cpp)
-set(others e2e/fuzz/main.cpp e2e/fuzz/targets.cpp apis/v1alpha1/described.cpp reconcile/kube/described.cpp reconcile/base/describe.cpp
+set(others e2e/fuzz/main.cpp e2e/fuzz/targets.cpp apis/v1alpha1/all/described.cpp reconcile/kube/described.cpp reconcile/base/describe.cpp
   reconcile/base/words.cpp reconcile/json/bounds.cpp reconcile/json/value.cpp reconcile/json/patch.cpp reconcile/kube/meta.cpp
   reconcile/plan/writes.cpp src/agent/types/types.cpp src/kubectl/text/text.cpp)
 list(TRANSFORM parsers PREPEND ${root}/)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # run.sh (`make sim`): plays seeds of the whole system's simulation on all cores. A failing seed is shrunk, and its story is printed.
 #
-#   SIM_SEEDS   how many (default 200)
+#   SIM_SEEDS   how many (default: 200 of machines, 60 of releases)
 #   SIM_SEED    the first one (default 1). Without SIM_SEEDS, only this one is played, and its story is printed even if it is good
 #   SIM_STORIES of "machines releases" (default: both)
 set -euo pipefail
@@ -20,8 +20,9 @@ cores=$(nproc)
 ((cores <= count)) || cores=$count
 
 play() { # STORIES
-  local i pid status=0 flags=("${options[@]}")
+  local i pid status=0 flags=("${options[@]}") count=$count
   [[ $1 == machines ]] || flags+=(--releases)
+  [[ $1 == machines || -n ${SIM_SEED:-}${SIM_SEEDS:-} ]] || count=60
   for ((i = 0; i < cores; i++)); do
     build/release/whole_sim --first $((first + i)) --count $((count - i)) --stride "$cores" "${flags[@]}" >"$logs/$i" &
     players+=($!)

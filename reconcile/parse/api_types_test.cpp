@@ -4,7 +4,7 @@
 #include <set>
 #include <sstream>
 
-#include "apis/v1alpha1/kinds.hpp"
+#include "apis/v1alpha1/all/kinds.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/parse/decode.hpp"

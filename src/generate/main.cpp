@@ -9,7 +9,7 @@
 #include <set>
 #include <string>
 
-#include "apis/v1alpha1/kinds.hpp"
+#include "apis/v1alpha1/all/kinds.hpp"
 #include "reconcile/parse/schema.hpp"
 #include "reconcile/parse/yaml.hpp"
 

@@ -61,6 +61,10 @@ ChannelFacts facts_of_turn(const api::MachineSet& set, const api::Cluster* clust
     return out;
   }
   out.hold = hold_of(*cluster, channel);
+  const auto* c = reconcile::find_condition(cluster->status.conditions, api::condition::subscribed);
+  if (c != nullptr &&
+      (c->reason == api::reason::channel_not_found || c->reason == api::reason::not_permitted || c->reason == api::reason::no_wave))
+    out.unsubscribed = why_no_turn(set, cluster);
   out.release = channel::release_text(turn->release) + " of ReleaseChannel " + turn->name.str();
   out.turn_start = turn->result == api::TurnResult::none ? turn->start_time : WallTime{};
   out.goes_back = channel::goes_back(*cluster);

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "apis/v1alpha1/kinds.hpp"
+#include "apis/v1alpha1/all/kinds.hpp"
 #include "reconcile/base/strings.hpp"
 
 namespace endstate::kubectl {

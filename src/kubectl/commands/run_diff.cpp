@@ -107,6 +107,24 @@ struct Stop {
   bool is_invalid = false;  // the API server finds fault with the object
 };
 
+// Sorts the sets so that a set comes after the one that it waits for (rollout.after). Cycles keep their order: their previews report that
+// they wait forever.
+std::vector<Ref<api::MachineSet>> in_order(std::vector<Ref<api::MachineSet>> sets) {
+  std::vector<Ref<api::MachineSet>> out;
+  while (!sets.empty()) {
+    const auto ready = std::find_if(sets.begin(), sets.end(), [&](const auto& s) {
+      const auto& after = s->spec.rollout.after;
+      return !after || std::none_of(sets.begin(), sets.end(), [&](const auto& o) {
+        return o->metadata.key() == reconcile::Key{s->metadata.name_space, after->name} && o != s;
+      });
+    });
+    const auto next = ready == sets.end() ? sets.begin() : ready;
+    out.push_back(*next);
+    sets.erase(next);
+  }
+  return out;
+}
+
 class Differ {
  public:
   Differ(const Session& s, const DiffArgs& args) : s_(s), args_(args) {}
@@ -287,24 +305,6 @@ class Differ {
       return !rollout || rollout->phase == api::RolloutPhase::complete || rollout->phase == api::RolloutPhase::rolled_back;
     });
     return std::move(*all);
-  }
-
-  // Sorts the sets so that a set comes after the one that it waits for (rollout.after). Cycles keep their order: their previews report that
-  // they wait forever.
-  static std::vector<Ref<api::MachineSet>> in_order(std::vector<Ref<api::MachineSet>> sets) {
-    std::vector<Ref<api::MachineSet>> out;
-    while (!sets.empty()) {
-      const auto ready = std::find_if(sets.begin(), sets.end(), [&](const auto& s) {
-        const auto& after = s->spec.rollout.after;
-        return !after || std::none_of(sets.begin(), sets.end(), [&](const auto& o) {
-          return o->metadata.key() == reconcile::Key{s->metadata.name_space, after->name} && o != s;
-        });
-      });
-      const auto next = ready == sets.end() ? sets.begin() : ready;
-      out.push_back(*next);
-      sets.erase(next);
-    }
-    return out;
   }
 
   std::optional<Error> preview_set(World& world, const Ref<api::MachineSet>& set) {

@@ -75,11 +75,11 @@ std::string csv_line(const std::vector<std::string>& cells) {
 
 }  // namespace
 
-FleetReport fleet_of(const std::vector<Ref<api::Cluster>>& clusters, const std::vector<Ref<api::MachineSet>>& sets,
-                     const std::vector<Ref<api::Machine>>& machines) {
+FleetVersions fleet_of(const std::vector<Ref<api::Cluster>>& clusters, const std::vector<Ref<api::MachineSet>>& sets,
+                       const std::vector<Ref<api::Machine>>& machines) {
   std::map<reconcile::Key, std::vector<const api::Machine*>> by_cluster;
   for (const auto& m : machines) by_cluster[{m->metadata.name_space, m->spec.cluster_name}].push_back(m.get());
-  FleetReport out;
+  FleetVersions out;
   for (const auto& cluster : clusters) {
     const auto& plane = cluster->status.control_plane;
     auto& row = out.clusters.emplace_back(
@@ -90,7 +90,7 @@ FleetReport fleet_of(const std::vector<Ref<api::Cluster>>& clusters, const std::
   return out;
 }
 
-std::string fleet_table(const FleetReport& fleet) {
+std::string fleet_table(const FleetVersions& fleet) {
   if (fleet.clusters.empty()) return {};
   std::vector<std::vector<std::string>> rows{
       {"NAMESPACE", "CLUSTER", "KUBERNETES", "CHANNEL", "WAVE", "RELEASE", "STATE", "READY", "PACKAGES"}};
@@ -104,7 +104,7 @@ std::string fleet_table(const FleetReport& fleet) {
   return table(rows);
 }
 
-std::string fleet_csv(const FleetReport& fleet) {
+std::string fleet_csv(const FleetVersions& fleet) {
   auto out = csv_line(
       {"namespace", "cluster", "kubernetes", "controlPlane", "channel", "wave", "release", "state", "slot", "version", "machines"});
   for (const auto& c : fleet.clusters) {

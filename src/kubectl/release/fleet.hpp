@@ -39,19 +39,19 @@ consteval auto describe(const ClusterInFleet*) {
       field<&S::packages>("packages", "What the others run.", {.required = true}));
 }
 
-struct FleetReport {
+struct FleetVersions {
   std::vector<ClusterInFleet> clusters;
 };
-consteval auto describe(const FleetReport*) {
+consteval auto describe(const FleetVersions*) {
   return reconcile::object("What runs where.",
-                           reconcile::field<&FleetReport::clusters>("clusters", "By namespace and name.", {.required = true}));
+                           reconcile::field<&FleetVersions::clusters>("clusters", "By namespace and name.", {.required = true}));
 }
 
-FleetReport fleet_of(const std::vector<reconcile::Ref<v1alpha1::Cluster>>& clusters,
-                     const std::vector<reconcile::Ref<v1alpha1::MachineSet>>& sets,
-                     const std::vector<reconcile::Ref<v1alpha1::Machine>>& machines);
-std::string fleet_table(const FleetReport& fleet);
+FleetVersions fleet_of(const std::vector<reconcile::Ref<v1alpha1::Cluster>>& clusters,
+                       const std::vector<reconcile::Ref<v1alpha1::MachineSet>>& sets,
+                       const std::vector<reconcile::Ref<v1alpha1::Machine>>& machines);
+std::string fleet_table(const FleetVersions& fleet);
 // RFC 4180, with a row for each Cluster and package. No cell is a formula to a spreadsheet.
-std::string fleet_csv(const FleetReport& fleet);
+std::string fleet_csv(const FleetVersions& fleet);
 
 }  // namespace endstate::kubectl

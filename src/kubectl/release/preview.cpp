@@ -82,6 +82,13 @@ Result<void> read_all(Client& client, const Overrides& files, std::vector<Ref<T>
 
 // Objects that subscribe with these very files have no status about it yet. Their loops would write one at once.
 void assume_observed(World& world, channel::ChannelSnapshot& s) {
+  for (auto& cluster : s.clusters) {
+    if (cluster->status.observed_generation.value_or(-1) >= 0) continue;
+    auto copy = std::make_shared<api::Cluster>(*cluster);
+    copy->status.observed_generation = 0;
+    copy->status.conditions = {{.type = api::condition::connected, .status = api::ConditionStatus::true_}};
+    cluster = std::move(copy);
+  }
   for (auto& set : s.sets) {
     const bool is_observed = set->status.channel && set->status.observed_generation == set->metadata.generation;
     if (!channel::follows(*set) || is_observed) continue;
@@ -90,6 +97,7 @@ void assume_observed(World& world, channel::ChannelSnapshot& s) {
     const auto has = in && in->channel ? in->channel->packages : std::vector<api::PackageSlot>();
     copy->status.channel = {.packages = has, .current_packages = has, .reached = true};
     copy->status.observed_generation = copy->metadata.generation;
+    copy->status.replicas = copy->status.ready_replicas = api::replicas(*set);
     set = std::move(copy);
   }
 }
@@ -131,7 +139,7 @@ std::string release_preview_text(const channel::ChannelPreview& p, bool all) {
   out += "\n" + table(waves) + (clusters.size() > 1 ? "\n" + table(clusters) : "") + "\n";
   out += counted(changed, "cluster") + " with " + counted(machines, "machine") + " would get a turn. ";
   if (!p.completes) return out + "The release would not complete: " + plain(p.why) + "\n";
-  return out + "The release would take at least " + reconcile::format_duration(p.duration) +
+  return out + "The release would take about " + reconcile::format_duration(p.duration) +
          ", if every approval comes at once and nothing fails.\n";
 }
 

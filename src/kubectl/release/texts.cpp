@@ -61,7 +61,9 @@ Progress progress_of(const api::ReleaseChannel& channel) {
   const auto* ready = reconcile::find_condition(conditions, api::condition::ready);
   if (!is_spec_seen(channel) || ready == nullptr) return {Is::going, "the operator hasn't seen the last edit yet"};
   const auto phase = channel.status.phase;
-  const auto line = word_of(phase) + ": " + ready->message.str();
+  const bool hides_stall = reconcile::is_true(conditions, api::condition::stalled) &&
+                           (phase == api::ChannelPhase::progressing || phase == api::ChannelPhase::complete);
+  const auto line = (hides_stall ? "Stalled (" + ready->reason.str() + ")" : word_of(phase)) + ": " + ready->message.str();
   if (ready->status == api::ConditionStatus::true_) return {Is::complete, line};
   if (phase == api::ChannelPhase::rolling_back || reconcile::is_true(conditions, api::condition::stalled)) return {Is::failed, line};
   return {phase == api::ChannelPhase::paused || ready->reason == api::reason::waiting_for_approval ? Is::waits : Is::going, line};

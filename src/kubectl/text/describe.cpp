@@ -160,6 +160,13 @@ void add_conditions(const std::vector<api::Condition>& conditions, std::initiali
     if (const auto* c = reconcile::find_condition(conditions, type)) node.add(condition_text(*c, now));
 }
 
+std::string turn_text(const api::ChannelTurn& turn, WallTime now) {
+  const auto result = turn.result == api::TurnResult::none ? "under way" : std::string(name_of(turn.result));
+  return "ReleaseChannel " + turn.name.str() + (turn.rollback.value_or(false) ? " took it back to " : " gave it ") +
+         (turn.release.id.empty() ? "its earlier versions" : "release " + turn.release.id.str()) + " " + age(turn.start_time, now) +
+         " ago: " + result + (turn.message.empty() ? "" : ": " + turn.message.str());
+}
+
 std::string set_line(const api::MachineSet& set) {
   const auto& st = set.status;
   return "MachineSet " + set.metadata.name_space.str() + "/" + set.metadata.name.str() + ": " + std::to_string(st.available_replicas) +
@@ -258,8 +265,10 @@ TextTree tree_of(const api::Cluster& cluster, const Refs<api::MachineSet>& sets,
   if (is_paused(cluster)) root.add("is paused by hand: nothing of it is touched");
   add_conditions(cluster.status.conditions,
                  {api::condition::ready, api::condition::connected, api::condition::stalled, api::condition::common_fault,
-                  api::condition::addons_ready, api::condition::addons_available, api::condition::kubernetes_service_ready},
+                  api::condition::addons_ready, api::condition::addons_available, api::condition::kubernetes_service_ready,
+                  api::condition::subscribed},
                  now, root);
+  if (const auto& turn = cluster.status.channel; turn && turn->start_time != WallTime{}) root.add(turn_text(*turn, now));
   if (cluster.status.blocked_by) root.add(blocked_text(*cluster.status.blocked_by, now));
   add_control_plane(cluster, workloads, now, root);
   std::map<std::string_view, Refs<api::Machine>> by_set;

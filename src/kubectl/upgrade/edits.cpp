@@ -65,6 +65,7 @@ void add_set_edit(const UpgradeInput& in, const api::MachineSet& set, UpgradeEdi
     if (to == in.target_packages.end() || (*to)->metadata.name == from) continue;
     if (!has->metadata.labels.has(api::label::catalog)) {
       out.notes.push_back("machineset/" + edit.name + " keeps " + from.str() + ", which isn't from the catalog");
+      out.leaves_kubelets = out.leaves_kubelets || (has->spec.package_name == "kubelet" && !(has->spec.version == (*to)->spec.version));
       continue;
     }
     const auto path = "/spec/template/spec/packages/" + std::to_string(i) + "/versionRef/name";

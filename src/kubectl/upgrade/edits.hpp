@@ -25,6 +25,7 @@ struct UpgradeEdit {
 struct UpgradeEdits {
   std::vector<UpgradeEdit> edits;  // that of the Cluster first
   std::vector<std::string> notes;
+  bool leaves_kubelets = false;  // a set keeps a kubelet of another version
 };
 // The error says why the upgrade is refused.
 reconcile::Result<UpgradeEdits> upgrade_edits(const UpgradeInput& in);

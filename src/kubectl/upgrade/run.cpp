@@ -148,8 +148,10 @@ int run_upgrade_cluster(const Session& s, const UpgradeArgs& args) {
     if (const auto written = writes ? write_edit(s, edit) : Result<void>(); !written) return s.fail(written.error());
     s.out << (edit.is_set ? "machineset/" : "cluster/") << edit.name << ": " << edit.change << (writes ? "" : " (dry run)") << std::endl;
   }
-  if (plan->edits.empty()) s.out << "cluster/" << args.cluster << " names these versions already" << std::endl;
-  return writes && args.wait ? follow_upgrade(s, args) : exit_code::good;
+  if (plan->edits.empty() && !plan->leaves_kubelets) s.out << "cluster/" << args.cluster << " names these versions already" << std::endl;
+  const int code = writes && args.wait ? follow_upgrade(s, args) : exit_code::good;
+  if (code != exit_code::good || !plan->leaves_kubelets) return code;
+  return s.fail("kubelets that aren't from the catalog keep their version: edit their MachineSets", exit_code::no);
 }
 
 }  // namespace endstate::kubectl

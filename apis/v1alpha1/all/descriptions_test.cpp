@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 #include <set>
 
-#include "apis/v1alpha1/kinds.hpp"
+#include "apis/v1alpha1/all/kinds.hpp"
 
 using namespace endstate::v1alpha1;
 using reconcile::Type;

@@ -1,5 +1,5 @@
 // Instantiates the descriptions of this API once for all programs (reconcile/base/describe_once.hpp).
-#include "apis/v1alpha1/kinds.hpp"
+#include "apis/v1alpha1/all/kinds.hpp"
 #include "apis/v1alpha1/prefetch.hpp"
 #include "reconcile/base/describe_once.hpp"
 

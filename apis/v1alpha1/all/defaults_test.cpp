@@ -1,6 +1,6 @@
-#include "apis/v1alpha1/machine_set.hpp"
-
 #include <catch2/catch.hpp>
+
+#include "apis/v1alpha1/machine_set.hpp"
 
 using namespace endstate::v1alpha1;
 using namespace std::chrono_literals;

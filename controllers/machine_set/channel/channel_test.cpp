@@ -1,0 +1,109 @@
+#include "controllers/machine_set/channel/channel.hpp"
+
+#include <catch2/catch.hpp>
+
+#include "controllers/machine_set/consent/consent.hpp"
+#include "controllers/machine_set/testing.hpp"
+
+using namespace endstate;
+using namespace endstate::machine_set;
+using namespace endstate::machine_set::testing;
+
+namespace {
+
+// A set with the slot kubelet from the channel, whose Cluster has no turn yet.
+struct Follower {
+  Scene scene;
+  api::Cluster cluster{.spec = {.channel_ref = api::NameRef{"stable"}}};
+  api::ReleaseChannel channel{};
+
+  explicit Follower(Scene given) : scene(std::move(given)) {
+    scene.set.spec.template_.spec.packages = {{.name = "kubelet", .from_channel = true}};
+  }
+  api::ChannelTurn& give(std::string_view version) {
+    if (std::ranges::count(scene.revisions, revision_for(version), &Revision::hash) == 0)
+      scene.revisions.push_back(revision_of(template_of(version), std::ssize(scene.revisions) + 1));
+    scene.now += seconds(10);
+    return cluster.status.channel.emplace(
+        api::ChannelTurn{.name = "stable", .release = {version, {}, {{"kubelet", {version}}}}, .start_time = scene.now});
+  }
+  MachineSetPlan pass() {
+    auto s = scene.snapshot();
+    follow_channel(s, &cluster, &channel);
+    auto p = plan_in_full(s);
+    if (p.status) scene.set.status = *p.status;
+    return p;
+  }
+  std::size_t edits() { return actions_of(pass(), reconcile::Verb::merge_patch, "Machine").size(); }
+  const api::MachineSetStatus& status() const { return scene.set.status; }
+};
+
+}  // namespace
+
+TEST_CASE("fromChannel has the revision of the version that it stands for, so subscribing touches no machine", "[machine_set][channel]") {
+  Follower f(settled(3, "v1"));
+  const bool has_turn = GENERATE(true, false);
+  if (has_turn) f.give("v1");
+  const auto p = f.pass();
+  CHECK(p.plan.actions.empty());
+  CHECK((f.status().update_revision == revision_for("v1") && f.status().channel->reached));
+  CHECK(condition(p, "Subscribed")->reason == (has_turn ? "Subscribed" : "WaitingForChannel"));
+  CHECK(condition(p, "Ready")->status == api::ConditionStatus::true_);
+}
+
+TEST_CASE("a set without a turn and without a status doesn't guess between the versions of its machines", "[machine_set][channel]") {
+  Follower f(settled(3, "v1"));
+  f.scene.machines[0] = machine_of(f.scene.set, "canary", "v2");
+  f.scene.set.status = {};
+  const auto p = f.pass();
+  CHECK((p.plan.actions.empty() && f.status().current_revision.empty()));
+  CHECK(condition(p, "Reconciling")->reason == "WaitingForChannel");
+  f.cluster.spec.channel_ref.reset();
+  CHECK(condition(f.pass(), "Stalled")->reason == "ChannelNotFound");
+}
+
+TEST_CASE("no further machine begins while the channel holds the set", "[machine_set][channel]") {
+  Follower f(settled(3, "v1"));
+  f.pass();
+  auto& turn = f.give("v2");
+  REQUIRE(f.edits() == 1);
+  CHECK(f.status().history.back().field_manager == "ReleaseChannel/stable");
+  SECTION("it is paused") { f.channel.spec.paused = true; }
+  SECTION("the release has failed") { f.channel.status.history = {{.release = turn.release, .result = api::ChannelResult::failed}}; }
+  SECTION("the cluster was skipped") { turn.result = api::TurnResult::skipped; }
+  SECTION("the cluster has left") { f.cluster.spec.channel_ref.reset(); }
+  CHECK(f.edits() == 0);
+  CHECK((f.status().update_revision == revision_for("v2") && !f.status().channel->reached));
+  auto edited = machine_of(f.scene.set, "edited", "v2");
+  edited.status.revision = revision_for("v1");
+  CHECK(withheld_by_set(f.scene.set, edited, api::OperationType::update));
+}
+
+TEST_CASE("machines wait for a control plane that goes first, also the first ones of a set", "[machine_set][channel]") {
+  Follower f(GENERATE(settled(3, "v1"), unborn(3, "v2")));
+  f.cluster.spec.package_version = api::PackageVersionRef{.from_channel = true};
+  auto& turn = f.give("v2");
+  turn.release.control_plane = "new";
+  turn.control_plane = api::ControlPlaneOrder::first;
+  const auto p = f.pass();
+  CHECK((p.plan.actions.empty() && condition(p, "Reconciling")->reason == "WaitingForControlPlane"));
+  f.cluster.status.control_plane.package_version = "new";
+  CHECK_FALSE(f.pass().plan.actions.empty());
+}
+
+TEST_CASE("a slot that the release lacks keeps its version, and the set says so", "[machine_set][channel]") {
+  Follower f(settled(3, "v1"));
+  f.give("v2").release.packages[0].name = "runtime";
+  const auto p = f.pass();
+  CHECK((f.status().update_revision == revision_for("v1") && condition(p, "Stalled")->reason == "NotInRelease"));
+}
+
+TEST_CASE("only a later turn lifts the rejection of the channel's versions", "[machine_set][channel]") {
+  Follower f(settled(3, "v1"));
+  f.give("v2");
+  f.scene.set.status.rejected_revisions = {{.revision = revision_for("v2"), .time = f.scene.now}};
+  CHECK(f.edits() == 0);
+  f.give("v2");
+  CHECK(f.edits() == 1);
+  CHECK(f.status().rejected_revisions.empty());
+}
