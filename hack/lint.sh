@@ -34,6 +34,7 @@ lint_seams() {
   hack/checks/seams.sh
   hack/checks/house.sh
   hack/mutation.sh --check
+  e2e/sim/mends.sh --check
 }
 
 lint_headers() { hack/checks/headers.sh; }

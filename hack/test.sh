@@ -57,9 +57,10 @@ run_unit() {
 
 # A fixed set of seeds, of which RECONCILE_SEED_PERCENT plays a part, as in the unit tests.
 run_sim() {
-  local status=0 log=$RUN_DIR/sim.log
+  local status=0 log=$RUN_DIR/sim.log percent=${RECONCILE_SEED_PERCENT:-100}
   mkdir -p "$RUN_DIR"
-  SIM_SEED=1 SIM_SEEDS=$((2 * ${RECONCILE_SEED_PERCENT:-100})) e2e/sim/run.sh 2>&1 | tee "$log" || status=$?
+  SIM_STORIES=machines SIM_SEED=1 SIM_SEEDS=$((2 * percent)) e2e/sim/run.sh 2>&1 | tee "$log" || status=$?
+  SIM_STORIES=releases SIM_SEED=1 SIM_SEEDS=$(((6 * percent + 9) / 10)) e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
   build/release/whole_sim --check-itself 2>&1 | tee -a "$log" || status=$?
   record simulation "$status" "$(grep -c '^ok - ' "$log" || true)" "$(grep -c '^not ok - ' "$log" || true)"
 }

@@ -2,6 +2,7 @@
 
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "controllers/common/broken_glass.hpp"
+#include "controllers/common/elapsed.hpp"
 #include "controllers/common/machine_state.hpp"
 
 namespace endstate::machine_set {
@@ -15,19 +16,21 @@ std::string why_not(const api::Cluster& c) {
 }
 
 // While kube-proxy is being replaced on a node, its Services keep the endpoints of pods that a drain evicts.
-bool are_addons_rolling(const api::Cluster& c, WallTime now) {
+bool are_addons_rolling(const api::Cluster& c, const reconcile::Sight& sight, WallTime now) {
   constexpr std::chrono::seconds until_applied{15}, longest_wait{900};
   const auto* available = reconcile::find_condition(c.status.conditions, api::condition::addons_available);
   if (available == nullptr || c.status.history.empty()) return false;
   const auto& release = c.status.history.back();
-  if (release.from.empty() || release.end_time == WallTime{} || now >= release.end_time + longest_wait) return false;
-  if (available->status == api::ConditionStatus::true_) return now < release.end_time + until_applied;
+  if (release.from.empty() || release.end_time == WallTime{}) return false;
+  const auto since = elapsed(release.end_time, now, blind_gaps(c, sight, now));
+  if (since >= longest_wait) return false;
+  if (available->status == api::ConditionStatus::true_) return since < until_applied;
   return available->last_transition_time >= release.start_time;
 }
 
-bool is_upgrading(const api::Cluster& c, WallTime now) {
+bool is_upgrading(const api::Cluster& c, const reconcile::Sight& sight, WallTime now) {
   if (c.status.blocked_by && c.status.blocked_by->reason == api::reason::version_skew) return false;  // it waits for the kubelets
-  return c.status.phase == api::ClusterPhase::updating || are_addons_rolling(c, now);
+  return c.status.phase == api::ClusterPhase::updating || are_addons_rolling(c, sight, now);
 }
 
 }  // namespace
@@ -45,7 +48,7 @@ ClusterFacts facts_of(const api::Cluster& cluster, const reconcile::Sight& sight
                    .version = cluster.status.control_plane.version,
                    .break_glass = is_glass_broken(cluster, now),
                    .suspects = cluster.status.suspects,
-                   .is_upgrading = is_upgrading(cluster, now)};
+                   .is_upgrading = is_upgrading(cluster, sight, now)};
   if (const auto* ready = reconcile::find_condition(cluster.status.conditions, api::condition::ready)) {
     out.ready = ready->status;
     if (ready->status != api::ConditionStatus::true_) out.why_not_ready = ready->message;
