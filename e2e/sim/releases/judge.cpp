@@ -37,9 +37,11 @@ std::int64_t ReleaseJudge::machines_with(const ClusterTruth& cluster, std::size_
 }
 
 bool ReleaseJudge::has_soaked(std::size_t wave, std::size_t release) const {
+  constexpr seconds rounding{1};  // stored times have whole seconds
   return std::ranges::any_of(truth_.clusters, [&](const ClusterTruth& c) {
     const auto run = runs_.find({c.name, release});
-    return c.waves.contains(wave) && run != runs_.end() && run->second.all != never && stage_.now() - run->second.all >= stage_.setup.soak;
+    return c.waves.contains(wave) && run != runs_.end() && run->second.all != never &&
+           stage_.now() - run->second.all + rounding >= stage_.setup.soak;
   });
 }
 

@@ -42,9 +42,9 @@ consteval auto describe(const ReleaseList*) {
 
 Result<std::string> own_user_name(Client& client) {
   constexpr reconcile::Resource reviews{"authentication.k8s.io", "v1", "selfsubjectreviews", "SelfSubjectReview", false};
-  const auto reply = client.send({.verb = reconcile::Verb::create,
-                                  .resource = &reviews,
-                                  .body = R"({"apiVersion":"authentication.k8s.io/v1","kind":"SelfSubjectReview"})"});
+  auto reply = client.send({.verb = reconcile::Verb::create,
+                            .resource = &reviews,
+                            .body = R"({"apiVersion":"authentication.k8s.io/v1","kind":"SelfSubjectReview"})"});
   if (!reply) return reply;
   const auto review = reconcile::parse_untrusted(*reply, 16);
   const nlohmann::json::json_pointer user("/status/userInfo");
