@@ -211,7 +211,8 @@ TEST_CASE("every kind has names and columns, and if it has a status, conditions"
       CHECK(status["conditions"]["x-kubernetes-list-map-keys"] == json{"type"});
     }
   }
-  CHECK(short_names == std::set<std::string>{"ecl", "ema", "ems", "eha", "ecpv", "empv", "eho", "ecb", "egl", "emt", "erp", "ere", "efe"});
+  CHECK(short_names ==
+        std::set<std::string>{"ecl", "ema", "ems", "eha", "ecpv", "empv", "eho", "ecb", "egl", "emt", "erp", "ere", "efe", "erc", "eap"});
 }
 
 // The paths of columns and of the scale subresource are strings, so only this test detects that a field was renamed.

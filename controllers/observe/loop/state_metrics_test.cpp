@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/machine.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
+#include "apis/v1alpha1/release_channel.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "controllers/testing/loop_world.hpp"
 
@@ -34,6 +35,7 @@ struct World : testing::LoopWorld {
     caches.watch("", {.kind = &reconcile::kind_of<api::MetricSource>});
     caches.watch("", {.kind = &reconcile::kind_of<api::Repair>});
     caches.watch("", {.kind = &reconcile::kind_of<api::RepairPolicy>});
+    caches.watch("", {.kind = &reconcile::kind_of<api::ReleaseChannel>});
     if (all_caches) caches.watch("", {.kind = &reconcile::kind_of<api::Host>});
   }
   void machine(const std::string& name) { create<api::Machine>({{"metadata", {{"name", name}}}, {"spec", {{"clusterName", "hz"}}}}); }
