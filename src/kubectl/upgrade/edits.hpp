@@ -5,6 +5,7 @@
 
 #include "apis/v1alpha1/packages.hpp"
 #include "controllers/channel/turn.hpp"
+#include "reconcile/base/result.hpp"
 
 namespace endstate::kubectl {
 
