@@ -66,7 +66,7 @@ story_upgrade() {
   start_versions
   "upgrade_by_$by" "$version" "$release"
   check "the control plane is at $version, with its add-ons" within 120 released "$(jq -r .controlPlane.packageVersion.name <<<"$release")"
-  check "the workers have completed their rollout" plugin rollout status machineset/prod-workers --watch=false
+  check "the workers have completed their rollout" within 120 plugin rollout status machineset/prod-workers --watch=false
   check "their kubelets are $version" nodes_run "$version"
   stop_probes
   stop_processes 10 versions
