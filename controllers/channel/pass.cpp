@@ -6,6 +6,11 @@ namespace endstate::channel {
 
 using api::ChannelResult, api::TurnResult;
 
+bool is_to_be_taken_back(const api::ChannelTurn& turn, const api::ReleaseRecord& failed) {
+  if (!failed.action || failed.action == api::ChannelFailureAction::pause) return false;
+  return failed.action == api::ChannelFailureAction::rollback_all || turn.wave == failed.failed_wave || turn.result == TurnResult::failed;
+}
+
 const api::WaveRecord* ChannelPass::record_of(const api::Wave& wave) const {
   const auto& all = status.history.back().waves;
   const auto at = std::ranges::find(all, wave.name, &api::WaveRecord::name);
@@ -33,7 +38,7 @@ bool ChannelPass::keeps_failed_release(const Subscriber& c) const {
   if (turn == nullptr || !has_failed(record) || record.action == api::ChannelFailureAction::pause) return false;
   if (turn->rollback.value_or(false)) return turn->result != TurnResult::complete || turn->control_plane == api::ControlPlaneOrder::stays;
   if (!c.has(release()) || same_versions(turn->previous, turn->release)) return false;
-  return record.action == api::ChannelFailureAction::rollback_all || turn->wave == record.failed_wave || turn->result == TurnResult::failed;
+  return is_to_be_taken_back(*turn, record);
 }
 
 std::string ChannelPass::ahead_of(const Subscriber& c, const api::ReleaseContent& offered) const {

@@ -54,6 +54,9 @@ struct ChannelPass {
   }
 };
 
+// Says whether the action of a failed release takes back the Cluster with this turn.
+bool is_to_be_taken_back(const api::ChannelTurn& turn, const api::ReleaseRecord& failed);
+
 // gates.cpp
 void read_approvals(ChannelPass& p);  // also deletes those that are void, and asks whether the API server enforces their rules
 std::vector<const api::Approval*> approvals_of(const ChannelPass& p, const api::Wave& wave, api::WaveGate gate,

@@ -32,9 +32,7 @@ bool must_go_back(const ChannelPass& p, const Subscriber& c) {
   if (turn == nullptr || turn->rollback.value_or(false) || is_empty(turn->previous) || same_versions(turn->previous, turn->release))
     return false;
   const auto* record = last_record_of(p.status.history, turn->release);
-  if (record == nullptr || !has_failed(*record) || !record->action || record->action == api::ChannelFailureAction::pause) return false;
-  return record->action == api::ChannelFailureAction::rollback_all || turn->wave == record->failed_wave ||
-         turn->result == TurnResult::failed;
+  return record != nullptr && has_failed(*record) && is_to_be_taken_back(*turn, *record);
 }
 
 Debt debt_to(const ChannelPass& p, const WaveState& wave, const Subscriber& c) {
