@@ -129,7 +129,8 @@ class Scheduler {
       case Fault::passes: return add(fault, at, at + 3 * plan_.for_seconds, "NodeNotReady", std::move(host));
       case Fault::service: return add(fault, at, {}, "NodeNotReady,heals=Restart", std::move(host));
       case Fault::reboot: return add(fault, at, {}, what + ",heals=Reboot", std::move(host));
-      case Fault::broken: return add(fault, at, at + plan_.for_seconds + 2 * plan_.workflow + plan_.spare, what, std::move(host));
+      case Fault::broken:
+        return add(fault, at, std::max(at + plan_.for_seconds, plan_.settle) + 2 * plan_.workflow + plan_.spare, what, std::move(host));
       case Fault::blip: return add(fault, at, at + pulse, "NodeNotReady", std::move(host));
       case Fault::flap:
         add(fault, at, at + 8 * pulse, "NodeNotReady", std::move(host));

@@ -55,6 +55,7 @@ struct SoakPlan {
   std::chrono::seconds for_seconds{60};    // after which a rule applies
   std::chrono::seconds workflow{150};      // the time that all steps of the longest workflow may take
   std::chrono::seconds spare{240};         // the time that a repair may wait for limits and for the operator
+  std::chrono::seconds settle{100};        // the first repair may begin this late: the operator has only just come to see the clusters
   std::size_t faults = 400, decoys = 240;  // single machines of the open pool
   std::size_t racks = 4;
   std::size_t victims = 90;  // percent of a revision that breaks. It must stand out, although up to 14% of all others are broken, too

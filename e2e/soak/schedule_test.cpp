@@ -109,6 +109,19 @@ TEST_CASE("single faults spread so evenly over racks that they don't look like a
   }
 }
 
+TEST_CASE("the technician comes only after a person had to be called, also for a fault of the first seconds", "[soak]") {
+  auto plan = soak::short_plan();
+  plan.open = long_plan().open;
+  std::size_t broken = 0;
+  for (const auto& i : soak::schedule(plan)) {
+    if (i.fault != Fault::broken) continue;
+    ++broken;
+    CHECK(i.ends > plan.settle + 2 * plan.workflow);
+    CHECK(i.ends > i.at + plan.for_seconds + 2 * plan.workflow);
+  }
+  CHECK(broken == 6);
+}
+
 TEST_CASE("every fault begins early enough to be repaired, and a decoy never lasts long enough for a rule", "[soak]") {
   const auto plan = long_plan();
   const auto all = soak::schedule(plan);
