@@ -1,6 +1,6 @@
 # Every target calls a script, whose header describes its environment variables. `make help` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts bench bench-build bench-load image release hooks sim sim-trace fuzz lint format generate
+.PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts e2e-console screenshots bench bench-console bench-build bench-load image release hooks sim sim-trace fuzz lint format generate
 export SIM_SEED SIM_SEEDS SIM_STORIES SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
 
 help: ## show this list
@@ -20,7 +20,7 @@ down: ## stop everything that `make up`, `make demo` or `make cluster` started
 	@hack/down.sh
 	@[ ! -d .run/cluster/site ] || env -u RUN_DIR -u PORT_BASE e2e/cluster/down.sh
 
-demo: ## show the main features on simulated hosts: create, scale, upgrade, roll back a bad version, survive a crash, delete
+demo: ## show the main features on simulated hosts: create, scale, upgrade, roll back a bad version, survive a crash, delete; then the console
 	@hack/setup.sh --packages
 	@e2e/demo/demo.sh
 
@@ -65,10 +65,19 @@ upgrade: ## upgrade endstate itself from UPGRADE_FROM=<a release's folder or a c
 e2e-hosts: build ## test the agent on E2E_REAL_HOSTS=2 systemd-nspawn machines with a real containerd and kubelet (needs root)
 	@e2e/hosts/run.sh
 
+e2e-console: build ## test the console in Chromium on a real API server; CONSOLE_TESTS="access pages" selects files
+	@e2e/console/run.sh
+
+screenshots: build ## take the pictures of docs/console.md from a running console
+	@e2e/console/run.sh screenshots
+
 bench: build ## measure time, CPU and memory for 500, 2,000 and 10,000 simulated machines
 	@hack/build.sh release plan_bench
 	@build/release/plan_bench
 	@e2e/bench/run.sh
+
+bench-console: build ## measure the console with 10,000 machines and 100 viewers
+	@e2e/console/run.sh bench
 
 bench-build: ## measure the CPU time of a build without ccache, and how much a new reason compiles again
 	@hack/setup.sh --without-helm
@@ -79,8 +88,8 @@ bench-load: build ## measure what 100 hosted control planes cost the operator (t
 
 image: ## write the operator's container image to build/endstate-operator.tar (an OCI layout; no container engine is needed)
 	@hack/setup.sh --packages
-	@hack/build.sh release endstate-operator
-	@hack/image.sh endstate/endstate-operator:$$(build/bin/endstate-operator --version) build/bin/endstate-operator >build/endstate-operator.tar
+	@hack/build.sh release endstate-operator kubectl-endstate
+	@hack/image.sh endstate/endstate-operator:$$(build/bin/endstate-operator --version) build/bin/endstate-operator build/bin/kubectl-endstate >build/endstate-operator.tar
 	@ls -sh build/endstate-operator.tar
 
 release: ## write the files of a release to RELEASE_DIR=build/dist: .deb, image, chart, manifests, SBOM; RELEASE_KEY=FILE signs them
@@ -91,7 +100,7 @@ release: ## write the files of a release to RELEASE_DIR=build/dist: .deb, image,
 hooks: ## let git check each commit: its format, its message, and who writes to the API ('git config --unset core.hooksPath' undoes it)
 	@git config core.hooksPath hack/hooks
 
-sim: ## play the whole operator against simulated faults and people; SIM_SEEDS=200 seeds from SIM_SEED=1
+sim: ## play the whole operator against simulated faults and people; SIM_SEEDS=200 seeds of machines and 60 of releases, from SIM_SEED=1
 	@hack/setup.sh --packages
 	@e2e/sim/run.sh
 
@@ -106,8 +115,9 @@ lint: ## check the format, the scripts, the documents, the chart and the generat
 	@hack/setup.sh
 	@hack/lint.sh
 
-format: ## format the C++ sources
+format: ## format the sources in C++ and TypeScript
 	@hack/format.sh
+	@src/console/web/install.sh && npm run --silent format
 
 generate: build ## write the generated files: CRDs, docs/api.md, the chart's copies
 	@hack/generate.sh

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # lint.sh [STAGE...]: everything that can be said about the sources without running them; all stages run, then it fails if one did.
 #
-# Stages: format go shell docs seams headers generated chart alerts tidy. `go vet` needs the Go modules of `make cluster`, so
+# Stages: format go shell web docs seams headers generated chart alerts tidy. `go vet` needs the Go modules of `make cluster`, so
 # e2e/cluster/build.sh runs it.
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 cd "$ROOT"
-(($# > 0)) || set -- format go shell docs seams headers generated chart alerts tidy
+(($# > 0)) || set -- format go shell web docs seams headers generated chart alerts tidy
 
 lint_format() { hack/format.sh --check; }
 
@@ -19,10 +19,16 @@ lint_go() {
 
 lint_shell() {
   local -a scripts
-  mapfile -t scripts < <(git grep --untracked -lI -E '^#!/usr/bin/env bash|^# shellcheck shell=bash' -- hack e2e .ci)
+  mapfile -t scripts < <(git grep --untracked -lI -E '^#!/usr/bin/env bash|^# shellcheck shell=bash' -- hack e2e .ci src/console)
   ((${#scripts[@]} > 0)) || fail "no scripts found"
   ! LC_ALL=C.UTF-8 grep -nE '^.{141}' "${scripts[@]}" || fail "these lines of scripts have more than 140 columns"
   shellcheck -x "${scripts[@]}"
+}
+
+# Prettier and ESLint on the console and its tests, and TypeScript's checker on the console.
+lint_web() {
+  src/console/web/install.sh
+  npm run --silent lint
 }
 
 lint_docs() {
@@ -67,7 +73,7 @@ fi
 failed=()
 for stage in "$@"; do
   declare -F "lint_$stage" >/dev/null ||
-    fail "lint.sh: no stage '$stage'; there are: format go shell docs seams headers generated chart alerts tidy"
+    fail "lint.sh: no stage '$stage'; there are: format go shell web docs seams headers generated chart alerts tidy"
   began=$SECONDS
   # A process of its own: `set -e` is off inside of an `if`.
   if "$0" --stage "$stage"; then

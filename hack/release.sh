@@ -2,7 +2,7 @@
 # release.sh: writes the files of a release from the programs in build/bin (`make release`). Two runs on the same commit and machine write
 # identical files.
 #
-#   endstate-operator-V-ARCH.oci.tar       the operator's image, an OCI layout
+#   endstate-operator-V-ARCH.oci.tar       the image of the operator and the console, an OCI layout
 #   endstate-V.tgz                         the Helm chart
 #   endstate-V.yaml                        CRDs, RBAC and admission policies, for `kubectl apply --server-side -f`
 #   endstate-hosted-V.yaml                 the operator's additional rights for hosted control planes, to be applied after endstate-V.yaml
@@ -53,7 +53,7 @@ mkdir -p "$files" "$work/chart"
 pack() { tar --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 --numeric-owner -I 'gzip -n' -cf "$@"; }
 
 make_image() {
-  "$ROOT/hack/image.sh" "endstate/endstate-operator:$version" "$BUILD_BIN/endstate-operator" \
+  "$ROOT/hack/image.sh" "endstate/endstate-operator:$version" "$BUILD_BIN/endstate-operator" "$BUILD_BIN/kubectl-endstate" \
     >"$files/endstate-operator-$version-$arch.oci.tar"
 }
 

@@ -92,6 +92,8 @@ if [[ ${1:-} != --packages && -z ${ENDSTATE_KUBE_BIN_DIR:-}${ENDSTATE_KUBECONFIG
   ! command -v go >/dev/null && [[ ! -x /usr/local/go/bin/go ]]; then
   wanted+=(golang-go)
 fi
+# The console is built with Node.js. Other distributions of it bring their own npm, and conflict with Debian's.
+[[ -n ${2:-} ]] || command -v npm >/dev/null || wanted+=(nodejs npm)
 install_packages
 
 case ${1:-} in

@@ -84,6 +84,22 @@ networkPolicy:
   # of MetricSources. Prometheus often uses port 9090: add it if you need it. The pods of hosted API servers are reached on any port.
   egressPorts: [443, 6443, 8443, 16443]
 
+console:
+  # Runs the web console for a whole team, as the Service endstate-console. It speaks plain HTTP, and each viewer brings a bearer token: put
+  # your ingress or authenticating proxy before it (docs/console.md).
+  enabled: false
+  replicas: 1
+  # Where viewers reach it, for example https://endstate.example.com. The alerts of prometheusRule then link to its pages. For people who
+  # run `kubectl endstate console` themselves, that is http://127.0.0.1:8642.
+  url: ""
+  # NetworkPolicy peers that may connect, such as the pods of your proxy. Empty: none; `kubectl port-forward` is always possible.
+  from: []
+  # Additional flags for `kubectl endstate console`.
+  extraArgs: []
+  resources:
+    requests: {cpu: 50m, memory: 64Mi}
+    limits: {memory: 512Mi}
+
 serviceMonitor:
   # Needs the CRDs of the Prometheus operator.
   enabled: false

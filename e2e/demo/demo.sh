@@ -9,7 +9,7 @@
 #   ENDSTATE_KUBECONFIG, RUN_DIR, PORT_BASE, FLEET_DELAY_SCALE: see hack/up.sh
 #
 # Each step has a deadline. If a step misses it, the demo prints what is missing, and exits with an error. All processes keep running at the
-# end.
+# end, and the console shows a fleet on port PORT_BASE+82.
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
@@ -26,6 +26,8 @@ readonly set=machineset.endstate.dev/workers good=kubelet-1.34.4 bad=kubelet-1.3
 kubectl() { kubectl_admin --namespace default "$@"; }
 # shellcheck source=e2e/demo/releases.sh
 source e2e/demo/releases.sh
+# shellcheck source=e2e/demo/showcase.sh
+source e2e/demo/showcase.sh
 
 # --- steps --------------------------------------------------------------------------------------------------------------------------------
 # A step is begin ..., any number of await ..., end. The table is made from these.
@@ -182,10 +184,11 @@ others=$(kubectl get machines.endstate.dev --all-namespaces -o json |
 ((others == 0)) ||
   fail "this cluster has $others machines that are not the demo's: 'make down' first, or give another RUN_DIR and PORT_BASE"
 write_subscribers
-if [[ -n $(kubectl get -f manifests/samples -f "$subscribers_file" --ignore-not-found -o name) ]]; then
+earlier=(-f manifests/samples -f "$subscribers_file" -f e2e/demo/showcase.yaml --ignore-not-found)
+if [[ -n $(kubectl get "${earlier[@]}" -o name) ]]; then
   begin "Clear away what an earlier demo left"
-  kubectl delete -f manifests/samples -f "$subscribers_file" --ignore-not-found --wait=false >/dev/null
   heal_hosts
+  kubectl delete "${earlier[@]}" --wait=false >/dev/null 2>&1
   await 300 nothing_left
 fi
 
@@ -261,5 +264,13 @@ await 600 nothing_left
 expect "$(hosts)" "$fleet_size" "the number of Hosts"
 end
 
+begin "A fleet to look at: a rollout and a release that wait, a dead rack, a repair"
+stop_processes 10 console
+start_console console "$RUN_DIR/kubeconfig" --port $((PORT_BASE + 82))
+build_showcase "$more"
+end
+
 print_table
 printf '\nThat was the whole story. endstate still runs: try it yourself (README), or stop it with "make down".\n'
+printf 'The next address works once; the last line of %s has the one after it.\n\n' "${RUN_DIR#"$ROOT"/}/console.log"
+head -n 1 "$RUN_DIR/console.log"

@@ -61,7 +61,7 @@ versions_are() {
 }
 heal_hosts() {
   kubectl get hosts.endstate.dev -o json | jq -r '.items[] |
-    select(.metadata.annotations["fleet.endstate.dev/fault"] // "" | contains("kubelet-1.34.6")) | .metadata.name' |
+    select(.metadata.annotations["fleet.endstate.dev/fault"]) | .metadata.name' |
     while read -r host; do kubectl annotate hosts.endstate.dev "$host" fleet.endstate.dev/fault- >/dev/null; done
 }
 

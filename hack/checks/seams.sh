@@ -18,7 +18,7 @@ cd "$ROOT"
 # Who writes: the actor's sender (for all loops), the guard's ledger, the lease, the fence, events. The fleet is no part of the operator.
 writers='reconcile/run/(sender|lease)\.cpp|reconcile/fence/fence_keeper\.cpp|reconcile/telemetry/events\.cpp'
 writers+='|controllers/guard/loop/ledger_guard_book\.cpp'
-writers+='|src/(fleet|kubectl|agent)/[a-z_/]+\.cpp'
+writers+='|src/(fleet|kubectl|agent)/[a-z_/]+\.cpp|src/console/model/mirror\.cpp'
 # Who implements Env.
 seams='reconcile/transport/(curl/[a-z_]+|curl_env|curl_options)\.[ch]pp|reconcile/sim/[a-z_]+\.[ch]pp'
 

@@ -34,7 +34,7 @@ relations_of() {
     *) return 0 ;; # text
   esac
   local -a libraries
-  mapfile -t libraries < <(shared_libraries "$program")
+  mapfile -t libraries < <(shared_libraries "$program" && { [[ $file != *.oci.tar ]] || shared_libraries "$BUILD_BIN/kubectl-endstate"; })
   packages_of "${libraries[@]}" >"$work/runs"
   case $file in
     *.oci.tar) { cat "$work/runs" && printf '%s\n' ca-certificates tzdata; } >"$work/brings" ;; # hack/image_root.sh
@@ -44,6 +44,8 @@ relations_of() {
   relate "$file" CONTAINS <"$work/brings"
   grep -vxFf "$work/brings" "$work/runs" | relate "$file" DYNAMIC_LINK || true
   compiled_in "$program" | relate "$file" STATIC_LINK
+  [[ $file != *.oci.tar ]] || compiled_in "$BUILD_BIN/kubectl-endstate" | grep -vxFf <(compiled_in "$program") |
+    relate "$file" STATIC_LINK || true
   # The plugin's package has the agent's bundle.
   [[ $file != kubectl-endstate_* ]] || relations_of "$(basename "$folder"/endstate-agent-*.tar.gz)" |
     awk -F '\t' '$2 != "DYNAMIC_LINK" { print $3 }' | sort -u | relate "$file" CONTAINS
@@ -73,4 +75,5 @@ system=$(. /etc/os-release && printf '%s-%s' "$ID" "$VERSION_ID")
 
 jq -n --arg version "$version" --arg system "$system" --arg created "$(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)" \
   --arg unique "$(sha256sum <"$work/sums" | cut -c 1-16)" \
+  --argjson preact "$(jq '.packages["node_modules/preact"]' "$ROOT/package-lock.json")" \
   --rawfile sums "$work/sums" --rawfile relations "$work/relations" --rawfile packages "$work/packages" -f "$ROOT/hack/release/spdx.jq"

@@ -25,11 +25,17 @@ def debian: split("\t") as [$name, $version, $arch, $source, $source_version, $h
   externalRefs: [{referenceCategory: "PACKAGE-MANAGER", referenceType: "purl",
     referenceLocator: "pkg:deb/debian/\($name | @uri)@\($version | @uri)?arch=\($arch)&distro=\($system)&upstream=\($source | @uri)"}]}
   + if $homepage == "" then {} else {homepage: $homepage} end;
+def preact: {
+  name: "preact", SPDXID: "SPDXRef-preact", versionInfo: $preact.version, supplier: "NOASSERTION", downloadLocation: "NOASSERTION",
+  filesAnalyzed: false, licenseConcluded: "NOASSERTION", licenseDeclared: $preact.license, copyrightText: "NOASSERTION",
+  externalRefs: [{referenceCategory: "PACKAGE-MANAGER", referenceType: "purl", referenceLocator: "pkg:npm/preact@\($preact.version)"}]};
 ($sums | lines | map(artifact)) as $artifacts | {
   spdxVersion: "SPDX-2.3", dataLicense: "CC0-1.0", SPDXID: "SPDXRef-DOCUMENT", name: "endstate-\($version)",
   documentNamespace: "https://endstate.dev/spdx/endstate-\($version)-\($unique)",
   creationInfo: {created: $created, creators: ["Organization: endstate", "Tool: endstate-sbom.sh-\($version)"]},
-  packages: ($artifacts + ($packages | lines | map(debian))),
+  packages: ($artifacts + ($packages | lines | map(debian)) + [preact]),
   relationships: (
     [$artifacts[] | {spdxElementId: "SPDXRef-DOCUMENT", relationshipType: "DESCRIBES", relatedSpdxElement: .SPDXID}] +
+    [$artifacts[] | select(.name | test("^kubectl-endstate|oci.tar$")) |
+      {spdxElementId: .SPDXID, relationshipType: "STATIC_LINK", relatedSpdxElement: preact.SPDXID}] +
     [$relations | lines[] | split("\t") | {spdxElementId: (.[0] | id), relationshipType: .[1], relatedSpdxElement: (.[2] | id)}])}

@@ -23,7 +23,7 @@ add_library(endstate_kubectl_clusters STATIC ${files})
 target_link_libraries(endstate_kubectl_clusters PUBLIC endstate_kubectl_parts endstate_kubectl_catalog endstate_keys nlohmann_json::nlohmann_json
   PRIVATE PkgConfig::CURL OpenSSL::Crypto)
 
-program(kubectl-endstate endstate_kubectl_clusters)
+program(kubectl-endstate endstate_kubectl_clusters endstate_console)
 configure_file(kubectl_complete-endstate ${ENDSTATE_BIN_DIR}/kubectl_complete-endstate COPYONLY)
 
 unit_test(kubectl_tests FOLDERS ${folders} ${cluster_folders} LINK endstate_kubectl_clusters endstate_loops PkgConfig::HTTPLIB)  # previews must agree with the loops

@@ -3,6 +3,7 @@
 #include <iostream>
 
 #include "src/common/signals.hpp"
+#include "src/console/run.hpp"
 #include "src/kubectl/args/args.hpp"
 #include "src/kubectl/catalog/run.hpp"
 #include "src/kubectl/client/kubeconfig.hpp"
@@ -50,6 +51,10 @@ int main(int argc, char** argv) {
   if (const auto* top = std::get_if<TopArgs>(&args.command)) {
     endstate::block_stop_signals();
     return run_top(*credentials, name_space, args, *top);
+  }
+  if (const auto* console = std::get_if<ConsoleArgs>(&args.command)) {
+    endstate::block_stop_signals();
+    return endstate::console::run_console(*credentials, name_space, !args.common.name_space.empty(), *console);
   }
   Interruption interruption;
   std::optional<endstate::StopSignal> stop;

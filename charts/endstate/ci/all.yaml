@@ -21,6 +21,11 @@ affinity:
     - {weight: 1, preference: {matchExpressions: [{key: node-role.kubernetes.io/control-plane, operator: Exists}]}}
 networkPolicy:
   metricsFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
+console:
+  enabled: true
+  url: https://endstate.example.com/
+  from: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: ingress}}}]
+  extraArgs: [--max-streams=500]
 serviceMonitor: {enabled: true, intervalSeconds: 15, labels: {release: prometheus}}
 prometheusRule: {enabled: true, labels: {release: prometheus}, runbookBaseUrl: "https://git.example.com/endstate/blob/main/"}
 dashboards: {enabled: true, labels: {team: machines}, annotations: {grafana_folder: endstate}}

@@ -189,6 +189,7 @@ class Builder {
                              .wrong = wrong,
                              .seconds = parse_seconds};
     add_release_commands(app, tools);
+    add_console_command(app, tools);
     add_cluster_commands(app, tools);
     version_command();
     add_globals(app);

@@ -117,10 +117,17 @@ struct TopArgs {
   std::string output;  // "", json
 };
 
+struct ConsoleArgs {
+  std::string address = "127.0.0.1";
+  int port = 8642;  // 0: any free one
+  bool for_team = false;
+  std::size_t max_streams = 200, max_streams_per_user = 20;
+};
+
 struct Args {
   Common common;
   std::variant<RolloutArgs, DiffArgs, DescribeArgs, KubeconfigArgs, TopArgs, EnrolArgs, RepairArgs, RightsArgs, DoctorArgs, LeaderArgs,
-               CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs>
+               CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs, ConsoleArgs>
       command;
 };
 

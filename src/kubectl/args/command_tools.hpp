@@ -1,4 +1,4 @@
-// Lets commands be added to the command line from files of their own (cluster_commands.cpp, release_commands.cpp).
+// Lets commands be added to the command line from files of their own (such as release_commands.cpp).
 #pragma once
 #include <chrono>
 #include <functional>
@@ -35,6 +35,7 @@ struct CommandTools {
 };
 
 void add_cluster_commands(CLI::App& root, const CommandTools& tools);
+void add_console_command(CLI::App& root, const CommandTools& tools);
 void add_release_commands(CLI::App& root, const CommandTools& tools);
 
 }  // namespace endstate::kubectl

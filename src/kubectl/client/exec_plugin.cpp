@@ -11,6 +11,7 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <mutex>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <thread>
@@ -136,9 +137,11 @@ class ExecSource final : public reconcile::CredentialSource {
       : plugin_(std::move(plugin)), origin_(std::move(origin)), limits_(limits) {}
 
   bool is_stale() const override {  // compares microseconds: a time far in the future would overflow nanoseconds
+    const std::lock_guard lock(mutex_);
     return !issued_ || (expires_ && std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now()) >= *expires_);
   }
   Result<Secrets> issue(bool was_refused) override {
+    const std::lock_guard lock(mutex_);
     if (is_stale() || was_refused) {
       auto fresh = run();
       if (!fresh) return fail(fresh.error());
@@ -198,6 +201,7 @@ class ExecSource final : public reconcile::CredentialSource {
     return out;
   }
 
+  mutable std::recursive_mutex mutex_;  // the console's threads share the user's credentials
   const ExecPlugin plugin_;
   const std::string origin_;
   const ExecLimits limits_;

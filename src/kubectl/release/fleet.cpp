@@ -59,20 +59,6 @@ std::string packages_text(const ClusterInFleet& c) {
   return out;
 }
 
-std::string csv_line(const std::vector<std::string>& cells) {
-  std::string out;
-  for (const auto& given : cells) {
-    auto cell = plain(given);
-    const auto first = cell.find_first_not_of(' ');
-    if (first != std::string::npos && std::string_view("=+-@").find(cell[first]) != std::string_view::npos) cell.insert(0, "'");
-    const bool is_quoted = cell.find_first_of(",;\"") != std::string::npos;
-    out.append(&given == &cells.front() ? "" : ",").append(is_quoted ? "\"" : "");
-    for (const char c : cell) out.append(c == '"' ? 2 : 1, c);
-    out.append(is_quoted ? "\"" : "");
-  }
-  return out + "\n";
-}
-
 }  // namespace
 
 FleetVersions fleet_of(const std::vector<Ref<api::Cluster>>& clusters, const std::vector<Ref<api::MachineSet>>& sets,

@@ -114,13 +114,27 @@ RequestEffect effect_of_decision(const api::ApprovalSpec& spec, const api::Relea
           missing > 0 ? std::to_string(missing) + " more of the group " + needed->approval->group.str() + " must approve" : ""};
 }
 
-WriteDecision decide_undo(const ReleaseArgs& args, const api::ReleaseChannel& channel, const std::string& user, const FieldOwners& owners) {
+const api::ReleaseRecord* completion_to_restore(const api::ReleaseChannel& channel, const std::string& id) {
   const auto& history = channel.status.history;
+  if (id.empty()) return channel::way_back_from(history, channel::content_of(channel.spec.release));
+  const auto named = std::find_if(history.rbegin(), history.rend(),
+                                  [&](const auto& r) { return r.result == api::ChannelResult::complete && r.release.id == id; });
+  return named != history.rend() ? &*named : nullptr;
+}
+
+api::ChannelRelease restoring_release(const api::ReleaseChannel& channel, const api::ReleaseRecord& to, const std::string& user) {
+  const auto& id = to.release.id;
+  api::ChannelRelease release{.id = id == channel.spec.release.id ? std::string(reconcile::cut(id, 58)) + "-back" : id.str(),
+                              .author = user,
+                              .packages = to.release.packages};
+  if (!to.release.control_plane.empty()) release.control_plane = {{to.release.control_plane}};
+  return release;
+}
+
+WriteDecision decide_undo(const ReleaseArgs& args, const api::ReleaseChannel& channel, const std::string& user, const FieldOwners& owners) {
   const auto name = "releasechannel/" + channel.metadata.name.str();
   const auto present = channel::content_of(channel.spec.release);
-  const auto named = std::find_if(history.rbegin(), history.rend(),
-                                  [&](const auto& r) { return r.result == api::ChannelResult::complete && r.release.id == args.release; });
-  const auto* to = args.release.empty() ? channel::way_back_from(history, present) : named != history.rend() ? &*named : nullptr;
+  const auto* to = completion_to_restore(channel, args.release);
   if (to == nullptr)
     return {WriteDecision::What::refused, name + " has no " + (args.release.empty() ? "earlier release" : "release " + args.release) +
                                               " that was complete; kubectl endstate release history " + channel.metadata.name.str() +
@@ -128,9 +142,7 @@ WriteDecision decide_undo(const ReleaseArgs& args, const api::ReleaseChannel& ch
   const auto& id = to->release.id;
   if (same_versions(to->release, present))
     return {WriteDecision::What::nothing, name + " has the versions of release " + id.str() + " already"};
-  api::ChannelRelease release{
-      .id = id == present.id ? std::string(reconcile::cut(id, 58)) + "-back" : id.str(), .author = user, .packages = to->release.packages};
-  if (!to->release.control_plane.empty()) release.control_plane = {{to->release.control_plane}};
+  const auto release = restoring_release(channel, *to, user);
   reconcile::JsonPatch patch;
   patch.test("/metadata/uid", channel.metadata.uid).test("/metadata/generation", channel.metadata.generation.value_or(1));
   WriteDecision out{.what = WriteDecision::What::write,

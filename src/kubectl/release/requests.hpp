@@ -24,4 +24,10 @@ WriteDecision decide_undo(const ReleaseArgs& args, const v1alpha1::ReleaseChanne
                           const FieldOwners& owners);
 RequestEffect effect_of_undo(const v1alpha1::ReleaseChannel& asked, const v1alpha1::ReleaseChannel& now);
 
+// Returns the complete release with that id or, without an id, the last one with other versions than the spec has. Null: there is none.
+const v1alpha1::ReleaseRecord* completion_to_restore(const v1alpha1::ReleaseChannel& channel, const std::string& id);
+// Returns the spec.release that goes back to it.
+v1alpha1::ChannelRelease restoring_release(const v1alpha1::ReleaseChannel& channel, const v1alpha1::ReleaseRecord& to,
+                                           const std::string& user);
+
 }  // namespace endstate::kubectl

@@ -1,9 +1,9 @@
 #include "src/kubectl/release/run.hpp"
 
 #include "reconcile/json/encode.hpp"
-#include "reconcile/json/untrusted.hpp"
 #include "reconcile/transport/url.hpp"
 #include "src/kubectl/client/scope.hpp"
+#include "src/kubectl/client/who.hpp"
 #include "src/kubectl/release/fleet.hpp"
 #include "src/kubectl/release/requests.hpp"
 #include "src/kubectl/release/texts.hpp"
@@ -38,17 +38,6 @@ struct ReleaseList {
 consteval auto describe(const ReleaseList*) {
   return reconcile::object("The history of a channel.",
                            reconcile::field<&ReleaseList::releases>("releases", "The newest last.", {.required = true}));
-}
-
-Result<std::string> own_user_name(Client& client) {
-  constexpr reconcile::Resource reviews{"authentication.k8s.io", "v1", "selfsubjectreviews", "SelfSubjectReview", false};
-  auto reply = client.send({.verb = reconcile::Verb::create,
-                            .resource = &reviews,
-                            .body = R"({"apiVersion":"authentication.k8s.io/v1","kind":"SelfSubjectReview"})"});
-  if (!reply) return reply;
-  const auto review = reconcile::parse_untrusted(*reply, 16);
-  const nlohmann::json::json_pointer user("/status/userInfo");
-  return review.contains(user) ? reconcile::text_at(review[user], "username") : std::string();
 }
 
 int follow_release(const Session& s, const ReleaseArgs& args) {

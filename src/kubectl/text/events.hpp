@@ -42,6 +42,8 @@ consteval auto describe(const ListedEvent*) {
 }
 constexpr reconcile::Resource resource(const ListedEvent*) { return {"events.k8s.io", "v1", "events", "Event", true}; }
 
+reconcile::WallTime last_time_of(const ListedEvent& event);
+
 inline constexpr std::size_t max_events = 10;  // how many are shown, newest first; the others are counted
 
 // Adds the events to the tree, newest first. Adds nothing if there are none.

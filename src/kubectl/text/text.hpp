@@ -13,6 +13,9 @@ namespace endstate::kubectl {
 // Pads all columns but the last one to their widest cell, with three blanks between them.
 std::string table(const std::vector<std::vector<std::string>>& rows);
 
+// Returns a line of CSV (RFC 4180). No cell is a formula to a spreadsheet.
+std::string csv_line(const std::vector<std::string>& cells);
+
 // A line, and the lines below it.
 struct TextTree {
   std::string text;

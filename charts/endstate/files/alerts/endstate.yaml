@@ -2,6 +2,7 @@
 #
 # Severity critical needs an immediate reaction, warning one within the day. Each alert has a page docs/runbook/alerts/<alert>.md, which
 # hack/checks/runbook.sh verifies, and tests in tests/ (`promtool test rules`).
+# console_url is the path of the object's page in the console (docs/console.md).
 # Only the leader exports the metrics of machines, sets and clusters. For all others, use max() or sum() over the replicas.
 groups:
 - name: endstate-operator
@@ -112,6 +113,7 @@ groups:
       summary: "The new revision of MachineSet {{ $labels.namespace }}/{{ $labels.set }} was rejected: {{ $labels.reason }}."
       description: The template contains a revision that failed. endstate rolls it back and doesn't try it again. Edit the template, or set the annotation endstate.dev/retry when the cause is fixed.
       runbook_url: docs/runbook/alerts/EndstateRolloutRejected.md
+      console_url: "/machinesets/{{ $labels.namespace }}/{{ $labels.set }}"
   - alert: EndstateRolloutStuck
     expr: |
       max by (namespace, set) (
@@ -126,6 +128,7 @@ groups:
       summary: "The rollout of MachineSet {{ $labels.namespace }}/{{ $labels.set }} makes no progress."
       description: None of its machines made progress within progressDeadlineSeconds, or for an hour, and there is no known cause. Check the conditions and blockedBy of its machines.
       runbook_url: docs/runbook/alerts/EndstateRolloutStuck.md
+      console_url: "/machinesets/{{ $labels.namespace }}/{{ $labels.set }}"
   - alert: EndstateRolloutWaitsForPerson
     expr: |
       max by (namespace, cluster, set, reason) (
@@ -136,6 +139,7 @@ groups:
       summary: "The rollout of MachineSet {{ $labels.namespace }}/{{ $labels.set }} waits for a user: {{ $labels.reason }}."
       description: It needs a decision. Read status.rollout.message of the set, then promote or reject the revision, or edit the set.
       runbook_url: docs/runbook/alerts/EndstateRolloutWaitsForPerson.md
+      console_url: "/machinesets/{{ $labels.namespace }}/{{ $labels.set }}"
   - alert: EndstateAnalysisInconclusive
     expr: |
       max by (namespace, cluster, set) (endstate_rollout_blocked{reason="AnalysisInconclusive"} or
@@ -146,6 +150,7 @@ groups:
       summary: "A check in the rollout of MachineSet {{ $labels.namespace }}/{{ $labels.set }} has no clear answer."
       description: The metric source doesn't answer, or its answer is neither good nor bad, so the rollout pauses. Check status.rollout.analysis and the MetricSource, then promote or reject the revision.
       runbook_url: docs/runbook/alerts/EndstateAnalysisInconclusive.md
+      console_url: "/machinesets/{{ $labels.namespace }}/{{ $labels.set }}"
   - alert: EndstateMetricSourceUnreachable
     expr: max by (namespace, name) (endstate_metric_source_reachable) == 0
     for: 5m
@@ -165,6 +170,7 @@ groups:
       summary: "Release {{ $labels.release }} of ReleaseChannel {{ $labels.channel }} has failed in wave {{ $labels.wave }}."
       description: Too many clusters failed with it, or somebody rejected it. No further cluster gets it, and those that have it go back unless onFailure says Pause. Revert the release, or correct it.
       runbook_url: docs/runbook/alerts/EndstateReleaseFailed.md
+      console_url: "/channels/{{ $labels.channel }}"
   - alert: EndstateReleaseFailedInCluster
     # A cluster that fails on its way back has another release than the one that has failed, and so is reported.
     expr: |
@@ -177,6 +183,7 @@ groups:
       summary: "Cluster {{ $labels.namespace }}/{{ $labels.cluster }} has failed to get release {{ $labels.release }} of ReleaseChannel {{ $labels.channel }}."
       description: The channel goes on without it, and doesn't try again. The Cluster's status.channel.message has the cause. Mend that, then raise release.attempt of the channel.
       runbook_url: docs/runbook/alerts/EndstateReleaseFailedInCluster.md
+      console_url: "/channels/{{ $labels.channel }}"
   - alert: EndstateChannelStalled
     expr: max by (channel, reason) (endstate_channel_stalled{reason!~"ReleaseFailed|ReleaseRejected|ClusterFailed"}) == 1
     for: 15m
@@ -185,6 +192,7 @@ groups:
       summary: "ReleaseChannel {{ $labels.channel }} is stalled: {{ $labels.reason }}."
       description: Its release doesn't go on without a user's action. Its condition Stalled has the cause, and docs/runbook has a page for the reason.
       runbook_url: docs/runbook/alerts/EndstateChannelStalled.md
+      console_url: "/channels/{{ $labels.channel }}"
   - alert: EndstateReleaseWaitsForApproval
     expr: max by (channel, wave, gate) (endstate_channel_approvals_missing) > 0 unless on (channel) endstate_channel_stalled
     for: 24h
@@ -193,6 +201,7 @@ groups:
       summary: "ReleaseChannel {{ $labels.channel }} has waited for a day at the gate {{ $labels.gate }} of wave {{ $labels.wave }}."
       description: "{{ $value }} more of the wave's group must approve the release, or one must reject it."
       runbook_url: docs/runbook/alerts/EndstateReleaseWaitsForApproval.md
+      console_url: "/channels/{{ $labels.channel }}"
   - alert: EndstateReleaseSlow
     expr: |
       max by (channel) (time() - endstate_channel_release_start_timestamp_seconds) > 14 * 86400
@@ -204,6 +213,7 @@ groups:
       summary: "The release of ReleaseChannel {{ $labels.channel }} has been in flight for {{ $value | humanizeDuration }}."
       description: Its clusters run different versions in the meantime. Look for a forgotten pause, a freeze, or a step of a rollout that waits for its promotion.
       runbook_url: docs/runbook/alerts/EndstateReleaseSlow.md
+      console_url: "/channels/{{ $labels.channel }}"
   - alert: EndstateClustersBehind
     # A cluster counts as Skipped while it is out of sight, which EndstateClusterNotConnected reports, and as Waiting when it is back.
     expr: |
@@ -216,6 +226,7 @@ groups:
       summary: "{{ $value }} clusters of wave {{ $labels.wave }} lack the release of ReleaseChannel {{ $labels.channel }}, which is complete."
       description: They were skipped or have joined late, and haven't caught up for a day. Look for a pause or a freeze in them.
       runbook_url: docs/runbook/alerts/EndstateClustersBehind.md
+      console_url: "/channels/{{ $labels.channel }}"
   - alert: EndstateClusterNotSubscribed
     # AheadOfRelease ends by itself. A Hosted Cluster that can't be created without a version is stalled, and reported as that.
     expr: |
@@ -228,6 +239,7 @@ groups:
       summary: "Cluster {{ $labels.namespace }}/{{ $labels.cluster }} gets no release of ReleaseChannel {{ $labels.channel }}: {{ $labels.reason }}."
       description: It names that channel, but keeps the versions that it has. Its condition Subscribed has the cause, and docs/runbook has a page for the reason.
       runbook_url: docs/runbook/alerts/EndstateClusterNotSubscribed.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
 - name: endstate-guard
   rules:
   - alert: EndstateBreakerOpen
@@ -238,6 +250,7 @@ groups:
       summary: "The breaker of ChangeBudget {{ $labels.budget }} is open for cluster {{ $labels.cluster }}."
       description: Too many operations or a metric check failed, so no forward change starts. First find the cause. Then set the annotation endstate.dev/reset-breaker on the budget, or wait for its automatic reset.
       runbook_url: docs/runbook/alerts/EndstateBreakerOpen.md
+      console_url: "/clusters/{{ $labels.cluster }}"
   - alert: EndstateBudgetExhausted
     expr: |
       max by (budget, limit, cluster, window) (endstate_guard_window_used_ratio) >= 1 and on (budget)
@@ -248,6 +261,7 @@ groups:
       summary: "Limit {{ $labels.limit }} of ChangeBudget {{ $labels.budget }} has been full for cluster {{ $labels.cluster }} for half an hour."
       description: Changes are refused until the window of {{ $labels.window }} has room again. This may be intended. Check which changes use the budget, and whether the limit is large enough for them.
       runbook_url: docs/runbook/alerts/EndstateBudgetExhausted.md
+      console_url: "/clusters/{{ $labels.cluster }}"
   - alert: EndstateLedgerUntrusted
     # The series of a cluster begins with its first count, which increase() doesn't see. The second part of the expression finds it.
     expr: |
@@ -258,6 +272,7 @@ groups:
       summary: "The GuardLedger of cluster {{ $labels.cluster }} is not trusted."
       description: It was deleted, edited by hand or restored from a backup. Its windows count as full until they have run out, and forward changes wait; rollbacks continue. Find out who wrote it.
       runbook_url: docs/runbook/alerts/EndstateLedgerUntrusted.md
+      console_url: "/clusters/{{ $labels.cluster }}"
   - alert: EndstateRecountMismatch
     # The series of a cluster begins with its first count, which increase() doesn't see. The second part of the expression finds it.
     expr: |
@@ -268,6 +283,7 @@ groups:
       summary: "The running operations in cluster {{ $labels.cluster }} were counted wrong."
       description: The guard updates its counts with each change, and computes them again every minute. The results differed, which is a bug. The new counts are used now, but for up to a minute too many or too few operations may have been permitted.
       runbook_url: docs/runbook/alerts/EndstateRecountMismatch.md
+      console_url: "/clusters/{{ $labels.cluster }}"
 - name: endstate-machines
   rules:
   - alert: EndstateMachinesUnavailable
@@ -281,6 +297,7 @@ groups:
       summary: "{{ $value }} machines of cluster {{ $labels.namespace }}/{{ $labels.cluster }} are unavailable."
       description: More than a tenth of its machines were in service and are unavailable now. Check whether a rollout or failed hosts are the cause. Budgets block forward changes in the meantime.
       runbook_url: docs/runbook/alerts/EndstateMachinesUnavailable.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateMachinesStuck
     expr: |
       max by (namespace, cluster) (time() - endstate_machines_operation_deadline_timestamp_seconds) > 300 or
@@ -291,6 +308,7 @@ groups:
       summary: "Machines of cluster {{ $labels.namespace }}/{{ $labels.cluster }} are stuck."
       description: An operation is past its deadline, or machines have the condition Stalled. Their blockedBy and conditions have the cause.
       runbook_url: docs/runbook/alerts/EndstateMachinesStuck.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateHostsExhausted
     expr: |
       sum by (namespace) (endstate_machines_without_host) > 0 and
@@ -301,6 +319,7 @@ groups:
       summary: "{{ $value }} machines in namespace {{ $labels.namespace }} wait for hosts, but none is free."
       description: Add hosts, end the maintenance of some, or scale a set down.
       runbook_url: docs/runbook/alerts/EndstateHostsExhausted.md
+      console_url: "/hosts?namespace={{ $labels.namespace }}"
   - alert: EndstateHostOrphaned
     expr: sum by (namespace) (endstate_hosts_orphaned) > 0
     for: 15m
@@ -309,6 +328,7 @@ groups:
       summary: "{{ $value }} hosts in namespace {{ $labels.namespace }} are claimed by Machines that are gone."
       description: They may still run pods, and nothing updates them. Their condition Orphaned says how to release them.
       runbook_url: docs/runbook/alerts/EndstateHostOrphaned.md
+      console_url: "/hosts?namespace={{ $labels.namespace }}"
   - alert: EndstateClusterNotConnected
     expr: max by (namespace, cluster) (endstate_cluster_condition{condition="Connected",status!="True"}) == 1
     for: 5m
@@ -317,6 +337,7 @@ groups:
       summary: "Cluster {{ $labels.namespace }}/{{ $labels.cluster }} is not connected."
       description: endstate can't reach its API server, so it changes nothing there. Check the condition Connected, the kubeconfig Secret, and the API server.
       runbook_url: docs/runbook/alerts/EndstateClusterNotConnected.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateCertificateExpiring
     expr: max by (namespace, cluster, certificate) (endstate_certificate_expiry_timestamp_seconds) - time() < 60 * 86400
     for: 1h
@@ -325,6 +346,7 @@ groups:
       summary: "Certificate {{ $labels.certificate }} of cluster {{ $labels.namespace }}/{{ $labels.cluster }} expires in {{ $value | humanizeDuration }}."
       description: It should have been renewed before (certificates when less than four months are left, CAs when less than two years are left). Check the Cluster's conditions CertificatesReady and Stalled.
       runbook_url: docs/runbook/alerts/EndstateCertificateExpiring.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateEtcdNotBackedUp
     expr: max by (namespace, cluster, reason) (endstate_cluster_condition{condition="EtcdBackedUp",status!="True"}) == 1
     for: 1h
@@ -333,6 +355,7 @@ groups:
       summary: "etcd of cluster {{ $labels.namespace }}/{{ $labels.cluster }} has no recent snapshot: {{ $labels.reason }}."
       description: Its condition EtcdBackedUp has the cause. Releases that change etcd or the API server wait in the meantime.
       runbook_url: docs/runbook/alerts/EndstateEtcdNotBackedUp.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateEtcdFull
     expr: max by (namespace, cluster) (endstate_cluster_condition{condition="EtcdSpaceLow",status="True",reason="EtcdFull"}) == 1
     for: 5m
@@ -341,6 +364,7 @@ groups:
       summary: "etcd of cluster {{ $labels.namespace }}/{{ $labels.cluster }} is full and refuses writes."
       description: Nothing can be created or changed in that cluster, and the Leases of its nodes expire. endstate frees space that old revisions or fragmentation use. The condition EtcdSpaceLow has the figures.
       runbook_url: docs/runbook/alerts/EndstateEtcdFull.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateEtcdSpaceLow
     expr: max by (namespace, cluster) (endstate_cluster_condition{condition="EtcdSpaceLow",status="True",reason="EtcdSpaceLow"}) == 1
     for: 15m
@@ -349,6 +373,7 @@ groups:
       summary: "etcd of cluster {{ $labels.namespace }}/{{ $labels.cluster }} has 80% of its quota in use."
       description: When it is full, it refuses writes. The condition EtcdSpaceLow has the figures.
       runbook_url: docs/runbook/alerts/EndstateEtcdSpaceLow.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateObjectStalled
     # A new set that only repeats why its Cluster isn't subscribed is left to EndstateClusterNotSubscribed.
     expr: |
@@ -360,6 +385,7 @@ groups:
       summary: "{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} is stalled: {{ $labels.reason }}."
       description: It needs a user's action. Its condition Stalled has the cause, and docs/runbook has a page for the reason.
       runbook_url: docs/runbook/alerts/EndstateObjectStalled.md
+      console_url: "/{{ if match `^(Cluster|MachineSet|Machine)$` $labels.kind }}{{ toLower $labels.kind }}s/{{ $labels.namespace }}/{{ $labels.name }}{{ end }}"
 - name: endstate-repairs
   rules:
   - alert: EndstateRepairNeedsHuman
@@ -370,6 +396,7 @@ groups:
       summary: "{{ $value }} repairs in cluster {{ $labels.namespace }}/{{ $labels.cluster }} need a person."
       description: endstate can't repair these machines by itself, or may not. Run "kubectl endstate repair list" to see the machines and the reasons. After "kubectl endstate repair ack" the alert is silent.
       runbook_url: docs/runbook/alerts/EndstateRepairNeedsHuman.md
+      console_url: "/repairs"
   - alert: EndstateCommonFault
     expr: max by (namespace, cluster, scope) (endstate_suspected_machines) > 0
     for: 1m
@@ -378,6 +405,7 @@ groups:
       summary: "Machines of cluster {{ $labels.namespace }}/{{ $labels.cluster }} broke together. They have in common: {{ $labels.scope }}."
       description: The suspected groups have {{ $value }} machines. endstate repairs none of them, because the cause is probably not in the machines. The Cluster's condition CommonFault has the groups and their numbers.
       runbook_url: docs/runbook/alerts/EndstateCommonFault.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateRepairStorm
     expr: sum by (namespace, cluster) (endstate_repairs_held{reason="TooManyUnhealthy"}) > 0
     for: 10m
@@ -386,6 +414,7 @@ groups:
       summary: "Too many machines of cluster {{ $labels.namespace }}/{{ $labels.cluster }} are unhealthy, so no further repair begins."
       description: More machines have signs than maxUnhealthy of a RepairPolicy allows, and {{ $value }} repairs wait. Find out why so many machines are unhealthy before you raise the limit.
       runbook_url: docs/runbook/alerts/EndstateRepairStorm.md
+      console_url: "/repairs"
   - alert: EndstateRepairStuck
     # With ObserveOnly and RemediationSkipped, a user has chosen that the repair waits.
     expr: |
@@ -397,3 +426,4 @@ groups:
       summary: "A repair in cluster {{ $labels.namespace }}/{{ $labels.cluster }} has waited for {{ $value | humanizeDuration }}: {{ $labels.reason }}."
       description: Its machine stays broken in the meantime. After 24 hours the repair needs a person. The status of the Repair says what it waits for.
       runbook_url: docs/runbook/alerts/EndstateRepairStuck.md
+      console_url: "/repairs"

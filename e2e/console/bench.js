@@ -1,0 +1,77 @@
+// `make bench-console`: what the console costs with one cluster of 10,000 machines, of which 50 change each second. No operator runs:
+// the objects are written here. It prints figures, and never judges.
+import {readFileSync} from 'node:fs';
+import {setTimeout as sleep} from 'node:timers/promises';
+import {closeBrowser, newPage} from './browser.js';
+import {call, kubectl, openStream, person, run, startTeamConsole, until} from './cluster.js';
+import {keepChanging, makeFleet, removeMachine} from './large_fleet.js';
+
+const machines = Number(process.env.BENCH_MACHINES ?? 10_000);
+const seconds = 30;
+const tabs = [['clusters/default/large', 'clusters/default/large/map'], ['overview'], ['machinesets/default/workers'], ['hosts']];
+const ticks = Number(await run('getconf', ['CLK_TCK']));
+
+function cpuSeconds(pid) {
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ');
+  return (Number(fields[11]) + Number(fields[12])) / ticks;
+}
+const peakMiB = (pid) => Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1]) / 1024;
+const spread = (times) => `median ${Math.round(times.sort((a, b) => a - b)[times.length >> 1])} ms, at most ${Math.round(times.at(-1))} ms`;
+
+async function watches() {
+  const lines = (await kubectl('get --raw /metrics')).match(/^apiserver_longrunning_requests.*group="endstate.dev".*WATCH.*$/gm) ?? [];
+  return lines.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
+}
+
+await makeFleet(machines);
+const server = await startTeamConsole();
+const viewers = [];
+for (let i = 0; i < 100; i++) viewers.push(await person(`viewer-${i}`, ['endstate-view']));
+await until('the console has read the fleet', async () => (await call(server, viewers[0], 'overview')).status === 200);
+const changes = keepChanging(machines, 50);
+
+const streams = [];
+for (const count of [0, 1, 100]) {
+  while (streams.length < count) streams.push(await openStream(server, viewers[streams.length], tabs[streams.length % tabs.length]));
+  await sleep(3000);
+  const [cpu, changed] = [cpuSeconds(server.pid), changes.count];
+  await sleep(seconds * 1000);
+  if (streams.some((stream) => !stream.text.includes('event: page'))) throw new Error('a viewer has received no page');
+  const cores = ((cpuSeconds(server.pid) - cpu) / seconds).toFixed(3);
+  const rate = ((changes.count - changed) / seconds).toFixed(1);
+  console.log(
+    `${count} viewers: ${cores} cores, ${Math.round(peakMiB(server.pid))} MiB at most, ${await watches()} watches; ${rate} changes a second`,
+  );
+}
+
+// With these 100 viewers: from the navigation, with an empty cache, until all machines are on the canvases.
+const isDrawn = (count) =>
+  [...document.querySelectorAll('canvas')].reduce((sum, c) => sum + Number(c.dataset.drawn), 0) === count && performance.now();
+const drawn = [];
+let page;
+for (let i = 0; i < 7; i++) {
+  await page?.context().close();
+  page = await newPage(viewers[0]);
+  await page.goto(`${server.origin}/clusters/default/large`);
+  drawn.push(await (await page.waitForFunction(isDrawn, machines)).jsonValue());
+}
+console.log(`the map of ${machines} machines is drawn after: ${spread(drawn)}`);
+await page.screenshot({path: `${process.env.RUN_DIR}/map.png`, fullPage: true});
+
+const appeared = [];
+for (let i = 1; i <= 15; i++) {
+  await sleep(Math.random() * 500);
+  const began = performance.now();
+  await removeMachine(machines - i);
+  await page.waitForFunction(isDrawn, machines - i);
+  appeared.push(performance.now() - began);
+}
+console.log(`a change is on the map after: ${spread(appeared)}`);
+
+const first = await newPage(viewers[0]);
+await first.goto(server.origin);
+await first.getByRole('link', {name: 'large'}).first().waitFor();
+const bytes = await first.evaluate(() => performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0));
+console.log(`the first load has ${((bytes + (await call(server, viewers[0], 'overview')).text.length) / 1000).toFixed(1)} KB`);
+await closeBrowser();
+process.exit();

@@ -1,0 +1,165 @@
+#include "src/console/actions/actions.hpp"
+
+#include <sstream>
+
+#include "reconcile/json/untrusted.hpp"
+#include "reconcile/transport/url.hpp"
+#include "src/console/actions/commands.hpp"
+#include "src/kubectl/client/decision.hpp"
+#include "src/kubectl/commands/run.hpp"
+#include "src/kubectl/release/preview.hpp"
+#include "src/kubectl/release/requests.hpp"
+#include "src/kubectl/release/run.hpp"
+#include "src/kubectl/repair/run.hpp"
+#include "src/kubectl/rollout/run.hpp"
+#include "src/kubectl/text/preview_text.hpp"
+
+namespace endstate::console {
+namespace {
+
+using namespace std::chrono_literals;
+namespace exit_code = kubectl::exit_code;
+
+constexpr auto request_timeout = 15s;
+constexpr Right action_rights[] = {{"patch", "machinesets"},     {"patch", "clusters"},  {"patch", "machines"},
+                                   {"patch", "repairs"},         {"patch", "hosts"},     {"patch", "hosts", "status"},
+                                   {"patch", "releasechannels"}, {"create", "approvals"}};
+
+struct CommandOutput {
+  int code = exit_code::good;
+  std::string out{}, err{};
+};
+
+int run_words(const kubectl::Session& s, std::vector<std::string> words) {
+  words.insert(words.begin(), "kubectl-endstate");
+  std::vector<const char*> argv;
+  for (const auto& word : words) argv.push_back(word.c_str());
+  const auto parsed = kubectl::parse_args(static_cast<int>(argv.size()), argv.data());
+  if (std::holds_alternative<int>(parsed)) return s.fail("the plugin doesn't take this command line", exit_code::usage);
+  const auto& command = std::get<kubectl::Args>(parsed).command;
+  if (const auto* rollout = std::get_if<kubectl::RolloutArgs>(&command)) return run_rollout(s, *rollout);
+  if (const auto* release = std::get_if<kubectl::ReleaseArgs>(&command)) return run_release(s, *release);
+  if (const auto* repair = std::get_if<kubectl::RepairArgs>(&command)) return run_repair(s, *repair);
+  std::istringstream nothing;
+  return run_diff(s, std::get<kubectl::DiffArgs>(command), nothing);
+}
+
+int send_patch(const kubectl::Session& s, const ActionCommand& c, bool is_dry) {
+  const bool scales = c.action == "scale";
+  std::string what =
+      "host/" + c.name + (c.action == "maintain" ? " is in maintenance: no Machine claims it" : " isn't in maintenance any more");
+  if (scales) {
+    const auto set = s.client.get<api::MachineSet>(c.name_space, c.name);
+    if (!set) return s.fail(set.error());
+    what =
+        "machineset/" + c.name + " scaled from " + std::to_string(api::replicas(**set)) + " to " + std::to_string(c.replicas) + " machines";
+  }
+  const auto reply =
+      s.client.send({.verb = reconcile::Verb::merge_patch,
+                     .resource = scales ? &reconcile::resource_of<api::MachineSet> : &reconcile::resource_of<api::Host>,
+                     .name_space = c.name_space,
+                     .name = c.name,
+                     .query = reconcile::encode_query({{"fieldManager", kubectl::field_manager}, {"dryRun", is_dry ? "All" : ""}}),
+                     .body = c.patch});
+  if (!reply) return s.fail(reply.error());
+  s.out << what << (is_dry ? " (server dry run: nothing is stored)\n" : "\n");
+  return exit_code::good;
+}
+
+template <class Run>
+CommandOutput output_of(kubectl::Client& client, const ActionCommand& c, const Run& run) {
+  std::ostringstream out, err;
+  const int code = run(kubectl::Session{client, c.name_space, out, err});
+  return {code, out.str(), err.str()};
+}
+
+CommandOutput run_command(kubectl::Client& client, const ActionCommand& c, bool is_dry) {
+  return output_of(client, c, [&](const kubectl::Session& s) {
+    auto words = c.words;
+    words.emplace_back(is_dry ? "--dry-run=server" : "--timeout=10s");
+    return c.patch.empty() ? run_words(s, std::move(words)) : send_patch(s, c, is_dry);
+  });
+}
+
+int preview_scaling(const kubectl::Session& s, const ActionCommand& c) {
+  const auto set = s.client.get<api::MachineSet>(c.name_space, c.name);
+  if (!set) return s.fail(set.error());
+  auto scaled = std::make_shared<api::MachineSet>(**set);
+  scaled->spec.replicas = c.replicas;
+  const auto in = kubectl::World(s.client, {}).input(scaled, true);
+  if (!in) return s.fail(in.error());
+  s.out << kubectl::preview_text(machine_set::preview(*in), false);
+  return exit_code::good;
+}
+
+// Plays the rest of the release or, for an undo, the way back.
+int preview_channel(const kubectl::Session& s, const ActionCommand& c) {
+  const auto stored = s.client.get<api::ReleaseChannel>("", c.name);
+  if (!stored) return s.fail(stored.error());
+  auto wanted = std::make_shared<api::ReleaseChannel>(**stored);
+  const auto* to = c.action == "undo" ? kubectl::completion_to_restore(*wanted, c.to) : nullptr;
+  if (to != nullptr) wanted->spec.release = kubectl::restoring_release(**stored, *to, "");
+  if (c.action == "resume") wanted->spec.paused.reset(), wanted->metadata.annotations.erase(api::annotation::paused);
+  std::vector<std::string> notes;
+  const auto preview = kubectl::preview_release(s.client, wanted, {}, std::nullopt, notes);
+  if (!preview) return s.fail(preview.error());
+  s.out << kubectl::release_preview_text(*preview, false);
+  return exit_code::good;
+}
+
+// What `kubectl endstate diff` would print, for the actions that edit a spec or let a release go on.
+std::string consequences_of(kubectl::Client& client, const ActionCommand& c) {
+  const auto output = output_of(client, c, [&](const kubectl::Session& s) {
+    if (c.action == "scale") return preview_scaling(s, c);
+    if (c.kind == "ReleaseChannel" && c.action != "pause" && c.action != "reject") return preview_channel(s, c);
+    return c.action == "undo" && !c.to.empty() ? run_words(s, {"diff", "machineset/" + c.name, "--to-revision=" + c.to}) : exit_code::good;
+  });
+  return output.out + output.err;
+}
+
+// The first line names the revision or the release. Later ones may have times in them.
+std::string digest_of(const CommandOutput& output) {
+  return reconcile::hash_of(std::to_string(output.code) + output.out.substr(0, output.out.find('\n')));
+}
+
+json outcome_json(const ActionCommand& c, const CommandOutput& output) {
+  return {{"command", c.text()}, {"exitCode", output.code}, {"output", output.out}, {"notes", output.err}};
+}
+
+json preview_json(kubectl::Client& client, const ActionCommand& c, const CommandOutput& dry) {
+  auto out = outcome_json(c, dry);
+  out.update({{"digest", digest_of(dry)}, {"consequences", dry.code == exit_code::good ? consequences_of(client, c) : ""}});
+  return out;
+}
+
+}  // namespace
+
+ApiReply preview_action(Viewer& viewer, const json& request) {
+  const auto command = command_for(request);
+  if (!command) return refusal(400, command.error().message);
+  const auto client = viewer.connect(request_timeout);
+  return reply_with(preview_json(*client, *command, run_command(*client, *command, true)));
+}
+
+ApiReply run_action(Viewer& viewer, const json& request) {
+  const auto command = command_for(request);
+  if (!command) return refusal(400, command.error().message);
+  const auto client = viewer.connect(request_timeout);
+  if (const auto seen = reconcile::text_at(request, "digest"); !seen.empty())
+    if (const auto dry = run_command(*client, *command, true); digest_of(dry) != seen)
+      return reply_with(preview_json(*client, *command, dry), 409);
+  const auto output = run_command(*client, *command, false);
+  return reply_with(outcome_json(*command, output), output.code == exit_code::good ? 200 : output.code == exit_code::pending ? 202 : 422);
+}
+
+ApiReply rights_of(Viewer& viewer, const std::string& name_space) {
+  if (name_space.size() > 63) return refusal(400, "namespace is no name of a namespace.");
+  auto rights = json::object();
+  for (const auto& right : action_rights) {
+    const bool is_global = right.resource == "releasechannels" || right.resource == "approvals";
+    rights[right.text()] = viewer.may(right, is_global ? Text() : Text(name_space));
+  }
+  return reply_with({{"rights", rights}});
+}
+
+}  // namespace endstate::console

@@ -1,0 +1,23 @@
+// Turns an action that a viewer asks for into the command that does it. Pure.
+#pragma once
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "src/console/pages/reply.hpp"
+
+namespace endstate::console {
+
+struct ActionCommand {
+  std::string action, kind, name_space, name;
+  std::vector<std::string> words{};  // after `kubectl endstate`, or after `kubectl` if there is a patch
+  std::string patch{};               // a merge patch, for the actions that the plugin has no command for
+  std::string to{};                  // undo: the revision's number, or the release's id
+  std::int64_t replicas = 0;         // scale
+
+  std::string text() const;  // as a shell takes it
+};
+// The error says what is wrong with the request.
+reconcile::Result<ActionCommand> command_for(const json& request);
+
+}  // namespace endstate::console

@@ -1,0 +1,67 @@
+#include "src/console/pages/map.hpp"
+
+#include "controllers/common/machine_state.hpp"
+#include "reconcile/json/encode.hpp"
+
+namespace endstate::console {
+namespace {
+
+using reconcile::quote;
+
+std::string row_text(const MachineMap::Row& row) {
+  const auto& m = *row.machine;
+  const auto kernel = row.host && row.host->status.agent ? row.host->status.agent->kernel_version.view() : "";
+  return "[" + quote(m.metadata.name) + "," + quote(m.status.failure_domain) + "," + quote(reconcile::name_of(health_of(m))) + "," +
+         quote(m.status.revision) + "," + quote(kernel) + "]";
+}
+
+void add_item(std::string& list, const std::string& item) { list.append(list.empty() ? "" : ",").append(item); }
+
+}  // namespace
+
+MachineHealth health_of(const api::Machine& m) {
+  const auto& status = m.status;
+  const bool is_repaired = status.operation && status.operation->step;
+  if (status.phase == api::MachinePhase::failed || is_repaired) return MachineHealth::down;
+  if (status.operation || !was_in_service(m) || m.metadata.deleting()) return MachineHealth::changing;
+  if (is_unavailable(m)) return MachineHealth::down;
+  if (!is_available(m)) return MachineHealth::unknown;
+  return status.signs.empty() ? MachineHealth::ready : MachineHealth::ailing;
+}
+
+Ref<MachineMap> map_of(const FleetPicture& picture, const reconcile::Key& cluster) {
+  return picture.once<MachineMap>("map " + cluster.str(), [&] {
+    auto map = std::make_shared<MachineMap>();
+    for (auto& m : picture.of_cluster<api::Machine>(cluster)) {
+      auto host = m->status.host_ref ? picture.find<api::Host>(cluster.name_space, m->status.host_ref->name) : nullptr;
+      map->rows.push_back({std::move(m), std::move(host)});
+    }
+    return map;
+  });
+}
+
+std::string whole_map(const MachineMap& map) {
+  std::string rows;
+  for (const auto& row : map.rows) add_item(rows, row_text(row));
+  return R"({"machines":[)" + rows + "]}";
+}
+
+std::string map_changes(const MachineMap& before, const MachineMap& after) {
+  std::string rows, gone;
+  auto old = before.rows.begin();
+  for (const auto& row : after.rows) {
+    if (old != before.rows.end() && *old == row) {
+      ++old;
+      continue;
+    }
+    const auto& name = row.machine->metadata.name;
+    for (; old != before.rows.end() && old->machine->metadata.name < name; ++old) add_item(gone, quote(old->machine->metadata.name));
+    const bool was_there = old != before.rows.end() && old->machine->metadata.name == name;
+    if (const auto text = row_text(row); !was_there || text != row_text(*old)) add_item(rows, text);
+    if (was_there) ++old;
+  }
+  for (; old != before.rows.end(); ++old) add_item(gone, quote(old->machine->metadata.name));
+  return rows.empty() && gone.empty() ? "" : R"({"machines":[)" + rows + R"(],"gone":[)" + gone + "]}";
+}
+
+}  // namespace endstate::console

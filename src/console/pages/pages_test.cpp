@@ -1,0 +1,85 @@
+#include "src/console/pages/pages.hpp"
+
+#include <catch2/catch.hpp>
+
+#include "src/console/model/testing.hpp"
+
+using namespace endstate::console;
+using namespace std::chrono_literals;
+
+namespace {
+
+json page_at(const FleetPicture& picture, std::vector<std::string> parts, std::map<std::string, std::string> query = {}) {
+  return json::parse(page_of(picture, {std::move(parts), std::move(query)})->body);
+}
+std::string stalled_status(const std::string& more = "") {
+  return R"("spec":{},"status":{)" + more + R"("conditions":[{"type":"Stalled","status":"True","reason":"Why"}]})";
+}
+
+}  // namespace
+
+TEST_CASE("what needs a person comes worst first, and an acknowledged repair doesn't", "[console]") {
+  FleetPicture p;
+  p.now = WallTime{1000s};
+  add_object<api::Cluster>(p, "shop", "blind", R"("spec":{},"status":{"blind":[{"startTime":"1970-01-01T00:10:00Z"}]})");
+  add_object<api::Cluster>(p, "shop", "ending",
+                           R"("spec":{},"status":{"controlPlane":{"certificates":[{"name":"ca","notAfter":"1970-01-20T00:00:00Z"}]}})");
+  add_object<api::Cluster>(p, "shop", "well",
+                           R"("spec":{},"status":{"controlPlane":{"certificates":[{"name":"ca","notAfter":"1971-01-01T00:00:00Z"}]}})");
+  add_object<api::ChangeBudget>(
+      p, "", "b", R"("spec":{},"status":{"breakers":[{"cluster":"shop/well","state":"Open"},{"cluster":"bank/x","state":"Open"}]})");
+  add_object<api::MachineSet>(p, "shop", "stuck", stalled_status());
+  add_object<api::Repair>(p, "shop", "known", stalled_status(R"("phase":"NeedsHuman","acknowledged":{"text":"mine"},)"));
+  add_object<api::Repair>(p, "shop", "new", stalled_status(R"("phase":"NeedsHuman",)"));
+  const auto attention = attention_in(p);
+  std::string all;
+  for (const auto& one : attention["first"]) all += one["urgency"].get<std::string>() + " " + one["name"].get<std::string>() + ", ";
+  CHECK(all == "Critical blind, Critical well, Critical stuck, Warning ending, Warning new, ");
+}
+
+TEST_CASE("a Cluster's page has nothing of a budget's other clusters", "[console]") {
+  FleetPicture p;
+  add_object<api::Cluster>(p, "shop", "c");
+  add_object<api::ChangeBudget>(p, "", "b",
+                                R"("spec":{},"status":{"usage":[{"cluster":"bank/c","limit":"l"},{"cluster":"shop/c","limit":"l"}]})");
+  const auto page = page_at(p, {"clusters", "shop", "c"});
+  CHECK(page["budgets"][0]["status"]["usage"].size() == 1);
+  CHECK(page.dump().find("bank") == std::string::npos);
+  CHECK(page_of(p, {{"clusters", "bank", "c"}})->status == 404);
+}
+
+TEST_CASE("the inventory is searched, filtered and paged, and its CSV has all pages and no formula", "[console]") {
+  FleetPicture p;
+  for (int i = 100; i < 220; ++i) add_object<api::Host>(p, "shop", "h" + std::to_string(i));
+  add_object<api::Host>(p, "shop", "odd", R"json("spec":{"hardware":{"vendor":"=SUM(A1,B1)"},"maintenance":{"reason":"fan"}})json");
+  CHECK(page_at(p, {"hosts"})["pages"] == 3);
+  CHECK(page_at(p, {"hosts"}, {{"page", "9"}})["hosts"].size() == 21);
+  CHECK(page_at(p, {"hosts"}, {{"q", "sum("}})["count"] == 1);
+  CHECK(page_at(p, {"hosts"}, {{"state", "Maintenance"}})["states"] == json{{"Maintenance", 1}, {"NotReady", 120}});
+  for (const char* page : {"0", "-1", "x", "1x"}) CHECK(page_of(p, {{"hosts"}, {{"page", page}}})->status == 400);
+  const auto csv = page_of(p, {{"hosts"}, {{"format", "csv"}}})->body;
+  CHECK(std::ranges::count(csv, '\n') == 122);
+  CHECK_THAT(csv, Catch::Contains(R"csv(,"'=SUM(A1,B1)",)csv"));
+}
+
+TEST_CASE("the calendar has a schedule's periods in its own time zone, and says when it can't be read", "[console]") {
+  FleetPicture p;
+  p.now = *reconcile::parse_rfc3339("2026-03-26T12:00:00Z");
+  add_object<api::ChangeBudget>(p, "", "b", R"("spec":{"schedules":[
+    {"name":"weekend","type":"Deny","cron":"0 18 * * 5","timeZone":"Europe/Berlin","durationSeconds":3600},
+    {"name":"lost","type":"Deny","cron":"0 18 * * 5","timeZone":"Nowhere/Land","durationSeconds":3600}]})");
+  const auto page = page_at(p, {"calendar"});
+  CHECK(page["schedules"][0]["periods"] == json::parse(R"([{"start":"2026-03-27T17:00:00Z","end":"2026-03-27T18:00:00Z"},
+                                                           {"start":"2026-04-03T16:00:00Z","end":"2026-04-03T17:00:00Z"}])"));
+  CHECK(page["schedules"][1].contains("error"));
+}
+
+TEST_CASE("the search finds the exact name first", "[console]") {
+  FleetPicture p;
+  add_object<api::Cluster>(p, "shop", "big-h1");
+  for (const char* name : {"h1", "h10", "h2"}) add_object<api::Host>(p, "shop", name);
+  const auto found = page_at(p, {"search"}, {{"q", "H1"}})["found"];
+  REQUIRE(found.size() == 3);
+  CHECK(found[0]["name"] == "h1");
+  CHECK(page_at(p, {"search"})["found"].empty());
+}

@@ -1,0 +1,225 @@
+// A Cluster: its machines, sets, control plane and budgets.
+import type {JSX} from 'preact';
+import {Offers, pauseOffer} from '../actions/offers';
+import {clock, duration} from '../data/time';
+import type {Api, StatusOf} from '../data/types';
+import {byName, number} from '../data/words';
+import {Machines} from '../map/machines';
+import {Empty, Facts, Head, Live, Section} from '../parts/layout';
+import {LinkTo} from '../parts/links';
+import {Callout, State} from '../parts/state';
+import {Conditions, Held, OutOfSight, Stalled, Versions, Why} from '../parts/status';
+import {Table} from '../parts/table';
+import {Age} from '../parts/times';
+import {SetChange} from './overview';
+import {CommonFault} from './repairs';
+
+function ControlPlane({cluster}: {cluster: Api['Cluster']}): JSX.Element {
+  const plane = cluster.status?.controlPlane ?? {};
+  const [firstToEnd] = (plane.certificates ?? []).filter((c) => c.notAfter).sort((a, b) => byName(a.notAfter ?? '', b.notAfter ?? ''));
+  const snapshots = (plane.etcd?.snapshots ?? []).map((s) => s.time ?? '').sort();
+  const addons = cluster.status?.addons ?? [];
+  return (
+    <Section title="Control plane">
+      <Facts
+        of={[
+          ['Type', cluster.spec.controlPlane?.type ?? 'Hosted'],
+          ['Kubernetes', plane.version],
+          ['Package', plane.packageVersion],
+          ['Endpoint', plane.endpoint?.host && `${plane.endpoint.host}:${plane.endpoint.port ?? 6443}`],
+          ['Replicas', plane.replicas ? `${plane.readyReplicas ?? 0} of ${plane.replicas} ready` : ''],
+          [
+            'etcd',
+            plane.etcd?.members
+              ?.map((m) => `${m.name}${m.leader ? ' (leader)' : ''}${m.alarms?.length ? `: ${m.alarms.join(', ')}` : ''}`)
+              .join(', '),
+          ],
+          ['Last snapshot', snapshots.length > 0 && <Age of={snapshots.at(-1)} />],
+          [
+            'Certificates',
+            firstToEnd && (
+              <>
+                {firstToEnd.name} ends first, <Age of={firstToEnd.notAfter} />
+              </>
+            ),
+          ],
+          ['Rotation', plane.rotations?.map((r) => `${r.name}: ${r.stage ?? ''}`).join(', ')],
+          [
+            'Add-ons',
+            addons.length > 0 && (
+              <div class="stack">
+                {addons.map((a) => (
+                  <span class="change">
+                    {a.name} <State of={a.state} /> {a.message}
+                  </span>
+                ))}
+              </div>
+            ),
+          ],
+        ]}
+      />
+      <Table
+        rows={plane.upgradePlan}
+        columns={[
+          ['Upgrade of', (s) => s.component],
+          ['From', (s) => s.from],
+          ['To', (s) => s.to],
+          ['State', (s) => <State of={s.state} />],
+        ]}
+      />
+    </Section>
+  );
+}
+
+function Budget({of}: {of: Api['ChangeBudget']}): JSX.Element {
+  const status: StatusOf<'ChangeBudget'> = of.status ?? {};
+  const breaker = status.breakers?.[0];
+  const limits = (of.spec?.limits ?? []).map((limit): [string, string] => {
+    const usage = status.usage?.find((one) => one.limit === limit.name);
+    const used = (seconds: number): number => usage?.windows?.find((w) => w.durationSeconds === seconds)?.used ?? 0;
+    const windows = (limit.windows ?? []).map(
+      (w) => `${number(used(w.durationSeconds))} of ${number(w.max)} in ${duration(w.durationSeconds)}`,
+    );
+    return [
+      `Limit ${limit.name}`,
+      [`${usage?.inFlight ?? 0}${limit.maxConcurrent === undefined ? '' : ` of ${limit.maxConcurrent}`} at once`, ...windows].join(' · '),
+    ];
+  });
+  const schedules = (status.schedules ?? []).map((s): [string, JSX.Element] => [
+    `${of.spec?.schedules?.find((one) => one.name === s.name)?.type === 'Allow' ? 'Window' : 'Freeze'} ${s.name}`,
+    <a href="/calendar">{s.message ?? `${s.on ? 'On' : 'Off'}${s.until ? ` until ${clock(s.until)}` : ''}`}</a>,
+  ]);
+  return (
+    <Section title={`Budget ${of.metadata.name}`}>
+      <Facts
+        of={[
+          ['Unavailable', of.spec?.maxUnavailable !== undefined && `at most ${of.spec.maxUnavailable}`],
+          ['Breaker', of.spec?.breaker && <State of={breaker?.state ?? 'Closed'} />],
+          ...limits,
+          ...schedules,
+        ]}
+      />
+    </Section>
+  );
+}
+
+function Troubles({page}: {page: Api['ClusterPage']}): JSX.Element {
+  const {status, metadata} = page.cluster;
+  return (
+    <>
+      <OutOfSight since={page.summary.outOfSightSince} />
+      <Stalled of={status?.conditions} />
+      <Held by={status?.blockedBy} namespace={metadata.namespace} />
+      {status?.suspects?.map((suspect) => (
+        <CommonFault of={suspect} />
+      ))}
+      {page.budgets.flatMap((budget) =>
+        (budget.status?.breakers ?? [])
+          .filter((b) => b.state === 'Open')
+          .map((b) => (
+            <Callout
+              tone="bad"
+              title={
+                <>
+                  The breaker of budget {budget.metadata.name} has been open for <Age of={b.since} bare />
+                </>
+              }
+            >
+              <Why reason={b.reason} message={b.message} />
+              <Why reason="BreakerOpen" />
+            </Callout>
+          )),
+      )}
+    </>
+  );
+}
+
+function ClusterView({page, path}: {page: Api['ClusterPage']; path: string}): JSX.Element {
+  const {cluster, summary} = page;
+  const {namespace} = summary;
+  return (
+    <>
+      <Head
+        title={summary.name}
+        above={[
+          'Cluster',
+          namespace,
+          summary.channel && (
+            <>
+              follows <LinkTo kind="ReleaseChannel" name={summary.channel} />
+            </>
+          ),
+        ]}
+        state={
+          <>
+            <State of={summary.health} pill />
+            {summary.paused && <State of="Paused" pill />}
+          </>
+        }
+        below={[
+          `${number(summary.readyMachines)} of ${number(summary.machines)} machines ready`,
+          summary.kubernetes,
+          summary.release && `release ${summary.release}`,
+        ]
+          .filter(Boolean)
+          .join(' · ')}
+      >
+        <Offers
+          kind="Cluster"
+          of={cluster.metadata}
+          offers={[
+            pauseOffer(summary.paused),
+            summary.phase === 'Updating' && {
+              label: 'Abort',
+              request: {action: 'abort'},
+              look: 'danger',
+              about: 'Rejects the upgrade of the control plane, and takes it back.',
+            },
+          ]}
+        />
+      </Head>
+      <Troubles page={page} />
+      <Section title="Machine sets">
+        <Table
+          rows={page.sets}
+          columns={[
+            ['Set', (s) => <LinkTo kind="MachineSet" namespace={namespace} name={s.name} />],
+            [
+              'Ready',
+              (s) => (
+                <>
+                  {number(s.ready)} <span class="quiet">of {number(s.replicas)}</span>
+                </>
+              ),
+              'count',
+            ],
+            ['Rollout', (s) => (s.progress.verdict === 'Complete' ? <State of="UpToDate" /> : <SetChange set={s} />)],
+            ['Revision', (s) => <code>{s.revision}</code>],
+            ['Packages', (s) => <Versions of={s.packages} />, 'text'],
+          ]}
+          empty={
+            <Empty title="There is none that you may read">
+              Apply a MachineSet with <code>clusterName: {summary.name}</code> to give the cluster workers.
+            </Empty>
+          }
+        />
+      </Section>
+      <Machines path={path} namespace={namespace} expected={summary.machines} />
+      <div class="columns">
+        <ControlPlane cluster={cluster} />
+        {page.budgets.map((budget) => (
+          <Budget of={budget} />
+        ))}
+      </div>
+      <Conditions of={cluster.status?.conditions} />
+    </>
+  );
+}
+
+export function ClusterPage({path, name}: {path: string; name: string}): JSX.Element {
+  return (
+    <Live<Api['ClusterPage']> path={path} title={name}>
+      {(page) => <ClusterView page={page} path={path} />}
+    </Live>
+  );
+}

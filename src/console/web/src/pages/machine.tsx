@@ -1,0 +1,149 @@
+// A Machine: its packages, signs and host, and one timeline of its events, operations and repairs.
+import type {JSX} from 'preact';
+import {Offers} from '../actions/offers';
+import type {Api} from '../data/types';
+import {Empty, Facts, Head, Live, Section} from '../parts/layout';
+import {LinkTo} from '../parts/links';
+import {Callout, State, toneOf} from '../parts/state';
+import {conditionOf, Conditions, Held, OutOfSight, Signs, Versions, Why} from '../parts/status';
+import {Table} from '../parts/table';
+import {Timeline, type Moment} from '../parts/timeline';
+import {Age} from '../parts/times';
+import {hostFacts} from './hosts';
+import {isOpen, momentsOf, RepairTable} from './repairs';
+
+function operationsOf({metadata, status}: Api['Machine']): Moment[] {
+  const {operation, lastOperation: last} = status ?? {};
+  return [
+    {time: operation?.startTime, tone: 'busy', what: <>{operation?.step ?? operation?.type} has begun</>},
+    {
+      time: last?.endTime,
+      tone: toneOf(last?.result),
+      what: (
+        <>
+          {last?.type}: {last?.result?.toLowerCase()}
+          {last?.result !== 'Succeeded' && (
+            <>
+              . <Why reason={last?.reason} message={last?.message} />
+            </>
+          )}
+        </>
+      ),
+    },
+    {time: last?.startTime, tone: 'idle', what: <>{last?.type} has begun</>},
+    {time: metadata.creationTimestamp, tone: 'idle', what: 'The Machine was created'},
+  ];
+}
+
+function MachineView({machine, health, host, repairs, outOfSightSince}: Api['MachinePage']): JSX.Element {
+  const {metadata, spec, status} = machine;
+  const {namespace} = metadata;
+  const set = metadata.labels?.['endstate.dev/set-name'];
+  const ready = conditionOf(status?.conditions, 'Ready');
+  const open = repairs.filter(isOpen);
+  return (
+    <>
+      <Head
+        title={metadata.name}
+        above={[
+          'Machine',
+          namespace,
+          <>
+            cluster <LinkTo kind="Cluster" namespace={namespace} name={spec.clusterName} />
+          </>,
+          set && (
+            <>
+              set <LinkTo kind="MachineSet" namespace={namespace} name={set} />
+            </>
+          ),
+        ]}
+        state={<State of={health} pill />}
+      >
+        <Offers
+          kind="Machine"
+          of={metadata}
+          offers={[
+            open.length === 0 && {
+              label: 'Start a repair',
+              request: {action: 'repair'},
+              about: 'Runs the first rule of its RepairPolicy now, within all budgets.',
+            },
+          ]}
+        />
+      </Head>
+      <OutOfSight since={outOfSightSince} />
+      {health === 'Down' && ready && ready.status !== 'True' && (
+        <Callout
+          tone="bad"
+          title={
+            <>
+              Not ready for <Age of={ready.lastTransitionTime} bare />
+            </>
+          }
+        >
+          <Why reason={ready.reason} message={ready.message} />
+        </Callout>
+      )}
+      <Held by={status?.blockedBy} namespace={namespace} />
+      {open.length > 0 && (
+        <Section title="Open repair">
+          <RepairTable of={open} />
+        </Section>
+      )}
+      <Signs of={status?.signs} />
+      <div class="columns">
+        <Section title="Machine">
+          <Facts
+            of={[
+              ['Phase', status?.phase],
+              [
+                'Operation',
+                status?.operation && (
+                  <>
+                    {status.operation.step ?? status.operation.type}, for <Age of={status.operation.startTime} bare />
+                  </>
+                ),
+              ],
+              ['Revision', status?.revision && <code>{status.revision}</code>],
+              ['Packages', !status?.packages && <Versions of={spec.packages} />],
+              ['Node', status?.nodeRef?.name],
+              ['Addresses', status?.addresses?.map((a) => a.address).join(', ')],
+              ['Restarts', status?.restarts],
+            ]}
+          />
+        </Section>
+        <Section title="Host">
+          {host ? (
+            <Facts of={[['Name', <LinkTo kind="Host" {...host.metadata} />], ...hostFacts(host)]} />
+          ) : (
+            <Empty title={status?.hostRef ? `${status.hostRef.name} is gone, or you may not read it` : 'It has no host yet'} />
+          )}
+        </Section>
+      </div>
+      {status?.packages && (
+        <Section title="Packages">
+          <Table
+            rows={status.packages}
+            columns={[
+              ['Slot', (p) => p.name],
+              ['State', (p) => <State of={p.state} />],
+              ['Installed', (p) => <code>{p.actual?.name}</code>],
+              ['Wanted', (p) => <code>{p.desired?.name}</code>],
+              ['Message', (p) => (p.reason ?? p.message) && <Why reason={p.reason} message={p.message} />, 'text'],
+            ]}
+          />
+        </Section>
+      )}
+      <Timeline of={metadata} moments={[...repairs.flatMap(momentsOf), ...operationsOf(machine)]} />
+      <Conditions of={status?.conditions} />
+    </>
+  );
+}
+
+export function MachinePage({path, name}: {path: string; name: string}): JSX.Element {
+  return (
+    <Live<Api['MachinePage']> path={path} title={name}>
+      {(page) => <MachineView {...page} />}
+    </Live>
+  );
+}

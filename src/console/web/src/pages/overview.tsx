@@ -1,0 +1,225 @@
+// What needs a person, the worst first, and then each cluster in a row.
+import type {JSX} from 'preact';
+import type {Api} from '../data/types';
+import {counted, number, spaced} from '../data/words';
+import {Empty, Head, Live, Section} from '../parts/layout';
+import {LinkTo} from '../parts/links';
+import {Bar, Icon, State, toneOf, type Tone} from '../parts/state';
+import {HiddenKinds, Why} from '../parts/status';
+import {Table} from '../parts/table';
+import {Age} from '../parts/times';
+
+const shownAtOnce = 6;
+const worstFirst: Api['ClusterRow']['health'][] = ['OutOfSight', 'NotReady', 'Degraded', 'Starting', 'Healthy'];
+export const progressTone = ({verdict}: Api['Progress']): Tone => (verdict === 'Waiting' ? 'wait' : toneOf(verdict));
+
+export function rolloutState({verdict}: Api['Progress'], phase: string): string {
+  if (verdict === 'Failed') return phase.startsWith('Roll') ? phase : 'Stalled';
+  return verdict === 'Complete' ? 'UpToDate' : verdict;
+}
+
+function Concerns({of}: {of: Api['Concern'][]}): JSX.Element {
+  return (
+    <ul class="concerns">
+      {of.map((c) => (
+        <li key={c.title + c.namespace + c.name}>
+          <State of={c.urgency} tone={c.urgency === 'Waiting' ? 'wait' : toneOf(c.urgency)} />
+          <div>
+            <LinkTo {...c}>
+              <strong>{c.title}</strong> <span class="quiet">{[c.namespace, c.name].filter(Boolean).join('/')}</span>
+            </LinkTo>
+            <p>
+              <Why reason={c.reason} message={c.message} />
+            </p>
+          </div>
+          <span class="quiet">
+            <Age of={c.since} bare />
+          </span>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Attention({of}: {of: Api['Attention']}): JSX.Element {
+  const rest = of.first.slice(shownAtOnce);
+  return (
+    <Section title="Needs a person" beside={of.count > 0 && <span class="quiet">{number(of.count)}</span>}>
+      {of.count === 0 ? (
+        <p class="padded state good">
+          <Icon tone="good" />
+          Nothing does.
+        </p>
+      ) : (
+        <Concerns of={of.first.slice(0, shownAtOnce)} />
+      )}
+      {rest.length > 0 && (
+        <details>
+          <summary>{number(of.count - shownAtOnce)} more</summary>
+          <Concerns of={rest} />
+          {of.count > of.first.length && <p class="padded quiet">These are the first {of.first.length}.</p>}
+        </details>
+      )}
+    </Section>
+  );
+}
+
+export function SetChange({set}: {set: Api['SetRow']}): JSX.Element {
+  const isRollout = set.phase !== '' && set.phase !== 'Complete';
+  const tone = progressTone(set.progress);
+  const done = isRollout || set.upToDate < set.ready ? set.upToDate : set.ready;
+  return (
+    <span class="change" title={set.progress.message}>
+      <State of={rolloutState(set.progress, set.phase)} tone={tone} />
+      <Bar done={done} all={set.replicas} tone={tone} />
+      <span class="quiet">
+        {number(done)} of {number(set.replicas)}
+      </span>
+    </span>
+  );
+}
+
+function Changes({of}: {of: Api['ClusterRow']}): JSX.Element | null {
+  if (of.health === 'OutOfSight')
+    return (
+      <span class="quiet">
+        Last seen <Age of={of.outOfSightSince} />
+      </span>
+    );
+  const isOwn = !['Running', ''].includes(of.phase);
+  if (!of.paused && !isOwn && of.changes.length === 0) return null;
+  return (
+    <div class="stack">
+      {of.paused && <State of="Paused" />}
+      {isOwn && (
+        <span class="change">
+          Control plane <State of={of.phase} />
+        </span>
+      )}
+      {of.changes.map((set) => (
+        <span class="change">
+          <LinkTo kind="MachineSet" namespace={of.namespace} name={set.name} />
+          <SetChange set={set} />
+        </span>
+      ))}
+    </div>
+  );
+}
+
+function Clusters({of, mayListAll}: {of: Api['ClusterRow'][]; mayListAll: boolean}): JSX.Element {
+  const hasNamespaces = of.some((c) => c.namespace !== of[0]?.namespace);
+  return (
+    <Section title="Clusters">
+      <Table<Api['ClusterRow']>
+        rows={[...of].sort((a, b) => worstFirst.indexOf(a.health) - worstFirst.indexOf(b.health))}
+        columns={[
+          [
+            'Cluster',
+            (c) => (
+              <>
+                <LinkTo kind="Cluster" {...c} /> {hasNamespaces && <span class="quiet">{c.namespace}</span>}
+              </>
+            ),
+          ],
+          ['Health', (c) => <State of={c.health} />],
+          [
+            'Ready',
+            (c) => (
+              <>
+                {number(c.readyMachines)} <span class="quiet">of {number(c.machines)}</span>
+              </>
+            ),
+            'count',
+          ],
+          ['Kubernetes', (c) => c.kubernetes],
+          [
+            'Release',
+            (c) =>
+              c.channel && (
+                <>
+                  {c.release} {c.state !== 'Complete' && <span class="quiet">{spaced(c.state ?? '').toLowerCase()}</span>}
+                </>
+              ),
+          ],
+          ['Change under way', (c) => <Changes of={c} />, 'text'],
+        ]}
+        empty={
+          <Empty title={mayListAll ? 'There is no cluster yet' : 'There is no cluster that you may list'}>
+            List your servers with <code>kubectl endstate hosts import</code>, then run <code>kubectl endstate create cluster NAME</code>.
+            It appears here at once.
+          </Empty>
+        }
+      />
+    </Section>
+  );
+}
+
+function Waves({of}: {of: Api['Waves']}): JSX.Element {
+  return (
+    <ol class="waves">
+      {of.map((wave) => (
+        <li title={spaced(wave.phase ?? 'Pending')}>
+          <Icon tone={toneOf(wave.phase)} />
+          {wave.name}
+          <span class="unseen">: {spaced(wave.phase ?? 'Pending')}</span>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+function totals({clusters, openRepairs}: Api['Overview']): JSX.Element {
+  const sum = (count: (c: Api['ClusterRow']) => number): number => clusters.reduce((all, c) => all + count(c), 0);
+  const unseen = sum((c) => (c.health === 'OutOfSight' ? c.machines : 0));
+  return (
+    <>
+      {counted(clusters.length, 'cluster')} · {number(sum((c) => (c.health === 'OutOfSight' ? 0 : c.readyMachines)))} of{' '}
+      {counted(
+        sum((c) => c.machines),
+        'machine',
+      )}{' '}
+      ready{unseen > 0 && `, ${number(unseen)} out of sight`}
+      {openRepairs > 0 && (
+        <>
+          {' '}
+          · <a href="/repairs">{counted(openRepairs, 'open repair')}</a>
+        </>
+      )}
+    </>
+  );
+}
+
+export function OverviewPage(): JSX.Element {
+  return (
+    <Live<Api['Overview']> path="overview" title="Overview">
+      {(page) => (
+        <>
+          <Head title="Overview" below={page.clusters.length > 0 && totals(page)} />
+          {(page.clusters.length > 0 || page.attention.count > 0) && <Attention of={page.attention} />}
+          <Clusters of={page.clusters} mayListAll={!page.hidden.includes('Cluster')} />
+          {page.channels.length > 0 && (
+            <Section title="Releases">
+              <Table
+                rows={page.channels}
+                columns={[
+                  ['Channel', (c) => <LinkTo kind="ReleaseChannel" name={c.name} />],
+                  ['Release', (c) => c.release],
+                  [
+                    'State',
+                    (c) => (
+                      <State of={c.progress.verdict === 'Waiting' && c.phase !== 'Paused' ? 'WaitingForApproval' : c.phase || 'Pending'} />
+                    ),
+                  ],
+                  ['Waves', (c) => <Waves of={c.waves} />, 'text'],
+                ]}
+              />
+            </Section>
+          )}
+          {page.clusters.length > 0 && (
+            <HiddenKinds of={page.hidden} among={['MachineSet', 'Machine', 'Repair', 'ChangeBudget', 'ReleaseChannel']} />
+          )}
+        </>
+      )}
+    </Live>
+  );
+}
