@@ -39,7 +39,9 @@ export default {
     await untilSet('carts', 'waits again', waitsForPromotion);
     await act('Promote');
     await untilSet('carts', 'is complete', (status) => status.rollout.phase === 'Complete' && status.currentRevision !== first);
-    await act('Undo', {preview: /kubelet-1\.34\.4 -> kubelet-1\.34\.3/});
+    await act('Pause');
+    await act('Undo', {preview: /no effect yet.*kubelet-1\.34\.4 -> kubelet-1\.34\.3/s});
+    await act('Resume');
     await untilSet('carts', 'goes back', (status) => status.updateRevision === first);
     await act('Scale', {text: '5', preview: /from 3 to 5/});
     await untilSet('carts', 'has grown', (status) => status.readyReplicas === 5);

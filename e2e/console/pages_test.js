@@ -161,10 +161,10 @@ export default {
     for (const path of [...followed, ...asked, 'clusters/default/prod-a']) await expectDescribed(path);
     await expectDescribed('hosts?page=x', undefined, 400);
     await expectDescribed('machines/default/none', undefined, 404);
-    const retry = {action: 'retry', kind: 'MachineSet', namespace: 'shop', name: 'tills'};
-    await expectDescribed('actions/preview', retry);
-    await expectDescribed('actions', retry, 422);
-    await expectDescribed('actions', {...retry, digest: 'old'}, 409);
+    const abort = {action: 'abort', kind: 'MachineSet', namespace: 'shop', name: 'tills'};
+    await expectDescribed('actions/preview', abort);
+    await expectDescribed('actions', abort, 422);
+    await expectDescribed('actions', {...abort, digest: 'old'}, 409);
     assert.deepEqual([...untried], ['/stream']);
   },
 };

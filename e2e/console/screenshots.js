@@ -14,10 +14,10 @@ async function picture(name, path, height, {prepare, ...options} = {}) {
   console.log(`docs/console/${name}.png`);
 }
 
-await picture('overview', '/', 840, {prepare: (page) => sees(page, /needs a person$/, 150)});
-await picture('cluster', '/clusters/default/hz-a', 680);
-await picture('rollout', '/machinesets/default/workers', 900, {colorScheme: 'dark'});
+await picture('overview', '/', 856, {prepare: (page) => sees(page, /needs a person$/, 150)});
+await picture('cluster', '/clusters/default/hz-a', 686);
+await picture('rollout', '/machinesets/default/workers', 886, {colorScheme: 'dark'});
 await picture('release', '/channels/demo', 680);
-await picture('action', '/channels/demo', 680, {colorScheme: 'dark', prepare: (page) => begin(page, 'Approve')});
+await picture('action', '/channels/demo', 800, {colorScheme: 'dark', prepare: (page) => begin(page, 'Approve')});
 await picture('calendar', '/calendar', 500);
 await closeBrowser();

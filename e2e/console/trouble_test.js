@@ -12,7 +12,7 @@ async function outage(page, relay, mode, why) {
   await sees(page.locator('header'), /^Live$/);
   relay.set(mode);
   await patch('clusters.endstate.dev store -n shop', {spec: {paused: true}});
-  await sees(banner(page), /This is how it was \d+ s ago/);
+  await sees(banner(page), /This is how it was \d+\ss ago/);
   await sees(banner(page), why);
   await sees(page.locator('header'), 'Not live');
   assert.doesNotMatch(await page.locator('.title').innerText(), /Paused/);
@@ -58,7 +58,7 @@ spec: {controlPlane: {type: External, kubeconfigSecret: {name: far}}}`);
     await show(page, `${server.origin}/clusters/shop/far`);
     await sees(page.locator('.title'), 'Healthy');
     relay.set('cut');
-    await sees(page, /The cluster has been out of sight for \d+ s/, 90);
+    await sees(page, /The cluster has been out of sight for \d+\ss/, 90);
     relay.set('open');
     await sees(page.locator('.title'), 'Healthy', 90);
     await kubectl('delete clusters.endstate.dev/far secret/far -n shop --timeout 60s');
@@ -118,6 +118,13 @@ spec: {controlPlane: {type: External, kubeconfigSecret: {name: far}}}`);
     await sees(dialogs[1], 'Nothing was done');
     await sees(dialogs[1], /step two/);
     assert.equal((await setOf('shared')).status.rollout.step, 'two');
+
+    // A resume names no revision, but it would start the one that was stored after its preview.
+    const resume = {action: 'resume', kind: 'MachineSet', namespace: 'shop', name: 'shared'};
+    await call(server, ada, 'actions', {...resume, action: 'pause'});
+    const {digest} = (await call(server, ben, 'actions/preview', resume)).json();
+    await changeKubelet('shared', 'kubelet-1.34.6');
+    assert.equal((await call(server, ben, 'actions', {...resume, digest})).status, 409);
     assert.deepEqual(writesOf(ben.name), []);
   },
 };

@@ -47,7 +47,7 @@ spec:
           intervalSeconds: 5
           count: 4
           failureLimit: 30
-    - {name: few, updated: 4, pause: {type: Promotion}}
+    - {name: pilot, updated: 4, pause: {type: Promotion}}
     - {name: half, updated: 50%, pause: {type: Duration, seconds: 10}}
     - {name: all, updated: 100%}' >/dev/null
 }

@@ -249,7 +249,7 @@ paths:
       requestBody: {$ref: '#/components/requestBodies/Action'}
       responses:
         '200': {$ref: '#/components/responses/Outcome', description: "Done, or there was nothing to do."}
-        '202': {$ref: '#/components/responses/Outcome', description: "Stored, but the operator hasn't answered."}
+        '202': {$ref: '#/components/responses/Outcome', description: "Stored, but a pause holds it, or the operator hasn't answered."}
         '409': {$ref: '#/components/responses/Outcome', description: "Nothing was done: the digest is out of date. This is the new preview."}
         '422': {$ref: '#/components/responses/Outcome', description: The plugin or the API server has refused it.}
         default: {$ref: '#/components/responses/Refusal'}
@@ -266,7 +266,7 @@ components:
   responses:
     Outcome: {description: What the command has printed., content: {application/json: {schema: {$ref: '#/components/schemas/Outcome'}}}}
     Refusal:
-      description: "400 a wrong request; 401 not signed in; 403 another origin; 404 it doesn't exist or may not be read; 502, 503 try again."
+      description: "400 a wrong request; 401 not signed in; 403 another origin; 404 it doesn't exist or may not be read; 429, 502, 503 try again."
       content: {application/json: {schema: {$ref: '#/components/schemas/Refusal'}}}
   schemas:
     Time: {type: [string, "null"], description: "RFC 3339; null: there is none."}
@@ -312,13 +312,15 @@ components:
         wave: {type: string}
         gate: {type: string, enum: [Before, After]}
         release: {type: string, description: "For approve and reject: the id that the channel must have."}
+        rule: {type: string, description: "For repair: RULE or POLICY/RULE."}
         digest: {type: string, description: "Of a preview: nothing is done if the action would now do something else."}
     Outcome:
       type: object
       additionalProperties: false
-      required: [command, exitCode, output, notes]
+      required: [command, accepted, exitCode, output, notes]
       properties:
         command: {type: string, description: "The command that does the same."}
+        accepted: {type: boolean, description: "It was stored or, in a preview, would be."}
         exitCode: {type: integer, description: "As docs/kubectl.md lists them."}
         output: {type: string}
         notes: {type: string}
@@ -594,8 +596,9 @@ components:
     RepairsPage:
       type: object
       additionalProperties: false
-      required: [count, summary, repairs, suspects]
+      required: [count, summary, repairs, suspects, hidden]
       properties:
+        hidden: {$ref: '#/components/schemas/Hidden'}
         count: {type: integer}
         summary: {type: string}
         repairs: {type: array, items: {$ref: '#/components/schemas/Repair'}}
@@ -603,8 +606,9 @@ components:
     RepairPage:
       type: object
       additionalProperties: false
-      required: [repair]
+      required: [repair, outOfSightSince]
       properties:
+        outOfSightSince: {$ref: '#/components/schemas/Time'}
         repair: {$ref: '#/components/schemas/Repair'}
     HostState: {type: string, enum: [InUse, Free, NotReady, Quarantined, Maintenance]}
     HostRow:

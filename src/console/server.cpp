@@ -109,13 +109,15 @@ class ConsoleServer : private httplib::Server {
       const int yes = 1;
       setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
     });
-    set_payload_max_length(max_body).set_write_timeout(slow_reader).set_keep_alive_timeout(1).set_tcp_nodelay(true);
+    set_payload_max_length(max_body).set_write_timeout(slow_reader).set_keep_alive_timeout(2).set_tcp_nodelay(true);
+    set_keep_alive_max_count(1);  // the body of a refused request is never read, and must not be taken for the next request
     set_exception_handler([](const Request&, Response& response, const std::exception_ptr&) {
       send_reply(response, refusal(500, "The console has a bug."));
     });
     set_pre_routing_handler([this](const Request& request, Response& response) {
       const_cast<Request&>(request).ranges.clear();  // NOLINT(cppcoreguidelines-pro-type-const-cast): nothing here is served in parts
-      if (request.method == "POST" && request.path.starts_with("/api/v1/actions") && request.has_header("Content-Length"))
+      if (request.method == "POST" && request.path.starts_with("/api/v1/actions") && request.has_header("Content-Length") &&
+          !request.has_header("Transfer-Encoding") && !request.has_header("Content-Encoding"))
         return HandlerResponse::Unhandled;
       serve(request, response);
       return HandlerResponse::Handled;
@@ -178,7 +180,7 @@ class ConsoleServer : private httplib::Server {
     return reply_with({{"error", why}, {"signIn", args_.for_team ? "Token" : "Address"}}, 401);
   }
   ApiReply refusal_of(const reconcile::Error& error) const {
-    if (!is_refused(error)) return refusal(503, "The API server doesn't answer, so your rights aren't known.");
+    if (!is_refused(error)) return rights_unknown();
     return not_signed_in("The API server refuses your credentials. They may have expired.");
   }
 
@@ -205,14 +207,9 @@ class ConsoleServer : private httplib::Server {
     if (!viewer) return send_reply(response, not_signed_in("You aren't signed in."));
     const auto user = viewer->name();
     if (!user) return send_reply(response, refusal_of(user.error()));
-    if (writes) {
-      const auto body = reconcile::parse_untrusted(request.body, 4);
-      return send_reply(response, request.path.ends_with("/preview") ? preview_action(*viewer, body) : run_action(*viewer, body));
-    }
     const auto address =
         parse_address(request.target.starts_with(api_prefix) ? std::string_view(request.target).substr(api_prefix.size()) : "");
-    if (address.is({"rights"})) return send_reply(response, rights_of(*viewer, address.get("namespace")));
-    if (auto asked = ask_for_page(*viewer, address)) return send_reply(response, std::move(*asked));
+    if (writes || address.is({"rights"}) || is_asked_for(address)) return send_reply(response, pass_on(request, *viewer, address));
     const auto picture = mirror_.next(nullptr, first_picture);
     if (!picture) return send_reply(response, refusal(503, "The console is still reading the fleet."));
     if (address.is({"stream"})) return open_stream(request, response, viewer, *user);
@@ -222,7 +219,19 @@ class ConsoleServer : private httplib::Server {
           reply_with(
               {{"user", *user}, {"version", version}, {"forTeam", args_.for_team}, {"freshness", freshness_of(*picture, wall_now())}}));
     if (!picture->stale.why.empty()) response.set_header("Endstate-Stale-Since", reconcile::format_rfc3339(picture->stale.since));
-    send_reply(response, page_of(*viewer->part_of(picture), address));
+    const auto part = viewer->part_of(picture);
+    send_reply(response, part ? page_of(*part, address) : std::make_shared<const ApiReply>(rights_unknown()));
+  }
+
+  // These requests wait for the API server. If that hangs, they must leave threads to the others.
+  ApiReply pass_on(const Request& request, Viewer& viewer, const PageAddress& address) {
+    const std::shared_ptr<void> counted(nullptr, [this](void*) { --waiting_; });
+    if (++waiting_ > request_threads / 2) return refusal(429, "Too many requests wait for the API server. Try again.");
+    if (request.method != "POST")
+      return address.is({"rights"}) ? rights_of(viewer, address.get("namespace")) : ask_for_page(viewer, address);
+    const auto body = reconcile::parse_untrusted(request.body, 4);
+    if (!body.is_object()) return refusal(400, "The body must be a JSON object, sent with Content-Length.");
+    return request.path.ends_with("/preview") ? preview_action(viewer, body) : run_action(viewer, body);
   }
 
   void open_stream(const Request& request, Response& response, const std::shared_ptr<Viewer>& viewer, const std::string& user) {
@@ -236,9 +245,10 @@ class ConsoleServer : private httplib::Server {
                                                                                                       httplib::DataSink& sink) mutable {
       seen = mirror_.next(seen, 1s);
       const auto name = viewer->name();
-      const auto text = name ? stream.news(viewer->part_of(seen), wall_now()) : event_text("end", refusal_of(name.error()).body);
+      const auto part = name ? viewer->part_of(seen) : nullptr;
+      const auto text = part ? stream.news(part, wall_now()) : event_text("end", (name ? rights_unknown() : refusal_of(name.error())).body);
       if (stopping_ || !sink.is_writable() || (!text.empty() && !sink.write(text.data(), text.size()))) return false;
-      if (!name) sink.done();
+      if (!part) sink.done();
       return true;
     };
     response.set_chunked_content_provider("text/event-stream", provide);
@@ -251,10 +261,32 @@ class ConsoleServer : private httplib::Server {
   StreamPlaces places_;
   int port_ = 0;
   std::atomic<bool> stopping_ = false;
+  std::atomic<std::size_t> waiting_ = 0;
   const std::string cookie_ = new_secret();
   std::mutex token_mutex_;
   std::string token_;
 };
+
+// A kind that isn't watched looks empty. The owner is told that it is hidden, but the viewers of a team may have more rights.
+reconcile::Result<std::vector<reconcile::Watched>> watches_for(Viewer& owner, const std::string& name_space, bool only_there,
+                                                               bool for_team) {
+  std::vector<reconcile::Watched> watched;
+  std::string problem;
+  Shown kinds;
+  each_list(kinds, [&](const auto& list) {
+    const auto& kind = kind_in<decltype(list)>;
+    const Right right{"list", kind.resource->plural};
+    const bool is_here = kind.resource->namespaced && (only_there || (!for_team && owner.may(right, {}) == false));
+    const auto may = owner.may(right, is_here ? Text(name_space) : Text());
+    if (may == true) watched.push_back({.kind = &kind, .name_space = is_here ? name_space : ""});
+    if (!may) problem = "the API server doesn't say what you may list";
+    if (may == false && for_team) problem = "--team needs the right to " + right.text();
+  });
+  if (problem.empty() && watched.empty())
+    problem = "you may list none of endstate's kinds in the namespace " + name_space + "; -n names another one";
+  if (!problem.empty()) return reconcile::fail(reconcile::Code::forbidden, problem);
+  return watched;
+}
 
 }  // namespace
 
@@ -265,21 +297,12 @@ int run_console(const reconcile::Credentials& credentials, const std::string& na
     std::cerr << "kubectl-endstate: " << kubectl::explain_error(user.error()) << "\n";
     return exit_code::server;
   }
-  std::vector<reconcile::Watched> watched;
-  Shown kinds;
-  each_list(kinds, [&](const auto& list) {
-    const auto& kind = kind_in<decltype(list)>;
-    const Right right{"list", kind.resource->plural};
-    if (!(only_there && kind.resource->namespaced) && owner->may(right, {}))
-      watched.push_back({.kind = &kind});
-    else if (kind.resource->namespaced && owner->may(right, name_space))
-      watched.push_back({.kind = &kind, .name_space = name_space});
-  });
-  if (watched.empty()) {
-    std::cerr << "kubectl-endstate: you may list none of endstate's kinds in the namespace " << name_space << "; -n names another one\n";
+  auto watched = watches_for(*owner, name_space, only_there, args.for_team);
+  if (!watched) {
+    std::cerr << "kubectl-endstate: " << watched.error().message << "\n";
     return exit_code::server;
   }
-  return ConsoleServer(credentials, std::move(owner), std::move(watched), args).run();
+  return ConsoleServer(credentials, std::move(owner), std::move(*watched), args).run();
 }
 
 }  // namespace endstate::console

@@ -28,6 +28,9 @@ constexpr Right action_rights[] = {{"patch", "machinesets"},     {"patch", "clus
 struct CommandOutput {
   int code = exit_code::good;
   std::string out{}, err{};
+  bool is_held = false;
+  // A command prints its result only if the write was accepted. What it reads after that may still fail.
+  bool is_accepted() const { return code == exit_code::good || is_held || !out.empty(); }
 };
 
 int run_words(const kubectl::Session& s, std::vector<std::string> words) {
@@ -69,8 +72,9 @@ int send_patch(const kubectl::Session& s, const ActionCommand& c, bool is_dry) {
 template <class Run>
 CommandOutput output_of(kubectl::Client& client, const ActionCommand& c, const Run& run) {
   std::ostringstream out, err;
-  const int code = run(kubectl::Session{client, c.name_space, out, err});
-  return {code, out.str(), err.str()};
+  bool is_held = false;
+  const int code = run(kubectl::Session{client, c.name_space, out, err, &is_held});
+  return {code, out.str(), err.str(), is_held};
 }
 
 CommandOutput run_command(kubectl::Client& client, const ActionCommand& c, bool is_dry) {
@@ -117,18 +121,41 @@ std::string consequences_of(kubectl::Client& client, const ActionCommand& c) {
   return output.out + output.err;
 }
 
-// The first line names the revision or the release. Later ones may have times in them.
-std::string digest_of(const CommandOutput& output) {
-  return reconcile::hash_of(std::to_string(output.code) + output.out.substr(0, output.out.find('\n')));
+// Returns the uid and the generation of the action's object, which change with its spec.
+std::string spec_version(kubectl::Client& client, const ActionCommand& c) {
+  std::string out;
+  Shown kinds;
+  each_list(kinds, [&]<class T>(const Refs<T>&) {
+    if (reconcile::resource_of<T>.kind != c.kind) return;
+    if (const auto o = client.get<T>(c.name_space, c.name))
+      out = (*o)->metadata.uid.str() + std::to_string((*o)->metadata.generation.value_or(0));
+  });
+  return out;
+}
+
+struct DryRunResult {
+  CommandOutput output;
+  std::string digest;
+};
+// The first line names the revision, the step or the gate. Later ones may have times in them.
+DryRunResult try_command(kubectl::Client& client, const ActionCommand& c) {
+  const auto version = spec_version(client, c);
+  auto output = run_command(client, c, true);
+  auto digest = reconcile::hash_of(version + " " + std::to_string(output.code) + output.out.substr(0, output.out.find('\n')));
+  return {std::move(output), std::move(digest)};
 }
 
 json outcome_json(const ActionCommand& c, const CommandOutput& output) {
-  return {{"command", c.text()}, {"exitCode", output.code}, {"output", output.out}, {"notes", output.err}};
+  return {{"command", c.text()},
+          {"accepted", output.is_accepted() || output.code == exit_code::pending},
+          {"exitCode", output.code},
+          {"output", output.out},
+          {"notes", output.err}};
 }
 
-json preview_json(kubectl::Client& client, const ActionCommand& c, const CommandOutput& dry) {
-  auto out = outcome_json(c, dry);
-  out.update({{"digest", digest_of(dry)}, {"consequences", dry.code == exit_code::good ? consequences_of(client, c) : ""}});
+json preview_json(kubectl::Client& client, const ActionCommand& c, const DryRunResult& dry) {
+  auto out = outcome_json(c, dry.output);
+  out.update({{"digest", dry.digest}, {"consequences", dry.output.is_accepted() ? consequences_of(client, c) : ""}});
   return out;
 }
 
@@ -138,7 +165,7 @@ ApiReply preview_action(Viewer& viewer, const json& request) {
   const auto command = command_for(request);
   if (!command) return refusal(400, command.error().message);
   const auto client = viewer.connect(request_timeout);
-  return reply_with(preview_json(*client, *command, run_command(*client, *command, true)));
+  return reply_with(preview_json(*client, *command, try_command(*client, *command)));
 }
 
 ApiReply run_action(Viewer& viewer, const json& request) {
@@ -146,10 +173,10 @@ ApiReply run_action(Viewer& viewer, const json& request) {
   if (!command) return refusal(400, command.error().message);
   const auto client = viewer.connect(request_timeout);
   if (const auto seen = reconcile::text_at(request, "digest"); !seen.empty())
-    if (const auto dry = run_command(*client, *command, true); digest_of(dry) != seen)
-      return reply_with(preview_json(*client, *command, dry), 409);
+    if (const auto dry = try_command(*client, *command); dry.digest != seen) return reply_with(preview_json(*client, *command, dry), 409);
   const auto output = run_command(*client, *command, false);
-  return reply_with(outcome_json(*command, output), output.code == exit_code::good ? 200 : output.code == exit_code::pending ? 202 : 422);
+  const bool is_stored = output.code == exit_code::pending || output.is_held;
+  return reply_with(outcome_json(*command, output), output.code == exit_code::good ? 200 : is_stored ? 202 : 422);
 }
 
 ApiReply rights_of(Viewer& viewer, const std::string& name_space) {
@@ -157,7 +184,9 @@ ApiReply rights_of(Viewer& viewer, const std::string& name_space) {
   auto rights = json::object();
   for (const auto& right : action_rights) {
     const bool is_global = right.resource == "releasechannels" || right.resource == "approvals";
-    rights[right.text()] = viewer.may(right, is_global ? Text() : Text(name_space));
+    const auto may = viewer.may(right, is_global ? Text() : Text(name_space));
+    if (!may) return rights_unknown();
+    rights[right.text()] = *may;
   }
   return reply_with({{"rights", rights}});
 }

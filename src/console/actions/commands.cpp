@@ -57,9 +57,9 @@ std::string shell_word(const std::string& word) {
 
 // What the plugin's command line would refuse.
 std::string_view why_incomplete(const ActionCommand& c, const json& request) {
-  for (const char* field : {"to", "text", "wave", "gate", "release", "digest"})
+  for (const char* field : {"to", "text", "wave", "gate", "release", "rule", "digest"})
     if (request.contains(field) && (!request[field].is_string() || text_at(request, field).find('\0') != std::string::npos))
-      return "to, text, wave, gate, release and digest must be texts.";
+      return "to, text, wave, gate, release, rule and digest must be texts.";
   const auto to = text_at(request, "to"), gate = text_at(request, "gate");
   if (c.kind == "MachineSet" && (to.size() > 9 || to.find_first_not_of("0123456789") != std::string::npos))
     return "to must be the number of a revision.";
@@ -117,6 +117,7 @@ reconcile::Result<ActionCommand> command_for(const json& request) {
     if (!value.empty()) c.words.push_back(std::string(flag) + "=" + value);
   };
   if (c.action == "undo") add_flag(has_namespace ? "--to-revision" : "--to", c.to = text_at(request, "to"));
+  if (c.action == "repair") add_flag("--rule", text_at(request, "rule"));
   if (c.action == "approve" || c.action == "reject") {
     for (const std::string field : {"wave", "gate", "release"}) add_flag(("--" + field).c_str(), text_at(request, field.c_str()));
     add_flag("--comment", text);

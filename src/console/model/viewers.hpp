@@ -13,7 +13,7 @@
 namespace endstate::console {
 
 inline constexpr std::chrono::seconds answers_last{60};
-// While the API server is away, a viewer keeps the old answers for this long, and sees the data that is as old.
+// While the API server is away and the picture is stale, a viewer keeps the old answers for this long.
 inline constexpr std::chrono::minutes answers_last_in_outage{15};
 
 struct Right {
@@ -28,22 +28,26 @@ class Viewer {
 
   // Fails if the API server refuses the credentials (is_refused), or is away and has never answered.
   reconcile::Result<std::string> name();
-  // What the API server hasn't answered is forbidden.
-  bool may(const Right& right, const Text& name_space);
+  // These return nullopt or null if the API server doesn't say.
+  std::optional<bool> may(const Right& right, const Text& name_space);
   Ref<FleetPicture> part_of(const Ref<FleetPicture>& whole);
   std::unique_ptr<kubectl::Client> connect(std::chrono::seconds timeout) const;
 
  private:
   using Clock = std::chrono::steady_clock;
-  void refresh();
-  bool ask(const Right& right, const Text& name_space, std::unique_ptr<kubectl::Client>& client);
+  struct Answer {
+    bool is_allowed = false;
+    Clock::time_point time;
+  };
+  std::optional<bool> review(const Right& right, const Text& name_space, std::unique_ptr<kubectl::Client>& client);
+  // If the API server doesn't answer, its last answer counts up to the age `oldest`.
+  std::optional<bool> ask(const Right& right, const Text& name_space, Clock::duration oldest, std::unique_ptr<kubectl::Client>& client);
 
   const reconcile::Credentials credentials_;
   std::mutex mutex_;
   reconcile::Result<std::string> name_ = reconcile::fail(reconcile::Code::unavailable, "the API server doesn't answer");
-  std::optional<Clock::time_point> asked_, answered_;
-  bool is_away_ = false;
-  std::map<std::string, bool> answers_;
+  Clock::time_point named_, next_try_;
+  std::map<std::string, Answer> answers_;
 };
 
 // The viewers of a console in the cluster, by their bearer tokens.

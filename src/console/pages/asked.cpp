@@ -54,11 +54,14 @@ ApiReply rest_of_release(kubectl::Client& client, const std::string& name) {
 
 }  // namespace
 
-std::optional<ApiReply> ask_for_page(Viewer& viewer, const PageAddress& a) {
-  if (a.is({"events", "*", "*"})) return events_of(*viewer.connect(asked_timeout), a.parts[1], a.parts[2]);
-  if (a.is({"machinesets", "*", "*", "revisions"})) return revisions_of(*viewer.connect(asked_timeout), a.parts[1], a.parts[2]);
-  if (a.is({"channels", "*", "preview"})) return rest_of_release(*viewer.connect(asked_timeout), a.parts[1]);
-  return std::nullopt;
+bool is_asked_for(const PageAddress& a) {
+  return a.is({"events", "*", "*"}) || a.is({"machinesets", "*", "*", "revisions"}) || a.is({"channels", "*", "preview"});
+}
+
+ApiReply ask_for_page(Viewer& viewer, const PageAddress& a) {
+  const auto client = viewer.connect(asked_timeout);
+  if (a.parts[0] == "channels") return rest_of_release(*client, a.parts[1]);
+  return (a.parts[0] == "events" ? events_of : revisions_of)(*client, a.parts[1], a.parts[2]);
 }
 
 }  // namespace endstate::console

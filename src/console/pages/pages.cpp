@@ -42,7 +42,10 @@ std::string_view cluster_health(const api::Cluster& c) {
 
 json cluster_row(const Ref<api::Cluster>& cluster, const Refs<api::MachineSet>& sets) {
   auto row = described_json(kubectl::fleet_of({cluster}, sets, {}).clusters.front());
-  const auto machines = cluster->status.machines.value_or(api::ClusterMachines{});
+  auto machines = cluster->status.machines.value_or(api::ClusterMachines{});
+  api::ClusterMachines of_sets;  // their statuses are written sooner than the Cluster's
+  for (const auto& set : sets) of_sets.replicas += set->status.replicas, of_sets.ready_replicas += set->status.ready_replicas;
+  if (of_sets.replicas == machines.replicas) machines = of_sets;
   for (const char* counted_from_machines : {"packages", "unknownMachines"}) row.erase(counted_from_machines);
   row.update({{"machines", machines.replicas},
               {"readyMachines", machines.ready_replicas},
@@ -190,6 +193,7 @@ json channel_page(const FleetPicture& p, const Ref<api::ReleaseChannel>& channel
   json out{{"channel", object_json(*channel)}, {"progress", progress_json(*channel)}, {"clusters", json::array()}};
   std::optional<std::chrono::seconds> unused;
   for (const auto& c : channel::subscribers_of(s, unused)) {
+    if (c.wave == nullptr && std::ranges::count(p.hidden, "MachineSet") > 0) continue;  // without its sets, nothing is known of it
     auto& row = out["clusters"].emplace_back(described_json(note_about(*channel, c)));
     if (c.turn() != nullptr) row["release"] = c.turn()->release.id.view();
   }
@@ -218,7 +222,7 @@ json machine_page(const FleetPicture& p, const Ref<api::Machine>& m) {
 json repairs_page(const FleetPicture& p, bool with_ended) {
   auto repairs = p.all<api::Repair>();
   std::erase_if(repairs, [&](const auto& r) { return !with_ended && is_final(r->status.phase); });
-  json out{{"count", repairs.size()}, {"summary", kubectl::repair_summary(repairs)}, {"suspects", json::array()}};
+  json out{{"count", repairs.size()}, {"summary", kubectl::repair_summary(repairs)}, {"suspects", json::array()}, {"hidden", p.hidden}};
   out["repairs"] = repairs_json(std::move(repairs), max_listed_repairs);
   for (const auto& c : p.all<api::Cluster>())
     for (const auto& suspect : c->status.suspects)
@@ -266,7 +270,9 @@ ApiReply make_page(const FleetPicture& p, const PageAddress& a) {
   if (a.is({"channels", "*"})) return page_about(p, a, channel_page);
   if (a.is({"repairs"})) return reply_with(repairs_page(p, a.get("ended") == "true"));
   if (a.is({"repairs", "*", "*"}))
-    return page_about<api::Repair>(p, a, [](const FleetPicture&, const Ref<api::Repair>& r) { return json{{"repair", object_json(*r)}}; });
+    return page_about<api::Repair>(p, a, [](const FleetPicture& fleet, const Ref<api::Repair>& r) {
+      return json{{"repair", object_json(*r)}, {"outOfSightSince", sight_of(fleet, r->metadata.name_space, r->spec.cluster_name)}};
+    });
   if (a.is({"hosts"})) return hosts_page(p, a);
   if (a.is({"hosts", "*", "*"}))
     return page_about<api::Host>(p, a, [](const FleetPicture&, const Ref<api::Host>& h) {
@@ -288,8 +294,10 @@ std::optional<WallTime> out_of_sight_since(const api::Cluster& cluster) {
 }
 
 Ref<ApiReply> page_of(const FleetPicture& picture, const PageAddress& address) {
-  const auto key = "page " + json{address.parts, address.query}.dump(-1, ' ', false, json::error_handler_t::replace);
-  return picture.once<ApiReply>(key, [&] { return std::make_shared<const ApiReply>(make_page(picture, address)); });
+  const auto make = [&] { return std::make_shared<const ApiReply>(make_page(picture, address)); };
+  if (address.query.contains("format")) return make();  // a viewer could fill the memory with variants of a large reply
+  const auto query = address.is({"hosts"}) || address.is({"search"}) ? json(address.query) : json(address.get("ended") == "true");
+  return picture.once<ApiReply>("page " + json{address.parts, query}.dump(-1, ' ', false, json::error_handler_t::replace), make);
 }
 
 }  // namespace endstate::console

@@ -37,6 +37,8 @@ inline ApiReply reply_with(const json& body, int status = 200) {
 }
 inline ApiReply refusal(int status, const std::string& why) { return reply_with({{"error", why}}, status); }
 
+inline ApiReply rights_unknown() { return refusal(503, "The API server doesn't answer, so your rights aren't known."); }
+
 template <class T>
 json described_json(const T& value) {
   return json::parse(reconcile::encode(value));

@@ -53,6 +53,7 @@ int report_decision(const Session& s, const WriteDecision& decision, DryRun dry_
   else if (is_dry)
     remark = dry_run == DryRun::server ? " (server dry run: nothing is stored)" : " (client dry run: nothing was sent)";
   if (!decision.held.empty()) {
+    if (s.is_held != nullptr) *s.is_held = true;
     code = s.fail(decision.request + (is_dry ? " would be" : " is") + " stored, but has no effect yet: " + plain(decision.held),
                   exit_code::no);
   } else if (!is_dry && !decision.request.empty() && wait.wanted) {

@@ -19,8 +19,9 @@ struct Session {
   std::string name_space;
   std::ostream& out;
   std::ostream& err;
+  bool* is_held = nullptr;  // is set if a request is stored, but a pause keeps it from having its effect
 
-  Session in(std::string other) const { return {client, std::move(other), out, err}; }  // another namespace
+  Session in(std::string other) const { return {client, std::move(other), out, err, is_held}; }  // another namespace
   int fail(const std::string& what, int code) const {
     err << "kubectl-endstate: " << what << "\n";
     return code;

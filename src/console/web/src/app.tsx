@@ -42,7 +42,11 @@ const menu = [
 ] as const;
 
 function Page({path}: {path: string}): JSX.Element {
-  const [failure] = useErrorBoundary((error) => console.error(error)) as [unknown, unknown];
+  const [failure, tryAgain] = useErrorBoundary((error) => console.error(error)) as [unknown, () => void];
+  useEffect(() => {
+    const timer = failure ? setTimeout(tryAgain, 10_000) : undefined;
+    return () => clearTimeout(timer);
+  }, [failure]);
   const Found = routes.find(([form]) => form.test(path))?.[1];
   if (Found && !failure) return <Found path={path} name={path.split('/').at(-1) ?? ''} />;
   return (

@@ -49,7 +49,7 @@ function Preview({of}: {of: Outcome | undefined}): JSX.Element {
     );
   return (
     <>
-      {of.body.exitCode === 0 ? (
+      {of.body.accepted ? (
         <>
           <h3>What will happen</h3>
           <pre>{[printed(of.body), of.body.consequences?.trimEnd()].filter(Boolean).join('\n\n')}</pre>
@@ -97,8 +97,12 @@ function Question({offer}: {offer: Chosen}): JSX.Element {
     };
   }, [value, round]);
 
-  const seen =
-    isComplete && preview?.value === value && preview.reply.ok && preview.reply.body.exitCode === 0 ? preview.reply.body : undefined;
+  const seen = isComplete && preview?.value === value && preview.reply.ok && preview.reply.body.accepted ? preview.reply.body : undefined;
+  useEffect(() => {
+    const isRefused = preview !== undefined && !(preview.reply.ok && preview.reply.body.accepted);
+    const timer = isRefused ? setTimeout(() => setRound(round + 1), 5000) : undefined;
+    return () => clearTimeout(timer);
+  }, [preview]);
   const confirm = async (): Promise<void> => {
     if (!seen || isSent) return;
     setSent(true);
@@ -108,7 +112,7 @@ function Question({offer}: {offer: Chosen}): JSX.Element {
       const isTaken = reply.status === 200;
       lastResult.set({
         tone: isTaken ? 'good' : 'wait',
-        title: isTaken ? 'Done' : 'Stored, but not yet taken up',
+        title: isTaken ? 'Done' : 'Stored, but without effect yet',
         text: printed(reply.body),
       });
       if (chosen.value === offer) chosen.set(undefined);

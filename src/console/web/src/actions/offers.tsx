@@ -7,7 +7,7 @@ import {Store} from '../data/store';
 import type {Api} from '../data/types';
 
 export interface Field {
-  name: 'text' | 'replicas' | 'to';
+  name: 'text' | 'replicas' | 'to' | 'rule';
   label: string;
   value?: string;
   required?: boolean;

@@ -11,7 +11,9 @@ export function setServerTime(time: string | null): void {
 }
 
 // "45 s", "12 min", "3 h 20 min", "9 days"
-export function duration(seconds: number): string {
+export const duration = (seconds: number): string => inWords(seconds).replace(/(?<=\d) /g, '\u00a0');
+
+function inWords(seconds: number): string {
   const minutes = Math.floor(seconds / 60);
   const hours = Math.floor(minutes / 60);
   if (seconds < 90) return `${Math.max(0, Math.floor(seconds))} s`;

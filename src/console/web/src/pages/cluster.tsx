@@ -169,7 +169,7 @@ function ClusterView({page, path}: {page: Api['ClusterPage']; path: string}): JS
           of={cluster.metadata}
           offers={[
             pauseOffer(summary.paused),
-            summary.phase === 'Updating' && {
+            (summary.phase === 'Updating' || (summary.phase === 'RollingBack' && summary.paused)) && {
               label: 'Abort',
               request: {action: 'abort'},
               look: 'danger',

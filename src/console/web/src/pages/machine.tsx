@@ -66,7 +66,8 @@ function MachineView({machine, health, host, repairs, outOfSightSince}: Api['Mac
             open.length === 0 && {
               label: 'Start a repair',
               request: {action: 'repair'},
-              about: 'Runs the first rule of its RepairPolicy now, within all budgets.',
+              about: 'Runs the workflow of a rule of its RepairPolicy now, within all budgets.',
+              field: {name: 'rule', label: 'Rule (empty: the first one whose signs it has)'},
             },
           ]}
         />

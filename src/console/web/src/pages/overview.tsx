@@ -141,7 +141,7 @@ function Clusters({of, mayListAll}: {of: Api['ClusterRow'][]; mayListAll: boolea
                 </>
               ),
           ],
-          ['Change under way', (c) => <Changes of={c} />, 'text'],
+          ['Change', (c) => <Changes of={c} />, 'text'],
         ]}
         empty={
           <Empty title={mayListAll ? 'There is no cluster yet' : 'There is no cluster that you may list'}>

@@ -145,7 +145,7 @@ function Rest({page, path}: {page: Page; path: string}): JSX.Element {
   const version = page.channel.status?.waves?.map((wave) => wave.phase).join() ?? '';
   const reply = useAsked<Api['ReleasePreview']>(
     `${path}/preview`,
-    120,
+    60,
     `${page.channel.spec.release.id} ${String(hasPause(page.channel))} ${version}`,
   );
   const body = reply?.ok ? reply.body : undefined;

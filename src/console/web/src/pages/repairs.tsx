@@ -8,7 +8,7 @@ import {number, sentence, spaced} from '../data/words';
 import {Empty, Facts, Head, Live, Section} from '../parts/layout';
 import {LinkTo, Reason} from '../parts/links';
 import {Bar, Callout, Icon, State, toneOf, type Tone} from '../parts/state';
-import {conditionOf, Conditions, Held, Signs, Why} from '../parts/status';
+import {conditionOf, Conditions, Held, OutOfSight, Signs, Why} from '../parts/status';
 import {Choice, Table} from '../parts/table';
 import {Timeline, type Moment} from '../parts/timeline';
 import {Age, Took} from '../parts/times';
@@ -100,7 +100,11 @@ export function RepairsPage(): JSX.Element {
               />
             }
           >
-            <RepairTable of={page.repairs} />
+            {page.hidden.includes('Repair') ? (
+              <Empty title="There is no repair that you may list">A RepairPolicy says which faults endstate repairs, and how.</Empty>
+            ) : (
+              <RepairTable of={page.repairs} />
+            )}
             {page.count > page.repairs.length && (
               <p class="padded quiet">
                 The first {page.repairs.length} of {number(page.count)}. <code>kubectl endstate repair list -A</code> has all.
@@ -164,6 +168,7 @@ export function momentsOf(repair: Api['Repair']): Moment[] {
 
 function offersFor(repair: Api['Repair']): (Offer | false)[] {
   const needsPerson = repair.status?.phase === 'NeedsHuman';
+  const isOfMachine = repair.spec.subject.kind !== 'ControlPlaneReplica';
   const reason = {name: 'text', label: 'Reason (optional)'} as const;
   return [
     needsPerson && {
@@ -173,14 +178,21 @@ function offersFor(repair: Api['Repair']): (Offer | false)[] {
       about: 'Says that you know of it, which silences its alert.',
       field: {name: 'text', label: 'What you know or do', required: true},
     },
-    needsPerson && {label: 'Release', request: {action: 'release'}, about: 'Lets the repair go on with its next step.', field: reason},
-    isOpen(repair) && {
-      label: 'Cancel repair',
-      request: {action: 'cancel'},
-      look: 'danger',
-      about: 'Ends the repair, and undoes what it has done to the node.',
-      field: reason,
-    },
+    isOfMachine &&
+      (needsPerson || repair.status?.phase === 'Held') && {
+        label: 'Release',
+        request: {action: 'release'},
+        about: 'Lets the repair go on with its next step.',
+        field: reason,
+      },
+    isOfMachine &&
+      isOpen(repair) && {
+        label: 'Cancel repair',
+        request: {action: 'cancel'},
+        look: 'danger',
+        about: 'Ends the repair. A step that has begun is finished first.',
+        field: reason,
+      },
   ];
 }
 
@@ -207,7 +219,7 @@ function Workflow({of}: {of: Api['Repair']}): JSX.Element {
   );
 }
 
-function RepairView({repair}: Api['RepairPage']): JSX.Element {
+function RepairView({repair, outOfSightSince}: Api['RepairPage']): JSX.Element {
   const {metadata, spec, status} = repair;
   const stalled = conditionOf(status?.conditions, 'Stalled');
   return (
@@ -225,6 +237,7 @@ function RepairView({repair}: Api['RepairPage']): JSX.Element {
       >
         <Offers kind="Repair" of={metadata} offers={offersFor(repair)} />
       </Head>
+      <OutOfSight since={outOfSightSince} />
       {status?.phase === 'NeedsHuman' ? (
         <Callout
           tone="bad"

@@ -23,7 +23,7 @@ const specOf = (page: Page, step: string | undefined): StepSpec | undefined =>
   page.set.spec.rollout?.steps?.find((one) => one.name === step);
 
 function offersFor(page: Page, revisions: Api['Revision'][]): (Offer | false)[] {
-  const {rollout, rejectedRevisions, updateRevision, currentRevision} = statusOf(page);
+  const {rollout, rejectedRevisions, updateRevision, currentRevision, conditions} = statusOf(page);
   const isRejected = rejectedRevisions?.some((r) => r.revision === updateRevision) ?? false;
   const others = revisions.filter((r) => r.hash !== updateRevision).sort((a, b) => b.number - a.number);
   const choices = others.map((r): [string, string] => [
@@ -38,7 +38,13 @@ function offersFor(page: Page, revisions: Api['Revision'][]): (Offer | false)[] 
       look: 'primary',
       about: `Ends the wait at step ${rollout.step ?? ''}, and lets the next one begin.`,
     },
-    isRejected && {label: 'Retry', request: {action: 'retry'}, about: 'Rolls the rejected revision out again, from its first step.'},
+    isRejected && {label: 'Retry', request: {action: 'retry'}, about: 'Rolls the rejected revision out again.'},
+    !isRejected &&
+      conditionOf(conditions, 'Stalled')?.reason === 'AnalysisInconclusive' && {
+        label: 'Retry',
+        request: {action: 'retry'},
+        about: 'Runs the checks of this step again.',
+      },
     pauseOffer(hasPause(page.set)),
     choices.length > 0 && {
       label: 'Undo',
@@ -52,7 +58,7 @@ function offersFor(page: Page, revisions: Api['Revision'][]): (Offer | false)[] 
       about: 'Claims free hosts, or drains machines and gives their hosts back.',
       field: {name: 'replicas', label: 'Machines', value: String(page.set.spec.replicas ?? 1), required: true},
     },
-    isOpen(page) && {
+    (isOpen(page) || (rollout?.phase === 'RollingBack' && hasPause(page.set))) && {
       label: 'Abort',
       request: {action: 'abort'},
       look: 'danger',
@@ -211,7 +217,7 @@ function RolloutView({page, path}: {page: Page; path: string}): JSX.Element {
   const {metadata, spec} = page.set;
   const status = statusOf(page);
   const {namespace} = metadata;
-  const revisions = useAsked<Api['Revisions']>(`${path}/revisions`, 300, status.updateRevision);
+  const revisions = useAsked<Api['Revisions']>(`${path}/revisions`, 60, status.updateRevision);
   return (
     <>
       <Head
