@@ -1,6 +1,6 @@
 # Every target calls a script, whose header describes its environment variables. `make help` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts e2e-console screenshots bench bench-console bench-build bench-load image release hooks sim sim-trace fuzz lint format generate
+.PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts e2e-console screenshots bench bench-scale bench-console bench-build bench-load image release hooks sim sim-trace fuzz lint format generate
 export SIM_SEED SIM_SEEDS SIM_STORIES SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
 
 help: ## show this list
@@ -71,13 +71,16 @@ e2e-console: build ## test the console in Chromium on a real API server; CONSOLE
 screenshots: build ## take the pictures of docs/console.md from a running console
 	@e2e/console/run.sh screenshots
 
-bench: build ## measure time, CPU and memory for 500, 2,000 and 10,000 simulated machines
+bench: build ## measure time, CPU and memory for 2,000 and 10,000 simulated machines, beside an earlier release
 	@hack/build.sh release plan_bench
 	@build/release/plan_bench
 	@e2e/bench/run.sh
 
 bench-console: build ## measure the console with 10,000 machines and 100 viewers
 	@e2e/console/run.sh bench
+
+bench-scale: build ## measure one operator with 30 simulated clusters of 10,000 machines, beside a real one that is updated
+	@e2e/bench/scale.sh
 
 bench-build: ## measure the CPU time of a build without ccache, and how much a new reason compiles again
 	@hack/setup.sh --without-helm

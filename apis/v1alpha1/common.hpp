@@ -44,6 +44,11 @@ inline constexpr Rules counter{.minimum = 0};
 inline constexpr Rules reported_generation{.minimum = -1, .initial = -1};
 consteval Rules text(std::int64_t max_length) { return {.max_length = max_length}; }
 consteval Rules list(std::int64_t max_items, std::string_view key) { return {.max_items = max_items, .list_key = key}; }
+// For what every machine has, and is written often (docs/decisions/0018-what-a-write-costs.md).
+consteval Rules whole(Rules rules = {}) {
+  rules.whole = true;
+  return rules;
+}
 consteval Rules duration(std::int64_t minimum, std::int64_t maximum) { return {.minimum = minimum, .maximum = maximum}; }
 // In a map of labels each value has the maximum length of a label's value.
 consteval Rules label_map(std::int64_t max_entries) { return {.max_length = 63, .max_properties = max_entries}; }

@@ -429,8 +429,9 @@ consteval auto describe(const MachineStatus*) {
           {.required = true}),
       field<&S::operation>("operation",
                            "operation is the operation that is in progress on the Machine. While it is set, no other operation starts. It "
-                           "is not set if there is none."),
-      field<&S::last_operation>("lastOperation", "lastOperation is the operation that ended last, with its result."),
+                           "is not set if there is none.",
+                           whole()),
+      field<&S::last_operation>("lastOperation", "lastOperation is the operation that ended last, with its result.", whole()),
       field<&S::blocked_by>("blockedBy",
                             "blockedBy says what the Machine is waiting for, for example a ChangeBudget or a Pod. It is not set if nothing "
                             "blocks the Machine."),
@@ -438,9 +439,10 @@ consteval auto describe(const MachineStatus*) {
                           "revision is the revision that the Machine has reached. It is set when the host's agent has seen that revision, "
                           "no operation is in progress and nothing has failed. Rollouts count Machines by this field.",
                           text(63)),
-      field<&S::host_ref>("hostRef", "hostRef refers to the Host that the Machine runs on, in the same namespace."),
+      field<&S::host_ref>("hostRef", "hostRef refers to the Host that the Machine runs on, in the same namespace.", whole()),
       field<&S::node_ref>(
-          "nodeRef", "nodeRef refers to the Machine's Node in its cluster. It is set when the Node is opened for pods for the first time."),
+          "nodeRef", "nodeRef refers to the Machine's Node in its cluster. It is set when the Node is opened for pods for the first time.",
+          whole()),
       field<&S::owned>("owned",
                        "owned lists the labels and taints that endstate has set on the Node. endstate removes no others. It is not set if "
                        "there are none."),
@@ -458,7 +460,7 @@ consteval auto describe(const MachineStatus*) {
       field<&S::packages>(
           "packages",
           "packages lists the state of each package: the desired version, the installed version and the progress of the installation.",
-          list(32, "name")),
+          whole(list(32, "name"))),
       field<&S::signs>("signs",
                        "signs lists what is wrong with the Machine, as RepairPolicies see it. It is empty while all is well. At most 16 "
                        "signs are kept, first those that a RepairPolicy names.",
@@ -482,7 +484,7 @@ consteval auto describe(const MachineStatus*) {
           "conditions",
           "conditions lists the conditions of the Machine: Ready, Reconciling, Stalled, HostClaimed, AgentAlive, PackagesReady, NodeReady, "
           "SchedulingOpen and one for each readiness gate. Others, such as Drained, Deleting and Paused, are set only while they apply.",
-          condition_list),
+          whole(condition_list)),
       field<&S::assignment_sequence>("assignmentSequence",
                                      "assignmentSequence is the highest spec.sequence that the Machine's HostAssignment has had. An "
                                      "assignment with a lower one was restored from a backup, and is written again.",
@@ -998,19 +1000,19 @@ consteval auto describe(const HostAssignmentStatus*) {
                                              "endstate.dev/prefetch) that the agent has read. The condition Prefetched is about this "
                                              "request. It is empty if there is none.",
                                              text(64)),
-                field<&S::packages>("packages", "packages lists the state of each package on the host.", list(64, "name")),
+                field<&S::packages>("packages", "packages lists the state of each package on the host.", whole(list(64, "name"))),
                 field<&S::requests>("requests", "requests lists the state of each request in spec.requests.", list(16, "id")),
                 field<&S::cluster_info>(
                     "clusterInfo", "clusterInfo says how the host reaches its cluster now, and which CAs have signed its certificates."),
-                field<&S::agent>("agent", "agent describes the agent that writes this status."),
+                field<&S::agent>("agent", "agent describes the agent that writes this status.", whole()),
                 field<&S::capacity>("capacity",
                                     "capacity holds the resources of the host as quantities, for example cpu and memory. "
                                     "endstate.dev/free-disk is the number of bytes that are free where packages are stored.",
-                                    capacity_rules),
+                                    whole(capacity_rules)),
                 field<&S::conditions>("conditions",
                                       "conditions lists the conditions that the agent reports, for example RuntimeReady and NetworkReady, "
                                       "or Wiped after the host was released.",
-                                      condition_list),
+                                      whole(condition_list)),
                 field<&S::kept>("kept",
                                 "kept describes the later spec that the host keeps while it ignores this one, as after a restore of etcd. "
                                 "observedRevision, packages and requests are about that spec. It is not set while the host follows spec."));
@@ -1028,7 +1030,7 @@ consteval auto describe(const HostAssignment*) {
       "HostAssignment says what one host of a cluster may run, and what it has done. It is named after the UID of its Host. endstate and "
       "the agents on the hosts communicate by it.",
       field<&T::metadata>("metadata", "metadata is the standard object metadata."),
-      field<&T::spec>("spec", "spec says what the host may run. It is written by endstate.", {.required = true}),
+      field<&T::spec>("spec", "spec says what the host may run. It is written by endstate.", whole({.required = true})),
       field<&T::status>("status", "status is the state of the host as its agent reports it. It is written by that agent."));
 }
 constexpr Resource resource(const HostAssignment*) { return api("hostassignments", "HostAssignment", false); }

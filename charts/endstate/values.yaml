@@ -59,10 +59,16 @@ rbac:
   # this.
   aggregateClustersToAdmin: true
 
-# Resources of the operator. docs/performance.md says how much it uses.
+# Resources of the operator. The limit is enough for about 30,000 machines (docs/performance.md#sizing).
 resources:
   requests: {cpu: 50m, memory: 64Mi}
   limits: {memory: 512Mi}
+
+# Memory for the objects of all business clusters together, and of one. A cluster that needs more isn't watched. 0: they follow the
+# operator's memory (docs/operating.md).
+cache:
+  limitMiB: 0
+  clusterLimitMiB: 0
 
 podAnnotations: {}
 podLabels: {}

@@ -227,8 +227,11 @@ std::optional<api::Operation> lock_of(const api::MachineStatus& s) {
   return lock;
 }
 
-// For progress under a lock. Most updates end within this time, and so cost two writes of the status.
+// For progress of an operation that the status shows already. Most updates end within this time, and so cost two writes of the status.
 constexpr std::chrono::milliseconds update_settle{20'000};
+
+// For the message of a machine that waits for its creation. Thousands may wait, and it counts those that are under way.
+constexpr std::chrono::milliseconds waiting_settle{120'000};
 
 std::chrono::milliseconds settle(const api::MachineStatus& before, const api::MachineStatus& after) {
   const bool step = before.phase != after.phase && !(is_early(before.phase) && is_early(after.phase));
@@ -257,8 +260,10 @@ std::chrono::milliseconds settle(const api::MachineStatus& before, const api::Ma
            why == reason::node_deletion_blocked;
   };
   if (by_api_server(after) && before.blocked_by != after.blocked_by) return {};
-  if (cause(before) != cause(after)) return refusal_settle;
-  return locked ? update_settle : progress_settle;
+  const bool has_begun = is_early(after.phase) && after.operation && !after.blocked_by;  // the creation: it may be over in a moment
+  if (cause(before) != cause(after) && !has_begun) return refusal_settle;
+  if (after.phase == api::MachinePhase::pending && after.blocked_by) return waiting_settle;
+  return locked || (has_begun && before.operation && !before.blocked_by) ? update_settle : progress_settle;
 }
 
 }  // namespace

@@ -1,11 +1,13 @@
 #include "controllers/machine_set/facts.hpp"
 
 #include <algorithm>
+#include <functional>
 
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/guard/availability.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
+#include "controllers/machine_set/walk.hpp"
 #include "controllers/repair/rules.hpp"
 
 namespace endstate::machine_set {
@@ -25,12 +27,32 @@ class RevisionFinder {
   const Revision* last_ = nullptr;  // most machines have the same revision as the one before
 };
 
+// The conditions that a set reads, found in one pass.
+struct SetConditions {
+  const api::Condition *ready = nullptr, *agent_alive = nullptr;
+  bool cordoned = false, replacement_wanted = false;
+
+  explicit SetConditions(const api::MachineStatus& status) {
+    for (const auto& c : status.conditions) {
+      const auto type = c.type.view();
+      if (type == api::condition::ready)
+        ready = &c;
+      else if (type == api::condition::agent_alive)
+        agent_alive = &c;
+      else if (type == api::condition::cordoned)
+        cordoned = c.status == api::ConditionStatus::true_;
+      else if (type == api::condition::replacement_wanted)
+        replacement_wanted = c.status == api::ConditionStatus::true_;
+    }
+  }
+};
+
 // The machine loop reports a silent agent and a lost host by the conditions AgentAlive and Ready. A machine without a host has neither.
-bool is_unreachable(const api::MachineStatus& status, const api::Condition* ready) {
+bool is_unreachable(const SetConditions& conditions) {
   const auto is_silent = [](const api::Condition* c) {
     return c && c->status != api::ConditionStatus::true_ && (c->reason == api::reason::agent_silent || c->reason == api::reason::host_lost);
   };
-  return is_silent(ready) || is_silent(reconcile::find_condition(status.conditions, api::condition::agent_alive));
+  return is_silent(conditions.ready) || is_silent(conditions.agent_alive);
 }
 
 // Says whether the machine broke together with its rack or data center, which no revision explains.
@@ -79,7 +101,7 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
   out.live.reserve(s.machines.size());
   RevisionFinder find_revision(revisions);
   const auto min_ready = api::min_ready(s.set->spec.rollout);
-  for (const auto& m : s.machines) {
+  walk<ReadParts::all>(s.machines, std::identity(), [&](const Ref<api::Machine>& m) {
     const auto& status = m->status;
     MachineFact f;
     f.machine = m.get();
@@ -92,11 +114,12 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
       f.paused = m->metadata.annotations.has(api::annotation::paused);
     }
     f.paused = f.paused || m->spec.paused.value_or(false);
-    f.replace = reconcile::is_true(status.conditions, api::condition::replacement_wanted);
+    const SetConditions conditions(status);
+    f.replace = conditions.replacement_wanted;
     f.delete_first = f.delete_first || f.replace;
-    const auto* ready = reconcile::find_condition(status.conditions, api::condition::ready);
+    const auto* ready = conditions.ready;
     f.has_host = status.host_ref.has_value();
-    f.reachable = f.has_host && !is_unreachable(status, ready);
+    f.reachable = f.has_host && !is_unreachable(conditions);
     f.ready = ready && ready->status == api::ConditionStatus::true_;
     const bool unknown = ready && ready->status == api::ConditionStatus::unknown;
     f.unseen = unknown && !guard::is_out_of_service(*m);
@@ -109,20 +132,17 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
     f.in_flight = status.operation.has_value();
     f.has_node = status.node_ref.has_value();
     f.settled = !f.in_flight && !status.revision.empty() && status.revision == desired;
-    f.cordoned = reconcile::is_true(status.conditions, api::condition::cordoned);
+    f.cordoned = conditions.cordoned;
     if (!status.signs.empty()) judge_faults(s, revisions, f, out);
     f.steady = f.available && f.settled && !f.deleting && !f.ailing;
-    if (f.deleting) {
-      out.deleting.push_back(f);
-      continue;
-    }
+    if (f.deleting) return out.deleting.push_back(std::move(f));
     out.ready += f.ready;
     out.available += f.available;
     out.steady += f.steady;
     out.cordoned += f.steady && f.cordoned;
     out.unknown += unknown && f.has_node;
-    out.live.push_back(f);
-  }
+    out.live.push_back(std::move(f));
+  });
   return out;
 }
 

@@ -74,7 +74,8 @@ build_showcase() {
   await 300 workers_ready
   start_watched_rollout
   await 120 waits_for_approval
-  "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" release approve demo --as demo:bob -m 'test and canary are fine' >/dev/null
+  "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" release approve demo --as demo:bob \
+    -m 'test and canary are fine' >/dev/null
   await 120 released
   kubectl patch releasechannel demo --as demo:alice --type merge \
     -p 'spec: {release: {id: second, packages: [{name: kubelet, versionRef: {name: kubelet-1.34.4}}]}}' >/dev/null

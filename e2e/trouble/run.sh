@@ -56,7 +56,8 @@ stop_all() {
 stop_all
 [[ -n ${KEEP:-} ]] || trap stop_all EXIT
 say "trouble: $stories; seed $seed"
-SIM_HOSTS=70 FLEET_DELAY_SCALE=0.1 hack/up.sh >/dev/null
+# The limit that the chart's memory gives one cluster, however much this machine has.
+OPERATOR_ARGS="--cluster-cache-limit-mib 128" SIM_HOSTS=70 FLEET_DELAY_SCALE=0.1 hack/up.sh >/dev/null
 { package kubelet-a 1.34.3 && package kubelet-b 1.34.4 && package kubelet-c 1.34.4; } | kubectl apply -f - >/dev/null
 rm -f "$RUN_DIR/recorder.tsv" "$RUN_DIR/events.tsv"
 start_process recorder "$ROOT/build/release/chaos_recorder" --kubeconfig "$RUN_DIR/kubeconfig" --out "$RUN_DIR/recorder.tsv" \

@@ -26,31 +26,8 @@ if [[ -z ${UPGRADE_FROM:-} ]]; then
 fi
 
 # --- the release before ---
-# unpack_image ARCHIVE FOLDER: the one layer of an image that hack/image.sh made.
-unpack_image() {
-  local layout=$2.layout manifest layer
-  rm -rf "$2" "$layout"
-  mkdir -p "$2" "$layout"
-  tar -xf "$1" -C "$layout"
-  manifest=$(jq -r '.manifests[0].digest | sub(":"; "/")' "$layout/index.json")
-  layer=$(jq -r '.layers[0].digest | sub(":"; "/")' "$layout/blobs/$manifest")
-  tar -xf "$layout/blobs/$layer" -C "$2"
-  rm -rf "$layout"
-}
-# programs_of FOLDER IMAGE: FOLDER gets the operator as the image has it, with the image's libraries, and the present fleet.
-programs_of() {
-  local loader
-  loader=$(find "$2" -name 'ld-linux-*' | head -n 1)
-  [[ -n $loader ]] || fail "the image has no loader of shared libraries"
-  mkdir -p "$1"
-  cat >"$1/endstate-operator" <<SCRIPT
-#!/bin/sh
-exec "$loader" --library-path "$(find "$2" -name '*.so*' -printf '%h\n' | sort -u | paste -sd :)" "$2/usr/local/bin/endstate-operator" "\$@"
-SCRIPT
-  chmod 755 "$1/endstate-operator"
-  ln -sf "$present/endstate-fleet" "$1/"
-}
-
+# shellcheck source=e2e/upgrade/image.sh
+source e2e/upgrade/image.sh
 from=$(e2e/upgrade/release.sh "$UPGRADE_FROM")
 chart=$(find "$from" -name 'endstate-[0-9]*.tgz') image=$(find "$from" -name 'endstate-operator-*.oci.tar')
 [[ -f $chart && (-f $image || -x $from/endstate-operator) ]] || fail "$from holds no chart and operator of one release"

@@ -76,6 +76,7 @@ class Labels {
     const auto it = find(key);
     if (it != entries_.end() && it->first == key) entries_.erase(it);
   }
+  void reserve(std::size_t count) { entries_.reserve(count); }
   bool empty() const { return entries_.empty(); }
   std::size_t size() const { return entries_.size(); }
   auto begin() const { return entries_.begin(); }
@@ -136,6 +137,8 @@ struct Rules {
   std::array<Cel, 3> cel{};     // an entry with an empty rule is unused
   // For an integer directly in a status: the value that the API server shows while the object has no status.
   std::optional<std::int64_t> initial{};
+  // An object, or each item of a list, has one owner: managedFields gets one entry for it, and none for its fields.
+  bool whole = false;
 };
 struct Field {
   std::string_view name, doc;
@@ -188,6 +191,7 @@ struct Type {
   void* (*grow)(void*) = nullptr;                              // list: append one; optional: engage; returns the new item
   void (*clear)(void*) = nullptr;                              // list, optional
   std::span<const std::byte> (*items)(const void*) = nullptr;  // list: all; optional: none or one
+  void (*reserve)(void*, std::size_t) = nullptr;               // list
   std::size_t stride = 0;                                      // sizeof an item
 };
 
@@ -274,6 +278,10 @@ consteval Type make_container(Type::Kind kind) {
             }
             return {static_cast<const std::byte*>(first), count * sizeof(E)};
           },
+          .reserve =
+              []([[maybe_unused]] void* c, [[maybe_unused]] std::size_t count) {
+                if constexpr (requires(C x) { x.reserve(count); }) static_cast<C*>(c)->reserve(count);
+              },
           .stride = sizeof(E)};
 }
 template <class T>

@@ -41,11 +41,21 @@ std::size_t Pool::size() const {
   return static_cast<std::size_t>(std::count_if(slots_.begin(), slots_.end(), [](const auto* rep) { return rep != nullptr; }));
 }
 
+std::size_t Pool::bytes() const {
+  const std::lock_guard lock(mutex_);
+  return bytes_ + slots_.size() * sizeof(void*);
+}
+
+void Pool::sweep() {
+  const std::lock_guard lock(mutex_);
+  rehash();
+}
+
 Text Pool::intern(std::string_view s) {
   if (s.empty()) return {};
   const std::lock_guard lock(mutex_);
   if ((count_ + 1) * 4 > slots_.size() * 3) rehash();
-  const auto hash = static_cast<std::uint32_t>(std::hash<std::string_view>{}(s));
+  const auto hash = std::max(1U, static_cast<std::uint32_t>(std::hash<std::string_view>{}(s)));  // 0 marks a text without a pool
   const std::size_t mask = slots_.size() - 1;
   std::size_t i = hash & mask;
   for (; slots_[i]; i = (i + 1) & mask) {
@@ -57,6 +67,7 @@ Text Pool::intern(std::string_view s) {
   }
   slots_[i] = Text::make(s, hash, 2);  // the pool's reference and the caller's
   count_ += weight_of(s.size());
+  bytes_ += heap_block(sizeof(Text::Rep) + s.size());
   return Text(slots_[i]);
 }
 
@@ -71,8 +82,11 @@ void Pool::rehash() {
     else
       live.push_back(rep);
   }
-  count_ = 0;
-  for (const auto* rep : live) count_ += weight_of(rep->size);
+  count_ = bytes_ = 0;
+  for (const auto* rep : live) {
+    count_ += weight_of(rep->size);
+    bytes_ += heap_block(sizeof(Text::Rep) + rep->size);
+  }
   std::size_t size = 64;
   while (size < (count_ + 1) * 2) size *= 2;
   slots_.assign(size, nullptr);

@@ -14,6 +14,9 @@
 
 namespace reconcile {
 
+// Returns the memory that an allocation of this size takes with glibc.
+constexpr std::size_t heap_block(std::size_t size) { return size == 0 ? 0 : size <= 24 ? 32 : (size + 8 + 15) / 16 * 16; }
+
 class Text {
  public:
   Text() = default;
@@ -34,6 +37,7 @@ class Text {
   operator std::string_view() const { return view(); }  // NOLINT(google-explicit-constructor)
   std::string str() const { return std::string(view()); }
   bool empty() const { return rep_ == nullptr; }
+  bool is_pooled() const { return rep_ != nullptr && rep_->hash != 0; }
 
   friend bool operator==(const Text& a, const Text& b) { return a.rep_ == b.rep_ || a.view() == b.view(); }
   friend bool operator==(const Text& a, std::string_view b) { return a.view() == b; }
@@ -64,12 +68,15 @@ class Pool {
   ~Pool();
   Text intern(std::string_view s);
   std::size_t size() const;  // interned strings, including those that only the pool still references
+  // The memory of these strings, and of the table. sweep() frees the strings that only the pool references; that also happens by itself.
+  std::size_t bytes() const;
+  void sweep();
 
  private:
   void rehash();  // drops strings that only the pool still references, then grows if that was not enough
   mutable std::mutex mutex_;
   std::vector<Text::Rep*> slots_;
-  std::size_t count_ = 0;
+  std::size_t count_ = 0, bytes_ = 0;
 };
 
 }  // namespace reconcile

@@ -31,17 +31,24 @@ struct Watched {
   const Kind* kind = nullptr;
   std::string name_space{}, selector{};
 };
+// Limits for one connection, over all its kinds. The meta cluster is exempt. If a connection exceeds a limit, its watches and stores are
+// dropped and started again after CachesOptions::excess_retry: others control how many objects it contains, and this process serves all
+// other clusters too.
+struct CacheLimits {
+  std::size_t max_objects = 200'000, max_bytes = std::size_t{128} << 20;
+  std::size_t max_total_bytes = std::size_t{256} << 20;  // of all such connections together; if exceeded, the largest one is dropped
+};
+struct CacheUsage {
+  std::size_t objects = 0, bytes = 0;
+  double share = 0;  // of the nearest limit; 0 for the meta cluster
+};
 struct CachesOptions {
   bool streaming = true;                                     // ReflectorOptions::streaming
   std::chrono::milliseconds quiet{65'000}, contact{75'000};  // as in ReflectorOptions
   // The kinds that must be followed for a connection to count as in sight (sight.hpp): those by which machines are judged. If a connection
   // watches none of them, it needs all kinds that it watches. Empty: every kind is needed.
   std::vector<const Resource*> needed{};
-  // Limits for one connection, over all its kinds. The meta cluster is exempt. If a connection exceeds a limit, its watches and stores are
-  // dropped and started again after `excess_retry`: others control how many objects it contains, and this process serves all other clusters
-  // too. Bytes are those of records (record_size.hpp).
-  std::size_t max_objects = 200'000, max_bytes = std::size_t{128} << 20;
-  std::size_t max_total_bytes = std::size_t{256} << 20;  // of all such connections together; if exceeded, the largest one is dropped
+  CacheLimits limits{};
   // Kinds of the meta cluster of which hosts can create any number of objects. Each of them has the same limits as a connection. If it
   // exceeds one, only its own watch is dropped, and started again after `excess_retry`; until then the kind isn't synced.
   std::vector<const Resource*> open_to_hosts{};
@@ -127,7 +134,8 @@ class Caches final : public View {
   std::vector<WatchState> states() const;
   bool synced(std::string_view cluster) const;  // whether everything that is watched there is synced
   bool synced(std::string_view cluster, const Kind& kind) const { return synced_any(cluster, kind); }
-  Pool& pool() { return pool_; }
+  std::map<std::string, CacheUsage, std::less<>> usage() const;  // by connection
+  Pool& pool() { return *pool_; }                                // that of the meta cluster
 
  protected:
   Ref<void> get_any(std::string_view cluster, const Kind& kind, std::string_view name_space, std::string_view name) const override;
@@ -140,26 +148,23 @@ class Caches final : public View {
   std::chrono::nanoseconds lag_any(std::string_view cluster, const Kind& kind) const override;
 
  private:
-  struct Excess;
+  class Limiter;  // caches_excess.hpp
   const Entry* find_entry(std::string_view cluster, const Resource& resource) const;
   void look_soon();  // for entries: the sight of their cluster may have changed
   void remove_entries(const std::function<bool(const Entry&)>& matches);
   void check_limits(const std::string& cluster);
-  void check_open_kinds();
-  void cut_off(const std::string& cluster, const std::string& why);
 
   Reader& env_;
   Log log_;
   CachesOptions options_;
-  Pool pool_;
+  std::shared_ptr<Pool> pool_ = std::make_shared<Pool>();
   std::vector<Change> changes_;
   std::vector<Progress> progresses_;
   std::map<std::string, MonoTime, std::less<>> unreachable_;
   Entries entries_;
   std::unique_ptr<Sights> sights_;
-  std::map<std::string, std::unique_ptr<Excess>, std::less<>> excesses_;  // connections that exceeded a limit
-  std::map<const Kind*, Handle> resting_;  // kinds of the meta cluster that exceeded a limit, with the timer of the next try
-  std::list<Handle> removed_;              // destroy removed entries after the call stack that removed them has returned
+  std::unique_ptr<Limiter> limiter_;
+  std::list<Handle> removed_;  // destroy removed entries after the call stack that removed them has returned
 };
 
 }  // namespace reconcile

@@ -1,4 +1,4 @@
-// The state that Caches keep for each watch, and for each connection that exceeded a limit. Private to caches_*.cpp.
+// The state that Caches keep for each watch. Private to caches_*.cpp.
 #pragma once
 #include "reconcile/cache/caches.hpp"
 
@@ -7,6 +7,7 @@ namespace reconcile {
 struct Caches::Entry {
   std::string cluster;
   Watched what;
+  std::shared_ptr<Pool> pool;  // of its connection, so that a limit counts a shared text once
   Store store;
   Reflector reflector;
   std::uint64_t relists = 0, undecodable = 0;
@@ -20,14 +21,15 @@ struct Caches::Entry {
   int rereads = 0;
   Handle asking;
 
-  Entry(Caches& all, const std::string& to, const Watched& w)
+  Entry(Caches& all, const std::string& to, const Watched& w, std::shared_ptr<Pool> texts)
       : cluster(to),
         what(w),
-        store(*w.kind, all.pool_,
+        pool(std::move(texts)),
+        store(*w.kind, *pool,
               [this, &all](const Ref<void>& before, const Ref<void>& after) {
                 for (const auto& change : all.changes_) change(cluster, store.kind(), before, after);
               }),
-        reflector(all.env_, store, all.pool_,
+        reflector(all.env_, store, *pool,
                   {.cluster = to,
                    .name_space = w.name_space,
                    .selector = w.selector,
@@ -62,12 +64,6 @@ struct Caches::Entry {
     retry = {};
     asking.reset();
   }
-};
-
-// A connection that exceeded the limits, and the timer after which it is watched again.
-struct Caches::Excess {
-  std::vector<Watched> what;
-  Handle timer;
 };
 
 // A copy of the pointers, because what is done with them may add and drop watches.

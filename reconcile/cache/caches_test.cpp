@@ -132,7 +132,7 @@ struct Crowded : Watching {
 }  // namespace
 
 TEST_CASE("caches: a connection with too many objects is dropped while they are received, and tried again later", "[excess]") {
-  Crowded w({.max_objects = 1'000});
+  Crowded w({.limits = {.max_objects = 1'000}});
   for (int i = 0; i < 1'500; ++i) make_widget(w.api, "w" + std::to_string(i));
   int broke = 0;
   w.caches.on_progress([&](std::string_view cluster, const Kind&, bool b) { broke += cluster == "far" && b; });
@@ -165,7 +165,7 @@ TEST_CASE("caches: a connection with too many objects is dropped while they are 
 }
 
 TEST_CASE("caches: a kind of the meta cluster that hosts can create without limit is dropped alone", "[excess]") {
-  Crowded w({.max_objects = 1'000, .open_to_hosts = {&widgets}});
+  Crowded w({.limits = {.max_objects = 1'000}, .open_to_hosts = {&widgets}});
   w.caches.watch("", {.kind = &kind_of<Widget>});
   w.caches.watch("", {.kind = &kind_of<Part>});
   for (int i = 0; i < 900; ++i) make_widget(w.api, "w" + std::to_string(i));
@@ -188,7 +188,7 @@ TEST_CASE("caches: a kind of the meta cluster that hosts can create without limi
 TEST_CASE("caches: there is also a limit for bytes, and one for all connections together", "[excess]") {
   const std::string big(1u << 20, 'x');
   SECTION("of one connection") {
-    Crowded w({.max_bytes = 10u << 20});
+    Crowded w({.limits = {.max_bytes = 10u << 20}});
     for (int i = 0; i < 9; ++i) make_widget(w.api, "w" + std::to_string(i), {{"color", big + std::to_string(i)}});
     w.caches.watch("far", {.kind = &kind_of<Widget>});
     w.world.run_for(20s);
@@ -198,7 +198,7 @@ TEST_CASE("caches: there is also a limit for bytes, and one for all connections 
     CHECK(w.is_cut());
   }
   SECTION("of all connections: the largest one is dropped") {
-    Crowded w({.max_total_bytes = 10u << 20});
+    Crowded w({.limits = {.max_total_bytes = 10u << 20}});
     SimApi small(w.world);
     w.env.serve("near", small);
     for (int i = 0; i < 8; ++i) make_widget(w.api, "w" + std::to_string(i), {{"color", big + std::to_string(i)}});
@@ -211,8 +211,23 @@ TEST_CASE("caches: there is also a limit for bytes, and one for all connections 
     CHECK(w.is_cut());
     CHECK(w.caches.sight("near").seen);
   }
+  SECTION("a text that many objects share counts once, and one that no object has any more doesn't count") {
+    Crowded w({.limits = {.max_bytes = 10u << 20}});
+    for (int i = 0; i < 30; ++i) make_widget(w.api, "w" + std::to_string(i), {{"color", big}});
+    w.caches.watch("far", {.kind = &kind_of<Widget>});
+    w.world.run_for(20s);
+    CHECK(w.caches.usage()["far"].bytes >> 20 == 1);
+    CHECK(w.caches.usage()["far"].share == Approx(0.1).margin(0.01));
+    for (int i = 0; i < 7; ++i) edit_widget(w.api, "w" + std::to_string(i), {{"color", big + std::to_string(i)}});
+    for (int i = 0; i < 20; ++i) {
+      edit_widget(w.api, "w0", {{"color", std::to_string(i) + big}});
+      w.world.run_for(1s);
+    }
+    CHECK(!w.is_cut());
+    CHECK(w.caches.usage()["far"].share > 0.8);
+  }
   SECTION("a relist of the same objects doesn't count twice") {
-    Crowded w({.max_objects = 1'000});
+    Crowded w({.limits = {.max_objects = 1'000}});
     for (int i = 0; i < 900; ++i) make_widget(w.api, "w" + std::to_string(i));
     w.caches.watch("far", {.kind = &kind_of<Widget>});
     w.world.run_for(20s);

@@ -4,13 +4,18 @@
 
 #include "reconcile/cache/caches.hpp"
 #include "reconcile/cache/caches_entry.hpp"
+#include "reconcile/cache/caches_excess.hpp"
 #include "reconcile/cache/caches_sight.hpp"
 #include "reconcile/kube/selector.hpp"
 
 namespace reconcile {
 
 Caches::Caches(Reader& env, Log log, CachesOptions options)
-    : env_(env), log_(std::move(log)), options_(std::move(options)), sights_(std::make_unique<Sights>(env_, log_, options_, entries_)) {}
+    : env_(env),
+      log_(std::move(log)),
+      options_(std::move(options)),
+      sights_(std::make_unique<Sights>(env_, log_, options_, entries_)),
+      limiter_(std::make_unique<Limiter>(*this)) {}
 Caches::~Caches() = default;
 
 void Caches::on_sight(ClusterHook changed) { sights_->on_change(std::move(changed)); }
@@ -18,6 +23,8 @@ void Caches::on_sight_read(ClusterHook read) { sights_->on_read(std::move(read))
 Sight Caches::sight(std::string_view cluster) const { return sights_->get(cluster); }
 void Caches::missed(WallTime since, const std::string& why, Sight::Cause cause) { sights_->missed(since, why, cause); }
 void Caches::look_soon() { sights_->look_soon(); }
+void Caches::check_limits(const std::string& cluster) { limiter_->check(cluster); }
+std::map<std::string, CacheUsage, std::less<>> Caches::usage() const { return limiter_->usage(); }
 
 const Caches::Entry* Caches::find_entry(std::string_view cluster, const Resource& resource) const {
   const auto it = entries_.find({cluster, resource.plural, resource.group, resource.cache});
@@ -26,8 +33,8 @@ const Caches::Entry* Caches::find_entry(std::string_view cluster, const Resource
 
 void Caches::watch(const std::string& cluster, const Watched& what) {
   if (watches(cluster, *what.kind->resource)) return;
-  if (const auto it = excesses_.find(cluster); it != excesses_.end()) return it->second->what.push_back(what);
-  const auto entry = std::make_shared<Entry>(*this, cluster, what);
+  if (limiter_->postpones(cluster, what)) return;
+  const auto entry = std::make_shared<Entry>(*this, cluster, what, limiter_->pool_for(cluster, *what.kind->resource));
   const Resource& r = *what.kind->resource;
   entries_.emplace(Slot{entry->cluster, r.plural, r.group, r.cache}, entry);
   sights_->begin(cluster);
@@ -40,7 +47,7 @@ void Caches::drop(const std::string& cluster) {
   remove_entries([&](const Entry& e) { return e.cluster == cluster; });
   unreachable_.erase(cluster);
   sights_->drop(cluster);
-  excesses_.erase(cluster);
+  limiter_->forget(cluster);
 }
 
 void Caches::remove_entries(const std::function<bool(const Entry&)>& matches) {

@@ -5,7 +5,7 @@ namespace {
 
 constexpr std::size_t text_header = 12;  // reference count, hash, length
 
-std::size_t size_of(const Text& text) { return text.empty() ? 0 : text_header + text.view().size(); }
+std::size_t size_of(const Text& text) { return text.empty() || text.is_pooled() ? 0 : heap_block(text_header + text.view().size()); }
 
 // Returns the size of the memory that the object refers to.
 std::size_t heap(const Type& type, const void* at) {
@@ -15,14 +15,15 @@ std::size_t heap(const Type& type, const void* at) {
     case Kind::text: return size_of(*static_cast<const Text*>(at));
     case Kind::json: return size_of(static_cast<const Json*>(at)->raw);
     case Kind::labels: {
-      std::size_t out = 0;
-      for (const auto& [key, value] : *static_cast<const Labels*>(at)) out += sizeof(Labels::Entry) + size_of(key) + size_of(value);
+      const auto& labels = *static_cast<const Labels*>(at);
+      std::size_t out = heap_block(labels.size() * sizeof(Labels::Entry));
+      for (const auto& [key, value] : labels) out += size_of(key) + size_of(value);
       return out;
     }
     case Kind::list:
     case Kind::optional: {
       const auto items = type.items(at);
-      std::size_t out = type.kind == Kind::list ? items.size() : 0;
+      std::size_t out = type.kind == Kind::list ? heap_block(items.size()) : 0;
       for (std::size_t i = 0; i < items.size(); i += type.stride) out += heap(*type.item, items.data() + i);
       return out;
     }

@@ -6,7 +6,7 @@
 
 namespace reconcile {
 
-// Returns an estimate that is good enough for a limit: it leaves out the allocator's overhead and counts a shared text in every record.
+// Returns the size of the record and of the blocks that it owns. Texts in a Pool are shared, so they are left out: Pool::bytes() has them.
 std::size_t record_size(const Type& type, const void* record);
 
 }  // namespace reconcile

@@ -118,7 +118,8 @@ bool Store::differs(const Ref<void>& was, const Ref<void>& is) const {
 }
 
 std::uint32_t Store::size_of(const Ref<void>& object) const {
-  return static_cast<std::uint32_t>(record_size(*kind_.type, object.get()));  // a frame has at most 16 MiB
+  constexpr std::size_t around = 32 + sizeof(Record) + sizeof(Entry);  // its count of owners, its place here, and that in one index
+  return static_cast<std::uint32_t>(around + record_size(*kind_.type, object.get()));  // a frame has at most 16 MiB
 }
 
 void Store::put(Ref<void> object, MonoTime now) {

@@ -60,7 +60,7 @@ class Store {
   // Returns the highest version of any object (or deletion) that the store has seen, not that of a bookmark. The cache of another process
   // reaches this version by the same event. 0: no object was seen.
   std::uint64_t newest() const { return newest_; }
-  std::size_t bytes() const { return bytes_; }  // of all records, as measured by record_size()
+  std::size_t bytes() const { return bytes_; }  // of all records, without their texts in the pool
 
   void put(Ref<void> object, MonoTime now);                                                    // adds or replaces
   void remove(std::string_view name_space, std::string_view name, std::uint64_t version = 0);  // version: that of the deletion

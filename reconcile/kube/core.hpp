@@ -76,16 +76,13 @@ consteval auto describe(const NodeInfo*) {
 }
 
 struct NodeStatus {
-  Labels capacity, allocatable;
   std::vector<NodeCondition> conditions;
   std::vector<NodeAddress> addresses;
   NodeInfo node_info;
   friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
 };
 consteval auto describe(const NodeStatus*) {
-  return object("The observed state of a node.", field<&NodeStatus::capacity>("capacity", "The resources that it has."),
-                field<&NodeStatus::allocatable>("allocatable", "The resources that pods may use."),
-                field<&NodeStatus::conditions>("conditions", "Its conditions.", {.list_key = "type"}),
+  return object("The observed state of a node.", field<&NodeStatus::conditions>("conditions", "Its conditions.", {.list_key = "type"}),
                 field<&NodeStatus::addresses>("addresses", "Its addresses."),
                 field<&NodeStatus::node_info>("nodeInfo", "The software that runs on it."));
 }

@@ -79,6 +79,9 @@ class Decoder {
 bool Decoder::list(JsonValue v, const Type& type, void* out) {
   simdjson::ondemand::array array;
   if (v.get_array().get(array) != simdjson::SUCCESS) return wrong("expected a list");
+  // A record stays for long, so it gets no spare room. What is wrong with the list is reported below.
+  if (std::size_t count = 0; array.count_elements().get(count) == simdjson::SUCCESS && items_ + count <= most_items)
+    type.reserve(out, count);
   std::size_t i = 0;
   for (auto item : array) {
     if (++items_ > most_items) return wrong("more than " + std::to_string(most_items) + " items in lists");
@@ -109,6 +112,7 @@ bool Decoder::labels(JsonValue v, Labels& out) {
   // API servers send the keys sorted. In the opposite order, each would move all that are there already, and a million take many minutes.
   const auto by_key = [](const auto& a, const auto& b) { return a.first < b.first; };
   if (!std::is_sorted(entries_.begin(), entries_.end(), by_key)) std::stable_sort(entries_.begin(), entries_.end(), by_key);
+  out.reserve(entries_.size());
   for (auto& entry : entries_) out.set(std::move(entry.first), std::move(entry.second));
   return true;
 }

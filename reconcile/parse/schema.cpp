@@ -48,7 +48,7 @@ ordered_json labels_schema(const Rules& rules) {
   put_scalar_bounds(value, rules);
   ordered_json out{{"type", "object"}, {"additionalProperties", std::move(value)}};
   put(out, "maxProperties", rules.max_properties);
-  if (rules.atomic) out["x-kubernetes-map-type"] = "atomic";
+  if (rules.atomic || rules.whole) out["x-kubernetes-map-type"] = "atomic";
   return out;
 }
 
@@ -115,7 +115,11 @@ ordered_json type_schema(const Type& type, const Rules& rules) {
     }
     case TypeKind::list: return list_schema(type, rules);
     case TypeKind::optional: return type_schema(*type.item, rules);
-    case TypeKind::object: return object_schema(type);
+    case TypeKind::object: {
+      auto out = object_schema(type);
+      if (rules.whole) out["x-kubernetes-map-type"] = "atomic";
+      return out;
+    }
   }
   return {};
 }

@@ -71,8 +71,8 @@ class RuntimeMetrics {
   void update(MonoTime now) {
     for (const auto& r : runners_) {
       std::chrono::nanoseconds longest{0};
-      for (const auto& [key, state] : r->keys)
-        if (state.running) longest = std::max(longest, now - state.started);
+      for (const auto& key : r->running)
+        if (const auto state = r->keys.find(key); state != r->keys.end()) longest = std::max(longest, now - state->second.started);
       metrics_.set("queue_depth", "Keys that are due.", {{"loop", r->name}}, static_cast<double>(r->queue.depth(now)));
       metrics_.set("queue_longest_running_seconds", "The oldest pass that runs.", {{"loop", r->name}},
                    std::chrono::duration<double>(longest).count());
@@ -89,6 +89,11 @@ class RuntimeMetrics {
       metrics_.add("watch_relists_total", "Whole new states that were put in place.", labels, since(relists, s.relists));
       metrics_.add("decode_errors_total", "Objects that could not be read.", labels, since(undecodable, s.undecodable));
     }
+    for (const auto& [cluster, usage] : shared_.caches.usage()) {
+      const Metrics::Labels labels{{"connection", connection_label(cluster)}};
+      metrics_.set("cache_bytes", "Memory of the objects that are held.", labels, static_cast<double>(usage.bytes));
+      if (!cluster.empty()) metrics_.set("cache_limit_used_ratio", "How much of the nearest limit they use.", labels, usage.share);
+    }
     const auto parked = turns_.waiting();
     for (const auto& id : connections_.ids()) {
       const auto it = parked.find(id);
@@ -103,8 +108,9 @@ class RuntimeMetrics {
 
   // Drops the series of an API server that was disconnected.
   void forget(const std::string& cluster) {
-    for (const auto* name : {"watch_lag_seconds", "watch_relists_total", "cache_objects", "decode_errors_total", "connection_up",
-                             "client_requests_total", "connection_waiting_keys", "connection_rests_total", "fence_refusals_total"})
+    for (const auto* name :
+         {"watch_lag_seconds", "watch_relists_total", "cache_objects", "cache_bytes", "cache_limit_used_ratio", "decode_errors_total",
+          "connection_up", "client_requests_total", "connection_waiting_keys", "connection_rests_total", "fence_refusals_total"})
       metrics_.drop(name, "connection", connection_label(cluster));
     std::erase_if(counted_, [&](const auto& entry) { return entry.first.first == cluster; });
   }

@@ -3,6 +3,17 @@
 #include <algorithm>
 
 namespace reconcile {
+namespace {
+
+// Most objects need nothing from most loops, and their keys need no memory.
+bool is_blank(const KeyState& s) {
+  const auto& m = s.memory;
+  return !s.running && m.facts.empty() && m.failures.empty() && !m.refused && m.done.empty() && s.refusals.empty() && s.lane.empty() &&
+         s.held.empty() && s.wanted.empty() && s.waits.empty() && !s.unasked && !s.differs_since && s.rest == s.rest.zero() &&
+         s.stored_status.resource_version.empty();
+}
+
+}  // namespace
 
 using namespace std::chrono_literals;
 
@@ -124,6 +135,7 @@ void Passes::observe(std::size_t i, const Key& key) {
   state.started = shared_.env.now().mono;
   state.generation = shared_.options.lease ? shared_.options.lease->generation() : 0;
   state.running = true;
+  r.running.insert(key);
   parts_.turns.begin(state);
   ++running_;
   std::function<Plan()> plan;
@@ -142,6 +154,8 @@ void Passes::observe(std::size_t i, const Key& key) {
     if (gone) {
       r.keys.erase(key);
       parts_.sources.forget_subscriber({i, key});
+    } else if (const auto kept = r.keys.find(key); kept != r.keys.end() && is_blank(kept->second)) {
+      r.keys.erase(kept);
     }
     return;
   }
@@ -200,6 +214,7 @@ void Passes::planned(std::size_t i, const Key& key, std::shared_ptr<const Plan> 
 void Passes::park(std::size_t i, const Key& key) {
   auto& state = runners_[i].keys[key];
   state.running = false;
+  runners_[i].running.erase(key);
   state.plan.reset();
   --running_;
   parts_.turns.leave_general(state);
@@ -278,6 +293,7 @@ void Passes::finish(std::size_t i, const Key& key_, std::string_view result, con
   }
   auto& state = runners_[i].keys[key];
   state.running = false;
+  runners_[i].running.erase(key);
   state.plan.reset();
   --running_;
   parts_.turns.leave(state);
@@ -290,6 +306,7 @@ void Passes::finish(std::size_t i, const Key& key_, std::string_view result, con
 void Passes::end(std::size_t i, const Key& key, std::string_view result) {
   auto& state = runners_[i].keys[key];
   state.running = false;
+  runners_[i].running.erase(key);
   state.plan.reset();
   --running_;
   parts_.turns.leave(state);

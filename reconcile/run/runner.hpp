@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -67,6 +68,7 @@ struct Runner {
   Queue queue;
   std::unordered_map<Key, KeyState, Queue::Hash> keys;
   std::unique_ptr<Events> events;
+  std::unordered_set<Key, Queue::Hash> running{};  // few, whatever the number of keys
 };
 
 class Runners {

@@ -5,7 +5,10 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstddef>
+#include <fstream>
+#include <string>
 
 namespace endstate {
 namespace {
@@ -37,6 +40,24 @@ void keep_memory_small() {
 void give_memory_back() {
   malloc_trim(0);
   dl_iterate_phdr(drop_code, nullptr);
+}
+
+std::size_t available_memory(const std::filesystem::path& root) {
+  auto least = static_cast<std::size_t>(sysconf(_SC_PHYS_PAGES)) * static_cast<std::size_t>(sysconf(_SC_PAGESIZE));
+  std::ifstream groups(root / "proc/self/cgroup");
+  for (std::string line; std::getline(groups, line);) {  // "0::/path" in v2, "4:memory:/path" in v1
+    const bool is_v2 = line.starts_with("0::");
+    if (!is_v2 && line.find(":memory:") == std::string::npos) continue;
+    // In a container only the end of the path may be mounted, as the root.
+    for (auto group = std::filesystem::path(line.substr(line.find(':', line.find(':') + 1) + 1)).relative_path();;
+         group = group.parent_path()) {
+      std::ifstream file(is_v2 ? root / "sys/fs/cgroup" / group / "memory.max"
+                               : root / "sys/fs/cgroup/memory" / group / "memory.limit_in_bytes");
+      if (std::size_t limit = 0; file >> limit) least = std::min(least, limit);  // not a number: "max"
+      if (group.empty()) break;
+    }
+  }
+  return least;
 }
 
 }  // namespace endstate

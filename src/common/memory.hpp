@@ -1,5 +1,7 @@
 // Reduces the memory of this process. A program with caches runs for months, so memory that a burst leaves behind would never be freed.
 #pragma once
+#include <cstddef>
+#include <filesystem>
 
 namespace endstate {
 
@@ -10,5 +12,9 @@ void keep_memory_small();
 // MiB of start-up code, TLS handshakes and library tables count as resident). If such a page is needed again, a minor fault maps it from
 // the page cache. Takes about a millisecond.
 void give_memory_back();
+
+// Returns the bytes that this process may use: the lowest limit of its control group (v1 or v2) and of those above it, at most the
+// machine's memory. `root` is for tests.
+std::size_t available_memory(const std::filesystem::path& root = "/");
 
 }  // namespace endstate

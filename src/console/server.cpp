@@ -275,7 +275,7 @@ reconcile::Result<std::vector<reconcile::Watched>> watches_for(Viewer& owner, co
   Shown kinds;
   each_list(kinds, [&](const auto& list) {
     const auto& kind = kind_in<decltype(list)>;
-    const Right right{"list", kind.resource->plural};
+    const ViewerRight right{"list", kind.resource->plural};
     const bool is_here = kind.resource->namespaced && (only_there || (!for_team && owner.may(right, {}) == false));
     const auto may = owner.may(right, is_here ? Text(name_space) : Text());
     if (may == true) watched.push_back({.kind = &kind, .name_space = is_here ? name_space : ""});

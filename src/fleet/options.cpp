@@ -44,6 +44,9 @@ std::variant<FleetCommandLine, int> parse_command_line(int argc, const char* con
   app.add_option("--lease-seconds", lease_seconds, "Time between two renewals of a lease, +/- 10 %")
       ->check(CLI::Range(1, 3600))
       ->capture_default_str();
+  app.add_option("--node-images", f.settings.node_images, "How many images each Node lists; a kubelet lists up to 50")
+      ->check(CLI::Range(0, 1000))
+      ->capture_default_str();
   app.add_option("--fault", faults, "A fault of every host, e.g. InstallFails,package=NAME; may be given again (docs/fleet.md)")
       ->take_all();
   app.add_option("--http-address", c.http_address, "host:port of /metrics, /healthz and /readyz")->capture_default_str();

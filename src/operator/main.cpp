@@ -57,9 +57,11 @@ struct Operator {
                 .network = options.network,
                 .bmc_ranges = options.bmc_ranges,
                 .resolve = addons::NameResolver(),
-                .change_log = change_writer(options.change_log)},
+                .change_log = change_writer(options.change_log),
+                .cache_limits = options.cache_limits},
                metrics, log) {
     metrics.set("build_info", "1: the version that runs.", {{"version", version}}, 1);
+    metrics.set("memory_limit_bytes", "The memory that this process may use.", {}, static_cast<double>(options.memory));
   }
 
   // Runs until stop(). The lease has its own thread, so that a big list on the other one can't cause the loss of leadership.

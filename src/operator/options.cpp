@@ -9,6 +9,7 @@
 #include "controllers/common/network.hpp"
 #include "src/common/command_line.hpp"
 #include "src/common/logging.hpp"
+#include "src/common/memory.hpp"
 #include "src/common/version.hpp"
 
 namespace endstate {
@@ -50,6 +51,17 @@ void add_network(CLI::App& app, cluster::HostedNetwork& n) {
 
 }  // namespace
 
+// The other half of the memory is for the objects of the meta cluster, which need about as much. One cluster gets at most half of what all
+// have, and never more than several of the largest size would need: up to there, a flood can't take the others' room.
+reconcile::CacheLimits cache_limits_for(std::size_t memory, std::size_t total_mib, std::size_t cluster_mib) {
+  const reconcile::CacheLimits usual;
+  const auto total = total_mib > 0 ? total_mib << 20 : memory / 2;
+  const auto one = cluster_mib > 0 ? cluster_mib << 20 : std::min(total / 2, 2 * usual.max_bytes);
+  return {.max_objects = std::max(usual.max_objects, (one >> 20) * usual.max_objects / (usual.max_bytes >> 20)),
+          .max_bytes = one,
+          .max_total_bytes = total};
+}
+
 std::variant<OperatorOptions, int> parse_options(int argc, const char* const* argv) {
   OperatorOptions o;
   o.identity = default_identity();
@@ -78,6 +90,12 @@ std::variant<OperatorOptions, int> parse_options(int argc, const char* const* ar
                  "A file to which each change of a channel, a set or a control plane is appended as a line of JSON; absent: the standard "
                  "output");
   app.add_option("--workers", o.workers, "Threads that run plans")->check(CLI::Range(1, 64))->capture_default_str();
+  constexpr std::size_t most_mib = 1 << 20;
+  std::size_t total_mib = 0, cluster_mib = 0;
+  app.add_option("--cache-limit-mib", total_mib, "Memory for the objects of all business clusters together; 0: half of this process's")
+      ->check(CLI::Range(std::size_t{0}, most_mib));
+  app.add_option("--cluster-cache-limit-mib", cluster_mib, "The same for one cluster; 0: half of that for all, and at most 256")
+      ->check(CLI::Range(std::size_t{0}, most_mib));
   if (const auto code = parse(app, argc, argv)) return *code;
   const auto parsed = parse_level(level);
   if (!parsed || o.identity.empty()) {
@@ -93,6 +111,13 @@ std::variant<OperatorOptions, int> parse_options(int argc, const char* const* ar
       std::cerr << "endstate-operator: --bmc-ranges: '" << range << "' is not a CIDR such as 10.1.0.0/16\n";
       return 2;
     }
+  o.memory = available_memory();
+  o.cache_limits = cache_limits_for(o.memory, total_mib, cluster_mib);
+  if (const auto most = std::max(total_mib, cluster_mib); (most << 20) > o.memory) {
+    std::cerr << "endstate-operator: a cache limit of " << most << " MiB is more than the " << (o.memory >> 20)
+              << " MiB of memory that it has\n";
+    return 2;
+  }
   o.log_level = *parsed;
   o.address = address_of(o.http_address);
   return o;

@@ -7,6 +7,7 @@
 
 #include "controllers/hosted/children/hosted_network.hpp"
 #include "reconcile/base/log.hpp"
+#include "reconcile/cache/caches.hpp"
 #include "reconcile/transport/curl_options.hpp"
 
 namespace endstate {
@@ -26,7 +27,12 @@ struct OperatorOptions {
   std::vector<std::string> bmc_ranges{};
   int workers = 1;           // number of threads that run plans
   std::string change_log{};  // a file; "": the standard output
+  std::size_t memory = 0;    // in bytes: what this process may use
+  reconcile::CacheLimits cache_limits{};
 };
+
+// Returns the limits for a process with this much memory. `total_mib` and `cluster_mib` replace them unless they are 0.
+reconcile::CacheLimits cache_limits_for(std::size_t memory, std::size_t total_mib, std::size_t cluster_mib);
 
 // Returns the options, or an exit code if the program must end now (0 for --help and --version, 2 after an error message).
 std::variant<OperatorOptions, int> parse_options(int argc, const char* const* argv);

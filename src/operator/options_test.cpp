@@ -73,3 +73,18 @@ TEST_CASE("--bmc-ranges: only addresses in these ranges may be called", "[operat
     CHECK(std::get<int>(refused) == 2);
   }
 }
+
+TEST_CASE("the limits of the caches follow the memory, unless flags set them", "[operator]") {
+  const auto in_mib = [](std::size_t memory_mib, std::size_t total, std::size_t cluster) {
+    const auto limits = endstate::cache_limits_for(memory_mib << 20, total, cluster);
+    return std::vector<std::size_t>{limits.max_total_bytes >> 20, limits.max_bytes >> 20, limits.max_objects};
+  };
+  CHECK(in_mib(512, 0, 0) == std::vector<std::size_t>{256, 128, 200'000});
+  CHECK(in_mib(4096, 0, 0) == std::vector<std::size_t>{2048, 256, 400'000});
+  CHECK(in_mib(4096, 100, 0) == std::vector<std::size_t>{100, 50, 200'000});
+  CHECK(in_mib(4096, 0, 512) == std::vector<std::size_t>{2048, 512, 800'000});
+  for (const char* wrong : {"--cache-limit-mib=-1", "--cache-limit-mib=1Gi", "--cluster-cache-limit-mib=1048577"}) {
+    const char* words[] = {"endstate-operator", wrong};
+    CHECK(std::holds_alternative<int>(endstate::parse_options(2, words)));
+  }
+}

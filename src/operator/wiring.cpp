@@ -31,11 +31,12 @@ reconcile::Result<std::string> make(const reconcile::Value& request, const std::
 
 // The kinds by which machines are judged, in business clusters and in the meta cluster. If one of them can't be followed, the cluster is
 // out of sight.
-reconcile::CachesOptions caches_options() {
+reconcile::CachesOptions caches_options(const reconcile::CacheLimits& limits) {
   return {.needed = {&reconcile::resource_of<reconcile::Node>, &reconcile::resource_of<v1alpha1::HostAssignment>,
                      &reconcile::resource_of<reconcile::Lease>, &reconcile::resource_of<v1alpha1::Machine>,
                      &reconcile::resource_of<v1alpha1::Host>, &reconcile::resource_of<v1alpha1::Cluster>,
                      &reconcile::resource_of<v1alpha1::GuardLedger>, &reconcile::resource_of<v1alpha1::ChangeBudget>},
+          .limits = limits,
           .open_to_hosts = {&reconcile::resource_of<reconcile::CertificateSigningRequest>}};
 }
 
@@ -72,7 +73,7 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
                const reconcile::Log& log)
     : metrics_(metrics),
       log_(log),
-      caches_(env, log, caches_options()),
+      caches_(env, log, caches_options(options.cache_limits)),
       guard_(
           env, caches_, [&env, &leadership] { return leadership.may_act(env.now().mono); }, metrics, log),
       cluster_({.hosted = options.hosted_control_planes, .network = options.network}),

@@ -45,6 +45,7 @@ struct WiringOptions {
   std::vector<std::string> bmc_ranges{};  // as OperatorOptions::bmc_ranges; empty: no baseboard management controller is called
   addons::ResolveName resolve{};          // null: no DNS name is resolved
   observe::WriteLine change_log{};        // null: changes go to the log
+  reconcile::CacheLimits cache_limits{};
 };
 
 // Returns the fence of the meta cluster, for LeaseOptions. `address` is where this process serves its metrics.

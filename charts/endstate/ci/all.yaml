@@ -10,6 +10,7 @@ hostedControlPlanes:
   hosts: [{cidr: 192.168.0.0/16}]
   metricsFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
   exposure: {types: [LoadBalancer], annotations: [metallb.io/address-pool, service.beta.kubernetes.io/aws-*]}
+cache: {limitMiB: 300, clusterLimitMiB: 100}
 priorityClassName: system-cluster-critical
 podAnnotations: {example.com/note: "yes"}
 podLabels: {example.com/team: machines}

@@ -52,6 +52,12 @@ spec:
         - --namespace=$(POD_NAMESPACE)
         - --http-address=:{{ .Values.port }}
         - --log-level={{ .Values.logLevel }}
+        {{- with (.Values.cache).limitMiB }}
+        - --cache-limit-mib={{ int . }}
+        {{- end }}
+        {{- with (.Values.cache).clusterLimitMiB }}
+        - --cluster-cache-limit-mib={{ int . }}
+        {{- end }}
         {{- if (.Values.hostedControlPlanes).enabled }}
         - --hosted-control-planes
         {{- range .Values.hostedControlPlanes.egress }}

@@ -1,10 +1,12 @@
 #include "controllers/machine_set/settings/in_place.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <string>
 #include <unordered_set>
 
 #include "controllers/machine_set/settings/settings.hpp"
+#include "controllers/machine_set/walk.hpp"
 #include "controllers/machine_set/write.hpp"
 #include "reconcile/json/encode.hpp"
 
@@ -72,7 +74,7 @@ class SettingsWriter {
   static void add_entries(const char* map, const Labels& has, const Labels& wanted, const Labels& dropped, bool without_hooks,
                           MergePatch& patch) {
     for (const auto& [key, value] : wanted)
-      if ((!has.has(key) || has.get(key) != value.view()) && !(without_hooks && is_deletion_hook(key)))
+      if ((has.get(key) != value.view() || (value.empty() && !has.has(key))) && !(without_hooks && is_deletion_hook(key)))
         patch.set({"metadata", map, key.str()}, value);
     for (const auto& [key, value] : dropped)
       if (has.has(key) && !wanted.has(key)) patch.remove({"metadata", map, key.str()});
@@ -112,9 +114,11 @@ InPlacePlan plan_in_place(const MachineSetSnapshot& s, const Revisions& revision
   };
   // First the machines whose clocks are running.
   for (const auto& f : facts.deleting) look_at(f);
-  for (const bool in_flight : {true, false})
-    for (const auto& f : facts.live)
-      if (f.in_flight == in_flight) look_at(f);
+  for (const auto& f : facts.live)
+    if (f.in_flight) look_at(f);
+  walk<ReadParts::settings>(facts.live, std::mem_fn(&MachineFact::machine), [&](const MachineFact& f) {
+    if (!f.in_flight) look_at(f);
+  });
   return out;
 }
 

@@ -1,10 +1,12 @@
 #include "controllers/machine_set/settings/past.hpp"
 
 #include <algorithm>
+#include <functional>
 
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/names.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
+#include "controllers/machine_set/walk.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -14,7 +16,7 @@ constexpr std::size_t longest_hash = 12;  // with a set's name of 50 characters,
 template <class Look>
 void each_own_or_orphan(const MachineSetSnapshot& s, const Look& look) {
   for (const auto* some : {&s.machines, &s.orphans})
-    for (const auto& m : *some) look(*m);
+    walk<ReadParts::labels>(*some, std::identity(), [&](const Ref<api::Machine>& m) { look(*m); });
 }
 
 }  // namespace

@@ -97,6 +97,32 @@ tests:
   - {series: 'endstate_watch_lag_seconds{instance="a",connection="meta",resource="machines"}', values: '0x76 30 60 90 0x40'}
   promql_expr_test:
   - {expr: 'count(ALERTS{alertname="EndstateWatchStale",alertstate="firing"})', eval_time: 40m, exp_samples: []}
+- name: 'EndstateCacheNearLimit fires'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_cache_limit_used_ratio{instance="a",connection="prod/hz"}', values: '0.75x120'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateCacheNearLimit",alertstate="firing"})', eval_time: 40m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateCacheNearLimit is silent: half of the limit, and more for five minutes'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_cache_limit_used_ratio{instance="a",connection="prod/hz"}', values: '0.5x70 0.9x50'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateCacheNearLimit",alertstate="firing"})', eval_time: 40m, exp_samples: []}
+- name: 'EndstateMemoryNearLimit fires'
+  interval: 30s
+  input_series:
+  - {series: 'process_resident_memory_bytes{job="endstate-operator",instance="a"}', values: '850x120'}
+  - {series: 'endstate_memory_limit_bytes{job="endstate-operator",instance="a"}', values: '1000x120'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateMemoryNearLimit",alertstate="firing"})', eval_time: 40m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateMemoryNearLimit is silent: three quarters'
+  interval: 30s
+  input_series:
+  - {series: 'process_resident_memory_bytes{job="endstate-operator",instance="a"}', values: '750x120'}
+  - {series: 'endstate_memory_limit_bytes{job="endstate-operator",instance="a"}', values: '1000x120'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateMemoryNearLimit",alertstate="firing"})', eval_time: 40m, exp_samples: []}
 - name: 'EndstateReconcileErrors fires'
   interval: 30s
   input_series:

@@ -21,9 +21,9 @@ using namespace std::chrono_literals;
 namespace exit_code = kubectl::exit_code;
 
 constexpr auto request_timeout = 15s;
-constexpr Right action_rights[] = {{"patch", "machinesets"},     {"patch", "clusters"},  {"patch", "machines"},
-                                   {"patch", "repairs"},         {"patch", "hosts"},     {"patch", "hosts", "status"},
-                                   {"patch", "releasechannels"}, {"create", "approvals"}};
+constexpr ViewerRight action_rights[] = {{"patch", "machinesets"},     {"patch", "clusters"},  {"patch", "machines"},
+                                         {"patch", "repairs"},         {"patch", "hosts"},     {"patch", "hosts", "status"},
+                                         {"patch", "releasechannels"}, {"create", "approvals"}};
 
 struct CommandOutput {
   int code = exit_code::good;

@@ -17,7 +17,7 @@ constexpr reconcile::Resource access_reviews{"authorization.k8s.io", "v1", "self
 
 }  // namespace
 
-std::string Right::text() const {
+std::string ViewerRight::text() const {
   return std::string(verb) + " " + std::string(resource) + (subresource.empty() ? "" : "/" + std::string(subresource));
 }
 
@@ -37,7 +37,7 @@ reconcile::Result<std::string> Viewer::name() {
   return name_ = std::move(name);
 }
 
-std::optional<bool> Viewer::review(const Right& right, const Text& name_space, std::unique_ptr<kubectl::Client>& client) {
+std::optional<bool> Viewer::review(const ViewerRight& right, const Text& name_space, std::unique_ptr<kubectl::Client>& client) {
   if (!name_ || Clock::now() < next_try_) return std::nullopt;
   if (!client) client = connect(review_timeout);
   const nlohmann::json attributes{{"group", api::group},
@@ -57,7 +57,7 @@ std::optional<bool> Viewer::review(const Right& right, const Text& name_space, s
   return answer.contains(allowed) && answer[allowed] == true;
 }
 
-std::optional<bool> Viewer::ask(const Right& right, const Text& name_space, Clock::duration oldest,
+std::optional<bool> Viewer::ask(const ViewerRight& right, const Text& name_space, Clock::duration oldest,
                                 std::unique_ptr<kubectl::Client>& client) {
   auto key = right.text() + " " + name_space.str();
   const auto known = answers_.find(key);
@@ -70,7 +70,7 @@ std::optional<bool> Viewer::ask(const Right& right, const Text& name_space, Cloc
   return answer;
 }
 
-std::optional<bool> Viewer::may(const Right& right, const Text& name_space) {
+std::optional<bool> Viewer::may(const ViewerRight& right, const Text& name_space) {
   const std::lock_guard lock(mutex_);
   std::unique_ptr<kubectl::Client> client;
   const auto everywhere = ask(right, {}, answers_last, client);

@@ -16,7 +16,7 @@ inline constexpr std::chrono::seconds answers_last{60};
 // While the API server is away and the picture is stale, a viewer keeps the old answers for this long.
 inline constexpr std::chrono::minutes answers_last_in_outage{15};
 
-struct Right {
+struct ViewerRight {
   std::string_view verb, resource, subresource{};
   std::string text() const;  // "patch machinesets"
 };
@@ -29,7 +29,7 @@ class Viewer {
   // Fails if the API server refuses the credentials (is_refused), or is away and has never answered.
   reconcile::Result<std::string> name();
   // These return nullopt or null if the API server doesn't say.
-  std::optional<bool> may(const Right& right, const Text& name_space);
+  std::optional<bool> may(const ViewerRight& right, const Text& name_space);
   Ref<FleetPicture> part_of(const Ref<FleetPicture>& whole);
   std::unique_ptr<kubectl::Client> connect(std::chrono::seconds timeout) const;
 
@@ -39,9 +39,10 @@ class Viewer {
     bool is_allowed = false;
     Clock::time_point time;
   };
-  std::optional<bool> review(const Right& right, const Text& name_space, std::unique_ptr<kubectl::Client>& client);
+  std::optional<bool> review(const ViewerRight& right, const Text& name_space, std::unique_ptr<kubectl::Client>& client);
   // If the API server doesn't answer, its last answer counts up to the age `oldest`.
-  std::optional<bool> ask(const Right& right, const Text& name_space, Clock::duration oldest, std::unique_ptr<kubectl::Client>& client);
+  std::optional<bool> ask(const ViewerRight& right, const Text& name_space, Clock::duration oldest,
+                          std::unique_ptr<kubectl::Client>& client);
 
   const reconcile::Credentials credentials_;
   std::mutex mutex_;

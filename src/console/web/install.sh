@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# install.sh: installs the npm packages of package-lock.json into node_modules, unless they are there. No script of a package is run (.npmrc).
+# install.sh: installs the npm packages of package-lock.json into node_modules, unless they are there. No script of a package is run
+# (.npmrc).
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../../hack/lib.sh"

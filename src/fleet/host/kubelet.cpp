@@ -181,6 +181,11 @@ Call KubeletModel::create_call(const Platform& host, Now now) const {
   node.spec.taints.push_back({.key = v1alpha1::taint::not_ready, .effect = v1alpha1::taint::no_schedule});
   // The Node is created with its status, like by a kubelet, which saves a write: registry/core/node/strategy.go keeps the status.
   node.status = status(host, now);
+  for (std::uint32_t i = 0; i < host.settings->node_images; ++i) {
+    const auto name = "images.example.com/team/service-" + std::to_string(i);
+    node.status.images.push_back(
+        {{name + "@sha256:" + std::string(64, static_cast<char>('a' + i % 6)), name + ":v1.2.3"}, 100'000'000 + i});
+  }
   // This one follows by an apply, because no later apply could remove a condition that came with the creation.
   std::erase_if(node.status.conditions, [](const auto& c) { return c.type == kernel_deadlock; });
   return {.verb = Verb::create,

@@ -115,17 +115,27 @@ consteval auto describe(const KubeletNodeInfo*) {
                 field<&S::operating_system>("operatingSystem", ""), field<&S::os_image>("osImage", ""),
                 field<&S::system_uuid>("systemUUID", ""));
 }
+struct KubeletImage {
+  std::vector<Text> names;
+  std::int64_t size_bytes = 0;
+  friend bool operator==(const KubeletImage&, const KubeletImage&) = default;
+};
+consteval auto describe(const KubeletImage*) {
+  return object("core/v1 ContainerImage.", field<&KubeletImage::names>("names", ""), field<&KubeletImage::size_bytes>("sizeBytes", ""));
+}
 struct KubeletNodeStatus {
   Labels capacity, allocatable;
   std::vector<KubeletNodeCondition> conditions;
   std::vector<NodeAddress> addresses;
   KubeletNodeInfo node_info;
+  std::vector<KubeletImage> images;
   friend bool operator==(const KubeletNodeStatus&, const KubeletNodeStatus&) = default;
 };
 consteval auto describe(const KubeletNodeStatus*) {
   using S = KubeletNodeStatus;
   return object("core/v1 NodeStatus.", field<&S::capacity>("capacity", ""), field<&S::allocatable>("allocatable", ""),
-                field<&S::conditions>("conditions", ""), field<&S::addresses>("addresses", ""), field<&S::node_info>("nodeInfo", ""));
+                field<&S::conditions>("conditions", ""), field<&S::addresses>("addresses", ""), field<&S::node_info>("nodeInfo", ""),
+                field<&S::images>("images", ""));
 }
 struct KubeletNodeSpec {
   Text provider_id;

@@ -54,6 +54,22 @@ groups:
       summary: "endstate receives no changes of {{ $labels.resource }} in {{ $labels.connection }}."
       description: The watch has had no contact for {{ $value | humanizeDuration }}, so changes that depend on it wait. Check whether that API server responds, and whether the operator may list and watch there.
       runbook_url: docs/runbook/alerts/EndstateWatchStale.md
+  - alert: EndstateCacheNearLimit
+    expr: max by (connection) (endstate_cache_limit_used_ratio) > 0.7
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "The objects of {{ $labels.connection }}, or of all clusters together, use {{ $value | humanizePercentage }} of their limit."
+      description: At the limit, endstate stops watching a cluster. If the fleet has grown, give the operator more memory. Otherwise look for objects that should not exist.
+      runbook_url: docs/runbook/alerts/EndstateCacheNearLimit.md
+  - alert: EndstateMemoryNearLimit
+    expr: max(process_resident_memory_bytes{job="endstate-operator"} / on (instance) endstate_memory_limit_bytes) > 0.8
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "endstate-operator uses {{ $value | humanizePercentage }} of its memory."
+      description: At its limit it is killed, and so is the next leader. Raise resources.limits.memory of the chart.
+      runbook_url: docs/runbook/alerts/EndstateMemoryNearLimit.md
   - alert: EndstateReconcileErrors
     expr: |
       sum by (loop) (rate(endstate_reconcile_total{result=~"error|exception"}[10m]))

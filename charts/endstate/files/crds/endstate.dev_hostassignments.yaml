@@ -624,6 +624,7 @@ spec:
               required:
                 - state
                 - machineUID
+              x-kubernetes-map-type: atomic
             status:
               description: status is the state of the host as its agent reports it. It is written by that agent.
               type: object
@@ -702,6 +703,7 @@ spec:
                     required:
                       - name
                       - state
+                    x-kubernetes-map-type: atomic
                   maxItems: 64
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -781,6 +783,7 @@ spec:
                       description: kernelVersion is the release of the running kernel.
                       type: string
                       maxLength: 128
+                  x-kubernetes-map-type: atomic
                 capacity:
                   description: capacity holds the resources of the host as quantities, for example cpu and memory. endstate.dev/free-disk is the number of bytes that are free where packages are stored.
                   type: object
@@ -788,6 +791,7 @@ spec:
                     type: string
                     maxLength: 32
                   maxProperties: 32
+                  x-kubernetes-map-type: atomic
                 conditions:
                   description: conditions lists the conditions that the agent reports, for example RuntimeReady and NetworkReady, or Wiped after the host was released.
                   type: array
@@ -830,6 +834,7 @@ spec:
                       - status
                       - reason
                       - lastTransitionTime
+                    x-kubernetes-map-type: atomic
                   maxItems: 64
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:

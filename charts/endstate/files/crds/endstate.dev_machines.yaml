@@ -414,6 +414,7 @@ spec:
                   required:
                     - id
                     - type
+                  x-kubernetes-map-type: atomic
                 lastOperation:
                   description: lastOperation is the operation that ended last, with its result.
                   type: object
@@ -470,6 +471,7 @@ spec:
                     - id
                     - type
                     - result
+                  x-kubernetes-map-type: atomic
                 blockedBy:
                   description: blockedBy says what the Machine is waiting for, for example a ChangeBudget or a Pod. It is not set if nothing blocks the Machine.
                   type: object
@@ -513,6 +515,7 @@ spec:
                       maxLength: 64
                   required:
                     - name
+                  x-kubernetes-map-type: atomic
                 nodeRef:
                   description: "nodeRef refers to the Machine's Node in its cluster. It is set when the Node is opened for pods for the first time."
                   type: object
@@ -528,6 +531,7 @@ spec:
                       maxLength: 64
                   required:
                     - name
+                  x-kubernetes-map-type: atomic
                 owned:
                   description: owned lists the labels and taints that endstate has set on the Node. endstate removes no others. It is not set if there are none.
                   type: object
@@ -682,6 +686,7 @@ spec:
                     required:
                       - name
                       - state
+                    x-kubernetes-map-type: atomic
                   maxItems: 32
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -871,6 +876,7 @@ spec:
                       - status
                       - reason
                       - lastTransitionTime
+                    x-kubernetes-map-type: atomic
                   maxItems: 64
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
