@@ -26,7 +26,7 @@ export const outlines: Record<Shape, string> = {
   triangle: 'M5 0l5 10H0z',
   circle: 'M5 0a5 5 0 100 10A5 5 0 005 0z',
   ring: 'M5 0a5 5 0 100 10A5 5 0 005 0zM5 2.2a2.8 2.8 0 110 5.6 2.8 2.8 0 010-5.6z',
-  diamond: 'M5-.5L10.5 5 5 10.5-.5 5z',
+  diamond: 'M5 0l5 5-5 5-5-5z',
   frame: 'M0 0h10v10H0zM2.5 2.5v5h5v-5z',
   dash: 'M0 3.5h10v3H0z',
 };
@@ -62,6 +62,21 @@ function fitted(pen: CanvasRenderingContext2D, text: string, width: number): str
   return `…${end}`;
 }
 
+// A mark as a pattern, so that one call draws all equal neighbours in a row.
+function patternOf(shape: Shape, colour: string, pitch: number, scale: number): CanvasPattern | null {
+  const tile = document.createElement('canvas');
+  tile.width = tile.height = Math.ceil(pitch * scale);
+  const pen = tile.getContext('2d');
+  if (!pen) return null;
+  const size = ((tile.width / pitch) * (pitch - (pitch > 8 ? 2 : 1))) / 10;
+  pen.scale(size, size);
+  pen.fillStyle = colour;
+  pen.fill(new Path2D(outlines[shape]));
+  const pattern = pen.createPattern(tile, 'repeat');
+  pattern?.setTransform(new DOMMatrix().scale(pitch / tile.width));
+  return pattern;
+}
+
 export function draw(canvas: HTMLCanvasElement, plan: Plan, width: number, aspect: Aspect, marks: Map<string, Mark>): void {
   const tallestCanvas = 16_000; // browsers draw nothing on a larger one
   const scale = Math.min(devicePixelRatio, 2, tallestCanvas / plan.height);
@@ -69,23 +84,22 @@ export function draw(canvas: HTMLCanvasElement, plan: Plan, width: number, aspec
   const pen = canvas.getContext('2d');
   if (!pen) return;
   const style = getComputedStyle(canvas);
-  const size = (plan.pitch - (plan.pitch > 8 ? 2 : 1)) / 10;
-  const looks = new Map(
-    [...marks].map(([value, m]) => [value, {colour: style.getPropertyValue(m.colour), path: new Path2D(outlines[m.shape])}]),
-  );
+  const {pitch} = plan;
+  const patterns = new Map([...marks].map(([value, m]) => [value, patternOf(m.shape, style.getPropertyValue(m.colour), pitch, scale)]));
   for (const rack of plan.racks) {
     const isDead = rack.spots.length > 1 && rack.spots.every((spot) => spot.health === 'Down');
     pen.setTransform(scale, 0, 0, scale, 0, 0);
     pen.font = `${isDead ? 600 : 400} 11px ${style.fontFamily}`;
     pen.fillStyle = style.getPropertyValue(isDead ? '--bad' : '--quiet');
     pen.fillText(fitted(pen, rack.name || 'no rack', rack.width + gap / 2), rack.x, rack.y + 11);
+    pen.translate(rack.x, rack.y + labelHeight);
+    let first = 0;
     rack.spots.forEach((spot, i) => {
-      const look = looks.get(spot[aspect]);
-      if (!look) return;
-      const [x, y] = [rack.x + (i % rack.columns) * plan.pitch, rack.y + labelHeight + Math.floor(i / rack.columns) * plan.pitch];
-      pen.setTransform(scale * size, 0, 0, scale * size, scale * x, scale * y);
-      pen.fillStyle = look.colour;
-      pen.fill(look.path);
+      const next = i + 1;
+      if (next % rack.columns !== 0 && rack.spots[next]?.[aspect] === spot[aspect]) return;
+      pen.fillStyle = patterns.get(spot[aspect]) ?? 'transparent';
+      pen.fillRect((first % rack.columns) * pitch, Math.floor(first / rack.columns) * pitch, (next - first) * pitch, pitch);
+      first = next;
     });
   }
 }

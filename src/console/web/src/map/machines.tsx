@@ -2,7 +2,7 @@
 import type {JSX} from 'preact';
 import {useMemo} from 'preact/hooks';
 import {useQuery} from '../data/address';
-import {useLive} from '../data/hooks';
+import type {Reply} from '../data/requests';
 import type {Api} from '../data/types';
 import {number} from '../data/words';
 import {Empty, Loading, Section} from '../parts/layout';
@@ -97,8 +97,9 @@ function MachineTable({spots, namespace}: {spots: Spot[]; namespace: string}): J
   );
 }
 
-export function Machines({path, namespace, expected}: {path: string; namespace: string; expected: number}): JSX.Element {
-  const reply = useLive<Api['MachineMap']>(`${path}/map`);
+export type MapReply = Reply<Api['MachineMap']> | undefined;
+
+export function Machines({reply, namespace, expected}: {reply: MapReply; namespace: string; expected: number}): JSX.Element {
   const spots = useMemo(() => (reply?.ok ? spotsOf(reply.body) : undefined), [reply]);
   const View = useQuery().get('view') === 'table' ? MachineTable : MachineMap;
   return (

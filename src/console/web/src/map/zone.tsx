@@ -28,7 +28,9 @@ export function Zone({name, namespace, spots, pitch, aspect, marks}: ZoneProps):
   const plan = useMemo(() => planOf(spots, width, pitch), [spots, width, pitch]);
   const dark = useStore(isDark);
   useLayoutEffect(() => {
-    const observer = new ResizeObserver(() => setWidth(canvas.current?.clientWidth ?? 0));
+    const measure = (): void => setWidth(canvas.current?.clientWidth ?? 0);
+    const observer = new ResizeObserver(measure);
+    measure();
     if (canvas.current) observer.observe(canvas.current);
     return () => observer.disconnect();
   }, []);

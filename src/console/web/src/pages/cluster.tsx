@@ -1,10 +1,11 @@
 // A Cluster: its machines, sets, control plane and budgets.
 import type {JSX} from 'preact';
 import {Offers, pauseOffer} from '../actions/offers';
+import {useLive} from '../data/hooks';
 import {clock, duration} from '../data/time';
 import type {Api, StatusOf} from '../data/types';
 import {byName, number} from '../data/words';
-import {Machines} from '../map/machines';
+import {Machines, type MapReply} from '../map/machines';
 import {Empty, Facts, Head, Live, Section} from '../parts/layout';
 import {LinkTo} from '../parts/links';
 import {Callout, State} from '../parts/state';
@@ -134,7 +135,7 @@ function Troubles({page}: {page: Api['ClusterPage']}): JSX.Element {
   );
 }
 
-function ClusterView({page, path}: {page: Api['ClusterPage']; path: string}): JSX.Element {
+function ClusterView({page, map}: {page: Api['ClusterPage']; map: MapReply}): JSX.Element {
   const {cluster, summary} = page;
   const {namespace} = summary;
   return (
@@ -204,7 +205,7 @@ function ClusterView({page, path}: {page: Api['ClusterPage']; path: string}): JS
           }
         />
       </Section>
-      <Machines path={path} namespace={namespace} expected={summary.machines} />
+      <Machines reply={map} namespace={namespace} expected={summary.machines} />
       <div class="columns">
         <ControlPlane cluster={cluster} />
         {page.budgets.map((budget) => (
@@ -217,9 +218,10 @@ function ClusterView({page, path}: {page: Api['ClusterPage']; path: string}): JS
 }
 
 export function ClusterPage({path, name}: {path: string; name: string}): JSX.Element {
+  const map = useLive<Api['MachineMap']>(`${path}/map`); // here, so that it comes in the first stream
   return (
     <Live<Api['ClusterPage']> path={path} title={name}>
-      {(page) => <ClusterView page={page} path={path} />}
+      {(page) => <ClusterView page={page} map={map} />}
     </Live>
   );
 }

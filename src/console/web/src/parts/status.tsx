@@ -25,7 +25,7 @@ export function Conditions({of}: {of: Condition[] | undefined}): JSX.Element | n
   if (!of?.length) return null;
   return (
     <details class="card">
-      <summary>All {of.length} conditions</summary>
+      <summary>Conditions ({of.length})</summary>
       <Table
         rows={of}
         columns={[
