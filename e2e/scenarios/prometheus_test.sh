@@ -11,13 +11,13 @@ source "$ROOT/e2e/scenarios/cases.sh"
 source "$ROOT/hack/promql.sh"
 cd "$ROOT"
 prometheus=http://127.0.0.1:$((PORT_BASE + 90))
-# What a healthy run with one bad change needn't report: an analysis that no set has, refusals, what is only there while something hangs.
-# Their own tests have them (controllers/, reconcile/).
+# What a healthy run with one bad change needn't report: an analysis that no set has, refusals, what is only there while something hangs,
+# or with a second API server. Their own tests have them (controllers/, reconcile/, e2e/trouble/).
 rare="endstate_etcd_in_use_bytes endstate_etcd_quota_bytes endstate_connection_rests_total endstate_guard_recount_mismatches_total
   endstate_rollout_analysis_checks endstate_machines_blocked endstate_machines_stalled
   endstate_machines_operation_deadline_timestamp_seconds endstate_guard_refusals_total endstate_permits_refused_total
   endstate_unguarded_total endstate_rollouts_ended_total endstate_rollout_duration_seconds endstate_rollout_steps_total
-  endstate_certificate_expiry_timestamp_seconds endstate_etcd_snapshot_timestamp_seconds endstate_hosts_orphaned
+  endstate_certificate_expiry_timestamp_seconds endstate_etcd_snapshot_timestamp_seconds endstate_hosts_orphaned endstate_cache_limit_used_ratio
   endstate_repairs endstate_repairs_held endstate_repairs_held_start_timestamp_seconds endstate_repair_orders_total
   endstate_repairs_ended_total endstate_repair_detect_seconds endstate_repair_locate_seconds endstate_repair_recover_seconds"
 

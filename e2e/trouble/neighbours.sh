@@ -140,6 +140,7 @@ YAML
 flood() {
   local operator before
   operator=$(process_pid operator)
+  check "neighbours: a metric says how much of its limit the cluster uses" within 30 uses_little_of_its_limit
   relay_down neighbour
   start_process flood "$ROOT/build/release/trouble_flood" --port $((PORT_BASE + 643)) \
     --certificate "$neighbour_dir/pki/serving.crt" --key "$neighbour_dir/pki/serving.key"
@@ -151,6 +152,10 @@ flood() {
   check "neighbours: it is disconnected, with a reason" within 120 cluster_says neighbour neighbour TooManyObjects
   check "neighbours: the operator lives, within its limit of memory" lives_within "$operator" "$before" 300000
   stop_processes 5 flood
+}
+uses_little_of_its_limit() {
+  curl -sf "http://127.0.0.1:$((PORT_BASE + 80))/metrics" |
+    awk '/^endstate_cache_limit_used_ratio.*neighbour/ && $NF > 0 && $NF < 0.1 { found = 1 } END { exit !found }'
 }
 cluster_says() { # NAMESPACE CLUSTER REASON
   kubectl get cluster.endstate.dev "$2" -n "$1" -o json |

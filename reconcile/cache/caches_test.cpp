@@ -217,7 +217,7 @@ TEST_CASE("caches: there is also a limit for bytes, and one for all connections 
     w.caches.watch("far", {.kind = &kind_of<Widget>});
     w.world.run_for(20s);
     CHECK(w.caches.usage()["far"].bytes >> 20 == 1);
-    CHECK(w.caches.usage()["far"].share == Approx(0.1).margin(0.01));
+    CHECK(w.caches.usage()["far"].share == Approx(0.11).margin(0.01));  // with the pool's table
     for (int i = 0; i < 7; ++i) edit_widget(w.api, "w" + std::to_string(i), {{"color", big + std::to_string(i)}});
     for (int i = 0; i < 20; ++i) {
       edit_widget(w.api, "w0", {{"color", std::to_string(i) + big}});

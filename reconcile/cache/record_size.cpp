@@ -5,10 +5,11 @@ namespace {
 
 constexpr std::size_t text_header = 12;  // reference count, hash, length
 
-std::size_t size_of(const Text& text) { return text.empty() || text.is_pooled() ? 0 : heap_block(text_header + text.view().size()); }
-
 // Returns the size of the memory that the object refers to.
-std::size_t heap(const Type& type, const void* at) {
+std::size_t heap(const Type& type, const void* at, PooledTexts pooled) {
+  const auto size_of = [pooled](const Text& text) {
+    return text.empty() || (text.is_pooled() && pooled == PooledTexts::left_out) ? 0 : heap_block(text_header + text.view().size());
+  };
   using Kind = Type::Kind;
   switch (type.kind) {
     case Kind::string: return static_cast<const std::string*>(at)->size();
@@ -24,13 +25,13 @@ std::size_t heap(const Type& type, const void* at) {
     case Kind::optional: {
       const auto items = type.items(at);
       std::size_t out = type.kind == Kind::list ? heap_block(items.size()) : 0;
-      for (std::size_t i = 0; i < items.size(); i += type.stride) out += heap(*type.item, items.data() + i);
+      for (std::size_t i = 0; i < items.size(); i += type.stride) out += heap(*type.item, items.data() + i, pooled);
       return out;
     }
     case Kind::object: {
       std::size_t out = 0;
       // The accessor takes a mutable pointer, but is only used to read.
-      for (const Field& field : type.fields) out += heap(*field.type, field.at(const_cast<void*>(at)));
+      for (const Field& field : type.fields) out += heap(*field.type, field.at(const_cast<void*>(at)), pooled);
       return out;
     }
     default: return 0;
@@ -56,6 +57,6 @@ std::size_t inside(const Type& type) {
 
 }  // namespace
 
-std::size_t record_size(const Type& type, const void* record) { return inside(type) + heap(type, record); }
+std::size_t record_size(const Type& type, const void* record, PooledTexts pooled) { return inside(type) + heap(type, record, pooled); }
 
 }  // namespace reconcile

@@ -6,7 +6,10 @@
 
 namespace reconcile {
 
-// Returns the size of the record and of the blocks that it owns. Texts in a Pool are shared, so they are left out: Pool::bytes() has them.
-std::size_t record_size(const Type& type, const void* record);
+// Texts in a Pool are shared. Whoever has a pool to itself leaves them out, and adds Pool::bytes().
+enum class PooledTexts : std::uint8_t { left_out, counted };
+
+// Returns the size of the record and of the blocks that it refers to.
+std::size_t record_size(const Type& type, const void* record, PooledTexts pooled = PooledTexts::left_out);
 
 }  // namespace reconcile

@@ -263,8 +263,8 @@ TEST_CASE("facts: the pods of a thousand draining nodes fit into 64 MiB", "[fact
   Crowd w(60, 12'000);
   const auto& f = w.read(w.pods());
   REQUIRE(f.items.size() == 60);
-  std::size_t bytes = f.items.capacity() * sizeof(f.items[0]) + w.pool.bytes();
-  for (const auto& pod : f.items) bytes += record_size(type_of<Pod>, pod.get()) + 16 /* its count of owners */;
+  std::size_t bytes = f.items.capacity() * sizeof(f.items[0]);
+  for (const auto& pod : f.items) bytes += record_size(type_of<Pod>, pod.get(), PooledTexts::counted) + 16 /* its count of owners */;
   CHECK(bytes > 60 * 100);
   CHECK(1'000 * bytes <= (64u << 20));
 }

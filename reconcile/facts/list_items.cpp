@@ -80,7 +80,7 @@ struct Listing : std::enable_shared_from_this<Listing> {
     auto object = query.items->make();
     if (auto read = decode(frame, *query.items->type, object.get(), pool, UnknownWords::kept); !read)
       return refuse("an item can't be read: " + read.error().message);
-    bytes += record_size(*query.items->type, object.get());
+    bytes += record_size(*query.items->type, object.get(), PooledTexts::counted);
     items.push_back(std::move(object));
     if (items.size() > max_items) return refuse("more than " + std::to_string(max_items) + " items");
     if (bytes > max_item_bytes) return refuse("more than " + std::to_string(max_item_bytes >> 20) + " MiB of items");

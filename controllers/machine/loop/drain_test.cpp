@@ -313,7 +313,7 @@ TEST_CASE("a drain's pods are small: 60 pods of 12 KB on each of 1,000 nodes are
   CHECK(pod->key() == "shop/cart-6d4cf56db6-x7k2p");
   CHECK(pod->controller()->kind == "ReplicaSet");
   CHECK(pod->spec.tolerations.size() == 2);
-  const auto each = reconcile::record_size(*drain_pods.type, &*pod) + pool.bytes() - 64 * sizeof(void*);  // without the pool's table
+  const auto each = reconcile::record_size(*drain_pods.type, &*pod, reconcile::PooledTexts::counted);
   INFO(each << " bytes a pod");
   CHECK(each * 60 * 1'000 < (64u << 20));
 }
