@@ -36,6 +36,7 @@ struct CommandOutput {
 int run_words(const kubectl::Session& s, std::vector<std::string> words) {
   words.insert(words.begin(), "kubectl-endstate");
   std::vector<const char*> argv;
+  argv.reserve(words.size());
   for (const auto& word : words) argv.push_back(word.c_str());
   const auto parsed = kubectl::parse_args(static_cast<int>(argv.size()), argv.data());
   if (std::holds_alternative<int>(parsed)) return s.fail("the plugin doesn't take this command line", exit_code::usage);
