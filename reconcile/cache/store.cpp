@@ -25,9 +25,8 @@ std::uint64_t version_number(std::string_view resource_version) {
   return failed == std::errc() && stop == end ? number : 0;
 }
 
-std::vector<Store::Record>::const_iterator Store::find(std::string_view name_space, std::string_view name) const {
-  return std::lower_bound(records_.begin(), records_.end(), 0,
-                          [&](const Record& r, int) { return compare(meta(r.object), name_space, name) < 0; });
+Store::Records::Iterator Store::find(std::string_view name_space, std::string_view name) const {
+  return records_.first_not([&](const Record& r) { return compare(meta(r.object), name_space, name) < 0; });
 }
 
 Ref<void> Store::get(std::string_view name_space, std::string_view name) const {
@@ -49,24 +48,27 @@ std::vector<Ref<void>> Store::list(std::string_view name_space) const {
 }
 
 // Returns the entries of that value, sorted by key. They are valid until the store changes.
-std::span<const Store::Entry> Store::listed(const Index& index, std::string_view value) const {
+std::pair<Store::Entries::Iterator, Store::Entries::Iterator> Store::listed(const Index& index, std::string_view value) const {
   auto lookup = std::find_if(indexes_.begin(), indexes_.end(), [&](const Lookup& l) { return l.index.name == index.name; });
   if (lookup == indexes_.end()) {
     lookup = indexes_.insert(indexes_.end(), {index, {}});
     index_all(*lookup);
   }
   const auto& entries = lookup->entries;
-  const auto first =
-      std::lower_bound(entries.begin(), entries.end(), value, [](const Entry& e, std::string_view v) { return e.value.view() < v; });
-  const auto last = std::upper_bound(first, entries.end(), value, [](std::string_view v, const Entry& e) { return v < e.value.view(); });
-  return {first, last};
+  return {entries.first_not([&](const Entry& e) { return e.value.view() < value; }),
+          entries.first_not([&](const Entry& e) { return e.value.view() <= value; })};
+}
+
+std::size_t Store::count(const Index& index, std::string_view value) const {
+  const auto [first, last] = listed(index, value);
+  return Entries::distance(first, last);
 }
 
 std::vector<Ref<void>> Store::by_index(const Index& index, std::string_view value, std::size_t limit) const {
-  const auto entries = listed(index, value);
+  const auto [first, last] = listed(index, value);
   std::vector<Ref<void>> out;
-  out.reserve(std::min(limit, entries.size()));
-  for (const Entry& e : entries.first(std::min(limit, entries.size()))) out.push_back(e.object);
+  out.reserve(std::min(limit, Entries::distance(first, last)));
+  for (auto it = first; it != last && out.size() < limit; ++it) out.push_back(it->object);
   return out;
 }
 
@@ -81,19 +83,20 @@ std::vector<Text> Store::values(const Lookup& lookup, const Ref<void>& object) c
 }
 
 // Returns the position of the object with that key under that value, or the position at which it would be inserted.
-std::vector<Store::Entry>::iterator Store::entry(Lookup& lookup, const Text& value, const Ref<void>& object) const {
-  return std::lower_bound(lookup.entries.begin(), lookup.entries.end(), value, [&](const Entry& e, const Text& v) {
-    if (!(e.value == v)) return e.value.view() < v.view();
+Store::Entries::Iterator Store::entry(const Lookup& lookup, const Text& value, const Ref<void>& object) const {
+  return lookup.entries.first_not([&](const Entry& e) {
+    if (const auto order = e.value <=> value; order != 0) return order < 0;
     return before(meta(e.object), meta(object));
   });
 }
 
 void Store::index_all(Lookup& lookup) const {
-  lookup.entries.clear();
+  std::vector<Entry> entries;
   for (const auto& record : records_)
-    for (auto& value : values(lookup, record.object)) lookup.entries.push_back({std::move(value), record.object});
+    for (auto& value : values(lookup, record.object)) entries.push_back({std::move(value), record.object});
   // Records are sorted by key, so after a stable sort by value the entries of each value are still sorted by key.
-  std::stable_sort(lookup.entries.begin(), lookup.entries.end(), [](const Entry& a, const Entry& b) { return a.value < b.value; });
+  std::stable_sort(entries.begin(), entries.end(), [](const Entry& a, const Entry& b) { return a.value < b.value; });
+  lookup.entries = Entries(std::move(entries));
 }
 
 // Most updates change no indexed value. The entry is then overwritten in place.
@@ -104,7 +107,7 @@ void Store::reindex(const Ref<void>& was, const Ref<void>& is) {
     for (const auto& value : old_values) {
       const auto it = entry(lookup, value, was);
       if (in_place)
-        it->object = is;
+        lookup.entries.edit(it).object = is;
       else
         lookup.entries.erase(it);
     }
@@ -126,7 +129,7 @@ void Store::put(Ref<void> object, MonoTime now) {
   const ObjectMeta& m = meta(object);
   newest_ = std::max(newest_, version_number(m.resource_version.view()));
   if (!unreadable_.empty()) forget_unreadable(m.key());
-  const auto at = records_.begin() + (find(m.name_space.view(), m.name.view()) - records_.cbegin());
+  const auto at = find(m.name_space.view(), m.name.view());
   if (at == records_.end() || compare(meta(at->object), m.name_space.view(), m.name.view()) != 0) {
     const auto bytes = size_of(object);
     bytes_ += bytes;
@@ -140,7 +143,7 @@ void Store::put(Ref<void> object, MonoTime now) {
   if (meta(was).uid == m.uid) {
     const auto bytes = size_of(object);
     bytes_ += bytes;
-    *at = {object, now, bytes};
+    records_.edit(at) = {object, now, bytes};
     reindex(was, object);
     if (differs(was, object)) notify(was, object);
     return;
@@ -248,7 +251,6 @@ void Store::Batch::sort() {
 
 void Store::replace(Batch batch, bool another_history) {
   batch.sort();
-  batch.records_.shrink_to_fit();
   if (another_history) newest_ = 0;
   bytes_ = 0;
   for (const auto& record : batch.records_) {
@@ -258,7 +260,7 @@ void Store::replace(Batch batch, bool another_history) {
   for (const auto& [key, object] : batch.unreadable_) newest_ = std::max(newest_, object.version);
   unreadable_ = std::move(batch.unreadable_);
   unreadable_text_ = batch.unreadable_text_;
-  const std::vector<Record> was = std::exchange(records_, std::move(batch.records_));
+  const Records was = std::exchange(records_, Records(std::move(batch.records_)));
   for (auto& lookup : indexes_) index_all(lookup);
   // Both lists are sorted, so one pass over them finds all changes. Deletes are reported last.
   std::vector<Ref<void>> gone;

@@ -11,11 +11,12 @@
 #include <limits>
 #include <list>
 #include <map>
-#include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "reconcile/cache/sorted_list.hpp"
 #include "reconcile/cache/view.hpp"
 
 namespace reconcile {
@@ -51,7 +52,7 @@ class Store {
   // date. Its name must be unique within the kind.
   std::vector<Ref<void>> by_index(const Index& index, std::string_view value,
                                   std::size_t limit = std::numeric_limits<std::size_t>::max()) const;
-  std::size_t count(const Index& index, std::string_view value) const { return listed(index, value).size(); }
+  std::size_t count(const Index& index, std::string_view value) const;
   MonoTime seen(std::string_view name_space, std::string_view name) const;  // min() if there is no such object
 
   using Broken = std::map<Key, Unreadable>;
@@ -104,15 +105,17 @@ class Store {
     Text value;
     Ref<void> object;
   };
+  using Records = SortedList<Record>;
+  using Entries = SortedList<Entry>;
   struct Lookup {  // one index
     Index index;
-    std::vector<Entry> entries;  // sorted by (value, key)
+    Entries entries;  // sorted by (value, key)
   };
   const ObjectMeta& meta(const Ref<void>& object) const { return kind_.meta(object.get()); }
-  std::vector<Record>::const_iterator find(std::string_view name_space, std::string_view name) const;
+  Records::Iterator find(std::string_view name_space, std::string_view name) const;
   std::vector<Text> values(const Lookup& lookup, const Ref<void>& object) const;  // sorted and unique
-  std::vector<Entry>::iterator entry(Lookup& lookup, const Text& value, const Ref<void>& object) const;
-  std::span<const Entry> listed(const Index& index, std::string_view value) const;
+  Entries::Iterator entry(const Lookup& lookup, const Text& value, const Ref<void>& object) const;
+  std::pair<Entries::Iterator, Entries::Iterator> listed(const Index& index, std::string_view value) const;
   void index_all(Lookup& lookup) const;
   void reindex(const Ref<void>& before, const Ref<void>& after);
   bool differs(const Ref<void>& before, const Ref<void>& after) const;
@@ -127,7 +130,7 @@ class Store {
   static void limit_text(Unreadable& object, std::size_t& total);
   std::uint32_t size_of(const Ref<void>& object) const;
 
-  std::vector<Record> records_;        // sorted by (namespace, name): finds one of 10,000 records with 14 comparisons
+  Records records_;                    // sorted by (namespace, name)
   mutable std::list<Lookup> indexes_;  // few; mutable: built on first use
   Broken unreadable_;
   std::size_t unreadable_text_ = 0, bytes_ = 0;
