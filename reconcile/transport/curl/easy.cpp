@@ -30,6 +30,7 @@ std::size_t on_body(char* data, std::size_t, std::size_t size, void* self) {
   auto& t = *static_cast<Transfer*>(self);
   if (t.stage == Stage::over) return 0;
   t.heard = mono_now();
+  if (t.waits_for_turn(size)) return CURL_WRITEFUNC_PAUSE;
   t.bytes += size;
   try {
     if (auto ok = t.take({data, size}); !ok) t.broken = ok.error();

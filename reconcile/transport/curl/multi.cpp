@@ -62,12 +62,15 @@ void Multi::add(Transfer& t) {
   set(easy, CURLOPT_CLOSESOCKETFUNCTION, &Multi::on_close);
   set(easy, CURLOPT_CLOSESOCKETDATA, this);
   set_options(t, options_);
+  if (t.connection && !t.connection->id.empty() && t.shape != Shape::whole) t.pace = &pace_;  // the meta cluster is trusted
   if (const auto result = curl_multi_add_handle(multi_.get(), easy); result != CURLM_OK)
     throw std::logic_error(std::string("curl_multi_add_handle: ") + curl_multi_strerror(result));
 }
 
 void Multi::remove(Transfer& t) {
   if (!t.easy) return;
+  std::erase(pace_.waiting, &t);
+  std::erase_if(failed_, [&](const Done& done) { return done.id == t.id; });
   curl_multi_remove_handle(multi_.get(), t.easy.get());
   curl_easy_reset(t.easy.get());
   if (spares_.size() < spare_handles) spares_.push_back(std::move(t.easy));
@@ -76,7 +79,14 @@ void Multi::remove(Transfer& t) {
   t.connect_to.reset();
 }
 
+void Multi::resume() {
+  ++pace_.turn;
+  for (Transfer* t : std::exchange(pace_.waiting, {}))
+    if (const auto code = curl_easy_pause(t->easy.get(), CURLPAUSE_CONT); code != CURLE_OK) failed_.push_back({t->id, code});
+}
+
 void Multi::drive() {
+  resume();
   int running = 0;
   while (const auto ready = poller_.next()) {
     const int what = (ready->readable ? CURL_CSELECT_IN : 0) | (ready->writable ? CURL_CSELECT_OUT : 0);
@@ -89,6 +99,11 @@ void Multi::drive() {
 }
 
 std::optional<Multi::Done> Multi::next_done() {
+  if (!failed_.empty()) {
+    const Done done = failed_.back();
+    failed_.pop_back();
+    return done;
+  }
   int left = 0;
   while (const CURLMsg* message = curl_multi_info_read(multi_.get(), &left)) {
     if (message->msg != CURLMSG_DONE) continue;

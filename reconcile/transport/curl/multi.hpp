@@ -36,10 +36,12 @@ class Multi {
   void remove(Transfer& t);  // no-op if it isn't here
   void drive();              // calls libcurl for every ready socket, and when its timer has expired
   std::optional<Done> next_done();
-  std::optional<MonoTime> due() const { return due_; }  // when libcurl wants to be called even without socket events
-  void shut_down(const Ends& ends);                     // breaks that TCP connection
+  // Returns when drive() must be called even without socket events.
+  std::optional<MonoTime> due() const { return pace_.waiting.empty() ? due_ : MonoTime{}; }
+  void shut_down(const Ends& ends);  // breaks that TCP connection
 
  private:
+  void resume();
   // Callbacks of libcurl. `self` is the Multi.
   static int on_socket(void* self, curl_socket_t socket, curlsocktype purpose);
   static int on_close(void* self, curl_socket_t socket);
@@ -49,6 +51,8 @@ class Multi {
   const CurlEnvOptions& options_;
   Poller& poller_;
   std::optional<MonoTime> due_;
+  Pace pace_;
+  std::vector<Done> failed_;  // while they were resumed; libcurl doesn't report that
   std::vector<curl_socket_t> sockets_;
   std::vector<Easy> spares_;
   std::unique_ptr<CURLM, FreeBy<curl_multi_cleanup>> multi_;  // declared after the members that its callbacks use

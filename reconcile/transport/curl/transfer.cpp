@@ -57,6 +57,17 @@ void Transfer::keep_header(std::string_view text) {
   kept.push_back({std::move(name), std::string(value)});
 }
 
+bool Transfer::waits_for_turn(std::size_t size) {
+  if (pace == nullptr) return false;
+  if (std::exchange(turn, pace->turn) != pace->turn) turn_bytes = 0;
+  if (turn_bytes >= Pace::share) {
+    if (std::ranges::count(pace->waiting, this) == 0) pace->waiting.push_back(this);
+    return true;
+  }
+  turn_bytes += size;
+  return false;
+}
+
 void Transfer::hand_out(std::string_view text) {
   if (stage == Stage::over) return;
   handed_out = true;

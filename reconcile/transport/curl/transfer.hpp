@@ -31,6 +31,14 @@ using Headers = std::unique_ptr<curl_slist, FreeBy<curl_slist_free_all>>;
 enum class Shape : std::uint8_t { whole, list, watch };
 enum class Stage : std::uint8_t { waiting, on_wire, pausing, over };
 
+struct Transfer;
+// libcurl would read 8 MB from a server that never stops talking before it returns. So a stream waits for the next turn after its share.
+struct Pace {
+  static constexpr std::size_t share = 32 << 10;
+  std::uint64_t turn = 0;
+  std::vector<Transfer*> waiting;
+};
+
 struct Transfer {
   std::uint64_t id = 0;
   std::shared_ptr<Connection> connection;  // null for http()
@@ -64,6 +72,8 @@ struct Transfer {
   int status = 0;
   Ends ends;  // of the TCP connection
   std::uint64_t bytes = 0;
+  Pace* pace = nullptr;                    // null: it may read as much as comes
+  std::uint64_t turn = 0, turn_bytes = 0;  // what it has read in that turn
   std::string body;
   std::vector<HttpHeader> kept;  // as HttpCall::keep asks for
   std::string refused_address;   // an address that may_connect refused
@@ -85,6 +95,7 @@ struct Transfer {
   bool may_reach(const std::string& address);
   // Keeps a line of the header if http() was asked to. If a header comes twice, the last one counts.
   void keep_header(std::string_view text);
+  bool waits_for_turn(std::size_t size);     // else these bytes count for this turn
   void hand_out(std::string_view text);      // as a frame, unless the call is over
   Result<void> take(std::string_view part);  // of the reply's body
   Result<void> take_end();
