@@ -13,6 +13,7 @@
 
 namespace endstate::v1alpha1 {
 
+using reconcile::Boxed, reconcile::SharedList;
 using reconcile::Column, reconcile::Condition, reconcile::ConditionStatus, reconcile::Crd, reconcile::IntOrPercent, reconcile::Json,
     reconcile::JsonOf, reconcile::Labels, reconcile::ObjectMeta, reconcile::Resource, reconcile::Rules, reconcile::Text,
     reconcile::WallTime;

@@ -72,13 +72,13 @@ inline constexpr Rules labels{
 
 struct MachineSpec {
   Text cluster_name, host_name, provider_id;
-  std::vector<PackageSlot> packages;
-  std::vector<ReadinessGate> readiness_gates;
-  std::vector<NodeTaint> taints;
+  SharedList<PackageSlot> packages;
+  SharedList<ReadinessGate> readiness_gates;
+  SharedList<NodeTaint> taints;
   Labels labels;
   Deletion deletion;
   std::optional<bool> paused;
-  std::optional<LabelSelector> host_selector{};
+  Boxed<LabelSelector> host_selector{};
   friend bool operator==(const MachineSpec&, const MachineSpec&) = default;
 };
 consteval auto describe(const MachineSpec*) {
@@ -396,23 +396,23 @@ consteval auto describe(const RepairTrace*) {
 struct MachineStatus {
   std::optional<std::int64_t> observed_generation;
   MachinePhase phase{};
-  std::optional<Operation> operation;
+  Boxed<Operation> operation;
   std::optional<LastOperation> last_operation;
-  std::optional<BlockedBy> blocked_by;
+  Boxed<BlockedBy> blocked_by;
   Text revision;
   std::optional<UidRef> host_ref, node_ref;
-  std::optional<OwnedNodeParts> owned;
+  Boxed<OwnedNodeParts> owned;
   Text failure_domain, boot_id;
   std::int64_t restarts = 0;
   std::vector<MachineAddress> addresses;
-  std::vector<MachinePackageStatus> packages;
+  SharedList<MachinePackageStatus> packages;
   std::vector<MachineSign> signs;
   std::optional<std::int64_t> omitted_signs;
   std::vector<WallTime> recoveries;
   std::vector<Condition> conditions;
   std::optional<std::int64_t> assignment_sequence{};
-  std::vector<RepairTrace> repairs{};
-  std::optional<LastOperation> last_order{};
+  SharedList<RepairTrace> repairs{};
+  Boxed<LastOperation> last_order{};
   friend bool operator==(const MachineStatus&, const MachineStatus&) = default;
 };
 consteval auto describe(const MachineStatus*) {
@@ -612,8 +612,8 @@ struct HostSpec {
   Hardware hardware;
   Text driver;
   std::optional<ConsumerRef> consumer_ref;
-  std::optional<Maintenance> maintenance;
-  std::optional<Bmc> bmc;
+  Boxed<Maintenance> maintenance;
+  Boxed<Bmc> bmc;
   friend bool operator==(const HostSpec&, const HostSpec&) = default;
 };
 consteval auto describe(const HostSpec*) {
@@ -744,7 +744,7 @@ struct HostStatus {
   std::optional<std::int64_t> observed_generation, identity;
   HostPhase phase{};
   std::optional<Agent> agent;
-  std::optional<BmcStatus> bmc;
+  Boxed<BmcStatus> bmc;
   Labels capacity;
   std::vector<Condition> conditions;
   friend bool operator==(const HostStatus&, const HostStatus&) = default;
@@ -872,9 +872,9 @@ struct HostAssignmentSpec {
   Text machine_uid, node_name, revision, grant_id;
   std::optional<std::int64_t> identity;
   std::optional<ClusterInfo> cluster_info;
-  std::vector<ResolvedPackage> packages;
-  std::vector<PackageFile> files;
-  std::vector<HostRequest> requests;
+  SharedList<ResolvedPackage> packages;
+  SharedList<PackageFile> files;
+  SharedList<HostRequest> requests;
   Labels values{};
   std::optional<std::int64_t> sequence{};
   friend bool operator==(const HostAssignmentSpec&, const HostAssignmentSpec&) = default;
@@ -979,9 +979,9 @@ consteval auto describe(const KeptAssignment*) {
 struct HostAssignmentStatus {
   std::optional<std::int64_t> observed_generation;
   Text observed_revision, observed_prefetch;
-  std::vector<PackageReport> packages;
-  std::vector<RequestReport> requests;
-  std::optional<ClusterInfoReport> cluster_info;
+  SharedList<PackageReport> packages;
+  SharedList<RequestReport> requests;
+  Boxed<ClusterInfoReport> cluster_info;
   std::optional<Agent> agent;
   Labels capacity;
   std::vector<Condition> conditions;

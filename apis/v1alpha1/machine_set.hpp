@@ -64,8 +64,8 @@ inline bool operator==(const std::vector<TemplateSlot>& a, const std::vector<Pac
   return std::equal(a.begin(), a.end(), b.begin(), b.end());
 }
 // Converts the slots of a template to those of a Machine, or the other way round.
-template <class To, class From>
-std::vector<To> slots_as(const std::vector<From>& slots) {
+template <class To, class Slots>
+std::vector<To> slots_as(const Slots& slots) {
   std::vector<To> out;
   out.reserve(slots.size());
   for (const auto& slot : slots) out.push_back({slot.name, slot.version_ref});

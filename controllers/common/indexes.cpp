@@ -33,8 +33,23 @@ std::vector<reconcile::Ref<reconcile::ControllerRevision>> revisions_of(const re
   return view.by_index<reconcile::ControllerRevision>("", revisions_by_set, owned_in(set.metadata.name_space, set.metadata.uid));
 }
 
+std::vector<reconcile::Ref<v1alpha1::Host>> hosts_claimed_by(const reconcile::View& view, std::string_view name_space,
+                                                             std::string_view uid) {
+  static constexpr auto by_consumer = reconcile::index<v1alpha1::Host>("consumer", [](const v1alpha1::Host& h, auto& emit) {
+    if (const auto* claim = claim_of(h)) emit(claim->uid.view());
+  });
+  auto hosts = view.by_index<v1alpha1::Host>("", by_consumer, uid);
+  std::erase_if(hosts, [&](const auto& h) { return h->metadata.name_space != name_space; });
+  return hosts;
+}
+
 std::vector<reconcile::Ref<v1alpha1::Host>> hosts_named(const reconcile::View& view, std::string_view connection, std::string_view uid) {
-  return view.by_index<v1alpha1::Host>("", hosts_by_uid, path(connection.substr(0, connection.find('/')), uid));
+  static constexpr auto by_uid =
+      reconcile::index<v1alpha1::Host>("uid", [](const v1alpha1::Host& h, auto& emit) { emit(h.metadata.uid.view()); });
+  const auto name_space = connection.substr(0, connection.find('/'));
+  auto hosts = view.by_index<v1alpha1::Host>("", by_uid, uid);
+  std::erase_if(hosts, [&](const auto& h) { return !name_space.empty() && h->metadata.name_space != name_space; });
+  return hosts;
 }
 
 }  // namespace endstate

@@ -85,17 +85,11 @@ inline constexpr reconcile::Index revisions_by_set =
 std::vector<reconcile::Ref<reconcile::ControllerRevision>> revisions_of(const reconcile::View& view, const v1alpha1::MachineSet& set);
 
 // ---- Host ----
-// Value: "<namespace>/<uid>" of the Machine that has claimed the host.
-inline constexpr reconcile::Index hosts_by_consumer = reconcile::index<v1alpha1::Host>("consumer", [](const v1alpha1::Host& h, auto& emit) {
-  if (const auto* claim = claim_of(h)) emit(path(claim->name_space, claim->uid));
-});
-// Values: "<namespace>/<uid>" of the host itself, and "/<uid>" for lookups on behalf of the meta cluster. The host's HostAssignment and its
-// agent's Lease are named after the uid.
-inline constexpr reconcile::Index hosts_by_uid = reconcile::index<v1alpha1::Host>("uid", [](const v1alpha1::Host& h, auto& emit) {
-  emit(path(h.metadata.name_space, h.metadata.uid));
-  emit(path({}, h.metadata.uid));
-});
-// Returns the Host with that uid if the connection may select it.
+// Returns the Hosts of that namespace which the Machine with that uid has claimed.
+std::vector<reconcile::Ref<v1alpha1::Host>> hosts_claimed_by(const reconcile::View& view, std::string_view name_space,
+                                                             std::string_view uid);
+// Returns the Host with that uid if the connection may select it; a namespace stands for the connections of its Clusters. The host's
+// HostAssignment and its agent's Lease are named after the uid.
 std::vector<reconcile::Ref<v1alpha1::Host>> hosts_named(const reconcile::View& view, std::string_view connection, std::string_view uid);
 // Value: the host's name, which is also that of its Node. Finds hosts in all namespaces: check may_speak_of() if a business cluster asks.
 inline constexpr reconcile::Index hosts_by_name =

@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine.hpp"
+#include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "reconcile/json/encode.hpp"
 
@@ -29,7 +30,7 @@ inline bool takes_machines(const v1alpha1::Cluster& c) {
 inline std::string desired_revision(const v1alpha1::Machine& m) {
   if (const auto given = m.metadata.labels.get(v1alpha1::label::revision); !given.empty()) return std::string(given);
   std::string canonical;
-  reconcile::encode_to(canonical, reconcile::type_of<std::vector<v1alpha1::PackageSlot>>, &m.spec.packages);
+  reconcile::encode_to(canonical, reconcile::type_of<std::vector<v1alpha1::PackageSlot>>, &m.spec.packages.items());
   return reconcile::hash_of(canonical);
 }
 
@@ -49,6 +50,15 @@ inline bool is_unavailable(const v1alpha1::Machine& m) {
   if (ready->status == v1alpha1::ConditionStatus::false_) return true;
   return ready->reason == v1alpha1::reason::node_unhealthy || ready->reason == v1alpha1::reason::agent_silent ||
          ready->reason == v1alpha1::reason::host_lost;
+}
+
+// The same, or its Node can't be reached. That doesn't say yet whether the host is lost, so it speaks against no revision; but its pods are
+// gone for their users.
+inline bool is_down(const v1alpha1::Machine& m) {
+  if (is_available(m)) return false;
+  const auto* node = reconcile::find_condition(m.status.conditions, v1alpha1::condition::node_ready);
+  return is_unavailable(m) ||
+         (node && node->status == v1alpha1::ConditionStatus::unknown && node->reason != v1alpha1::reason::connection_lost);
 }
 
 // Returns whether the machine's agent is silent, as the machine loop reports it.

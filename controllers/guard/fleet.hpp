@@ -57,7 +57,7 @@ class GuardedFleet {
  public:
   struct Member {
     reconcile::Ref<v1alpha1::Machine> machine;
-    std::optional<Lock> lock;
+    reconcile::Boxed<Lock> lock;
     bool wanted = false, in_service = false, out = false;  // out: in service, but unavailable or disturbed by its lock
   };
   // All counts that decisions use. They are equal if two fleets were counted from the same objects.

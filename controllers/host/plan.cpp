@@ -181,7 +181,7 @@ class OrphanPlanner {
     out_.events.push_back({.warning = true, .reason = reason::not_wiped, .action = "Release", .note = message});
   }
   void free_it(const std::string& why) {
-    auto finalizers = meta_.finalizers;
+    auto finalizers = meta_.finalizers.items();
     std::erase(finalizers, reconcile::Text(api::finalizer::claimed));
     auto changes = MergePatch().set({"metadata", "finalizers"}, std::move(finalizers)).remove({"spec", "consumerRef"});
     for (const auto key : {api::label::cluster_name, api::label::set_name}) changes.remove({"metadata", "labels", std::string(key)});

@@ -27,9 +27,10 @@ NodeIs owner_of_node(const Pass& p) {
   if (annotations.has(api::annotation::machine_uid))
     return annotations.get(api::annotation::machine_uid) == p.machine.metadata.uid.view() ? NodeIs::ours : NodeIs::foreign;
   // It is ours if the kubelet registered it after the host was assigned to this machine. A Node that existed before isn't. If the status
-  // has a Node's addresses, an earlier assignment may have been lost.
-  auto assigned = p.assignment ? p.assignment->metadata.creation_timestamp : std::nullopt;
-  if (!known && !p.machine.status.addresses.empty()) assigned = p.machine.metadata.creation_timestamp;
+  // has a Node or its addresses, an earlier assignment may have been lost.
+  const bool had_node = known || !p.machine.status.addresses.empty();
+  if (!had_node && !p.assignment) return NodeIs::foreign;
+  const auto& assigned = (had_node ? p.machine.metadata : p.assignment->metadata).creation_timestamp;
   return assigned && meta.creation_timestamp && *meta.creation_timestamp >= *assigned ? NodeIs::ours : NodeIs::foreign;
 }
 

@@ -33,7 +33,7 @@ consteval auto describe(const GatePodCondition*) {
                            reconcile::field<&C::message>("message", "Why, for people."));
 }
 struct GatePodStatus {
-  std::vector<GatePodCondition> conditions;
+  reconcile::SharedList<GatePodCondition> conditions;
   friend bool operator==(const GatePodStatus&, const GatePodStatus&) = default;
 };
 consteval auto describe(const GatePodStatus*) {

@@ -141,7 +141,7 @@ void Pass::assign(std::uint8_t stage, std::string_view grant, std::optional<std:
   if (assignment) a = *assignment;
   if ((!assignment || outdated) && in.cluster_info) a.spec.cluster_info = *in.cluster_info;  // otherwise plan_info.cpp changes it
   if (outdated) a.spec.requests.clear();
-  std::erase_if(a.spec.requests, [&](const auto& r) { return r.id == a.spec.grant_id; });  // the reboot for the former packages
+  std::erase_if(a.spec.requests.edit(), [&](const auto& r) { return r.id == a.spec.grant_id; });  // the reboot for the former packages
   a.spec.state = api::AssignmentState::active;
   a.spec.node_name = host.metadata.name;
   a.spec.revision = revision;

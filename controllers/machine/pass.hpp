@@ -58,6 +58,7 @@ struct Pass : MachineDraft {
   bool refused_wait = false;  // the guard has refused a moment ago, and isn't asked in this pass
   bool write_now = false;     // the status is written at once, whatever has changed in it
   bool cordons = false;       // a drain wants to cordon the Node, and the status records that
+  bool withdraws = false;     // its patch of the assignment only takes requests back
   bool node_kept = false;     // the labels and taints of the Node have been looked at
 
   // ---- facts (facts.cpp) ----

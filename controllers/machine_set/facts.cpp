@@ -5,7 +5,7 @@
 
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
-#include "controllers/guard/availability.hpp"
+#include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
 #include "controllers/machine_set/walk.hpp"
 #include "controllers/repair/rules.hpp"
@@ -122,7 +122,7 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
     f.reachable = f.has_host && !is_unreachable(conditions);
     f.ready = ready && ready->status == api::ConditionStatus::true_;
     const bool unknown = ready && ready->status == api::ConditionStatus::unknown;
-    f.unseen = unknown && !guard::is_out_of_service(*m);
+    f.unseen = unknown && !is_unavailable(*m) && !conditions.cordoned;
     if (f.ready) {
       const auto ready_for = s.since(ready->last_transition_time);
       // If the time is in the future, the clock was set back. How long it has been Ready isn't known then, and it counts as available.

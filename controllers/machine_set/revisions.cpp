@@ -117,11 +117,17 @@ class RevisionPlanner {
   void find_current() {
     out_.current = set_.status.current_revision;
     if (!is_past_unknown(s_) && (out_.find(out_.current) || machines_with(out_.current) > 0)) return;
-    const auto other = std::ranges::find_if(used_, [&](const RevisionUse& use) {
-      const bool is_rejected = std::ranges::find(out_.rejected, use.hash, &api::RejectedRevision::revision) != out_.rejected.end();
-      return use.machines > 0 && !(use.hash == out_.update) && !is_rejected && out_.find(use.hash);
-    });
-    out_.current = other == used_.end() ? out_.update : other->hash;
+    const auto other = std::ranges::find_if(used_, [&](const RevisionUse& use) { return use.machines > 0 && is_earlier(use.hash); });
+    out_.current = other == used_.end() ? still_installed() : other->hash;
+  }
+  bool is_earlier(const Text& hash) const {
+    return !(hash == out_.update) && out_.find(hash) && std::ranges::count(out_.rejected, hash, &api::RejectedRevision::revision) == 0;
+  }
+  // All machines may have been told the template's revision, while the last ones don't run it yet.
+  Text still_installed() const {
+    for (const auto& m : s_.machines)
+      if (!m->metadata.deleting() && is_earlier(m->status.revision)) return m->status.revision;
+    return out_.update;
   }
 
   void find_rejection() {

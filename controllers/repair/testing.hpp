@@ -213,7 +213,7 @@ struct Scene {
       if (!r || !r->status.isolated) std::erase_if(m.status.conditions, [](const auto& c) { return c.type == api::condition::isolated; });
       if (!r || is_final(r->status.phase) || !r->status.order || m.status.operation) continue;
       const auto& order = *r->status.order;
-      if (const auto& last = last_order_of(m); order.step == Step::replace || (last && last->revision == order.id)) continue;
+      if (const auto* last = last_order_of(m); order.step == Step::replace || (last && last->revision == order.id)) continue;
       if (!permitted || refused.contains(m.metadata.name.str())) {
         m.status.blocked_by =
             api::BlockedBy{.kind = "ChangeBudget", .name = "b", .reason = "WindowFull", .message = "2 of 2", .since = now};
@@ -224,7 +224,7 @@ struct Scene {
         report(m, api::condition::isolated, now);
         continue;
       }
-      std::erase_if(m.status.repairs, [&](const api::RepairTrace& trace) { return trace.uid == r->metadata.uid; });
+      std::erase_if(m.status.repairs.edit(), [&](const api::RepairTrace& trace) { return trace.uid == r->metadata.uid; });
       m.status.repairs.push_back({r->metadata.name, r->metadata.uid, now});
       api::Operation op;
       op.id = "g";
@@ -247,7 +247,10 @@ struct Scene {
     last.message = message;
     last.start_time = op.start_time;
     last.end_time = now;
-    (m.status.node_ref ? m.status.last_operation : m.status.last_order) = last;
+    if (m.status.node_ref)
+      m.status.last_operation = last;
+    else
+      m.status.last_order = last;
     m.status.operation.reset();
     if (op.step && heals.contains(m.metadata.name.str() + "/" + std::string(reconcile::name_of(*op.step)))) m.status.signs.clear();
   }

@@ -254,7 +254,7 @@ void see_begin(const Case& c, api::RepairStatus& status) {
   const auto& machine = c.machine->status;
   if (machine.operation && machine.operation->revision == status.order->id)
     status.order->start_time = machine.operation->start_time;
-  else if (const auto& last = last_order_of(*c.machine); last && last->revision == status.order->id && !was_refused(*last))
+  else if (const auto* last = last_order_of(*c.machine); last && last->revision == status.order->id && !was_refused(*last))
     status.order->start_time = last->start_time;
 }
 
@@ -423,7 +423,7 @@ class CaseWalk {
     if (order.step == RepairStepType::replace) return follow_replacement(order);
     if (order.step == RepairStepType::isolate) return follow_isolation(order);
     const auto& machine = c_.machine->status;
-    const auto& last = last_order_of(*c_.machine);
+    const auto* last = last_order_of(*c_.machine);
     if (machine.operation && machine.operation->revision == order.id) return work(machine.blocked_by);
     if (last && last->revision == order.id && order.end_time == WallTime{}) {
       if (last->result == api::OperationResult::superseded) return st_.order.reset();  // the same step is ordered again, by another id
@@ -625,7 +625,7 @@ void give_order(const Case& c, RepairProgress& progress) {
   // The status may have been edited, but no id may be used twice.
   const auto& machine = c.machine->status;
   if (machine.operation) status.orders = std::max(status.orders, order_number(c.repair, machine.operation->revision));
-  if (const auto& last = last_order_of(*c.machine)) status.orders = std::max(status.orders, order_number(c.repair, last->revision));
+  if (const auto* last = last_order_of(*c.machine)) status.orders = std::max(status.orders, order_number(c.repair, last->revision));
   ++status.orders;
   status.order = make_order(c, status, *step);
   const auto what = std::string(reconcile::name_of(step->step)) + (step->slot.empty() ? "" : " of " + step->slot.str());
@@ -697,7 +697,7 @@ bool is_order_of(const api::Repair& repair, const api::Operation& operation) {
 
 bool may_begin_late(const api::Repair& repair, const api::Machine& machine, WallTime now) {
   const auto& status = repair.status;
-  const auto& last = last_order_of(machine);
+  const auto* last = last_order_of(machine);
   if (status.order || status.orders == 0 || (last && order_number(repair, last->revision) >= status.orders)) return false;
   const auto held_since = status.blocked_by ? status.blocked_by->since : WallTime{};
   return now - (is_final(status.phase) ? status.end_time : held_since) < late_begin;
@@ -719,10 +719,11 @@ bool owes_return(const api::RepairStatus& status) {
          status.step != RepairStepType::reinstall;
 }
 
-const std::optional<api::LastOperation>& last_order_of(const api::Machine& machine) {
+const api::LastOperation* last_order_of(const api::Machine& machine) {
   const auto& status = machine.status;
   const bool is_new = !status.last_operation || status.last_operation->type == api::OperationType::create;
-  return is_new && status.last_order ? status.last_order : status.last_operation;
+  if (is_new && status.last_order) return &*status.last_order;
+  return status.last_operation ? &*status.last_operation : nullptr;
 }
 
 }  // namespace endstate::repair

@@ -110,6 +110,6 @@ inline bool has_begun(const api::RepairStatus& status) { return status.isolated 
 bool owes_return(const api::RepairStatus& status);
 
 // Returns the operation of the Machine that says how its last order has ended, if it has had one since its last update.
-const std::optional<api::LastOperation>& last_order_of(const api::Machine& machine);
+const api::LastOperation* last_order_of(const api::Machine& machine);
 
 }  // namespace endstate::repair

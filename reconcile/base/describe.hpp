@@ -12,6 +12,7 @@
 // bool, std::int64_t  boolean, integer                          never: a plain scalar is always written (for statuses)
 // std::optional<T>    as T                                      nullopt (for scalars that users write: the type has no hidden default)
 // std::chrono::seconds integer, in a field named ...Seconds     never
+// Boxed<T>            as std::optional<T>
 // Text, std::string   string                                    empty
 // enum                string, one of names; names[0] may be ""  its name is ""; for unknown values see words.hpp
 // WallTime, MicroTime RFC 3339 string                           the epoch
@@ -20,6 +21,7 @@
 // Json                anything, kept as raw text                empty
 // JsonOf<T>           as T, kept as raw text                    empty
 // std::vector<T>      array                                     empty
+// SharedList<T>       as std::vector<T>
 // a described struct  object                                    all its fields are absent and it is not required
 #pragma once
 #include <array>
@@ -34,6 +36,8 @@
 #include <type_traits>
 #include <vector>
 
+#include "reconcile/base/boxed.hpp"
+#include "reconcile/base/shared_list.hpp"
 #include "reconcile/base/text.hpp"
 #include "reconcile/base/time.hpp"
 #include "reconcile/base/words.hpp"
@@ -65,18 +69,21 @@ class Labels {
     return it != entries_.end() && it->first == key;
   }
   void set(Text key, Text value) {
-    const auto it = find(key.view());
-    const auto at = entries_.begin() + (it - entries_.begin());
-    if (at != entries_.end() && at->first == key)
+    auto& entries = entries_.edit();
+    const auto at = entries.begin() + (find(key.view()) - entries.cbegin());
+    if (at != entries.end() && at->first == key)
       at->second = std::move(value);
     else
-      entries_.insert(at, {std::move(key), std::move(value)});
+      entries.insert(at, {std::move(key), std::move(value)});
   }
   void erase(std::string_view key) {
-    const auto it = find(key);
-    if (it != entries_.end() && it->first == key) entries_.erase(it);
+    if (!has(key)) return;
+    auto& entries = entries_.edit();
+    entries.erase(find(key));
   }
   void reserve(std::size_t count) { entries_.reserve(count); }
+  void share(Pool& pool, std::size_t hash) { entries_.share(pool, hash); }
+  bool is_pooled() const { return entries_.is_pooled(); }
   bool empty() const { return entries_.empty(); }
   std::size_t size() const { return entries_.size(); }
   auto begin() const { return entries_.begin(); }
@@ -103,7 +110,7 @@ class Labels {
     }
     return lo;
   }
-  std::vector<Entry> entries_;
+  SharedList<Entry> entries_;
 };
 
 // Any JSON value, kept as its original text (a Job template, a ControllerRevision's data).
@@ -132,7 +139,7 @@ struct Rules {
   std::string_view format{};
   std::string_view list_key{};  // makes a list a map list (x-kubernetes-list-type: map)
   bool set = false;             // a list of unique scalars (x-kubernetes-list-type: set)
-  bool unique = false;          // a Text whose value is rarely repeated (a resourceVersion): decoded without interning it in the pool
+  bool unique = false;          // a value that is rarely repeated (a resourceVersion, annotations): the decoder doesn't intern it
   bool atomic = false;          // x-kubernetes-map-type / list-type: atomic
   std::array<Cel, 3> cel{};     // an entry with an empty rule is unused
   // For an integer directly in a status: the value that the API server shows while the object has no status.
@@ -193,6 +200,9 @@ struct Type {
   std::span<const std::byte> (*items)(const void*) = nullptr;  // list: all; optional: none or one
   void (*reserve)(void*, std::size_t) = nullptr;               // list
   std::size_t stride = 0;                                      // sizeof an item
+  std::size_t size = 0;                                        // list, optional: its own sizeof
+  void (*share)(void*, Pool&, std::size_t hash) = nullptr;     // SharedList
+  bool (*is_pooled)(const void*) = nullptr;                    // SharedList
 };
 
 template <class T>
@@ -258,31 +268,37 @@ std::string find_unknown_word(const T& object) {
 template <class C>
 consteval Type make_container(Type::Kind kind) {
   using E = typename C::value_type;
-  return {.kind = kind,
-          .item = &type_of<E>,
-          .grow = [](void* c) -> void* {
-            if constexpr (requires(C x) { x.emplace_back(); })
-              return &static_cast<C*>(c)->emplace_back();
-            else
-              return &static_cast<C*>(c)->emplace();
-          },
-          .clear = [](void* c) { *static_cast<C*>(c) = C{}; },
-          .items = [](const void* c) -> std::span<const std::byte> {
-            const auto& x = *static_cast<const C*>(c);
-            const void* first = nullptr;  // not std::span<const E>: instantiating that costs more than all the rest here
-            std::size_t count = 0;
-            if constexpr (requires { x.has_value(); }) {
-              if (x) first = &*x, count = 1;
-            } else {
-              first = x.data(), count = x.size();
-            }
-            return {static_cast<const std::byte*>(first), count * sizeof(E)};
-          },
-          .reserve =
-              []([[maybe_unused]] void* c, [[maybe_unused]] std::size_t count) {
-                if constexpr (requires(C x) { x.reserve(count); }) static_cast<C*>(c)->reserve(count);
-              },
-          .stride = sizeof(E)};
+  Type type{.kind = kind,
+            .item = &type_of<E>,
+            .grow = [](void* c) -> void* {
+              if constexpr (requires(C x) { x.emplace_back(); })
+                return &static_cast<C*>(c)->emplace_back();
+              else
+                return &static_cast<C*>(c)->emplace();
+            },
+            .clear = [](void* c) { *static_cast<C*>(c) = C{}; },
+            .items = [](const void* c) -> std::span<const std::byte> {
+              const auto& x = *static_cast<const C*>(c);
+              const void* first = nullptr;  // not std::span<const E>: instantiating that costs more than all the rest here
+              std::size_t count = 0;
+              if constexpr (requires { x.has_value(); }) {
+                if (x) first = &*x, count = 1;
+              } else {
+                first = x.data(), count = x.size();
+              }
+              return {static_cast<const std::byte*>(first), count * sizeof(E)};
+            },
+            .reserve =
+                []([[maybe_unused]] void* c, [[maybe_unused]] std::size_t count) {
+                  if constexpr (requires(C x) { x.reserve(count); }) static_cast<C*>(c)->reserve(count);
+                },
+            .stride = sizeof(E),
+            .size = sizeof(C)};
+  if constexpr (std::same_as<C, SharedList<E>>) {
+    type.share = [](void* c, Pool& pool, std::size_t hash) { static_cast<C*>(c)->share(pool, hash); };
+    type.is_pooled = [](const void* c) { return static_cast<const C*>(c)->is_pooled(); };
+  }
+  return type;
 }
 template <class T>
 consteval Type make_type() {

@@ -6,9 +6,11 @@
 #include <compare>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -63,20 +65,46 @@ class Text {
 class Pool {
  public:
   Pool() = default;
+  // A text that `lender` has is taken from there, and isn't counted here: the objects of a machine's cluster repeat its names and uids.
+  explicit Pool(std::shared_ptr<const Pool> lender) : lender_(std::move(lender)) {}
   Pool(const Pool&) = delete;
   Pool& operator=(const Pool&) = delete;
   ~Pool();
   Text intern(std::string_view s);
+
+  // Another value than a text that records can share: the items of a SharedList.
+  struct Shared {
+    virtual ~Shared() = default;
+    virtual bool equals(const Shared& other) const = 0;
+    virtual std::size_t bytes() const = 0;
+    Shared* held() {
+      refs.fetch_add(1, std::memory_order_relaxed);
+      return this;
+    }
+    static void drop(Shared* value);
+    std::atomic<std::uint32_t> refs{1};
+    bool pooled = false;
+  };
+  // Takes the only reference to `value`, and returns one to the pool's equal value, which must not be changed any more.
+  Shared* intern(Shared* value, std::size_t hash);
+
   std::size_t size() const;  // interned strings, including those that only the pool still references
-  // The memory of these strings, and of the table. sweep() frees the strings that only the pool references; that also happens by itself.
+  // The memory of all interned values, and of the tables. sweep() frees those that only the pool references; that also happens by itself.
   std::size_t bytes() const;
   void sweep();
 
  private:
   void rehash();  // drops strings that only the pool still references, then grows if that was not enough
+  void sweep_shared();
+  std::size_t slot_of(std::string_view s, std::uint32_t hash) const;  // where it is, or would be put
+  Text lend(std::string_view s, std::uint32_t hash) const;            // empty if it isn't here
+
+  const std::shared_ptr<const Pool> lender_;
   mutable std::mutex mutex_;
   std::vector<Text::Rep*> slots_;
   std::size_t count_ = 0, bytes_ = 0;
+  std::unordered_multimap<std::size_t, Shared*> shared_;   // by hash
+  std::size_t shared_bytes_ = 0, swept_shared_bytes_ = 0;  // now, and after the last sweep
 };
 
 }  // namespace reconcile

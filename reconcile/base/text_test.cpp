@@ -15,6 +15,17 @@ TEST_CASE("a pool gives one string for one spelling", "[text]") {
   CHECK(Text("a") < Text("b"));
 }
 
+TEST_CASE("a pool borrows short texts, and counts only its own", "[text]") {
+  const auto lender = std::make_shared<Pool>();
+  const std::string long_text(1'000, 'x');
+  Pool pool(lender);
+  const Text own = pool.intern("own"), name = lender->intern("host-1"), file = lender->intern(long_text);
+  CHECK(pool.intern("host-1").view().data() == name.view().data());
+  CHECK(pool.size() == 1);
+  CHECK(pool.intern(long_text).view().data() != file.view().data());
+  CHECK(lender->size() == 2);
+}
+
 TEST_CASE("a text outlives its pool, and a pool drops texts that are not used any more", "[text]") {
   Text kept;
   {

@@ -54,7 +54,7 @@ bool Caches::Limiter::is_open_to_hosts(const Resource& r) const {
 std::shared_ptr<Pool> Caches::Limiter::pool_for(const std::string& cluster, const Resource& resource) const {
   if (cluster.empty()) return is_open_to_hosts(resource) ? std::make_shared<Pool>() : all_.pool_;
   const auto others = entries_of(all_.entries_, cluster);
-  return others.empty() ? std::make_shared<Pool>() : others.front()->pool;
+  return others.empty() ? std::make_shared<Pool>(all_.pool_) : others.front()->pool;
 }
 
 Usages Caches::Limiter::usage() const {

@@ -29,6 +29,7 @@ bool equal(const Type& type, const void* a, const void* b, const void* skip) {
     case Shape::optional: {
       const auto x = type.items(a), y = type.items(b);
       if (x.size() != y.size()) return false;
+      if (x.data() == y.data()) return true;
       for (std::size_t i = 0; i < x.size(); i += type.stride)
         if (!equal(*type.item, x.data() + i, y.data() + i, skip)) return false;
       return true;

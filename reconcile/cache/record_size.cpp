@@ -1,5 +1,7 @@
 #include "reconcile/cache/record_size.hpp"
 
+#include <algorithm>
+
 namespace reconcile {
 namespace {
 
@@ -17,14 +19,17 @@ std::size_t heap(const Type& type, const void* at, PooledTexts pooled) {
     case Kind::json: return size_of(static_cast<const Json*>(at)->raw);
     case Kind::labels: {
       const auto& labels = *static_cast<const Labels*>(at);
-      std::size_t out = heap_block(labels.size() * sizeof(Labels::Entry));
+      if (labels.is_pooled() && pooled == PooledTexts::left_out) return 0;
+      std::size_t out = SharedList<Text>::heap_of(labels.size() * sizeof(Labels::Entry));
       for (const auto& [key, value] : labels) out += size_of(key) + size_of(value);
       return out;
     }
     case Kind::list:
     case Kind::optional: {
+      if (type.is_pooled != nullptr && type.is_pooled(at) && pooled == PooledTexts::left_out) return 0;
       const auto items = type.items(at);
-      std::size_t out = type.kind == Kind::list ? heap_block(items.size()) : 0;
+      const bool is_inside = type.kind == Kind::optional && type.size > type.stride;
+      std::size_t out = is_inside ? 0 : type.share != nullptr ? SharedList<Text>::heap_of(items.size()) : heap_block(items.size());
       for (std::size_t i = 0; i < items.size(); i += type.stride) out += heap(*type.item, items.data() + i, pooled);
       return out;
     }
@@ -43,9 +48,8 @@ std::size_t inside(const Type& type) {
   using Kind = Type::Kind;
   switch (type.kind) {
     case Kind::string: return sizeof(std::string);
-    case Kind::labels:
-    case Kind::list: return sizeof(std::vector<Text>);
-    case Kind::optional: return sizeof(void*) + type.stride;
+    case Kind::list:
+    case Kind::optional: return std::max(type.size, sizeof(void*));
     case Kind::object: {
       std::size_t out = 0;
       for (const Field& field : type.fields) out += inside(*field.type);

@@ -41,8 +41,8 @@ struct ObjectMeta {
   std::optional<std::int64_t> generation;
   std::optional<WallTime> creation_timestamp, deletion_timestamp;
   Labels labels, annotations;
-  std::vector<Text> finalizers;
-  std::vector<OwnerReference> owner_references;
+  SharedList<Text> finalizers;
+  SharedList<OwnerReference> owner_references;
 
   Key key() const { return {name_space, name}; }
   bool deleting() const { return deletion_timestamp.has_value(); }
@@ -73,7 +73,7 @@ consteval auto describe(const ObjectMeta*) {
       field<&S::deletion_timestamp>(
           "deletionTimestamp", "deletionTimestamp is the time when the deletion of the object was requested. It is empty before that."),
       field<&S::labels>("labels", "labels maps the keys of labels to their values. Objects can be selected by their labels."),
-      field<&S::annotations>("annotations", "annotations maps the keys of annotations to their values."),
+      field<&S::annotations>("annotations", "annotations maps the keys of annotations to their values.", {.unique = true}),
       field<&S::finalizers>("finalizers", "finalizers lists what must be finished before the object is deleted."),
       field<&S::owner_references>("ownerReferences",
                                   "ownerReferences lists the owners of the object. It is deleted after all of them were deleted."));

@@ -3,6 +3,7 @@
 #include <simdjson.h>
 
 #include <algorithm>
+#include <bit>
 #include <charconv>
 #include <cstring>
 #include <optional>
@@ -31,6 +32,35 @@ struct Scratch {
 Scratch& scratch() {
   thread_local Scratch s;
   return s;
+}
+
+// Equal texts of one pool have the same address, so their characters needn't be read again.
+std::size_t hash_of(const Text& pooled) { return std::hash<const void*>{}(pooled.view().data()); }
+std::size_t mixed(std::size_t hash, std::size_t more) { return (std::rotl(hash, 23) ^ more) * 0x9e3779b97f4a7c15; }
+
+// Of a value whose texts are pooled.
+std::size_t hash_of(const Type& type, const void* at) {
+  std::size_t hash = 1;
+  switch (type.kind) {
+    case TypeKind::boolean:
+    case TypeKind::names: return *static_cast<const std::uint8_t*>(at);
+    case TypeKind::integer: return static_cast<std::size_t>(*static_cast<const std::int64_t*>(at));
+    case TypeKind::time: return static_cast<std::size_t>(static_cast<const WallTime*>(at)->time_since_epoch().count());
+    case TypeKind::text: return hash_of(*static_cast<const Text*>(at));
+    case TypeKind::json: return hash_of(static_cast<const Json*>(at)->raw);
+    case TypeKind::labels:
+      for (const auto& [key, value] : *static_cast<const Labels*>(at)) hash = mixed(mixed(hash, hash_of(key)), hash_of(value));
+      return hash;
+    case TypeKind::list:
+    case TypeKind::optional:
+      for (auto items = type.items(at); !items.empty(); items = items.subspan(type.stride))
+        hash = mixed(hash, hash_of(*type.item, items.data()));
+      return hash;
+    case TypeKind::object:
+      for (const Field& field : type.fields) hash = mixed(hash, hash_of(*field.type, field.at(const_cast<void*>(at))));
+      return hash;
+    default: return hash;  // no shared list has the other kinds
+  }
 }
 
 class Decoder {
@@ -62,6 +92,7 @@ class Decoder {
     return v.get_int64().get(out) == simdjson::SUCCESS || wrong("expected an integer of 64 bits");
   }
   bool field(JsonValue v, const Field& field, void* out);
+  void share(const Type& type, void* out);
   bool list(JsonValue v, const Type& type, void* out);
   bool labels(JsonValue v, Labels& out);
   bool name(JsonValue v, const Type& type, std::uint8_t& out);
@@ -207,9 +238,18 @@ bool Decoder::value(JsonValue v, const Type& type, void* out) {
   return wrong("broken JSON");
 }
 
-// Strings that are rarely repeated are not interned: they would fill the pool without being shared.
+void Decoder::share(const Type& type, void* out) {
+  if (type.kind == TypeKind::labels) as<Labels>(out).share(pool_, hash_of(type, out));
+  if (type.share != nullptr) type.share(out, pool_, hash_of(type, out));
+}
+
+// Values that are rarely repeated are not interned: they would fill the pool without being shared.
 bool Decoder::field(JsonValue v, const Field& field, void* out) {
-  if (!field.rules.unique || field.type->kind != TypeKind::text) return value(v, *field.type, out);
+  if (!field.rules.unique || field.type->kind != TypeKind::text) {
+    if (!value(v, *field.type, out)) return false;
+    if (!field.rules.unique) share(*field.type, out);
+    return true;
+  }
   json_type kind{};
   if (v.type().get(kind) == simdjson::SUCCESS && kind == json_type::null) return value(v, *field.type, out);
   std::string_view text;

@@ -271,6 +271,23 @@ TEST_CASE("strings are shared through the pool", "[json]") {
   CHECK(a.anything.raw.view().data() == b.anything.raw.view().data());
 }
 
+TEST_CASE("equal labels and shared lists are kept once, and annotations aren't pooled", "[json]") {
+  Pool pool;
+  const auto of = [&](const std::string& finalizer) {
+    return decode<ObjectMeta>(R"({"labels":{"a":"b"},"annotations":{"c":"d"},"finalizers":[")" + finalizer + R"("]})", pool).value();
+  };
+  const auto a = of("x"), b = of("x"), other = of("y");
+  CHECK(a.finalizers.data() == b.finalizers.data());
+  CHECK(other.finalizers[0] == "y");
+  CHECK(&*a.labels.begin() == &*other.labels.begin());
+  CHECK_FALSE(a.annotations.is_pooled());
+  auto edited = a;
+  edited.labels.set("a", "new");
+  edited.labels.erase("absent");
+  CHECK(edited.labels.get("a") == "new");
+  CHECK(b.labels.get("a") == "b");
+}
+
 TEST_CASE("threads decode at the same time", "[json]") {
   Pool pool;
   const std::string json = encode(full());

@@ -72,7 +72,7 @@ class RuntimeMetrics {
     for (const auto& r : runners_) {
       std::chrono::nanoseconds longest{0};
       for (const auto& key : r->running)
-        if (const auto state = r->keys.find(key); state != r->keys.end()) longest = std::max(longest, now - state->second.started);
+        if (const auto* state = r->keys.find_busy(key)) longest = std::max(longest, now - state->started);
       metrics_.set("queue_depth", "Keys that are due.", {{"loop", r->name}}, static_cast<double>(r->queue.depth(now)));
       metrics_.set("queue_longest_running_seconds", "The oldest pass that runs.", {{"loop", r->name}},
                    std::chrono::duration<double>(longest).count());
@@ -277,9 +277,9 @@ struct Manager::Impl {
     shared.led_since = shared.env.now().mono;
     for (std::size_t i = 0; i < runners.size(); ++i) {
       const Kind& kind = runners[i].loop->kind();
-      for (auto& [key, state] : runners[i].keys) state.memory.done.clear();  // another process may have undone it
+      for (auto& [key, state] : runners[i].keys.busy()) state.memory.done.clear();  // another process may have undone it
       for (const auto& object : shared.caches.all("", kind)) runners.add(i, kind.meta(object.get()).key(), Priority::low);
-      for (const auto& [key, state] : runners[i].keys) runners.add(i, key, Priority::low);  // its object may have been deleted
+      for (const auto& key : runners[i].keys.keys()) runners.add(i, key, Priority::low);  // its object may have been deleted
     }
     sources.take_over();
     runners.wake(shared.env.now().mono);
@@ -314,7 +314,7 @@ struct Manager::Impl {
   void flush() {
     if (!stopped) return;
     for (const auto& r : runners)
-      for (auto& [key, state] : r->keys) {
+      for (auto& [key, state] : r->keys.busy()) {
         state.pending.clear();
         state.pass.reset();
       }
@@ -378,7 +378,7 @@ void Manager::enqueue(std::string_view loop, const Key& key) {
 void Manager::let_in(std::string_view loop, const Key& key) {
   for (const auto& runner : impl_->runners) {
     if (runner->name != loop) continue;
-    if (const auto at = runner->keys.find(key); at != runner->keys.end()) at->second.memory.refused_at = MonoTime::min();
+    if (auto* state = runner->keys.find_busy(key)) state->memory.refused_at = MonoTime::min();
   }
   enqueue(loop, key);
 }

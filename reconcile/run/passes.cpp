@@ -3,18 +3,6 @@
 #include <algorithm>
 
 namespace reconcile {
-namespace {
-
-// Most objects need nothing from most loops, and their keys need no memory.
-bool is_blank(const KeyState& s) {
-  const auto& m = s.memory;
-  return !s.running && m.facts.empty() && m.failures.empty() && !m.refused && m.done.empty() && s.refusals.empty() && s.lane.empty() &&
-         s.held.empty() && s.wanted.empty() && s.waits.empty() && !s.unasked && !s.differs_since && s.rest == s.rest.zero() &&
-         s.stored_status.resource_version.empty();
-}
-
-}  // namespace
-
 using namespace std::chrono_literals;
 
 namespace {
@@ -154,8 +142,8 @@ void Passes::observe(std::size_t i, const Key& key) {
     if (gone) {
       r.keys.erase(key);
       parts_.sources.forget_subscriber({i, key});
-    } else if (const auto kept = r.keys.find(key); kept != r.keys.end() && is_blank(kept->second)) {
-      r.keys.erase(kept);
+    } else {
+      r.keys.erase_if_blank(key);
     }
     return;
   }
@@ -274,8 +262,7 @@ template <class F>
 void Passes::safely(std::size_t i, const Key& key_, std::string_view what, F step) {
   const Key key = key_;  // NOLINT(performance-unnecessary-copy-initialization): it may be a part of what is dropped here
   if (runners_.guarded(runners_[i], std::string(what) + " of " + key.str(), step)) return;
-  const auto it = runners_[i].keys.find(key);
-  if (it != runners_[i].keys.end() && it->second.running) failed(i, key, "exception");
+  if (const auto* state = runners_[i].keys.find_busy(key); state != nullptr && state->running) failed(i, key, "exception");
 }
 
 void Passes::failed(std::size_t i, const Key& key, std::string_view result) {

@@ -40,13 +40,18 @@ struct ManagerShared {
 
 using LoopKey = std::pair<std::size_t, Key>;  // the number of a loop in Runners, and one of its keys
 
+// What is known of a key that nothing is happening to. That is nearly every key, so it is kept apart from the larger KeyState.
+struct QuietKey {
+  std::chrono::milliseconds rest{0};  // requested by its last plan
+  Text lane;                          // the connection that its last plan concerned
+  StoredStatus stored_status{};
+};
+
 // What is known of a key beyond its object. Created with the first pass of the key, dropped when the object is gone.
-struct KeyState {
+struct KeyState : QuietKey {
   Memory memory;
-  std::chrono::milliseconds rest{0};      // requested by its last plan
   PendingQueries pending;                 // their answers go into memory.facts
   Refusals refusals;                      // of its last pass
-  Text lane;                              // the connection that its last plan concerned
   std::vector<std::string> held;          // the lines (Places) in which it has a place ...
   std::string wanted;                     // ... and the line in which it waits, or was given a place
   bool general = false;                   // whether it has one of ManagerOptions::passes
@@ -59,14 +64,70 @@ struct KeyState {
   MonoTime started{};
   std::int64_t generation = 0;  // of the leadership in which the running pass began
   bool running = false;
-  StoredStatus stored_status{};
+
+  // Returns whether it holds no more than a QuietKey.
+  bool is_quiet() const {
+    return !running && !general && !unasked && !differs_since && !plan && !pass && !stale_timer && waits.empty() && held.empty() &&
+           wanted.empty() && refusals.empty() && pending.empty() && memory.facts.empty() && memory.failures.empty() && !memory.refused &&
+           memory.done.empty();
+  }
+};
+
+// The states of the keys of one loop.
+class KeyStates {
+ public:
+  using States = std::unordered_map<Key, KeyState, Queue::Hash>;
+  KeyState& operator[](const Key& key) {
+    const auto [it, is_new] = busy_.try_emplace(key);
+    if (!is_new) return it->second;
+    if (auto quiet = quiet_.extract(key)) static_cast<QuietKey&>(it->second) = std::move(quiet.mapped());
+    return it->second;
+  }
+  const QuietKey* find(const Key& key) const {
+    if (const auto it = busy_.find(key); it != busy_.end()) return &it->second;
+    const auto it = quiet_.find(key);
+    return it == quiet_.end() ? nullptr : &it->second;
+  }
+  States& busy() { return busy_; }  // those that aren't quiet
+  KeyState* find_busy(const Key& key) {
+    const auto it = busy_.find(key);
+    return it == busy_.end() ? nullptr : &it->second;
+  }
+  // If the key is quiet, this ends the life of its KeyState.
+  void settle(const Key& key) {
+    const auto it = busy_.find(key);
+    if (it == busy_.end() || !it->second.is_quiet()) return;
+    quiet_.emplace(key, std::move(static_cast<QuietKey&>(it->second)));
+    busy_.erase(it);
+  }
+  void erase(const Key& key) {
+    quiet_.erase(key);
+    busy_.erase(key);
+  }
+  // Most objects need nothing from most loops, and their keys need no memory.
+  void erase_if_blank(const Key& key) {
+    const auto it = quiet_.find(key);
+    if (it == quiet_.end()) return;
+    const auto& [rest, lane, stored_status] = it->second;
+    if (rest == rest.zero() && lane.empty() && stored_status.resource_version.empty()) quiet_.erase(it);
+  }
+  std::vector<Key> keys() const {
+    std::vector<Key> all;
+    for (const auto& [key, state] : busy_) all.push_back(key);
+    for (const auto& [key, state] : quiet_) all.push_back(key);
+    return all;
+  }
+
+ private:
+  States busy_;
+  std::unordered_map<Key, QuietKey, Queue::Hash> quiet_;
 };
 
 struct Runner {
   const Loop* loop;
   std::string name, field_manager;
   Queue queue;
-  std::unordered_map<Key, KeyState, Queue::Hash> keys;
+  KeyStates keys;
   std::unique_ptr<Events> events;
   std::unordered_set<Key, Queue::Hash> running{};  // few, whatever the number of keys
 };
@@ -89,17 +150,19 @@ class Runners {
     if (shared_.stopping) return;
     auto& r = *all_[i];
     const auto now = shared_.env.now().mono;
-    if (const auto it = r.keys.find(key); it != r.keys.end() && !it->second.lane.empty()) lane = it->second.lane;
+    if (const auto* known = r.keys.find(key); known != nullptr && !known->lane.empty()) lane = known->lane;
     r.queue.add(key, priority, now, lane);
     shared_.metrics.add("queue_adds_total", "Keys that were queued.", {{"loop", r.name}});
     if (const auto due = r.queue.next_due(now)) wake(*due);
   }
   // Ends the processing of a key. The queue hands it out again after the rest that its last plan requested.
+  // A reference to its KeyState must not be used afterwards.
   void done(std::size_t i, const Key& key) {
     auto& r = *all_[i];
     const auto now = shared_.env.now().mono;
-    const auto known = r.keys.find(key);
-    r.queue.done(key, now, known == r.keys.end() ? std::chrono::milliseconds(0) : known->second.rest);
+    const auto* known = r.keys.find(key);
+    r.queue.done(key, now, known == nullptr ? std::chrono::milliseconds(0) : known->rest);
+    r.keys.settle(key);
     if (const auto due = r.queue.next_due(now)) wake(*due);
   }
   // Calls `due` at `when`, unless it will be called earlier.

@@ -24,5 +24,8 @@ template struct TypeOf<std::optional<Prefetch>>;  // in an agent's order
 template struct TypeOf<ReleaseChannel>;
 template struct TypeOf<Repair>;
 template struct TypeOf<RepairPolicy>;
+// Parts that are written alone. Their objects have them as Boxed and SharedList.
+template struct TypeOf<std::optional<BmcStatus>>;
+template struct TypeOf<std::vector<HostRequest>>;
 
 }  // namespace reconcile

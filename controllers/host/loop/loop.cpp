@@ -53,8 +53,7 @@ void consumer_changed(const View& view, std::string_view, const api::Machine* be
   if (before && after && before->metadata.uid == after->metadata.uid) return;
   for (const auto* machine : {before, after}) {
     if (!machine) continue;
-    for (const auto& h : view.by_index<api::Host>("", hosts_by_consumer, path(machine->metadata.name_space, machine->metadata.uid)))
-      enqueue(h->metadata.key());
+    for (const auto& h : hosts_claimed_by(view, machine->metadata.name_space, machine->metadata.uid)) enqueue(h->metadata.key());
   }
 }
 

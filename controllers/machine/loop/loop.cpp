@@ -94,7 +94,7 @@ void read_sight(const Snapshot& s, MachineInput& in) {
 void read_host(const Snapshot& s, MachineInput& in) {
   const auto& uid = in.machine->metadata.uid;
   const auto& name_space = in.machine->metadata.name_space;
-  auto hosts = s.view.by_index<api::Host>("", hosts_by_consumer, path(name_space, uid));
+  auto hosts = hosts_claimed_by(s.view, name_space, uid);
   auto mine = s.view.by_index<api::HostAssignment>(in.connection, assignments_by_machine, uid);
   if (!in.cluster) mine.clear();
   // If two Hosts are claimed, the machine keeps the one that is assigned to it, or else the first by name.
@@ -116,7 +116,7 @@ void read_host(const Snapshot& s, MachineInput& in) {
   Text former = in.assignment ? in.assignment->metadata.name : Text();
   if (in.machine->status.host_ref) former = in.machine->status.host_ref->uid;
   if (former.empty()) return;
-  if (auto found = s.view.by_index<api::Host>("", hosts_by_uid, path(name_space, former)); !found.empty()) in.former_host = found.front();
+  if (auto found = hosts_named(s.view, name_space, former); !found.empty()) in.former_host = found.front();
 }
 
 Text node_name(const MachineInput& in) {
@@ -282,7 +282,7 @@ bool read_remains(const Snapshot& s, const Key& key, const api::Cluster& cluster
     MachineRemains r{.cluster = cluster.metadata.key(), .connection = connection, .assignment = a, .host = {}, .node = {}};
     // Only Hosts of the same namespace are looked up: what a business cluster reports must not end the quarantine of another namespace's
     // Host.
-    const auto hosts = s.view.by_index<api::Host>("", hosts_by_uid, path(key.name_space, a->metadata.name));
+    const auto hosts = hosts_named(s.view, key.name_space, a->metadata.name);
     if (!hosts.empty()) r.host = hosts.front();
     if (!a->spec.node_name.empty()) r.node = s.view.get<Node>(connection, {}, a->spec.node_name);
     out.push_back(std::move(r));
@@ -340,6 +340,20 @@ void look_at_hosts(const Snapshot& s, const Text& name_space, HostPool& pool) {
   pool.refresh(free, used, s.now.mono);
 }
 
+std::string why_left_behind(const api::Host& host) {
+  return "Host " + host.metadata.name.str() +
+         " still carries the assignment of a machine that is gone: wait for its wipe, or delete the HostAssignment " +
+         host.metadata.uid.str();
+}
+
+// Returns a Host that looks free to a user, but has an assignment, such as one that a restore has brought back.
+Ref<api::Host> find_left_behind(const Snapshot& s, const MachineInput& in) {
+  constexpr std::size_t most = 20;  // thousands of machines may ask
+  for (auto& host : s.view.by_index<api::Host>("", hosts_free, in.machine->metadata.name_space, most))
+    if (selects(in.machine->spec.host_selector, *host) && left_behind(s, in, *host)) return std::move(host);
+  return nullptr;
+}
+
 void choose_named_host(const Snapshot& s, MachineInput& in) {
   const auto& pinned = in.machine->spec.host_name;
   const auto& selector = in.machine->spec.host_selector;
@@ -360,9 +374,7 @@ void choose_named_host(const Snapshot& s, MachineInput& in) {
   else if (!claimable(*host))
     in.no_candidate = "Host " + pinned.str() + " is not Ready, or in maintenance";
   else if (left_behind(s, in, *host))
-    in.no_candidate = "Host " + pinned.str() +
-                      " still carries the assignment of a machine that is gone: wait for its wipe, or delete the HostAssignment " +
-                      host->metadata.uid.str();
+    in.no_candidate = why_left_behind(*host);
   else
     in.candidate = host;
 }
@@ -432,6 +444,8 @@ void MachineLoop::choose_host(const Snapshot& s, MachineInput& in) const {
   }
   if (!name.empty())
     in.candidate = s.view.get<api::Host>("", name_space, name);
+  else if (const auto blocked = find_left_behind(s, in))
+    in.no_candidate = why_left_behind(*blocked);
   else if (!selector)
     in.no_candidate = "no free Host in namespace " + name_space.str() + ": add hosts, or free some";
   else if (!selects_none(s, in))

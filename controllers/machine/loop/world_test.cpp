@@ -389,7 +389,7 @@ bool TestWorld::settle(const std::function<bool()>& done, int steps) {
 // ---- queries ----
 
 Ref<Node> TestWorld::node_of(const std::string& machine) const {
-  const auto hosts = view.by_index<api::Host>("", hosts_by_consumer, path("default", m(machine)->metadata.uid));
+  const auto hosts = hosts_claimed_by(view, "default", m(machine)->metadata.uid);
   return hosts.empty() ? nullptr : view.get<Node>("", {}, hosts.front()->metadata.name);
 }
 Ref<api::HostAssignment> TestWorld::assignment_of(const std::string& machine) const {

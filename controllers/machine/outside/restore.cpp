@@ -75,7 +75,8 @@ void restore_assignment(Pass& p) {
 
 // A patch adds 1 and doesn't use the clock: if nobody knows yet that the assignment was restored, the agent goes on ignoring it.
 void number_patches(Pass& p) {
-  if (!p.assignment) return;
+  // To take requests back is right for any agent, and an order can't end without it. The number stays, so who ignores it goes on doing so.
+  if (!p.assignment || (p.outdated && p.withdraws)) return;
   const auto is_order = [](const reconcile::Action& a) {
     return a.kind == &reconcile::kind_of<api::HostAssignment> && a.guarded && a.get<reconcile::write::Patch>();
   };

@@ -54,7 +54,7 @@ OrderNumber number_of(std::string_view order_id) {
 // older one, because the cache of Repairs may be behind that of Machines.
 bool was_carried_out(const api::RepairOrder& order, const api::Machine& machine) {
   if (order.start_time != WallTime{} || order.end_time != WallTime{}) return true;
-  const auto& ended = repair::last_order_of(machine);
+  const auto* ended = repair::last_order_of(machine);
   if (!ended) return false;
   const auto wanted = number_of(order.id), last = number_of(ended->revision);
   return wanted.repair == last.repair && wanted.number <= last.number;
@@ -98,7 +98,7 @@ api::Operation lock_for(const Pass& p, const api::RepairOrder& order, bool by_bm
 
 void leave_trace(Pass& p) {
   const auto& meta = p.in.repair->metadata;
-  auto& traces = p.status.repairs;
+  auto& traces = p.status.repairs.edit();
   std::erase_if(traces, [&](const api::RepairTrace& trace) { return trace.uid == meta.uid; });
   if (traces.size() >= max_traces) traces.erase(traces.begin(), traces.end() - (max_traces - 1));
   traces.push_back({.name = meta.name, .uid = meta.uid, .time = p.now});
@@ -141,6 +141,7 @@ bool is_asked(const Pass& p, const api::Operation& op, const std::vector<api::Ho
 void ask_host(Pass& p, const api::Operation& op, std::vector<api::HostRequest> requests, std::uint8_t stage) {
   const auto& a = *p.assignment;
   const std::string what = requests.empty() ? "withdraw earlier requests to host " : "ask for a repair of host ";
+  p.withdraws = requests.empty();
   MergePatch changes;
   changes.set({"spec", "requests"}, std::move(requests));
   if (was_in_service(p.machine)) changes.set({"spec", "grantID"}, op.id);

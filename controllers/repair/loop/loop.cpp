@@ -123,8 +123,7 @@ bool is_named_by_host(const api::Repair& r) {
 void add_hosts(const View& view, RepairSnapshot& s) {
   const auto& name_space = s.cluster->metadata.name_space;
   const auto add = [&](const Text& machine_uid) {
-    for (auto& host : view.by_index<api::Host>("", hosts_by_consumer, path(name_space, machine_uid)))
-      s.hosts.emplace(machine_uid, std::move(host));
+    for (auto& host : hosts_claimed_by(view, name_space, machine_uid)) s.hosts.emplace(machine_uid, std::move(host));
   };
   std::int64_t ill = 0;
   for (const auto& m : s.machines) {

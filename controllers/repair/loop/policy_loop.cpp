@@ -105,8 +105,7 @@ std::function<reconcile::Plan()> RepairPolicyLoop::observe(const reconcile::Snap
   s.clusters = view.list<api::Cluster>("", key.name_space);
   for (const auto& m : s.machines) {
     if (m->status.signs.empty()) continue;
-    for (auto& host : view.by_index<api::Host>("", hosts_by_consumer, path(key.name_space, m->metadata.uid)))
-      s.hosts.emplace(m->metadata.uid, std::move(host));
+    for (auto& host : hosts_claimed_by(view, key.name_space, m->metadata.uid)) s.hosts.emplace(m->metadata.uid, std::move(host));
   }
   read_answers(given, *s.policy, s.machines, book_);
   for (const auto& alerts : s.policy->spec.alerts)

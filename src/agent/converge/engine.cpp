@@ -88,7 +88,7 @@ Result<std::optional<Order>> Engine::understand(const Order& order, Round& out) 
   const auto is_agent = [](const api::ResolvedPackage& p) { return p.name == agent_slot; };
   const auto agent = std::find_if(order.spec.packages.begin(), order.spec.packages.end(), is_agent);
   if (agent == order.spec.packages.end()) return std::optional(std::move(known));
-  std::erase_if(known.spec.packages, is_agent);
+  std::erase_if(known.spec.packages.edit(), is_agent);
   known.spec.packages.push_back(*agent);
   return std::optional(std::move(known));
 }

@@ -24,7 +24,7 @@ MachineHealth health_of(const api::Machine& m) {
   const bool is_repaired = status.operation && status.operation->step;
   if (status.phase == api::MachinePhase::failed || is_repaired) return MachineHealth::down;
   if (status.operation || !was_in_service(m) || m.metadata.deleting()) return MachineHealth::changing;
-  if (is_unavailable(m)) return MachineHealth::down;
+  if (is_down(m)) return MachineHealth::down;
   if (!is_available(m)) return MachineHealth::unknown;
   return status.signs.empty() ? MachineHealth::ready : MachineHealth::ailing;
 }

@@ -28,7 +28,7 @@ struct Count {
   void add(const api::Machine& m) {
     ++all;
     ready += is_available(m);
-    unavailable += was_in_service(m) && is_unavailable(m) && !m.metadata.deleting();
+    unavailable += was_in_service(m) && is_down(m) && !m.metadata.deleting();
     // A newer operator may write values that this version doesn't know.
     if (reconcile::is_known(m.status.phase)) ++by_phase[static_cast<std::size_t>(m.status.phase)];
     if (m.status.operation && reconcile::is_known(m.status.operation->type))
