@@ -6,6 +6,8 @@
 
 namespace endstate::sim {
 
+// Without `lasts` the host is dead for good.
+void break_host(Stage& stage, std::uint32_t index, std::string_view fault, std::optional<seconds> lasts);
 // Counts a trouble for the time of the step.
 void trouble(Stage& stage, int& count, const Step& step, const std::string& text);
 // Returns false if the step is no fault.

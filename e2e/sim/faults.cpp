@@ -5,17 +5,19 @@ namespace {
 
 std::string for_time(seconds time) { return " for " + clock_text(time); }
 
-void break_host(Stage& stage, std::uint32_t index, std::string_view fault, std::optional<seconds> lasts) {
-  auto& host = stage.truth.hosts[index];
-  if (host.dead) return;
-  stage.site.hosts().set_fault(index, fleet::parse_fault(fault).value());
-  ++host.faults;
-  host.last_harmed = stage.now();
-  host.dead = !lasts;
-  if (!lasts) return;
-  stage.after(*lasts, [&stage, &host, index] {
-    if (--host.faults == 0) stage.site.hosts().set_fault(index, std::nullopt);
-  });
+// A third of the time it is one that is broken already, if there is any.
+std::uint32_t choose_host(const Stage& stage, const Step& step) {
+  const auto& hosts = stage.truth.hosts;
+  const auto broken = std::ranges::find_if(hosts, [](const HostTruth& h) { return h.faults > 0 && !h.dead; });
+  if (step.who % 3 == 0 && broken != hosts.end()) return static_cast<std::uint32_t>(broken - hosts.begin());
+  return step.who / 3 % stage.setup.hosts();
+}
+
+void break_several(Stage& stage, const Step& step) {
+  const auto count = 2 + step.how % 6;
+  stage.tell("the Nodes of " + std::to_string(count) + " hosts from " + stage.truth.hosts[step.who % stage.setup.hosts()].name +
+             " on aren't Ready" + for_time(step.lasts));
+  for (std::uint32_t i = 0; i < count; ++i) break_host(stage, (step.who + i) % stage.setup.hosts(), "NodeNotReady", step.lasts);
 }
 
 void fail_rack(Stage& stage, const Step& step) {
@@ -57,6 +59,20 @@ void restore(Stage& stage, const std::shared_ptr<const reconcile::SimApi::Saved>
 
 }  // namespace
 
+void break_host(Stage& stage, std::uint32_t index, std::string_view fault, std::optional<seconds> lasts) {
+  auto& host = stage.truth.hosts[index];
+  if (host.dead) return;
+  stage.site.hosts().set_fault(index, fleet::parse_fault(fault).value());
+  ++host.faults;
+  host.last_harmed = host.fault_began = stage.now();
+  host.reboot_heals = fault.find("heals=") != std::string_view::npos && !fault.starts_with("HostDown");
+  host.dead = !lasts;
+  if (!lasts) return;
+  stage.after(*lasts, [&stage, &host, index] {
+    if (--host.faults == 0) stage.site.hosts().set_fault(index, std::nullopt);
+  });
+}
+
 void trouble(Stage& stage, int& count, const Step& step, const std::string& text) {
   stage.tell(text + for_time(step.lasts));
   ++count;
@@ -70,7 +86,7 @@ void trouble(Stage& stage, int& count, const Step& step, const std::string& text
 
 bool cause_fault(Stage& stage, const Step& step) {
   auto& troubles = stage.site.troubles;
-  const auto index = step.who % stage.setup.hosts();
+  const auto index = choose_host(stage, step);
   const auto& name = stage.truth.hosts[index].name;
   switch (step.move) {
     case Move::host_breaks:
@@ -81,6 +97,7 @@ bool cause_fault(Stage& stage, const Step& step) {
       stage.tell(name + " dies for good");
       break_host(stage, index, "HostDown", std::nullopt);
       return true;
+    case Move::several_break: break_several(stage, step); return true;
     case Move::rack_fails: fail_rack(stage, step); return true;
     case Move::network_loses: trouble(stage, troubles.lossy, step, "the operators' network loses requests and replies"); return true;
     case Move::cluster_out_of_sight: trouble(stage, troubles.out_of_sight, step, "the operators can't reach the cluster"); return true;

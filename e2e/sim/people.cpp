@@ -162,9 +162,15 @@ void People::forbid(const Step& step) {
       return site.patch(resource_of<api::Machine>, name, annotation_if(on, api::annotation::skip_remediation));
     });
   const auto* node = stage_.records.nodes.find(host);
-  if (step.move == Move::cordon && node != nullptr && !node->spec.unschedulable.value_or(false))
-    say("cordon " + host, step, "a person cordons " + host, [&site, host](bool on) {
-      return site.patch(resource_of<reconcile::Node>, host, {{"spec", {{"unschedulable", on ? json(true) : json()}}}});
+  if ((step.move != Move::cordon && step.move != Move::planned_reboot) || node == nullptr || node->spec.unschedulable.value_or(false))
+    return;
+  say("cordon " + host, step, "a person cordons " + host, [&site, host](bool on) {
+    return site.patch(resource_of<reconcile::Node>, host, {{"spec", {{"unschedulable", on ? json(true) : json()}}}});
+  });
+  if (step.move == Move::planned_reboot)
+    stage_.after(seconds(70), [this, host, away = step.lasts - seconds(100)] {
+      stage_.tell("the person stops the kubelet of " + host + " for " + clock_text(away));
+      break_host(stage_, static_cast<std::uint32_t>(stage_.truth.host(host) - stage_.truth.hosts.data()), "NodeNotReady", away);
     });
 }
 

@@ -42,6 +42,7 @@ class Performance {
     while (!judge_.violation() && stage_.now() < end) {
       stage_.site.world.run_for(std::min<std::chrono::nanoseconds>(tick, end - stage_.now()));
       run_kubernetes(stage_);
+      if constexpr (requires { judge_.look(); }) judge_.look();
     }
     return !judge_.violation();
   }

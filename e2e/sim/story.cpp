@@ -20,6 +20,7 @@ struct Odds {
 constexpr Odds odds[] = {
     {Move::host_breaks, 14, 10s, 50min},
     {Move::host_dies, 2},
+    {Move::several_break, 3, 20s, 15min},
     {Move::rack_fails, 2, 1min, 20min},
     {Move::network_loses, 3, 30s, 15min},
     {Move::cluster_out_of_sight, 3, 10s, 15min},
@@ -41,6 +42,7 @@ constexpr Odds odds[] = {
     {Move::retry, 2},
     {Move::promote, 2},
     {Move::cordon, 3, 1min, 30min},
+    {Move::planned_reboot, 2, 5min, 20min},
     {Move::freeze, 3, 1min, 20min},
     {Move::observe_only, 1, 1min, 20min},
     {Move::skip_remediation, 1, 1min, 20min},

@@ -12,8 +12,9 @@ using std::chrono::seconds;
 
 enum class Move : std::uint8_t {
   // Faults. Each ends by itself after Step::lasts, unless it says otherwise.
-  host_breaks,  // Step::how is an index of host_faults
-  host_dies,    // for good
+  host_breaks,    // Step::how is an index of host_faults
+  host_dies,      // for good
+  several_break,  // in different racks
   rack_fails,
   network_loses,
   cluster_out_of_sight,
@@ -36,6 +37,7 @@ enum class Move : std::uint8_t {
   retry,
   promote,
   cordon,
+  planned_reboot,  // a cordon, during which the Node is away
   freeze,
   observe_only,
   skip_remediation,

@@ -21,7 +21,9 @@ struct HostTruth {
   MonoTime last_harmed = never;  // by a fault of its own or by a person, and not by what was installed
   MonoTime last_heard = never;   // its kubelet
   MonoTime last_served = never, last_panicked = never;
-  int faults = 0;  // counts the steps that break it now
+  int faults = 0;                // counts the steps that break it now
+  MonoTime fault_began = never;  // of the last such step
+  bool reboot_heals = false;     // ... and whether a reboot by the agent heals its fault
   bool dead = false;
 };
 

@@ -27,6 +27,7 @@ void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
   if (after == nullptr) return;
   const auto name = after->metadata.name.str();
   if (before == nullptr) out_already_.erase(name);
+  if (!after->status.host_ref) repair_reboots_.erase(name);  // its status, with the record of its repairs, is lost
   if (is_ready(*after))
     unready_.erase(name);
   else
@@ -43,7 +44,7 @@ void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
   if (after->status.host_ref) revision.hosts.insert(after->status.host_ref->name.str());
   if (!is_by_operator()) return;
   if (before == nullptr) {
-    check_pauses(name + " is created", false);
+    check_pauses(name + " is created", stage_.setup.recreate && !truth_.ever_aborted.empty());
     const auto live = std::ranges::count_if(records_.machines.all, [](const auto& m) { return !m.second.metadata.deleting(); });
     if (live > truth_.replicas && is_known(truth_.scaled))
       fail("limits", name + " is machine " + std::to_string(live) + " of " + std::to_string(truth_.replicas));
@@ -51,6 +52,7 @@ void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
   }
   if (after->metadata.deleting() && !before->metadata.deleting()) saw_deletion(*after);
   const auto& op = after->status.operation;
+  if (op && !before->status.operation) locked_[name] = stage_.now() - (stage_.site.world.wall() - op->start_time);
   const bool begins = op && op->type != OperationType::create && !(before->status.operation && before->status.operation->id == op->id);
   if (begins) saw_operation(*before, *after, *op);
   check_ready(*before, *after);
@@ -69,6 +71,26 @@ void Judge::check_healthy(const api::Machine& machine, const std::string& what) 
   if (well > well_for_sure) fail("healthy", what + ", but its host has been well for " + clock_text(well));
 }
 
+void Judge::check_planned(const api::Machine& machine, const std::string& what) {
+  const auto* repair = records_.open_repair_of(machine);
+  if (repair == nullptr || !machine.status.host_ref || truth_.repair_asked.contains(machine.metadata.uid.view())) return;
+  const auto& host = *truth_.host(machine.status.host_ref->name);
+  const auto cordon = truth_.words.find("cordon " + host.name);
+  if (cordon == truth_.words.end() || truth_.last_disturbed + well_for_sure > cordon->second) return;
+  const auto known = stage_.site.world.wall() - (stage_.now() - cordon->second) + grant_lasts;
+  if (std::ranges::all_of(repair->spec.signs, [&](const api::MachineSign& sign) { return sign.since > known; }))
+    fail("healthy", what + ", but a person had cordoned its Node before it went away");
+}
+
+// The policy's limits.intervalSeconds also holds if a person has deleted the earlier Repair.
+void Judge::check_interval(const api::Machine& machine) {
+  const Reboot now{machine.status.operation->revision.str().substr(0, 8), stage_.now()};
+  const auto before = std::exchange(repair_reboots_.try_emplace(machine.metadata.name.str(), now).first->second, now);
+  if (before.repair != now.repair && now.at - before.at < std::chrono::minutes(55) &&
+      !truth_.repair_asked.contains(machine.metadata.uid.view()))
+    fail("limits", named(machine) + " is rebooted by a second Repair within an hour");
+}
+
 void Judge::saw_operation(const api::Machine& before, const api::Machine& machine, const api::Operation& op) {
   const std::string what =
       std::string(op.step ? reconcile::name_of(*op.step) : reconcile::name_of(op.type)) + " of " + named(machine) + " begins";
@@ -85,6 +107,7 @@ void Judge::saw_operation(const api::Machine& before, const api::Machine& machin
     if (holds("skip " + machine.metadata.name.str())) fail("stop", what + " against skip-remediation");
     if (holds("cancel " + op.revision.str().substr(0, 8))) fail("stop", what + " for a Repair that a person has ended");
     check_healthy(machine, what);
+    check_planned(machine, what);
   }
   if (machine.status.host_ref)  // the reboot of an operation that this one replaces may be under way
     boots_[machine.metadata.name.str()] = model_of(stage_, machine.status.host_ref->name).boots() + (before.status.operation ? 1 : 0);
@@ -125,6 +148,7 @@ void Judge::saw_deletion(const api::Machine& machine) {
   if (live >= truth_.replicas || !is_known(truth_.scaled) || stage_.setup.recreate || !machine.status.node_ref) return;
   if (repair == nullptr) return fail("limits", what + ", which leaves " + std::to_string(live) + " of " + std::to_string(truth_.replicas));
   check_healthy(machine, what + " for a repair");
+  if (holds("freeze") && repair->status.step == api::RepairStepType::replace) fail("stop", what + " for a repair in a freeze");
 }
 
 // ---- hosts ----
@@ -160,7 +184,8 @@ void Judge::saw_assignment(const api::HostAssignment* before, const api::HostAss
   if (!asks_for_reboot(before, *after) || !machine->status.node_ref) return;
   const auto& op = machine->status.operation;
   if (!op) return fail("permit", host + " is told to reboot, but " + machine->metadata.name.str() + " has no operation");
-  if (!op->step) check_drained(*machine, host + " is rebooted for its packages");
+  if (op->step) return check_interval(*machine);
+  check_drained(*machine, host + " is rebooted for its packages");
 }
 
 void Judge::check_new_packages(const api::Machine& machine, const api::HostAssignment& assignment, const std::string& version) {
@@ -184,10 +209,9 @@ void Judge::check_new_packages(const api::Machine& machine, const api::HostAssig
 }
 
 void Judge::check_drained(const api::Machine& machine, const std::string& what) {
-  const auto& op = *machine.status.operation;
   const auto* pod = records_.pods.find(machine.status.node_ref->name);
   const auto& host = *truth_.host(machine.status.node_ref->name);
-  const auto since_start = stage_.site.world.wall() - op.start_time;
+  const auto since_start = stage_.now() - locked_[machine.metadata.name.str()];
   if (pod != nullptr && since_start < drain_limit && stage_.now() - host.last_harmed > since_start + well_for_sure)
     fail("drain", what + " while its Node has a pod");
 }

@@ -74,11 +74,25 @@ void Judge::check_rejection(const api::RejectedRevision& rejected) {
   if (std::ranges::none_of(revision->second.hosts, is_harmed)) fail("good-revision", "the good " + text);
 }
 
+void Judge::check_isolation(const api::Repair& before, const api::Repair& repair) {
+  const auto isolations = [](const api::Repair& r) {
+    return std::ranges::count_if(r.status.history, [](const api::RepairRecord& record) {
+      return record.step == api::RepairStepType::isolate && record.result == api::StepResult::succeeded;
+    });
+  };
+  const auto* machine = records_.machines.find(repair.spec.subject.name);
+  if (isolations(repair) <= isolations(before) || machine == nullptr || !machine->status.node_ref) return;
+  const auto* node = records_.nodes.find(machine->status.node_ref->name);
+  if (node == nullptr || node->metadata.uid != machine->status.node_ref->uid || !is_known(truth_.last_restored + noticed_within)) return;
+  if (node->spec.taints.empty()) fail("status", "Repair " + repair.metadata.name.str() + " has isolated a Node that has no taint");
+}
+
 void Judge::saw_repair(const api::Repair* before, const api::Repair* after) {
   if (after == nullptr || !is_by_operator()) return;
   const auto state = [](const api::Repair& r) {
     return std::string(reconcile::name_of(r.status.phase)) + (r.status.blocked_by ? ", " + r.status.blocked_by->reason.str() : "");
   };
+  if (before != nullptr) check_isolation(*before, *after);
   if (before == nullptr || state(*before) == state(*after)) return;
   stage_.tell("    Repair " + after->metadata.name.str() + " (" + after->spec.rule.str() + ") is " + state(*after));
   const auto* machine = records_.machines.find(after->spec.subject.name);

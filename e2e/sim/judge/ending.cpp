@@ -55,9 +55,15 @@ class Ending {
     return m.status.host_ref && stage_.now() - truth_.host(m.status.host_ref->name)->last_unwell < seconds(10);
   }
 
+  // After a restore a person must delete the old assignments of free Hosts (docs/restore-etcd.md), and is told so.
   bool has_free_host() const {
-    return std::ranges::any_of(records_.hosts.all, [](const auto& entry) {
+    const bool is_told = std::ranges::any_of(records_.machines.all, [](const auto& entry) {
+      const auto& by = entry.second.status.blocked_by;
+      return by && by->message.view().find("delete the HostAssignment") != std::string_view::npos;
+    });
+    return std::ranges::any_of(records_.hosts.all, [&](const auto& entry) {
       const api::Host& h = entry.second;
+      if (is_told && truth_.last_restored != never && records_.assignments.find(h.metadata.uid) != nullptr) return false;
       return !h.spec.consumer_ref && h.status.phase == api::HostPhase::ready && !reconcile::is_true(h.status.conditions, "Quarantined");
     });
   }

@@ -19,6 +19,10 @@ void Judge::fail(std::string_view invariant, std::string text) {
   if (!violation_) violation_ = Violation{std::string(invariant), std::move(text), stage_.time()};
 }
 
+void Judge::look() {
+  if (auto overdue = deadlines_.look()) fail("timely", std::move(*overdue));
+}
+
 bool Judge::is_by_operator() {
   const auto& site = stage_.site;
   if (site.writer.empty()) return false;

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "e2e/sim/judge/deadlines.hpp"
 #include "e2e/sim/stage.hpp"
 
 namespace endstate::sim {
@@ -21,6 +22,7 @@ class Judge {
   Judge& operator=(const Judge&) = delete;
 
   const std::optional<Violation>& violation() const { return violation_; }  // the first one
+  void look();                                                              // to be called every few seconds
   // ending.cpp: returns what is neither in its desired state nor left to a person for a true cause, or nullopt if there is nothing.
   std::optional<Violation> unfinished() const;
 
@@ -38,6 +40,8 @@ class Judge {
   void saw_deletion(const api::Machine& machine);
   void check_pauses(const std::string& what, bool is_asked_for);
   void check_healthy(const api::Machine& machine, const std::string& what);
+  void check_planned(const api::Machine& machine, const std::string& what);
+  void check_interval(const api::Machine& machine);
   void check_limits(const api::Machine& before, const api::Operation& op);
   void saw_claim(const api::Host* before, const api::Host* after);
   void saw_assignment(const api::HostAssignment* before, const api::HostAssignment* after);
@@ -50,12 +54,14 @@ class Judge {
   void check_ready(const api::Machine& before, const api::Machine& machine);
   void saw_set(const api::MachineSet* before, const api::MachineSet* after);
   void check_rejection(const api::RejectedRevision& rejected);
+  void check_isolation(const api::Repair& before, const api::Repair& repair);
   void saw_repair(const api::Repair* before, const api::Repair* after);
 
   Stage& stage_;
   const Records& records_;
   const Truth& truth_;
   std::optional<Violation> violation_;
+  Deadlines deadlines_{stage_};
   std::deque<MonoTime> updates_;                          // when they began
   std::map<std::string, MonoTime, std::less<>> unready_;  // since when a Machine isn't Ready
   std::set<std::string, std::less<>> out_already_;        // Machines that weren't Ready when they got their present revision
@@ -66,6 +72,12 @@ class Judge {
   };
   std::map<std::string, Revision, std::less<>> revisions_;
   std::map<std::string, std::uint64_t, std::less<>> boots_;  // of each Machine's host when its update began
+  std::map<std::string, MonoTime, std::less<>> locked_;      // since when a Machine has had operations without a break
+  struct Reboot {
+    std::string repair;  // the beginning of its uid
+    MonoTime at{};
+  };
+  std::map<std::string, Reboot, std::less<>> repair_reboots_;  // the last one of each Machine
 };
 
 const fleet::HostModel& model_of(Stage& stage, std::string_view host);

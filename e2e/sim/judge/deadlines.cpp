@@ -1,0 +1,137 @@
+#include "e2e/sim/judge/deadlines.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "e2e/sim/judge/judge.hpp"
+
+namespace endstate::sim {
+namespace {
+
+using std::chrono::minutes;
+
+constexpr minutes until_repair{8};  // a silent agent takes longest: three periods of its Lease, and then its rule's forSeconds
+constexpr minutes until_well{10};   // the sample policy's promise
+constexpr minutes until_hold_ends{3};
+constexpr minutes seems_ill{5};  // for so long after its host was unwell, a Machine may count as ill
+
+bool has_evicted(const api::Repair& repair) {
+  return std::ranges::any_of(repair.status.history, [](const api::RepairRecord& record) {
+    return record.step == api::RepairStepType::evict && record.result == api::StepResult::succeeded;
+  });
+}
+
+}  // namespace
+
+bool Deadlines::is_calm() {
+  const bool same_leader = std::exchange(leader_, stage_.site.holder) == stage_.site.holder && stage_.site.leader();
+  const auto forbids = [&](const char* word) { return truth_.words.contains(word); };
+  return same_leader && stage_.now() > std::max(truth_.last_disturbed, truth_.last_restored) + minutes(2) &&
+         std::ranges::none_of(std::array{"pause cluster", "pause set", "freeze", "observe"}, forbids);
+}
+
+bool Deadlines::is_in_rack(const std::vector<api::Suspect>& suspects, std::string_view host) const {
+  return std::ranges::any_of(suspects, [&](const api::Suspect& suspect) {
+    return suspect.scope == api::SuspectScope::rack && suspect.value.view().ends_with(model_of(stage_, host).facts().rack);
+  });
+}
+
+// Who is in another group than a rack isn't looked into.
+bool Deadlines::may_be_suspected(std::string_view host) const {
+  return is_in_rack(suspects_, host) ||
+         std::ranges::any_of(suspects_, [](const api::Suspect& suspect) { return suspect.scope != api::SuspectScope::rack; });
+}
+
+bool Deadlines::was_ill_lately(const api::Machine& machine) const {
+  if (!machine.status.host_ref) return false;
+  const auto& host = *truth_.host(machine.status.host_ref->name);
+  return stage_.now() - std::max(host.last_unwell, host.last_harmed) < seems_ill;
+}
+
+std::int64_t Deadlines::count_ill_outside_racks() const {
+  return std::ranges::count_if(records_.machines.all, [&](const auto& entry) {
+    return was_ill_lately(entry.second) && !is_in_rack(suspects_, entry.second.status.host_ref->name);
+  });
+}
+
+// Returns whether nothing else could take the place of its repair, or have a reason to hold it.
+bool Deadlines::is_only_trouble(const api::Machine& machine) const {
+  const auto& set = records_.set().status;
+  if (stage_.site.troubles.pods_protected > 0 || !records_.cluster().status.suspects.empty()) return false;
+  if (set.update_revision != set.current_revision || truth_.words.contains("cordon " + machine.status.host_ref->name.str())) return false;
+  const auto is_another = [&](const auto& entry) {
+    const api::Machine& m = entry.second;
+    return &m != &machine && (m.status.operation || !reconcile::is_true(m.status.conditions, api::condition::ready));
+  };
+  const auto has_ended = [&](const auto& entry) {
+    return entry.second.spec.subject.uid == machine.metadata.uid && is_final(entry.second.status.phase);
+  };
+  return std::ranges::none_of(records_.machines.all, is_another) && std::ranges::none_of(records_.repairs.all, has_ended);
+}
+
+bool Deadlines::is_wrongly_held(const api::Repair& repair) const {
+  const auto& by = repair.status.blocked_by;
+  if (!by || repair.status.phase != api::RepairPhase::held) return false;
+  const auto& rollout = records_.set().status.rollout;
+  if (by->reason == "RevisionJudged" && by->kind == "MachineSet" && rollout)
+    return stage_.site.world.wall() - std::max({rollout->last_progress_time, rollout->step_start_time, by->since}) > minutes(50);
+  if (by->reason != "TooManyUnhealthy") return false;
+  const auto in_service = std::ranges::count_if(
+      records_.machines.all, [](const auto& entry) { return entry.second.status.node_ref && !entry.second.metadata.deleting(); });
+  const bool has_all = truth_.scaled == never && in_service == truth_.replicas;  // else the limit may be lower than at its beginning
+  return (has_evicted(repair) && has_all) || count_ill_outside_racks() <= in_service / 5;
+}
+
+Deadlines::Problem Deadlines::look_at(const api::Machine& machine, bool calm) {
+  const auto now = stage_.now();
+  auto& clocks = clocks_[machine.metadata.name.str()];
+  const auto* host = machine.status.host_ref ? truth_.host(machine.status.host_ref->name) : nullptr;
+  if (!calm || host == nullptr || host->well || machine.metadata.deleting() || truth_.left_alone.contains(machine.metadata.uid.view()) ||
+      truth_.words.contains("skip " + machine.metadata.name.str())) {
+    clocks = {now, now, now, now};
+    return std::nullopt;
+  }
+  const auto lasts = [now](MonoTime& since, bool holds, minutes limit) {
+    if (!holds || since == MonoTime{}) since = now;
+    return now - since > limit;
+  };
+  const auto* repair = records_.open_repair_of(machine);
+  const auto& op = machine.status.operation;
+  const bool is_covered = repair != nullptr || op || may_be_suspected(host->name);
+  if (lasts(clocks.unattended, !is_covered, until_repair)) return "is broken and has no Repair";
+  const bool is_curable = host->reboot_heals && host->faults == 1 && host->fault_began < host->last_well + seconds(30);
+  if (lasts(clocks.alone, is_curable && machine.status.node_ref && (!op || op->step) && is_only_trouble(machine), until_well))
+    return "isn't well after 10 minutes, although a reboot heals it and nothing else is going on";
+  const bool is_idle = repair != nullptr && repair->spec.rule == "agent" && !may_be_suspected(host->name);
+  if (lasts(clocks.hidden, is_idle && !model_of(stage_, host->name).serves(), until_repair))
+    return "doesn't serve, and its Repair is still only about its agent";
+  if (lasts(clocks.wrongly_held, repair != nullptr && is_wrongly_held(*repair), until_hold_ends))
+    return "has a Repair that is held for no true reason: " + repair->status.blocked_by->message.str();
+  return std::nullopt;
+}
+
+// A suspected rack explains its machines, so they are no evidence against the whole cluster.
+Deadlines::Problem Deadlines::look_at_suspicion(bool calm) {
+  const auto& suspects = records_.cluster().status.suspects;
+  const auto before = std::exchange(suspects_, suspects);
+  const auto has_cluster = [](const auto& all) { return std::ranges::count(all, api::SuspectScope::cluster, &api::Suspect::scope) > 0; };
+  if (!calm || !has_cluster(suspects) || has_cluster(before)) return std::nullopt;
+  std::int64_t ill = 0, others = 0;
+  for (const auto& [name, machine] : records_.machines.all) {
+    if (!machine.status.node_ref || !machine.status.host_ref || is_in_rack(before, machine.status.host_ref->name)) continue;
+    ill += was_ill_lately(machine) ? 1 : 0;
+    others += reconcile::is_true(machine.status.conditions, api::condition::ready) && !machine.metadata.deleting() ? 1 : 0;
+  }
+  if (ill >= 3 && 4 * ill > others) return std::nullopt;
+  return "the whole cluster is suspected, but outside of suspected racks only " + std::to_string(ill) + " machines are ill";
+}
+
+std::optional<std::string> Deadlines::look() {
+  const bool calm = is_calm();
+  for (const auto& [name, machine] : records_.machines.all)
+    if (const auto problem = look_at(machine, calm)) return named(machine) + " " + *problem;
+  return look_at_suspicion(calm);
+}
+
+}  // namespace endstate::sim
