@@ -787,7 +787,8 @@ TEST_CASE("a repair that a user has asked for doesn't end with the eviction of t
 TEST_CASE("Isolate is reported only when the Node has the taint, and until then what refuses it", "[repair]") {
   Patient p({step_of(Step::isolate), step_of(Step::reboot)});
   p.pass();
-  auto& by = p.machine.status.blocked_by.emplace(api::BlockedBy{.kind = "ChangeBudget", .name = "b", .reason = "ScheduleClosed"});
+  auto& by = p.machine.status.blocked_by.emplace();
+  by = {.kind = "ChangeBudget", .name = "b", .reason = "ScheduleClosed"};
   p.pass_after(1h);
   CHECK(p.held() == "ScheduleClosed");
   CHECK_FALSE(p.status().isolated);

@@ -127,7 +127,7 @@ TEST_CASE("nodes: closing them, evicting pods, and unknown changes are disruptiv
   CHECK(node(JsonPatch().add("/spec/unschedulable", true)));
   CHECK_FALSE(node(JsonPatch().remove("/spec/unschedulable").add("/spec/providerID", "endstate://ns/h1/uid")));
   CHECK(node(JsonPatch().add("/spec", reconcile::NodeSpec())));
-  CHECK(node(JsonPatch().replace("/metadata/ownerReferences", std::vector<reconcile::OwnerReference>())));
+  CHECK(node(JsonPatch().replace("/metadata/ownerReferences", reconcile::SharedList<reconcile::OwnerReference>())));
   // The contents of a raw value are unknown.
   CHECK(node(JsonPatch().add("/spec/taints/-", reconcile::Value::raw(R"({"effect":"PreferNoSchedule"})"))));
   CHECK(node(JsonPatch().add("/spec/taints", reconcile::Value::raw("[]"))));

@@ -108,7 +108,7 @@ TEST_CASE("the files of a machine are installed and removed with its assignment"
   const auto host = m.host();
   Engine engine(*host, m.settings());
   auto order = order_of({make_package(m, {.slot = "tool", .version = "1"})});
-  order.spec.files.resize(1);
+  order.spec.files.edit().resize(1);
   order.spec.files[0].path = "/etc/motd";
   order.spec.files[0].content = "this is ${endstate.nodeName}\n";
   auto round = m.settle(engine, order);
