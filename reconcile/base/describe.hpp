@@ -36,8 +36,7 @@
 #include <type_traits>
 #include <vector>
 
-#include "reconcile/base/boxed.hpp"
-#include "reconcile/base/shared_list.hpp"
+#include "reconcile/base/compact.hpp"
 #include "reconcile/base/text.hpp"
 #include "reconcile/base/time.hpp"
 #include "reconcile/base/words.hpp"

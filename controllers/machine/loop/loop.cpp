@@ -346,12 +346,13 @@ std::string why_left_behind(const api::Host& host) {
          host.metadata.uid.str();
 }
 
-// Returns a Host that looks free to a user, but has an assignment, such as one that a restore has brought back.
-Ref<api::Host> find_left_behind(const Snapshot& s, const MachineInput& in) {
+// A Host may look free to a user, but have an assignment, such as one that a restore has brought back.
+std::string why_no_host(const Snapshot& s, const MachineInput& in) {
   constexpr std::size_t most = 20;  // thousands of machines may ask
-  for (auto& host : s.view.by_index<api::Host>("", hosts_free, in.machine->metadata.name_space, most))
-    if (selects(in.machine->spec.host_selector, *host) && left_behind(s, in, *host)) return std::move(host);
-  return nullptr;
+  const auto& name_space = in.machine->metadata.name_space;
+  for (const auto& host : s.view.by_index<api::Host>("", hosts_free, name_space, most))
+    if (left_behind(s, in, *host)) return why_left_behind(*host);
+  return "no free Host in namespace " + name_space.str() + ": add hosts, or free some";
 }
 
 void choose_named_host(const Snapshot& s, MachineInput& in) {
@@ -444,10 +445,8 @@ void MachineLoop::choose_host(const Snapshot& s, MachineInput& in) const {
   }
   if (!name.empty())
     in.candidate = s.view.get<api::Host>("", name_space, name);
-  else if (const auto blocked = find_left_behind(s, in))
-    in.no_candidate = why_left_behind(*blocked);
   else if (!selector)
-    in.no_candidate = "no free Host in namespace " + name_space.str() + ": add hosts, or free some";
+    in.no_candidate = why_no_host(s, in);
   else if (!selects_none(s, in))
     in.no_candidate =
         "other Machines are claiming the free Hosts that match the hostSelector " + std::string(cut(host_selector_text(*selector), 400));

@@ -51,7 +51,7 @@ class Multi {
   const CurlEnvOptions& options_;
   Poller& poller_;
   std::optional<MonoTime> due_;
-  Pace pace_;
+  StreamPace pace_;
   std::vector<Done> failed_;  // while they were resumed; libcurl doesn't report that
   std::vector<curl_socket_t> sockets_;
   std::vector<Easy> spares_;

@@ -60,7 +60,7 @@ void Transfer::keep_header(std::string_view text) {
 bool Transfer::waits_for_turn(std::size_t size) {
   if (pace == nullptr) return false;
   if (std::exchange(turn, pace->turn) != pace->turn) turn_bytes = 0;
-  if (turn_bytes >= Pace::share) {
+  if (turn_bytes >= StreamPace::share) {
     if (std::ranges::count(pace->waiting, this) == 0) pace->waiting.push_back(this);
     return true;
   }

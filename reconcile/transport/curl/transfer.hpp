@@ -33,7 +33,7 @@ enum class Stage : std::uint8_t { waiting, on_wire, pausing, over };
 
 struct Transfer;
 // libcurl would read 8 MB from a server that never stops talking before it returns. So a stream waits for the next turn after its share.
-struct Pace {
+struct StreamPace {
   static constexpr std::size_t share = 32 << 10;
   std::uint64_t turn = 0;
   std::vector<Transfer*> waiting;
@@ -72,7 +72,7 @@ struct Transfer {
   int status = 0;
   Ends ends;  // of the TCP connection
   std::uint64_t bytes = 0;
-  Pace* pace = nullptr;                    // null: it may read as much as comes
+  StreamPace* pace = nullptr;              // null: it may read as much as comes
   std::uint64_t turn = 0, turn_bytes = 0;  // what it has read in that turn
   std::string body;
   std::vector<HttpHeader> kept;  // as HttpCall::keep asks for

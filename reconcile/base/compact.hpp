@@ -1,8 +1,9 @@
-// SharedList is a vector that takes 8 bytes in its record, and whose items a Pool can share between records: all machines of a set have the
-// same packages, owner and labels. It behaves as a value. Shared items are never changed: whatever could change them copies them first.
+// A vector and an optional that take 8 bytes each, for records of which there are many.
 #pragma once
 #include <cstddef>
 #include <initializer_list>
+#include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -10,6 +11,8 @@
 
 namespace reconcile {
 
+// SharedList is a vector whose items a Pool can share between records: all machines of a set have the
+// same packages, owner and labels. It behaves as a value. Shared items are never changed: whatever could change them copies them first.
 template <class T>
 class SharedList {
   using Vector = std::vector<T>;
@@ -82,6 +85,48 @@ class SharedList {
   };
   static inline const Vector none{};
   Pool::Shared* rep_ = nullptr;  // a Rep; unless it is pooled, no other list has it
+};
+
+// Boxed is an optional whose value is on the heap, so that it takes 8 bytes while it is absent. It is for the large parts that most records
+// don't have, such as the operation of a Machine.
+template <class T>
+class Boxed {
+ public:
+  using value_type = T;
+  Boxed() = default;
+  // NOLINTBEGIN(google-explicit-constructor): it converts as std::optional does
+  Boxed(std::nullopt_t) {}
+  Boxed(T value) : value_(std::make_unique<T>(std::move(value))) {}
+  Boxed(std::optional<T> value) : value_(value ? std::make_unique<T>(std::move(*value)) : nullptr) {}
+  operator std::optional<T>() const { return value_ ? std::optional<T>(*value_) : std::nullopt; }
+  // NOLINTEND(google-explicit-constructor)
+  Boxed(const Boxed& o) : value_(o ? std::make_unique<T>(*o) : nullptr) {}
+  Boxed(Boxed&&) noexcept = default;
+  // As with std::optional, a reference to the value stays valid when another one is assigned.
+  Boxed& operator=(Boxed o) noexcept {
+    if (value_ && o)
+      *value_ = std::move(*o);
+    else
+      value_ = std::move(o.value_);
+    return *this;
+  }
+  ~Boxed() = default;
+
+  bool has_value() const { return value_ != nullptr; }
+  explicit operator bool() const { return has_value(); }
+  const T& operator*() const { return *value_; }
+  const T* operator->() const { return value_.get(); }
+  T& operator*() { return *value_; }
+  T* operator->() { return value_.get(); }
+  T value_or(T other) const { return value_ ? *value_ : std::move(other); }
+  T& emplace() { return *(*this = T{}); }
+  void reset() { value_.reset(); }
+
+  friend bool operator==(const Boxed& a, const Boxed& b) { return a && b ? *a == *b : !a && !b; }
+  friend bool operator==(const Boxed& a, const std::optional<T>& b) { return a && b ? *a == *b : !a && !b; }
+
+ private:
+  std::unique_ptr<T> value_;
 };
 
 }  // namespace reconcile
