@@ -38,11 +38,10 @@ all_mutations() {
   local wakes_host="what a business cluster says wakes no Host outside the namespace of its Cluster"
   local indexes=controllers/common/indexes.cpp machine=controllers/machine/loop/loop.cpp enrolment=controllers/enrolment/loop/loop.cpp
   local -a claim=("$indexes" "consumer && consumer->name_space == h.metadata.name_space ?" "consumer ?")
-  local -a lookup=("$machine" "hosts_by_uid, path(name_space, former)" "hosts_by_uid, path({}, former)")
+  local -a lookup=("$machine" "hosts_named(s.view, name_space, former)" "hosts_named(s.view, {}, former)")
   local -a write=(controllers/machine/pass.cpp ": host.metadata.name_space == own.name_space;" ": !own.name_space.empty();")
   local -a speak=("$indexes" "connection.substr(0, connection.find('/')) == name_space" "!name_space.empty()")
-  local -a named=("$indexes" "hosts_by_uid, path(connection.substr(0, connection.find('/')), uid)"
-    "hosts_by_uid, path(connection.substr(0, 0), uid)")
+  local -a named=("$indexes" "name_space = connection.substr(0, connection.find('/'))" "name_space = connection.substr(0, 0)")
 
   # A free Host is found by a uid that a business cluster names; the lookup, the write, and both.
   mutation host-uid-lookup loop_tests "$crossing" "${lookup[@]}"
@@ -60,7 +59,7 @@ all_mutations() {
 
   # Quarantine that a released assignment lifts.
   mutation quarantine loop_tests "$crossing" $machine \
-    "hosts_by_uid, path(key.name_space, a->metadata.name)" "hosts_by_uid, path({}, a->metadata.name)"
+    "hosts_named(s.view, key.name_space, a->metadata.name)" "hosts_named(s.view, {}, a->metadata.name)"
   # What is woken: the rules, and where they are asked.
   mutation speaks loop_tests "$wakes" "${speak[@]}"
   mutation speaks loop_tests "$wakes_host" "${speak[@]}"

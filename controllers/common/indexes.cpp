@@ -39,7 +39,7 @@ std::vector<reconcile::Ref<v1alpha1::Host>> hosts_claimed_by(const reconcile::Vi
     if (const auto* claim = claim_of(h)) emit(claim->uid.view());
   });
   auto hosts = view.by_index<v1alpha1::Host>("", by_consumer, uid);
-  std::erase_if(hosts, [&](const auto& h) { return h->metadata.name_space != name_space; });
+  std::erase_if(hosts, [&](const auto& h) { return claim_of(*h)->name_space != name_space; });
   return hosts;
 }
 
