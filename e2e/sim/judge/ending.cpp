@@ -68,10 +68,17 @@ class Ending {
     });
   }
 
+  // The same holds for the Nodes of Machines that were deleted since the snapshot.
+  bool names_restored_node(const api::Machine& m) const {
+    const auto* ready = reconcile::find_condition(m.status.conditions, api::condition::ready);
+    return truth_.last_restored != never && ready != nullptr && ready->reason == "NodeNameTaken";
+  }
+
   // A set that is Stalled fires an alert. Its reason must be true.
   bool is_stalled_rightly() const {
     const auto* stalled = reconcile::find_condition(set_.status.conditions, api::condition::stalled);
     if (stalled == nullptr || stalled->status != reconcile::ConditionStatus::true_) return false;
+    if (std::ranges::any_of(records_.machines.all, [&](const auto& m) { return names_restored_node(m.second); })) return true;
     const bool any_broken = std::ranges::any_of(records_.machines.all, [&](const auto& m) { return is_broken(m.second); });
     if (stalled->reason == "NoFreeHost") return !has_free_host();
     if (stalled->reason == "AnalysisInconclusive") return truth_.metrics_failed || any_broken || was_canary_harmed();
@@ -94,6 +101,7 @@ class Ending {
   }
 
   Problem of_machine(const api::Machine& m) const {
+    if (names_restored_node(m) && is_stalled_rightly()) return std::nullopt;
     const auto* repair = records_.open_repair_of(m);
     const auto waits = m.status.blocked_by ? "; it waits: " + m.status.blocked_by->message.str() : std::string();
     if (m.status.operation) return "has an operation: " + std::string(reconcile::name_of(m.status.operation->type)) + waits;
