@@ -52,12 +52,12 @@ inline bool is_unavailable(const v1alpha1::Machine& m) {
          ready->reason == v1alpha1::reason::host_lost;
 }
 
-// The same, or its Node can't be reached. That doesn't say yet whether the host is lost, so it speaks against no revision; but its pods are
-// gone for their users.
+// The same, or its Node is closed or can't be reached. That doesn't say yet whether the host is broken, so it speaks against no revision;
+// but its pods are gone for their users.
 inline bool is_down(const v1alpha1::Machine& m) {
   if (is_available(m)) return false;
   const auto* node = reconcile::find_condition(m.status.conditions, v1alpha1::condition::node_ready);
-  return is_unavailable(m) ||
+  return is_unavailable(m) || reconcile::is_false(m.status.conditions, v1alpha1::condition::scheduling_open) ||
          (node && node->status == v1alpha1::ConditionStatus::unknown && node->reason != v1alpha1::reason::connection_lost);
 }
 

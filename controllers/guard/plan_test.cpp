@@ -160,6 +160,21 @@ TEST_CASE("a machine out of sight doesn't count as unavailable, so disturbing it
   CHECK(granted == (row.costs ? 1 : 4));
 }
 
+TEST_CASE("a machine of unknown health counts for maxUnavailable if its Node is closed or can't be reached", "[guard]") {
+  const auto [type, status, reason, counts] = GENERATE(
+      table<const char*, ConditionStatus, const char*, bool>({{"NodeReady", ConditionStatus::unknown, "NodeStatusUnknown", true},
+                                                              {"NodeReady", ConditionStatus::unknown, "ConnectionLost", false},
+                                                              {"SchedulingOpen", ConditionStatus::false_, "SchedulingClosed", true},
+                                                              {"SchedulingOpen", ConditionStatus::true_, "SchedulingOpen", false}}));
+  World w;
+  w.fleet(4);
+  w.budget().spec.max_unavailable = IntOrPercent{1, false};
+  auto& conditions = w.machines[0]->status.conditions;
+  reconcile::set_condition(conditions, {.type = "Ready", .status = ConditionStatus::unknown, .reason = "PackagesPending"}, start);
+  reconcile::set_condition(conditions, {.type = type, .status = status, .reason = reason}, start);
+  CHECK(w.one(w.ask(*w.machines[1])) == (counts ? "b MaxUnavailable" : "granted"));
+}
+
 TEST_CASE("out of sight only forced operations are permitted on machines; those on control planes go on", "[guard]") {
   World w;
   w.fleet(2);
