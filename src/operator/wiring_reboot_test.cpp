@@ -114,6 +114,24 @@ TEST_CASE("a host that installs its packages after the deadline is rebooted all 
   CHECK(w.boots() == Boots{0, 0, 0, 1});
 }
 
+TEST_CASE("a host that lacks only its reboot gets it, although its set has gone on to another revision", "[operator][reboot]") {
+  RebootWorld w;
+  const auto silence = [&](const std::optional<fleet::Fault>& fault) {
+    for (std::uint32_t i = 0; i < w.size; ++i) w.hosts->set_fault(i, fault);
+  };
+  w.want({"kernel-1"});
+  REQUIRE(w.until([&] { return w.under_way() == 1; }));
+  silence(fleet::parse_fault("AgentSilent").value());
+  REQUIRE(w.until([&] { return w.ended("Lost") == 1; }, 60min));
+  const json canary{{"name", "canary"}, {"updated", 1}, {"pause", {{"type", "Promotion"}}}};
+  w.patch<api::MachineSet>("default", "web", {{"spec", {{"rollout", {{"maxUnavailable", 2}, {"steps", json::array({canary})}}}}}});
+  w.want({"kernel-2"});
+  silence(std::nullopt);
+  w.world.run_for(20min);
+  CHECK(w.are_ready() == w.size);
+  CHECK(w.boots() == Boots{0, 0, 1, 1});
+}
+
 TEST_CASE("a new machine keeps its Node if its HostAssignment is lost before the reboot", "[operator][reboot]") {
   RebootWorld w;
   w.patch<api::MachineSet>("default", "web", {{"spec", {{"replicas", 0}}}});

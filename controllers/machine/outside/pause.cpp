@@ -1,6 +1,7 @@
 // A pause of the Machine or of its Cluster stops everything. A pause or an abort of its set stops what hasn't reached the host yet: an
 // update or a rollback ends and its Node is opened again, and a deletion, which can't be taken back, waits with its clocks stopped.
 #include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine_set/consent/consent.hpp"
 
@@ -18,12 +19,16 @@ bool is_held_by_set(const MachineInput& in) {
   return !p.in_service && p.differs && !p.machine.metadata.deleting() && is_withheld(p, api::OperationType::create);
 }
 
+// Then the Node stays closed until the reboot, so the machine doesn't wait for a set that has merely gone on to another revision.
+bool lacks_only_reboot(const Pass& p) { return p.assignment && p.assignment->spec.revision == p.revision && resumes_reboot(p); }
+
 }  // namespace
 
 bool is_withheld(Pass& p, api::OperationType type) {
   const auto no = p.in.set ? withheld_by_set(*p.in.set, p.machine, type) : std::nullopt;
-  if (no) p.block(no->kind, no->name, no->reason, no->message);
-  return no.has_value();
+  if (!no || (no->reason == reason::waiting_for_set && lacks_only_reboot(p))) return false;
+  p.block(no->kind, no->name, no->reason, no->message);
+  return true;
 }
 
 std::string who_pauses(const MachineInput& in) {
