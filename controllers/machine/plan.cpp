@@ -177,6 +177,7 @@ reconcile::Plan plan_active(const MachineInput& in) {
   keep_identity(p);
   keep_node_spec(p);
   end_quarantine(p);
+  remove_restored_node(p);
   finish_status(p);
   return finished(p, settle_for(p));
 }

@@ -67,6 +67,27 @@ TEST_CASE("a Node may report more addresses than a Machine's status can hold", "
   CHECK(p.status.addresses.size() == 32);
 }
 
+TEST_CASE("another machine's Node is deleted only if a restore has put it in the place of this machine's", "[machine]") {
+  const auto [older, was_ours, served] =
+      GENERATE(table<bool, bool, bool>({{true, true, true}, {false, true, true}, {true, false, true}, {true, true, false}}));
+  auto in = in_service();
+  in.machine = changed<api::Machine>(in.machine, [keeps = served](api::Machine& m) {
+    m.metadata.creation_timestamp = start;
+    if (!keeps) m.status.node_ref.reset();
+  });
+  Node node = *in.node;
+  node.metadata.uid = "other";
+  node.metadata.creation_timestamp = start + (older ? -60s : 60s);
+  node.metadata.annotations = {{was_ours ? "endstate.dev/machine-uid" : "example.com/uid", "gone"}};
+  in.node = std::make_shared<Node>(node);
+  const auto out = plan(in);
+  const auto* action = find(out, "nodes");
+  REQUIRE((action != nullptr) == (older && was_ours && served));
+  if (action == nullptr) return;
+  CHECK((action->verb() == reconcile::Verb::remove && action->uid == "other" && action->guarded));
+  CHECK((out.permit && out.permit->operation == "MachineDelete"));
+}
+
 TEST_CASE("opening a node removes only our taints, each at the place where it was seen", "[machine]") {
   const auto out = plan(with_taints(in_service(), {{.key = "node.kubernetes.io/unreachable", .value = {}, .effect = "NoExecute"},
                                                    {.key = "endstate.dev/not-ready", .value = {}, .effect = "NoSchedule"},

@@ -91,6 +91,14 @@ std::optional<api::BlockedBy> by_cordon(const RepairSnapshot& s, const api::Repa
                         reconcile::format_rfc3339(onset + planned_longest));
 }
 
+// The host may well work, and no step changes whose Node it is.
+std::optional<api::BlockedBy> by_foreign_node(const api::Repair& repair, const api::Machine& machine) {
+  const auto* node = reconcile::find_condition(machine.status.conditions, api::condition::node_ready);
+  if (!node || node->reason != api::reason::node_name_taken || !was_in_service(machine)) return std::nullopt;
+  if (is_by_user(repair) || owes_return(repair.status)) return std::nullopt;
+  return blocked_by("Node", machine.status.node_ref->name, api::reason::node_name_taken, node->message.str());
+}
+
 // Returns when the earlier repairs of the Machine ended. Of a Repair that was deleted, the Machine knows when its last order began.
 std::vector<WallTime> earlier_repairs(const RepairSnapshot& s, const api::Repair& repair, const api::Machine& machine) {
   std::vector<WallTime> out;
@@ -244,6 +252,7 @@ RepairTally::Hold RepairTally::by_active(const Policies& policies, const api::Re
 
 std::optional<api::BlockedBy> RepairTally::forbid_repair(const api::Repair& repair, const api::Machine& machine) const {
   if (auto why = by_creations(repair, machine, false)) return why;
+  if (auto why = by_foreign_node(repair, machine)) return why;
   if (!is_first_order(repair)) return std::nullopt;
   std::int64_t recent = 0;
   for (const auto time : earlier_repairs(s_, repair, machine)) recent += s_.now - time < tries_window;

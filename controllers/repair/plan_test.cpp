@@ -744,6 +744,17 @@ TEST_CASE("a machine that fails again after each repair needs a person after the
   CHECK(held(scene, 0) == reason::repaired_too_often);
 }
 
+TEST_CASE("a host isn't touched for a Node that belongs to another: a person is called", "[repair]") {
+  Scene scene;
+  scene.break_machine(0);
+  reconcile::set_condition(scene.machine(0).status.conditions,
+                           {.type = "NodeReady", .status = api::ConditionStatus::false_, .reason = "NodeNameTaken"}, scene.now);
+  scene.run(600s);
+  CHECK(held(scene, 0) == "NodeNameTaken");
+  CHECK(scene.count(RepairPhase::needs_human) == 1);
+  CHECK(scene.machine(0).status.repairs.empty());
+}
+
 TEST_CASE("a machine that heals by itself while the guard permits nothing is repaired at once when it breaks later", "[repair]") {
   Scene scene;
   for (std::size_t i = 1; i <= 3; ++i) {
