@@ -46,9 +46,8 @@ std::vector<reconcile::Ref<v1alpha1::Host>> hosts_claimed_by(const reconcile::Vi
 std::vector<reconcile::Ref<v1alpha1::Host>> hosts_named(const reconcile::View& view, std::string_view connection, std::string_view uid) {
   static constexpr auto by_uid =
       reconcile::index<v1alpha1::Host>("uid", [](const v1alpha1::Host& h, auto& emit) { emit(h.metadata.uid.view()); });
-  const auto name_space = connection.substr(0, connection.find('/'));
   auto hosts = view.by_index<v1alpha1::Host>("", by_uid, uid);
-  std::erase_if(hosts, [&](const auto& h) { return !name_space.empty() && h->metadata.name_space != name_space; });
+  std::erase_if(hosts, [&](const auto& h) { return !may_speak_of(connection, h->metadata.name_space); });
   return hosts;
 }
 

@@ -382,6 +382,17 @@ TEST_CASE("a status that is lost is guessed from the machines", "[machine_set]")
   CHECK(p.status->rollout->phase == RolloutPhase::progressing);
 }
 
+TEST_CASE("a set whose status is lost isn't Complete while a machine still runs the former revision", "[machine_set]") {
+  auto scene = settled(3, "v1");
+  edit_template(scene, "v2");
+  for (auto& m : scene.machines) m = machine_of(scene.set, m.metadata.name.str(), "v2");
+  scene.machines[2].status.revision = revision_for("v1");
+  scene.set.status = {};
+  const auto p = scene.plan();
+  CHECK(p.status->current_revision == revision_for("v1"));
+  CHECK(p.status->rollout->phase == RolloutPhase::progressing);
+}
+
 // ---- forward ----
 
 TEST_CASE("the canary is one available machine; the step is stored first", "[machine_set]") {

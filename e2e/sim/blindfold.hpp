@@ -30,6 +30,7 @@ inline constexpr Blindfold blindfolds[] = {
     {"analysis", "canary", R"("analysis":{"checks":[{"count")", R"("unseen":{"checks":[{"count")"},
     {"metric", "good-revision", R"([0,"0"])", R"([0,"1"])"},
     {"broken-node", "status", R"("KubeletNotReady","status":"False")", R"("KubeletNotReady","status":"True")"},
+    {"patient-rules", "timely", R"("forSeconds":)", R"("forSeconds":9)"},
     {"pods", "drain", R"("metadata":{)", R"("metadata":{"annotations":{"kubernetes.io/config.mirror":"1"},)", R"("nodeName":"host)"},
     {"reboots", "reboot", "RebootRequired", "Unseen"},
     {"second-reboot", "power", R"("step":"Evict"},{"step":"Reboot","timeoutSeconds":900},{"step":"H)", R"("step":"Evict"},{"step":"H)", "",

@@ -152,6 +152,31 @@ TEST_CASE_METHOD(RestoreWorld, "a restored assignment of a Machine that is gone 
   CHECK(settle([&] { return running("m1", "rev2"); }, 10));
 }
 
+TEST_CASE_METHOD(RestoreWorld, "a Node that has registered again is its Machine's, also if the assignment is made after it", "[machine]") {
+  must({.verb = Verb::remove, .resource = &resource_of<Node>, .name = "h1"});
+  hosts();
+  REQUIRE(node());
+  world.run_for(5s);
+  delete_assignment();
+  steps(10);
+  CHECK(running("m1", "rev1"));
+  CHECK(m("m1")->status.node_ref->uid == node()->metadata.uid);
+}
+
+TEST_CASE_METHOD(RestoreWorld, "a Machine without a Host names the free one that a restored assignment blocks", "[machine]") {
+  auto earlier = *stored();
+  protects = false;
+  remove("m1");
+  REQUIRE(settle([&] { return !m("m1"); }, 40));
+  earlier.metadata.resource_version = earlier.metadata.uid = {};
+  earlier.metadata.annotations.erase(api::annotation::machine);
+  must({.verb = Verb::create, .resource = &resource_of<api::HostAssignment>, .body = encode(earlier)});
+  machine("m2", "k-1", "rev1");
+  steps(10);
+  REQUIRE(m("m2")->status.blocked_by);
+  CHECK_THAT(m("m2")->status.blocked_by->message.str(), Catch::Contains("delete the HostAssignment " + host_uid()));
+}
+
 TEST_CASE_METHOD(RestoreWorld, "an assignment of an older version isn't written because it has no sequence", "[machine]") {
   patch(resource_of<api::HostAssignment>, "", host_uid(), "", R"({"spec":{"sequence":null}})");
   patch(resource_of<api::Machine>, "default", "m1", "status", R"({"status":{"assignmentSequence":null}})");

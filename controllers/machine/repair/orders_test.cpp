@@ -418,6 +418,7 @@ TEST_CASE("a host that comes back after the end of its order doesn't carry it ou
   w.alive = false;
   SECTION("it waits for the next step") {}
   SECTION("it was cancelled or deleted") { w.repair.status.order.reset(); }
+  SECTION("its assignment is from a backup") { w.machine.status.assignment_sequence = w.assignment.spec.sequence.value_or(0) + 5; }
   SECTION("the machine is taken back to another revision") {
     w.set = std::make_shared<api::MachineSet>();
     w.change_to("rev0", "k-0");
