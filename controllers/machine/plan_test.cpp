@@ -67,22 +67,32 @@ TEST_CASE("a Node may report more addresses than a Machine's status can hold", "
   CHECK(p.status.addresses.size() == 32);
 }
 
-TEST_CASE("another machine's Node is deleted only if a restore has put it in the place of this machine's", "[machine]") {
-  const auto [older, was_ours, served] =
-      GENERATE(table<bool, bool, bool>({{true, true, true}, {false, true, true}, {true, false, true}, {true, true, false}}));
+TEST_CASE("a foreign Node is deleted only if a restore has put it in the place of this machine's", "[machine]") {
+  const bool is_older = GENERATE(true, false);
+  const bool is_by_hand = GENERATE(true, false);
   auto in = in_service();
-  in.machine = changed<api::Machine>(in.machine, [keeps = served](api::Machine& m) {
-    m.metadata.creation_timestamp = start;
-    if (!keeps) m.status.node_ref.reset();
+  auto machine = *in.machine;
+  machine.metadata.creation_timestamp = start;
+  bool had_name = true;
+  SECTION("the machine was in service") {}
+  SECTION("it was assigned its host, and the restore has taken that back") {
+    machine.status = {.assignment_sequence = 7};
+    in.assignment = nullptr;
+  }
+  SECTION("it has only claimed its host") {
+    machine.status = {};
+    in.assignment = nullptr;
+    had_name = false;
+  }
+  in.machine = std::make_shared<api::Machine>(machine);
+  in.node = changed<Node>(in.node, [&](Node& n) {
+    n.metadata.uid = "other";
+    n.metadata.creation_timestamp = start + (is_older ? -60s : 60s);
+    n.metadata.annotations = {{is_by_hand ? "example.com/uid" : "endstate.dev/machine-uid", "gone"}};
   });
-  Node node = *in.node;
-  node.metadata.uid = "other";
-  node.metadata.creation_timestamp = start + (older ? -60s : 60s);
-  node.metadata.annotations = {{was_ours ? "endstate.dev/machine-uid" : "example.com/uid", "gone"}};
-  in.node = std::make_shared<Node>(node);
   const auto out = plan(in);
   const auto* action = find(out, "nodes");
-  REQUIRE((action != nullptr) == (older && was_ours && served));
+  REQUIRE((action != nullptr) == (is_older && had_name && !is_by_hand));
   if (action == nullptr) return;
   CHECK((action->verb() == reconcile::Verb::remove && action->uid == "other" && action->guarded));
   CHECK((out.permit && out.permit->operation == "MachineDelete"));

@@ -218,6 +218,7 @@ void People::handle_repair(const Step& step) {
 void People::lose(const Step& step) {
   auto& site = stage_.site;
   if (step.move == Move::delete_ledger) {
+    if (stage_.now().time_since_epoch() < std::chrono::minutes(11)) return;  // a new Cluster gets empty windows (LedgerMissing.md)
     stage_.tell("the GuardLedger is deleted");
     site.remove(resource_of<api::GuardLedger>, the_cluster);
     return;

@@ -73,16 +73,18 @@ void restore_assignment(Pass& p) {
   p.assign(0, grant, 0);  // an agent that has followed any number ignores this, and reports what it has
 }
 
-// This machine has had a Node of that name. So one that is older than the machine, and was another machine's, can only be from a backup.
+// The name was free when the host was assigned, or this machine's own Node has had it. So a foreign Node that is older than the machine can
+// only be from a backup.
 void remove_restored_node(Pass& p) {
-  if (p.node_is != NodeIs::foreign || !was_in_service(p.machine) || p.out.permit || !p.out.actions.empty()) return;
+  const bool had_name = was_in_service(p.machine) || (p.machine.status.assignment_sequence && !p.assignment);
+  if (p.node_is != NodeIs::foreign || !had_name || p.machine.metadata.deleting() || p.out.permit || !p.out.actions.empty()) return;
   const auto& meta = p.in.node->metadata;
-  const auto former = meta.annotations.get(api::annotation::machine_uid);
-  if (former.empty() || !meta.creation_timestamp || meta.creation_timestamp >= p.machine.metadata.creation_timestamp) return;
+  const bool is_by_hand = !meta.annotations.has(api::annotation::machine_uid) && !has_taint(*p.in.node, api::taint::not_ready);
+  if (is_by_hand || !meta.creation_timestamp || meta.creation_timestamp >= p.machine.metadata.creation_timestamp) return;
   p.out.permit = reconcile::PermitRequest{.cluster = p.in.cluster->metadata.key(),
                                           .operation = api::operation::machine_delete,
                                           .subject = {p.machine.metadata.name_space, meta.name},
-                                          .subject_uid = former,
+                                          .subject_uid = meta.uid,
                                           .lasts = std::chrono::seconds(60)};
   p.remove(reconcile::kind_of<Node>, p.in.connection, meta, 0, "a restore has brought back the Node of an earlier machine");
   p.out.actions.back().guarded = true;
