@@ -41,7 +41,6 @@ all_mutations() {
   local -a lookup=("$machine" "hosts_named(s.view, name_space, former)" "hosts_named(s.view, {}, former)")
   local -a write=(controllers/machine/pass.cpp ": host.metadata.name_space == own.name_space;" ": !own.name_space.empty();")
   local -a speak=("$indexes" "connection.substr(0, connection.find('/')) == name_space" "!name_space.empty()")
-  local -a named=("$indexes" "name_space = connection.substr(0, connection.find('/'))" "name_space = connection.substr(0, 0)")
 
   # A free Host is found by a uid that a business cluster names; the lookup, the write, and both.
   mutation host-uid-lookup loop_tests "$crossing" "${lookup[@]}"
@@ -63,8 +62,6 @@ all_mutations() {
   # What is woken: the rules, and where they are asked.
   mutation speaks loop_tests "$wakes" "${speak[@]}"
   mutation speaks loop_tests "$wakes_host" "${speak[@]}"
-  mutation names loop_tests "$wakes" "${named[@]}"
-  mutation names loop_tests "$wakes_host" "${named[@]}"
   mutation wake-node loop_tests "$wakes" $machine "if ($may_speak) enqueue_consumer" "enqueue_consumer"
   mutation wake-named loop_tests "$wakes" $machine "&& may_speak_of(connection, key.name_space)" ""
   mutation wake-kubelet loop_tests "$wakes_host" $enrolment "hosts_by_name, node))

@@ -92,9 +92,11 @@ TEST_CASE("a foreign Node is deleted only if a restore has put it in the place o
   });
   const auto out = plan(in);
   const auto* action = find(out, "nodes");
-  REQUIRE((action != nullptr) == (is_older && had_name && !is_by_hand));
-  if (action == nullptr) return;
-  CHECK((action->verb() == reconcile::Verb::remove && action->uid == "other" && action->guarded));
+  const bool is_deleted = action != nullptr && action->verb() == Verb::remove;  // a new Node of the host's kubelet is patched
+  CAPTURE(is_older, is_by_hand, had_name);
+  REQUIRE(is_deleted == (is_older && had_name && !is_by_hand));
+  if (!is_deleted) return;
+  CHECK((action->uid == "other" && action->guarded));
   CHECK((out.permit && out.permit->operation == "MachineDelete"));
 }
 
