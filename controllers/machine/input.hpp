@@ -102,6 +102,7 @@ struct MachineRemains {
   Ref<api::HostAssignment> assignment;
   Ref<api::Host> host;  // of that namespace, with the assignment's name as uid; null if it is gone
   Ref<Node> node;
+  Ref<api::Machine> successor{};  // the Machine that has claimed that Host since; null if none has
 };
 
 struct MachineInput {

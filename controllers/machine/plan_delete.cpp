@@ -10,6 +10,7 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
+#include "controllers/common/indexes.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/plan.hpp"
@@ -269,8 +270,20 @@ bool was_given_up(const MachineRemains& r) {
   return r.assignment->spec.state == api::AssignmentState::active && r.host && !r.host->spec.consumer_ref && is_marked(*r.host);
 }
 
+// Returns whether another Machine has had a later assignment for this host. That is known even if the host is down.
+bool was_succeeded(const MachineRemains& r) {
+  if (!r.successor || !belongs_to(*r.host, *r.successor) || !(r.successor->spec.cluster_name == r.cluster.name)) return false;
+  const auto& status = r.successor->status;
+  return status.host_ref && status.host_ref->uid == r.host->metadata.uid &&
+         r.successor->metadata.creation_timestamp > r.assignment->metadata.creation_timestamp &&
+         status.assignment_sequence.value_or(0) > r.assignment->spec.sequence.value_or(0);
+}
+
 // Returns whether a restore has brought the assignment back, and the host has been wiped of that machine since.
-bool is_long_gone(const api::HostAssignment& a) { return is_ignored(a) && !(a.status.kept->machine_uid == a.spec.machine_uid); }
+bool is_long_gone(const MachineRemains& r) {
+  const auto& a = *r.assignment;
+  return is_ignored(a) ? !(a.status.kept->machine_uid == a.spec.machine_uid) : was_succeeded(r);
+}
 
 Action release_remains(const MachineRemains& r) {
   const auto& meta = r.assignment->metadata;
@@ -292,7 +305,7 @@ Action release_remains(const MachineRemains& r) {
 reconcile::Plan plan_remains(const std::vector<MachineRemains>& remains, WallTime now) {
   reconcile::Plan out;
   for (const MachineRemains& r : remains) {
-    const bool long_gone = is_long_gone(*r.assignment), given_up = !long_gone && was_given_up(r);
+    const bool long_gone = is_long_gone(r), given_up = !long_gone && was_given_up(r);
     if (!given_up && !long_gone && !is_wiped(*r.assignment)) continue;
     if (out.permit) {  // a pass has one permit, so the next pass continues with the next machine
       out.again = std::chrono::milliseconds(1'000);
@@ -316,7 +329,8 @@ reconcile::Plan plan_remains(const std::vector<MachineRemains>& remains, WallTim
     if (r.node && r.node->metadata.annotations.get(api::annotation::machine_uid) == r.assignment->spec.machine_uid.view())
       remove(kind_of<Node>, r.node->metadata);
     remove(kind_of<api::HostAssignment>, r.assignment->metadata);
-    if (!r.host || !is_marked(*r.host) || (long_gone && !r.assignment->status.kept->machine_uid.empty())) continue;
+    const auto& kept = r.assignment->status.kept;
+    if (!r.host || !is_marked(*r.host) || (long_gone && (!kept || !kept->machine_uid.empty()))) continue;
     Action a = host_phase(*r.host, api::HostPhase::ready,
                           {.type = api::condition::wiped,
                            .status = ConditionStatus::true_,

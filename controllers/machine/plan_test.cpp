@@ -336,6 +336,31 @@ TEST_CASE("what a deleted machine left behind is removed only when its host was 
   CHECK(out.actions[1].uid == "a-uid");
 }
 
+TEST_CASE("an assignment that a restore has brought back is removed without its agent, if its host has had a later one", "[machine]") {
+  const auto in = in_service();
+  auto successor = *in.machine;
+  successor.metadata.uid = "later";
+  successor.metadata.creation_timestamp = start + 60s;
+  successor.status.host_ref = {.name = "h1", .uid = "host-uid"};
+  successor.status.assignment_sequence = 8;
+  bool is_removed = false;
+  SECTION("it has") { is_removed = true; }
+  SECTION("the host is only claimed") { successor.status.assignment_sequence.reset(); }
+  SECTION("the later assignment was for another host") { successor.status.host_ref->uid = "other"; }
+  SECTION("or in another cluster") { successor.spec.cluster_name = "other"; }
+  SECTION("the claim was given to an older Machine by hand") { successor.metadata.creation_timestamp = start - 60s; }
+  const MachineRemains r{.cluster = {"default", "c"},
+                         .connection = "",
+                         .assignment = changed<api::HostAssignment>(in.assignment, [](auto& a) { a.spec.sequence = 7; }),
+                         .host = changed<api::Host>(in.host, [](auto& h) { h.spec.consumer_ref->uid = "later"; }),
+                         .node = in.node,
+                         .successor = std::make_shared<api::Machine>(successor)};
+  const auto out = plan_remains({r}, start);
+  const auto* action = find(out, "hostassignments");
+  CHECK((action != nullptr && action->verb() == Verb::remove) == is_removed);
+  CHECK(out.actions.size() == (is_removed ? 2 : 0));
+}
+
 // An update to rev2 is in progress. The host hasn't done it yet, and the deadline was 10 min ago.
 static MachineInput late_update() {
   auto in = in_service();

@@ -284,6 +284,7 @@ bool read_remains(const Snapshot& s, const Key& key, const api::Cluster& cluster
     // Host.
     const auto hosts = hosts_named(s.view, key.name_space, a->metadata.name);
     if (!hosts.empty()) r.host = hosts.front();
+    if (const auto* claim = r.host ? claim_of(*r.host) : nullptr) r.successor = s.view.get<api::Machine>("", key.name_space, claim->name);
     if (!a->spec.node_name.empty()) r.node = s.view.get<Node>(connection, {}, a->spec.node_name);
     out.push_back(std::move(r));
   }
