@@ -46,14 +46,21 @@ for (const count of [0, 1, 100]) {
 
 // With these 100 viewers: from the navigation, with an empty cache, until all machines are on the canvases.
 const isDrawn = (count) =>
-  [...document.querySelectorAll('canvas')].reduce((sum, c) => sum + Number(c.dataset.drawn), 0) === count && performance.now();
+  [...document.querySelectorAll('canvas')].reduce((sum, c) => sum + Number(c.dataset.drawn), 0) === count;
+// Not by waitForFunction, whose own script would keep a new page busy. The timer runs after the frame that shows the map.
+const whenShown = `new Promise((done) => {
+  const look = () => ((${isDrawn})(${machines}) ? setTimeout(() => done(performance.now())) : requestAnimationFrame(look));
+  requestAnimationFrame(look);
+  setTimeout(done, 60_000, Infinity);
+})`;
 const drawn = [];
 let page;
 for (let i = 0; i < 7; i++) {
   await page?.context().close();
   page = await newPage(viewers[0]);
+  await sleep(2000); // Chromium is still ending the processes of the last try, and starting new ones
   await page.goto(`${server.origin}/clusters/default/large`);
-  drawn.push(await (await page.waitForFunction(isDrawn, machines)).jsonValue());
+  drawn.push(await page.evaluate(whenShown));
 }
 console.log(`the map of ${machines} machines is drawn after: ${spread(drawn)}`);
 await page.screenshot({path: `${process.env.RUN_DIR}/map.png`, fullPage: true});

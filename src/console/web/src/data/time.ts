@@ -22,11 +22,16 @@ function inWords(seconds: number): string {
   return hours < 10 && minutes % 60 > 0 ? `${hours} h ${minutes % 60} min` : `${hours} h`;
 }
 
-const withDay = new Intl.DateTimeFormat(undefined, {month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', hourCycle: 'h23'});
-const ofToday = new Intl.DateTimeFormat(undefined, {timeStyle: 'medium', hourCycle: 'h23'});
+// The format is made when it is needed, so that a page without dates doesn't wait for the browser's locale data.
+export function dateFormat(options: Intl.DateTimeFormatOptions): (date: Date | number) => string {
+  let format: Intl.DateTimeFormat | undefined;
+  return (date) => (format ??= new Intl.DateTimeFormat(undefined, options)).format(date);
+}
+const withDay = dateFormat({month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', hourCycle: 'h23'});
+const ofToday = dateFormat({timeStyle: 'medium', hourCycle: 'h23'});
 
 export function clock(time: string | number): string {
   const date = new Date(time);
   if (Number.isNaN(date.getTime())) return '';
-  return (date.toDateString() === new Date(now.value).toDateString() ? ofToday : withDay).format(date);
+  return (date.toDateString() === new Date(now.value).toDateString() ? ofToday : withDay)(date);
 }

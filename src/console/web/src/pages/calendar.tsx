@@ -1,7 +1,7 @@
 // The freezes and windows of the coming two weeks, in the viewer's time zone.
 import type {JSX} from 'preact';
 import {useStore} from '../data/store';
-import {clock, duration, now} from '../data/time';
+import {clock, dateFormat, duration, now} from '../data/time';
 import type {Api} from '../data/types';
 import {spaced} from '../data/words';
 import {Empty, Head, Live, Section} from '../parts/layout';
@@ -11,7 +11,7 @@ import {HiddenKinds} from '../parts/status';
 import {Table} from '../parts/table';
 
 const dayCount = 14;
-const weekday = new Intl.DateTimeFormat(undefined, {weekday: 'short'});
+const weekday = dateFormat({weekday: 'short'});
 
 const isWindow = (schedule: Api['Schedule']): boolean => schedule.type === 'Allow';
 const periodsOf = (schedule: Api['Schedule']): [number, number][] => schedule.periods.map((p) => [Date.parse(p.start), Date.parse(p.end)]);
@@ -35,7 +35,7 @@ function Strips({schedules, time}: {schedules: Api['Schedule'][]; time: number})
       <div class="days">
         {days.slice(0, -1).map((day) => (
           <span>
-            <span class="quiet">{weekday.format(day)}</span> {new Date(day).getDate()}
+            <span class="quiet">{weekday(day)}</span> {new Date(day).getDate()}
           </span>
         ))}
       </div>
