@@ -756,6 +756,23 @@ TEST_CASE("machines that had failed or were unavailable before don't reject the 
   CHECK(p.status->rollout->phase == RolloutPhase::progressing);
 }
 
+TEST_CASE("a revision at which unavailable canaries have failed isn't tried on all other unavailable machines", "[machine_set]") {
+  const auto canaries = GENERATE(1, 2, 3);
+  auto scene = with_canary(12, {step_of("canary", {canaries, false})});
+  scene.set.spec.rollout.max_unavailable = api::IntOrPercent{4, false};
+  for (std::size_t i = 0; i < 7; ++i) set_ready(scene.machines[i], ConditionStatus::false_, "NotReady", scene.now);
+  const auto first = edited(scene.pass());
+  REQUIRE(std::ssize(first) == canaries);
+  for (const auto& name : first) {
+    take_edit(scene, name, "v2");
+    fail_update(machine(scene, name), scene.now + seconds(1));
+    machine(scene, name).metadata.annotations.set(api::annotation::was_unavailable, revision_for("v2"));
+  }
+  const auto p = scene.pass();
+  CHECK(edited(p).empty());
+  CHECK((p.status->rollout->blocked_by && p.status->rollout->blocked_by->reason == "MaxUnavailable"));
+}
+
 TEST_CASE("a rollback that isn't allowed waits for a person", "[machine_set]") {
   auto scene = with_canary(10, {step_of("canary", {3, false})});
   scene.set.spec.rollout.max_unavailable = api::IntOrPercent{3, false};
