@@ -393,6 +393,35 @@ TEST_CASE("a set whose status is lost isn't Complete while a machine still runs 
   CHECK(p.status->rollout->phase == RolloutPhase::progressing);
 }
 
+TEST_CASE("a set whose status is lost doesn't take the canary of a reverted edit for its current revision", "[machine_set]") {
+  auto scene = settled(5, "v1");
+  const auto give = [&](api::Machine& m, std::string_view version, std::chrono::seconds at) {
+    m = machine_of(scene.set, m.metadata.name.str(), version);
+    m.status.last_operation = {.id = "g", .type = api::OperationType::update, .revision = revision_for(version), .start_time = epoch + at};
+  };
+  for (auto& m : scene.machines) give(m, "v1", seconds(-200));
+  auto& canary = scene.machines[0];
+  give(canary, "v2", seconds(-100));
+  std::string_view current = "v1";
+  SECTION("it has got the other revision later than the rest got theirs") {}
+  SECTION("it hasn't begun yet") { canary.status.last_operation->revision = canary.status.revision = revision_for("v1"); }
+  SECTION("it is on its way back") {
+    give(canary, "v1", seconds(-200));
+    canary.status.revision = revision_for("v2");
+    canary.metadata.annotations.set(api::annotation::rollback_to, revision_for("v1"));
+  }
+  SECTION("it is the last one of a rollout") {
+    give(canary, "v2", seconds(-300));
+    current = "v2";
+  }
+  SECTION("most machines have the other revision") {
+    for (int i = 1; i < 3; ++i) give(scene.machines[i], "v2", seconds(-100));
+    current = "v2";
+  }
+  scene.set.status = {};
+  CHECK(scene.plan().status->current_revision == revision_for(current));
+}
+
 // ---- forward ----
 
 TEST_CASE("the canary is one available machine; the step is stored first", "[machine_set]") {

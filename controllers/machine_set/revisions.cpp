@@ -113,12 +113,14 @@ class RevisionPlanner {
     return out_.all.size() - 1;
   }
 
-  // When a rollout is complete, every machine has its revision. So while some have another one, it isn't, however few they are.
+  // When a rollout is complete, every machine has its revision. So while some have another one, it isn't, however few they are. But the
+  // canary of an edit that was reverted must not count as current: a rejection would take all machines to it.
   void find_current() {
     out_.current = set_.status.current_revision;
     if (!is_past_unknown(s_) && (out_.find(out_.current) || machines_with(out_.current) > 0)) return;
     const auto other = std::ranges::find_if(used_, [&](const RevisionUse& use) { return use.machines > 0 && is_earlier(use.hash); });
     out_.current = other == used_.end() ? still_installed() : other->hash;
+    if (machines_tell_of_return(s_, out_.update)) out_.current = out_.update;
   }
   bool is_earlier(const Text& hash) const {
     return !(hash == out_.update) && out_.find(hash) && std::ranges::count(out_.rejected, hash, &api::RejectedRevision::revision) == 0;

@@ -19,6 +19,17 @@ void each_own_or_orphan(const MachineSetSnapshot& s, const Look& look) {
     walk<ReadParts::labels>(*some, std::identity(), [&](const Ref<api::Machine>& m) { look(*m); });
 }
 
+// Returns when the machine began to get the revision that it should have. A repair leaves no record of that.
+std::optional<WallTime> arrival_time(const api::Machine& m, WallTime now) {
+  const auto wanted = desired_revision(m);
+  const auto brings_it = [&](const auto& op) {
+    return op && op->revision == wanted && (op->type == api::OperationType::create || op->type == api::OperationType::update);
+  };
+  if (brings_it(m.status.operation)) return m.status.operation->start_time;
+  if (brings_it(m.status.last_operation)) return m.status.last_operation->start_time;
+  return m.status.revision.empty() || m.status.revision == wanted ? std::nullopt : std::optional(now);
+}
+
 }  // namespace
 
 std::vector<RevisionUse> revisions_in_use(const MachineSetSnapshot& s) {
@@ -59,6 +70,21 @@ bool machines_tell_of_rejection(const MachineSetSnapshot& s) {
   bool found = false;
   each_own_or_orphan(s, [&](const api::Machine& m) { found = found || m.metadata.annotations.get(rejected_mark) == mark.view(); });
   return found;
+}
+
+bool machines_tell_of_return(const MachineSetSnapshot& s, const Text& hash) {
+  bool was_taken_back = false;
+  std::int64_t lead = 0;
+  std::optional<WallTime> first_here, first_elsewhere;
+  each_own_or_orphan(s, [&](const api::Machine& m) {
+    if (m.metadata.deleting()) return;
+    const bool is_here = hash == desired_revision(m);
+    was_taken_back = was_taken_back || (is_here && hash == m.metadata.annotations.get(api::annotation::rollback_to));
+    lead += is_here ? 1 : -1;
+    auto& first = is_here ? first_here : first_elsewhere;
+    if (const auto time = arrival_time(m, s.now); time && (!first || time < first)) first = time;
+  });
+  return was_taken_back || (lead > 0 && first_here && first_here < first_elsewhere && !machines_tell_of_rejection(s));
 }
 
 }  // namespace endstate::machine_set
