@@ -79,6 +79,7 @@ TEST_CASE("a foreign Node is deleted only if a restore has put it in the place o
     machine.status = {.assignment_sequence = 7};
     in.assignment = nullptr;
   }
+  SECTION("it was assigned again before the restored Node was seen") { machine.status = {.assignment_sequence = 7}; }
   SECTION("it has only claimed its host") {
     machine.status = {};
     in.assignment = nullptr;

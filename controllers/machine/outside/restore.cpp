@@ -76,7 +76,7 @@ void restore_assignment(Pass& p) {
 // The name was free when the host was assigned, or this machine's own Node has had it. So a foreign Node that is older than the machine can
 // only be from a backup.
 void remove_restored_node(Pass& p) {
-  const bool had_name = was_in_service(p.machine) || (p.machine.status.assignment_sequence && !p.assignment);
+  const bool had_name = was_in_service(p.machine) || p.machine.status.assignment_sequence;
   if (p.node_is != NodeIs::foreign || !had_name || p.machine.metadata.deleting() || p.out.permit || !p.out.actions.empty()) return;
   const auto& meta = p.in.node->metadata;
   const bool is_by_hand = !meta.annotations.has(api::annotation::machine_uid) && !has_taint(*p.in.node, api::taint::not_ready);
