@@ -18,6 +18,7 @@ class Ending {
   Problem of_power() const {
     for (const auto& host : truth_.hosts) {
       const auto* machine = records_.machine_on(host.name);
+      if (is_told_to_switch_on(host.name)) continue;
       if (!model_of(stage_, host.name).is_on() && !(machine != nullptr && truth_.left_alone.contains(machine->metadata.uid.view())))
         return host.name + " is left off";
     }
@@ -50,6 +51,13 @@ class Ending {
 
  private:
   static bool is_ready(const api::Machine& m) { return reconcile::is_true(m.status.conditions, api::condition::ready); }
+
+  // An Evict with OutOfService leaves a host off on purpose, and its Machine may be deleted before the next step.
+  bool is_told_to_switch_on(const std::string& name) const {
+    const auto* host = records_.hosts.find(name);
+    if (host == nullptr || host->status.phase != api::HostPhase::failed) return false;
+    return condition_text(host->status.conditions, api::condition::wiped).find("switch it on") != std::string::npos;
+  }
 
   bool is_broken(const api::Machine& m) const {
     return m.status.host_ref && stage_.now() - truth_.host(m.status.host_ref->name)->last_unwell < seconds(10);
