@@ -47,7 +47,8 @@ void People::act(const Step& step) {
       if (good_.size() > 1 && good_.back() == stage_.truth.wanted) good_.pop_back();
       stage_.tell("the last release is reverted in Git");
       return push(good_.back());
-    case Move::apply_from_git:
+    case Move::apply_from_git:  // a number of replicas that no operator has seen would be lost
+      if (const auto& set = stage_.records.set(); set.status.observed_generation != set.metadata.generation) return;
       stage_.tell("the set is applied from Git again, which has no replicas");
       stage_.site.patch(resource_of<api::MachineSet>, the_set, {{"spec", {{"replicas", nullptr}}}});
       return push(stage_.truth.wanted);

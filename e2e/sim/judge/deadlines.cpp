@@ -103,7 +103,7 @@ Deadlines::Problem Deadlines::look_at(const api::Machine& machine, bool calm) {
   const bool is_curable = host->reboot_heals && host->faults == 1 && host->fault_began < host->last_well + seconds(30);
   if (lasts(clocks.alone, is_curable && machine.status.node_ref && (!op || op->step) && is_only_trouble(machine), until_well))
     return "isn't well after 10 minutes, although a reboot heals it and nothing else is going on";
-  const bool is_idle = repair != nullptr && repair->spec.rule == "agent" && !may_be_suspected(host->name);
+  const bool is_idle = repair != nullptr && repair->spec.rule == "agent" && !op && !may_be_suspected(host->name);
   if (lasts(clocks.hidden, is_idle && !model_of(stage_, host->name).serves(), until_repair))
     return "doesn't serve, and its Repair is still only about its agent";
   if (lasts(clocks.wrongly_held, repair != nullptr && is_wrongly_held(*repair), until_hold_ends))
