@@ -99,7 +99,8 @@ void Judge::saw_repair(const api::Repair* before, const api::Repair* after) {
   if (after->status.phase != api::RepairPhase::recovered || machine == nullptr || !machine->status.host_ref) return;
   const auto& model = model_of(stage_, machine->status.host_ref->name);
   const auto& rule = after->spec.rule;
-  const bool stays = (rule == "kernel" && model.has(fleet::FaultKind::kernel_deadlock)) || (rule == "unreachable" && !model.runs_pods());
+  const bool is_away = !model.runs_pods() && !machine->metadata.deleting();  // a wipe stops the kubelet, too
+  const bool stays = (rule == "kernel" && model.has(fleet::FaultKind::kernel_deadlock)) || (rule == "unreachable" && is_away);
   const auto& host = *truth_.host(machine->status.host_ref->name);
   if (stays && stage_.now() - std::max(host.last_well, truth_.last_restored) > noticed_within && !model.has(fleet::FaultKind::host_down))
     fail("status", "Repair " + after->metadata.name.str() + " has Recovered, but " + named(*machine) + " still has its fault");
