@@ -79,7 +79,11 @@ TEST_CASE("a foreign Node is deleted only if a restore has put it in the place o
     machine.status = {.assignment_sequence = 7};
     in.assignment = nullptr;
   }
-  SECTION("it was assigned again before the restored Node was seen") { machine.status = {.assignment_sequence = 7}; }
+  SECTION("it was assigned again before the restored Node was seen") {
+    machine.status.node_ref.reset();
+    machine.status.assignment_sequence = 7;
+    in.assignment = changed<api::HostAssignment>(in.assignment, [](auto& a) { a.spec.sequence = 7; });
+  }
   SECTION("it has only claimed its host") {
     machine.status = {};
     in.assignment = nullptr;
