@@ -144,7 +144,7 @@ remains() {
 }
 nothing_remains() {
   local deadline=$((SECONDS + 600)) found
-  [[ -z ${SOAK_SHORT:-} ]] || deadline=$((SECONDS + 60))
+  [[ -z ${SOAK_SHORT:-} ]] || deadline=$((SECONDS + 150)) # a Repair that has called a person ends after 60 s without signs
   until found=$(remains) && [[ -z $found ]]; do
     if ((SECONDS >= deadline)); then
       head -n 20 <<<"$found"
