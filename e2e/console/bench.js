@@ -45,8 +45,7 @@ for (const count of [0, 1, 100]) {
 }
 
 // With these 100 viewers: from the navigation, with an empty cache, until all machines are on the canvases.
-const isDrawn = (count) =>
-  [...document.querySelectorAll('canvas')].reduce((sum, c) => sum + Number(c.dataset.drawn), 0) === count;
+const isDrawn = (count) => [...document.querySelectorAll('canvas')].reduce((sum, c) => sum + Number(c.dataset.drawn), 0) === count;
 // Not by waitForFunction, whose own script would keep a new page busy. The timer runs after the frame that shows the map.
 const whenShown = `new Promise((done) => {
   const look = () => ((${isDrawn})(${machines}) ? setTimeout(() => done(performance.now())) : requestAnimationFrame(look));
