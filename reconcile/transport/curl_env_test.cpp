@@ -164,7 +164,7 @@ TEST_CASE("replies of a server become frames and errors", "[curl_env]") {
   CHECK_FALSE(server.last.has_header("Accept-Encoding"));
   CHECK(ask(env, create()).body() == R"(POST /apis/endstate.dev/v1alpha1/namespaces/a/machines application/json {"a":1})");
   CHECK(ask(env, {.verb = Verb::apply, .resource = &nodes, .name = "n", .subresource = "status", .query = apply_query("x"), .body = "{}"})
-            .body() == "PATCH /api/v1/nodes/n/status?fieldManager=x&force=true application/apply-patch+yaml {}");
+            .body() == "PATCH /api/v1/nodes/n/status?fieldManager=x&force=true&fieldValidation=Ignore application/apply-patch+yaml {}");
   CHECK(ask(env, {.verb = Verb::update, .resource = &nodes, .name = "n", .body = "{}"}).body() ==
         "PUT /api/v1/nodes/n application/json {}");
   CHECK(ask(env, {.verb = Verb::remove, .resource = &nodes, .name = "n", .body = delete_options("u", "")}).body() ==

@@ -50,7 +50,7 @@ TEST_CASE("a call becomes an HTTP request", "[url]") {
         .query = apply_query("endstate machine"),
         .body = "{}"},
        "PATCH",
-       "/apis/endstate.dev/v1alpha1/namespaces/a/machines/m/status?fieldManager=endstate%20machine&force=true",
+       "/apis/endstate.dev/v1alpha1/namespaces/a/machines/m/status?fieldManager=endstate%20machine&force=true&fieldValidation=Ignore",
        "application/apply-patch+yaml"},
       {{.verb = Verb::update, .resource = &hosts, .name = "h", .body = "{}"},
        "PUT",
