@@ -16,15 +16,23 @@ namespace {
 // Finds the revision whose template the machine's spec is. The label alone isn't enough, because an edit by hand must be noticed.
 class RevisionFinder {
  public:
+  struct Found {
+    std::string desired;
+    const Revision* revision;
+  };
   explicit RevisionFinder(const Revisions& revisions) : revisions_(revisions) {}
-  const Revision* operator()(const api::Machine& m, std::string_view hash) {
-    if (!last_ || last_->hash != hash) last_ = revisions_.find(hash);
-    return last_ && same_rolled_out(m.spec, last_->template_.spec) ? last_ : nullptr;
+  const Found& operator()(const api::Machine& m) {
+    const auto find = [&] {
+      auto desired = desired_revision(m);
+      const auto* named = revisions_.find(desired);
+      return Found{std::move(desired), named && same_rolled_out(m.spec, named->template_.spec) ? named : nullptr};
+    };
+    return once_(find, m.metadata.labels, m.spec.packages, m.spec.readiness_gates, m.spec.taints);
   }
 
  private:
   const Revisions& revisions_;
-  const Revision* last_ = nullptr;  // most machines have the same revision as the one before
+  OncePerLists<Found, 4> once_;
 };
 
 // The conditions that a set reads, found in one pass.
@@ -106,8 +114,8 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
     MachineFact f;
     f.machine = m.get();
     f.deleting = m->metadata.deleting();
-    const auto desired = desired_revision(*m);
-    if (const auto* r = find_revision(*m, desired)) f.revision = r->hash;
+    const auto& [desired, revision] = find_revision(*m);
+    if (revision) f.revision = revision->hash;
     if (!m->metadata.annotations.empty()) {
       f.delete_first = m->metadata.annotations.has(api::annotation::delete_machine);
       f.protected_ = m->metadata.annotations.has(api::annotation::delete_protection);

@@ -48,6 +48,20 @@ class SettingsWriter {
     const auto& m = *f.machine;
     if (!last_ || !(last_->hash == f.revision)) last_ = revisions_.find(f.revision);
     if (!last_) return;  // it gets a whole revision
+    const auto is_settled = [&] {
+      MergePatch needed;
+      add_lists(f, needed);
+      return needed.empty();
+    };
+    // The labels and the packages also decide which revision it is.
+    if (f.deleting || !once_(is_settled, m.metadata.labels, m.metadata.annotations, m.spec.labels, m.spec.taints, m.spec.packages))
+      add_lists(f, patch);
+    if (!f.deleting && !lacks_timeouts(m)) add_deletion(m, patch);
+  }
+
+ private:
+  void add_lists(const MachineFact& f, MergePatch& patch) const {
+    const auto& m = *f.machine;
     const auto& t = last_->template_;
     add_entries("labels", m.metadata.labels, t.metadata.labels, revisions_.dropped.labels, false, patch);
     add_entries("annotations", m.metadata.annotations, t.metadata.annotations, revisions_.dropped.annotations, f.deleting, patch);
@@ -57,10 +71,7 @@ class SettingsWriter {
       patch.remove({"metadata", "annotations", std::string(rejected_mark)});
     if (!(m.spec.labels == t.spec.labels)) patch.move({"spec", "labels"}, m.spec.labels, t.spec.labels);
     if (!(m.spec.taints == t.spec.taints)) patch.set({"spec", "taints"}, Value::raw(reconcile::encode(t.spec.taints)));
-    if (!lacks_timeouts(m)) add_deletion(m, patch);
   }
-
- private:
   // The template's annotations may set that limit, too.
   bool lacks_operation_timeout(const api::Machine& m) const {
     const bool by_template = set_.spec.template_.metadata.annotations.has(api::annotation::operation_timeout);
@@ -83,6 +94,7 @@ class SettingsWriter {
   const api::MachineSet& set_;
   const Revisions& revisions_;
   const Revision* last_ = nullptr;  // most machines have the same revision as the one before
+  OncePerLists<bool, 5> once_;
   std::string timeout_;
   Text timeouts_hash_, wrong_mark_;
   bool timeouts_edited_ = false;

@@ -16,7 +16,7 @@ constexpr std::size_t longest_hash = 12;  // with a set's name of 50 characters,
 template <class Look>
 void each_own_or_orphan(const MachineSetSnapshot& s, const Look& look) {
   for (const auto* some : {&s.machines, &s.orphans})
-    walk<ReadParts::labels>(*some, std::identity(), [&](const Ref<api::Machine>& m) { look(*m); });
+    walk<ReadParts::settings>(*some, std::identity(), [&](const Ref<api::Machine>& m) { look(*m); });
 }
 
 // Returns when the machine began to get the revision that it should have. A repair leaves no record of that.
@@ -34,10 +34,16 @@ std::optional<WallTime> arrival_time(const api::Machine& m, WallTime now) {
 
 std::vector<RevisionUse> revisions_in_use(const MachineSetSnapshot& s) {
   std::vector<RevisionUse> out;
+  OncePerLists<std::size_t, 2> once;
   each_own_or_orphan(s, [&](const api::Machine& m) {
-    const auto hash = desired_revision(m);
-    const auto at = std::ranges::find_if(out, [&](const RevisionUse& use) { return use.hash == hash; });
-    (at == out.end() ? out.emplace_back(RevisionUse{.hash = Text(hash)}) : *at).machines += m.metadata.deleting() ? 0 : 1;
+    const auto find_or_add = [&] {
+      const Text hash = desired_revision(m);
+      const auto at = static_cast<std::size_t>(std::ranges::find(out, hash, &RevisionUse::hash) - out.begin());
+      if (at == out.size()) out.push_back({.hash = hash});
+      return at;
+    };
+    const auto at = once(find_or_add, m.metadata.labels, m.spec.packages);
+    out[at].machines += m.metadata.deleting() ? 0 : 1;
   });
   std::ranges::sort(out, {}, [](const RevisionUse& use) { return std::pair(-use.machines, use.hash.view()); });
   return out;
