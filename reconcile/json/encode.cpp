@@ -27,9 +27,15 @@ void put_escaped(std::string& out, unsigned char c) {
   out += hex.data();
 }
 
+bool is_plain(unsigned char c) { return c >= 0x20 && c < 0x80 && c != '"' && c != '\\'; }
+
 void put_string(std::string& out, std::string_view s) {
   out += '"';
-  while (!s.empty()) {
+  for (;;) {
+    const auto plain = static_cast<std::size_t>(std::ranges::find_if_not(s, is_plain) - s.begin());
+    out.append(s.substr(0, plain));
+    s.remove_prefix(plain);
+    if (s.empty()) break;
     const auto c = static_cast<unsigned char>(s[0]);
     const std::size_t length = utf8_length(s);
     if (length == 0)
