@@ -233,7 +233,16 @@ constexpr std::chrono::milliseconds update_settle{20'000};
 // For the message of a machine that waits for its creation. Thousands may wait, and it counts those that are under way.
 constexpr std::chrono::milliseconds waiting_settle{120'000};
 
-std::chrono::milliseconds settle(const api::MachineStatus& before, const api::MachineStatus& after) {
+// Returns how many times longer mere progress waits, so that its writes don't grow with the number of machines that have some to report.
+// Otherwise 10,000 machines that wait for their creation would keep the API server from creating any.
+std::int64_t crowd_factor(const Pass& p) {
+  constexpr std::int64_t few = 200;
+  if (!p.in.cluster || !p.in.cluster->status.machines) return 1;
+  const auto& counted = *p.in.cluster->status.machines;
+  return std::max<std::int64_t>(1, (counted.replicas - counted.ready_replicas) / few);
+}
+
+std::chrono::milliseconds settle(const api::MachineStatus& before, const api::MachineStatus& after, std::int64_t crowd) {
   const bool step = before.phase != after.phase && !(is_early(before.phase) && is_early(after.phase));
   const auto differs = [&](std::string_view type) { return status_of(before, type) != status_of(after, type); };
   if (step || lock_of(before) != lock_of(after) || before.last_operation != after.last_operation || before.revision != after.revision ||
@@ -262,8 +271,9 @@ std::chrono::milliseconds settle(const api::MachineStatus& before, const api::Ma
   if (by_api_server(after) && before.blocked_by != after.blocked_by) return {};
   const bool has_begun = is_early(after.phase) && after.operation && !after.blocked_by;  // the creation: it may be over in a moment
   if (cause(before) != cause(after) && !has_begun) return refusal_settle;
-  if (after.phase == api::MachinePhase::pending && after.blocked_by) return waiting_settle;
-  return locked || (has_begun && before.operation && !before.blocked_by) ? update_settle : progress_settle;
+  if (after.phase == api::MachinePhase::pending && after.blocked_by) return waiting_settle * crowd;
+  const bool is_shown = locked || (has_begun && before.operation && !before.blocked_by);
+  return std::min((is_shown ? update_settle : progress_settle) * crowd, waiting_settle);
 }
 
 }  // namespace
@@ -281,6 +291,6 @@ void finish_status(Pass& p) {
   show_sequence(p);
 }
 
-std::chrono::milliseconds settle_for(const Pass& p) { return settle(p.machine.status, p.status); }
+std::chrono::milliseconds settle_for(const Pass& p) { return settle(p.machine.status, p.status, crowd_factor(p)); }
 
 }  // namespace endstate::machine

@@ -100,6 +100,7 @@ TEST_CASE("a foreign Node is deleted only if a restore has put it in the place o
   const bool is_deleted = action != nullptr && action->verb() == Verb::remove;  // a new Node of the host's kubelet is patched
   CAPTURE(is_older, is_by_hand, had_name);
   REQUIRE(is_deleted == (is_older && had_name && !is_by_hand));
+  if (is_older || !is_by_hand) CHECK((is_deleted || action == nullptr));
   if (!is_deleted) return;
   CHECK((action->uid == "other" && action->guarded));
   CHECK((out.permit && out.permit->operation == "MachineDelete"));
@@ -284,6 +285,19 @@ TEST_CASE("progress is written later, and what matters at once", "[machine]") {
     const auto out = plan(in);
     CHECK(out.status->changed);
     CHECK(out.status->settle == progress_settle);
+  }
+  SECTION("it waits longer if many machines may have some, but a transition doesn't") {
+    in.assignment = changed<api::HostAssignment>(in.assignment, [](auto& a) { a.status.packages[0].message = "verified"; });
+    const auto settle_with = [&](std::int64_t not_ready) {
+      const api::ClusterMachines counted{.replicas = 10'000, .ready_replicas = 10'000 - not_ready};
+      in.cluster = changed<api::Cluster>(in.cluster, [&](api::Cluster& c) { c.status.machines = counted; });
+      return plan(in).status->settle;
+    };
+    CHECK(settle_with(200) == 5s);
+    CHECK(settle_with(2'000) == 50s);
+    CHECK(settle_with(10'000) == 120s);
+    in.node = changed<Node>(in.node, [](Node& n) { n.status.conditions[0].status = ConditionStatus::false_; });
+    CHECK(settle_with(10'000) == 0ms);
   }
   SECTION("the state of packages under a lock: still later, but the end of the operation at once") {
     in.machine = changed<api::Machine>(in.machine, [](auto& m) {

@@ -2,7 +2,7 @@
 //
 //   request_of({.verb = Verb::apply, .resource = &machines, .name_space = "default", .name = "m1", .subresource = "status",
 //               .query = apply_query("endstate-machine"), .body = json})
-//     -> PATCH /apis/endstate.dev/v1alpha1/namespaces/default/machines/m1/status?fieldManager=endstate-machine&force=true
+//     -> PATCH /apis/endstate.dev/v1alpha1/namespaces/default/machines/m1/status?fieldManager=endstate-machine&force=true&...
 #pragma once
 #include <chrono>
 #include <optional>
@@ -37,7 +37,7 @@ Result<void> may_carry_token(std::string_view url);
 std::string percent_encode(std::string_view text);  // encodes all but the unreserved characters of RFC 3986
 // Returns the encoded pairs as a query, such as "a=1&b=x%3Dy". Pairs with an empty value are left out.
 std::string encode_query(std::initializer_list<std::pair<std::string_view, std::string_view>> pairs);
-// Returns "fieldManager=...&force=true". Conflicts are overruled because an operator owns its fields.
+// Returns "fieldManager=...&force=true&fieldValidation=Ignore". Conflicts are overruled because an operator owns its fields.
 std::string apply_query(std::string_view field_manager);
 
 // Returns the body of a remove with preconditions. Empty parameters are left out. propagation: Background, Foreground or Orphan.
