@@ -4,22 +4,26 @@
 
 namespace reconcile {
 
-bool Places::take(const std::string& name, int limit, const Waiter& who, MonoTime now) {
+bool Places::take(const std::string& name, int limit, const Waiter& who, MonoTime now, bool needs_permit) {
   Line& line = lines_[name];
   line.limit = limit;
   const bool free = line.waiting.empty() && line.taken < limit && line.rests_until <= now;
   if (free)
     ++line.taken;
   else
-    line.waiting.push_back(who);
+    line.waiting[2 * who.first + (needs_permit ? 1 : 0)].push_back(who);
   return free;
 }
 
 void Places::fill(Line& line, MonoTime now, std::vector<Waiter>& out) {
   if (line.rests_until > now) return;
-  for (; !line.waiting.empty() && line.taken < line.limit; line.waiting.pop_front()) {
-    ++line.taken;
-    out.push_back(line.waiting.front());
+  for (; !line.waiting.empty() && line.taken < line.limit; ++line.taken) {
+    auto turn = line.waiting.lower_bound(line.next_group);
+    if (turn == line.waiting.end()) turn = line.waiting.begin();
+    line.next_group = turn->first + 1;
+    out.push_back(std::move(turn->second.front()));
+    turn->second.pop_front();
+    if (turn->second.empty()) line.waiting.erase(turn);
   }
 }
 
@@ -66,7 +70,8 @@ std::optional<MonoTime> Places::next() const {
 std::vector<Places::Waiter> Places::dismiss(const std::string& name) {
   const auto it = lines_.find(name);
   if (it == lines_.end()) return {};
-  std::vector<Waiter> out(it->second.waiting.begin(), it->second.waiting.end());
+  std::vector<Waiter> out;
+  for (const auto& [group, keys] : it->second.waiting) out.insert(out.end(), keys.begin(), keys.end());
   it->second.waiting.clear();
   return out;
 }
@@ -74,7 +79,7 @@ std::vector<Places::Waiter> Places::dismiss(const std::string& name) {
 std::vector<Places::Waiter> Places::dismiss_all() {
   std::vector<Waiter> out;
   for (auto& [name, line] : lines_) {
-    out.insert(out.end(), line.waiting.begin(), line.waiting.end());
+    for (const auto& [group, keys] : line.waiting) out.insert(out.end(), keys.begin(), keys.end());
     line.waiting.clear();
   }
   return out;
@@ -83,7 +88,7 @@ std::vector<Places::Waiter> Places::dismiss_all() {
 std::map<std::string, std::size_t> Places::waiting() const {
   std::map<std::string, std::size_t> out;
   for (const auto& [name, line] : lines_)
-    if (!line.waiting.empty()) out[name] = line.waiting.size();
+    for (const auto& [group, keys] : line.waiting) out[name] += keys.size();
   return out;
 }
 

@@ -1,6 +1,9 @@
 // Places limits how many passes may run at once for each line. A line is a connection that the passes use, or the permits of one cluster.
-// If no place is free, the pass waits in that line, in order, and uses no other resource. So an API server that hangs or is slow delays
-// only its own line. If an API server answers with Retry-After, its line rests: it gives out no place until then.
+// If no place is free, the pass waits in that line, and uses no other resource. So an API server that hangs or is slow delays only its own
+// line. If an API server answers with Retry-After, its line rests: it gives out no place until then.
+//
+// Within a line, groups take turns, and the keys of a group wait in order. Each loop has two groups: passes that need a permit, and the
+// others. So neither a Cluster nor a Machine that is nearly done waits for 10,000 Machines that want to begin.
 //
 // A pure data structure: the caller passes the time. Memory: one entry per line that is used, waited for, or resting.
 #pragma once
@@ -24,7 +27,7 @@ class Places {
   static constexpr std::chrono::seconds longest_rest{60};
 
   // Returns false if none of `limit` places is free. `who` then waits in that line, and give() or rested() returns it when it got a place.
-  bool take(const std::string& line, int limit, const Waiter& who, MonoTime now);
+  bool take(const std::string& line, int limit, const Waiter& who, MonoTime now, bool needs_permit = false);
   std::vector<Waiter> give(const std::string& line, MonoTime now);  // frees a place and returns those that got one
 
   void rest(const std::string& line, MonoTime until, MonoTime now);  // never shortens a rest; lasts at most longest_rest
@@ -40,7 +43,8 @@ class Places {
  private:
   struct Line {
     int taken = 0, limit = 0;
-    std::deque<Waiter> waiting;
+    std::map<std::size_t, std::deque<Waiter>> waiting;  // by group; none is empty
+    std::size_t next_group = 0;
     MonoTime rests_until = MonoTime::min();
   };
   using Lines = std::map<std::string, Line, std::less<>>;

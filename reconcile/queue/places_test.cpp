@@ -31,6 +31,17 @@ TEST_CASE("places: a line gives out its places, then the others wait in order, a
   CHECK(p.empty());
 }
 
+TEST_CASE("places: other loops, and passes that need no permit, don't wait for all who want one", "[places]") {
+  const Places::Waiter cluster{2, {"ns", "c"}}, addons{5, {"ns", "c"}};
+  Places p;
+  for (int n = 0; n < 1000; ++n) p.take("far", 1, key(n), t0, true);
+  p.take("far", 1, key(0), t0);
+  p.take("far", 1, addons, t0);
+  p.take("far", 1, cluster, t0);
+  CHECK(p.waiting().at("far") == 1002);
+  for (const auto& next : {key(0), key(1), cluster, addons, key(2), key(3)}) CHECK(p.give("far", t0) == Waiters{next});
+}
+
 TEST_CASE("places: a line that rests gives out no places until its rest is over", "[places]") {
   Places p;
   p.rest("far", t0 + 5s, t0);

@@ -212,7 +212,7 @@ bool Turns::enter(std::size_t i, const Key& key, const Plan& plan, bool status_d
     const auto has = std::find(spare.begin(), spare.end(), line);
     if (has != spare.end())
       spare.erase(has);
-    else if (!places_.take(line, places_of(line), {i, key}, now))
+    else if (!places_.take(line, places_of(line), {i, key}, now, plan.permit.has_value()))
       state.wanted = line;
     if (!state.wanted.empty()) break;
     state.held.push_back(line);
