@@ -175,6 +175,18 @@ TEST_CASE("a machine of unknown health counts for maxUnavailable if its Node is 
   CHECK(w.one(w.ask(*w.machines[1])) == (counts ? "b MaxUnavailable" : "granted"));
 }
 
+TEST_CASE("a host that goes on with an update that was given up counts for maxUnavailable", "[guard]") {
+  using api::OperationResult;
+  const auto result = GENERATE(OperationResult::lost, OperationResult::superseded, OperationResult::failed, OperationResult::succeeded);
+  World w;
+  w.fleet(4);
+  w.budget().spec.max_unavailable = IntOrPercent{1, false};
+  auto& status = w.machines[0]->status;
+  reconcile::set_condition(status.conditions, {.type = "Ready", .status = ConditionStatus::unknown, .reason = "PackagesPending"}, start);
+  status.last_operation = api::LastOperation{.id = "g1", .type = api::OperationType::update, .result = result};
+  CHECK(w.one(w.ask(*w.machines[1])) == (result == OperationResult::succeeded ? "granted" : "b MaxUnavailable"));
+}
+
 TEST_CASE("out of sight only forced operations are permitted on machines; those on control planes go on", "[guard]") {
   World w;
   w.fleet(2);
