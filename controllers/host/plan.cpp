@@ -5,6 +5,7 @@
 
 #include "apis/v1alpha1/reasons/host.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
+#include "controllers/common/fenced_host.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine/drain_facts.hpp"
 #include "reconcile/json/untrusted.hpp"
@@ -172,9 +173,7 @@ class OrphanPlanner {
   void give_up() {
     if (host_.status.phase == api::HostPhase::failed && reconcile::is_false(host_.status.conditions, api::condition::wiped))
       return free_it("a user has given it up");
-    const auto message = "freed from Machine " + s_.missing->name.str() +
-                         " without its agent's word that it was wiped: bring the agent back, or wipe the host by hand, delete its "
-                         "HostAssignment and set status.phase to Ready";
+    const auto message = not_wiped_message(host_, s_.missing->name);
     auto changes = with_condition(
         {.type = api::condition::wiped, .status = api::ConditionStatus::false_, .reason = reason::not_wiped, .message = message});
     write_status(changes.set({"status", "phase"}, api::HostPhase::failed), "it must be wiped before anything claims it");

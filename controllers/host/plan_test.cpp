@@ -129,6 +129,19 @@ TEST_CASE("a host that can't be wiped is marked before it is freed", "[host]") {
   CHECK(o.writes() == Writes{"free"});
 }
 
+TEST_CASE("the mark of a host that a repair has switched off says so", "[host]") {
+  const bool is_off = GENERATE(true, false);
+  Orphan o;
+  o.tell();
+  o.owner.reset();
+  auto& bmc = o.record.status.bmc.emplace();
+  bmc.power = is_off ? api::PowerState::off : api::PowerState::on;
+  bmc.off_again_time = reconcile::WallTime{} + std::chrono::hours(1);
+  const auto body = reconcile::encode_body(o.plan().actions.at(0));
+  CHECK((body.find("switch it on") != std::string::npos) == is_off);
+  CHECK((body.find("bring the agent back") != std::string::npos) == !is_off);
+}
+
 TEST_CASE("the deletion of a Host whose Machine and Cluster are gone ends", "[host]") {
   Orphan o;
   o.owner.reset();

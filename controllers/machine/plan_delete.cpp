@@ -10,6 +10,7 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
+#include "controllers/common/fenced_host.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/pass.hpp"
@@ -54,15 +55,11 @@ Action host_phase(const api::Host& host, api::HostPhase phase, Condition wiped, 
 }
 
 void mark_unwiped(Pass& p, const api::Host& host, std::uint8_t stage) {
-  const auto& bmc = host.status.bmc;
-  const bool is_fenced = bmc && bmc->power == api::PowerState::off && bmc->off_again_time != WallTime{};
   Action a = host_phase(host, api::HostPhase::failed,
                         {.type = api::condition::wiped,
                          .status = ConditionStatus::false_,
                          .reason = reason::not_wiped,
-                         .message = "freed from Machine " + p.key() + " without its agent's word that it was wiped: " +
-                                    (is_fenced ? "a repair has switched it off, so switch it on" : "bring the agent back") +
-                                    ", or wipe the host by hand, delete its HostAssignment and set status.phase to Ready",
+                         .message = not_wiped_message(host, p.key()),
                          .last_transition_time = p.now,
                          .observed_generation = {}},
                         stage);

@@ -10,6 +10,7 @@
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/cut.hpp"
+#include "controllers/common/fenced_host.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/repair/rules.hpp"
 #include "reconcile/plan/plan.hpp"
@@ -266,8 +267,7 @@ bool is_behind(const Case& c, const api::RepairStatus& status) {
 }
 
 bool is_left_off(const Case& c, const api::RepairStatus& status) {
-  const auto* bmc = c.host && c.host->status.bmc ? &*c.host->status.bmc : nullptr;
-  return bmc && bmc->power == api::PowerState::off && bmc->off_again_time >= status.start_time;
+  return c.host && is_fenced(*c.host) && c.host->status.bmc->off_again_time >= status.start_time;
 }
 
 // What a person who is called must know: how the Machine is, and what came of the steps.

@@ -8,6 +8,7 @@
 // ended. With the taint node.kubernetes.io/out-of-service, Kubernetes deletes them all the same (KEP-2268). That would corrupt data if they
 // still ran. So the taint is set only when the BMC has read twice that the power is off, and goes before the power is switched on.
 #include "apis/v1alpha1/reasons/repair.hpp"
+#include "controllers/common/fenced_host.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/repair/evidence.hpp"
 
@@ -17,11 +18,7 @@ namespace {
 
 constexpr std::string_view out_of_service = "node.kubernetes.io/out-of-service";
 
-bool is_switched_off(const Pass& p) {
-  if (!p.in.host || !p.in.host->status.bmc || !p.silent()) return false;
-  const auto& bmc = *p.in.host->status.bmc;
-  return bmc.power == api::PowerState::off && bmc.off_again_time != WallTime{};
-}
+bool is_switched_off(const Pass& p) { return p.in.host && p.silent() && is_fenced(*p.in.host); }
 
 bool is_switched_on_next(const Pass& p) {
   const auto* order = due_order(p);

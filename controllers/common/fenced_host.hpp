@@ -1,0 +1,23 @@
+// What several loops ask and say about a host that a repair has switched off. Pure.
+#pragma once
+#include <string>
+#include <string_view>
+
+#include "apis/v1alpha1/machine.hpp"
+
+namespace endstate {
+
+// Returns whether its BMC has read twice that the power is off.
+inline bool is_fenced(const v1alpha1::Host& host) {
+  const auto& bmc = host.status.bmc;
+  return bmc && bmc->power == v1alpha1::PowerState::off && bmc->off_again_time != reconcile::WallTime{};
+}
+
+// Returns the message of the condition Wiped=False, for a host that is taken from `machine` while its agent is silent.
+inline std::string not_wiped_message(const v1alpha1::Host& host, std::string_view machine) {
+  return "freed from Machine " + std::string(machine) + " without its agent's word that it was wiped: " +
+         (is_fenced(host) ? "a repair has switched it off, so switch it on" : "bring the agent back") +
+         ", or wipe the host by hand, delete its HostAssignment and set status.phase to Ready";
+}
+
+}  // namespace endstate
