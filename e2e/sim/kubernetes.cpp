@@ -9,7 +9,8 @@ using reconcile::Node;
 constexpr seconds node_monitor_grace{50};  // the default of kube-controller-manager
 
 void note_host(HostTruth& truth, const fleet::HostModel& host, MonoTime now) {
-  truth.well = host.state() == fleet::HostState::ready && !host.has(FaultKind::kernel_deadlock);
+  const bool awaits_boot = std::ranges::any_of(host.packages().slots(), [](const auto& slot) { return slot.awaits_boot; });
+  truth.well = host.state() == fleet::HostState::ready && !host.has(FaultKind::kernel_deadlock) && !awaits_boot;
   (truth.well ? truth.last_well : truth.last_unwell) = now;
   if (host.has(FaultKind::reboots)) truth.last_unwell = truth.last_panicked = now;
   if (host.serves()) truth.last_served = now;

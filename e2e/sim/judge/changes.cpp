@@ -136,6 +136,10 @@ void Judge::check_limits(const api::Machine& before, const api::Operation& op) {
     if (!m.status.node_ref || m.metadata.deleting()) return false;
     return m.status.operation || (since != unready_.end() && is_known(since->second) && !truth_.host(m.status.node_ref->name)->well);
   };
+  if (count(is_unavailable) <= setup.budget_unavailable) return;
+  for (const auto& [name, m] : records_.machines.all)
+    if (const auto* ready = reconcile::find_condition(m.status.conditions, api::condition::ready); ready && is_unavailable(m))
+      stage_.tell("    " + named(m) + " is unavailable: " + ready->reason.str() + ", " + ready->message.str());
   exceeds(count(is_unavailable), setup.budget_unavailable, " machines are unavailable, and the budget's maxUnavailable is ");
 }
 

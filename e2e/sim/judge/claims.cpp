@@ -98,9 +98,15 @@ void Judge::saw_repair(const api::Repair* before, const api::Repair* after) {
   const auto* machine = records_.machines.find(after->spec.subject.name);
   if (after->status.phase != api::RepairPhase::recovered || machine == nullptr || !machine->status.host_ref) return;
   const auto& model = model_of(stage_, machine->status.host_ref->name);
-  const auto& rule = after->spec.rule;
+  // A Repair that a person asks for borrows a rule's steps, but is about the signs that the machine had then.
+  const auto is_about = [&](std::string_view rule, std::string_view sign) {
+    const auto& signs = after->spec.signs;
+    return after->spec.rule == rule &&
+           (after->spec.requested_by.empty() || std::ranges::count(signs, sign, [](const auto& s) { return s.type.view(); }) > 0);
+  };
   const bool is_away = !model.runs_pods() && !machine->metadata.deleting();  // a wipe stops the kubelet, too
-  const bool stays = (rule == "kernel" && model.has(fleet::FaultKind::kernel_deadlock)) || (rule == "unreachable" && is_away);
+  const bool stays = (is_about("kernel", "KernelDeadlock") && model.has(fleet::FaultKind::kernel_deadlock)) ||
+                     (is_about("unreachable", "NodeReady") && is_away);
   const auto& host = *truth_.host(machine->status.host_ref->name);
   if (stays && stage_.now() - std::max(host.last_well, truth_.last_restored) > noticed_within && !model.has(fleet::FaultKind::host_down))
     fail("status", "Repair " + after->metadata.name.str() + " has Recovered, but " + named(*machine) + " still has its fault");
