@@ -5,7 +5,7 @@
 
 #include "apis/v1alpha1/reasons/host.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
-#include "controllers/common/fenced_host.hpp"
+#include "controllers/bmc/fenced_host.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine/drain_facts.hpp"
 #include "reconcile/json/untrusted.hpp"

@@ -10,7 +10,7 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
-#include "controllers/common/fenced_host.hpp"
+#include "controllers/bmc/fenced_host.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/pass.hpp"

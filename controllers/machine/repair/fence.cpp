@@ -8,7 +8,7 @@
 // ended. With the taint node.kubernetes.io/out-of-service, Kubernetes deletes them all the same (KEP-2268). That would corrupt data if they
 // still ran. So the taint is set only when the BMC has read twice that the power is off, and goes before the power is switched on.
 #include "apis/v1alpha1/reasons/repair.hpp"
-#include "controllers/common/fenced_host.hpp"
+#include "controllers/bmc/fenced_host.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/repair/evidence.hpp"
 
