@@ -171,7 +171,7 @@ TEST_CASE("replies of a server become frames and errors", "[curl_env]") {
         R"(DELETE /api/v1/nodes/n application/json {"kind":"DeleteOptions","apiVersion":"v1","preconditions":{"uid":"u"}})");
   CHECK(ask(env, {.verb = Verb::remove, .resource = &nodes, .name = "n"}).body() == "DELETE /api/v1/nodes/n  ");
   CHECK(seen.front() == "get /readyz  200 11 13");
-  CHECK(seen.at(2) == "apply nodes status 200 11 86");
+  CHECK(seen.at(2) == "apply nodes status 200 11 109");
 
   const std::pair<int, Code> codes[] = {{400, Code::invalid},     {401, Code::forbidden},   {403, Code::forbidden},  {404, Code::not_found},
                                         {409, Code::exists},      {410, Code::gone},        {422, Code::invalid},    {429, Code::throttled},
