@@ -52,12 +52,20 @@ inline bool is_unavailable(const v1alpha1::Machine& m) {
          ready->reason == v1alpha1::reason::host_lost;
 }
 
-// The same, or its Node is closed or can't be reached. That doesn't say yet whether the host is broken, so it speaks against no revision;
-// but its pods are gone for their users.
+// Returns whether the host goes on with an operation that was given up, as it does when it comes back after an outage.
+inline bool finishes_late(const v1alpha1::Machine& m) {
+  const auto& last = m.status.last_operation;
+  if (!last || last->result == v1alpha1::OperationResult::succeeded) return false;
+  const auto* ready = reconcile::find_condition(m.status.conditions, v1alpha1::condition::ready);
+  return ready && ready->reason == v1alpha1::reason::packages_pending;
+}
+
+// Returns whether the machine is unavailable or finishes late, or its Node is closed or can't be reached. That doesn't say yet whether the
+// host is broken, so it speaks against no revision; but its pods are gone for their users.
 inline bool is_down(const v1alpha1::Machine& m) {
   if (is_available(m)) return false;
   const auto* node = reconcile::find_condition(m.status.conditions, v1alpha1::condition::node_ready);
-  return is_unavailable(m) || reconcile::is_false(m.status.conditions, v1alpha1::condition::scheduling_open) ||
+  return is_unavailable(m) || finishes_late(m) || reconcile::is_false(m.status.conditions, v1alpha1::condition::scheduling_open) ||
          (node && node->status == v1alpha1::ConditionStatus::unknown && node->reason != v1alpha1::reason::connection_lost);
 }
 

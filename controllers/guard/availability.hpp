@@ -6,16 +6,8 @@
 
 namespace endstate::guard {
 
-// Returns whether the host goes on with an operation that was given up, as it does when it comes back after an outage.
-inline bool finishes_late(const v1alpha1::Machine& m) {
-  const auto& last = m.status.last_operation;
-  if (!last || last->result == v1alpha1::OperationResult::succeeded) return false;
-  const auto* ready = reconcile::find_condition(m.status.conditions, v1alpha1::condition::ready);
-  return ready && ready->reason == v1alpha1::reason::packages_pending;
-}
-
 inline bool is_out_of_service(const v1alpha1::Machine& m) {
-  return is_down(m) || finishes_late(m) || reconcile::is_true(m.status.conditions, v1alpha1::condition::cordoned);
+  return is_down(m) || reconcile::is_true(m.status.conditions, v1alpha1::condition::cordoned);
 }
 
 }  // namespace endstate::guard
