@@ -27,8 +27,8 @@ NodeIs owner_of_node(const Pass& p) {
   if (annotations.has(api::annotation::machine_uid))
     return annotations.get(api::annotation::machine_uid) == p.machine.metadata.uid.view() ? NodeIs::ours : NodeIs::foreign;
   // It is ours if the kubelet registered it after the host was assigned to this machine. A Node that existed before isn't. If the status
-  // has a Node or its addresses, an earlier assignment may have been lost.
-  const bool had_node = known || !p.machine.status.addresses.empty();
+  // has a Node or its addresses, an earlier assignment may have been lost. The same holds for a claimed Host's Node with endstate's taint.
+  const bool had_node = known || !p.machine.status.addresses.empty() || (p.in.host && has_taint(*node, api::taint::not_ready));
   if (!had_node && !p.assignment) return NodeIs::foreign;
   const auto& assigned = (had_node ? p.machine.metadata : p.assignment->metadata).creation_timestamp;
   return assigned && meta.creation_timestamp && *meta.creation_timestamp >= *assigned ? NodeIs::ours : NodeIs::foreign;

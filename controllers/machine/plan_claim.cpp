@@ -69,6 +69,37 @@ bool waits_for_host(Pass& p) {
   return true;
 }
 
+// The claim is a lock, and would keep other machines from being created for as long as this one waits. The next attempt asks anew.
+void give_grant_back(Pass& p, std::string_view message) {
+  const auto& last = p.machine.status.last_operation;
+  const Text grant(p.in.host->metadata.annotations.get(api::annotation::grant));
+  const auto* shown = p.operation(api::OperationType::create);
+  if (!shown && (grant.empty() || (last && last->id == grant))) return;
+  const std::int64_t attempt = last && last->type == api::OperationType::create ? last->attempt + 1 : 0;
+  const api::Operation claimed{.id = grant, .type = api::OperationType::create, .attempt = attempt, .start_time = p.now};
+  end_operation(p, shown ? *shown : claimed, api::OperationResult::superseded, reason::superseded, message);
+}
+
+// What is in the way may be about to go. If it stays, only a person can remove it.
+void wait_for_obstacle(Pass& p) {
+  give_grant_back(p, p.status.blocked_by->message);
+  if (p.left(p.status.blocked_by->since, p.timeout()).count() <= 0) p.status.phase = api::MachinePhase::failed;
+}
+
+// Returns whether the host has the assignment of another machine, and reports that.
+bool host_is_taken(Pass& p) {
+  if (!p.in.assignment || p.assignment) return false;
+  const auto& meta = p.in.assignment->metadata;
+  const std::string message = "Host " + p.in.host->metadata.name.str() + " still carries the assignment of another machine (" +
+                              std::string(meta.annotations.get(api::annotation::machine)) +
+                              "): it was released without a wipe, the claim was edited by hand, or the cluster's etcd was restored; " +
+                              "if the host runs nothing of that machine, delete the HostAssignment " + meta.name.str();
+  p.block("HostAssignment", meta.name, reason::host_not_claimable, message);
+  p.condition(api::condition::host_claimed, ConditionStatus::false_, reason::host_not_claimable, message);
+  p.again(reopen_wait);
+  return true;
+}
+
 }  // namespace
 
 void plan_claim(Pass& p) {
@@ -93,18 +124,14 @@ void plan_claim(Pass& p) {
 }
 
 void plan_assign(Pass& p) {
-  if (!p.in_service) p.status.phase = api::MachinePhase::provisioning;
-  if (p.in.assignment && !p.assignment) {
-    const std::string message = "Host " + p.in.host->metadata.name.str() + " still carries the assignment of another machine (" +
-                                std::string(p.in.assignment->metadata.annotations.get(api::annotation::machine)) +
-                                "): it was released without a wipe, the claim was edited by hand, or the cluster's etcd was restored";
-    p.block("HostAssignment", p.in.assignment->metadata.name, reason::host_not_claimable, message);
-    p.condition(api::condition::host_claimed, ConditionStatus::false_, reason::host_not_claimable, message);
-    p.again(reopen_wait);
+  if (p.in_service) {
+    if (!host_is_taken(p)) restore_assignment(p);
     return;
   }
-  if (p.in_service) return restore_assignment(p);
-  if (!p.resolved || name_is_taken(p) || is_withheld(p, api::OperationType::create)) return;
+  p.status.phase = api::MachinePhase::provisioning;
+  if (host_is_taken(p) || (p.resolved && name_is_taken(p))) return wait_for_obstacle(p);
+  if (!p.resolved) return give_grant_back(p, p.unresolved_message);
+  if (is_withheld(p, api::OperationType::create)) return give_grant_back(p, p.status.blocked_by->message);
   auto request = p.creation_request();
   const std::string grant = request.id();
   if (!p.ask(std::move(request))) return;

@@ -163,6 +163,19 @@ TEST_CASE_METHOD(RestoreWorld, "a Node that has registered again is its Machine'
   CHECK(m("m1")->status.node_ref->uid == node()->metadata.uid);
 }
 
+TEST_CASE_METHOD(RestoreWorld, "a Node that has just registered stays its new Machine's if the assignment is deleted", "[machine]") {
+  protects = false;
+  remove("m1");
+  REQUIRE(settle([&] { return !m("m1"); }, 40));
+  machine("m2", "k-1", "rev1");
+  for (int i = 0; i < 6 && !stored(); ++i) pass("m2");
+  for (int i = 0; i < 6 && !node(); ++i) hosts();
+  REQUIRE(node());
+  world.run_for(5s);
+  delete_assignment();
+  CHECK(settle([&] { return running("m2", "rev1"); }, 20));
+}
+
 TEST_CASE_METHOD(RestoreWorld, "a Machine without a Host names the free one that a restored assignment blocks", "[machine]") {
   auto earlier = *stored();
   protects = false;
@@ -175,6 +188,47 @@ TEST_CASE_METHOD(RestoreWorld, "a Machine without a Host names the free one that
   steps(10);
   REQUIRE(m("m2")->status.blocked_by);
   CHECK_THAT(m("m2")->status.blocked_by->message.str(), Catch::Contains("delete the HostAssignment " + host_uid()));
+}
+
+TEST_CASE_METHOD(RestoreWorld, "a creation that a restore blocks gives its grant back, is Stalled, and goes on when the way is free",
+                 "[machine]") {
+  auto earlier = *stored();
+  protects = false;
+  remove("m1");
+  REQUIRE(settle([&] { return !m("m1"); }, 40));
+  machine("m2", "k-1", "rev1");
+  for (int i = 0; i < 6 && !stored(); ++i) pass("m2");  // the host doesn't act meanwhile
+  REQUIRE(stored());
+  const auto grant = stored()->spec.grant_id;
+  delete_assignment();
+  const bool by_node = GENERATE(false, true);
+  earlier.metadata.resource_version = earlier.metadata.uid = {};
+  earlier.metadata.annotations.erase(api::annotation::machine);
+  if (by_node)
+    must({.verb = Verb::create, .resource = &resource_of<Node>, .body = R"({"metadata":{"name":"h1"},"spec":{}})"});
+  else
+    must({.verb = Verb::create, .resource = &resource_of<api::HostAssignment>, .body = encode(earlier)});
+  const auto wait = [&](std::chrono::seconds each) {
+    for (int i = 0; i < 20; ++i) {
+      world.run_for(each);
+      pass("m2");
+    }
+  };
+  wait(1s);
+  CHECK_FALSE(m("m2")->status.operation);
+  REQUIRE(m("m2")->status.last_operation);
+  CHECK(m("m2")->status.last_operation->id == grant);
+  CHECK(condition("m2", "Stalled") == "False/NotStalled");
+  wait(100s);
+  CHECK(condition("m2", "Stalled") == (by_node ? "True/NodeNameTaken" : "True/HostNotClaimable"));
+  if (by_node) {
+    must({.verb = Verb::remove, .resource = &resource_of<Node>, .name = "h1"});
+  } else {
+    CHECK_THAT(m("m2")->status.blocked_by->message.str(), Catch::Contains("delete the HostAssignment " + host_uid()));
+    delete_assignment();
+  }
+  REQUIRE(settle([&] { return running("m2", "rev1"); }, 60));
+  CHECK_FALSE(stored()->spec.grant_id == grant);
 }
 
 TEST_CASE_METHOD(RestoreWorld, "an assignment of an older version isn't written because it has no sequence", "[machine]") {
