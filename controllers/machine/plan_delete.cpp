@@ -179,12 +179,32 @@ bool waits_for_power(Pass& p) {
   return true;
 }
 
+bool has_open_request(const api::HostAssignment& a) {
+  return std::ranges::any_of(a.spec.requests, [&](const api::HostRequest& request) {
+    const auto report = std::ranges::find(a.status.requests, request.id, &api::RequestReport::id);
+    return report == a.status.requests.end() || (report->state != api::RequestState::done && report->state != api::RequestState::failed);
+  });
+}
+
+// A deletion may wait for days. An earlier operation keeps its place in the budgets only while its host is at work, and until its deadline.
+void end_earlier_work(Pass& p) {
+  const auto& op = p.machine.status.operation;
+  if (!op) return end_isolation(p);
+  const bool is_asked = p.assignment && has_open_request(*p.assignment);
+  const bool is_assigned = p.assignment && p.assignment->spec.grant_id == op->id && op->step != api::RepairStepType::evict;
+  const bool is_at_work = op->by_bmc.value_or(false) || is_asked || (is_assigned && p.gates_status != ConditionStatus::true_);
+  if (const auto left = p.left(*op); is_at_work && left > left.zero()) return p.again(left);
+  if (!is_asked) return end_operation(p, *op, api::OperationResult::superseded, reason::superseded, "the machine is being deleted");
+  p.refused_wait = false;  // the guard has refused the deletion, and not this
+  if (p.hold(*op)) withdraw_requests(p, *op, 0);
+}
+
 void begin_deletion(Pass& p) {
-  if (held_by_hook(p, api::annotation::pre_drain_hook_prefix) || waits_for_power(p)) return;
-  if (is_withheld(p, api::OperationType::delete_)) return;
+  if (held_by_hook(p, api::annotation::pre_drain_hook_prefix) || waits_for_power(p) || is_withheld(p, api::OperationType::delete_))
+    return end_earlier_work(p);
   auto request = p.request(api::operation::machine_delete, {}, 0);
   const std::string id = request.id();
-  if (!p.ask(std::move(request))) return;
+  if (!p.ask(std::move(request))) return end_earlier_work(p);
   const auto before = p.machine.status.operation;
   if (before) end_operation(p, *before, api::OperationResult::superseded, reason::superseded, "the machine is being deleted");
   api::Operation op{.id = id, .type = api::OperationType::delete_, .owner = "user", .revision = {}, .start_time = p.now};

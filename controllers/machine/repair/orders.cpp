@@ -308,7 +308,7 @@ bool begin_repair(Pass& p) {
   p.note(reason::repairing, "Repair",
          std::string(reconcile::name_of(order->step)) + " for Repair " + p.in.repair->metadata.name.str() + (by_bmc ? ", by its BMC" : ""));
   if (auto requests = requests_for(op, *order); !is_asked(p, op, requests)) ask_host(p, op, std::move(requests), 1);
-  if (evicts && p.in_service && p.node_is == NodeIs::ours && !isolated_by_us(*p.in.node)) isolate(p, 1);
+  if (evicts && p.in_service && p.node_is == NodeIs::ours) close_for_drain(p, 1);
   return true;
 }
 

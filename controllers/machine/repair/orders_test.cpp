@@ -249,6 +249,21 @@ TEST_CASE("an eviction is given up when the signs have gone, or a person says st
   CHECK_FALSE(w.pods.back().metadata.deletion_timestamp);
 }
 
+TEST_CASE("the Node of an isolated machine is cordoned before its first pod is evicted, wherever the operator dies", "[repair]") {
+  RepairWorld w;
+  w.node.spec.taints.push_back({.key = api::taint::isolated, .value = "machine", .effect = "NoSchedule"});
+  w.pods.emplace_back().metadata.uid = "p1";
+  w.order(Step::evict);
+  w.pass(GENERATE(-1, 0, 1, 2));
+  for (int i = 0; i < 4 && !w.node.spec.unschedulable.value_or(false); ++i) {
+    w.pass();
+    CHECK(w.pods.size() == 1);
+  }
+  CHECK(w.node.spec.unschedulable == true);
+  w.live(4);
+  CHECK(w.pods.empty());
+}
+
 TEST_CASE("a longer timeout moves the deadline of the order in progress, once", "[repair]") {
   RepairWorld w;
   w.alive = w.bmc_works = false;
@@ -610,6 +625,26 @@ TEST_CASE("a deletion replaces an order, but waits for a host whose power is bei
     w.pass();
     CHECK(locked_by() == api::OperationType::delete_);
   }
+}
+
+TEST_CASE("an order doesn't keep its lock while the deletion of its machine waits", "[repair]") {
+  RepairWorld w;
+  limit(w, api::BudgetOperation::machine_delete, 0);
+  w.alive = false;  // so its pod stays
+  w.silence = 30s;
+  w.pods.emplace_back().metadata.uid = "p1";
+  const auto step = GENERATE(Step::evict, Step::restart_service);
+  w.order(step);
+  w.live(4);
+  REQUIRE(w.machine.status.operation);
+  w.machine.metadata.deletion_timestamp = w.now;
+  w.live(4);
+  CHECK(w.machine.status.operation.has_value() == (step != Step::evict));
+  w.live(125);
+  CHECK(result_of(w) == "5ca1ab1e-1 Superseded Superseded");
+  CHECK_FALSE(w.machine.status.operation);
+  CHECK(w.assignment.spec.requests.empty());
+  CHECK(w.assignment.spec.state == api::AssignmentState::active);
 }
 
 TEST_CASE("an order stands still during a pause, and ends if its Repair does", "[repair]") {
