@@ -103,12 +103,15 @@ void show_revision(Pass& p) {
   const bool bad = last && (last->result == api::OperationResult::failed || last->result == api::OperationResult::lost);
   if (!p.assignment || p.outdated) return;
   const auto& assigned_revision = p.assignment->spec.revision;
-  if (p.in_service && p.status.revision.empty() && !p.machine.status.node_ref && p.packages.ready)
+  // A set lets a machine go to the revision that it has, also during a pause or after an abort. So a reboot must not be owed.
+  const bool is_there = p.packages.ready && !resumes_reboot(p);
+  if (p.in_service && p.status.revision.empty() && !p.machine.status.node_ref && is_there)
     p.status.revision = assigned_revision;  // the status was lost
   if (p.differs || p.status.operation) return;
   if (bad && last->revision == assigned_revision)
     p.status.revision = {};
-  else if (p.packages.observed && p.packages.failed.empty() && (assigned_revision == p.revision || node_follows_spec(p)))
+  else if (p.packages.observed && p.packages.failed.empty() && (is_there || !p.status.revision.empty()) &&
+           (assigned_revision == p.revision || node_follows_spec(p)))
     p.status.revision = p.revision;
 }
 

@@ -272,6 +272,27 @@ TEST_CASE("packages whose digests another version of endstate has computed haven
   CHECK(plan(in).actions.empty());
 }
 
+TEST_CASE("a machine hasn't reached a revision for which its host must still reboot", "[machine]") {
+  auto in = in_service();
+  const bool is_status_lost = GENERATE(false, true);
+  in.machine = changed<api::Machine>(in.machine, [&](auto& m) {
+    m.status.revision = {};
+    if (is_status_lost) m.status = {};
+  });
+  std::string reached;
+  SECTION("it is installed, and runs") { reached = "rev1"; }
+  SECTION("it is being installed") {
+    in.assignment = changed<api::HostAssignment>(in.assignment, [](auto& a) { a.status.packages[0].state = api::PackageState::applying; });
+  }
+  SECTION("it is installed") {
+    in.assignment = changed<api::HostAssignment>(in.assignment, [](auto& a) { a.status.packages[0].reason = "RebootRequired"; });
+    in.set = std::make_shared<api::MachineSet>();
+    in.set = changed<api::MachineSet>(in.set, [](auto& set) { set.metadata.annotations.set(api::annotation::paused, "true"); });
+  }
+  CHECK(status_after(in).revision == reached);
+  CHECK_FALSE(plan(in).permit);
+}
+
 TEST_CASE("progress is written later, and what matters at once", "[machine]") {
   auto in = in_service();
   SECTION("a condition of a machine in service: at once, because its node is closed by it") {
@@ -298,6 +319,18 @@ TEST_CASE("progress is written later, and what matters at once", "[machine]") {
     CHECK(settle_with(10'000) == 120s);
     in.node = changed<Node>(in.node, [](Node& n) { n.status.conditions[0].status = ConditionStatus::false_; });
     CHECK(settle_with(10'000) == 0ms);
+  }
+  SECTION("the message of a machine that waits for a host: rarely") {
+    in.host = nullptr;
+    in.assignment = nullptr;
+    in.node = nullptr;
+    in.machine = changed<api::Machine>(in.machine, [](auto& m) { m.status = {}; });
+    in.no_candidate = "0 of 7 Hosts match";
+    in.machine = changed<api::Machine>(in.machine, [&](auto& m) { m.status = status_after(in); });
+    in.no_candidate = "0 of 8 Hosts match";
+    CHECK(plan(in).status->settle == 120s);
+    in.cluster = changed<api::Cluster>(in.cluster, [](api::Cluster& c) { c.status.machines = api::ClusterMachines{.replicas = 2'000}; });
+    CHECK(plan(in).status->settle == 1'200s);
   }
   SECTION("the state of packages under a lock: still later, but the end of the operation at once") {
     in.machine = changed<api::Machine>(in.machine, [](auto& m) {
