@@ -13,10 +13,18 @@ inline bool is_fenced(const v1alpha1::Host& host) {
   return bmc && bmc->power == v1alpha1::PowerState::off && bmc->off_again_time != reconcile::WallTime{};
 }
 
+// Returns whether an operation has asked for a change of the power and didn't get to its end, and nothing will switch the host on.
+inline bool may_be_left_off(const v1alpha1::Host& host) {
+  const auto& bmc = host.status.bmc;
+  return bmc && bmc->requests.value_or(0) > 0 && bmc->result != v1alpha1::BmcResult::done && bmc->on_due_time == reconcile::WallTime{};
+}
+
 // Returns the message of the condition Wiped=False, for a host that is taken from `machine` while its agent is silent.
 inline std::string not_wiped_message(const v1alpha1::Host& host, std::string_view machine) {
   return "freed from Machine " + std::string(machine) + " without its agent's word that it was wiped: " +
-         (is_fenced(host) ? "a repair has switched it off, so switch it on" : "bring the agent back") +
+         (is_fenced(host)         ? "a repair has switched it off, so switch it on"
+          : may_be_left_off(host) ? "a repair may have switched it off, so switch it on and bring the agent back"
+                                  : "bring the agent back") +
          ", or wipe the host by hand, delete its HostAssignment and set status.phase to Ready";
 }
 

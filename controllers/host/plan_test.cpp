@@ -142,6 +142,16 @@ TEST_CASE("the mark of a host that a repair has switched off says so", "[host]")
   CHECK((body.find("bring the agent back") != std::string::npos) == !is_off);
 }
 
+TEST_CASE("the mark of a host whose Machine went just after ForceOff says that it may be off", "[host]") {
+  Orphan o;
+  o.tell();
+  o.owner.reset();
+  auto& bmc = o.record.status.bmc.emplace();
+  bmc.power = api::PowerState::on;
+  bmc.requests = 1;
+  CHECK_THAT(reconcile::encode_body(o.plan().actions.at(0)), Catch::Contains("may have switched it off"));
+}
+
 TEST_CASE("the deletion of a Host whose Machine and Cluster are gone ends", "[host]") {
   Orphan o;
   o.owner.reset();
