@@ -419,6 +419,20 @@ TEST_CASE("what waits in a paused Cluster needs a person after 24 hours, and wha
   }
 }
 
+TEST_CASE("a Machine whose status is lost hasn't recovered", "[repair]") {
+  Scene scene;
+  scene.break_machine(0);
+  scene.pass();
+  scene.pass();
+  scene.cluster.spec.paused = true;  // so its status doesn't come back
+  scene.machines[0].status = {};
+  for (int i = 0; i < 3; ++i) {
+    scene.now += 5min;
+    scene.pass();
+  }
+  CHECK(status_of(scene, 0)->phase == RepairPhase::held);
+}
+
 TEST_CASE("Replace quarantines the Host before the order is written", "[repair]") {
   Scene scene;
   scene.with_set();

@@ -379,11 +379,12 @@ class CaseWalk {
 
   // ---- recovery ----
 
-  // The readiness gates say whether the Machine has survived what was done to it.
+  // The readiness gates say whether the Machine has survived what was done to it. One whose status was lost has no signs, well or not.
   void watch_signs() {
     const auto& signs = c_.repair.spec.signs;
     const bool needs_gates = signs.empty() || has_touched(st_);
-    if (has_any(*c_.machine, signs) || (needs_gates && has_failing_gate(*c_.machine, c_.machine->status.signs)))
+    if (!is_repairable(*c_.machine) || has_any(*c_.machine, signs) ||
+        (needs_gates && has_failing_gate(*c_.machine, c_.machine->status.signs)))
       st_.well_time = {};
     else if (st_.well_time == WallTime{})
       st_.well_time = c_.now;
