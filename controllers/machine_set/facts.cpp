@@ -157,6 +157,8 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
 Standing standing(const MachineFact& f, const Text& r, const Window& window) {
   const auto& status = f.machine->status;
   if (f.steady && status.revision == r) return Standing::good;
+  // Its spec was edited, and it has no status, not even a host: that was lost, and comes back.
+  if (status.conditions.empty() && f.machine->metadata.generation > 1) return Standing::pending;
   if (!f.has_host || (!f.has_node && !window.creations)) return window.creations ? Standing::pending : Standing::ignored;
   const bool ignored = f.machine->metadata.annotations.get(api::annotation::was_unavailable) == r.view();
   if (!f.reachable) {

@@ -118,7 +118,10 @@ class RevisionPlanner {
   void find_current() {
     out_.current = set_.status.current_revision;
     if (!is_past_unknown(s_) && (out_.find(out_.current) || machines_with(out_.current) > 0)) return;
-    const auto other = std::ranges::find_if(used_, [&](const RevisionUse& use) { return use.machines > 0 && is_earlier(use.hash); });
+    const auto is_other = [&](const RevisionUse& use) { return use.machines > 0 && is_earlier(use.hash); };
+    const auto is_older = [&](const RevisionUse& use) { return is_other(use) && !came_after(s_, use.hash, out_.update); };
+    auto other = std::ranges::find_if(used_, is_older);
+    if (used_.end() == other) other = std::ranges::find_if(used_, is_other);
     out_.current = other == used_.end() ? still_installed() : other->hash;
     if (machines_tell_of_return(s_, out_.update)) out_.current = out_.update;
   }

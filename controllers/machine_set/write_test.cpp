@@ -5,6 +5,7 @@
 #include "controllers/machine_set/names.hpp"
 #include "controllers/machine_set/rollout/delete_order.hpp"
 #include "controllers/machine_set/testing.hpp"
+#include "controllers/machine_set/walk.hpp"
 #include "reconcile/plan/testing.hpp"
 
 using namespace endstate::machine_set;
@@ -170,4 +171,16 @@ TEST_CASE("an edit of the hostSelector is no rollout, and reaches only machines 
   CHECK_THAT(as_sent(create_machine(scene.set, scene.revisions[0], "m")),
              Catch::Contains(R"("hostSelector":{"matchLabels":{"gpu":"true"}})"));
   CHECK_THAT(as_sent(edit_machine(scene.set, waiting, nullptr, scene.revisions[0], false, false, "why")), !Catch::Contains("hostSelector"));
+}
+
+TEST_CASE("what follows from the same lists is computed once, and many different lists are no burden", "[machine_set]") {
+  const std::vector<std::vector<int>> lists(20, std::vector{1});
+  OncePerLists<int, 2> once;
+  int computed = 0;
+  const auto of = [&](std::size_t a, std::size_t b) { return once([&] { return ++computed; }, lists[a], lists[b]); };
+  CHECK(of(0, 1) == 1);
+  CHECK(of(1, 0) == 2);
+  CHECK(of(0, 1) == 1);
+  for (std::size_t i = 2; i < lists.size(); ++i) of(0, i);
+  CHECK(of(0, 1) == 21);
 }

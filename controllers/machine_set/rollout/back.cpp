@@ -62,10 +62,10 @@ void roll_back(RolloutState& r, const api::RejectedRevision& why) {
     return;
   }
   plan.all_back = true;
-  const auto off = r.count_off();
+  const auto off = r.count_off(), pending = r.count(plan.current)[Standing::pending];
   if (off > 0) {
     st.phase = RolloutPhase::rolling_back;
-  } else if (st.phase != RolloutPhase::rolled_back && r.count(plan.current)[Standing::pending] == 0) {
+  } else if (st.phase != RolloutPhase::rolled_back && pending == 0) {
     st.phase = RolloutPhase::rolled_back;
     end_change(plan, ChangeResult::rolled_back, why.message, r.s.now);
     r.note(true, "RolledBack", "revision " + r.update.str() + r.asked_by() + " is rejected; " + r.who_has(plan.current));
@@ -73,10 +73,16 @@ void roll_back(RolloutState& r, const api::RejectedRevision& why) {
   const bool is_back = st.phase == RolloutPhase::rolled_back;
   st.message = "revision " + r.update.str() + " was rejected at step " + why.step.str() + ": " + why.message.str() +
                (is_back ? ". Edit the template, or annotate endstate.dev/retry: " + r.update.str()
-                        : ". " + std::to_string(off) + " machines are being rolled back");
+                        : ". " + std::to_string(off + pending) + " machines are being rolled back");
   // Until all machines are back the set is Reconciling. Then it is Stalled, because a user must decide what to do next.
   (is_back ? plan.stalled : plan.waiting) =
       Problem{is_back ? api::reason::revision_rejected : api::reason::rolling_back, st.message.str(), {}, {}};
+}
+
+// The machine's spec has the revision, and its host hasn't yet.
+bool is_on_its_way(const MachineFact& f) {
+  const auto& op = f.machine->status.operation;
+  return f.has_node && !f.settled && !(op && op->step);
 }
 
 void mark_taken_back(RolloutState& r) {
@@ -100,7 +106,7 @@ void restore_current(RolloutState& r) {
     if (r.s.channel && r.s.channel->goes_back) mark_taken_back(r);
     // Without an earlier rollout (machines were adopted, or the status was lost) the machines don't go back, but forward.
     const auto begin = st.revision.empty() ? RolloutPhase::progressing : RolloutPhase::rolling_back;
-    r.start(off > 0 ? begin : RolloutPhase::complete);
+    r.start(off > 0 || std::ranges::any_of(r.facts.live, is_on_its_way) ? begin : RolloutPhase::complete);
     if (was_under_way || off > 0) r.note(false, api::reason::rollout_reverted, "back to revision " + r.update.str());
   }
   const auto tally = r.count(r.update);
@@ -113,10 +119,10 @@ void restore_current(RolloutState& r) {
     st.phase = st.phase == RolloutPhase::complete ? RolloutPhase::progressing : st.phase;
   else if (off == 0 && tally[Standing::pending] == 0)
     st.phase = RolloutPhase::complete;
-  st.message = st.phase == RolloutPhase::complete ? Text()
-               : off == 0 && r.is_creation_refused()
-                   ? Text(r.refusal->message)
-                   : Text(std::to_string(off) + " machines don't have revision " + r.update.str() + " yet and go back to it");
+  st.message = st.phase == RolloutPhase::complete    ? Text()
+               : off == 0 && r.is_creation_refused() ? Text(r.refusal->message)
+                                                     : Text(std::to_string(off + tally[Standing::pending]) +
+                                                            " machines don't have revision " + r.update.str() + " yet and go back to it");
 }
 
 void go_back(RolloutState& r) {

@@ -127,6 +127,34 @@ TEST_CASE("machines that are deleted by hand in a step are replaced, within maxU
   for (const auto* a : created) CHECK(encode_body(*a).find(revision_for("v1").view()) != std::string::npos);
 }
 
+TEST_CASE("a canary whose status is lost is still the canary", "[machine_set]") {
+  auto scene = under_way({waiting_step("canary", {1, false})});
+  REQUIRE(run_on(scene) == 1);
+  for (auto& m : scene.machines)
+    if (m.status.revision == revision_for("v2")) {
+      m.metadata.generation = 2;
+      m.status = {};
+    }
+  CHECK(run_on(scene) == 1);
+}
+
+TEST_CASE("a revert is Complete when the hosts are back, and not when their specs are", "[machine_set]") {
+  auto scene = under_way({waiting_step("canary", {1, false})});
+  REQUIRE(run_on(scene) == 1);
+  scene.set.metadata.annotations.set(api::annotation::reject, revision_for("v2"));
+  auto& canary = *std::ranges::find(scene.machines, revision_for("v2"), [](const auto& m) { return m.status.revision; });
+  run_on(scene, "v1");
+  canary.status.revision = revision_for("v2");
+  edit_template(scene, "v1");
+  scene.pass();
+  scene.pass();
+  CHECK(scene.set.status.rollout->phase == RolloutPhase::rolling_back);
+  CHECK_THAT(scene.set.status.rollout->message.str(), Catch::StartsWith("1 machines don't have revision"));
+  canary.status.revision = revision_for("v1");
+  scene.pass();
+  CHECK(scene.set.status.rollout->phase == RolloutPhase::complete);
+}
+
 TEST_CASE("a first template that names an unknown package is corrected: all machines begin with the new one", "[machine_set]") {
   auto scene = unborn(3, "typo");
   scene.set.spec.rollout.steps = {waiting_step("few", {1, false})};

@@ -426,7 +426,8 @@ class World {
       count += steady(x);
       live += !x.metadata.deleting();
     }
-    const auto replicas = api::replicas(scene_.set.spec);
+    const auto& followed = scene_.set.status.desired_replicas;  // an abort during a pause doesn't carry out a scaling
+    const auto replicas = scene_.set.spec.paused.value_or(false) && followed ? *followed : api::replicas(scene_.set.spec);
     if (deletion && live > replicas) return;
     const bool in_place = api::type(scene_.set.spec.rollout) == api::RolloutType::in_place;
     const auto allowed = allowed_unavailable(scene_.set.spec.rollout, replicas);

@@ -30,6 +30,15 @@ std::optional<WallTime> arrival_time(const api::Machine& m, WallTime now) {
   return m.status.revision.empty() || m.status.revision == wanted ? std::nullopt : std::optional(now);
 }
 
+std::optional<WallTime> first_arrival(const MachineSetSnapshot& s, const Text& hash) {
+  std::optional<WallTime> first;
+  each_own_or_orphan(s, [&](const api::Machine& m) {
+    if (m.metadata.deleting() || !(hash == desired_revision(m))) return;
+    if (const auto time = arrival_time(m, s.now); time && (!first || time < first)) first = time;
+  });
+  return first;
+}
+
 }  // namespace
 
 std::vector<RevisionUse> revisions_in_use(const MachineSetSnapshot& s) {
@@ -76,6 +85,11 @@ bool machines_tell_of_rejection(const MachineSetSnapshot& s) {
   bool found = false;
   each_own_or_orphan(s, [&](const api::Machine& m) { found = found || m.metadata.annotations.get(rejected_mark) == mark.view(); });
   return found;
+}
+
+bool came_after(const MachineSetSnapshot& s, const Text& hash, const Text& other) {
+  const auto theirs = first_arrival(s, other);
+  return theirs && first_arrival(s, hash) > theirs;
 }
 
 bool machines_tell_of_return(const MachineSetSnapshot& s, const Text& hash) {

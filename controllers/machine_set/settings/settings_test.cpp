@@ -200,6 +200,20 @@ TEST_CASE("a restored set reads its past from its machines", "[machine_set]") {
   CHECK(scene.revisions.size() == 2);
 }
 
+TEST_CASE("a restored set doesn't take the canaries of a reverted edit for current, if an earlier rollout isn't complete",
+          "[machine_set]") {
+  auto scene = settled(6, "v1");
+  for (std::size_t i = 1; i < 6; ++i) {
+    auto& m = scene.machines[i] = machine_of(scene.set, "m" + std::to_string(i), i < 3 ? "v3" : "v2");
+    m.status.last_operation = {
+        .type = api::OperationType::update, .revision = m.status.revision, .start_time = epoch + seconds(i < 3 ? 2 : 1)};
+  }
+  edit_template(scene, "v2");
+  restore_set(scene, false);
+  run_set(scene);
+  CHECK(scene.set.status.current_revision == revision_for("v1"));
+}
+
 TEST_CASE("a set whose settings were edited finds its lost revision again, and rolls nothing out", "[machine_set]") {
   auto scene = settled(4, "v1");
   scene.set.spec.rollout.type = api::RolloutType::recreate;
