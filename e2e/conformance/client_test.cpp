@@ -217,6 +217,10 @@ TEST_CASE("status is a subresource, and errors name fields", "[integration][clie
                                                 .dump()});
   REQUIRE(status.ok());
   CHECK(status.body()["status"]["conditions"][0]["type"] == "Ready");
+  auto misspelt = run.config_map("a");
+  misspelt["date"] = "x";
+  CHECK_THAT(ask(run.env, run.on(Verb::apply, "a", misspelt, apply_query("tester"))).error().message,
+             Catch::Contains(".date: field not declared in schema"));
   const auto invalid = ask(run.env, {.verb = Verb::create,
                                      .resource = &leases,
                                      .name_space = "default",

@@ -40,7 +40,7 @@ void put_string(std::string& out, std::string_view s) {
     const std::size_t length = utf8_length(s);
     if (length == 0)
       out += "\\ufffd";
-    else if (c < 0x20 || c == '"' || c == '\\')
+    else if (c < 0x80)
       put_escaped(out, c);
     else
       out.append(s.substr(0, length));

@@ -45,7 +45,7 @@ class FarLoop final : public WidgetLoop {
     auto w = s.view.get<Widget>("", key.name_space, key.name);
     if (!w) return nullptr;
     const bool ready = w->spec.color != "far" || s.connection("ns/far").known;
-    return [w, ready, done = s.memory.done.contains("made"), stages = stages, name = key.name.str()] {
+    return [w, ready, done = s.memory.done.contains("made"), stages = stages, asks = asks_guard, name = key.name.str()] {
       Plan plan;
       const std::string cluster = w->spec.color == "far" ? "ns/far" : "";
       plan.connections = {{.cluster = "ns/far", .secret_namespace = "ns", .secret_name = "far-kubeconfig"}};
@@ -57,10 +57,15 @@ class FarLoop final : public WidgetLoop {
                                 .name = name + "-" + std::to_string(stage),
                                 .stage = static_cast<std::uint8_t>(stage),
                                 .mark = stage + 1 == stages ? "made" : ""});
+      if (asks && name.starts_with("f") && !plan.actions.empty()) {
+        plan.permit = PermitRequest{.cluster = {"ns", "toys"}, .operation = "PartCreate", .subject = w->metadata.key()};
+        plan.actions.front().guarded = true;
+      }
       return plan;
     };
   }
   int stages = 1;
+  bool asks_guard = false;  // for the widgets of make_far()
   std::function<void(const Key&)> on_pass;
 };
 
@@ -141,6 +146,18 @@ TEST_CASE("fairness: a slow API server doesn't delay the others, and its own key
   const std::set<std::string> first(order.begin(), order.begin() + 16);
   CHECK(first.contains("f0-0"));
   CHECK_FALSE(first.contains("f39-0"));
+}
+
+TEST_CASE("fairness: a pass that needs no permit doesn't wait for all that want one", "[fairness]") {
+  TwoClusters t;
+  t.start();
+  t.loop->asks_guard = true;
+  t.p->env.slow("ns/far", 5s);
+  t.make_far(200);
+  t.world.run_for(2s);
+  make_widget(t.meta, "last", 1, "far");
+  REQUIRE(t.world.run_until([&] { return t.far.get(parts, "ns", "last-0").has_value(); }, 10min));
+  CHECK(t.far.count(parts) < 50);
 }
 
 TEST_CASE("fairness: an API server whose objects change all the time doesn't delay the others", "[fairness]") {
