@@ -1,5 +1,5 @@
 // Carries out the steps of a story, and keeps the truth. faults.cpp has the steps that are faults, people.cpp those of people and tools,
-// and kubernetes.cpp what the controllers of a real cluster would do meanwhile.
+// on_call.cpp what people do about repairs, and kubernetes.cpp what the controllers of a real cluster would do meanwhile.
 #pragma once
 #include "e2e/sim/manifests.hpp"
 #include "e2e/sim/stage.hpp"
@@ -12,6 +12,9 @@ void break_host(Stage& stage, std::uint32_t index, std::string_view fault, std::
 void trouble(Stage& stage, int& count, const Step& step, const std::string& text);
 // Returns false if the step is no fault.
 bool cause_fault(Stage& stage, const Step& step);
+
+// cues.cpp: returns the name of a Machine that gives the cue now, or "".
+std::string find_cue(Stage& stage, Cue cue);
 
 class People {
  public:
@@ -28,9 +31,16 @@ class People {
   void forbid(const Step& step);
   void say(const std::string& word, const Step& step, const std::string& text, const std::function<bool(bool)>& write);
   void until_done(const std::function<bool()>& write);
-  void handle_repair(const Step& step);
   void lose(const Step& step);
   const api::Machine* choose_machine(const Step& step) const;
+
+  // on_call.cpp
+  void start_repair(const Step& step);
+  const api::Repair* choose_repair(const Step& step) const;
+  void end_repair(const Step& step);
+  void acknowledge(const Step& step);
+  void remove_finalizer(const Step& step);
+  void release_orphan(const std::string& host, const std::string& machine_uid, int asked);
 
   Stage& stage_;
   std::vector<Versions> good_;  // the good templates so far

@@ -5,12 +5,24 @@ namespace {
 
 std::string for_time(seconds time) { return " for " + clock_text(time); }
 
-// A third of the time it is one that is broken already, if there is any.
+// A third of the time it is one that is broken already, if there is any. After a cue it is mostly that of the cue.
 std::uint32_t choose_host(const Stage& stage, const Step& step) {
+  const auto* cued = stage.subject();
+  if (cued != nullptr && cued->status.host_ref && (step.who % 3 != 1 || step.move == Move::host_heals))
+    return stage.index_of(cued->status.host_ref->name);
   const auto& hosts = stage.truth.hosts;
   const auto broken = std::ranges::find_if(hosts, [](const HostTruth& h) { return h.faults > 0 && !h.dead; });
   if (step.who % 3 == 0 && broken != hosts.end()) return static_cast<std::uint32_t>(broken - hosts.begin());
   return step.who / 3 % stage.setup.hosts();
+}
+
+void heal(Stage& stage, std::uint32_t index) {
+  auto& host = stage.truth.hosts[index];
+  if (host.dead || host.faults == 0) return;
+  stage.tell(host.name + " heals");
+  host.faults = 0;
+  ++host.healings;
+  stage.site.hosts().set_fault(index, std::nullopt);
 }
 
 void break_several(Stage& stage, const Step& step) {
@@ -68,8 +80,8 @@ void break_host(Stage& stage, std::uint32_t index, std::string_view fault, std::
   host.reboot_heals = fault.find("heals=") != std::string_view::npos && !fault.starts_with("HostDown");
   host.dead = !lasts;
   if (!lasts) return;
-  stage.after(*lasts, [&stage, &host, index] {
-    if (--host.faults == 0) stage.site.hosts().set_fault(index, std::nullopt);
+  stage.after(*lasts, [&stage, &host, index, healings = host.healings] {
+    if (host.healings == healings && --host.faults == 0) stage.site.hosts().set_fault(index, std::nullopt);
   });
 }
 
@@ -97,6 +109,7 @@ bool cause_fault(Stage& stage, const Step& step) {
       stage.tell(name + " dies for good");
       break_host(stage, index, "HostDown", std::nullopt);
       return true;
+    case Move::host_heals: heal(stage, index); return true;
     case Move::several_break: break_several(stage, step); return true;
     case Move::rack_fails: fail_rack(stage, step); return true;
     case Move::network_loses: trouble(stage, troubles.lossy, step, "the operators' network loses requests and replies"); return true;

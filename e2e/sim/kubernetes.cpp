@@ -15,7 +15,7 @@ void note_host(HostTruth& truth, const fleet::HostModel& host, MonoTime now) {
   if (host.has(FaultKind::reboots)) truth.last_unwell = truth.last_panicked = now;
   if (host.serves()) truth.last_served = now;
   if (truth.faults > 0) truth.last_harmed = now;
-  if (host.runs_pods()) truth.last_heard = now;
+  (host.runs_pods() ? truth.last_heard : truth.last_unheard) = now;
 }
 
 reconcile::ConditionStatus readiness(const Node& node) {

@@ -53,7 +53,7 @@ json package_manifest(const std::string& name, std::string_view slot, const Rele
             {"install", {{"method", "Archive"}, {"artifacts", json::array()}}}}}};
 }
 
-json set_manifest(const Setup& setup, const Versions& versions, int shift) {
+json set_manifest(const Setup& setup, const Versions& versions, int shift, seconds drain) {
   json packages = json::array();
   for (const auto& [slot, version] : versions) packages.push_back({{"name", slot}, {"versionRef", {{"name", version}}}});
   const json errors{{"name", "errors"},
@@ -74,7 +74,7 @@ json set_manifest(const Setup& setup, const Versions& versions, int shift) {
                      {"steps", json::array({canary, {{"name", "all"}, {"updated", "100%"}, {"maxFailed", 1}}})}};
   const json machine{{"packages", packages},
                      {"labels", {{"example.com/shift", std::to_string(shift)}}},
-                     {"deletion", {{"nodeDrainTimeoutSeconds", drain_limit.count()}, {"nodeDeletionTimeoutSeconds", 120}}}};
+                     {"deletion", {{"nodeDrainTimeoutSeconds", drain.count()}, {"nodeDeletionTimeoutSeconds", 120}}}};
   const json pool{{"pool", "web"}};
   return {{"metadata", {{"name", the_set}}},
           {"spec",
@@ -83,5 +83,7 @@ json set_manifest(const Setup& setup, const Versions& versions, int shift) {
             {"rollout", rollout},
             {"template", {{"metadata", {{"labels", pool}}}, {"spec", machine}}}}}};
 }
+
+json annotation(std::string_view key, const json& value) { return {{"metadata", {{"annotations", {{key, value}}}}}}; }
 
 }  // namespace endstate::sim

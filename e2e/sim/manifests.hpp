@@ -11,7 +11,7 @@ namespace endstate::sim {
 
 using Versions = std::map<std::string, std::string, std::less<>>;  // by slot
 
-inline constexpr seconds budget_period{600}, drain_limit{180};
+inline constexpr seconds budget_period{600}, drain_limit{180}, longer_drain_limit{420};
 
 std::string_view sample_policy_yaml();  // manifests/samples/repair_policy.yaml
 
@@ -22,6 +22,7 @@ nlohmann::json policy_manifest();  // the sample, in the mode Act
 nlohmann::json metric_source_manifest();
 nlohmann::json package_manifest(const std::string& name, std::string_view slot, const Release& release);
 // Without replicas, as for an autoscaler. `shift` is the value of a label of the Nodes.
-nlohmann::json set_manifest(const Setup& setup, const Versions& versions, int shift);
+nlohmann::json set_manifest(const Setup& setup, const Versions& versions, int shift, seconds drain = drain_limit);
+nlohmann::json annotation(std::string_view key, const nlohmann::json& value);  // as a merge patch
 
 }  // namespace endstate::sim

@@ -10,7 +10,6 @@ using reconcile::resource_of;
 
 namespace {
 
-json annotation(std::string_view key, const json& value) { return {{"metadata", {{"annotations", {{key, value}}}}}}; }
 json annotation_if(bool on, std::string_view key) { return annotation(key, on ? json("by a person") : json()); }
 
 }  // namespace
@@ -47,8 +46,8 @@ void People::act(const Step& step) {
       if (good_.size() > 1 && good_.back() == stage_.truth.wanted) good_.pop_back();
       stage_.tell("the last release is reverted in Git");
       return push(good_.back());
-    case Move::apply_from_git:  // a number of replicas that no operator has seen would be lost
-      if (const auto& set = stage_.records.set(); set.status.observed_generation != set.metadata.generation) return;
+    case Move::apply_from_git:  // a number of replicas that the set hasn't begun to follow would be lost
+      if (stage_.records.set().status.desired_replicas != stage_.truth.replicas) return;
       stage_.tell("the set is applied from Git again, which has no replicas");
       stage_.site.patch(resource_of<api::MachineSet>, the_set, {{"spec", {{"replicas", nullptr}}}});
       return push(stage_.truth.wanted);
@@ -56,13 +55,20 @@ void People::act(const Step& step) {
       stage_.tell("a label of the Nodes is edited");
       ++shift_;
       return push(stage_.truth.wanted);
+    case Move::longer_drains:
+      if (stage_.truth.drains_raised != never) return;
+      stage_.tell("drains get more time");
+      stage_.truth.drains_raised = stage_.now();
+      return push(stage_.truth.wanted);
     case Move::scale: return scale(step);
     case Move::abort:
     case Move::retry:
     case Move::promote: return steer(step);
-    case Move::start_repair:
+    case Move::start_repair: return start_repair(step);
     case Move::cancel_repair:
-    case Move::delete_repair: return handle_repair(step);
+    case Move::delete_repair: return end_repair(step);
+    case Move::acknowledge: return acknowledge(step);
+    case Move::remove_finalizer: return remove_finalizer(step);
     default: return step.lasts > seconds(0) ? forbid(step) : lose(step);
   }
 }
@@ -87,7 +93,8 @@ void People::release(const Release& release) {
 
 void People::push(const Versions& versions) {
   stage_.truth.wanted = versions;
-  stage_.site.apply(resource_of<api::MachineSet>, set_manifest(stage_.setup, versions, shift_));
+  const auto drain = stage_.truth.drains_raised == never ? drain_limit : longer_drain_limit;
+  stage_.site.apply(resource_of<api::MachineSet>, set_manifest(stage_.setup, versions, shift_, drain));
 }
 
 void People::scale(const Step& step) {
@@ -159,19 +166,20 @@ void People::forbid(const Step& step) {
   if (machine == nullptr) return;
   const auto name = machine->metadata.name.str(), host = machine->status.host_ref->name.str();
   if (step.move == Move::skip_remediation)
-    say("skip " + name, step, name + " on " + host + " must not be repaired", [&site, name](bool on) {
+    say("skip " + machine->metadata.uid.str(), step, name + " on " + host + " must not be repaired", [&site, name](bool on) {
       return site.patch(resource_of<api::Machine>, name, annotation_if(on, api::annotation::skip_remediation));
     });
   const auto* node = stage_.records.nodes.find(host);
   if ((step.move != Move::cordon && step.move != Move::planned_reboot) || node == nullptr || node->spec.unschedulable.value_or(false))
     return;
-  say("cordon " + host, step, "a person cordons " + host, [&site, host](bool on) {
+  say("cordon " + host, step, "a person cordons " + host, [this, &site, host](bool on) {
+    if (!on) stage_.truth.host(host)->last_uncordoned = stage_.now();
     return site.patch(resource_of<reconcile::Node>, host, {{"spec", {{"unschedulable", on ? json(true) : json()}}}});
   });
   if (step.move == Move::planned_reboot)
     stage_.after(seconds(70), [this, host, away = step.lasts - seconds(100)] {
       stage_.tell("the person stops the kubelet of " + host + " for " + clock_text(away));
-      break_host(stage_, static_cast<std::uint32_t>(stage_.truth.host(host) - stage_.truth.hosts.data()), "NodeNotReady", away);
+      break_host(stage_, stage_.index_of(host), "NodeNotReady", away);
     });
 }
 
@@ -179,6 +187,7 @@ void People::forbid(const Step& step) {
 
 // Half of the time it is one to which something is happening, if there is any.
 const api::Machine* People::choose_machine(const Step& step) const {
+  if (const auto* cued = stage_.subject(); cued != nullptr && cued->status.host_ref) return cued;
   std::vector<const api::Machine*> all, busy;
   for (const auto& [name, m] : stage_.records.machines.all) {
     if (!m.status.host_ref || m.metadata.deleting()) continue;
@@ -190,32 +199,6 @@ const api::Machine* People::choose_machine(const Step& step) const {
   return among.empty() ? nullptr : among[step.who % among.size()];
 }
 
-void People::handle_repair(const Step& step) {
-  auto& truth = stage_.truth;
-  if (step.move == Move::start_repair) {
-    const auto* machine = choose_machine(step);
-    if (machine == nullptr) return;
-    stage_.tell("a person asks for a repair of " + machine->metadata.name.str() + " on " + machine->status.host_ref->name.str());
-    truth.repair_asked.insert(machine->metadata.uid.str());
-    stage_.site.patch(resource_of<api::Machine>, machine->metadata.name.str(),
-                      annotation(api::annotation::remediate_machine, "kernel@" + std::to_string(++requests_)));
-    return;
-  }
-  std::vector<const api::Repair*> open;
-  for (const auto& [name, repair] : stage_.records.repairs.all)
-    if (!is_final(repair.status.phase)) open.push_back(&repair);
-  if (open.empty()) return;
-  const api::Repair repair = *open[step.who % open.size()];
-  const auto name = repair.metadata.name.str();
-  truth.words["cancel " + repair.metadata.uid.str().substr(0, 8)] = stage_.now();  // so begin the ids of its orders
-  truth.left_alone.insert(repair.spec.subject.uid.str());
-  stage_.tell("a person " + std::string(step.move == Move::cancel_repair ? "cancels" : "deletes") + " Repair " + name);
-  if (step.move == Move::cancel_repair)
-    stage_.site.patch(resource_of<api::Repair>, name, annotation_if(true, "endstate.dev/cancel"));
-  else
-    stage_.site.remove(resource_of<api::Repair>, name);
-}
-
 void People::lose(const Step& step) {
   auto& site = stage_.site;
   if (step.move == Move::delete_ledger) {
@@ -225,6 +208,7 @@ void People::lose(const Step& step) {
     return;
   }
   if (step.move == Move::lose_set_status) {
+    if (!stage_.records.set().spec.replicas) return;  // the status is the only record of its size
     stage_.tell("the set's status is lost");
     std::erase_if(stage_.truth.words, [](const auto& word) { return word.first.starts_with("abort "); });
     site.patch(resource_of<api::MachineSet>, the_set, {{"status", nullptr}}, "status");

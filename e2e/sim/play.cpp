@@ -1,5 +1,8 @@
 #include "e2e/sim/play.hpp"
 
+#include <map>
+#include <utility>
+
 #include "e2e/sim/director.hpp"
 #include "e2e/sim/releases/judge.hpp"
 #include "e2e/sim/releases/team.hpp"
@@ -43,8 +46,28 @@ class Performance {
       stage_.site.world.run_for(std::min<std::chrono::nanoseconds>(tick, end - stage_.now()));
       run_kubernetes(stage_);
       if constexpr (requires { judge_.look(); }) judge_.look();
+      follow_cues();
     }
     return !judge_.violation();
+  }
+
+  void act(const Step& step) {
+    people_.act(step);
+    quiet_ = std::max(quiet_, stage_.now() + step.lasts);
+  }
+
+  void follow_cues() {
+    std::map<Cue, std::string> found;  // before any of the steps changes that
+    for (const auto& step : waiting_)
+      if (!found.contains(step.cue)) found[step.cue] = find_cue(stage_, step.cue);
+    for (const auto& step : std::exchange(waiting_, {})) {
+      stage_.cued = found[step.cue];
+      if (!stage_.cued.empty())
+        act(step);
+      else if (stage_.time() < step.at + longest_cue)
+        waiting_.push_back(step);
+    }
+    stage_.cued.clear();
   }
 
   std::optional<Violation> begin() {
@@ -65,17 +88,17 @@ class Performance {
   }
 
   std::optional<Violation> perform() {
-    MonoTime quiet = stage_.now();
     for (const auto& step : story_.steps) {
       if (!run_until(stage_.began + step.at)) return judge_.violation();
-      people_.act(step);
-      quiet = std::max(quiet, stage_.now() + step.lasts);
+      if (step.cue == Cue::none)
+        act(step);
+      else
+        waiting_.push_back(step);
     }
-    if (!run_until(quiet)) return judge_.violation();
-    for (MonoTime settled = quiet; stage_.now() < settled + stays_settled;) {
+    for (MonoTime settled = stage_.now(); stage_.now() < std::max(settled, quiet_) + stays_settled;) {
       if (!run_until(stage_.now() + 1min)) return judge_.violation();
       auto violation = judge_.unfinished();
-      if (violation && stage_.now() > quiet + time_to_settle) return violation;
+      if (violation && stage_.now() > std::max(quiet_, stage_.began) + time_to_settle) return violation;
       if (violation) settled = stage_.now();
     }
     return std::nullopt;
@@ -100,6 +123,8 @@ class Performance {
   Stage stage_;
   Actors people_;
   Referee judge_;
+  std::vector<Step> waiting_;  // for their cues
+  MonoTime quiet_{};           // when the last step has ended
 };
 
 }  // namespace

@@ -43,7 +43,9 @@ void Records::follow(reconcile::SimApi& meta, reconcile::SimApi& business) {
 
 const api::Machine* Records::machine_on(std::string_view host) const {
   const auto* claimed = hosts.find(host);
-  return claimed != nullptr && claimed->spec.consumer_ref ? machines.find(claimed->spec.consumer_ref->name) : nullptr;
+  if (claimed == nullptr || !claimed->spec.consumer_ref) return nullptr;
+  const auto* machine = machines.find(claimed->spec.consumer_ref->name);
+  return machine != nullptr && machine->metadata.uid == claimed->spec.consumer_ref->uid ? machine : nullptr;
 }
 
 const api::Repair* Records::open_repair_of(const api::Machine& machine) const {

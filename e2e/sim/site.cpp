@@ -114,8 +114,8 @@ Site::Site(const Story& story, const Blindfold* blindfold, reconcile::Log log)
       bmcs_(world, *hosts_) {
   create(reconcile::resource_of<reconcile::Secret>,
          {{"metadata", {{"name", "kubeconfig"}}}, {"data", {{"value", reconcile::to_base64(own_kubeconfig())}}}});
-  business().evict = [this](const std::string&) -> std::optional<reconcile::Error> {
-    if (troubles.pods_protected == 0) return std::nullopt;
+  business().evict = [this](const std::string& pod) -> std::optional<reconcile::Error> {
+    if (!is_protected(pod)) return std::nullopt;
     return reconcile::Error{Code::throttled, "Cannot evict pod as it would violate the pod's disruption budget."};
   };
   hosts_env_.serve("", *doors_.emplace_back(std::make_unique<HostsDoor>(meta)));
@@ -124,6 +124,15 @@ Site::Site(const Story& story, const Blindfold* blindfold, reconcile::Log log)
 }
 
 Site::~Site() = default;
+
+// A slow pod needs less time than a drain has, or more.
+bool Site::is_protected(const std::string& pod) {
+  if (troubles.pods_protected > 0 || !setup_.slow_pods) return troubles.pods_protected > 0;
+  const auto metadata = json::parse(pod)["metadata"];
+  const int digit = metadata.value("name", "0").back() - '0';
+  const seconds needs{digit == 1 ? 300 : digit % 3 == 2 ? 100 : 0};
+  return world.now() - first_evicted_.try_emplace(metadata.value("uid", ""), world.now()).first->second < needs;
+}
 
 // ---- the operators ----
 

@@ -60,6 +60,7 @@ class Site {
   class Door;
   class HostsDoor;
   bool request(reconcile::Call call);
+  bool is_protected(const std::string& pod);
   reconcile::Result<reconcile::HttpAnswer> answer_http(const reconcile::HttpCall& call);
   reconcile::Result<reconcile::HttpAnswer> answer_query(const reconcile::HttpCall& call) const;
 
@@ -73,6 +74,7 @@ class Site {
   Bmcs bmcs_;
   std::vector<std::unique_ptr<reconcile::SimServer>> doors_;  // calls that a dead operator has sent still arrive
   std::array<std::unique_ptr<Replica>, 2> replicas_;
+  std::map<std::string, reconcile::MonoTime> first_evicted_;  // by the uid of a slow pod
   int started_ = 0;
   bool api_is_down_ = false;
 };

@@ -19,9 +19,13 @@ struct Stage {
   Truth truth;
   MonoTime began{};                // the time 0 of the story
   std::vector<std::string> lines;  // what has happened, for a developer
+  std::string cued;                // during a step that has waited for a cue: the Machine that gave it
 
   MonoTime now() const { return site.world.now(); }
   seconds time() const { return std::chrono::floor<seconds>(now() - began); }
+  const api::Machine* subject() const { return records.machines.find(cued); }
+  std::uint32_t index_of(std::string_view name) const { return static_cast<std::uint32_t>(truth.host(name) - truth.hosts.data()); }
+  const fleet::HostModel& host(std::string_view name) { return site.hosts().host(index_of(name)); }
   void tell(const std::string& text) { lines.push_back(clock_text(time()) + "  " + text); }
   void after(seconds wait, std::function<void()> task) { site.world.post(now() + wait, std::move(task)); }
 };

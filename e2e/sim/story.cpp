@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdio>
 #include <span>
+#include <utility>
 
 #include "src/fleet/host/random.hpp"
 
@@ -12,14 +13,17 @@ namespace {
 
 using namespace std::chrono_literals;
 
+enum class About : std::uint8_t { anything, rollout, repair };
 struct Odds {
   Move move;
   std::uint32_t weight;
   seconds shortest{}, longest{};
+  About about{};  // the cues that it may wait for
 };
 constexpr Odds odds[] = {
     {Move::host_breaks, 14, 10s, 50min},
     {Move::host_dies, 2},
+    {Move::host_heals, 1, {}, {}, About::repair},
     {Move::several_break, 3, 20s, 15min},
     {Move::rack_fails, 2, 1min, 20min},
     {Move::network_loses, 3, 30s, 15min},
@@ -28,33 +32,36 @@ constexpr Odds odds[] = {
     {Move::leader_killed, 5, 1s, 3min},
     {Move::leader_frozen, 3, 2s, 2min},
     {Move::cluster_restored, 2, 30s, 15min},
-    {Move::prometheus_down, 1, 30s, 10min},
-    {Move::bmcs_down, 1, 30s, 20min},
+    {Move::prometheus_down, 1, 30s, 10min, About::rollout},
+    {Move::bmcs_down, 1, 30s, 20min, About::repair},
     {Move::pods_protected, 3, 1min, 20min},
     {Move::release, 12},
-    {Move::revert, 2},
-    {Move::apply_from_git, 3},
+    {Move::revert, 2, {}, {}, About::rollout},
+    {Move::apply_from_git, 3, {}, {}, About::rollout},
     {Move::scale, 4},
-    {Move::edit_labels, 2},
+    {Move::edit_labels, 2, {}, {}, About::rollout},
+    {Move::longer_drains, 1},
     {Move::pause_set, 4, 30s, 15min},
     {Move::pause_cluster, 2, 30s, 15min},
-    {Move::abort, 3},
-    {Move::retry, 2},
-    {Move::promote, 2},
+    {Move::abort, 3, {}, {}, About::rollout},
+    {Move::retry, 2, {}, {}, About::rollout},
+    {Move::promote, 2, {}, {}, About::rollout},
     {Move::cordon, 3, 1min, 30min},
     {Move::planned_reboot, 2, 5min, 20min},
     {Move::freeze, 3, 1min, 20min},
-    {Move::observe_only, 1, 1min, 20min},
-    {Move::skip_remediation, 1, 1min, 20min},
+    {Move::observe_only, 1, 1min, 20min, About::repair},
+    {Move::skip_remediation, 1, 1min, 20min, About::repair},
     {Move::start_repair, 2},
-    {Move::cancel_repair, 2},
-    {Move::delete_repair, 1},
+    {Move::acknowledge, 2, 20s, 5min, About::repair},
+    {Move::cancel_repair, 2, {}, {}, About::repair},
+    {Move::delete_repair, 1, {}, {}, About::repair},
     {Move::delete_machine, 2},
+    {Move::remove_finalizer, 1, 30s, 10min},
     {Move::delete_node, 1},
     {Move::delete_assignment, 1},
-    {Move::delete_revisions, 1},
+    {Move::delete_revisions, 1, {}, {}, About::rollout},
     {Move::delete_ledger, 1},
-    {Move::lose_set_status, 1},
+    {Move::lose_set_status, 1, {}, {}, About::rollout},
     {Move::lose_machine_status, 1},
 };
 
@@ -97,6 +104,7 @@ Setup setup_of(Dice& dice) {
   s.own_cluster = dice.below(3) > 0;
   s.bmcs = dice.below(3) > 0;
   s.recreate = dice.below(8) == 0;
+  s.slow_pods = dice.below(3) == 0;
   s.canary = dice.from(1, 2);
   s.max_unavailable = dice.from(3, 8);
   s.budget_unavailable = dice.from(5, 12);
@@ -113,6 +121,13 @@ std::vector<Odds> moves_of(Dice& dice, std::span<const Odds> all) {
   return urn;
 }
 
+Step step_of(const Odds& o, Dice& dice, seconds at) {
+  Step step{.at = at, .move = o.move, .who = dice.below(1'000), .how = dice.below(1'000), .lasts = dice.between(o.shortest, o.longest)};
+  if (o.move == Move::release) step.how = dice.below(2) == 0 ? dice.below(good_releases) : dice.below(std::size(releases));
+  if (o.move == Move::host_breaks) step.how = dice.below(std::size(host_faults));
+  return step;
+}
+
 Story with_steps(Story story, Dice& dice, std::span<const Odds> all, seconds length) {
   const auto urn = moves_of(dice, all);
   seconds at{};
@@ -120,19 +135,68 @@ Story with_steps(Story story, Dice& dice, std::span<const Odds> all, seconds len
     // Half of the steps come soon after another one: faults hide where two things meet.
     at += dice.below(2) == 0 ? dice.between(0s, 45s) : dice.between(1min, 12min);
     if (at > length) return story;
-    const auto& o = urn[dice.below(urn.size())];
-    Step step{.at = at, .move = o.move, .who = dice.below(1'000), .how = dice.below(1'000), .lasts = dice.between(o.shortest, o.longest)};
-    if (o.move == Move::release) step.how = dice.below(2) == 0 ? dice.below(good_releases) : dice.below(std::size(releases));
-    if (o.move == Move::host_breaks) step.how = dice.below(std::size(host_faults));
-    story.steps.push_back(step);
+    story.steps.push_back(step_of(urn[dice.below(urn.size())], dice, at));
   }
+}
+
+// Returns the cues that the step is likely to bring about.
+std::vector<Cue> cues_after(const Step& step) {
+  using enum Cue;
+  switch (step.move) {
+    case Move::release: return {is_canary, is_canary, waits_for_budget, is_updated, is_drained};
+    case Move::scale:
+    case Move::delete_machine: return {is_created, is_deleted};
+    case Move::host_dies: return {has_repair, is_rebooted, is_switched_off, needs_person, needs_person};
+    case Move::rack_fails: return {is_suspected};
+    case Move::start_repair: return {is_evicted, is_rebooted};
+    case Move::host_breaks:
+      if (step.lasts < 5min) return {};
+      if (host_faults[step.how] == "AgentSilent") return {needs_person};
+      if (step.lasts < 20min || host_faults[step.how].find("heals") != std::string_view::npos) return {has_repair, is_evicted, is_rebooted};
+      return {is_evicted, is_rebooted, step_times_out, needs_person};
+    default: return {};
+  }
+}
+
+// Returns whether the move takes away what the machine needs next.
+bool is_made_for(Cue cue, Move move) {
+  switch (cue) {
+    case Cue::waits_for_budget: return move == Move::pause_set || move == Move::abort;
+    case Cue::is_drained:
+    case Cue::is_deleted: return move == Move::longer_drains || move == Move::pods_protected;
+    case Cue::is_evicted:
+    case Cue::is_suspected: return move == Move::several_break;
+    case Cue::step_times_out: return move == Move::freeze;
+    case Cue::needs_person: return move == Move::delete_machine || move == Move::acknowledge;
+    default: return move == Move::host_breaks;
+  }
+}
+
+// Up to three steps follow each one that has cues. They wait for the same cue, so they also meet each other.
+Story with_cued_steps(Story story, Dice& dice) {
+  for (const auto& cause : std::exchange(story.steps, {})) {
+    story.steps.push_back(cause);
+    const auto cues = cues_after(cause);
+    if (cues.empty()) continue;
+    const auto cue = cues[dice.below(cues.size())];
+    std::vector<Odds> urn;
+    for (const auto& o : odds) {
+      const bool fits = o.about == (cue < Cue::has_repair ? About::rollout : About::repair);
+      if (fits || o.about == About::anything) urn.insert(urn.end(), is_made_for(cue, o.move) ? 12 : fits ? 3 : 1, o);
+    }
+    for (auto count = dice.below(4); count > 0; --count) {
+      story.steps.push_back(step_of(urn[dice.below(urn.size())], dice, cause.at));
+      story.steps.back().cue = cue;
+    }
+  }
+  return story;
 }
 
 }  // namespace
 
 Story story_of(std::uint64_t seed) {
   Dice dice(seed);
-  return with_steps({.seed = seed, .setup = setup_of(dice)}, dice, odds, 80min);
+  return with_cued_steps(with_steps({.seed = seed, .setup = setup_of(dice)}, dice, odds, 70min), dice);
 }
 
 Story release_story_of(std::uint64_t seed) {
@@ -154,7 +218,7 @@ std::string describe(const Setup& s) {
     return n(s.clusters) + " clusters of 2 machines in the waves test, canary and prod; " + n(s.wave_concurrent) + " at once, a soak of " +
            n(s.soak.count()) + " s, and " + std::string(s.on_failure) + " on a failure";
   return n(s.machines) + " machines on " + n(s.hosts()) + " hosts in " + n(s.racks) + " racks, " + (s.bmcs ? "with" : "without") +
-         " BMCs, in " + (s.own_cluster ? "a cluster of their own" : "the meta cluster") +
+         " BMCs, in " + (s.own_cluster ? "a cluster of their own" : "the meta cluster") + (s.slow_pods ? ", with slow pods" : "") +
          "\nrollouts: " + (s.recreate ? "Recreate" : "InPlace") + ", a canary of " + n(s.canary) + ", maxUnavailable " +
          n(s.max_unavailable) + "\nthe budget: maxUnavailable " + n(s.budget_unavailable) + ", " + n(s.budget_concurrent) +
          " updates at once and " + n(s.budget_window) + " in 10 minutes";

@@ -14,6 +14,7 @@ enum class Move : std::uint8_t {
   // Faults. Each ends by itself after Step::lasts, unless it says otherwise.
   host_breaks,    // Step::how is an index of host_faults
   host_dies,      // for good
+  host_heals,     // before its time
   several_break,  // in different racks
   rack_fails,
   network_loses,
@@ -31,6 +32,7 @@ enum class Move : std::uint8_t {
   apply_from_git,
   scale,
   edit_labels,
+  longer_drains,
   pause_set,
   pause_cluster,
   abort,
@@ -42,9 +44,11 @@ enum class Move : std::uint8_t {
   observe_only,
   skip_remediation,
   start_repair,
+  acknowledge,  // a Repair that needs a person; after Step::lasts it is released
   cancel_repair,
   delete_repair,
   delete_machine,
+  remove_finalizer,  // of a Machine, which is deleted; after Step::lasts its Host is released
   delete_node,
   delete_assignment,
   delete_revisions,
@@ -61,6 +65,25 @@ enum class Move : std::uint8_t {
   lose_channel_status,
   recreate_channel,
 };
+
+// What a step may wait for: a moment in the life of a machine that chance alone would rarely hit. The step is then about that machine.
+enum class Cue : std::uint8_t {
+  none,
+  is_canary,
+  waits_for_budget,
+  is_updated,
+  is_drained,
+  is_created,
+  is_deleted,
+  has_repair,
+  is_evicted,  // for its Repair, and so are those below
+  is_rebooted,
+  is_switched_off,
+  step_times_out,
+  needs_person,
+  is_suspected,  // with others, such as those of its rack
+};
+inline constexpr seconds longest_cue{1'500};  // then the step is left out
 
 struct Release {
   std::string_view text;
@@ -95,13 +118,15 @@ struct Step {
   std::uint32_t who = 0;  // chooses among the hosts, machines or Repairs that there are then
   std::uint32_t how = 0;
   seconds lasts{};
+  Cue cue{};
 };
 
 struct Setup {
   std::uint32_t machines = 20, spare_hosts = 4, racks = 5;
   bool own_cluster = false;  // the machines' cluster has an API server of its own
   bool bmcs = false;
-  bool recreate = false;  // rollout.type
+  bool recreate = false;   // rollout.type
+  bool slow_pods = false;  // a PodDisruptionBudget refuses the eviction from a third of the hosts for some minutes
   std::int64_t canary = 1, max_unavailable = 2;
   std::int64_t budget_unavailable = 6, budget_concurrent = 3, budget_window = 20;  // the last: updates in 10 minutes
   // A story of releases has several clusters, which share the machines, and a ReleaseChannel with three waves.

@@ -18,13 +18,14 @@ struct HostTruth {
   std::string name;
   bool well = false;  // it runs what it was told, and has no fault that shows in its Node or its agent
   MonoTime last_well = never, last_unwell = never;
-  MonoTime last_harmed = never;  // by a fault of its own or by a person, and not by what was installed
-  MonoTime last_heard = never;   // its kubelet
-  MonoTime last_served = never, last_panicked = never;
+  MonoTime last_harmed = never;                       // by a fault of its own or by a person, and not by what was installed
+  MonoTime last_heard = never, last_unheard = never;  // its kubelet
+  MonoTime last_served = never, last_panicked = never, last_uncordoned = never;
   int faults = 0;                // counts the steps that break it now
   MonoTime fault_began = never;  // of the last such step
   bool reboot_heals = false;     // ... and whether a reboot by the agent heals its fault
   bool dead = false;
+  int healings = 0;  // each ends all faults that it had before
 };
 
 // In a story of releases.
@@ -56,9 +57,10 @@ struct Truth {
   std::set<std::string, std::less<>> repair_asked;  // Machines, by uid
   std::set<std::string, std::less<>> left_alone;    // the same: a person has cancelled or deleted its Repair
   std::set<std::string, std::less<>> deleted;       // the same: a person has deleted it
+  std::set<std::string, std::less<>> orphaned;      // the same: ... and has removed its finalizer
   std::set<std::string, std::less<>> ever_aborted;  // revisions
   std::int64_t replicas = 0;
-  MonoTime scaled = never;
+  MonoTime scaled = never, drains_raised = never;
 
   MonoTime last_disturbed = never;  // the operators' view may be late: by the network, a freeze, or an API server
   MonoTime last_restored = never;

@@ -1,3 +1,5 @@
+#include "apis/v1alpha1/reasons/host.hpp"
+#include "apis/v1alpha1/reasons/repair.hpp"
 #include "e2e/sim/judge/judge.hpp"
 #include "e2e/sim/manifests.hpp"
 
@@ -12,6 +14,13 @@ constexpr std::int64_t most_assignments = 200;
 
 bool is_update(const api::Machine& m) { return m.status.operation && m.status.operation->type == OperationType::update; }
 bool is_ready(const api::Machine& m) { return reconcile::is_true(m.status.conditions, api::condition::ready); }
+
+bool awaits_hardware_repair(const Stage& stage, const api::Machine& machine) {
+  const auto* repair = stage.records.open_repair_of(machine);
+  if (repair == nullptr || !repair->status.blocked_by || !machine.status.host_ref || !machine.status.node_ref) return false;
+  return repair->status.blocked_by->reason == "HardwareRepairWanted" && stage.truth.host(machine.status.host_ref->name)->dead &&
+         stage.records.cluster().status.suspects.empty() && !stage.truth.words.contains("observe");
+}
 
 bool asks_for_reboot(const api::HostAssignment* before, const api::HostAssignment& after) {
   return std::ranges::any_of(after.spec.requests, [&](const api::HostRequest& r) {
@@ -41,7 +50,10 @@ void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
   auto& revision =
       revisions_.try_emplace(std::string(after->metadata.labels.get(api::label::revision)), Revision{stage_.now(), has_bad_version(*after)})
           .first->second;
-  if (after->status.host_ref) revision.hosts.insert(after->status.host_ref->name.str());
+  if (after->status.host_ref && (!out_already_.contains(name) || is_ready(*after)))
+    revision.hosts.insert(after->status.host_ref->name.str());
+  if (before != nullptr && after->metadata.deleting() && !before->metadata.deleting() && awaits_hardware_repair(stage_, *after))
+    condemned_.insert(after->metadata.uid.str());
   if (!is_by_operator()) return;
   if (before == nullptr) {
     check_pauses(name + " is created", stage_.setup.recreate && !truth_.ever_aborted.empty());
@@ -62,6 +74,14 @@ void Judge::check_pauses(const std::string& what, bool is_asked_for) {
   if (holds("pause cluster")) fail("stop", what + " while the Cluster is paused");
   if (!holds("pause set") || is_asked_for) return;
   fail("stop", what + " while the set is paused");
+}
+
+// Returns whether a pause lets its operation be: for an abort, or because its host was being changed, and finishes by going back.
+bool Judge::goes_back(const api::Machine& machine) const {
+  const auto& op = *machine.status.operation;
+  if (op.type == OperationType::rollback && op.revision == machine.status.revision) return true;
+  return !truth_.ever_aborted.empty() &&
+         (op.type == OperationType::rollback || op.type == OperationType::delete_ || op.revision == records_.set().status.current_revision);
 }
 
 void Judge::check_healthy(const api::Machine& machine, const std::string& what) {
@@ -96,21 +116,21 @@ void Judge::saw_operation(const api::Machine& before, const api::Machine& machin
       std::string(op.step ? reconcile::name_of(*op.step) : reconcile::name_of(op.type)) + " of " + named(machine) + " begins";
   stage_.tell("    " + what + (op.step || op.revision.empty() ? "" : ", to revision " + op.revision.str()));
   const bool deleted_by_person = truth_.deleted.contains(machine.metadata.uid.view());
-  const bool goes_back = op.type == OperationType::rollback || op.type == OperationType::delete_;
-  check_pauses(what, deleted_by_person || (goes_back && !truth_.ever_aborted.empty()));
+  check_pauses(what, deleted_by_person || goes_back(machine));
   if (op.type != OperationType::rollback && !(op.type == OperationType::delete_ && stage_.setup.recreate) && holds("freeze"))
     fail("stop", what + " in a freeze");
   if (op.type == OperationType::update && holds("abort " + op.revision.str()) && records_.set().status.current_revision != op.revision)
     fail("stop", what + " after its revision was aborted");
   if (op.step) {
     if (holds("observe") && !truth_.repair_asked.contains(machine.metadata.uid.view())) fail("stop", what + " in the mode Observe");
-    if (holds("skip " + machine.metadata.name.str())) fail("stop", what + " against skip-remediation");
+    if (holds("skip " + machine.metadata.uid.str())) fail("stop", what + " against skip-remediation");
     if (holds("cancel " + op.revision.str().substr(0, 8))) fail("stop", what + " for a Repair that a person has ended");
     check_healthy(machine, what);
     check_planned(machine, what);
+    if (op.step == api::RepairStepType::reboot) check_interval(machine);
   }
   if (machine.status.host_ref)  // the reboot of an operation that this one replaces may be under way
-    boots_[machine.metadata.name.str()] = model_of(stage_, machine.status.host_ref->name).boots() + (before.status.operation ? 1 : 0);
+    boots_[machine.metadata.name.str()] = stage_.host(machine.status.host_ref->name).boots() + (before.status.operation ? 1 : 0);
   check_limits(before, op);
 }
 
@@ -136,11 +156,13 @@ void Judge::check_limits(const api::Machine& before, const api::Operation& op) {
     if (!m.status.node_ref || m.metadata.deleting()) return false;
     return m.status.operation || (since != unready_.end() && is_known(since->second) && !truth_.host(m.status.node_ref->name)->well);
   };
-  if (count(is_unavailable) <= setup.budget_unavailable) return;
+  const auto unavailable = count(is_unavailable);
+  if (unavailable <= setup.budget_unavailable) return;
   for (const auto& [name, m] : records_.machines.all)
     if (const auto* ready = reconcile::find_condition(m.status.conditions, api::condition::ready); ready && is_unavailable(m))
       stage_.tell("    " + named(m) + " is unavailable: " + ready->reason.str() + ", " + ready->message.str());
-  exceeds(count(is_unavailable), setup.budget_unavailable, " machines are unavailable, and the budget's maxUnavailable is ");
+  fail("limits", "with " + named(before) + ", " + std::to_string(unavailable) + " machines are unavailable, and the budget allows " +
+                     std::to_string(setup.budget_unavailable));
 }
 
 void Judge::saw_deletion(const api::Machine& machine) {
@@ -149,16 +171,49 @@ void Judge::saw_deletion(const api::Machine& machine) {
   check_pauses(what, stage_.setup.recreate && !truth_.ever_aborted.empty());
   const auto* repair = records_.open_repair_of(machine);
   const auto live = std::ranges::count_if(records_.machines.all, [](const auto& m) { return !m.second.metadata.deleting(); });
+  if (live == truth_.replicas) check_spread(machine);
   if (live >= truth_.replicas || !is_known(truth_.scaled) || stage_.setup.recreate || !machine.status.node_ref) return;
   if (repair == nullptr) return fail("limits", what + ", which leaves " + std::to_string(live) + " of " + std::to_string(truth_.replicas));
   check_healthy(machine, what + " for a repair");
   if (holds("freeze") && repair->status.step == api::RepairStepType::replace) fail("stop", what + " for a repair in a freeze");
 }
 
+// Of machines that are all alike, a set deletes one of the fullest rack.
+void Judge::check_spread(const api::Machine& deleted) {
+  const auto& set = records_.set().status;
+  if (set.current_revision != set.update_revision || !is_known(truth_.scaled - seconds(3)) ||
+      truth_.last_disturbed + well_for_sure > stage_.now())
+    return;
+  std::map<std::string, std::int64_t> racks{{deleted.status.failure_domain.str(), 0}};
+  for (const auto& [name, m] : records_.machines.all) {
+    if (m.metadata.deleting() && &m != &deleted) continue;
+    if (!is_ready(m) || !m.status.signs.empty() || m.status.revision != set.current_revision) return;
+    const auto& host = *truth_.host(m.status.host_ref->name);
+    if (std::max(host.last_unwell, host.last_harmed) + well_for_sure > stage_.now() || truth_.words.contains("cordon " + host.name)) return;
+    racks[m.status.failure_domain.str()] += &m == &deleted ? 0 : 1;
+  }
+  const auto& [fullest, most] = *std::ranges::max_element(racks, {}, [](const auto& rack) { return rack.second; });
+  if (const auto left = racks[deleted.status.failure_domain.str()]; left + 1 < most)
+    fail("spread", named(deleted) + " is deleted, which leaves " + std::to_string(left) + " in its rack, and " + fullest + " has " +
+                       std::to_string(most));
+}
+
 // ---- hosts ----
 
+void Judge::check_freed(const api::Host& host, const api::ConsumerRef& machine) {
+  if (!condemned_.contains(machine.uid.view()) || truth_.orphaned.contains(machine.uid.view()) ||
+      truth_.left_alone.contains(machine.uid.view()))
+    return;
+  if (!reconcile::is_true(host.status.conditions, api::condition::quarantined))
+    fail("status", host.metadata.name.str() + " is free and not quarantined, although its hardware awaited a person");
+}
+
 void Judge::saw_claim(const api::Host* before, const api::Host* after) {
-  if (before == nullptr || after == nullptr || !is_by_operator() || !after->spec.consumer_ref) return;
+  if (before == nullptr || after == nullptr || !is_by_operator()) return;
+  if (!after->spec.consumer_ref) {
+    if (before->spec.consumer_ref) check_freed(*after, *before->spec.consumer_ref);
+    return;
+  }
   const auto what = after->metadata.name.str() + " is claimed by " + after->spec.consumer_ref->name.str();
   if (before->spec.consumer_ref) {
     if (before->spec.consumer_ref->uid != after->spec.consumer_ref->uid) fail("owners", what + ", but had a Machine");
@@ -176,10 +231,13 @@ void Judge::saw_assignment(const api::HostAssignment* before, const api::HostAss
   if (machine == nullptr || machine->metadata.uid != after->spec.machine_uid) return;
   if (after->spec.state == api::AssignmentState::released) {
     if (!machine->metadata.deleting()) fail("permit", host + " is wiped, but its Machine isn't deleted");
+    const bool begins = before != nullptr && before->spec.state != api::AssignmentState::released;
+    if (begins && machine->status.node_ref) check_drained(*machine, host + " is wiped");
     return;
   }
+  if (after->spec.sequence == 0) return;  // its agent ignores it, and reports what the host has
   for (const auto& package : after->spec.packages) {
-    const auto* slot = model_of(stage_, host).packages().find(package.name);
+    const auto* slot = stage_.host(host).packages().find(package.name);
     const bool was_told = before != nullptr && std::ranges::count(before->spec.packages, package) > 0;
     const bool has_it = slot != nullptr &&
                         (slot->want.version.name == package.version.name || (slot->actual && slot->actual->name == package.version.name));
@@ -188,8 +246,7 @@ void Judge::saw_assignment(const api::HostAssignment* before, const api::HostAss
   if (!asks_for_reboot(before, *after) || !machine->status.node_ref) return;
   const auto& op = machine->status.operation;
   if (!op) return fail("permit", host + " is told to reboot, but " + machine->metadata.name.str() + " has no operation");
-  if (op->step) return check_interval(*machine);
-  check_drained(*machine, host + " is rebooted for its packages");
+  if (!op->step) check_drained(*machine, host + " is rebooted for its packages");
 }
 
 void Judge::check_new_packages(const api::Machine& machine, const api::HostAssignment& assignment, const std::string& version) {
@@ -197,7 +254,8 @@ void Judge::check_new_packages(const api::Machine& machine, const api::HostAssig
   const auto& op = machine.status.operation;
   if (machine.status.node_ref) {
     if (!op || op->id != assignment.spec.grant_id) return fail("permit", what + " without the lock of its grant");
-    check_pauses(what, op->type == OperationType::rollback && !truth_.ever_aborted.empty());
+    const bool is_restored = assignment.metadata.generation == 1;  // with what the host had when it last reported
+    check_pauses(what, is_restored || goes_back(machine));
     if (truth_.versions.at(version)->disruption != "RestartService") check_drained(machine, what);
   }
   if (!truth_.is_bad(version)) return;
@@ -216,15 +274,20 @@ void Judge::check_drained(const api::Machine& machine, const std::string& what) 
   const auto* pod = records_.pods.find(machine.status.node_ref->name);
   const auto& host = *truth_.host(machine.status.node_ref->name);
   const auto since_start = stage_.now() - locked_[machine.metadata.name.str()];
-  if (pod != nullptr && since_start < drain_limit && stage_.now() - host.last_harmed > since_start + well_for_sure)
+  const bool is_raised = truth_.drains_raised != never && truth_.last_disturbed + well_for_sure < truth_.drains_raised &&
+                         truth_.drains_raised + seconds(30) < stage_.now() - since_start + drain_limit;
+  if (pod != nullptr && since_start < (is_raised ? longer_drain_limit : drain_limit) &&
+      stage_.now() - host.last_harmed > since_start + well_for_sure)
     fail("drain", what + " while its Node has a pod");
 }
 
 // ---- Nodes and pods ----
 
 void Judge::saw_node(const reconcile::Node* before, const reconcile::Node* after) {
-  if (before == nullptr || !is_by_operator()) return;
+  if (before == nullptr) return;
   const auto host = before->metadata.name.str();
+  if (!before->spec.taints.empty()) tainted_[host] = stage_.now();
+  if (!is_by_operator()) return;
   if (after == nullptr) {
     const auto* machine = records_.machine_on(host);
     if (machine != nullptr && !machine->metadata.deleting() && machine->status.node_ref &&
@@ -243,13 +306,19 @@ void Judge::saw_pod(const reconcile::Pod* before, const reconcile::Pod* after) {
   const auto* machine = records_.machine_on(host);
   const auto* node = records_.nodes.find(host);
   const auto what = "the pod on " + host + " is evicted";
+  if (const auto& claim = records_.hosts.find(host)->spec.consumer_ref; claim && truth_.orphaned.contains(claim->uid.view())) {
+    if (!records_.hosts.find(host)->metadata.annotations.has(api::annotation::release_host) && is_known(truth_.host(host)->last_harmed))
+      fail("permit", what + ", but nobody has released its Host");
+    return;
+  }
   if (machine == nullptr || !machine->status.operation) {
     if (is_known(truth_.host(host)->last_harmed)) fail("permit", what + " without an operation");
     return;
   }
   if (machine->status.operation->step) check_healthy(*machine, what + " for a repair");
-  if (node != nullptr && !node->spec.unschedulable.value_or(false) && node->spec.taints.empty() && is_known(truth_.last_restored))
-    fail("drain", what + " while its Node is open");
+  if (node != nullptr && !node->spec.unschedulable.value_or(false) && is_known(truth_.last_restored + grant_lasts) &&
+      (node->spec.taints.empty() || is_known(truth_.host(host)->last_uncordoned)))
+    fail("drain", what + " while its Node isn't cordoned");
   if (holds("pause cluster")) fail("stop", what + " while the Cluster is paused");
 }
 

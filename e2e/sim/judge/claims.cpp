@@ -16,7 +16,7 @@ bool is_complete(const api::MachineSet& set) {
 void Judge::check_ready(const api::Machine& before, const api::Machine& machine) {
   const auto& status = machine.status;
   if (!status.host_ref || machine.metadata.deleting()) return;
-  const auto& model = model_of(stage_, status.host_ref->name);
+  const auto& model = stage_.host(status.host_ref->name);
   const auto& host = *truth_.host(status.host_ref->name);
   const auto& op = before.status.operation;
   const auto& last = status.last_operation;
@@ -31,7 +31,8 @@ void Judge::check_ready(const api::Machine& before, const api::Machine& machine)
   if (!reconcile::is_true(status.conditions, api::condition::ready) || reconcile::is_true(before.status.conditions, api::condition::ready))
     return;
   if (!is_known(truth_.last_restored + noticed_within)) return;
-  if (!model.serves() && stage_.now() - host.last_served > noticed_within && is_known(stage_.now() - seconds(5)))
+  if (!model.serves() && model.state() != fleet::HostState::ready && stage_.now() - host.last_served > noticed_within &&
+      is_known(stage_.now() - seconds(5)))
     fail("status", named(machine) + " is Ready, but its host has not served for " +
                        clock_text(std::chrono::floor<seconds>(stage_.now() - host.last_served)));
   for (const auto& slot : model.packages().slots())
@@ -59,7 +60,7 @@ void Judge::saw_set(const api::MachineSet* before, const api::MachineSet* after)
   for (const auto& [name, machine] : records_.machines.all) {
     if (machine.metadata.deleting() || !reconcile::is_true(machine.status.conditions, api::condition::ready)) continue;
     for (const auto& [slot, version] : truth_.wanted)
-      if (!model_of(stage_, machine.status.host_ref->name).packages().installed(version))
+      if (!stage_.host(machine.status.host_ref->name).packages().installed(version))
         fail("status", "the rollout is Complete, but " + named(machine) + " doesn't run " + version);
   }
 }
@@ -84,7 +85,29 @@ void Judge::check_isolation(const api::Repair& before, const api::Repair& repair
   if (isolations(repair) <= isolations(before) || machine == nullptr || !machine->status.node_ref) return;
   const auto* node = records_.nodes.find(machine->status.node_ref->name);
   if (node == nullptr || node->metadata.uid != machine->status.node_ref->uid || !is_known(truth_.last_restored + noticed_within)) return;
-  if (node->spec.taints.empty()) fail("status", "Repair " + repair.metadata.name.str() + " has isolated a Node that has no taint");
+  if (node->spec.taints.empty() && is_known(tainted_[node->metadata.name.str()]))
+    fail("status", "Repair " + repair.metadata.name.str() + " has isolated a Node that has no taint");
+}
+
+// A request that names no rule gets one that fits.
+void Judge::check_rule(const api::Repair& repair) {
+  const auto* machine = records_.machines.find(repair.spec.subject.name);
+  if (machine == nullptr || !machine->status.host_ref || !repair.spec.requested_by.view().starts_with("@")) return;
+  const auto& host = *truth_.host(machine->status.host_ref->name);
+  if (repair.spec.rule == "unreachable" && stage_.now() - std::max(host.last_unheard, truth_.last_restored) > noticed_within)
+    fail("status", "Repair " + repair.metadata.name.str() + " is for a Node that can't be reached, but " + named(*machine) + " answers");
+}
+
+// After a treatment it isn't enough that the first signs are gone.
+void Judge::check_gates(const api::Repair& repair, const api::Machine& machine) {
+  constexpr seconds reported_within{45};
+  const bool was_rebooted = std::ranges::any_of(repair.status.history, [](const api::RepairRecord& record) {
+    return record.step == api::RepairStepType::reboot && record.result != api::StepResult::skipped;
+  });
+  const auto& host = *truth_.host(machine.status.host_ref->name);
+  if (was_rebooted && stage_.host(host.name).has(fleet::FaultKind::node_not_ready) && !machine.metadata.deleting() &&
+      is_known(std::max(host.last_served, truth_.last_restored) + reported_within))
+    fail("status", "Repair " + repair.metadata.name.str() + " has Recovered, but the Node of " + named(machine) + " isn't Ready");
 }
 
 void Judge::saw_repair(const api::Repair* before, const api::Repair* after) {
@@ -92,12 +115,18 @@ void Judge::saw_repair(const api::Repair* before, const api::Repair* after) {
   const auto state = [](const api::Repair& r) {
     return std::string(reconcile::name_of(r.status.phase)) + (r.status.blocked_by ? ", " + r.status.blocked_by->reason.str() : "");
   };
-  if (before != nullptr) check_isolation(*before, *after);
+  if (before != nullptr)
+    check_isolation(*before, *after);
+  else
+    check_rule(*after);
+  if (const auto& known = after->status.acknowledged; known && known->text == after->status.released)
+    fail("status", "Repair " + after->metadata.name.str() + " is still acknowledged, although that person has released it");
   if (before == nullptr || state(*before) == state(*after)) return;
   stage_.tell("    Repair " + after->metadata.name.str() + " (" + after->spec.rule.str() + ") is " + state(*after));
   const auto* machine = records_.machines.find(after->spec.subject.name);
   if (after->status.phase != api::RepairPhase::recovered || machine == nullptr || !machine->status.host_ref) return;
-  const auto& model = model_of(stage_, machine->status.host_ref->name);
+  const auto& model = stage_.host(machine->status.host_ref->name);
+  check_gates(*after, *machine);
   // A Repair that a person asks for borrows a rule's steps, but is about the signs that the machine had then.
   const auto is_about = [&](std::string_view rule, std::string_view sign) {
     const auto& signs = after->spec.signs;

@@ -13,7 +13,7 @@ using std::chrono::minutes;
 
 constexpr minutes until_repair{8};  // a silent agent takes longest: three periods of its Lease, and then its rule's forSeconds
 constexpr minutes until_well{10};   // the sample policy's promise
-constexpr minutes until_hold_ends{3};
+constexpr minutes until_hold_ends{3}, until_heard{1};
 constexpr minutes seems_ill{5};  // for so long after its host was unwell, a Machine may count as ill
 
 bool has_evicted(const api::Repair& repair) {
@@ -24,16 +24,20 @@ bool has_evicted(const api::Repair& repair) {
 
 }  // namespace
 
-bool Deadlines::is_calm() {
+bool Deadlines::can_act() {
   const bool same_leader = std::exchange(leader_, stage_.site.holder) == stage_.site.holder && stage_.site.leader();
-  const auto forbids = [&](const char* word) { return truth_.words.contains(word); };
   return same_leader && stage_.now() > std::max(truth_.last_disturbed, truth_.last_restored) + minutes(2) &&
-         std::ranges::none_of(std::array{"pause cluster", "pause set", "freeze", "observe"}, forbids);
+         !truth_.words.contains("pause cluster");
+}
+
+bool Deadlines::lasts(MonoTime& since, bool holds, seconds limit) const {
+  if (!holds || since == MonoTime{}) since = stage_.now();
+  return stage_.now() - since > limit;
 }
 
 bool Deadlines::is_in_rack(const std::vector<api::Suspect>& suspects, std::string_view host) const {
   return std::ranges::any_of(suspects, [&](const api::Suspect& suspect) {
-    return suspect.scope == api::SuspectScope::rack && suspect.value.view().ends_with(model_of(stage_, host).facts().rack);
+    return suspect.scope == api::SuspectScope::rack && suspect.value.view().ends_with(stage_.host(host).facts().rack);
   });
 }
 
@@ -58,7 +62,7 @@ std::int64_t Deadlines::count_ill_outside_racks() const {
 // Returns whether nothing else could take the place of its repair, or have a reason to hold it.
 bool Deadlines::is_only_trouble(const api::Machine& machine) const {
   const auto& set = records_.set().status;
-  if (stage_.site.troubles.pods_protected > 0 || !records_.cluster().status.suspects.empty()) return false;
+  if (stage_.site.troubles.pods_protected > 0 || stage_.setup.slow_pods || !records_.cluster().status.suspects.empty()) return false;
   if (set.update_revision != set.current_revision || truth_.words.contains("cordon " + machine.status.host_ref->name.str())) return false;
   const auto is_another = [&](const auto& entry) {
     const api::Machine& m = entry.second;
@@ -88,27 +92,43 @@ Deadlines::Problem Deadlines::look_at(const api::Machine& machine, bool calm) {
   auto& clocks = clocks_[machine.metadata.name.str()];
   const auto* host = machine.status.host_ref ? truth_.host(machine.status.host_ref->name) : nullptr;
   if (!calm || host == nullptr || host->well || machine.metadata.deleting() || truth_.left_alone.contains(machine.metadata.uid.view()) ||
-      truth_.words.contains("skip " + machine.metadata.name.str())) {
-    clocks = {now, now, now, now};
+      truth_.words.contains("skip " + machine.metadata.uid.str())) {
+    clocks = {now, now, now, now, clocks.needless};
     return std::nullopt;
   }
-  const auto lasts = [now](MonoTime& since, bool holds, minutes limit) {
-    if (!holds || since == MonoTime{}) since = now;
-    return now - since > limit;
-  };
   const auto* repair = records_.open_repair_of(machine);
   const auto& op = machine.status.operation;
-  const bool is_covered = repair != nullptr || op || may_be_suspected(host->name);
+  const bool is_covered = repair != nullptr || op || may_be_suspected(host->name) || names_restored_object(truth_, machine);
   if (lasts(clocks.unattended, !is_covered, until_repair)) return "is broken and has no Repair";
   const bool is_curable = host->reboot_heals && host->faults == 1 && host->fault_began < host->last_well + seconds(30);
   if (lasts(clocks.alone, is_curable && machine.status.node_ref && (!op || op->step) && is_only_trouble(machine), until_well))
     return "isn't well after 10 minutes, although a reboot heals it and nothing else is going on";
   const bool is_idle = repair != nullptr && repair->spec.rule == "agent" && !op && !may_be_suspected(host->name);
-  if (lasts(clocks.hidden, is_idle && !model_of(stage_, host->name).serves(), until_repair))
+  if (lasts(clocks.hidden, is_idle && !stage_.host(host->name).serves(), until_repair))
     return "doesn't serve, and its Repair is still only about its agent";
   if (lasts(clocks.wrongly_held, repair != nullptr && is_wrongly_held(*repair), until_hold_ends))
     return "has a Repair that is held for no true reason: " + repair->status.blocked_by->message.str();
   return std::nullopt;
+}
+
+Deadlines::Problem Deadlines::look_at_eviction(const api::Machine& machine, bool acts) {
+  const auto& op = machine.status.operation;
+  const bool is_needless = acts && op && op->step == api::RepairStepType::evict && truth_.host(machine.status.host_ref->name)->well &&
+                           !truth_.repair_asked.contains(machine.metadata.uid.view()) && !truth_.words.contains("pause set");
+  if (!lasts(clocks_[machine.metadata.name.str()].needless, is_needless, until_heard)) return std::nullopt;
+  return "is well, and is still drained for its Repair";
+}
+
+// Also a paused set hears an abort.
+Deadlines::Problem Deadlines::look_at_abort(bool acts) {
+  const auto& set = records_.set();
+  const auto& revision = set.status.update_revision;
+  const auto said = truth_.words.find("abort " + revision.str());
+  const bool waits = acts && said != truth_.words.end() && stage_.now() - said->second < 2 * until_heard &&
+                     revision != set.status.current_revision && set.status.observed_generation == set.metadata.generation &&
+                     std::ranges::count(set.status.rejected_revisions, revision, &api::RejectedRevision::revision) == 0;
+  if (!lasts(abort_waits_, waits, until_heard)) return std::nullopt;
+  return "revision " + revision.str() + " was aborted, and isn't rejected";
 }
 
 // A suspected rack explains its machines, so they are no evidence against the whole cluster.
@@ -128,9 +148,13 @@ Deadlines::Problem Deadlines::look_at_suspicion(bool calm) {
 }
 
 std::optional<std::string> Deadlines::look() {
-  const bool calm = is_calm();
-  for (const auto& [name, machine] : records_.machines.all)
+  const auto forbids = [&](const char* word) { return truth_.words.contains(word); };
+  const bool acts = can_act(), calm = acts && std::ranges::none_of(std::array{"pause set", "freeze", "observe"}, forbids);
+  for (const auto& [name, machine] : records_.machines.all) {
     if (const auto problem = look_at(machine, calm)) return named(machine) + " " + *problem;
+    if (const auto problem = look_at_eviction(machine, acts)) return named(machine) + " " + *problem;
+  }
+  if (auto problem = look_at_abort(acts)) return problem;
   return look_at_suspicion(calm);
 }
 

@@ -1,5 +1,6 @@
-// Deadlines finds repairs that don't come, or that wait for a reason which isn't true. Most faults of a story heal by themselves, so the
-// end of the story wouldn't show that. Time counts only while it is calm: no person forbids repairs, and the operators can see and act.
+// Deadlines finds repairs and aborts that don't come, or that wait for a reason which isn't true. Most faults of a story heal by
+// themselves, so the end of the story wouldn't show that. Time counts only while it is calm: no person forbids repairs, and the operators
+// can see and act.
 #pragma once
 #include <map>
 #include <optional>
@@ -21,10 +22,11 @@ class Deadlines {
   using Problem = std::optional<std::string>;
   // Since when something has held without a break.
   struct Clocks {
-    MonoTime unattended{}, alone{}, hidden{}, wrongly_held{};
+    MonoTime unattended{}, alone{}, hidden{}, wrongly_held{}, needless{};
   };
 
-  bool is_calm();
+  bool can_act();
+  bool lasts(MonoTime& since, bool holds, seconds limit) const;
   bool is_in_rack(const std::vector<api::Suspect>& suspects, std::string_view host) const;
   bool may_be_suspected(std::string_view host) const;
   bool was_ill_lately(const api::Machine& machine) const;
@@ -32,6 +34,8 @@ class Deadlines {
   bool is_only_trouble(const api::Machine& machine) const;
   bool is_wrongly_held(const api::Repair& repair) const;
   Problem look_at(const api::Machine& machine, bool calm);
+  Problem look_at_eviction(const api::Machine& machine, bool acts);
+  Problem look_at_abort(bool acts);
   Problem look_at_suspicion(bool calm);
 
   Stage& stage_;
@@ -40,6 +44,7 @@ class Deadlines {
   std::string leader_;
   std::map<std::string, Clocks, std::less<>> clocks_;  // by Machine
   std::vector<api::Suspect> suspects_;                 // at the last look
+  MonoTime abort_waits_{};
 };
 
 }  // namespace endstate::sim

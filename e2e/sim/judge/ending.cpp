@@ -19,7 +19,7 @@ class Ending {
     for (const auto& host : truth_.hosts) {
       const auto* machine = records_.machine_on(host.name);
       if (is_told_to_switch_on(host.name)) continue;
-      if (!model_of(stage_, host.name).is_on() && !(machine != nullptr && truth_.left_alone.contains(machine->metadata.uid.view())))
+      if (!stage_.host(host.name).is_on() && !(machine != nullptr && truth_.left_alone.contains(machine->metadata.uid.view())))
         return host.name + " is left off";
     }
     return std::nullopt;
@@ -76,17 +76,11 @@ class Ending {
     });
   }
 
-  // The same holds for the Nodes of Machines that were deleted since the snapshot.
-  bool names_restored_node(const api::Machine& m) const {
-    const auto* ready = reconcile::find_condition(m.status.conditions, api::condition::ready);
-    return truth_.last_restored != never && ready != nullptr && ready->reason == "NodeNameTaken";
-  }
-
   // A set that is Stalled fires an alert. Its reason must be true.
   bool is_stalled_rightly() const {
     const auto* stalled = reconcile::find_condition(set_.status.conditions, api::condition::stalled);
     if (stalled == nullptr || stalled->status != reconcile::ConditionStatus::true_) return false;
-    if (std::ranges::any_of(records_.machines.all, [&](const auto& m) { return names_restored_node(m.second); })) return true;
+    if (std::ranges::any_of(records_.machines.all, [&](const auto& m) { return names_restored_object(truth_, m.second); })) return true;
     const bool any_broken = std::ranges::any_of(records_.machines.all, [&](const auto& m) { return is_broken(m.second); });
     if (stalled->reason == "NoFreeHost") return !has_free_host();
     if (stalled->reason == "AnalysisInconclusive") return truth_.metrics_failed || any_broken || was_canary_harmed();
@@ -109,7 +103,7 @@ class Ending {
   }
 
   Problem of_machine(const api::Machine& m) const {
-    if (names_restored_node(m) && is_stalled_rightly()) return std::nullopt;
+    if (names_restored_object(truth_, m) && is_stalled_rightly()) return std::nullopt;
     const auto* repair = records_.open_repair_of(m);
     const auto waits = m.status.blocked_by ? "; it waits: " + m.status.blocked_by->message.str() : std::string();
     if (m.status.operation) return "has an operation: " + std::string(reconcile::name_of(m.status.operation->type)) + waits;
@@ -130,7 +124,7 @@ class Ending {
   }
 
   Problem of_packages(const api::Machine& m, const reconcile::Node& node) const {
-    const auto& packages = model_of(stage_, m.status.host_ref->name).packages();
+    const auto& packages = stage_.host(m.status.host_ref->name).packages();
     const bool went_back = set_.status.rollout && set_.status.rollout->phase == api::RolloutPhase::rolled_back;
     for (const auto& p : m.spec.packages) {
       const auto& version = p.version_ref.name;

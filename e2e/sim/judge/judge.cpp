@@ -46,8 +46,9 @@ bool Judge::has_bad_version(const api::Machine& machine) const {
   return std::ranges::any_of(machine.spec.packages, [&](const auto& p) { return truth_.is_bad(p.version_ref.name); });
 }
 
-const fleet::HostModel& model_of(Stage& stage, std::string_view host) {
-  return stage.site.hosts().host(static_cast<std::uint32_t>(stage.truth.host(host) - stage.truth.hosts.data()));
+bool names_restored_object(const Truth& truth, const api::Machine& machine) {
+  const auto* ready = reconcile::find_condition(machine.status.conditions, api::condition::ready);
+  return truth.last_restored != never && ready != nullptr && (ready->reason == "NodeNameTaken" || ready->reason == "HostNotClaimable");
 }
 
 std::string named(const api::Machine& machine) {

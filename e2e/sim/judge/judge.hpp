@@ -38,12 +38,15 @@ class Judge {
   void saw_machine(const api::Machine* before, const api::Machine* after);
   void saw_operation(const api::Machine& before, const api::Machine& machine, const api::Operation& op);
   void saw_deletion(const api::Machine& machine);
+  void check_spread(const api::Machine& deleted);
   void check_pauses(const std::string& what, bool is_asked_for);
+  bool goes_back(const api::Machine& machine) const;
   void check_healthy(const api::Machine& machine, const std::string& what);
   void check_planned(const api::Machine& machine, const std::string& what);
   void check_interval(const api::Machine& machine);
   void check_limits(const api::Machine& before, const api::Operation& op);
   void saw_claim(const api::Host* before, const api::Host* after);
+  void check_freed(const api::Host& host, const api::ConsumerRef& machine);
   void saw_assignment(const api::HostAssignment* before, const api::HostAssignment* after);
   void check_new_packages(const api::Machine& machine, const api::HostAssignment& assignment, const std::string& version);
   void check_drained(const api::Machine& machine, const std::string& what);
@@ -55,6 +58,8 @@ class Judge {
   void saw_set(const api::MachineSet* before, const api::MachineSet* after);
   void check_rejection(const api::RejectedRevision& rejected);
   void check_isolation(const api::Repair& before, const api::Repair& repair);
+  void check_rule(const api::Repair& repair);
+  void check_gates(const api::Repair& repair, const api::Machine& machine);
   void saw_repair(const api::Repair* before, const api::Repair* after);
 
   Stage& stage_;
@@ -65,14 +70,16 @@ class Judge {
   std::deque<MonoTime> updates_;                          // when they began
   std::map<std::string, MonoTime, std::less<>> unready_;  // since when a Machine isn't Ready
   std::set<std::string, std::less<>> out_already_;        // Machines that weren't Ready when they got their present revision
+  std::set<std::string, std::less<>> condemned_;          // by uid: Machines that were deleted while their hardware awaited a person
   struct Revision {
     MonoTime first_seen{};
     bool bad = false;
-    std::set<std::string> hosts;  // whose Machines have had it
+    std::set<std::string> hosts;  // whose Machines have had it, unless they were out of service before and since
   };
   std::map<std::string, Revision, std::less<>> revisions_;
   std::map<std::string, std::uint64_t, std::less<>> boots_;  // of each Machine's host when its update began
   std::map<std::string, MonoTime, std::less<>> locked_;      // since when a Machine has had operations without a break
+  std::map<std::string, MonoTime, std::less<>> tainted_;     // until when a Node had a taint
   struct Reboot {
     std::string repair;  // the beginning of its uid
     MonoTime at{};
@@ -80,7 +87,8 @@ class Judge {
   std::map<std::string, Reboot, std::less<>> repair_reboots_;  // the last one of each Machine
 };
 
-const fleet::HostModel& model_of(Stage& stage, std::string_view host);
+// After a restore a person must delete the Nodes and assignments of Machines that were deleted since the snapshot (docs/restore-etcd.md).
+bool names_restored_object(const Truth& truth, const api::Machine& machine);
 std::string named(const api::Machine& machine);  // "web-x7k2p on host-0007"
 
 }  // namespace endstate::sim

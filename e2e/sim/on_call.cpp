@@ -1,0 +1,86 @@
+#include "apis/v1alpha1/reasons/host.hpp"
+#include "apis/v1alpha1/reasons/repair.hpp"
+#include "e2e/sim/director.hpp"
+
+namespace endstate::sim {
+
+using reconcile::resource_of;
+
+// Half of the requests leave it to endstate to find the rule.
+void People::start_repair(const Step& step) {
+  const auto* machine = choose_machine(step);
+  if (machine == nullptr) return;
+  const std::string rule = step.who % 2 == 0 ? "kernel" : "";
+  stage_.tell("a person asks for a repair of " + machine->metadata.name.str() + " on " + machine->status.host_ref->name.str() +
+              (rule.empty() ? "" : " by the rule " + rule));
+  stage_.truth.repair_asked.insert(machine->metadata.uid.str());
+  stage_.site.patch(resource_of<api::Machine>, machine->metadata.name.str(),
+                    annotation(api::annotation::remediate_machine, rule + "@" + std::to_string(++requests_)));
+}
+
+const api::Repair* People::choose_repair(const Step& step) const {
+  if (const auto* cued = stage_.subject()) return stage_.records.open_repair_of(*cued);
+  std::vector<const api::Repair*> open;
+  for (const auto& [name, repair] : stage_.records.repairs.all)
+    if (!is_final(repair.status.phase)) open.push_back(&repair);
+  return open.empty() ? nullptr : open[step.who % open.size()];
+}
+
+void People::end_repair(const Step& step) {
+  const auto* repair = choose_repair(step);
+  if (repair == nullptr) return;
+  const auto name = repair->metadata.name.str();
+  stage_.truth.words["cancel " + repair->metadata.uid.str().substr(0, 8)] = stage_.now();  // so begin the ids of its orders
+  stage_.truth.left_alone.insert(repair->spec.subject.uid.str());
+  stage_.tell("a person " + std::string(step.move == Move::cancel_repair ? "cancels" : "deletes") + " Repair " + name);
+  if (step.move == Move::cancel_repair)
+    stage_.site.patch(resource_of<api::Repair>, name, annotation(api::annotation::cancel, "by a person"));
+  else
+    stage_.site.remove(resource_of<api::Repair>, name);
+}
+
+void People::acknowledge(const Step& step) {
+  const auto* repair = choose_repair(step);
+  if (repair == nullptr || repair->status.phase != api::RepairPhase::needs_human) return;
+  const auto name = repair->metadata.name.str(), ticket = "ticket " + std::to_string(++requests_);
+  stage_.tell("a person acknowledges Repair " + name + " with " + ticket);
+  stage_.site.patch(resource_of<api::Repair>, name, annotation(api::annotation::acknowledge, ticket));
+  stage_.after(step.lasts, [this, name, ticket] {
+    const auto* still = stage_.records.repairs.find(name);
+    if (still == nullptr || still->status.phase != api::RepairPhase::needs_human || stage_.site.troubles.api_down > 0) return;
+    stage_.tell("the person releases Repair " + name);
+    stage_.truth.repair_asked.insert(still->spec.subject.uid.str());
+    stage_.site.patch(resource_of<api::Repair>, name, annotation(api::annotation::release, ticket));
+  });
+}
+
+// What docs/runbook/MachineGone.md advises against.
+void People::remove_finalizer(const Step& step) {
+  const auto* machine = choose_machine(step);
+  if (machine == nullptr) return;
+  const auto name = machine->metadata.name.str(), uid = machine->metadata.uid.str(), host = machine->status.host_ref->name.str();
+  stage_.tell("a person deletes " + name + " on " + host + ", and removes its finalizer");
+  stage_.truth.deleted.insert(uid);
+  stage_.truth.orphaned.insert(uid);
+  stage_.truth.host(host)->last_harmed = stage_.now();
+  stage_.site.remove(resource_of<api::Machine>, name);
+  stage_.site.patch(resource_of<api::Machine>, name, {{"metadata", {{"finalizers", nullptr}}}});
+  stage_.after(step.lasts, [this, host, uid] { release_orphan(host, uid, 0); });
+}
+
+// The person acts only if the Host says that it is an orphan, and uses force if nothing else has helped.
+void People::release_orphan(const std::string& host, const std::string& machine_uid, int asked) {
+  constexpr int patience = 4;
+  const auto& stored = *stage_.records.hosts.find(host);
+  if (!stored.spec.consumer_ref || stored.spec.consumer_ref->uid != machine_uid) return;
+  const bool is_told = reconcile::is_true(stored.status.conditions, api::condition::orphaned) && stage_.site.troubles.api_down == 0;
+  if (is_told && (asked == 0 || asked == patience)) {
+    stage_.tell("a person releases " + host + (asked == 0 ? "" : " by force"));
+    stage_.site.patch(
+        resource_of<api::Host>, host,
+        asked == 0 ? annotation(api::annotation::release_host, machine_uid) : annotation(api::annotation::force_delete, "stuck"));
+  }
+  stage_.after(std::chrono::minutes(5), [=, this] { release_orphan(host, machine_uid, asked + (is_told ? 1 : 0)); });
+}
+
+}  // namespace endstate::sim
