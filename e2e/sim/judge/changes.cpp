@@ -143,8 +143,8 @@ void Judge::check_limits(const api::Machine& before, const api::Operation& op) {
     return std::ranges::count_if(records_.machines.all, [&](const auto& m) { return matches(m.second); });
   };
   if (op.type == OperationType::update) {
-    updates_.push_back(stage_.now());
-    while (stage_.now() - updates_.front() > budget_period - grant_lasts) updates_.pop_front();
+    updates_.try_emplace(op.id.str(), stage_.now());  // after the loss of a status, the same one begins again
+    std::erase_if(updates_, [&](const auto& update) { return stage_.now() - update.second > budget_period - grant_lasts; });
     exceeds(std::ssize(updates_), setup.budget_window, " updates begin in one window of ");
     exceeds(count(is_update), setup.budget_concurrent, " updates run at once, and maxConcurrent is ");
   }

@@ -1,7 +1,7 @@
 // Judge checks every write of the operators against the invariants of README.md. It sees the stored objects, the hosts as they really are,
 // and what people have said. It calls no code of the operator.
 #pragma once
-#include <deque>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -67,7 +67,7 @@ class Judge {
   const Truth& truth_;
   std::optional<Violation> violation_;
   Deadlines deadlines_{stage_};
-  std::deque<MonoTime> updates_;                          // when they began
+  std::map<std::string, MonoTime> updates_;               // when they began, by their ids
   std::map<std::string, MonoTime, std::less<>> unready_;  // since when a Machine isn't Ready
   std::set<std::string, std::less<>> out_already_;        // Machines that weren't Ready when they got their present revision
   std::set<std::string, std::less<>> condemned_;          // by uid: Machines that were deleted while their hardware awaited a person
