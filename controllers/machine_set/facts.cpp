@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
@@ -102,6 +103,12 @@ bool was_never_well(const MachineFact& f, const Text& r) {
   return !ready || !status.last_operation || ready->last_transition_time <= status.last_operation->end_time;
 }
 
+// Says whether nothing is wrong with the machine, and only its Node isn't open yet, as after a step of a repair.
+bool is_only_closed(const api::MachineStatus& status) {
+  const auto* ready = reconcile::find_condition(status.conditions, api::condition::ready);
+  return status.signs.empty() && ready && (ready->reason == api::reason::progressing || ready->reason == api::reason::scheduling_closed);
+}
+
 }  // namespace
 
 Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
@@ -170,7 +177,8 @@ Standing standing(const MachineFact& f, const Text& r, const Window& window) {
   if (f.settled && status.revision == r) {
     if (f.ready || f.unseen) return f.ill ? Standing::unhealthy : Standing::pending;
     if (!status.signs.empty() && std::ranges::all_of(status.signs, is_wish)) return Standing::ignored;  // it is isolated for that repair
-    return was_never_well(f, r) ? Standing::ignored : Standing::unhealthy;
+    if (was_never_well(f, r)) return Standing::ignored;
+    return is_only_closed(status) ? Standing::pending : Standing::unhealthy;
   }
   const auto& last = status.last_operation;
   if (!last || !(last->revision == r)) return Standing::pending;

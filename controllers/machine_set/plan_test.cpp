@@ -1055,6 +1055,16 @@ TEST_CASE("machines that endstate has lost sight of don't count as unhealthy: no
     for (const auto* a : actions_of(p, Verb::merge_patch, "Machine"))
       CHECK(encode_body(*a).find("was-unavailable\":\"") == std::string::npos);
   }
+  SECTION("one whose Node can't be reached is down before it gets the revision") {
+    auto& m = scene.machines[20];
+    set_ready(m, ConditionStatus::unknown, "NodeStatusUnknown", scene.now);
+    m.status.conditions.push_back({.type = api::condition::node_ready, .status = ConditionStatus::unknown, .reason = "NodeStatusUnknown"});
+    const auto p = scene.pass();
+    std::vector<Text> marked;
+    for (const auto* a : actions_of(p, Verb::merge_patch, "Machine"))
+      if (encode_body(*a).find("was-unavailable\":\"") != std::string::npos) marked.push_back(a->name);
+    CHECK(marked == std::vector{m.metadata.name});
+  }
   SECTION("a rollback waits as well") {
     scene.set.metadata.annotations.set(api::annotation::reject, revision_for("v2"));
     lose(0, 100);

@@ -85,7 +85,11 @@ std::optional<api::BlockedBy> by_sight(const RepairSnapshot& s) {
 std::optional<api::BlockedBy> by_cordon(const RepairSnapshot& s, const api::Repair& repair, const api::Machine& machine) {
   if (is_by_user(repair) || has_begun(repair.status) || repair.spec.signs.empty()) return std::nullopt;
   const auto onset = onset_of(repair);
-  if (!is_planned(machine, onset, s.now)) return std::nullopt;
+  // With the Machine's status the cordon is lost for a moment, and its time for good.
+  const bool was_planned = repair.status.blocked_by && repair.status.blocked_by->reason == api::reason::planned_downtime;
+  const bool is_uncordoned = was_in_service(machine) && !reconcile::is_true(machine.status.conditions, api::condition::cordoned);
+  const bool stays_planned = was_planned && !is_uncordoned && s.now - onset < planned_longest;
+  if (!stays_planned && !is_planned(machine, onset, s.now)) return std::nullopt;
   return blocked_by("Machine", machine.metadata.name, api::reason::planned_downtime,
                     "somebody had cordoned the Node before its first sign, as for a planned reboot: it is left alone until " +
                         reconcile::format_rfc3339(onset + planned_longest));

@@ -253,3 +253,14 @@ TEST_CASE("a machine that was out of service before counts against a revision on
   scene.now += seconds(10);
   CHECK(scene.pass().status->rejected_revisions.size() == (was_well ? 1 : 0));
 }
+
+TEST_CASE("a canary that only waits for its Node to be opened doesn't speak against the revision", "[machine_set]") {
+  auto scene = at_canary(4);
+  scene.set.spec.rollout.steps[0].analysis.emplace().health = api::HealthCheck{.max_unhealthy = api::IntOrPercent{}};
+  auto& m = canary_of(scene);
+  set_ready(m, api::ConditionStatus::false_, GENERATE("Progressing", "SchedulingClosed"), scene.now);
+  const bool has_sign = GENERATE(false, true);
+  if (has_sign) m.status.signs = {{.type = "KernelDeadlock", .status = api::ConditionStatus::true_, .since = scene.now}};
+  CHECK(scene.pass().status->rejected_revisions.size() == (has_sign ? 1 : 0));
+  if (!has_sign) CHECK(scene.set.status.rollout->step == scene.set.spec.rollout.steps[0].name);
+}

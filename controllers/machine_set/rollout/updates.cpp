@@ -9,6 +9,7 @@
 
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
+#include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
 #include "controllers/machine_set/write.hpp"
@@ -296,7 +297,7 @@ class Updater {
   void edit(const MachineFact& f, const Revision& to, bool back, std::string why) {
     const auto* from = revisions_.find(f.machine->metadata.labels.get(api::label::revision));
     // This is still true when it is written: the write carries the machine's resourceVersion, and fails if the machine has changed since.
-    const bool was_unavailable = !f.steady && !f.ready && !f.unseen;
+    const bool was_unavailable = !f.steady && !f.ready && (!f.unseen || is_down(*f.machine));
     out_.actions.push_back(edit_machine(*s_.set, *f.machine, from, to, was_unavailable, back, std::move(why), rollout_.rejected_mark));
   }
 

@@ -139,6 +139,17 @@ TEST_CASE("a Node that somebody had cordoned before its first sign is left alone
   if (!is_before) return;
   CHECK(waits_for(scene, 0) == reason::planned_downtime);
   SECTION("the hour is over") { scene.now += 1h; }
+  SECTION("the Machine's status is lost meanwhile") {
+    const auto status = std::exchange(scene.machine(0).status, {});
+    scene.run(10s);
+    scene.machine(0).status = status;
+    scene.machine(0).status.conditions.clear();
+    report(scene.machine(0), api::condition::cordoned, scene.now);
+    scene.run(30s);
+    CHECK(waits_for(scene, 0) == reason::planned_downtime);
+    CHECK_FALSE(has_done(scene, 0, Step::reboot));
+    scene.now += 1h;
+  }
   SECTION("the cordon is gone") { scene.machine(0).status.conditions.clear(); }
   SECTION("a user releases it") { scene.repairs[0].metadata.annotations.set(api::annotation::release, "it isn't planned"); }
   scene.run(30s);

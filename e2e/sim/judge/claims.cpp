@@ -105,7 +105,8 @@ void Judge::check_gates(const api::Repair& repair, const api::Machine& machine) 
     return record.step == api::RepairStepType::reboot && record.result != api::StepResult::skipped;
   });
   const auto& host = *truth_.host(machine.status.host_ref->name);
-  if (was_rebooted && stage_.host(host.name).has(fleet::FaultKind::node_not_ready) && !machine.metadata.deleting() &&
+  const bool is_changed = machine.metadata.deleting() || machine.status.operation;  // what that does to it isn't the Repair's matter
+  if (was_rebooted && stage_.host(host.name).has(fleet::FaultKind::node_not_ready) && !is_changed &&
       is_known(std::max(host.last_served, truth_.last_restored) + reported_within))
     fail("status", "Repair " + repair.metadata.name.str() + " has Recovered, but the Node of " + named(machine) + " isn't Ready");
 }
