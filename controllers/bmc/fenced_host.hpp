@@ -21,10 +21,13 @@ inline bool may_be_left_off(const v1alpha1::Host& host) {
 
 // Returns the message of the condition Wiped=False, for a host that is taken from `machine` while its agent is silent.
 inline std::string not_wiped_message(const v1alpha1::Host& host, std::string_view machine) {
-  return "freed from Machine " + std::string(machine) + " without its agent's word that it was wiped: " +
-         (is_fenced(host)         ? "a repair has switched it off, so switch it on"
-          : may_be_left_off(host) ? "a repair may have switched it off, so switch it on and bring the agent back"
-                                  : "bring the agent back") +
+  const auto& bmc = host.status.bmc;
+  std::string remedy = "bring the agent back";
+  if (is_fenced(host))
+    remedy = "a repair has switched it off, so switch it on";
+  else if (may_be_left_off(host) || (bmc && bmc->power == v1alpha1::PowerState::off))
+    remedy = "a repair may have switched it off, so switch it on and " + remedy;
+  return "freed from Machine " + std::string(machine) + " without its agent's word that it was wiped: " + remedy +
          ", or wipe the host by hand, delete its HostAssignment and set status.phase to Ready";
 }
 

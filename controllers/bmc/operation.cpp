@@ -4,6 +4,7 @@
 #include "apis/v1alpha1/enrolment.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
+#include "controllers/bmc/fenced_host.hpp"
 #include "controllers/bmc/pass.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/elapsed.hpp"
@@ -67,6 +68,7 @@ class PowerOperation {
     bmc_.operation_id = op_.id;
     bmc_.check = old.check;
     bmc_.on_due_time = old.on_due_time;
+    if (op_.step != Step::evict && is_fenced(p_.host)) bmc_.on_due_time = old.off_again_time;  // also if the BMC doesn't answer now
     if (old.boot_requests && old.result != api::BmcResult::done && op_.step != Step::reinstall) bmc_.boot_requests = 0;
     p_.failure = nullptr;
   }

@@ -715,6 +715,29 @@ TEST_CASE("bmc: a host whose operation has ended while it was off is switched on
   CHECK(r.status().on_due_time == WallTime{});
 }
 
+TEST_CASE("bmc: a fenced host is switched on later if its BMC doesn't answer during the reboot that follows", "[bmc]") {
+  Rig r(Step::evict);
+  r.reads("On");
+  CHECK(r.sends() == "ForceOff");
+  for (int i = 0; i < 3; ++i) {
+    r.pass_time(10s);
+    r.reads("Off");
+    r.run();
+  }
+  REQUIRE(r.is_done());
+  r.begin(Step::reboot, "r-2");
+  while (r.failure().empty()) {
+    r.pass_time(5s);
+    r.fails({Code::unavailable, "no reply", {}, {}});
+    r.run();
+    REQUIRE(r.s.now.wall < start + 1h);
+  }
+  r.machine->status.operation.reset();
+  r.pass_time(5min);
+  r.reads("Off");
+  CHECK(r.sends() == "On");
+}
+
 TEST_CASE("bmc: among several systems, only the one that is the Host is switched", "[bmc]") {
   Rig r;
   const std::string board_url = list_url + "/Board";

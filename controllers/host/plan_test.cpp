@@ -136,10 +136,11 @@ TEST_CASE("the mark of a host that a repair has switched off says so", "[host]")
   o.owner.reset();
   auto& bmc = o.record.status.bmc.emplace();
   bmc.power = is_off ? api::PowerState::off : api::PowerState::on;
-  bmc.off_again_time = reconcile::WallTime{} + std::chrono::hours(1);
+  const bool was_read_twice = GENERATE(true, false);
+  if (was_read_twice) bmc.off_again_time = reconcile::WallTime{} + std::chrono::hours(1);
   const auto body = reconcile::encode_body(o.plan().actions.at(0));
   CHECK((body.find("switch it on") != std::string::npos) == is_off);
-  CHECK((body.find("bring the agent back") != std::string::npos) == !is_off);
+  CHECK((body.find("bring the agent back") != std::string::npos) == !(is_off && was_read_twice));
 }
 
 TEST_CASE("the mark of a host whose Machine went just after ForceOff says that it may be off", "[host]") {
