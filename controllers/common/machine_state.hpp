@@ -57,7 +57,9 @@ inline bool finishes_late(const v1alpha1::Machine& m) {
   const auto& last = m.status.last_operation;
   if (!last || last->result == v1alpha1::OperationResult::succeeded) return false;
   const auto* ready = reconcile::find_condition(m.status.conditions, v1alpha1::condition::ready);
-  return ready && ready->reason == v1alpha1::reason::packages_pending;
+  if (!ready) return false;
+  return ready->reason == v1alpha1::reason::packages_pending ||
+         (ready->reason == v1alpha1::reason::waiting_for_agent && last->result == v1alpha1::OperationResult::lost);
 }
 
 // Returns whether the machine is unavailable or finishes late, or its Node is closed or can't be reached. That doesn't say yet whether the
@@ -87,6 +89,11 @@ inline bool is_paused(const v1alpha1::Cluster& c) {
 // Returns whether the agent ignores the spec because it has followed a later one, as after a restore of the cluster's etcd.
 inline bool is_ignored(const v1alpha1::HostAssignment& a) {
   return a.status.kept && a.status.kept->sequence >= a.spec.sequence.value_or(0);
+}
+
+// Returns whether the agent of an assignment that it ignores says what the host has now. That report, too, may be from a backup.
+inline bool reports_kept(const v1alpha1::HostAssignment& a, const v1alpha1::Machine& m) {
+  return is_ignored(a) && a.status.kept->sequence >= m.status.assignment_sequence.value_or(0);
 }
 
 // Returns whether the agent has observed the current spec. If it doesn't write observedGeneration, only the revision is compared.

@@ -185,6 +185,8 @@ TEST_CASE("a host that goes on with an update that was given up counts for maxUn
   reconcile::set_condition(status.conditions, {.type = "Ready", .status = ConditionStatus::unknown, .reason = "PackagesPending"}, start);
   status.last_operation = api::LastOperation{.id = "g1", .type = api::OperationType::update, .result = result};
   CHECK(w.one(w.ask(*w.machines[1])) == (result == OperationResult::succeeded ? "granted" : "b MaxUnavailable"));
+  reconcile::set_condition(status.conditions, {.type = "Ready", .status = ConditionStatus::unknown, .reason = "WaitingForAgent"}, start);
+  CHECK(w.one(w.ask(*w.machines[1])) == (result == OperationResult::lost ? "b MaxUnavailable" : "granted"));
 }
 
 TEST_CASE("out of sight only forced operations are permitted on machines; those on control planes go on", "[guard]") {

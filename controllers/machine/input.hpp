@@ -163,6 +163,7 @@ struct MachineInput {
   std::vector<reconcile::Outcome> failures;  // of the last pass
   // How long ago the API server refused a write to the Node, or an eviction; nullopt if that was long ago, or in an earlier process.
   std::optional<std::chrono::nanoseconds> node_refused, eviction_refused;
+  bool node_denied = false;  // it has objected to what the write to the Node says, and wasn't just busy
   std::optional<reconcile::Refused> refused;
   reconcile::MonoTime refused_at{};
 };

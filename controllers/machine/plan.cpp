@@ -13,10 +13,19 @@ using reconcile::Action, reconcile::kind_of;
 
 namespace {
 
+bool has_news(const Pass& p) {
+  const auto& stored = p.machine.status;
+  const auto type_of = [](const api::MachineSign& sign) { return std::pair(sign.type, sign.status); };
+  return stored.observed_generation != p.machine.metadata.generation ||
+         !std::ranges::equal(stored.signs, p.status.signs, {}, type_of, type_of);
+}
+
 reconcile::Plan finished(Pass& p, std::chrono::milliseconds settle) {
   if (p.lock_written) {
     const auto why = "lock: " + std::string(reconcile::name_of(p.status.operation->type));
     p.out.actions.insert(p.out.actions.begin(), reconcile::write::lock(p.machine, p.status, why));
+    // If the guard refuses again, nothing of this pass is written, and no other pass would follow before the next request.
+    if (p.in.refused && has_news(p)) p.again(std::chrono::milliseconds(200));
     return std::move(p.out);
   }
   if (p.is_last) return std::move(p.out);

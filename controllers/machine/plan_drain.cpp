@@ -246,7 +246,7 @@ bool drain(Pass& p, const api::Operation& op) {
   const WallTime start = op.drain_start_time == WallTime{} ? op.start_time : op.drain_start_time;
   const Drain d{op, start, p.left(start, drain_timeout(p.limits()))};
   close_for_drain(p, 0);
-  const bool awaits_cordon = p.cordons && !p.in.node_refused;  // if the API server refuses it, the taint alone must do
+  const bool awaits_cordon = p.cordons && !p.in.node_denied;  // if the API server refuses it, the taint alone must do
   return isolated_by_us(*p.in.node) && !awaits_cordon ? wait_for_pods(p, d) : close_first(p, d);
 }
 

@@ -70,7 +70,9 @@ std::optional<api::PackageIdentity> assigned(const Pass& p, const Text& slot) {
 
 void show_packages(Pass& p) {
   if (p.in_service && (!p.assignment || p.outdated)) return;  // the status is the only record of what the host has (outside/restore.cpp)
-  p.status.packages.clear();
+  // After a restore, the reports are those of the backup until the agent has seen the assignment.
+  const bool is_stale = p.in_service && !p.machine.status.operation && !p.packages.observed;
+  const auto known = std::exchange(p.status.packages, {});
   for (const Package& package : p.in.packages) {
     api::MachinePackageStatus s;
     s.name = package.slot;
@@ -86,6 +88,8 @@ void show_packages(Pass& p) {
       s.message = report->message;
       s.attempts = report->attempts;
     }
+    if (const auto at = std::ranges::find(known, s.name, &api::MachinePackageStatus::name); is_stale && at != known.end() && at->actual)
+      s.actual = at->actual;
     const bool silent = p.assignment && p.in.agent_silence && p.silent();
     const bool waiting = report && p.assignment && (p.differs || !p.packages.observed);
     s.state = silent    ? api::PackageState::unknown

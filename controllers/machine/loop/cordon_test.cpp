@@ -144,6 +144,21 @@ TEST_CASE_METHOD(CordonWorld, "where cordons and providerIDs are refused, an upd
   CHECK_FALSE(get<Pod>("db"));
 }
 
+TEST_CASE_METHOD(CordonWorld, "an API server that is only busy doesn't make a drain do without its cordon", "[machine]") {
+  int refusals = 2;
+  api_server.admit = [&](const reconcile::Call& c, const std::string& object) -> std::optional<reconcile::Error> {
+    if (c.resource->plural != "nodes" || c.verb != reconcile::Verb::json_patch) return std::nullopt;
+    if (!parse<Node>(object)->spec.unschedulable || refusals == 0) return std::nullopt;
+    --refusals;
+    return reconcile::Error{reconcile::Code::throttled, "too many requests"};
+  };
+  protects = false;
+  update("m1", "k-2", "rev2");
+  REQUIRE(settle([&] { return !get<Pod>("db"); }, 90));
+  CHECK(refusals == 0);
+  CHECK(is_cordoned());
+}
+
 TEST_CASE("a cordon is recorded before it is set, and none is left, whenever the operator dies", "[machine]") {
   reconcile::for_seeds(20, [](std::uint64_t seed) {
     CordonWorld w(seed);

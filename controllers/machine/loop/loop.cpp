@@ -241,7 +241,7 @@ void read_installed(const Snapshot& s, MachineInput& in) {
   };
   const auto& a = in.assignment;
   const auto& status = in.machine->status;
-  if (a && is_ignored(*a)) {
+  if (a && reports_kept(*a, *in.machine)) {
     if (a->status.kept->machine_uid == in.machine->metadata.uid) add(a->status.packages);
   } else if (!a || a->spec.sequence.value_or(0) < status.assignment_sequence.value_or(0)) {
     add(status.packages);
@@ -503,10 +503,14 @@ void MachineLoop::read_refusals(const Snapshot& s, MachineInput& in) const {
   auto& last = refusals_[key];
   for (const auto& f : s.memory.failures) {
     if (!f.resource || !is_refusal(f.error)) continue;
-    if (f.resource->plural == "nodes") last.node = s.now.mono;
+    if (f.resource->plural == "nodes") {
+      last.node = s.now.mono;
+      last.node_denied = last.node_denied || f.error.code != reconcile::Code::throttled || f.error.cause == reconcile::Cause::admission;
+    }
     if (f.resource->plural == "pods") last.eviction = s.now.mono;
   }
   if (last.node) in.node_refused = s.now.mono - *last.node;
+  in.node_denied = last.node_denied;
   if (last.eviction) in.eviction_refused = s.now.mono - *last.eviction;
 }
 

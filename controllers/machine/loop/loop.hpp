@@ -46,6 +46,7 @@ class MachineLoop final : public reconcile::Loop {
 
   struct Refusals {
     std::optional<reconcile::MonoTime> node, eviction;
+    bool node_denied = false;
   };
   // When the API server refused something last. It is kept while the Machine's status shows a refusal.
   mutable std::map<reconcile::Key, Refusals> refusals_;

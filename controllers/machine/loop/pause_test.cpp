@@ -280,3 +280,17 @@ TEST_CASE_METHOD(WordWorld, "a retry drains the Node, and then gives the host a 
   REQUIRE(granted.size() == 2);
   CHECK(assignment_of("m1")->spec.grant_id == granted.back().id());
 }
+
+TEST_CASE_METHOD(WordWorld, "a machine that a budget refuses again gets a pass in which it can report what is new", "[machine]") {
+  refuse("MachineUpdate");
+  update("m1", "k-2", "rev2");
+  steps(5);
+  REQUIRE(blocked() == "ChangeBudget/WindowFull");
+  update("m1", "k-2", "rev3");
+  pass("m1");
+  REQUIRE(last_plan.permit);
+  REQUIRE(m("m1")->status.observed_generation != m("m1")->metadata.generation);
+  CHECK(last_plan.again == 200ms);
+  pass("m1");
+  CHECK_FALSE(last_plan.permit);
+}

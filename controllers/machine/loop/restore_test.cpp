@@ -268,3 +268,23 @@ TEST_CASE_METHOD(RestoreWorld, "a Machine that Velero has restored with a new ui
   CHECK(node());
   CHECK(granted.empty());
 }
+
+TEST_CASE_METHOD(RestoreWorld, "a second restore doesn't take a host back to what a backup says that it has", "[machine]") {
+  auto earlier = *stored();
+  update_to_rev2();
+  const auto look = [&] {  // the host doesn't act meanwhile
+    for (int i = 0; i < 4; ++i, world.run_for(30s)) pass("m1");
+  };
+  SECTION("the agent hasn't reported since the first one") {
+    bring_back(earlier, false);
+    look();
+    REQUIRE(assigned() == "k-2");
+  }
+  SECTION("the backup has the agent's report after an earlier one") {
+    earlier.status.kept = {.sequence = *earlier.spec.sequence, .machine_uid = earlier.spec.machine_uid};
+  }
+  bring_back(earlier, false);
+  look();
+  CHECK(assigned() == "k-2");
+  CHECK(stored()->spec.revision == "rev2");
+}

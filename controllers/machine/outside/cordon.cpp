@@ -25,7 +25,7 @@ void put_cordon(Pass& p, reconcile::JsonPatch& patch) {
   const auto& owned = p.machine.status.owned;
   const bool recorded = p.lock_written || (owned && owned->cordon.value_or(false));
   // If the API server refuses cordons, the taint alone must do.
-  const bool refused = p.in.node_refused && (!patch.empty() || *p.in.node_refused < node_retry);
+  const bool refused = (p.in.node_denied && !patch.empty()) || p.in.node_refused.value_or(node_retry) < node_retry;
   if (!recorded || refused) return;
   patch.test("/metadata/resourceVersion", meta.resource_version).add("/spec/unschedulable", true);
   if (meta.annotations.empty()) patch.add("/metadata/annotations", reconcile::Labels());

@@ -38,7 +38,7 @@ std::optional<api::HostAssignmentSpec> installed_spec(const Pass& p) {
 
 void assign_installed(Pass& p, api::HostAssignmentSpec installed, const std::string& grant) {
   api::HostAssignment a = p.assignment ? *p.assignment : api::HostAssignment();
-  const bool reported = p.assignment && is_ignored(a);
+  const bool reported = p.assignment && reports_kept(a, p.machine);
   const bool has_that_info =
       reported && a.spec.cluster_info && a.status.cluster_info && a.spec.cluster_info->hash == a.status.cluster_info->hash;
   installed.cluster_info = p.in.cluster_info && !has_that_info ? *p.in.cluster_info : a.spec.cluster_info;
