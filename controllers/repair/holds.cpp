@@ -85,11 +85,11 @@ std::optional<api::BlockedBy> by_sight(const RepairSnapshot& s) {
 std::optional<api::BlockedBy> by_cordon(const RepairSnapshot& s, const api::Repair& repair, const api::Machine& machine) {
   if (is_by_user(repair) || has_begun(repair.status) || repair.spec.signs.empty()) return std::nullopt;
   const auto onset = onset_of(repair);
-  // With the Machine's status the cordon is lost for a moment, and its time for good.
-  const bool was_planned = repair.status.blocked_by && repair.status.blocked_by->reason == api::reason::planned_downtime;
-  const bool is_uncordoned = was_in_service(machine) && !reconcile::is_true(machine.status.conditions, api::condition::cordoned);
-  const bool stays_planned = was_planned && !is_uncordoned && s.now - onset < planned_longest;
-  if (!stays_planned && !is_planned(machine, onset, s.now)) return std::nullopt;
+  // If the Machine's status was lost, its cordon and its signs have begun anew together.
+  const auto& signs = machine.status.signs;
+  const auto first = std::ranges::min_element(signs, {}, &api::MachineSign::since);
+  const auto since = first == signs.end() ? onset : std::max(onset, first->since);
+  if (s.now - onset >= planned_longest || !is_planned(machine, since, s.now)) return std::nullopt;
   return blocked_by("Machine", machine.metadata.name, api::reason::planned_downtime,
                     "somebody had cordoned the Node before its first sign, as for a planned reboot: it is left alone until " +
                         reconcile::format_rfc3339(onset + planned_longest));
@@ -176,6 +176,8 @@ RepairTally::Hold RepairTally::by_change(const api::Repair& repair, const api::M
   const auto& name = machine.metadata.name;
   if (machine.metadata.deleting()) return blocked_by("Machine", name, api::reason::deleting, "the Machine is being deleted");
   const auto& op = machine.status.operation;
+  if (!op && !was_in_service(machine) && !machine.status.last_operation)
+    return blocked_by("Machine", name, api::reason::repairing, "the Machine's status doesn't say yet how it is");
   if (op && !is_order_of(repair, *op))
     return blocked_by("Machine", name, api::reason::revision_judged,
                       "another operation is in progress on the Machine: " + std::string(reconcile::name_of(op->type)));

@@ -167,6 +167,15 @@ std::optional<Text> free_name(const RepairSnapshot& s, Text name, const api::Rep
   return std::nullopt;
 }
 
+// Returns whether a Repair by that rule can take over from `ending`. It is open already if the write that ended this one has failed.
+bool can_take_over(const RepairSnapshot& s, const api::Machine& machine, const Match& next, const api::Repair& ending) {
+  const auto is_successor = [&](const auto& r) {
+    return r.get() != &ending && r->spec.subject.uid == machine.metadata.uid && r->spec.rule == next.rule->name &&
+           !is_final(r->status.phase);
+  };
+  return std::ranges::any_of(s.repairs, is_successor) || free_name(s, new_repair(machine, next).metadata.name, &ending);
+}
+
 // Those that wait for limits.active come first, the longest wait before the others, and then the oldest case.
 struct OpenCase {
   WallTime limited_since{};  // the present time if it doesn't wait for that, or no order gives way to it yet (holds.hpp)
@@ -279,7 +288,7 @@ class CasePlanner {
     const auto later = find_later_fault(s_, c.repair, progress.status, *c.machine);
     if (later.again) look(*later.again);
     if ((!later.takes_over && later.untold.empty()) || suspicion_about(*c.machine)) return false;
-    if (const auto& next = later.takes_over; next && free_name(s_, new_repair(*c.machine, *next).metadata.name, &c.repair)) {
+    if (const auto& next = later.takes_over; next && can_take_over(s_, *c.machine, *next, c.repair)) {
       progress.status.superseded_by = next->rule->name;
       end_case(c, progress, RepairPhase::cancelled,
                "rule " + next->rule->name.str() + " of RepairPolicy " + next->policy->metadata.name.str() + " takes over");

@@ -408,6 +408,9 @@ class CaseWalk {
     // What a person has done isn't in the history. Only if there never was a sign, nothing but `release` tells that it is done.
     const bool may_end = was_tried() || (st_.phase == RepairPhase::needs_human && !c_.repair.spec.signs.empty());
     if (st_.well_time == WallTime{} || !may_end || at_work) return false;
+    // No signs are judged during a deletion. So they have gone with the status, and the Host may still need its quarantine.
+    const auto& lock = c_.machine->status.operation;
+    if (lock && lock->type == api::OperationType::delete_) return false;
     const auto& steps = c_.repair.spec.workflow;
     const auto* step = step_of(c_, st_);
     if (!step && !steps.empty()) step = &steps.back();

@@ -144,6 +144,7 @@ TEST_CASE("a Node that somebody had cordoned before its first sign is left alone
     scene.run(10s);
     scene.machine(0).status = status;
     scene.machine(0).status.conditions.clear();
+    scene.machine(0).status.signs[0].since = scene.now;
     report(scene.machine(0), api::condition::cordoned, scene.now);
     scene.run(30s);
     CHECK(waits_for(scene, 0) == reason::planned_downtime);
@@ -187,8 +188,9 @@ TEST_CASE("a Host is suspected while its Repair needs a person and nothing else 
   Scene scene;
   scene.policies = {policy_of("p", {step_of(Step::hardware_repair)})};
   scene.break_machine(0);
-  bool is_suspected = false;
+  bool is_suspected = false, loses_status = false;
   SECTION("it needs a person") { is_suspected = true; }
+  SECTION("its Machine's status is lost during the deletion") { is_suspected = loses_status = true; }
   SECTION("the policy observes") { scene.policies[0].spec.mode.reset(); }
   SECTION("no Machine has come into service with its revision") {
     create_anew(scene, 0);
@@ -197,6 +199,13 @@ TEST_CASE("a Host is suspected while its Repair needs a person and nothing else 
   scene.run(20s);
   REQUIRE(waits_for(scene, 0) == reason::hardware_repair_wanted);
   CHECK(scene.repairs[0].status.suspects_host.value_or(false) == is_suspected);
+  if (is_suspected && loses_status) {
+    scene.machine(0).metadata.deletion_timestamp = scene.now;
+    scene.machine(0).status.operation = api::Operation{.id = "d", .type = api::OperationType::delete_};
+    scene.machine(0).status.signs.clear();
+    for (int i = 0; i < 3; ++i, scene.now += 60s) scene.pass();
+    CHECK(scene.repairs[0].status.phase == RepairPhase::needs_human);
+  }
   scene.machines.erase(scene.machines.begin());  // without its finalizer
   scene.pass();
   scene.pass();
@@ -257,4 +266,22 @@ TEST_CASE("new machines that all fail get no step, and hold no repair of a machi
   scene.run(40s);
   CHECK(has_done(scene, 0, Step::reboot) == works);
   CHECK(scene.count(RepairPhase::needs_human) == (works ? 0U : 6U));
+}
+
+TEST_CASE("a Repair gives way to its successor, also if that was opened and the write of its own end has failed", "[repair]") {
+  Scene scene;
+  scene.policies[0].spec.rules = {rule_of("node", "NodeReady", {step_of(Step::reboot)}),
+                                  rule_of("minor", "Ill", {step_of(Step::escalate)})};
+  scene.break_machine(0);
+  scene.run(30s);
+  const auto first = scene.repairs[0];
+  scene.machine(0).status.signs.push_back(sign_of("NodeReady", scene.now));
+  scene.now += 60s;
+  scene.pass();
+  REQUIRE(scene.repairs.size() == 2);
+  const auto find_first = [&] { return std::ranges::find(scene.repairs, first.metadata.name, [](auto& r) { return r.metadata.name; }); };
+  find_first()->status = first.status;
+  scene.run(30s);
+  CHECK(find_first()->status.superseded_by == "node");
+  CHECK(has_done(scene, 0, Step::reboot));
 }
