@@ -84,7 +84,8 @@ void judge_faults(const MachineSetSnapshot& s, const Revisions& revisions, Machi
   const auto& rollout = s.set->status.rollout;
   if (!f.ready || !f.settled || !rollout || !(f.revision == revisions.update) || revisions.update == revisions.current) return;
   const auto& last = m.status.last_operation;
-  const auto updated = last && last->revision == f.revision ? last->start_time : rollout->start_time;
+  // No signs are judged during an update, so the status that ends it still has those from before.
+  const auto updated = last && last->revision == f.revision ? last->end_time : rollout->start_time;
   const bool is_new = std::ranges::any_of(faults, [&](const api::MachineSign* sign) { return sign->since >= updated && !is_wish(*sign); });
   if (!is_new) return;
   f.ailing = is_in_suspected_place(s, m);  // then the fault doesn't speak against the revision, but the machine can't speak for it
@@ -175,7 +176,7 @@ Standing standing(const MachineFact& f, const Text& r, const Window& window) {
   }
   if (f.in_flight) return Standing::pending;
   if (f.settled && status.revision == r) {
-    if (f.ready || f.unseen) return f.ill ? Standing::unhealthy : Standing::pending;
+    if (!is_unavailable(*f.machine)) return f.ill ? Standing::unhealthy : Standing::pending;
     if (!status.signs.empty() && std::ranges::all_of(status.signs, is_wish)) return Standing::ignored;  // it is isolated for that repair
     if (was_never_well(f, r)) return Standing::ignored;
     return is_only_closed(status) ? Standing::pending : Standing::unhealthy;

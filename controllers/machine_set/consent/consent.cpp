@@ -31,6 +31,7 @@ bool is_abort_pending(const MachineSet& set, std::string_view revision) {
 // Of two words that contradict each other, the later one holds: a deletion, an abort, or an edit of one Machine during a pause.
 bool is_asked_for_in_pause(const MachineSet& set, const Machine& m, OperationType operation, std::string_view revision) {
   const bool aborted = set.status.rollout && set.status.rollout->aborted_in_pause.value_or(false);
+  if (operation == OperationType::create && v1alpha1::type(set.spec.rollout) != v1alpha1::RolloutType::recreate) return false;
   if (operation != OperationType::delete_) return m.status.revision == revision || (aborted && set.status.current_revision == revision);
   const auto* pause = pause_shown_by(set);
   return m.metadata.annotations.has(v1alpha1::annotation::force_delete) || (aborted && is_rejected_in(set, revision)) ||

@@ -125,6 +125,9 @@ TEST_CASE("an abort takes a paused rollout back, and the pause holds for all els
     CHECK(run_set(scene) == 1);
     CHECK(given(scene, "v2") == 0);
     CHECK(may_begin(scene, OperationType::rollback) == 1);
+    auto waiting = machine_of(scene.set, "new", "v1");
+    waiting.status = {};
+    CHECK(endstate::withheld_by_set(scene.set, waiting, OperationType::create));
     finish_updates(scene);
     CHECK(run_set(scene) == 0);
     CHECK(scene.set.status.rollout->phase == api::RolloutPhase::rolled_back);
@@ -232,6 +235,9 @@ TEST_CASE("a fault that a repair rule names speaks against the revision that bro
   bool rejects = false;
   SECTION("after the rule's time") { rejects = true; }
   SECTION("not if it was there before") { canary.status.signs[0].since = epoch; }
+  SECTION("not if it came just when the update began") {
+    canary.status.last_operation = {.revision = revision_for("v2"), .start_time = scene.now, .end_time = scene.now + seconds(20)};
+  }
   SECTION("not if no rule names it") { canary.status.signs[0].type = "FeatureEnabled"; }
   SECTION("not if its whole rack broke") { scene.cluster.suspects = {{.scope = api::SuspectScope::rack, .value = "a/r1"}}; }
   scene.now += seconds(29);
@@ -240,6 +246,22 @@ TEST_CASE("a fault that a repair rule names speaks against the revision that bro
   const auto rejected = scene.pass().status->rejected_revisions;
   REQUIRE(rejected.size() == (rejects ? 1 : 0));
   if (rejects) CHECK_THAT(rejected[0].message.str(), Catch::Contains(canary.metadata.name.str() + " is unhealthy: KernelDeadlock=True"));
+}
+
+TEST_CASE("a machine that has a fault is no canary while there are others, because the fault could hide a new one", "[machine_set]") {
+  auto scene = settled(4, "v1");
+  auto policy = std::make_shared<api::RepairPolicy>();
+  policy->spec.rules.emplace_back().when = {{.type = "KernelDeadlock", .lasts = seconds(30)}};
+  scene.policies = {policy};
+  const auto well = GENERATE(0U, 3U, 4U);
+  for (std::size_t i = 0; i < 4; ++i)
+    if (i != well) scene.machines[i].status.signs = {{.type = "KernelDeadlock", .status = api::ConditionStatus::true_, .since = epoch}};
+  scene.set.spec.rollout.steps = {promoted_canary()};
+  edit_template(scene, "v2");
+  run_set(scene);
+  finish_updates(scene);
+  REQUIRE(given(scene, "v2") == 1);
+  CHECK(canary_of(scene).status.signs.empty() == (well < 4));
 }
 
 TEST_CASE("a machine that was out of service before counts against a revision only once it was well with it", "[machine_set]") {
@@ -263,4 +285,35 @@ TEST_CASE("a canary that only waits for its Node to be opened doesn't speak agai
   if (has_sign) m.status.signs = {{.type = "KernelDeadlock", .status = api::ConditionStatus::true_, .since = scene.now}};
   CHECK(scene.pass().status->rejected_revisions.size() == (has_sign ? 1 : 0));
   if (!has_sign) CHECK(scene.set.status.rollout->step == scene.set.spec.rollout.steps[0].name);
+}
+
+TEST_CASE("a cordoned canary that couldn't be seen doesn't speak against the revision", "[machine_set]") {
+  auto scene = at_canary(4);
+  scene.set.spec.rollout.steps[0].analysis.emplace().health = api::HealthCheck{.max_unhealthy = api::IntOrPercent{}};
+  auto& m = canary_of(scene);
+  reconcile::set_condition(m.status.conditions, {.type = "Cordoned", .status = api::ConditionStatus::true_, .reason = "Cordoned"},
+                           scene.now);
+  const bool is_broken = GENERATE(false, true);
+  set_ready(m, api::ConditionStatus::unknown, is_broken ? "NodeUnhealthy" : "ConnectionLost", scene.now);
+  CHECK(scene.pass().status->rejected_revisions.size() == (is_broken ? 1 : 0));
+}
+
+TEST_CASE("a canary's soak doesn't count the time before a pause in which the cluster wasn't seen", "[machine_set]") {
+  auto scene = at_canary(4);
+  scene.set.spec.rollout.steps[0].pause = api::Pause{.type = api::PauseType::duration, .seconds = seconds(180)};
+  run_set(scene);
+  scene.cluster.gaps = {{scene.now + seconds(10), scene.now + seconds(900)}};
+  scene.now += seconds(900);
+  pause(scene);
+  run_set(scene);
+  scene.now += seconds(1000);
+  scene.set.metadata.annotations.erase(api::annotation::paused);
+  note_edit(scene);
+  run_set(scene);
+  scene.now += seconds(169);
+  run_set(scene);
+  CHECK(given(scene, "v2") == 1);
+  scene.now += seconds(1);
+  run_set(scene);
+  CHECK(given(scene, "v2") > 1);
 }

@@ -65,12 +65,15 @@ void choose_direction(RolloutState& r, bool asked_to_reject) {
 void skip_pause(const MachineSetSnapshot& s, api::RolloutStatus& st) {
   const auto* paused = reconcile::find_condition(s.set->status.conditions, api::condition::paused);
   if (!paused || paused->status != api::ConditionStatus::true_ || paused->last_transition_time > s.now) return;
-  const auto pause = elapsed(paused->last_transition_time, s.now, {});  // the whole time counts, whether the cluster was seen or not
-  if (st.pause_start_time != WallTime{}) st.pause_start_time += pause;
-  if (st.last_progress_time != WallTime{}) st.last_progress_time += pause;
+  // To add the length of the pause could move a start over a time in which the cluster wasn't seen, and that would count then.
+  const auto skip = [&](WallTime& start) {
+    if (start != WallTime{}) start = began(elapsed(start, paused->last_transition_time, s.cluster.gaps), s.now, s.cluster.gaps);
+  };
+  skip(st.pause_start_time);
+  skip(st.last_progress_time);
   if (!st.analysis) return;
   for (auto& p : st.analysis->probes)
-    if (p.start_time != WallTime{} && p.end_time == WallTime{}) p.start_time += pause;
+    if (p.end_time == WallTime{}) skip(p.start_time);
 }
 
 RolloutPlan plan_rollout(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts,

@@ -177,7 +177,7 @@ class Updater {
   // Canaries are available machines, because others would say nothing about the revision. Later steps begin with unavailable ones: they
   // take no room, and the new revision may repair them. Then come machines of an abandoned revision. Unresponsive ones are last.
   std::vector<const MachineFact*> forward_order() const {
-    std::vector<const MachineFact*> unavailable, cordoned, abandoned, available, unseen, unresponsive;
+    std::vector<const MachineFact*> unavailable, impaired, abandoned, available, unseen, unresponsive;
     bool pending = false;
     for (const auto& f : facts_.live) {
       if (f.revision == revisions_.update) pending = pending || !f.steady;
@@ -188,14 +188,14 @@ class Updater {
         unseen.push_back(&f);
       else if (!f.steady)
         unavailable.push_back(&f);
-      else if (f.cordoned)
-        cordoned.push_back(&f);
+      else if (f.cordoned || (f.has_faults && rollout_.first_step))
+        impaired.push_back(&f);
       else
         (f.revision == rollout_.current ? available : abandoned).push_back(&f);
     }
     const auto pick = api::pick(s_.set->spec.rollout);
     const auto count = std::min<std::size_t>(static_cast<std::size_t>(rollout_.need), max_actions);
-    const bool too_few = abandoned.empty() && available.empty() ? cordoned.size() < count : abandoned.size() + available.size() < count;
+    const bool too_few = abandoned.empty() && available.empty() ? impaired.size() < count : abandoned.size() + available.size() < count;
     if (room_ <= 0) {  // no available machine can be updated: their order doesn't matter, and one is enough for take() to report that
       abandoned.resize(std::min<std::size_t>(abandoned.size(), 1));
       available.resize(std::min<std::size_t>(available.size(), 1));
@@ -204,7 +204,7 @@ class Updater {
     const auto add = [&](const std::vector<const MachineFact*>& some) { out.insert(out.end(), some.begin(), some.end()); };
     if (rollout_.first_step) {
       abandoned.insert(abandoned.end(), available.begin(), available.end());
-      if (abandoned.empty()) add(cordoned);  // without pods they say little
+      if (abandoned.empty()) add(impaired);  // they say little: they get no pods, or their fault hides a new one
       add(pick_order(std::move(abandoned), facts_, pick, revisions_.update, count));
       // If too few machines are available, or others use up maxUnavailable, the canaries are unavailable ones. In the second case no more
       // follow those that have failed: they can't reject the revision, so a bad one would reach them all.
@@ -212,7 +212,7 @@ class Updater {
       return out;
     }
     add(unavailable);
-    add(cordoned);
+    add(impaired);
     add(pick_order(std::move(abandoned), facts_, pick, revisions_.update, count));
     add(pick_order(std::move(available), facts_, pick, revisions_.update, count));
     add(unseen);

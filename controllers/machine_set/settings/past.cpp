@@ -19,14 +19,16 @@ void each_own_or_orphan(const MachineSetSnapshot& s, const Look& look) {
     walk<ReadParts::settings>(*some, std::identity(), [&](const Ref<api::Machine>& m) { look(*m); });
 }
 
-// Returns when the machine began to get the revision that it should have. A repair leaves no record of that.
+// Returns when the machine began to get the revision that it should have. A repair leaves no record of that. After the loss of its
+// status, a machine has a creation that began long ago, whatever its revision. So of a creation, the end counts.
 std::optional<WallTime> arrival_time(const api::Machine& m, WallTime now) {
   const auto wanted = desired_revision(m);
   const auto brings_it = [&](const auto& op) {
     return op && op->revision == wanted && (op->type == api::OperationType::create || op->type == api::OperationType::update);
   };
-  if (brings_it(m.status.operation)) return m.status.operation->start_time;
-  if (brings_it(m.status.last_operation)) return m.status.last_operation->start_time;
+  if (const auto& op = m.status.operation; brings_it(op)) return op->type == api::OperationType::create ? now : op->start_time;
+  if (const auto& op = m.status.last_operation; brings_it(op))
+    return op->type == api::OperationType::create ? op->end_time : op->start_time;
   return m.status.revision.empty() || m.status.revision == wanted ? std::nullopt : std::optional(now);
 }
 
