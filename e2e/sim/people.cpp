@@ -59,6 +59,7 @@ void People::act(const Step& step) {
       if (stage_.truth.drains_raised != never) return;
       stage_.tell("drains get more time");
       stage_.truth.drains_raised = stage_.now();
+      stage_.truth.edit_unseen = stage_.now() - stage_.truth.set_forgot < seconds(30);
       return push(stage_.truth.wanted);
     case Move::scale: return scale(step);
     case Move::abort:
@@ -210,6 +211,8 @@ void People::lose(const Step& step) {
   if (step.move == Move::lose_set_status) {
     if (!stage_.records.set().spec.replicas) return;  // the status is the only record of its size
     stage_.tell("the set's status is lost");
+    stage_.truth.set_forgot = stage_.now();
+    stage_.truth.edit_unseen = stage_.truth.edit_unseen || stage_.now() - stage_.truth.drains_raised < seconds(30);
     std::erase_if(stage_.truth.words, [](const auto& word) { return word.first.starts_with("abort "); });
     site.patch(resource_of<api::MachineSet>, the_set, {{"status", nullptr}}, "status");
     return;

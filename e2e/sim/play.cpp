@@ -20,7 +20,9 @@ template <class Actors, class Referee>
 class Performance {
  public:
   Performance(const Story& story, const Watching& watching)
-      : story_(story), watching_(watching), stage_(story, watching.blindfold, log()), people_(stage_), judge_(stage_) {}
+      : story_(story), watching_(watching), stage_(story, watching.blindfold, log()), people_(stage_), judge_(stage_) {
+    stage_.is_verbose = watching.log;
+  }
 
   Outcome run() {
     auto violation = begin();

@@ -19,6 +19,7 @@ struct Stage {
   Truth truth;
   MonoTime began{};                // the time 0 of the story
   std::vector<std::string> lines;  // what has happened, for a developer
+  bool is_verbose = false;         // the lines also tell how each machine's health changes
   std::string cued;                // during a step that has waited for a cue: the Machine that gave it
 
   MonoTime now() const { return site.world.now(); }

@@ -60,7 +60,8 @@ struct Truth {
   std::set<std::string, std::less<>> orphaned;      // the same: ... and has removed its finalizer
   std::set<std::string, std::less<>> ever_aborted;  // revisions
   std::int64_t replicas = 0;
-  MonoTime scaled = never, drains_raised = never;
+  MonoTime scaled = never, drains_raised = never, set_forgot = never;
+  bool edit_unseen = false;  // drains got more time just when the set lost its status, by which it knows of such an edit
 
   MonoTime last_disturbed = never;  // the operators' view may be late: by the network, a freeze, or an API server
   MonoTime last_restored = never;

@@ -28,6 +28,14 @@ bool asks_for_reboot(const api::HostAssignment* before, const api::HostAssignmen
   });
 }
 
+std::string health_of(const api::Machine& machine) {
+  std::string text;
+  for (const auto& c : machine.status.conditions)
+    if (c.type == api::condition::ready) text += " Ready=" + std::string(reconcile::name_of(c.status)) + " (" + c.reason.str() + ")";
+  for (const auto& sign : machine.status.signs) text += ", " + sign.type.str() + "=" + std::string(reconcile::name_of(sign.status));
+  return text.empty() ? " no status" : text;
+}
+
 }  // namespace
 
 // ---- Machines ----
@@ -37,6 +45,9 @@ void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
   const auto name = after->metadata.name.str();
   if (before == nullptr) out_already_.erase(name);
   if (!after->status.host_ref) repair_reboots_.erase(name);  // its status, with the record of its repairs, is lost
+  if (before != nullptr && before->status.operation && !after->status.host_ref) lost_updates_.insert(before->status.operation->id.str());
+  if (stage_.is_verbose && (before == nullptr || health_of(*before) != health_of(*after)))
+    stage_.tell("        " + name + " has" + health_of(*after));
   if (is_ready(*after))
     unready_.erase(name);
   else
@@ -145,7 +156,8 @@ void Judge::check_limits(const api::Machine& before, const api::Operation& op) {
   if (op.type == OperationType::update) {
     updates_.try_emplace(op.id.str(), stage_.now());  // after the loss of a status, the same one begins again
     std::erase_if(updates_, [&](const auto& update) { return stage_.now() - update.second > budget_period - grant_lasts; });
-    exceeds(std::ssize(updates_), setup.budget_window, " updates begin in one window of ");
+    const auto is_on_record = [&](const auto& update) { return !lost_updates_.contains(update.first); };
+    exceeds(std::ranges::count_if(updates_, is_on_record), setup.budget_window, " updates begin in one window of ");
     exceeds(count(is_update), setup.budget_concurrent, " updates run at once, and maxConcurrent is ");
   }
   if (!is_ready(before) || before.status.operation || before.metadata.deleting() ||
@@ -202,7 +214,7 @@ void Judge::check_spread(const api::Machine& deleted) {
 
 void Judge::check_freed(const api::Host& host, const api::ConsumerRef& machine) {
   if (!condemned_.contains(machine.uid.view()) || truth_.orphaned.contains(machine.uid.view()) ||
-      truth_.left_alone.contains(machine.uid.view()))
+      truth_.left_alone.contains(machine.uid.view()) || truth_.words.contains("observe"))
     return;
   if (!reconcile::is_true(host.status.conditions, api::condition::quarantined))
     fail("status", host.metadata.name.str() + " is free and not quarantined, although its hardware awaited a person");
@@ -274,7 +286,8 @@ void Judge::check_drained(const api::Machine& machine, const std::string& what) 
   const auto* pod = records_.pods.find(machine.status.node_ref->name);
   const auto& host = *truth_.host(machine.status.node_ref->name);
   const auto since_start = stage_.now() - locked_[machine.metadata.name.str()];
-  const bool is_raised = truth_.drains_raised != never && truth_.last_disturbed + well_for_sure < truth_.drains_raised &&
+  const bool is_raised = truth_.drains_raised != never && !truth_.edit_unseen &&
+                         truth_.last_disturbed + well_for_sure < truth_.drains_raised &&
                          truth_.drains_raised + seconds(30) < stage_.now() - since_start + drain_limit;
   if (pod != nullptr && since_start < (is_raised ? longer_drain_limit : drain_limit) &&
       stage_.now() - host.last_harmed > since_start + well_for_sure)

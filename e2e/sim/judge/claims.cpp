@@ -45,6 +45,11 @@ void Judge::saw_set(const api::MachineSet* before, const api::MachineSet* after)
   if (!before->spec.replicas) spec.replicas.reset();
   if (!(spec == before->spec)) fail("owners", "the operator has changed the set's spec");
   const auto& status = after->status;
+  // An abort that an edit has overtaken is ignored, and the person is told so.
+  if (const auto aborted = before->metadata.annotations.get(api::annotation::reject);
+      !after->metadata.annotations.has(api::annotation::reject) && status.handled.reject != aborted &&
+      !aborted.starts_with(status.update_revision.view()))
+    stage_.truth.words.erase("abort " + std::string(aborted.substr(0, aborted.find('@'))));
   const auto phase = [](const api::MachineSet& s) {
     const auto& r = s.status.rollout;
     return r ? r->revision.str() + " is " + std::string(reconcile::name_of(r->phase)) + " " + r->step.str() : std::string();
@@ -56,7 +61,8 @@ void Judge::saw_set(const api::MachineSet* before, const api::MachineSet* after)
       check_rejection(rejected);
   if (const auto current = revisions_.find(status.current_revision.view()); current != revisions_.end() && current->second.bad)
     fail("canary", "the bad revision " + current->first + " has become the current one");
-  if (!is_complete(*after) || is_complete(*before)) return;
+  // Machines that were out of reach catch up later, and the rollout stays Complete meanwhile.
+  if (!is_complete(*after) || phase(*before) == phase(*after)) return;
   for (const auto& [name, machine] : records_.machines.all) {
     if (machine.metadata.deleting() || !reconcile::is_true(machine.status.conditions, api::condition::ready)) continue;
     for (const auto& [slot, version] : truth_.wanted)
@@ -138,7 +144,8 @@ void Judge::saw_repair(const api::Repair* before, const api::Repair* after) {
   const bool stays = (is_about("kernel", "KernelDeadlock") && model.has(fleet::FaultKind::kernel_deadlock)) ||
                      (is_about("unreachable", "NodeReady") && is_away);
   const auto& host = *truth_.host(machine->status.host_ref->name);
-  if (stays && stage_.now() - std::max(host.last_well, truth_.last_restored) > noticed_within && !model.has(fleet::FaultKind::host_down))
+  if (stays && stage_.now() - std::max({host.last_well, host.last_harmed, truth_.last_restored}) > noticed_within &&
+      !model.has(fleet::FaultKind::host_down))
     fail("status", "Repair " + after->metadata.name.str() + " has Recovered, but " + named(*machine) + " still has its fault");
 }
 

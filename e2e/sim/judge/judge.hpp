@@ -67,6 +67,7 @@ class Judge {
   const Truth& truth_;
   std::optional<Violation> violation_;
   Deadlines deadlines_{stage_};
+  std::set<std::string> lost_updates_;                    // with their statuses, perhaps before the guard saw them begin
   std::map<std::string, MonoTime> updates_;               // when they began, by their ids
   std::map<std::string, MonoTime, std::less<>> unready_;  // since when a Machine isn't Ready
   std::set<std::string, std::less<>> out_already_;        // Machines that weren't Ready when they got their present revision
