@@ -491,6 +491,14 @@ void MachineLoop::read_guard_refusal(const Snapshot& s, MachineInput& in) const 
   in.refused_at = s.memory.refused_at < known.since ? reconcile::MonoTime::min() : s.memory.refused_at;
 }
 
+void LastRefusals::note(const reconcile::Outcome& failure, reconcile::MonoTime now) {
+  if (!failure.resource || !is_refusal(failure.error)) return;
+  if (failure.resource->plural == "pods") eviction = now;
+  if (failure.resource->plural != "nodes") return;
+  node = now;
+  node_denied = node_denied || failure.error.code != reconcile::Code::throttled || failure.error.cause == reconcile::Cause::admission;
+}
+
 // Remembers when the API server refused something, so that it isn't tried again at once, however often the machine is looked at.
 void MachineLoop::read_refusals(const Snapshot& s, MachineInput& in) const {
   const Key key = in.machine->metadata.key();
@@ -501,14 +509,7 @@ void MachineLoop::read_refusals(const Snapshot& s, MachineInput& in) const {
     return;
   }
   auto& last = refusals_[key];
-  for (const auto& f : s.memory.failures) {
-    if (!f.resource || !is_refusal(f.error)) continue;
-    if (f.resource->plural == "nodes") {
-      last.node = s.now.mono;
-      last.node_denied = last.node_denied || f.error.code != reconcile::Code::throttled || f.error.cause == reconcile::Cause::admission;
-    }
-    if (f.resource->plural == "pods") last.eviction = s.now.mono;
-  }
+  for (const auto& f : s.memory.failures) last.note(f, s.now.mono);
   if (last.node) in.node_refused = s.now.mono - *last.node;
   in.node_denied = last.node_denied;
   if (last.eviction) in.eviction_refused = s.now.mono - *last.eviction;

@@ -15,6 +15,14 @@ class AlertBook;  // controllers/repair/loop/alert_book.hpp
 
 namespace endstate::machine {
 
+// When the API server last refused a write for one machine.
+struct LastRefusals {
+  std::optional<reconcile::MonoTime> node, eviction;
+  bool node_denied = false;
+
+  void note(const reconcile::Outcome& failure, reconcile::MonoTime now);
+};
+
 class MachineLoop final : public reconcile::Loop {
  public:
   // `alerts` has the alerts that fire for Machines. It must outlive this. Null: no alerts are known.
@@ -44,12 +52,8 @@ class MachineLoop final : public reconcile::Loop {
   };
   mutable std::map<std::string, Info, std::less<>> infos_;  // by connection
 
-  struct Refusals {
-    std::optional<reconcile::MonoTime> node, eviction;
-    bool node_denied = false;
-  };
   // When the API server refused something last. It is kept while the Machine's status shows a refusal.
-  mutable std::map<reconcile::Key, Refusals> refusals_;
+  mutable std::map<reconcile::Key, LastRefusals> refusals_;
 
   struct Wish {  // what is wanted of a machine, as far as its requests for permits depend on it
     std::size_t hash = 0;
