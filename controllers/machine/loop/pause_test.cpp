@@ -286,7 +286,7 @@ TEST_CASE_METHOD(WordWorld, "a machine that a budget refuses again gets a pass i
   update("m1", "k-2", "rev2");
   steps(5);
   REQUIRE(blocked() == "ChangeBudget/WindowFull");
-  update("m1", "k-2", "rev3");
+  edit(R"({"deletion":{"nodeDrainTimeoutSeconds":77}})");
   pass("m1");
   REQUIRE(last_plan.permit);
   REQUIRE(m("m1")->status.observed_generation != m("m1")->metadata.generation);
