@@ -264,6 +264,22 @@ TEST_CASE("a machine that has a fault is no canary while there are others, becau
   CHECK(canary_of(scene).status.signs.empty() == (well < 4));
 }
 
+TEST_CASE("if healthy machines are too few for the canary, those with a fault come before unavailable ones", "[machine_set]") {
+  auto scene = settled(3, "v1");
+  auto policy = std::make_shared<api::RepairPolicy>();
+  policy->spec.rules.emplace_back().when = {{.type = "KernelDeadlock", .lasts = seconds(30)}};
+  scene.policies = {policy};
+  set_ready(scene.machines[0], api::ConditionStatus::false_, "NodeUnhealthy", epoch);
+  scene.machines[1].status.signs = {{.type = "KernelDeadlock", .status = api::ConditionStatus::true_, .since = epoch}};
+  scene.set.spec.rollout.max_unavailable = api::IntOrPercent{3, false};
+  scene.set.spec.rollout.steps = {promoted_canary()};
+  scene.set.spec.rollout.steps[0].updated = api::IntOrPercent{2, false};
+  edit_template(scene, "v2");
+  run_set(scene);
+  CHECK(given(scene, "v2") == 2);
+  CHECK(scene.machines[0].spec.packages[0].version_ref.name == "v1");
+}
+
 TEST_CASE("a machine that was out of service before counts against a revision only once it was well with it", "[machine_set]") {
   auto scene = at_canary(4);
   scene.set.spec.rollout.steps[0].analysis.emplace().health = api::HealthCheck{.max_unhealthy = api::IntOrPercent{}};

@@ -195,7 +195,7 @@ class Updater {
     }
     const auto pick = api::pick(s_.set->spec.rollout);
     const auto count = std::min<std::size_t>(static_cast<std::size_t>(rollout_.need), max_actions);
-    const bool too_few = abandoned.empty() && available.empty() ? impaired.size() < count : abandoned.size() + available.size() < count;
+    const auto healthy = abandoned.size() + available.size();
     if (room_ <= 0) {  // no available machine can be updated: their order doesn't matter, and one is enough for take() to report that
       abandoned.resize(std::min<std::size_t>(abandoned.size(), 1));
       available.resize(std::min<std::size_t>(available.size(), 1));
@@ -204,11 +204,11 @@ class Updater {
     const auto add = [&](const std::vector<const MachineFact*>& some) { out.insert(out.end(), some.begin(), some.end()); };
     if (rollout_.first_step) {
       abandoned.insert(abandoned.end(), available.begin(), available.end());
-      if (abandoned.empty()) add(impaired);  // they say little: they get no pods, or their fault hides a new one
       add(pick_order(std::move(abandoned), facts_, pick, revisions_.update, count));
+      if (healthy < count) add(impaired);  // they say little: they get no pods, or their fault hides a new one
       // If too few machines are available, or others use up maxUnavailable, the canaries are unavailable ones. In the second case no more
       // follow those that have failed: they can't reject the revision, so a bad one would reach them all.
-      if (too_few || (room_ <= 0 && !pending)) add(unavailable);
+      if (healthy + impaired.size() < count || (room_ <= 0 && !pending)) add(unavailable);
       return out;
     }
     add(unavailable);
