@@ -141,6 +141,7 @@ std::int64_t highest_sequence(const api::HostAssignment& a);  // that of its spe
 void assess(Pass& p);       // facts.cpp
 void judge_gates(Pass& p);  // plan_gates.cpp: judges the gates, and sets the conditions that other components report
 void judge_signs(Pass& p);  // repair/signs.cpp: what is wrong with a machine in service, for its repair
+bool same_signs(const std::vector<api::MachineSign>& a, const std::vector<api::MachineSign>& b);
 
 // facts.cpp: returns HostAssignment.spec.values for the desired packages. Fails if the Cluster doesn't say a value that they use.
 Result<reconcile::Labels> package_values(const MachineInput& in);

@@ -15,9 +15,7 @@ namespace {
 
 bool has_news(const Pass& p) {
   const auto& stored = p.machine.status;
-  const auto type_of = [](const api::MachineSign& sign) { return std::pair(sign.type, sign.status); };
-  return stored.observed_generation != p.machine.metadata.generation ||
-         !std::ranges::equal(stored.signs, p.status.signs, {}, type_of, type_of);
+  return stored.observed_generation != p.machine.metadata.generation || !same_signs(stored.signs, p.status.signs);
 }
 
 reconcile::Plan finished(Pass& p, std::chrono::milliseconds settle) {

@@ -88,8 +88,8 @@ void show_packages(Pass& p) {
       s.message = report->message;
       s.attempts = report->attempts;
     }
-    if (const auto at = std::ranges::find(known, s.name, &api::MachinePackageStatus::name); is_stale && at != known.end() && at->actual)
-      s.actual = at->actual;
+    const auto at = is_stale ? std::ranges::find(known, s.name, &api::MachinePackageStatus::name) : known.end();
+    if (at != known.end() && at->actual) s.actual = at->actual;
     const bool silent = p.assignment && p.in.agent_silence && p.silent();
     const bool waiting = report && p.assignment && (p.differs || !p.packages.observed);
     s.state = silent    ? api::PackageState::unknown
@@ -216,14 +216,6 @@ bool is_early(api::MachinePhase phase) {
 ConditionStatus status_of(const api::MachineStatus& s, std::string_view type) {
   const auto* c = find_condition(s.conditions, type);
   return c ? c->status : ConditionStatus::false_;
-}
-
-// A message alone is no other sign. Nor is an alert that can't be confirmed for a moment: a new leader hasn't asked for any yet.
-bool same_signs(const std::vector<api::MachineSign>& a, const std::vector<api::MachineSign>& b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const api::MachineSign& x, const api::MachineSign& y) {
-    const bool same_status = x.status == y.status || x.source == api::SignSource::alert;
-    return x.type == y.type && x.source == y.source && same_status && x.reason == y.reason;
-  });
 }
 
 std::optional<api::Operation> lock_of(const api::MachineStatus& s) {

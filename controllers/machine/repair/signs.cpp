@@ -224,4 +224,12 @@ void judge_signs(Pass& p) {
   if (const auto left = p.left(p.status.recoveries.back(), flapping_in); left > left.zero()) p.again(left);  // then Flapping ends
 }
 
+// A message alone is no other sign. Nor is an alert that can't be confirmed for a moment: a new leader hasn't asked for any yet.
+bool same_signs(const std::vector<api::MachineSign>& a, const std::vector<api::MachineSign>& b) {
+  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const api::MachineSign& x, const api::MachineSign& y) {
+    const bool same_status = x.status == y.status || x.source == api::SignSource::alert;
+    return x.type == y.type && x.source == y.source && same_status && x.reason == y.reason;
+  });
+}
+
 }  // namespace endstate::machine
