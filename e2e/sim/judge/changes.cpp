@@ -155,6 +155,7 @@ void Judge::check_limits(const api::Machine& before, const api::Operation& op) {
   };
   if (op.type == OperationType::update) {
     updates_.try_emplace(op.id.str(), stage_.now());  // after the loss of a status, the same one begins again
+    lost_updates_.erase(op.id.str());
     std::erase_if(updates_, [&](const auto& update) { return stage_.now() - update.second > budget_period - grant_lasts; });
     const auto is_on_record = [&](const auto& update) { return !lost_updates_.contains(update.first); };
     exceeds(std::ranges::count_if(updates_, is_on_record), setup.budget_window, " updates begin in one window of ");

@@ -99,7 +99,8 @@ Deadlines::Problem Deadlines::look_at(const api::Machine& machine, bool calm) {
   const auto* repair = records_.open_repair_of(machine);
   const auto& op = machine.status.operation;
   const auto* ready = reconcile::find_condition(machine.status.conditions, api::condition::ready);
-  const bool awaits_reboot = ready && ready->reason == "RebootRequired" && machine.status.blocked_by;  // its lock was lost
+  const auto& by = machine.status.blocked_by;
+  const bool awaits_reboot = ready && ready->reason == "RebootRequired" && by && by->kind == "ChangeBudget";  // its lock was lost
   const bool is_covered =
       repair != nullptr || op || awaits_reboot || may_be_suspected(host->name) || names_restored_object(truth_, machine);
   if (lasts(clocks.unattended, !is_covered, until_repair)) return "is broken and has no Repair";
