@@ -157,7 +157,7 @@ void SimEnv::finish(const std::shared_ptr<Exchange>& x, Result<void> result) {
 
 void SimEnv::send(const std::shared_ptr<Exchange>& x) {
   const bool write = x->call.verb != Verb::get && x->call.verb != Verb::list;
-  const Error lost{write ? Code::maybe_done : Code::unavailable, "the connection broke"};
+  Error lost{write ? Code::maybe_done : Code::unavailable, "the connection broke"};
   const bool request_lost = world_.with_probability(faults_.request_lost), reply_lost = world_.with_probability(faults_.reply_lost);
   if (request_lost) return finish(x, fail(lost));
   if (world_.with_probability(faults_.throttled))
@@ -167,8 +167,9 @@ void SimEnv::send(const std::shared_ptr<Exchange>& x) {
   const auto slow = slow_.find(x->call.cluster);
   const auto longer = write && slow != slow_.end() ? slow->second : 0ns;
   world_.post(world_.now() + hop() + longer, [this, process = process_, weak = std::weak_ptr(x),
-                                              server = servers_.find(x->call.cluster)->second, call = x->call, lost, reply_lost] {
-    const auto serve = [this, process, weak, server, call, lost, reply_lost] {
+                                              server = servers_.find(x->call.cluster)->second, call = x->call, lost, reply_lost]() mutable {
+    const auto cluster = call.cluster;
+    auto serve = [this, process, weak, server, call = std::move(call), lost = std::move(lost), reply_lost] {
       auto reply = server->serve(call);
       if (!process->is_alive()) return;
       const auto held = weak.lock();
@@ -187,7 +188,7 @@ void SimEnv::send(const std::shared_ptr<Exchange>& x) {
       });
     };
     if (process->is_alive())
-      at_server(call.cluster, serve);
+      at_server(cluster, std::move(serve));
     else
       serve();
   });
@@ -231,9 +232,9 @@ void SimEnv::open_watch(const std::shared_ptr<Exchange>& x, SimServer& server) {
   };
   const auto push = [this, process = process_, cluster = x->call.cluster, header, deliver](std::string frame) {
     if (!process->is_alive()) return;
-    at_server(cluster, [header, deliver, frame = std::move(frame)] {
+    at_server(cluster, [header, deliver, frame = std::move(frame)]() mutable {
       header();
-      deliver(frame);
+      deliver(std::move(frame));
     });
   };
   const auto end = [this, process = process_, weak = std::weak_ptr(x), cluster = x->call.cluster](Result<void> result) {

@@ -24,8 +24,8 @@ bool has_condition(const json& conditions, const json& like) {
 // Removes the conditions in `drop` that are not in `keep`, and adds those in `add`, which replace conditions of the same type.
 void merge_conditions(json& conditions, const json& drop, const json& keep, const json& add) {
   json out = json::array();
-  for (const auto& c : conditions)
-    if (!has_condition(add, c) && (!has_condition(drop, c) || has_condition(keep, c))) out.push_back(c);
+  for (auto& c : conditions)
+    if (!has_condition(add, c) && (!has_condition(drop, c) || has_condition(keep, c))) out.push_back(std::move(c));
   for (const auto& c : add) out.push_back(c);
   std::sort(out.begin(), out.end(), [](const json& a, const json& b) { return a["type"] < b["type"]; });
   conditions = std::move(out);
@@ -34,12 +34,12 @@ void merge_conditions(json& conditions, const json& drop, const json& keep, cons
 // Removes all fields that a field manager no longer applies, and objects that are empty after that.
 void remove_dropped(json& object, const json& before, const json& now) {
   if (!object.is_object() || !before.is_object()) return;
-  for (const auto& [key, old] : before.items()) {
+  for (const auto& [key, old] : before.get_ref<const json::object_t&>()) {
     const auto it = object.find(key);
     if (it == object.end()) continue;
     if (is_conditions(key, old) && is_conditions(key, *it)) {
-      const auto kept = now.is_object() && now.contains(key) && is_conditions(key, now.at(key)) ? now.at(key) : json::array();
-      merge_conditions(*it, old, kept, json::array());
+      static const json none = json::array();
+      merge_conditions(*it, old, now.is_object() && now.contains(key) && is_conditions(key, now.at(key)) ? now.at(key) : none, none);
       continue;
     }
     if (!now.is_object() || !now.contains(key)) {
@@ -61,8 +61,8 @@ void merge_applied(json& object, const json& applied) {
       merge_applied(object[key], value);
     else if (object.contains(key) && is_conditions(key, value) && is_conditions(key, object.at(key)))
       merge_conditions(object[key], json::array(), json::array(), value);
-    else
-      object[key] = value;
+    else if (auto& field = object[key]; field != value)
+      field = value;
   }
 }
 
@@ -108,6 +108,15 @@ bool is_content_in(const json& object, const json& other) {
   return true;
 }
 
+// Undoes a change of the field. Mostly there is none, and a comparison costs less than a copy.
+void keep_field(const json& before, json& after, std::string_view field) {
+  const auto old = before.find(field);
+  if (old == before.end())
+    after.erase(field);
+  else if (auto& now = after[field]; now != *old)
+    now = *old;
+}
+
 std::string applied_name(const SimStorage::ObjectKey& key, const std::string& manager, const Call& c) {
   return key.first + "/" + key.second + "|" + manager + "|" + c.subresource;
 }
@@ -118,29 +127,18 @@ std::string applied_name(const SimStorage::ObjectKey& key, const std::string& ma
 // nothing else.
 std::optional<Error> SimWriter::settle(const Call& c, const json& before, json& after) const {
   auto& metadata = after["metadata"];
-  for (const char* field : {"uid", "creationTimestamp", "name", "namespace", "deletionTimestamp", "generation", "resourceVersion"}) {
-    if (before["metadata"].contains(field))
-      metadata[field] = before["metadata"][field];
-    else
-      metadata.erase(field);
-  }
+  for (const char* field : {"uid", "creationTimestamp", "name", "namespace", "deletionTimestamp", "generation", "resourceVersion"})
+    keep_field(before["metadata"], metadata, field);
   metadata.erase("managedFields");
-  after["apiVersion"] = before["apiVersion"];
-  after["kind"] = before["kind"];
+  keep_field(before, after, "apiVersion");
+  keep_field(before, after, "kind");
   if (is_status(c)) {
-    json only = json::object();
+    std::erase_if(after.get_ref<json::object_t&>(), [&](const auto& f) { return f.first != "status" && !before.contains(f.first); });
     for (auto field = before.begin(); field != before.end(); ++field)
-      if (field.key() != "status") only[field.key()] = *field;
-    if (after.contains("status")) only["status"] = std::move(after["status"]);
-    after = std::move(only);
+      if (field.key() != "status") keep_field(before, after, field.key());
     return std::nullopt;
   }
-  if (has_status(*c.resource)) {
-    if (before.contains("status"))
-      after["status"] = before["status"];
-    else
-      after.erase("status");
-  }
+  if (has_status(*c.resource)) keep_field(before, after, "status");
   if (!is_content_in(before, after) || !is_content_in(after, before)) metadata["generation"] = metadata.value("generation", 1) + 1;
   if (metadata.contains("deletionTimestamp"))
     for (const auto& f : metadata.value("finalizers", json::array()))
