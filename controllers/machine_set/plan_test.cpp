@@ -405,6 +405,13 @@ TEST_CASE("a set whose status is lost doesn't take the canary of a reverted edit
   std::string_view current = "v1";
   SECTION("it has got the other revision later than the rest got theirs") {}
   SECTION("it hasn't begun yet") { canary.status.last_operation->revision = canary.status.revision = revision_for("v1"); }
+  SECTION("only the time of its revision says when it got it") {
+    canary.status.last_operation->revision = revision_for("v3");
+    scene.revisions.push_back(revision_of(template_of("v2"), 2));
+    const bool is_newer = GENERATE(true, false);
+    scene.revisions.back().stored_time = epoch - seconds(is_newer ? 150 : 300);
+    current = is_newer ? "v1" : "v2";
+  }
   SECTION("it is on its way back") {
     give(canary, "v1", seconds(-200));
     canary.status.revision = revision_for("v2");

@@ -38,6 +38,7 @@ struct Revision {
   api::MachineTemplate template_;
   std::string canonical;
   bool owned = true;  // has an owner reference to the set; false: only its label names the set
+  std::optional<WallTime> stored_time{};
 };
 
 struct ClusterFacts {

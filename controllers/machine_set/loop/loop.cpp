@@ -194,6 +194,7 @@ std::vector<Revision> decode_revisions(const std::vector<Ref<ControllerRevision>
     r.uid = object->metadata.uid;
     r.resource_version = object->metadata.resource_version;
     r.number = object->revision;
+    r.stored_time = object->metadata.creation_timestamp;
     const auto* owner = object->metadata.controller();
     r.owned = owner && owner->uid == set.metadata.uid;
     r.canonical = canonical_template(*decoded);  // the API server may have encoded it in another way

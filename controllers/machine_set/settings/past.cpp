@@ -41,6 +41,14 @@ std::optional<WallTime> first_arrival(const MachineSetSnapshot& s, const Text& h
   return first;
 }
 
+// If no machine says when it got the revision, that was at least not before it was stored. The number 1 may be of one that was lost, and
+// stored again.
+std::optional<WallTime> earliest_arrival(const MachineSetSnapshot& s, const Text& hash) {
+  if (const auto first = first_arrival(s, hash)) return first;
+  const auto stored = std::ranges::find(s.revisions, hash, &Revision::hash);
+  return stored == s.revisions.end() || stored->number <= 1 ? std::nullopt : stored->stored_time;
+}
+
 }  // namespace
 
 std::vector<RevisionUse> revisions_in_use(const MachineSetSnapshot& s) {
@@ -91,21 +99,24 @@ bool machines_tell_of_rejection(const MachineSetSnapshot& s) {
 
 bool came_after(const MachineSetSnapshot& s, const Text& hash, const Text& other) {
   const auto theirs = first_arrival(s, other);
-  return theirs && first_arrival(s, hash) > theirs;
+  return theirs && earliest_arrival(s, hash) > theirs;
 }
 
 bool machines_tell_of_return(const MachineSetSnapshot& s, const Text& hash) {
   bool was_taken_back = false;
   std::int64_t lead = 0;
-  std::optional<WallTime> first_here, first_elsewhere;
   each_own_or_orphan(s, [&](const api::Machine& m) {
     if (m.metadata.deleting()) return;
     const bool is_here = hash == desired_revision(m);
     was_taken_back = was_taken_back || (is_here && hash == m.metadata.annotations.get(api::annotation::rollback_to));
     lead += is_here ? 1 : -1;
-    auto& first = is_here ? first_here : first_elsewhere;
-    if (const auto time = arrival_time(m, s.now); time && (!first || time < first)) first = time;
   });
+  const auto first_here = first_arrival(s, hash);
+  std::optional<WallTime> first_elsewhere;
+  for (const auto& use : revisions_in_use(s)) {
+    const auto time = use.machines == 0 || use.hash == hash ? std::nullopt : earliest_arrival(s, use.hash);
+    if (time && (!first_elsewhere || time < first_elsewhere)) first_elsewhere = time;
+  }
   return was_taken_back || (lead > 0 && first_here && first_here < first_elsewhere && !machines_tell_of_rejection(s));
 }
 

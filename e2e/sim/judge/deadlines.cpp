@@ -128,8 +128,11 @@ Deadlines::Problem Deadlines::look_at_abort(bool acts) {
   const auto& set = records_.set();
   const auto& revision = set.status.update_revision;
   const auto said = truth_.words.find("abort " + revision.str());
-  const bool waits = acts && said != truth_.words.end() && stage_.now() - said->second < 2 * until_heard &&
-                     revision != set.status.current_revision && set.status.observed_generation == set.metadata.generation &&
+  // A paused set whose status was lost names its current revision only in its rollout.
+  const auto& current =
+      set.status.current_revision.empty() && set.status.rollout ? set.status.rollout->revision : set.status.current_revision;
+  const bool waits = acts && said != truth_.words.end() && stage_.now() - said->second < 2 * until_heard && revision != current &&
+                     set.status.observed_generation == set.metadata.generation &&
                      std::ranges::count(set.status.rejected_revisions, revision, &api::RejectedRevision::revision) == 0;
   if (!lasts(abort_waits_, waits, until_heard)) return std::nullopt;
   return "revision " + revision.str() + " was aborted, and isn't rejected";
