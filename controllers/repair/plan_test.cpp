@@ -433,6 +433,47 @@ TEST_CASE("a Machine whose status is lost hasn't recovered", "[repair]") {
   CHECK(status_of(scene, 0)->phase == RepairPhase::held);
 }
 
+TEST_CASE("a Repair doesn't end while an update keeps the signs from being judged", "[repair]") {
+  Scene scene;
+  scene.break_machine(0);
+  scene.pass();
+  scene.pass();
+  auto& status = scene.machines[0].status;
+  const auto type = GENERATE(api::OperationType::update, api::OperationType::rollback);
+  status.signs.clear();
+  status.operation = api::Operation{.id = "g", .type = type};
+  const auto phase_after = [&](std::chrono::seconds time) {
+    scene.now += time;
+    scene.pass();
+    return status_of(scene, 0)->phase;
+  };
+  CHECK(phase_after(0s) == RepairPhase::held);
+  CHECK(phase_after(5min) == RepairPhase::held);
+  status.operation.reset();
+  status.last_operation = api::LastOperation{.id = "g", .type = type, .end_time = scene.now};
+  CHECK(phase_after(59s) == RepairPhase::held);
+  CHECK(phase_after(1s) == RepairPhase::recovered);
+}
+
+TEST_CASE("a Repair doesn't end before its machine has been looked at after a pause", "[repair]") {
+  Scene scene;
+  scene.break_machine(0);
+  scene.pass();
+  scene.pass();
+  auto& status = scene.machines[0].status;
+  status.signs.clear();
+  scene.pass();
+  const auto show_pause = [&](api::ConditionStatus paused) {
+    reconcile::set_condition(status.conditions, {.type = api::condition::paused, .status = paused, .reason = "Paused"}, scene.now);
+    scene.now += 5min;
+    scene.pass();
+  };
+  show_pause(api::ConditionStatus::true_);
+  CHECK(status_of(scene, 0)->phase == RepairPhase::held);
+  show_pause(api::ConditionStatus::false_);
+  CHECK(status_of(scene, 0)->phase == RepairPhase::recovered);
+}
+
 TEST_CASE("Replace quarantines the Host before the order is written", "[repair]") {
   Scene scene;
   scene.with_set();

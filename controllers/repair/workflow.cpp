@@ -408,13 +408,17 @@ class CaseWalk {
     // What a person has done isn't in the history. Only if there never was a sign, nothing but `release` tells that it is done.
     const bool may_end = was_tried() || (st_.phase == RepairPhase::needs_human && !c_.repair.spec.signs.empty());
     if (st_.well_time == WallTime{} || !may_end || at_work) return false;
-    // No signs are judged during a deletion. So they have gone with the status, and the Host may still need its quarantine.
-    const auto& lock = c_.machine->status.operation;
-    if (lock && lock->type == api::OperationType::delete_) return false;
+    // No signs are judged during an update, a deletion or a pause. They may have gone with the status, or there may be new ones.
+    const auto& machine = c_.machine->status;
+    if (machine.operation && !is_repair(*machine.operation)) return false;
+    if (reconcile::is_true(machine.conditions, api::condition::paused)) return false;
+    const auto& last = machine.last_operation;
+    const bool was_updated = last && (last->type == api::OperationType::update || last->type == api::OperationType::rollback);
+    const auto since = was_updated ? std::max(st_.well_time, last->end_time) : st_.well_time;
     const auto& steps = c_.repair.spec.workflow;
     const auto* step = step_of(c_, st_);
     if (!step && !steps.empty()) step = &steps.back();
-    const std::chrono::microseconds left = api::verify(step ? *step : api::WorkflowStep{}) - elapsed(st_.well_time, c_.now, c_.gaps);
+    const std::chrono::microseconds left = api::verify(step ? *step : api::WorkflowStep{}) - elapsed(since, c_.now, c_.gaps);
     if (left.count() <= 0) return true;
     reconcile::look_again(out_.again, left);
     return false;
