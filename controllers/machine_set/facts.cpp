@@ -101,7 +101,10 @@ bool was_never_well(const MachineFact& f, const Text& r) {
   const auto& status = f.machine->status;
   if (f.machine->metadata.annotations.get(api::annotation::was_unavailable) != r.view()) return false;
   const auto* ready = reconcile::find_condition(status.conditions, api::condition::ready);
-  return !ready || !status.last_operation || ready->last_transition_time <= status.last_operation->end_time;
+  const auto& last = status.last_operation;
+  if (!ready || !last || ready->last_transition_time <= last->end_time) return true;
+  // Ready also gets a new time if it was only Unknown for a while, but a sign keeps its own.
+  return !status.signs.empty() && std::ranges::all_of(status.signs, [&](const auto& sign) { return sign.since < last->end_time; });
 }
 
 // Says whether nothing is wrong with the machine, and only its Node isn't open yet, as after a step of a repair.

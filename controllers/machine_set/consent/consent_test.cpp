@@ -292,6 +292,20 @@ TEST_CASE("a machine that was out of service before counts against a revision on
   CHECK(scene.pass().status->rejected_revisions.size() == (was_well ? 1 : 0));
 }
 
+TEST_CASE("a machine that has only the fault that it had before doesn't count against a revision after a gap in sight", "[machine_set]") {
+  auto scene = at_canary(4);
+  scene.set.spec.rollout.steps[0].analysis.emplace().health = api::HealthCheck{.max_unhealthy = api::IntOrPercent{}};
+  auto& m = canary_of(scene);
+  m.metadata.annotations.set(api::annotation::was_unavailable, revision_for("v2"));
+  m.status.last_operation = {.revision = revision_for("v2"), .result = api::OperationResult::succeeded, .end_time = scene.now};
+  m.status.signs = {{.type = "KernelDeadlock", .status = api::ConditionStatus::true_, .since = scene.now - seconds(600)}};
+  scene.now += seconds(10);
+  const bool has_new_sign = GENERATE(false, true);
+  if (has_new_sign) m.status.signs.push_back({.type = "NodeReady", .status = api::ConditionStatus::false_, .since = scene.now});
+  set_ready(m, api::ConditionStatus::false_, "SchedulingClosed", scene.now);
+  CHECK(scene.pass().status->rejected_revisions.size() == (has_new_sign ? 1 : 0));
+}
+
 TEST_CASE("a canary that only waits for its Node to be opened doesn't speak against the revision", "[machine_set]") {
   auto scene = at_canary(4);
   scene.set.spec.rollout.steps[0].analysis.emplace().health = api::HealthCheck{.max_unhealthy = api::IntOrPercent{}};
