@@ -116,6 +116,8 @@ class Ending {
              (repair->status.blocked_by ? ": " + repair->status.blocked_by->message.str() : "");
     if (is_broken(m)) return "is broken, and nobody is called; " + condition_text(m.status.conditions, api::condition::ready) + waits;
     if (m.metadata.deleting()) return is_stalled_rightly() ? std::nullopt : Problem("is still being deleted" + waits);
+    const auto& by = m.status.blocked_by;
+    if (by && by->reason == "WaitingForSet" && !is_ready(m) && is_stalled_rightly()) return std::nullopt;  // its update was cut short
     if (!is_ready(m)) return "is well, but has " + condition_text(m.status.conditions, api::condition::ready) + waits;
     const auto* node = records_.nodes.find(m.status.host_ref->name);
     if (node == nullptr || !node->spec.taints.empty()) return "is Ready, but its Node isn't open";
