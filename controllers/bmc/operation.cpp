@@ -3,6 +3,7 @@
 
 #include "apis/v1alpha1/enrolment.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
+#include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/bmc/fenced_host.hpp"
 #include "controllers/bmc/pass.hpp"
@@ -46,6 +47,7 @@ class PowerOperation {
     if (s_.ranges.empty()) return give_up(reason::bmc_not_allowed, "this operator has no --bmc-ranges, so it calls no BMC");
     if (p_.failure && is_final(*p_.failure)) give_up(reason_of(*p_.failure), p_.failure->message);
     if (bmc_.result != api::BmcResult::none) return;
+    if (is_needless()) return step_back();
     const auto system = p_.read(BmcReader(s_, look_again));
     if (!system || p_.read_time < op_.start_time)  // an answer from before the operation says nothing about it
       return is_late() ? fail(reason::bmc_unreachable, urgent("the BMC hasn't answered")) : wait_for_answer();
@@ -53,6 +55,7 @@ class PowerOperation {
     const bool was_waiting = bmc_.reason == reason::bmc_unreachable || bmc_.reason == reason::waiting_for_connection;
     if (was_waiting || (!bmc_.reason.empty() && !has_failed_last() && !is_abandoned())) p_.explain({}, {});
     bmc_.power = (*system)->power;
+    if (is_needless()) return step_back();
     if (op_.step == Step::evict)
       switch_off(**system);
     else
@@ -93,6 +96,19 @@ class PowerOperation {
     const auto sent = bmc_.requests.value_or(0);
     const bool is_as_before = sent == 1 && p_.failure && is_final(*p_.failure);
     return bmc_.off_time != WallTime{} || (sent > 0 && !is_as_before);
+  }
+  // Returns whether the host has come back before any request was sent, as when the same outage has cut off the host and its BMC. The BMC
+  // only stands in for a silent agent. This is decided here and not by the machine loop, which can't know that no request is on its way.
+  bool is_needless() const {
+    if (op_.step == Step::reinstall || may_be_off_ || bmc_.power == PowerState::off || bmc_.on_due_time != WallTime{}) return false;
+    const auto& conditions = s_.machine->status.conditions;
+    const auto* node = reconcile::find_condition(conditions, api::condition::node_ready);
+    return reconcile::is_true(conditions, api::condition::agent_alive) && node && node->status != api::ConditionStatus::unknown;
+  }
+  void step_back() {
+    bmc_.result = api::BmcResult::failed;
+    bmc_.reason = reason::superseded;
+    bmc_.message = "the host answers again, so its power isn't switched";
   }
   bool is_abandoned() const { return op_.step == Step::reinstall && bmc_.network_boot == false; }
 

@@ -14,6 +14,8 @@
 // Evict ends when Off is read twice after the BMC has accepted ForceOff, or has refused it while it reported Off. So ForceOff is sent at
 // least once, also if the first reading is Off already.
 //
+// A Reboot or an Evict fails with the reason Superseded if the agent and the Node answer again before the first request.
+//
 // Done means that the BMC has done its part. Whether the Host has booted, or has enrolled again, is for the machine loop to see.
 //
 // An operation's request is a guarded action with the Machine's own permit: the same request gets the same grant, which costs

@@ -159,6 +159,39 @@ struct Rig {
 
 }  // namespace
 
+TEST_CASE("bmc: a host that answers again before the first request isn't switched off", "[bmc]") {
+  const auto step = GENERATE(Step::reboot, Step::evict);
+  Rig r(step);
+  const auto come_back = [&](api::ConditionStatus node) {
+    r.agent(api::ConditionStatus::true_, api::reason::agent_alive);
+    r.machine->status.conditions.push_back({.type = api::condition::node_ready, .status = node});
+  };
+  r.fails({Code::unavailable, "connection refused"});
+  REQUIRE(r.sends().empty());
+  r.pass_time(60s);
+  SECTION("whether its BMC answers or not") {
+    if (GENERATE(true, false)) r.reads("On");
+    come_back(api::ConditionStatus::true_);
+    CHECK(r.sends().empty());
+    CHECK(r.failure() == "Superseded");
+    CHECK(r.plan.events.empty());
+    r.reads("On");
+    CHECK(r.sends().empty());
+  }
+  SECTION("but its agent alone isn't enough") {
+    r.reads("On");
+    come_back(api::ConditionStatus::unknown);
+    CHECK(r.sends() == "ForceOff");
+  }
+  SECTION("and what has begun is finished") {
+    r.reads("On");
+    REQUIRE(r.sends() == "ForceOff");
+    come_back(api::ConditionStatus::true_);
+    r.run();
+    CHECK(r.failure().empty());
+  }
+}
+
 TEST_CASE("bmc: a reboot is ForceOff until Off is read, then On until On is read", "[bmc]") {
   Rig r;
   CHECK(r.sends().empty());  // the system isn't read yet

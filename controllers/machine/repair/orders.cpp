@@ -179,6 +179,8 @@ bool has_booted(const Pass& p) {
 std::optional<OrderEnd> reported_by_bmc(const Pass& p, const api::Operation& op, const api::RepairOrder* order) {
   if (!p.in.host->status.bmc || !(p.in.host->status.bmc->operation_id == op.id)) return std::nullopt;
   const auto& bmc = *p.in.host->status.bmc;
+  if (bmc.result == api::BmcResult::failed && bmc.reason == reason::superseded)
+    return OrderEnd{api::OperationResult::superseded, reason::superseded, bmc.message.str()};
   if (bmc.result == api::BmcResult::failed)
     return OrderEnd{api::OperationResult::failed, bmc.reason.empty() ? reason::repair_request_failed : bmc.reason.view(),
                     bmc.message.str()};

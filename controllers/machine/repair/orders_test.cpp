@@ -340,6 +340,15 @@ TEST_CASE("an order that ends badly says why", "[repair]") {
     w.live(1);
     CHECK(result_of(w) == "5ca1ab1e-1 Failed BmcMismatch");
   }
+  SECTION("the BMC loop has switched nothing, because the host answers again") {
+    w.alive = w.bmc_works = false;
+    w.order(Step::reboot);
+    w.live(2);
+    w.host.status.bmc->result = api::BmcResult::failed;
+    w.host.status.bmc->reason = "Superseded";
+    w.live(1);
+    CHECK(result_of(w) == "5ca1ab1e-1 Superseded Superseded");
+  }
   SECTION("the BMC doesn't answer until the deadline") {
     w.alive = w.bmc_works = false;
     w.order(Step::reboot);
