@@ -164,6 +164,8 @@ void Judge::check_limits(const api::Machine& before, const api::Operation& op) {
   if (!is_ready(before) || before.status.operation || before.metadata.deleting() ||
       truth_.words.contains("cordon " + before.status.host_ref->name.str()))
     return;
+  const auto* node = records_.nodes.find(before.status.host_ref->name);
+  if (node != nullptr && node->spec.unschedulable.value_or(false) && truth_.last_restored != never) return;  // a cordon has come back
   const auto is_unavailable = [&](const api::Machine& m) {
     const auto since = unready_.find(m.metadata.name.view());
     if (!m.status.node_ref || m.metadata.deleting()) return false;

@@ -26,8 +26,10 @@ bool has_evicted(const api::Repair& repair) {
 
 bool Deadlines::can_act() {
   const bool same_leader = std::exchange(leader_, stage_.site.holder) == stage_.site.holder && stage_.site.leader();
-  return same_leader && stage_.now() > std::max(truth_.last_disturbed, truth_.last_restored) + minutes(2) &&
-         !truth_.words.contains("pause cluster");
+  const auto pause = truth_.words.find("pause cluster");
+  const bool is_paused = pause != truth_.words.end();
+  if (is_paused && truth_.last_restored + minutes(2) > pause->second) restore_waited_ = stage_.now();
+  return same_leader && !is_paused && stage_.now() > std::max({truth_.last_disturbed, truth_.last_restored, restore_waited_}) + minutes(2);
 }
 
 bool Deadlines::lasts(MonoTime& since, bool holds, seconds limit) const {

@@ -45,6 +45,7 @@ class Deadlines {
   std::map<std::string, Clocks, std::less<>> clocks_;  // by Machine
   std::vector<api::Suspect> suspects_;                 // at the last look
   MonoTime abort_waits_{};
+  MonoTime restore_waited_ = never;  // until when a pause kept the operator from undoing a restore
 };
 
 }  // namespace endstate::sim
