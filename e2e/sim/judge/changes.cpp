@@ -98,7 +98,7 @@ bool Judge::goes_back(const api::Machine& machine) const {
 void Judge::check_healthy(const api::Machine& machine, const std::string& what) {
   if (truth_.repair_asked.contains(machine.metadata.uid.view()) || !machine.status.host_ref) return;
   const auto& host = *truth_.host(machine.status.host_ref->name);
-  const auto well = std::chrono::floor<seconds>(stage_.now() - std::max(host.last_unwell, truth_.last_restored));
+  const auto well = std::chrono::floor<seconds>(stage_.now() - std::max({host.last_unwell, host.fault_began, truth_.last_restored}));
   if (well > well_for_sure) fail("healthy", what + ", but its host has been well for " + clock_text(well));
 }
 
