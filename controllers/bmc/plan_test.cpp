@@ -183,6 +183,23 @@ TEST_CASE("bmc: a host that answers again before the first request isn't switche
     come_back(api::ConditionStatus::unknown);
     CHECK(r.sends() == "ForceOff");
   }
+  SECTION("also if it was off when its BMC last answered") {
+    r.host->status.bmc->power = api::PowerState::off;
+    come_back(api::ConditionStatus::true_);
+    r.run();
+    CHECK(r.failure().empty());
+    r.reads("On");
+    CHECK(r.sends().empty());
+    CHECK(r.failure() == "Superseded");
+  }
+  SECTION("but a Reinstall goes on") {
+    r.begin(Step::reinstall, "r-2");
+    come_back(api::ConditionStatus::true_);
+    auto system = Rig::system("On");
+    system["Boot"]["BootSourceOverrideTarget@Redfish.AllowableValues"] = json::array({"Pxe"});
+    r.answers(system_url, system);
+    CHECK(r.sends() == "ForceOff");
+  }
   SECTION("and what has begun is finished") {
     r.reads("On");
     REQUIRE(r.sends() == "ForceOff");
