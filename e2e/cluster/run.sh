@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # run.sh: the life of a real cluster (`make e2e E2E_LANES=cluster`, as root). It is made by up.sh in the minor version before, with a DNS
-# name as its endpoint. Then it is used, upgraded and given a new CA by the commands of the manual.
+# name as its endpoint. Then it is used, upgraded and given a new CA by the commands of the manual, and a host leaves it and joins again.
 #
-#   E2E_STORIES     of "works again upgrade rotation" (default: all)
+#   E2E_STORIES     of "works again upgrade rotation reuse" (default: all)
 #   E2E_UPGRADE_BY  channel (default): the upgrade is one edit of a ReleaseChannel; command: it is `kubectl endstate upgrade cluster`
 #   E2E_NO_BUILD    not empty: uses the existing programs without building them
 #   KEEP=1          leaves the cluster running, and takes one that is running already
@@ -21,6 +21,8 @@ source e2e/cluster/commands.sh
 source e2e/cluster/probes.sh
 # shellcheck source=e2e/cluster/upgrade.sh
 source e2e/cluster/upgrade.sh
+# shellcheck source=e2e/cluster/reuse.sh
+source e2e/cluster/reuse.sh
 [[ ${E2E_UPGRADE_BY:-channel} =~ ^(channel|command)$ ]] || fail "E2E_UPGRADE_BY: channel or command, not '$E2E_UPGRADE_BY'"
 
 plugin() { on_site "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" "$@"; }
@@ -101,5 +103,5 @@ if [[ -z ${KEEP:-} ]] || ! is_running "${servers[0]}"; then
   report 0 "the README's four commands give a cluster that passes kubectl endstate verify"
 fi
 kubectl_prod get namespace probes >/dev/null 2>&1 || start_workloads
-for story in ${E2E_STORIES:-works again upgrade rotation}; do "story_$story"; done
+for story in ${E2E_STORIES:-works again upgrade rotation reuse}; do "story_$story"; done
 finish

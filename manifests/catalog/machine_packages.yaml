@@ -9,6 +9,48 @@ probes:
 packageName: cni-plugins
 install: {method: Archive, destination: /opt/cni/bin}
 disruption: None
+hooks:
+# What the plugins, kube-router and kube-proxy have made in the kernel. The next Node on this host gets another range of addresses, and a
+# rule for a dead pod would come before that of a new one. The rules of the host's owner stay.
+- name: remove-rules
+  point: PostUninstall
+  command:
+  - /bin/sh
+  - -c
+  - |
+    status=0
+    ours='KUBE-|CNI-|kube-router|kube-bridge|allow outbound node port traffic on node interface'
+    for tool in iptables-nft ip6tables-nft iptables-legacy ip6tables-legacy iptables ip6tables; do
+      rules=$("$tool-save" 2>/dev/null) && printf '%s\n' "$rules" | grep -qE "$ours" || continue
+      printf '%s\n' "$rules" | grep -vE "$ours" | "$tool-restore" || status=1
+    done
+    if command -v nft >/dev/null; then
+      nft list tables | grep -E ' (kube-proxy|cni_hostport)$' | sed 's/^/delete /' | nft -f /dev/stdin || status=1
+      # Pods bring their own iptables, so its rules may be on a host that has only nft.
+      nft --handle list ruleset 2>/dev/null | awk -v ours="$ours" '
+        $1 == "table" { table = $2 " " $3; next }
+        $1 == "chain" { chain = $2; if (chain ~ ours) { print "flush chain", table, chain; last = last "delete chain " table " " chain "\n" }; next }
+        chain !~ ours && $0 ~ ours && $(NF - 1) == "handle" { print "delete rule", table, chain, "handle", $NF }
+        END { printf "%s", last }' | nft -f /dev/stdin || status=1
+    fi
+    if command -v ipset >/dev/null; then
+      ipset list -name | grep -E '^(inet6:)?(KUBE-|kube-router-)' | xargs -r -n 1 ipset destroy || status=1
+    fi
+    exit $status
+# kube-router marks its routes with the protocol 17, and has the table 77 for its tunnels.
+- name: remove-network
+  point: PostUninstall
+  command:
+  - /bin/sh
+  - -ec
+  - |
+    rm -rf /var/lib/cni /var/lib/kube-router /etc/cni/net.d/10-kuberouter.conflist
+    for link in /sys/class/net/kube-bridge /sys/class/net/tun-???????????; do
+      [ ! -e "$link" ] || ip link delete "${link##*/}"
+    done
+    ip route flush proto 17
+    ip route flush table 77 2>/dev/null || true
+    while ip rule delete table 77 2>/dev/null; do :; done
 ---
 packageName: containerd
 install: {method: Archive, destination: /usr/local}
@@ -84,20 +126,24 @@ hooks:
   - |
     grep -qw overlay /proc/filesystems || modprobe overlay
     test -e /proc/sys/net/bridge/bridge-nf-call-iptables || modprobe br_netfilter
-# Containers outlive containerd (KillMode=process), and their network namespaces outlive them.
+# Shims outlive containerd (KillMode=process), and the pods' mounts and network namespaces outlive them. The kubelet's package has ended
+# the pods. Nothing here asks containerd, which may wait for ever for a task.
 - name: remove-containers
-  point: PreUninstall
+  point: PostUninstall
   timeoutSeconds: 300
   command:
   - /bin/sh
-  - -c
+  - -ec
   - |
-    /usr/local/bin/ctr -n k8s.io tasks list -q | xargs -r /usr/local/bin/ctr -n k8s.io tasks delete --force
-    /usr/local/bin/ctr -n k8s.io containers list -q | xargs -r /usr/local/bin/ctr -n k8s.io containers delete
-- name: remove-pod-networks
-  point: PostUninstall
-  onFailure: Ignore
-  command: [/bin/sh, -c, "findmnt -rn -o TARGET | grep '^/run/netns/cni-' | xargs -r -n 1 umount"]
+    for process in /proc/[0-9]*; do
+      case $(tr '\0' ' ' 2>/dev/null <"$process/cmdline") in
+        /usr/local/bin/containerd-shim-*' -namespace k8s.io '*) kill -KILL "${process##*/}" 2>/dev/null || true ;;
+      esac
+    done
+    mounts() { findmnt -rn -o TARGET | grep -E '^(/run/containerd/|/var/lib/containerd/|/run/netns/cni-)'; }
+    mounts | sort -r | xargs -r -n 1 umount --lazy --no-canonicalize || true
+    if mounts; then exit 1; fi
+    rm -rf /run/netns/cni-* /run/containerd/* /var/lib/containerd/*
 ---
 packageName: kubelet
 install: {method: File, path: /usr/local/bin/kubelet}
@@ -148,8 +194,28 @@ service:
 probes:
 - {name: healthz, httpURL: "http://127.0.0.1:10248/healthz", periodSeconds: 1, failureThreshold: 120}
 hooks:
-# The volumes of pods that weren't drained, such as those of DaemonSets, have the cluster's Secrets and tokens.
-- name: unmount-volumes
+# Pods that weren't drained, such as those of DaemonSets, get 10 s to end. With the cgroup driver systemd, all of them are in one slice.
+- name: end-pods
   point: PostUninstall
-  onFailure: Ignore
-  command: [/bin/sh, -c, "findmnt -rn -o TARGET | grep '^/var/lib/kubelet/pods/' | sort -r | xargs -r -n 1 umount"]
+  command:
+  - /bin/sh
+  - -ec
+  - |
+    systemctl is-active --quiet kubepods.slice || exit 0
+    timeout 10 systemctl stop kubepods.slice && exit 0
+    systemctl kill --signal=SIGKILL kubepods.slice || true
+    systemctl stop kubepods.slice
+# Their volumes have the cluster's Secrets and tokens. Nothing is deleted while one is mounted: it may be a PersistentVolume. The agent
+# removes the kubelet's credentials.
+- name: remove-pods
+  point: PostUninstall
+  timeoutSeconds: 300
+  command:
+  - /bin/sh
+  - -ec
+  - |
+    mounts() { findmnt -rn -o TARGET | grep -E '^/var/lib/kubelet/(pods|plugins)/'; }
+    mounts | sort -r | xargs -r -n 1 umount --lazy --no-canonicalize || true
+    if mounts; then exit 1; fi
+    for name in pods plugins plugins_registry device-plugins pod-resources checkpoints; do rm -rf "/var/lib/kubelet/$name"; done
+    rm -rf /var/lib/kubelet/*_state /var/log/pods/* /var/log/containers/*

@@ -77,7 +77,7 @@ manifest: |
             value: |-
               {"cniVersion": "1.0.0", "name": "kube-router", "plugins": [
                 {"type": "bridge", "name": "kubernetes", "bridge": "kube-bridge", "isDefaultGateway": true, "hairpinMode": true,
-                 "ipam": {"type": "host-local"}},
+                 "forceAddress": true, "ipam": {"type": "host-local"}},
                 {"type": "portmap", "capabilities": {"portMappings": true}}]}
           resources: {requests: {cpu: 10m, memory: 16Mi}}
           securityContext: {privileged: true}
