@@ -136,8 +136,8 @@ hooks:
   - -ec
   - |
     for process in /proc/[0-9]*; do
-      case $(tr '\0' ' ' 2>/dev/null <"$process/cmdline") in
-        /usr/local/bin/containerd-shim-*' -namespace k8s.io '*) kill -KILL "${process##*/}" 2>/dev/null || true ;;
+      case $(readlink "$process/exe") in
+        */usr/local/bin/containerd-shim-*) ! grep -qzx k8s.io "$process/cmdline" || kill -KILL "${process##*/}" 2>/dev/null || true ;;
       esac
     done
     mounts() { findmnt -rn -o TARGET | grep -E '^(/run/containerd/|/var/lib/containerd/|/run/netns/cni-)'; }
