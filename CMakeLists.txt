@@ -5,7 +5,7 @@ set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG")  # -O3 costs a quarter more of a cold build's time, and resident code
+set(CMAKE_CXX_FLAGS_RELEASE "-DNDEBUG")  # each target has its own level of optimization: optimize() in cmake/targets.cmake
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
@@ -68,10 +68,11 @@ include(cmake/targets.cmake)
 enable_testing()
 add_library(catch_main STATIC reconcile/base/catch_main.cpp)  # Catch2's main is compiled once
 target_link_libraries(catch_main PUBLIC Catch2::Catch2)
+optimize(-Og catch_main)
 target_compile_definitions(catch_main PUBLIC CATCH_CONFIG_FAST_COMPILE)  # a sixth less time; an exception in CHECK() ends its test case
 # So are the headers that most tests include. They need a target with a source, and Catch2's main needs more of Catch2 than these have.
-file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/generated/test_headers.cpp CONTENT "")
-add_library(test_headers OBJECT ${CMAKE_BINARY_DIR}/generated/test_headers.cpp)
+file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/generated/empty.cpp CONTENT "")
+add_library(test_headers OBJECT ${CMAKE_BINARY_DIR}/generated/empty.cpp)
 target_link_libraries(test_headers PRIVATE catch_main)  # for its definitions, which a precompiled header must share with its users
 test_options(test_headers)
 target_precompile_headers(test_headers PRIVATE <algorithm> <chrono> <functional> <map> <memory> <optional> <set> <span> <string> <vector>
@@ -83,4 +84,4 @@ add_subdirectory(apis)
 add_subdirectory(controllers)
 add_subdirectory(src)
 add_subdirectory(e2e)
-share_precompiled_header(reconcile_pure . reconcile apis controllers src src/common src/operator src/agent src/fleet src/kubectl src/console src/generate e2e)
+apply_optimization(. reconcile apis controllers src src/common src/operator src/agent src/fleet src/kubectl src/console src/generate e2e)

@@ -25,12 +25,12 @@ function(program name)
   add_dependencies(programs ${name})
 endfunction()
 
-# group_tests(OUT NAME FILE...): sources that include eight of these tests each (group_tests.cmake). Alone, each takes thrice the time, for headers.
+# group_tests(OUT NAME FILE...): sources that include twenty of these tests each (group_tests.cmake). Alone, each takes thrice the time, for headers.
 function(group_tests out name)
   set(groups)
   set(files ${ARGN})
   while(files)
-    list(SUBLIST files 0 8 group)
+    list(SUBLIST files 0 20 group)
     list(REMOVE_ITEM files ${group})
     list(LENGTH groups number)
     set(source ${CMAKE_BINARY_DIR}/generated/${name}_${number}_test.cpp)
@@ -45,7 +45,7 @@ endfunction()
 # test_options(NAME): how tests are compiled. Their code runs once, so what counts is how long they take to compile.
 function(test_options name)
   # Not -O0: the linker would take its slow copies of templates for what is tested, too.
-  target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+  optimize(-Og ${name})
   if(ENDSTATE_SANITIZE STREQUAL "asan")
     # Checks of undefined behaviour and line numbers in reports are for what is tested; here they would cost half of the time.
     target_compile_options(${name} PRIVATE -g0 -fno-sanitize=${undefined} -fno-sanitize-address-use-after-scope)
@@ -78,18 +78,42 @@ function(embed out header function)
   set(${out} ${source} PARENT_SCOPE)
 endfunction()
 
-# share_precompiled_header(OWNER FOLDER...): the standard headers that most files include, parsed once for all targets of these folders: a third
-# of a small file's compile time. None of the project's own: an edit of one would compile everything again.
-function(share_precompiled_header owner)
-  target_precompile_headers(${owner} PRIVATE <algorithm> <chrono> <functional> <map> <memory> <optional> <set> <span> <string> <vector>)
+# optimize(LEVEL TARGET...): how a release compiles these targets. Generating code is most of a build's time, so only what needs it gets more.
+#   -O2  what runs over all machines of a fleet in each pass, or over each byte from an API server. `make bench` shows it.
+#   -O1  the rest of the operator. It is the default, and takes two thirds of the time.
+#   -Og  what waits for people, servers or disks: the plugin, the agent, tools and tests. Nothing that the operator links: the linker could take
+#        its copy of a template for all.
+function(optimize level)
+  set_target_properties(${ARGN} PROPERTIES OPTIMIZATION ${level})
+endfunction()
+
+# apply_optimization(FOLDER...): gives each target of these folders its level, and the standard headers that most files include, which are parsed
+# once for each level. None of the project's own: an edit of one would compile everything again.
+function(apply_optimization)
   foreach(folder IN LISTS ARGN)
     get_property(targets DIRECTORY ${CMAKE_SOURCE_DIR}/${folder} PROPERTY BUILDSYSTEM_TARGETS)
     foreach(target IN LISTS targets)
       get_target_property(type ${target} TYPE)
-      get_target_property(other ${target} PRECOMPILE_HEADERS_REUSE_FROM)
-      if(type MATCHES "EXECUTABLE|STATIC_LIBRARY" AND NOT target STREQUAL owner AND NOT other)
-        target_precompile_headers(${target} REUSE_FROM ${owner})
+      if(NOT type MATCHES "EXECUTABLE|STATIC_LIBRARY|OBJECT_LIBRARY")
+        continue()
       endif()
+      get_target_property(level ${target} OPTIMIZATION)
+      if(NOT level OR NOT CMAKE_BUILD_TYPE STREQUAL "Release")
+        set(level -O1)
+      endif()
+      target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:${level}>)
+      get_target_property(own ${target} PRECOMPILE_HEADERS)
+      get_target_property(other ${target} PRECOMPILE_HEADERS_REUSE_FROM)
+      if(own OR other)
+        continue()
+      endif()
+      set(owner standard_headers${level})
+      if(NOT TARGET ${owner})
+        add_library(${owner} OBJECT ${CMAKE_BINARY_DIR}/generated/empty.cpp)
+        target_compile_options(${owner} PRIVATE $<$<CONFIG:Release>:${level}>)
+        target_precompile_headers(${owner} PRIVATE <algorithm> <chrono> <functional> <map> <memory> <optional> <set> <span> <string> <vector>)
+      endif()
+      target_precompile_headers(${target} REUSE_FROM ${owner})
     endforeach()
   endforeach()
 endfunction()

@@ -43,3 +43,6 @@ file(GLOB integration CONFIGURE_DEPENDS conformance/*_test.cpp)
 add_executable(integration_tests ${integration})
 set_target_properties(integration_tests PROPERTIES UNITY_BUILD OFF)
 target_link_libraries(integration_tests PRIVATE catch_main reconcile reconcile_sim endstate_loops nlohmann_json::nlohmann_json)
+
+optimize(-O2 plan_bench)
+optimize(-Og chaos_judge chaos_recorder soak_judge soak_recorder fuzz_targets trouble_flood integration_tests)

@@ -25,7 +25,7 @@ took=$((SECONDS - began))
 awk '{ printf "cold build: %.0f s of CPU", $1 + $2 }' <<<"$cpu"
 printf ', %s s on %s cores, %s steps\n' "$took" "$(nproc)" "$(grep -c '^[0-9]' "$folder/.ninja_log")"
 # What ninja knows of who includes whom; `ninja -n` says nothing as long as CMake looks for new files before each build.
-printf 'compiled again after a new reason, by its area (groups of up to thirty-two files):\n'
+printf 'compiled again after a new reason, by its area (groups of up to eighty files):\n'
 ninja -C "$folder" -t deps | sed -n 's|.*apis/v1alpha1/reasons/\(.*\)\.hpp$|\1|p' | sort | uniq -c | sort -rn
 printf 'the longest, in seconds:\n'
 # .ninja_log: begin and end in ms, time of the file, output, hash of the command.

@@ -84,7 +84,7 @@ all_mutations() {
     controllers/guard/loop/ledger_guard_fleets.cpp \
     "const auto slash = connection.find('/'); slash != std::string_view::npos" "const auto slash = connection.find('/'); slash == 0"
   mutation endpoint plan_tests "only a running Hosted Cluster holds an endpoint; one of another namespace isn't named" \
-    controllers/hosted/children/site.cpp \
+    controllers/cluster/hosted/children/site.cpp \
     "other->metadata.name_space == cluster.metadata.name_space ?" "!other->metadata.name_space.empty() ?"
   # The right to take roles away without a permit ends at endstate-system.
   mutation roles loop_tests \

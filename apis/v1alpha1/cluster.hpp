@@ -687,6 +687,8 @@ struct AddonStatus {
   AddonState state{};
   Text hash, message;
   std::vector<AddonObject> objects;
+  Text package_version{};
+  HealthNote health{};
   friend bool operator==(const AddonStatus&, const AddonStatus&) = default;
 };
 consteval auto describe(const AddonStatus*) {
@@ -708,7 +710,10 @@ consteval auto describe(const AddonStatus*) {
       field<&S::objects>("objects",
                          "objects lists the objects that the add-on created. Those that the package no longer contains are deleted, except "
                          "Namespaces, CustomResourceDefinitions and volumes.",
-                         {.max_items = max_addon_objects, .atomic = true}));
+                         {.max_items = max_addon_objects, .atomic = true}),
+      field<&S::package_version>("packageVersion", "packageVersion is the ClusterPackageVersion that this status is about.", text(253)),
+      field<&S::health>("health",
+                        "health says whether the add-on is applied and has its pods. A DaemonSet may lack those of a few nodes."));
 }
 
 // While endstate can't observe the business cluster, the clocks of its Machines stand still: deadlines, pauses and the time for which an
@@ -843,6 +848,7 @@ consteval auto describe(const ClusterStatus*) {
           "conditions",
           "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, "
           "Deleting and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, "
+          "SafeguardsOff, "
           "AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed.",
           condition_list));
 }

@@ -143,6 +143,22 @@ consteval auto describe(const LabelSelector*) {
 }
 bool matches(const LabelSelector& selector, const Labels& labels);
 
+struct HealthNote {
+  Text problem;
+  WallTime since{};
+  friend bool operator==(const HealthNote&, const HealthNote&) = default;
+};
+consteval auto describe(const HealthNote*) {
+  return object("HealthNote says whether something that a release has touched is well.",
+                field<&HealthNote::problem>("problem", "problem says what is wrong. It is empty while all is well.", {.max_length = 512}),
+                field<&HealthNote::since>("since", "since is the time at which the problem began, or at which the last one ended."));
+}
+// Returns the note after a look that has found this problem, or none.
+inline HealthNote noted(const HealthNote& before, Text problem, WallTime now) {
+  const auto since = problem.empty() == before.problem.empty() ? before.since : now;
+  return {std::move(problem), since};
+}
+
 // When an object waits for something, its status says in a BlockedBy what it waits for.
 struct BlockedBy {
   Text kind, name, reason, message;

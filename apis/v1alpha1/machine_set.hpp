@@ -683,6 +683,9 @@ struct ChannelPackages {
   std::vector<PackageSlot> packages, current_packages;
   bool reached = false;
   WallTime reached_time{};
+  std::optional<std::int64_t> serving{};
+  Text behind{};
+  HealthNote health{};
   friend bool operator==(const ChannelPackages&, const ChannelPackages&) = default;
 };
 consteval auto describe(const ChannelPackages*) {
@@ -692,8 +695,12 @@ consteval auto describe(const ChannelPackages*) {
       field<&S::packages>("packages", "packages lists the versions that stand for fromChannel in updateRevision.", list(32, "name")),
       field<&S::current_packages>("currentPackages", "currentPackages lists the versions that currentRevision has in these slots.",
                                   list(32, "name")),
-      field<&S::reached>("reached", "reached says whether the Machines have got the versions in packages."),
-      field<&S::reached_time>("reachedTime", "reachedTime is the time since which they have them."));
+      field<&S::reached>("reached", "reached says whether the rollout of the versions in packages has ended."),
+      field<&S::reached_time>("reachedTime", "reachedTime is the time at which it ended."),
+      field<&S::serving>("serving", "serving is the number of Machines that run these versions and take pods, once they are reached.",
+                         counter),
+      field<&S::behind>("behind", "behind names the Machines whose hosts still have other versions, once these are reached.", text(512)),
+      field<&S::health>("health", "health says whether more than a tenth of the Machines have become unwell with these versions."));
 }
 
 struct MachineSetStatus {

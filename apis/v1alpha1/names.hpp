@@ -43,6 +43,8 @@ inline constexpr std::string_view reject = "endstate.dev/reject";               
 inline constexpr std::string_view retry = "endstate.dev/retry";                          // <revision>, one-shot
 // MachineSet: the names of pre-flight checks that are skipped, separated by commas, or "all". Recorded in status.history.
 inline constexpr std::string_view skip_preflight = "endstate.dev/skip-preflight";
+// MachineSet: a person's answer to the reason CurrentRevisionUnknown. It is removed when the status has it.
+inline constexpr std::string_view current_revision = "endstate.dev/current-revision";
 // Machine: the number of seconds that an operation may take (its set's rollout.machineTimeoutSeconds). Defaults to 1800.
 inline constexpr std::string_view operation_timeout = "endstate.dev/operation-timeout-seconds";
 // Machine: the revision that was assigned while it was already unavailable. So its failures don't count against that revision.
@@ -121,6 +123,7 @@ inline constexpr std::string_view certificates_ready = "CertificatesReady";
 inline constexpr std::string_view addons_ready = "AddonsReady";
 inline constexpr std::string_view addons_available = "AddonsAvailable";
 inline constexpr std::string_view etcd_backed_up = "EtcdBackedUp";
+inline constexpr std::string_view safeguards_off = "SafeguardsOff";    // it exists only while it is True
 inline constexpr std::string_view etcd_space_low = "EtcdSpaceLow";     // True means a problem, as with a Node's DiskPressure
 inline constexpr std::string_view rights_complete = "RightsComplete";  // endstate has all rights that it needs in the cluster
 // MachineSet.

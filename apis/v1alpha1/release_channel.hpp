@@ -37,8 +37,9 @@ consteval auto describe(const ChannelRelease*) {
                 field<&S::control_plane>("controlPlane", "controlPlane names the version of control planes that say fromChannel."),
                 field<&S::packages>("packages", "packages lists the versions for the slots of MachineSets that say fromChannel.",
                                     list(32, "name")),
-                field<&S::attempt>("attempt", "attempt is a number. Raising it tries versions again that have failed. Defaults to 1.",
-                                   duration(1, 1'000'000)),
+                field<&S::attempt>(
+                    "attempt", "attempt is a number. Raising it tries versions again that have failed or were taken back. Defaults to 1.",
+                    duration(1, 1'000'000)),
                 field<&S::one_way>("oneWay",
                                    "oneWay allows the release to take control planes to a minor version from which they can't go back. If "
                                    "it fails, they stay where they are. Defaults to false."))
@@ -91,10 +92,11 @@ consteval auto describe(const Wave*) {
                                   "clusterSelector selects subscribers by their labels. A Cluster belongs to the first wave that selects "
                                   "it, and {} selects all that are left.",
                                   {.required = true}),
-      field<&S::max_concurrent>("maxConcurrent",
-                                "maxConcurrent limits how many Clusters of the wave change at the same time. It is a number, or a "
-                                "percentage of the wave, rounded down but at least 1. Those that soak don't count. Defaults to 1.",
-                                {.minimum = 1, .maximum = 100'000, .max_length = 4, .pattern = "^(100|[1-9][0-9]?)%$"}),
+      field<&S::max_concurrent>(
+          "maxConcurrent",
+          "maxConcurrent limits how many Clusters of the wave change at the same time. It is a number, or a "
+          "percentage of the wave, rounded down but at least 1. Those that soak or go back don't count. Defaults to 1.",
+          {.minimum = 1, .maximum = 100'000, .max_length = 4, .pattern = "^(100|[1-9][0-9]?)%$"}),
       field<&S::soak>("soakSeconds",
                       "soakSeconds is the time for which each Cluster must run the release before the next wave. Defaults to 0.",
                       duration(0, 2'592'000)),
@@ -154,7 +156,7 @@ consteval auto describe(const ReleaseChannelSpec*) {
       "ReleaseChannelSpec is the desired state of a ReleaseChannel.",
       field<&S::release>("release",
                          "release names the versions. A new one replaces the one in flight. Versions that have completed in this channel "
-                         "before are a way back: they go through the waves in reverse, without approvals, soak times and checks.",
+                         "before, and weren't taken back, are a way back: all Clusters get them at once, without gates.",
                          {.required = true}),
       field<&S::waves>("waves", "waves lists the waves in their order. To change them, a user needs the verb govern.",
                        {.required = true, .min_items = 1, .max_items = max_channel_waves, .list_key = "name"}),
@@ -294,6 +296,8 @@ struct ReleaseRecord {
   std::optional<ChannelFailureAction> action;
   std::vector<WaveRecord> waves;
   std::vector<ApprovalRecord> approvals;
+  Text undoes{};
+  std::optional<bool> undone{};
   friend bool operator==(const ReleaseRecord&, const ReleaseRecord&) = default;
 };
 consteval auto describe(const ReleaseRecord*) {
@@ -310,7 +314,9 @@ consteval auto describe(const ReleaseRecord*) {
                 field<&S::action>("action", "action says which Clusters go back since it has failed."),
                 field<&S::waves>("waves", "waves lists the waves that it has come to.", list(2 * max_channel_waves, "name")),
                 field<&S::approvals>("approvals", "approvals lists who has approved or rejected it.",
-                                     {.max_items = max_recorded_approvals, .atomic = true}));
+                                     {.max_items = max_recorded_approvals, .atomic = true}),
+                field<&S::undoes>("undoes", "undoes is the id of the release that this way back has taken back.", text(63)),
+                field<&S::undone>("undone", "undone says that its versions were taken back. Only a higher attempt releases them again."));
 }
 
 inline constexpr std::size_t max_subscriber_notes = 32, max_check_queries = 24;

@@ -2,13 +2,14 @@
 
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/repairs.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::bmc {
 
 bool is_watched(const BmcSnapshot& s) {
   if (s.ranges.empty() || !s.host->spec.bmc || !s.machine || s.machine->metadata.deleting() || !was_in_service(*s.machine)) return false;
   const auto& known = s.host->status.bmc;
-  return s.sight.seen && (is_agent_silent(*s.machine) || (known && known->power == api::PowerState::off));
+  return s.sight.seen && (verdict_of(*s.machine).causes.has(MachineCause::agent_silent) || (known && known->power == api::PowerState::off));
 }
 bool is_on_due(const api::Host& host) { return host.status.bmc && host.status.bmc->on_due_time != reconcile::WallTime{}; }
 

@@ -2,14 +2,20 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/reasons/channel.hpp"
+#include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/channel/pass.hpp"
 #include "controllers/channel/progress.hpp"
+#include "controllers/common/machine_state.hpp"
 
 namespace endstate::channel {
 namespace {
 
 using api::SubscriberState, api::TurnResult;
+
+bool is_tried_in(const ChannelPass& p, const Subscriber& c) {
+  return c.run.reached && p.is_on_trial() && c.has(p.release()) && !p.has_ended(*c.wave);
+}
 
 // No deadline counts the time for which the channel was paused, or the release had failed.
 WallTime resumed_at(const ChannelPass& p, const Subscriber& c) {
@@ -20,28 +26,42 @@ WallTime resumed_at(const ChannelPass& p, const Subscriber& c) {
 }
 
 void follow_change(ChannelPass& p, Subscriber& c) {
-  const auto state = goes_back(*c.cluster) ? SubscriberState::rolling_back : SubscriberState::updating;
   if (const auto held = why_held(*c.cluster, &p.channel)) return c.say(SubscriberState::waiting, held->reason, held->message);
   auto progress = progress_in(c);
   const auto deadline = api::progress_deadline(*c.wave);
   const auto left = deadline - c.since(std::max(progress.last, resumed_at(p, c)), p.s.now);
-  if (!progress.excused && left.count() <= 0)
-    return c.end_turn(
-        TurnResult::failed,
-        "no progress for " + reconcile::format_duration(deadline) + (progress.message.empty() ? "" : ": " + progress.message.str()),
-        p.s.now);
+  if (!progress.excused && left.count() <= 0) {
+    const auto why =
+        "no progress for " + reconcile::format_duration(deadline) + (progress.message.empty() ? "" : ": " + progress.message.str());
+    // A way back is never given up: it goes on when its cause is gone.
+    return c.is_on_way_back() ? c.say(SubscriberState::blocked, api::reason::not_taken_back, why)
+                              : c.end_turn(TurnResult::failed, why, p.s.now);
+  }
   if (!progress.excused) reconcile::look_again(p.again, left);
-  c.say(state, std::move(progress.reason), std::move(progress.message));
+  const auto back = progress.reason == api::reason::paused ? SubscriberState::blocked : SubscriberState::rolling_back;
+  c.say(c.is_on_way_back() ? back : SubscriberState::updating, std::move(progress.reason), std::move(progress.message));
+}
+
+// The soak begins anew when the Cluster is well again. If that takes longer than the wave's deadline, it has failed.
+void await_health(ChannelPass& p, Subscriber& c) {
+  if (is_paused(*c.cluster)) return c.say(SubscriberState::blocked, api::reason::paused, pause_in(c));  // its machines report nothing
+  const auto deadline = api::progress_deadline(*c.wave);
+  const auto left = deadline - c.since(std::max(c.run.well_since, resumed_at(p, c)), p.s.now);
+  if (left.count() <= 0)
+    return c.end_turn(TurnResult::failed, "unwell for " + reconcile::format_duration(deadline) + ": " + c.run.unwell, p.s.now);
+  reconcile::look_again(p.again, left);
+  c.say(SubscriberState::blocked, api::reason::unwell_with_release, c.run.unwell);
 }
 
 void end_turn_of(ChannelPass& p, Subscriber& c) {
   const auto& turn = *c.turn();
-  if (const auto why = c.reached ? std::string() : failure_in(c); !why.empty()) return c.end_turn(TurnResult::failed, why, p.s.now);
+  if (const auto why = c.run.reached ? std::string() : failure_in(c); !why.empty()) return c.end_turn(TurnResult::failed, why, p.s.now);
   // A rollback goes on by itself when the Cluster is back. Anything else must wait for a place in its wave again.
   if (c.sight == SubscriberSight::lost && !turn.rollback.value_or(false))
     return c.end_turn(TurnResult::skipped, "it was out of sight", p.s.now);
   if (c.sight != SubscriberSight::seen) return;
-  if (!c.reached) return follow_change(p, c);
+  if (!c.run.reached) return follow_change(p, c);
+  if (is_in_doubt(p, c)) return await_health(p, c);
   if (is_soaking(p, c)) {
     const auto left = soak_left(p, c);
     if (left.count() > 0) reconcile::look_again(p.again, left);
@@ -49,7 +69,7 @@ void end_turn_of(ChannelPass& p, Subscriber& c) {
   }
   // The versions of a failed release may be tried again, and must soak then.
   const auto* record = turn.rollback.value_or(false) ? nullptr : last_record_of(p.status.history, turn.release);
-  if (record != nullptr && has_failed(*record)) return;
+  if (record != nullptr && (is_condemned(*record) || (record->result == api::ChannelResult::superseded && !record->way_back))) return;
   const bool stays = turn.control_plane == api::ControlPlaneOrder::stays;
   c.end_turn(TurnResult::complete,
              stays ? "the control plane stays at " + control_plane_heading(*c.cluster).str() + ": it can't go down" : std::string(),
@@ -58,15 +78,25 @@ void end_turn_of(ChannelPass& p, Subscriber& c) {
 
 }  // namespace
 
-bool is_soaking(const ChannelPass& p, const Subscriber& c) {
-  return c.is_in_turn() && c.reached && p.is_on_trial() && c.has(p.release()) && !p.has_ended(*c.wave);
+bool is_soaking(const ChannelPass& p, const Subscriber& c) { return c.is_in_turn() && is_tried_in(p, c) && !is_in_doubt(p, c); }
+
+bool is_in_doubt(const ChannelPass& p, const Subscriber& c) {
+  return is_tried_in(p, c) && c.turn()->result != TurnResult::failed &&
+         (!c.run.unwell.empty() || (c.is_in_turn() && is_paused(*c.cluster)));
 }
 
-std::chrono::seconds soak_left(const ChannelPass& p, const Subscriber& c) { return api::soak(*c.wave) - c.since(c.reached_time, p.s.now); }
+std::chrono::seconds soak_left(const ChannelPass& p, const Subscriber& c) {
+  return api::soak(*c.wave) - c.since(std::max(c.run.reached_time, c.run.well_since), p.s.now);
+}
 
 void end_turns(ChannelPass& p) {
-  for (auto& c : p.subscribers)
-    if (c.wave != nullptr && c.is_in_turn()) end_turn_of(p, c);
+  for (auto& c : p.subscribers) {
+    if (c.wave == nullptr) continue;
+    if (c.is_in_turn())
+      end_turn_of(p, c);
+    else if (c.sight == SubscriberSight::seen && is_in_doubt(p, c))
+      await_health(p, c);
+  }
 }
 
 }  // namespace endstate::channel

@@ -7,6 +7,7 @@ namespace endstate::channel {
 using api::ChannelResult, api::TurnResult;
 
 bool is_to_be_taken_back(const api::ChannelTurn& turn, const api::ReleaseRecord& failed) {
+  if (failed.undone.value_or(false)) return true;
   if (!failed.action || failed.action == api::ChannelFailureAction::pause) return false;
   return failed.action == api::ChannelFailureAction::rollback_all || turn.wave == failed.failed_wave || turn.result == TurnResult::failed;
 }
@@ -36,7 +37,8 @@ bool ChannelPass::keeps_failed_release(const Subscriber& c) const {
   const auto& record = status.history.back();
   const auto* turn = c.turn();
   if (turn == nullptr || !has_failed(record) || record.action == api::ChannelFailureAction::pause) return false;
-  if (turn->rollback.value_or(false)) return turn->result != TurnResult::complete || turn->control_plane == api::ControlPlaneOrder::stays;
+  if (turn->rollback.value_or(false))
+    return turn->result != TurnResult::complete || turn->control_plane == api::ControlPlaneOrder::stays || !c.run.behind.empty();
   if (!c.has(release()) || same_versions(turn->previous, turn->release)) return false;
   return is_to_be_taken_back(*turn, record);
 }
@@ -45,7 +47,7 @@ std::string ChannelPass::ahead_of(const Subscriber& c, const api::ReleaseContent
   if (c.turn() != nullptr) return {};
   const auto running = running_in(c);
   const auto* own = last_record_of(status.history, running);
-  return own != nullptr && has_failed(*own) ? std::string() : versions.ahead_of(running, offered);
+  return own != nullptr && is_condemned(*own) ? std::string() : versions.ahead_of(running, offered);
 }
 
 }  // namespace endstate::channel

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "controllers/channel/history.hpp"
 #include "controllers/channel/subscribers.hpp"
 #include "controllers/channel/versions.hpp"
+#include "controllers/model/history.hpp"
 
 namespace endstate::channel {
 
@@ -66,11 +66,16 @@ void record_approval(ChannelPass& p, const api::Approval& approval);
 // endings.cpp
 void end_turns(ChannelPass& p);  // of the Clusters that have the release, have failed, or are out of sight
 bool is_soaking(const ChannelPass& p, const Subscriber& c);
+// Says whether the Cluster has the release while its wave lasts, and is unwell with it, or paused so that nobody knows.
+bool is_in_doubt(const ChannelPass& p, const Subscriber& c);
 std::chrono::seconds soak_left(const ChannelPass& p, const Subscriber& c);
 
 // checks.cpp
 void run_checks(ChannelPass& p);  // ends the turns of the Clusters whose wave has checks
 
+// evidence.cpp
+// Returns what of the release the wave hasn't tried, and must, for people. Empty: nothing.
+std::string untried_in(const ChannelPass& p, const WaveState& wave);
 // waves.cpp
 void judge_release(ChannelPass& p);  // finds what stops it, and whether it has failed
 void advance_waves(ChannelPass& p);

@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/reasons/channel.hpp"
 #include "controllers/channel/pass.hpp"
+#include "controllers/channel/record.hpp"
 #include "controllers/common/marks.hpp"
 #include "reconcile/json/encode.hpp"
 
@@ -81,6 +82,7 @@ void decide(ChannelPass& p) {
   for (const auto& wave : p.channel.spec.waves) p.waves.push_back({.spec = &wave});
   for (auto& c : p.subscribers)
     if (c.wave != nullptr) p.waves[static_cast<std::size_t>(c.wave - p.channel.spec.waves.data())].clusters.push_back(&c);
+  recall_decisions(p.s, p.status.history);
   if (open_record(p.status.history, p.channel.spec.release, p.s.now) && p.is_in_flight())
     p.note(false, api::reason::release_started, "Release",
            release_text(p.release()) + " by " + p.record().author.str() + (p.is_on_trial() ? " begins" : " is a way back, and begins"));
@@ -104,6 +106,9 @@ ChannelPlan plan_without_channel(const ChannelSnapshot& s) {
     if (!a->metadata.deleting())
       out.plan.actions.push_back(reconcile::write::remove(kind_of<api::Approval>, a->metadata, "its channel is gone"));
   tell_clusters(s, subscribers_of(s, again), out.plan);
+  if (s.clusters.empty() && s.record && s.record->object)
+    out.plan.actions.push_back(reconcile::write::remove(kind_of<reconcile::ControllerRevision>, s.record->object->metadata,
+                                                        "its channel is gone, and no Cluster names it"));
   return out;
 }
 
@@ -123,6 +128,7 @@ ChannelPlan plan_in_full(const ChannelSnapshot& s, bool lists_subscribers) {
     out.plan.actions.push_back(std::move(*first));
     return out;
   }
+  if (auto record = record_decisions(s, p.status.history)) p.plan.actions.push_back(std::move(*record));
   tell_clusters(s, p.subscribers, p.plan);
   if (std::ranges::any_of(p.subscribers, begins_turn))
     for (auto& action : p.plan.actions)

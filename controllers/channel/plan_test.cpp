@@ -51,9 +51,9 @@ TEST_CASE("a wave with nothing to try the release on holds it, unless it is opti
   CHECK(f.status().phase == ChannelPhase::complete);
 }
 
-TEST_CASE("a failure takes back the clusters that onFailure names, the last wave first", "[channel]") {
+TEST_CASE("a failure takes back the clusters that onFailure names", "[channel]") {
   using Action = api::ChannelFailureAction;
-  const auto [action, back] = GENERATE(std::pair(Action::rollback_all, Names{"canary-a", "canary-b", "test-a"}),
+  const auto [action, back] = GENERATE(std::pair(Action::rollback_all, Names{"test-a", "canary-a", "canary-b"}),
                                        std::pair(Action::rollback_wave, Names{"canary-a", "canary-b"}), std::pair(Action::pause, Names{}));
   auto f = released(FleetScene({"test", "canary", "prod"}, {"test-a", "canary-a", "canary-b", "prod-a"}));
   f.spec().on_failure.action = action;
@@ -91,9 +91,10 @@ TEST_CASE("a release that is taken back names the clusters that still run it", "
   f.finish("test-a");
   f.cluster("test-a").spec.paused = true;
   f.reject_in("prod-a");
-  f.finish_all();
+  f.wait(10s);
+  f.finish("prod-a");
   CHECK(f.status().phase == ChannelPhase::rolled_back);
-  CHECK_THAT(f.message(), Catch::Contains("taken back, except in Cluster default/test-a (the Cluster is paused)"));
+  CHECK_THAT(f.message(), Catch::Contains("taken back, except in Cluster default/test-a (the Cluster is paused: "));
   CHECK(f.status().clusters.at(0).name == "test-a");
   f.cluster("test-a").spec.paused.reset();
   CHECK(f.finish_all() == Names{"test-a"});
@@ -110,14 +111,14 @@ TEST_CASE("a set that asks for a package which the complete release lacks shows 
   CHECK((!f.is_stalled() && f.subscribed("prod-a") == "Subscribed"));
 }
 
-TEST_CASE("a wave of new clusters waits for a Ready machine, until its deadline without calling a person", "[channel]") {
+TEST_CASE("a wave of new clusters waits for Ready machines, until its deadline without calling a person", "[channel]") {
   FleetScene f;
   f.set("test-a").status.ready_replicas = 0;
   f.finish_all();
   CHECK((f.status().wave == "test" && !f.is_stalled() && f.status().waves.at(0).phase == api::WavePhase::progressing));
   f.wait(24h);
   CHECK((f.why() == "EmptyWave" && f.is_stalled()));
-  f.set("test-a").status.ready_replicas = 1;
+  f.set("test-a").status.ready_replicas = 2;
   f.finish_all();
   CHECK(f.status().phase == ChannelPhase::complete);
 }
@@ -149,16 +150,17 @@ TEST_CASE("maxClusters tolerates failed clusters, and the channel names them", "
   CHECK_FALSE(f.is_stalled());
 }
 
-TEST_CASE("a revert goes through the waves in reverse, without gates and soak", "[channel]") {
+TEST_CASE("a revert goes to all waves at once, without gates and soak", "[channel]") {
   auto f = released();
   f.release("1.33.2");
   f.finish_all();
   for (auto& wave : f.spec().waves) wave.soak = 1h, wave.approval = api::WaveApproval{.before = true, .group = "sre"};
   f.release("1.33.1");
-  SECTION("all go back") { CHECK(f.finish_all() == Names{"prod-a", "prod-b", "test-a"}); }
+  SECTION("all go back") { CHECK(f.finish_all() == Names{"test-a", "prod-a", "prod-b"}); }
   SECTION("a paused cluster holds nobody up, and follows later") {
     f.cluster("prod-a").spec.paused = true;
-    CHECK(f.finish_all() == Names{"prod-b", "test-a"});
+    f.wait(10s);
+    for (const auto* name : {"test-a", "prod-b"}) f.finish(name);
     f.cluster("prod-a").spec.paused.reset();
     CHECK(f.finish_all() == Names{"prod-a"});
   }

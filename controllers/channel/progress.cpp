@@ -86,16 +86,16 @@ TurnProgress progress_in(const Subscriber& c) {
   const auto& turn = *c.turn();
   const auto has_them = [&](const auto* set) { return has_packages(*set, turn.release); };
   const bool is_last = turn.control_plane == api::ControlPlaneOrder::last;
-  TurnProgress out{.last = c.reached_time};
+  TurnProgress out{.last = c.run.reached_time};
   if (!has_control_plane(*c.cluster) && (!is_last || std::ranges::all_of(c.sets, has_them))) {
     out = progress_of_control_plane(*c.cluster);
-    out.last = std::max(out.last, c.reached_time);
+    out.last = std::max(out.last, c.run.reached_time);
   } else {
     for (const auto* set : c.sets)
       if (!has_them(set)) add_progress_of(*set, out);
   }
-  if (const auto part = paused_part(c); !part.empty())
-    return {.last = out.last, .excused = true, .reason = reason::paused, .message = part + " is paused"};
+  if (const auto pause = pause_in(c); !pause.empty())
+    return {.last = out.last, .excused = true, .reason = reason::paused, .message = pause};
   out.excused = out.excused || is_true(c.cluster->status.conditions, api::condition::paused);
   return out;
 }

@@ -6,10 +6,16 @@
 
 #include "apis/v1alpha1/metric_source.hpp"
 #include "apis/v1alpha1/packages.hpp"
-#include "controllers/channel/turn.hpp"
+#include "controllers/model/turn.hpp"
+#include "reconcile/kube/core.hpp"
 #include "reconcile/plan/plan.hpp"
 
 namespace endstate::channel {
+
+struct ChannelRecord {                        // record.hpp
+  Ref<reconcile::ControllerRevision> object;  // null: it doesn't exist yet
+  std::vector<api::ReleaseRecord> history;
+};
 
 struct ChannelSnapshot {
   Text name;
@@ -22,9 +28,10 @@ struct ChannelSnapshot {
   std::vector<Ref<api::ClusterPackageVersion>> control_planes{};
   std::vector<Ref<api::MetricSource>> metric_sources{};  // all, by key
   std::map<std::string, reconcile::Fact, std::less<>> facts{};
-  bool fresh = true;      // every cache is synced and its watch is live
-  bool caught_up = true;  // the cache has everything that the old leader wrote to the Clusters (common/marks.hpp)
-  WallTime now{};         // whole seconds
+  std::optional<ChannelRecord> record{};  // a preview has none
+  bool fresh = true;                      // every cache is synced and its watch is live
+  bool caught_up = true;                  // the cache has everything that the old leader wrote to the Clusters (common/marks.hpp)
+  WallTime now{};                         // whole seconds
 };
 
 }  // namespace endstate::channel

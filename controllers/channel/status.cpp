@@ -19,12 +19,15 @@ void complete_state(const ChannelPass& p, Subscriber& c) {
   const auto* turn = c.turn();
   if (turn != nullptr && turn->result == TurnResult::failed) return c.say(SubscriberState::failed, reason::cluster_failed, turn->message);
   if (c.state == SubscriberState::blocked && c.sight == SubscriberSight::seen) return;
+  if (c.is_on_way_back() && !c.run.behind.empty() && c.sight == SubscriberSight::seen)
+    return c.say(SubscriberState::blocked, reason::not_taken_back, c.run.behind);
   const bool must_leave = p.keeps_failed_release(c);
   if (p.has_completed(c) && !must_leave) return c.say(SubscriberState::up_to_date);
   if (c.sight != SubscriberSight::seen)
-    return c.say(
-        SubscriberState::out_of_sight, reason::waiting_for_connection,
-        c.sight == SubscriberSight::lost ? "it is skipped, and gets its turn when it is back" : "its wave waits for it for a while");
+    return c.say(SubscriberState::out_of_sight, reason::waiting_for_connection,
+                 c.is_on_way_back() && c.is_in_turn() ? "it is out of sight, and goes back when it can be reached"
+                 : c.sight == SubscriberSight::lost   ? "it is skipped, and gets its turn when it is back"
+                                                      : "its wave waits for it for a while");
   if (c.next && c.next->result == TurnResult::complete) c.say(SubscriberState::waiting);
   if (!must_leave || c.state != SubscriberState::waiting) return;
   if (turn->rollback.value_or(false) && turn->result == TurnResult::complete)
@@ -63,7 +66,7 @@ api::WaveStatus status_of(ChannelPass& p, const WaveState& wave) {
     out.failed += c->state == SubscriberState::failed ? 1 : 0;
     out.skipped +=
         c->state == SubscriberState::left_out || (c->state == SubscriberState::out_of_sight && c->sight == SubscriberSight::lost) ? 1 : 0;
-    p.status.updated += c->has(p.release()) && c->reached ? 1 : 0;
+    p.status.updated += c->has(p.release()) && c->run.reached && !(c->is_on_way_back() && !c->run.behind.empty()) ? 1 : 0;
     if (!is_soaking(p, *c) || c->sight != SubscriberSight::seen) continue;
     ++out.soaking;
     const auto left = soak_left(p, *c);
@@ -103,6 +106,31 @@ const Subscriber* first_in(const std::vector<Subscriber*>& clusters, SubscriberS
   return at == clusters.end() ? nullptr : *at;
 }
 
+// Returns the Cluster that isn't back yet and is worst off, or null. One that needs a person comes before one that a person has paused.
+const Subscriber* slowest_on_way_back(const ChannelPass& p) {
+  const auto rank = [](const Subscriber* c) { return std::tuple(c->state, c->reason == reason::paused, c->message.empty()); };
+  const Subscriber* out = nullptr;
+  for (const auto& c : p.subscribers) {
+    const bool lingers = c.wave != nullptr && c.is_on_way_back() && (c.turn()->result != TurnResult::complete || !c.run.behind.empty());
+    if (lingers && (out == nullptr || rank(&c) < rank(out))) out = &c;
+  }
+  return out;
+}
+
+std::string words_about(const Subscriber* c) {
+  return c == nullptr || c->message.empty() ? "" : "; Cluster " + c->cluster->metadata.key().str() + ": " + c->message.str();
+}
+
+// A way back is over when every Cluster is back, whatever its record says.
+Verdict verdict_on_way_back(const ChannelPass& p, const Subscriber& last) {
+  const bool is_held = last.state <= SubscriberState::out_of_sight;
+  const bool needs_person = last.state <= SubscriberState::blocked && !(last.reason == reason::paused);
+  return {ChannelPhase::progressing, needs_person ? Verdict::Is::stalled : Verdict::Is::working,
+          is_held ? last.reason : Text(reason::progressing),
+          std::to_string(p.status.updated) + " of " + std::to_string(p.status.subscribers) + " clusters are back at " +
+              release_text(p.release()) + words_about(&last)};
+}
+
 std::string exceptions_to_rollback(const ChannelPass& p) {
   const auto stays = [&](const Subscriber& c) { return c.wave != nullptr && p.keeps_failed_release(c); };
   const auto first = std::ranges::find_if(p.subscribers, stays);
@@ -115,21 +143,26 @@ std::string exceptions_to_rollback(const ChannelPass& p) {
 Verdict verdict_on_failure(const ChannelPass& p) {
   const auto& record = p.status.history.back();
   const bool is_rejected = !record.approvals.empty() && record.approvals.back().decision == api::ApprovalDecision::reject;
-  const auto why = is_rejected ? reason::release_rejected : reason::release_failed;
-  const auto what = release_text(record.release) + " has failed in wave " + record.failed_wave.str() + ": " + record.message.str();
+  const bool was_undone = record.failed_wave.empty();
+  const auto why = is_rejected ? reason::release_rejected : was_undone ? reason::release_undone : reason::release_failed;
+  const auto what = release_text(record.release) +
+                    (was_undone ? " isn't released: " : " has failed in wave " + record.failed_wave.str() + ": ") + record.message.str();
   const std::string next = "Revert the edit, release other versions, or raise release.attempt to " + std::to_string(record.attempt + 1);
   if (record.result == ChannelResult::rolled_back)
     return {ChannelPhase::rolled_back, Verdict::Is::stalled, why, what + ". It is taken back" + exceptions_to_rollback(p) + ". " + next};
   if (record.action == api::ChannelFailureAction::pause)
     return {ChannelPhase::failed, Verdict::Is::stalled, why, what + ". onFailure says Pause, so no Cluster goes back. " + next};
   if (is_paused(p.channel))
-    return {ChannelPhase::failed, Verdict::Is::stalled, why, what + ". No Cluster goes back while the channel is paused"};
-  return {ChannelPhase::rolling_back, Verdict::Is::working, reason::rolling_back, what + ". It is being taken back"};
+    return {ChannelPhase::failed, Verdict::Is::stalled, why,
+            what + ". No Cluster goes back while the channel is paused: kubectl endstate release resume " + p.s.name.str()};
+  const auto* last = slowest_on_way_back(p);
+  return {ChannelPhase::rolling_back, Verdict::Is::working, reason::rolling_back, what + ". It is being taken back" + words_about(last)};
 }
 
 Verdict verdict_on_completion(const ChannelPass& p) {
   constexpr auto phase = ChannelPhase::complete;
   if (p.stop) return {phase, Verdict::Is::stalled, p.stop->reason, p.stop->message};
+  if (const auto* last = slowest_on_way_back(p)) return verdict_on_way_back(p, *last);
   for (const auto state : {SubscriberState::failed, SubscriberState::blocked})
     for (const auto& wave : p.waves)
       for (const auto* c : wave.clusters)
@@ -141,9 +174,11 @@ Verdict verdict_on_completion(const ChannelPass& p) {
 Verdict verdict_on_wave(const ChannelPass& p) {
   constexpr auto phase = ChannelPhase::progressing;
   if (is_paused(p.channel))
-    return {ChannelPhase::paused, Verdict::Is::resting, reason::paused, "spec.paused or the annotation endstate.dev/paused says so"};
+    return {ChannelPhase::paused, Verdict::Is::resting, reason::paused,
+            "spec.paused or the annotation endstate.dev/paused says so: kubectl endstate release resume " + p.s.name.str()};
   if (p.stop) return {phase, Verdict::Is::stalled, p.stop->reason, p.stop->message};
   if (p.wait) return {phase, p.wait_needs_person ? Verdict::Is::stalled : Verdict::Is::working, p.wait->reason, p.wait->message};
+  if (const auto* last = p.is_on_trial() ? nullptr : slowest_on_way_back(p)) return verdict_on_way_back(p, *last);
   const auto at =
       static_cast<std::size_t>(std::ranges::find(p.status.waves, p.status.wave, &api::WaveStatus::name) - p.status.waves.begin());
   const auto& counts = p.status.waves[at];
@@ -151,7 +186,8 @@ Verdict verdict_on_wave(const ChannelPass& p) {
                     std::to_string(counts.clusters) + " clusters have " + release_text(p.release());
   if (counts.updating == 0) {
     if (const auto* c = first_in(p.waves[at].clusters, SubscriberState::blocked))
-      return about(*c, phase, c->reason == reason::paused ? Verdict::Is::working : Verdict::Is::stalled);
+      return about(*c, phase,
+                   c->reason == reason::paused || c->reason == reason::unwell_with_release ? Verdict::Is::working : Verdict::Is::stalled);
     if (const auto* c = first_in(p.waves[at].clusters, SubscriberState::out_of_sight); c != nullptr && counts.soaking == 0)
       return about(*c, phase, Verdict::Is::working);
   }

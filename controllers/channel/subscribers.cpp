@@ -6,7 +6,7 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "controllers/common/elapsed.hpp"
 #include "controllers/common/machine_state.hpp"
-#include "controllers/machine_set/consent/consent.hpp"
+#include "controllers/model/consent.hpp"
 
 namespace endstate::channel {
 namespace {
@@ -54,19 +54,13 @@ void look_at_sight(const ChannelSnapshot& s, Subscriber& c, std::optional<second
 void look_at_turn(Subscriber& c) {
   const auto* turn = c.turn();
   if (turn == nullptr) return;
-  c.reached = has_control_plane(*c.cluster);
-  c.reached_time = turn->start_time;
-  if (const auto& history = c.cluster->status.history; follows(*c.cluster) && !history.empty())
-    c.reached_time = std::max(c.reached_time, history.back().end_time);
-  bool rolls_back = false;
-  for (const auto* set : c.sets) {
-    if (!set->status.channel && !follows(*set)) continue;
-    c.reached = c.reached && has_packages(*set, turn->release);
-    if (set->status.channel) c.reached_time = std::max(c.reached_time, set->status.channel->reached_time);
-    rolls_back = rolls_back || (set->status.rollout && set->status.rollout->phase == api::RolloutPhase::rolling_back);
-  }
-  const bool is_given_up = c.sight == SubscriberSight::lost && turn->rollback.value_or(false);
-  c.busy = c.is_in_turn() ? !c.reached && !is_given_up : turn->result == api::TurnResult::failed && rolls_back;
+  c.run = run_of(*c.cluster, c.sets);
+  const auto rolls_back = [](const api::MachineSet* set) {
+    return follows(*set) && set->status.rollout && set->status.rollout->phase == api::RolloutPhase::rolling_back;
+  };
+  const bool is_given_up = c.sight == SubscriberSight::lost && c.is_on_way_back();
+  c.busy =
+      c.is_in_turn() ? !c.run.reached && !is_given_up : turn->result == api::TurnResult::failed && std::ranges::any_of(c.sets, rolls_back);
 }
 
 }  // namespace
@@ -123,10 +117,13 @@ bool is_running_known(const Subscriber& c) {
          });
 }
 
-std::string paused_part(const Subscriber& c) {
-  if (is_paused(*c.cluster)) return "the Cluster";
+std::string pause_in(const Subscriber& c) {
+  const auto paused = [](const std::string& what, const char* kind, const reconcile::ObjectMeta& meta) {
+    return what + " is paused: kubectl endstate rollout resume " + kind + "/" + meta.name.str() + " -n " + meta.name_space.str();
+  };
+  if (is_paused(*c.cluster)) return paused("the Cluster", "cluster", c.cluster->metadata);
   for (const auto* set : c.sets)
-    if (is_paused(*set) && follows(*set)) return "MachineSet " + set->metadata.name.str();
+    if (is_paused(*set) && follows(*set)) return paused("MachineSet " + set->metadata.name.str(), "machineset", set->metadata);
   return {};
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "controllers/channel/snapshot.hpp"
+#include "controllers/model/run.hpp"
 
 namespace endstate::channel {
 
@@ -24,15 +25,15 @@ struct Subscriber {
   // Its turn as it will be stored: the pass ends it, or begins another one. Null: it has had none.
   const api::ChannelTurn* turn() const { return next ? &*next : turn_of(*cluster); }
   std::optional<api::ChannelTurn> next{};
-  bool reached = false;  // it has what turn() gives it
-  WallTime reached_time{};
-  bool busy = false;  // it is changing, and so takes one of its wave's maxConcurrent
+  ClusterRun run{};   // of what turn() gives it
+  bool busy = false;  // it is changing
 
   api::SubscriberState state = api::SubscriberState::waiting;
   Text reason{}, message{};
 
   bool has(const api::ReleaseContent& versions) const { return turn() != nullptr && same_versions(turn()->release, versions); }
   bool is_in_turn() const { return turn() != nullptr && turn()->result == api::TurnResult::none; }
+  bool is_on_way_back() const { return turn() != nullptr && turn()->rollback.value_or(false); }  // or has come back
   void say(api::SubscriberState now, Text why = {}, Text words = {}) { state = now, reason = std::move(why), message = std::move(words); }
   api::SubscriberNote note() const {
     return {cluster->metadata.name_space, cluster->metadata.name, wave != nullptr ? wave->name : Text(), state, reason, message};
@@ -49,7 +50,7 @@ std::vector<Subscriber> subscribers_of(const ChannelSnapshot& s, std::optional<s
 api::ReleaseContent running_in(const Subscriber& subscriber);
 // Says whether the loops of all sets that follow the channel have said what they have.
 bool is_running_known(const Subscriber& subscriber);
-// Returns what is paused of the Cluster and of the sets that follow the channel, for people. Empty: nothing.
-std::string paused_part(const Subscriber& subscriber);
+// Returns what is paused of the Cluster and of the sets that follow the channel, and how to end that, for people. Empty: nothing.
+std::string pause_in(const Subscriber& subscriber);
 
 }  // namespace endstate::channel

@@ -1,8 +1,11 @@
-// Which Cluster gets which versions now. A Cluster is owed one of three things, and gets it when its wave has a free place:
+// Which Cluster gets which versions now. A Cluster is owed one of three things:
 //
 //   the release            if its wave is open
-//   what it had before     if it has versions that have failed, and onFailure takes it back; the last wave goes first
+//   what it had before     if it has versions that were taken back, or that have failed and onFailure takes it back
 //   the last complete one  if it has joined since, or has missed it
+//
+// Forward it needs a free place in its wave. Its way back waits for nothing: also a Cluster that is paused or out of sight gets that turn
+// at once, so that it goes back by itself as soon as it can.
 #include <algorithm>
 
 #include "apis/v1alpha1/reasons/channel.hpp"
@@ -27,17 +30,19 @@ bool lacks_release(const ChannelPass& p, const Subscriber& c) {
   return result != TurnResult::none && !p.has_completed(c) && !p.has_failed_now(c);
 }
 
-bool must_go_back(const ChannelPass& p, const Subscriber& c) {
+// Returns null if the Cluster keeps the versions of its turn.
+const ReleaseContent* versions_to_return_to(const ChannelPass& p, const Subscriber& c) {
   const auto* turn = c.turn();
-  if (turn == nullptr || turn->rollback.value_or(false) || is_empty(turn->previous) || same_versions(turn->previous, turn->release))
-    return false;
-  const auto* record = last_record_of(p.status.history, turn->release);
-  return record != nullptr && has_failed(*record) && is_to_be_taken_back(*turn, *record);
+  const auto& history = p.status.history;
+  const auto* record = turn != nullptr ? last_record_of(history, turn->release) : nullptr;
+  if (record == nullptr || !is_condemned(*record) || !is_to_be_taken_back(*turn, *record)) return nullptr;
+  if (const auto* good = last_complete(history); good != nullptr && record->undone.value_or(false)) return &good->release;
+  return c.is_on_way_back() || is_empty(turn->previous) || same_versions(turn->previous, turn->release) ? nullptr : &turn->previous;
 }
 
 Debt debt_to(const ChannelPass& p, const WaveState& wave, const Subscriber& c) {
   if (wave.open && !p.stop) return {Debt::Kind::release, lacks_release(p, c) ? &p.release() : nullptr};
-  if (must_go_back(p, c)) return {Debt::Kind::taking_back, &c.turn()->previous};
+  if (const auto* versions = versions_to_return_to(p, c)) return {Debt::Kind::taking_back, versions};
   const auto* good = last_complete(p.status.history);
   if (good == nullptr || good == &p.status.history.back()) return {};
   const auto* turn = c.turn();
@@ -49,7 +54,9 @@ Debt debt_to(const ChannelPass& p, const WaveState& wave, const Subscriber& c) {
 // A Cluster that only catches up with versions that have completed before doesn't go back to them, and so keeps to freezes.
 bool is_rollback(const ChannelPass& p, const Subscriber& c, const Debt& debt) {
   if (debt.kind != Debt::Kind::release) return debt.kind == Debt::Kind::taking_back;
-  if (c.turn() == nullptr || c.has(p.release()) || !p.status.history.back().way_back.value_or(false)) return false;
+  if (c.has(p.release()) || !p.status.history.back().way_back.value_or(false)) return false;
+  const auto* own = last_record_of(p.status.history, c.turn() != nullptr ? c.turn()->release : running_in(c));
+  if (c.turn() == nullptr || (own != nullptr && is_condemned(*own))) return own != nullptr && is_condemned(*own);
   const auto is_completion = [&](const auto& r) {
     return r.result == api::ChannelResult::complete && same_versions(r.release, p.release());
   };
@@ -68,7 +75,8 @@ ReleaseContent way_back_of(const ChannelPass& p, const Subscriber& c) {
   }
   const auto& history = p.status.history;
   const bool is_good = last_completion_of(history, turn->release) != nullptr || last_record_of(history, turn->release) == nullptr;
-  return turn->rollback.value_or(false) || (is_good && c.reached && turn->result != TurnResult::failed) ? turn->release : turn->previous;
+  return turn->rollback.value_or(false) || (is_good && c.run.reached && turn->result != TurnResult::failed) ? turn->release
+                                                                                                            : turn->previous;
 }
 
 // Says whether a first turn disturbs nothing: the Cluster is still to be created, or runs these versions.
@@ -100,11 +108,12 @@ bool is_ready_for(const ChannelPass& p, Subscriber& c, const Debt& debt) {
                                                         ": it stays as it is until a release has caught up"});
   }
   const bool may_be_one_way = debt.kind != Debt::Kind::release || p.channel.spec.release.one_way.value_or(false);
-  if (auto why = p.versions.misfit(c, versions, is_rollback(p, c, debt), may_be_one_way))
-    return refuse(SubscriberState::blocked, std::move(*why));
-  const auto part = paused_part(c);
-  if (!part.empty()) c.say(SubscriberState::blocked, api::reason::paused, part + " is paused");
-  return part.empty() && c.sight == SubscriberSight::seen;
+  const bool rollback = is_rollback(p, c, debt);
+  if (auto why = p.versions.misfit(c, versions, rollback, may_be_one_way)) return refuse(SubscriberState::blocked, std::move(*why));
+  if (rollback) return true;
+  const auto pause = pause_in(c);
+  if (!pause.empty()) c.say(SubscriberState::blocked, api::reason::paused, pause);
+  return pause.empty() && c.sight == SubscriberSight::seen;
 }
 
 void begin_turn(ChannelPass& p, Subscriber& c, const Debt& debt) {
@@ -118,25 +127,29 @@ void begin_turn(ChannelPass& p, Subscriber& c, const Debt& debt) {
                         .start_time = p.s.now};
   if (c.has(turn.release)) turn.previous = c.turn()->previous;
   if (debt.kind == Debt::Kind::taking_back)
-    turn.message = release_text(c.turn()->release) + " has failed" +
+    turn.message = release_text(c.turn()->release) +
+                   (last_record_of(p.status.history, c.turn()->release)->failed_wave.empty() ? " was taken back" : " has failed") +
                    (c.turn()->result == TurnResult::failed ? " here: " + c.turn()->message.str() : "");
   c.next = std::move(turn);
-  c.reached = false;
+  c.run = {};
   c.busy = true;
+  if (const auto pause = pause_in(c); !pause.empty()) return c.say(SubscriberState::blocked, api::reason::paused, pause);
   c.say(rollback ? SubscriberState::rolling_back : SubscriberState::updating,
         rollback ? api::reason::rolling_back : api::reason::progressing);
 }
 
-// Returns whether Clusters of the wave are still being taken back. `may_take_back` is false while those of a later wave are.
-bool serve_wave(ChannelPass& p, const WaveState& wave, bool may_take_back) {
+bool takes_place(const Subscriber* c) { return c->busy && !c->is_on_way_back(); }
+
+// Returns whether Clusters of the wave are still being taken back, or are about to be.
+bool serve_wave(ChannelPass& p, const WaveState& wave) {
   const auto size = std::ssize(wave.clusters);
   auto places = std::max<std::int64_t>(1, api::scaled(api::max_concurrent(*wave.spec), size, false)) -
-                std::ranges::count_if(wave.clusters, [](const auto* c) { return c->busy; });
+                std::ranges::count_if(wave.clusters, takes_place);
   std::vector<std::pair<Subscriber*, Debt>> line;
   bool goes_on = false;
   for (auto* c : wave.clusters) {
     auto debt = debt_to(p, wave, *c);
-    goes_on = goes_on || (c->busy && c->is_in_turn() && c->turn()->rollback.value_or(false) && paused_part(*c).empty());
+    goes_on = goes_on || (c->busy && c->is_in_turn() && c->is_on_way_back() && c->state != SubscriberState::blocked);
     if (debt.versions == nullptr) {
       // People should learn what will hold a wave before it comes.
       if (p.is_in_flight() && !p.stop && !c->has(p.release()) && c->state == SubscriberState::waiting)
@@ -146,13 +159,13 @@ bool serve_wave(ChannelPass& p, const WaveState& wave, bool may_take_back) {
         c->say(SubscriberState::blocked, c->refusal->reason, c->refusal->message);
       continue;
     }
-    const bool is_ready = is_ready_for(p, *c, debt), takes_back = debt.kind == Debt::Kind::taking_back;
-    goes_on = goes_on || (takes_back && (is_ready || c->sight == SubscriberSight::unseen));
+    const bool is_ready = is_ready_for(p, *c, debt);
+    goes_on = goes_on || (is_ready && debt.kind == Debt::Kind::taking_back);
     // The end of a turn is stored before the next one begins, so that its cause can be read.
-    if (is_ready && !c->next && !is_paused(p.channel) && (may_take_back || !takes_back)) line.emplace_back(c, debt);
+    if (is_ready && !c->next && !is_paused(p.channel)) line.emplace_back(c, debt);
   }
   for (const auto& [c, debt] : line) {
-    const bool needs_place = !c->busy && !changes_nothing(*c, *debt.versions);
+    const bool needs_place = !takes_place(c) && !is_rollback(p, *c, debt) && !changes_nothing(*c, *debt.versions);
     if (needs_place && places <= 0) continue;
     places -= needs_place ? 1 : 0;
     begin_turn(p, *c, debt);
@@ -164,8 +177,7 @@ bool serve_wave(ChannelPass& p, const WaveState& wave, bool may_take_back) {
 
 void give_turns(ChannelPass& p) {
   bool is_taking_back = false;
-  for (auto wave = p.waves.rbegin(); wave != p.waves.rend(); ++wave)
-    is_taking_back = serve_wave(p, *wave, !is_taking_back) || is_taking_back;
+  for (const auto& wave : p.waves) is_taking_back = serve_wave(p, wave) || is_taking_back;
   auto& record = p.record();
   if (is_taking_back || record.result != api::ChannelResult::failed || record.action == api::ChannelFailureAction::pause) return;
   record.result = api::ChannelResult::rolled_back;

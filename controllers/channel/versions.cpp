@@ -5,14 +5,14 @@
 #include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
-#include "controllers/hosted/release/kubelets.hpp"
+#include "controllers/cluster/hosted/release/kubelets.hpp"
 
 namespace endstate::channel {
 namespace {
 
 using cluster::VersionFacts;
 
-// As controllers/hosted/release/ allows it: neither the minor version that the API server behaves as, nor that of etcd, goes down.
+// As controllers/cluster/hosted/release/ allows it: neither the minor version that the API server behaves as, nor that of etcd, goes down.
 bool can_go(const VersionFacts& from, const VersionFacts& to) {
   return behaves_as(to) >= behaves_as(from) && (!from.etcd || !to.etcd || *to.etcd >= *from.etcd);
 }

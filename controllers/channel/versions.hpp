@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "controllers/channel/subscribers.hpp"
-#include "controllers/hosted/release/release_versions.hpp"
+#include "controllers/cluster/hosted/release/release_versions.hpp"
 
 namespace endstate::channel {
 

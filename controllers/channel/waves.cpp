@@ -106,16 +106,9 @@ bool pass_gate(ChannelPass& p, const api::Wave& wave, WaveGate gate) {
   return true;
 }
 
-// A Cluster without a Ready machine and without a control plane of the release shows nothing about it.
-bool is_witness(const ChannelPass& p, const Subscriber& c) {
-  return p.has_completed(c) && (follows(*c.cluster) || std::ranges::any_of(c.sets, [](const auto* set) {
-                                  return follows(*set) && set->status.ready_replicas > 0;
-                                }));
-}
-
 // The first revision of a set is complete at once, so the turn of a new Cluster may end before it has a machine.
 bool awaits_first_machine(ChannelPass& p, const Subscriber& c) {
-  const auto wants_machines = [](const auto* set) { return follows(*set) && api::replicas(*set) > 0; };
+  const auto wants_machines = [](const auto* set) { return follows(*set) && api::replicas(*set) > 0 && !is_witness(*set); };
   if (!p.has_completed(c) || std::ranges::none_of(c.sets, wants_machines)) return false;
   const auto left = api::progress_deadline(*c.wave) - c.since(c.turn()->end_time, p.s.now);
   if (left.count() > 0) reconcile::look_again(p.again, left);
@@ -124,18 +117,20 @@ bool awaits_first_machine(ChannelPass& p, const Subscriber& c) {
 
 // A way back doesn't wait for a Cluster that can't begin: the others need it more.
 bool holds_wave(const ChannelPass& p, const Subscriber& c) {
-  if (p.has_completed(c) || p.has_failed_now(c) || c.sight == SubscriberSight::lost) return false;
+  if (p.has_failed_now(c) || c.sight == SubscriberSight::lost) return false;
+  if (p.has_completed(c)) return is_in_doubt(p, c);
   if (!p.ahead_of(c, p.release()).empty()) return false;
-  return p.is_on_trial() || (paused_part(c).empty() && (c.has(p.release()) || !p.versions.misfit(c, p.release(), true, true)));
+  if (p.is_on_trial()) return true;
+  return pause_in(c).empty() &&
+         (c.has(p.release()) ? c.state != api::SubscriberState::blocked : !p.versions.misfit(c, p.release(), true, true));
 }
 
 bool is_done(ChannelPass& p, const WaveState& wave) {
   if (std::ranges::any_of(wave.clusters, [&](const auto* c) { return holds_wave(p, *c); })) return false;
-  if (!p.is_on_trial() || wave.spec->optional.value_or(false) ||
-      std::ranges::any_of(wave.clusters, [&](auto* c) { return is_witness(p, *c); }))
-    return true;
+  const auto untried = p.is_on_trial() && !wave.spec->optional.value_or(false) ? untried_in(p, wave) : std::string();
+  if (untried.empty()) return true;
   if (std::ranges::any_of(wave.clusters, [&](const auto* c) { return awaits_first_machine(p, *c); })) {
-    p.wait = ChannelProblem{api::reason::progressing, "wave " + wave.spec->name.str() + " waits for its first Ready machine"};
+    p.wait = ChannelProblem{api::reason::progressing, "wave " + wave.spec->name.str() + " waits for its machines to be Ready"};
     return false;
   }
   p.wait_needs_person = true;
@@ -143,7 +138,7 @@ bool is_done(ChannelPass& p, const WaveState& wave) {
       api::reason::empty_wave,
       "wave " + wave.spec->name.str() +
           (wave.clusters.empty() ? " selects no subscriber: subscribe Clusters (channelRef and fromChannel), correct its clusterSelector"
-                                 : " has no Cluster on which the release was tried: look at its Clusters") +
+                                 : " has no Cluster on which " + untried + " was tried: look at its Clusters") +
           ", or mark it `optional: true`"};
   return false;
 }
@@ -151,7 +146,7 @@ bool is_done(ChannelPass& p, const WaveState& wave) {
 // Returns whether the wave has ended.
 bool advance(ChannelPass& p, WaveState& wave) {
   const auto& spec = *wave.spec;
-  p.status.wave = spec.name;
+  if (p.status.wave.empty()) p.status.wave = spec.name;
   if (is_paused(p.channel) || p.stop || !pass_gate(p, spec, WaveGate::before)) return false;
   if (auto& record = own_record(p, spec); record.start_time == WallTime{}) {
     record.start_time = p.s.now;
@@ -172,7 +167,7 @@ void judge_release(ChannelPass& p) {
   if (p.is_on_trial()) count_failures(p);
   auto& record = p.record();
   if (has_failed(record)) {
-    const auto action = api::action(p.channel.spec.on_failure);
+    const auto action = record.undone.value_or(false) ? api::ChannelFailureAction::rollback_all : api::action(p.channel.spec.on_failure);
     if (record.action && action < *record.action) record.result = ChannelResult::failed;  // more Clusters must go back
     record.action = action;
     p.status.wave = record.failed_wave;
@@ -187,11 +182,14 @@ void advance_waves(ChannelPass& p) {
   if (has_failed(p.record())) return;
   p.status.wave = {};
   bool all_ended = true;
-  const auto count = p.waves.size();
-  for (std::size_t i = 0; i < count; ++i) {
-    auto& wave = p.waves[p.record().way_back.value_or(false) ? count - 1 - i : i];
+  for (auto& wave : p.waves) {
     wave.open = p.has_ended(*wave.spec);
-    if (!wave.open && all_ended) all_ended = advance(p, wave);
+    if (wave.open || (!all_ended && p.is_on_trial())) continue;
+    if (advance(p, wave)) {
+      if (all_ended) p.status.wave = {};
+    } else {
+      all_ended = false;
+    }
   }
   if (!all_ended || !p.is_in_flight()) return;
   p.status.wave = {};

@@ -4,9 +4,9 @@
 
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/keys.hpp"
+#include "controllers/cluster/hosted/children/site.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/marks.hpp"
-#include "controllers/hosted/children/site.hpp"
 
 namespace endstate::cluster {
 namespace {

@@ -8,17 +8,18 @@
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/keys.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
-#include "controllers/addons/settings.hpp"
+#include "controllers/cluster/addons/settings.hpp"
 #include "controllers/cluster/admins.hpp"
 #include "controllers/cluster/blind.hpp"
 #include "controllers/cluster/break_glass.hpp"
+#include "controllers/cluster/hosted/children/site.hpp"
+#include "controllers/cluster/hosted/plan_hosted.hpp"
 #include "controllers/cluster/operations.hpp"
 #include "controllers/cluster/plan_delete.hpp"
 #include "controllers/cluster/rights.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/machine_state.hpp"
-#include "controllers/hosted/children/site.hpp"
-#include "controllers/hosted/plan_hosted.hpp"
+#include "controllers/model/verdict.hpp"
 #include "controllers/pki/certificates.hpp"
 #include "reconcile/cache/excess.hpp"
 #include "reconcile/json/encode.hpp"
@@ -43,7 +44,7 @@ api::ClusterMachines count(const ClusterSnapshot& s) {
   api::ClusterMachines out;
   out.replicas = static_cast<std::int64_t>(s.machines.size());
   for (const auto& m : s.machines) {
-    out.ready_replicas += is_available(*m);
+    out.ready_replicas += verdict_of(*m).is_ready();
     out.failed_replicas += m->status.phase == api::MachinePhase::failed;
     if (m->status.revision.empty()) continue;
     out.up_to_date_replicas += m->status.revision == desired_revision(*m);
@@ -107,6 +108,7 @@ class ClusterStatusWriter {
       set(api::condition::certificates_ready, line(hosted_->certificates));
       if (hosted_->backed_up) set(api::condition::etcd_backed_up, line(*hosted_->backed_up));
       if (hosted_->space_low) set(api::condition::etcd_space_low, line(*hosted_->space_low));
+      if (!hosted_->safeguards_off.empty()) set(api::condition::safeguards_off, yes(api::reason::flag_replaced, hosted_->safeguards_off));
     } else if (is_external(*s_.cluster)) {
       status_.control_plane.endpoint = s_.cluster->spec.control_plane.endpoint;
     }
@@ -281,7 +283,7 @@ bool only_counters(const api::ClusterStatus& a, const api::ClusterStatus& b) {
 }
 
 // Returns the part of the status that belongs to this loop. The add-ons, the suspected groups and the turn belong to others
-// (controllers/addons/, controllers/repair/ and controllers/channel/).
+// (controllers/cluster/addons/, controllers/repair/ and controllers/channel/).
 api::ClusterStatus own_part(api::ClusterStatus status) {
   status.addons.clear();
   status.suspects.clear();
@@ -328,7 +330,7 @@ bool had_kubeconfig(const api::Cluster& c, std::string_view name = "kubeconfig")
 
 // The meta cluster is always connected, so an External Cluster that names no Secret has no connection of its own. A Hosted cluster is
 // connected as soon as its kubeconfig exists. It stays connected if that Secret is deleted first (with its namespace), because its machines
-// still need the connection. `inner`: it is exposed, and is reached by its inner Service (controllers/hosted/reach/endpoint.hpp).
+// still need the connection. `inner`: it is exposed, and is reached by its inner Service (controllers/cluster/hosted/reach/endpoint.hpp).
 reconcile::ConnectionRequest connection_request(const api::Cluster& c, bool has_kubeconfig, bool inner, bool wanted) {
   if (!is_external(c))
     return {.cluster = c.metadata.key().str(),

@@ -2,8 +2,8 @@
 
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
+#include "controllers/cluster/hosted/plan_hosted.hpp"
 #include "controllers/common/machine_state.hpp"
-#include "controllers/hosted/plan_hosted.hpp"
 
 namespace endstate::cluster {
 namespace {

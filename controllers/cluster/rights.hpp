@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "apis/v1alpha1/cluster.hpp"
-#include "controllers/hosted/children/found.hpp"
+#include "controllers/cluster/hosted/children/found.hpp"
 #include "reconcile/plan/plan.hpp"
 
 namespace endstate::cluster {

@@ -6,7 +6,7 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
-#include "controllers/hosted/children/found.hpp"
+#include "controllers/cluster/hosted/children/found.hpp"
 #include "reconcile/cache/view.hpp"
 #include "reconcile/run/loop.hpp"
 

@@ -10,6 +10,7 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/network.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/tls/server_info.hpp"
 
@@ -35,8 +36,8 @@ std::optional<reconcile::WallTime> idle_since(const InformedHost& host) {
   if (!was_in_service(m) || !host.assignment->status.cluster_info)
     return host.assignment->metadata.creation_timestamp.value_or(reconcile::WallTime{});
   const auto& op = m.status.operation;
-  if (!is_unavailable(m) || (op && op->type != api::OperationType::delete_)) return std::nullopt;
-  return reconcile::find_condition(m.status.conditions, api::condition::ready)->last_transition_time;
+  if (!verdict_of(m).fails || (op && op->type != api::OperationType::delete_)) return std::nullopt;
+  return verdict_of(m).since();
 }
 
 }  // namespace
@@ -54,7 +55,7 @@ std::optional<api::ClusterInfo> cluster_info(const api::Cluster& cluster, const 
                         .ca_bundle = Text(server.ca),
                         .tls_server_name = Text(server.tls_server_name),
                         .proxy_url = Text(server.proxy)};
-  // The operator reaches an exposed control plane by its inner Service, under the name of the endpoint (controllers/hosted/reach/).
+  // The operator reaches an exposed control plane by its inner Service, under the name of the endpoint (controllers/cluster/hosted/reach/).
   if (cluster.spec.control_plane.type == api::ControlPlaneType::hosted && !server.tls_server_name.empty()) {
     const auto port = std::string_view(server.server).substr(server.server.rfind(':') + 1);
     int number = 0;

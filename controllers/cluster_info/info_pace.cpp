@@ -5,6 +5,7 @@
 #include "apis/v1alpha1/cluster_info.hpp"
 #include "apis/v1alpha1/reasons/info.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::machine {
 
@@ -66,7 +67,7 @@ InfoState info_state(const InformedHost& host, const api::ClusterInfo& wanted) {
   const auto& m = *host.machine;
   const auto& a = *host.assignment;
   const auto& op = m.status.operation;
-  const bool serves = was_in_service(m) && !m.metadata.deleting() && (op || !is_unavailable(m));
+  const bool serves = was_in_service(m) && !m.metadata.deleting() && (op || !verdict_of(m).fails);
   if (op && op->owner == info_owner && !is_paused(m)) return InfoState::updating;
   if (serves && is_info_settled(a, wanted)) return is_unproven(m, a, wanted) ? InfoState::updating : InfoState::done;
   if (is_paused(m)) return InfoState::ignored;
@@ -75,7 +76,7 @@ InfoState info_state(const InformedHost& host, const api::ClusterInfo& wanted) {
   if (refuses_info(a, wanted)) return InfoState::failed;
   if (!a.status.cluster_info) return InfoState::ignored;  // its agent doesn't support connection data
   if (is_informed(a, wanted)) return InfoState::updating;
-  return op || !is_available(m) ? InfoState::ignored : InfoState::waiting;
+  return op || !verdict_of(m).is_ready() ? InfoState::ignored : InfoState::waiting;
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Functions about the state of a Machine or a Cluster that several loops use. Pure.
+// Functions about a Machine or a Cluster that several loops use. How a machine is doing is said in controllers/model/verdict.hpp. Pure.
 #pragma once
 #include <string>
 
@@ -18,7 +18,7 @@ inline std::string connection_of(const v1alpha1::Cluster& c) {
   return c.metadata.name_space.str() + "/" + c.metadata.name.str();
 }
 
-// Returns whether machines can join the cluster. A Hosted cluster needs endstate's own add-on first (controllers/addons/).
+// Returns whether machines can join the cluster. A Hosted cluster needs endstate's own add-on first (controllers/cluster/addons/).
 inline bool takes_machines(const v1alpha1::Cluster& c) {
   if (c.spec.control_plane.type != v1alpha1::ControlPlaneType::hosted) return true;
   for (const auto& a : c.status.addons)
@@ -32,49 +32,6 @@ inline std::string desired_revision(const v1alpha1::Machine& m) {
   std::string canonical;
   reconcile::encode_to(canonical, reconcile::type_of<std::vector<v1alpha1::PackageSlot>>, &m.spec.packages.items());
   return reconcile::hash_of(canonical);
-}
-
-// Returns whether the machine was open for pods at least once. Budgets and rollouts count only such machines, because before that, changes
-// disturb nothing.
-inline bool was_in_service(const v1alpha1::Machine& m) { return m.status.node_ref.has_value(); }
-
-// Returns whether the machine is open for pods and works. A machine that is being deleted stays available until its deletion is granted.
-inline bool is_available(const v1alpha1::Machine& m) { return reconcile::is_true(m.status.conditions, v1alpha1::condition::ready); }
-
-// Returns whether the machine is out of service: Ready is False, or it is Unknown because of the machine's Node, its agent or its host. If
-// the cluster can't be seen (ConnectionLost), that says nothing about the machine, so it is not unavailable. Without the condition Ready
-// it was never in service.
-inline bool is_unavailable(const v1alpha1::Machine& m) {
-  const auto* ready = reconcile::find_condition(m.status.conditions, v1alpha1::condition::ready);
-  if (!ready || ready->status == v1alpha1::ConditionStatus::true_) return false;
-  if (ready->status == v1alpha1::ConditionStatus::false_) return true;
-  return ready->reason == v1alpha1::reason::node_unhealthy || ready->reason == v1alpha1::reason::agent_silent ||
-         ready->reason == v1alpha1::reason::host_lost;
-}
-
-// Returns whether the host goes on with an operation that was given up, as it does when it comes back after an outage.
-inline bool finishes_late(const v1alpha1::Machine& m) {
-  const auto& last = m.status.last_operation;
-  if (!last || last->result == v1alpha1::OperationResult::succeeded) return false;
-  const auto* ready = reconcile::find_condition(m.status.conditions, v1alpha1::condition::ready);
-  if (!ready) return false;
-  return ready->reason == v1alpha1::reason::packages_pending ||
-         (ready->reason == v1alpha1::reason::waiting_for_agent && last->result == v1alpha1::OperationResult::lost);
-}
-
-// Returns whether the machine is unavailable or finishes late, or its Node is closed or can't be reached. That doesn't say yet whether the
-// host is broken, so it speaks against no revision; but its pods are gone for their users.
-inline bool is_down(const v1alpha1::Machine& m) {
-  if (is_available(m)) return false;
-  const auto* node = reconcile::find_condition(m.status.conditions, v1alpha1::condition::node_ready);
-  return is_unavailable(m) || finishes_late(m) || reconcile::is_false(m.status.conditions, v1alpha1::condition::scheduling_open) ||
-         (node && node->status == v1alpha1::ConditionStatus::unknown && node->reason != v1alpha1::reason::connection_lost);
-}
-
-// Returns whether the machine's agent is silent, as the machine loop reports it.
-inline bool is_agent_silent(const v1alpha1::Machine& m) {
-  const auto* alive = reconcile::find_condition(m.status.conditions, v1alpha1::condition::agent_alive);
-  return alive && alive->reason == v1alpha1::reason::agent_silent;
 }
 
 inline bool is_paused(const v1alpha1::Machine& m) {

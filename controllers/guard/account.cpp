@@ -7,6 +7,7 @@
 #include "controllers/common/elapsed.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/guard/windows/packing.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::guard {
 
@@ -66,8 +67,8 @@ GrantState state_of(const api::LedgerGrant& grant, const GuardedFleet& fleet, Wa
     return GrantState::seen;
   // Older versions kept permits for as long as the operation may take, and their creations have no lock.
   if (grant.expire_time != none)
-    return now >= grant.expire_time || (now - grant.grant_time >= unnamed_limit && is_available(machine)) ? GrantState::expired
-                                                                                                          : GrantState::pending;
+    return now >= grant.expire_time || (now - grant.grant_time >= unnamed_limit && verdict_of(machine).is_ready()) ? GrantState::expired
+                                                                                                                   : GrantState::pending;
   return now - grant.grant_time >= unnamed_limit ? GrantState::never_begun : GrantState::pending;
 }
 
@@ -144,7 +145,7 @@ void Account::place_grants() {
   grants_.clear();
   pending_.clear();
   subjects_.clear();
-  disturbed_.clear();
+  outage_ = Outage(fleet_);
   held_ = 0;
   for (const auto& grant : ledger_.grants) place(grant);
 }
@@ -159,7 +160,7 @@ void Account::place(const api::LedgerGrant& grant) {
   p.repeated = !subjects_.emplace(grant.machine_uid, component).second;
   pending_.push_back(p);
   if (grant.expire_time == WallTime{} || is_of_cluster(grant)) ++held_;
-  if (const auto* m = fleet_.find(grant.machine_uid); m && m->in_service && !m->out) disturbed_.insert(grant.machine_uid);
+  outage_.add_permit(grant);
 }
 
 const api::Machine* Account::machine(const Text& uid) const {
@@ -237,11 +238,6 @@ std::string Account::open_ids() const {
   });
   std::sort(ids.begin(), ids.end());
   return pack_ids(ids);
-}
-
-bool Account::costs_availability(const PermitRequest& request) const {
-  const auto* m = fleet_.find(request.subject_uid);
-  return m && m->in_service && !m->out && !disturbed_.contains(request.subject_uid);
 }
 
 std::int64_t Account::machines(const Text& domain, bool any_domain) const {

@@ -13,6 +13,7 @@
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "controllers/guard/breakers.hpp"
 #include "controllers/guard/fleet.hpp"
+#include "controllers/guard/outage.hpp"
 #include "controllers/guard/snapshot.hpp"
 #include "controllers/guard/windows/room.hpp"
 #include "controllers/guard/windows/window_counts.hpp"
@@ -66,12 +67,7 @@ class Account {
   const std::optional<v1alpha1::LedgerDistrust>& distrusted() const { return ledger_.distrusted; }
 
   // ---- availability ----
-  std::int64_t in_service() const { return fleet_.in_service(); }
-  std::int64_t unavailable() const { return fleet_.out() + static_cast<std::int64_t>(disturbed_.size()); }
-  // Returns whether the operation takes another machine out of service.
-  bool costs_availability(const reconcile::PermitRequest& request) const;
-  // Returns whether the subject is counted as unavailable only because it has a permit.
-  bool is_disturbed(const reconcile::PermitRequest& request) const { return disturbed_.contains(request.subject_uid); }
+  const Outage& outage() const { return outage_; }
   std::int64_t machines(const reconcile::Text& domain, bool any_domain) const;  // only wanted ones
 
   v1alpha1::GuardLedgerStatus take();
@@ -105,7 +101,7 @@ class Account {
   std::unordered_map<std::string, std::size_t> grants_;             // id -> index in ledger_.grants
   std::set<std::pair<reconcile::Text, reconcile::Text>> subjects_;  // of permits: uid, component
   std::size_t held_ = 0;                                            // the number of permits, without those of older versions
-  std::set<reconcile::Text> disturbed_;                             // machines in service that will be disturbed by a pending permit
+  Outage outage_{fleet_};
   bool changed_ = false;
   bool ended_ = false;  // permits were removed; the next decision would find the same again, so this needn't be stored at once
 };

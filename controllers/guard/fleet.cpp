@@ -7,7 +7,7 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/operation_name.hpp"
-#include "controllers/guard/availability.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::guard {
 
@@ -19,13 +19,6 @@ namespace {
 // An operation type that this version doesn't know disturbs the machine as well, so it counts as an update.
 api::BudgetOperation operation_of(const api::Operation& lock) {
   return guard::operation_of(operation_name(lock)).value_or(api::BudgetOperation::machine_update);
-}
-
-// The machine loop sets a message if a user closed the node (controllers/machine/plan_status.cpp).
-bool is_closed_by_us(const api::Machine& m) {
-  const auto* open = reconcile::find_condition(m.status.conditions, api::condition::scheduling_open);
-  return open && open->status == reconcile::ConditionStatus::false_ && open->reason == api::reason::scheduling_closed &&
-         open->message.empty();
 }
 
 bool has_ended(const api::Machine& m, const Text& id) { return m.status.last_operation && m.status.last_operation->id == id; }
@@ -75,7 +68,7 @@ std::optional<Lock> GuardedFleet::find_lock(const api::Machine& m) const {
       return Lock{
           .id = grant, .operation = api::BudgetOperation::machine_update, .domain = domain, .start = {}, .deadline = {}, .lost = true};
   }
-  if (was_in_service(m) && is_closed_by_us(m))
+  if (was_in_service(m) && is_closed_for_gate(m))
     return Lock{.id = {}, .operation = api::BudgetOperation::close_scheduling, .domain = domain, .start = {}, .deadline = {}};
   return std::nullopt;
 }
@@ -96,8 +89,9 @@ void GuardedFleet::count(const Member& m, std::int64_t sign) {
     const auto at = wanted_in_.try_emplace(m.machine->status.failure_domain).first;
     if ((at->second += sign) == 0) wanted_in_.erase(at);
   }
-  in_service_ += m.in_service ? sign : 0;
-  out_ += m.out ? sign : 0;
+  in_service_ += m.in_service && m.wanted ? sign : 0;
+  out_ += m.wanted && m.out ? sign : 0;
+  if (const auto* set = m.machine->metadata.controller(); set != nullptr && m.in_service) places_.count(set->uid, m.wanted, m.out, sign);
   if (!m.lock) return;
   count(*m.lock, sign);
   if (sign > 0) {
@@ -133,8 +127,12 @@ void GuardedFleet::put(Ref<api::Machine> machine) {
   remove_machine(uid);
   Member member{.machine = machine, .lock = find_lock(m)};
   member.wanted = !m.metadata.deleting();
-  member.in_service = member.wanted && was_in_service(m);
-  member.out = member.in_service && (member.lock || is_out_of_service(m));
+  const auto verdict = verdict_of(m);
+  member.in_service = verdict.state != MachineState::never_opened;
+  member.out = member.in_service && (member.lock || verdict.is_unavailable());
+  // A change that has left it in doubt must be free to be taken back.
+  const bool has_failed = m.status.last_operation && m.status.last_operation->result != api::OperationResult::succeeded;
+  member.unknown = verdict.state == MachineState::unknown && !member.lock && !has_failed;
   name(member, true);
   count(member, 1);
   members_.emplace(uid, std::move(member));
@@ -285,6 +283,7 @@ void GuardedFleet::each_domain(const std::function<void(const Text&)>& look) con
 
 GuardedFleet::Counts GuardedFleet::counts() const {
   Counts out{.wanted = wanted_, .in_service = in_service_, .out = out_, .locks = static_cast<std::int64_t>(locks())};
+  out.empty_places = places_.vacancies({}).empty;
   for (const auto& [domain, n] : wanted_in_) out.wanted_in[domain.str()] = n;
   for (std::size_t i = 0; i < operation_count; ++i)
     for (const auto& [domain, n] : under_way_[i].by_domain) out.under_way[{i, domain.str()}] = n;
@@ -294,6 +293,7 @@ GuardedFleet::Counts GuardedFleet::counts() const {
 GuardedFleet count(const FleetObjects& objects) {
   GuardedFleet out;
   if (objects.cluster) out.put(*objects.cluster);
+  for (const auto& set : objects.sets) out.places().put(*set);
   for (const auto& host : objects.hosts) out.put(*host);
   for (const auto& a : objects.assignments) out.put(*a);
   for (const auto& m : objects.machines) out.put(m);

@@ -30,6 +30,8 @@
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine.hpp"
+#include "apis/v1alpha1/machine_set.hpp"
+#include "controllers/guard/places.hpp"
 #include "reconcile/cache/view.hpp"
 
 namespace endstate::guard {
@@ -58,11 +60,12 @@ class GuardedFleet {
   struct Member {
     reconcile::Ref<v1alpha1::Machine> machine;
     reconcile::Boxed<Lock> lock;
-    bool wanted = false, in_service = false, out = false;  // out: in service, but unavailable or disturbed by its lock
+    bool wanted = false, in_service = false;  // it isn't being deleted; it has been open for pods
+    bool out = false, unknown = false;        // it counts as unavailable, by its verdict or its lock; ... although it may serve
   };
   // All counts that decisions use. They are equal if two fleets were counted from the same objects.
   struct Counts {
-    std::int64_t wanted = 0, in_service = 0, out = 0, locks = 0;
+    std::int64_t wanted = 0, in_service = 0, out = 0, locks = 0, empty_places = 0;
     std::map<std::string, std::int64_t> wanted_in;                          // by failure domain
     std::map<std::pair<std::size_t, std::string>, std::int64_t> under_way;  // by operation and failure domain
     friend bool operator==(const Counts&, const Counts&) = default;
@@ -74,6 +77,7 @@ class GuardedFleet {
   void put(const v1alpha1::Host& host);  // claimed or not
   void remove_host(const reconcile::Text& uid);
   void put(const v1alpha1::Cluster& cluster);
+  SetPlaces& places() { return places_; }
   void put(const v1alpha1::HostAssignment& assignment);
   void remove_assignment(const reconcile::Text& name);
 
@@ -86,8 +90,9 @@ class GuardedFleet {
   const v1alpha1::Machine* named_by(std::uint64_t short_id) const;
   std::int64_t wanted() const { return wanted_; }
   std::int64_t wanted_in(const reconcile::Text& domain) const;
-  std::int64_t in_service() const { return in_service_; }
-  std::int64_t out() const { return out_; }
+  std::int64_t in_service() const { return in_service_; }  // of the wanted ones
+  std::int64_t out() const { return out_; }                // the same
+  const SetPlaces& places() const { return places_; }
   std::size_t domains() const { return wanted_in_.size(); }
   std::int64_t under_way(Operations operations) const;
   std::int64_t under_way(Operations operations, const reconcile::Text& domain) const;
@@ -125,6 +130,7 @@ class GuardedFleet {
   std::unordered_map<reconcile::Text, reconcile::Text> claimed_;        // the Host's uid, by the Machine's uid
   std::unordered_map<reconcile::Text, Unreported> unreported_;          // by the HostAssignment's name
   std::unordered_map<reconcile::Text, reconcile::Text> assignment_of_;  // the name of an unreported HostAssignment, by the Machine's uid
+  SetPlaces places_;
   std::vector<Lock> plane_;
   std::array<Tally, operation_count> under_way_;
   std::unordered_map<reconcile::Text, std::int64_t> wanted_in_;
@@ -141,6 +147,7 @@ struct FleetObjects {
   std::vector<reconcile::Ref<v1alpha1::Machine>> machines;
   std::vector<reconcile::Ref<v1alpha1::Host>> hosts;  // claimed ones
   std::vector<reconcile::Ref<v1alpha1::HostAssignment>> assignments;
+  std::vector<reconcile::Ref<v1alpha1::MachineSet>> sets{};
 };
 GuardedFleet count(const FleetObjects& objects);  // from zero
 

@@ -59,7 +59,7 @@ class BudgetJudge {
         schedules_(schedules),
         request_(request),
         begins_(begin_of(request, snapshot.now)),
-        way_back_(is_way_back(request.operation)) {}
+        way_back_(is_way_back(request)) {}
 
   std::optional<Refused> budget(const api::ChangeBudget& budget) {
     budget_ = &budget;
@@ -80,8 +80,8 @@ class BudgetJudge {
       const auto held = account_.breakers().hold(budget);
       if ((held && held->reason != api::reason::trial_running) || schedules()) return false;  // it may be that trial itself
     }
-    if (budget.spec.max_unavailable && account_.is_disturbed(request_) &&
-        account_.unavailable() > share_down(*budget.spec.max_unavailable, account_.in_service()))
+    if (budget.spec.max_unavailable && account_.outage().is_disturbed(request_) &&
+        account_.outage().unavailable() > share_down(*budget.spec.max_unavailable, account_.outage().in_service()))
       return false;
     return std::all_of(budget.spec.limits.begin(), budget.spec.limits.end(), [&](const auto& l) {
       return !covers(l.operations, request_.operation) || (!concurrency(l) && is_within_windows(l, grant));
@@ -134,12 +134,13 @@ class BudgetJudge {
   std::chrono::milliseconds wait(std::optional<reconcile::WallTime> time) const { return time ? bounded(*time - snapshot_.now) : later; }
 
   std::optional<Refused> availability() const {
-    if (!budget_->spec.max_unavailable || !account_.costs_availability(request_)) return std::nullopt;
-    const auto allowed = share_down(*budget_->spec.max_unavailable, account_.in_service());
-    if (account_.unavailable() + 1 <= allowed) return std::nullopt;
+    const auto after = budget_->spec.max_unavailable ? account_.outage().unavailable_after(request_) : std::nullopt;
+    if (!after) return std::nullopt;
+    const auto allowed = share_down(*budget_->spec.max_unavailable, account_.outage().in_service());
+    if (*after <= allowed) return std::nullopt;
     return no(api::reason::max_unavailable,
-              std::to_string(account_.unavailable()) + " of " + std::to_string(account_.in_service()) + " machines are unavailable, " +
-                  std::to_string(allowed) + " may be",
+              std::to_string(account_.outage().unavailable()) + " of " + std::to_string(account_.outage().in_service()) +
+                  " machines are unavailable, " + std::to_string(allowed) + " may be",
               soon);
   }
 
@@ -247,7 +248,7 @@ std::optional<Refused> unseen(const GuardSnapshot& snapshot, const PermitRequest
 
 // A budget that can't be read might refuse this operation.
 std::optional<Refused> unreadable(const GuardSnapshot& snapshot, const PermitRequest& request) {
-  if (snapshot.unreadable.empty() || is_way_back(request.operation)) return std::nullopt;
+  if (snapshot.unreadable.empty() || is_way_back(request)) return std::nullopt;
   const auto& first = snapshot.unreadable.front();
   return Refused{
       .kind = "ChangeBudget",
@@ -255,6 +256,18 @@ std::optional<Refused> unreadable(const GuardSnapshot& snapshot, const PermitReq
       .reason = api::reason::budget_unreadable,
       .message = "this version of endstate can't read it (" + first.why + "), so nothing forward is done: upgrade endstate, or edit it",
       .retry_after = later};
+}
+
+// A set keeps to its limit when it gives a machine a revision. But the machine may then wait, while others break.
+std::optional<Refused> beyond_set(const Account& account, const PermitRequest& request) {
+  const auto limit = account.outage().set_limit_after(request);
+  if (!limit || limit->unavailable <= limit->allowed) return std::nullopt;
+  return Refused{.kind = "MachineSet",
+                 .name = account.machine(request.subject_uid)->metadata.controller()->name,
+                 .reason = api::reason::max_unavailable,
+                 .message = std::to_string(limit->unavailable - 1) +
+                            " machines of the set are unavailable, and rollout.maxUnavailable allows " + std::to_string(limit->allowed),
+                 .retry_after = soon};
 }
 
 // Earlier versions wrote no lock for some operations, so the work of their permits may have begun.
@@ -276,12 +289,12 @@ JudgedRequest judge(const GuardSnapshot& snapshot, Account& account, Schedules& 
   if (const auto* grant = account.find(id)) {
     const auto allows = [&](const auto& budget) { return judge.still_allows(*budget, *grant); };
     if (!is_stale(*grant, account.machine(request.subject_uid), begins) &&
-        (may_have_begun(*grant, account.fleet()) ||
-         (!unreadable(snapshot, request) && std::all_of(snapshot.budgets.begin(), snapshot.budgets.end(), allows))))
+        (may_have_begun(*grant, account.fleet()) || (!unreadable(snapshot, request) && !beyond_set(account, request) &&
+                                                     std::all_of(snapshot.budgets.begin(), snapshot.budgets.end(), allows))))
       return {Granted{id}};
     account.withdraw(*grant);
   }
-  const bool way_back = is_way_back(request.operation);
+  const bool way_back = is_way_back(request);
   if (account.is_full(way_back))
     return {Refused{.kind = "GuardLedger",
                     .name = snapshot.cluster.name,
@@ -293,6 +306,7 @@ JudgedRequest judge(const GuardSnapshot& snapshot, Account& account, Schedules& 
   if (auto no = unreadable(snapshot, request)) refusals.push_back(std::move(*no));
   for (const auto& budget : snapshot.budgets)
     if (auto refused = judge.budget(*budget)) refusals.push_back(std::move(*refused));
+  if (auto no = refusals.empty() ? beyond_set(account, request) : std::nullopt) return {std::move(*no)};
   if (!refusals.empty()) return {most_restrictive(std::move(refusals))};
   judge.commit(id);
   // A permit for a control plane names the component. It expires, because loops of older versions write no lock.
@@ -326,7 +340,7 @@ bool is_of_machines(const PermitRequest& r) {
 
 GuardDecision decide(const GuardSnapshot& snapshot, const std::vector<PermitRequest>& requests) {
   std::optional<GuardedFleet> counted;
-  if (!snapshot.fleet) counted = count({snapshot.object, snapshot.machines, snapshot.hosts, snapshot.assignments});
+  if (!snapshot.fleet) counted = count({snapshot.object, snapshot.machines, snapshot.hosts, snapshot.assignments, snapshot.sets});
   const GuardedFleet& fleet = snapshot.fleet ? *snapshot.fleet : *counted;
   GuardDecision decision;
   decision.distrust = snapshot.distrust;

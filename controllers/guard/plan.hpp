@@ -9,9 +9,10 @@
 //   its lock is seen, for 60 s at most. After that the permit is given back.
 // - Windows are counted in buckets (buckets.hpp), by the time at which the operation begins. A limit is never exceeded, and room becomes
 //   free at most a 60th of the window too late.
-// - maxUnavailable counts the wanted machines of the cluster that have been in service: those that are unavailable for any reason, and
-//   those with a grant under way. A machine that is being deleted is no longer wanted and isn't counted at all. To disturb an unavailable
-//   machine (availability.hpp), or one that was never in service, costs no availability, but it counts for rates and concurrency.
+// - maxUnavailable counts the machines of the cluster that have been in service: those that are unavailable (model/verdict.hpp), and those
+//   with a grant under way. A machine that is being deleted counts as long as its set needs its place (fleet.hpp). To disturb a machine
+//   that is out, or was never in service, costs no availability, but it counts for rates and concurrency.
+// - An update or rollback in place must also keep to the rollout.maxUnavailable of the machine's set, with or without a budget.
 // - While the cluster is out of sight, every operation on a machine is refused, including rollbacks. Only what is forced
 //   (PermitRequest::forced) goes on: by a user, or because it ends an interruption. Operations on a control plane are permitted, because
 //   they may bring the cluster back into sight.
@@ -47,7 +48,8 @@ struct GuardDecision {
 
 GuardDecision decide(const GuardSnapshot& snapshot, const std::vector<reconcile::PermitRequest>& requests);
 
-bool is_way_back(std::string_view operation);                  // a rollback, or a rotation of certificates
+bool is_way_back(std::string_view operation);  // a rollback, or a rotation of certificates
+inline bool is_way_back(const reconcile::PermitRequest& request) { return request.way_back || is_way_back(request.operation); }
 bool is_of_machines(const reconcile::PermitRequest& request);  // false: of a control plane
 bool covers(const std::vector<v1alpha1::BudgetOperation>& operations, std::string_view operation);
 

@@ -139,7 +139,7 @@ TEST_CASE("maxUnavailable counts every cause, on machines that are wanted and we
   CHECK(w.one(w.ask(*w.machines[1])) == "granted");
 }
 
-TEST_CASE("a machine out of sight doesn't count as unavailable, so disturbing it costs availability", "[guard]") {
+TEST_CASE("a machine out of sight may still serve, so it isn't free to disturb", "[guard]") {
   struct Row {
     ConditionStatus status;
     std::string_view reason;
@@ -157,11 +157,11 @@ TEST_CASE("a machine out of sight doesn't count as unavailable, so disturbing it
     reconcile::set_condition(m->status.conditions, {.type = "Ready", .status = row.status, .reason = row.reason}, start);
   int granted = 0;
   for (auto& m : w.machines) granted += w.one(w.ask(*m)) == "granted" ? 1 : 0;
-  CHECK(granted == (row.costs ? 1 : 4));
+  CHECK(granted == (!row.costs ? 4 : row.status == ConditionStatus::true_ ? 1 : 0));
 }
 
-TEST_CASE("a machine of unknown health counts for maxUnavailable if its Node is closed or can't be reached", "[guard]") {
-  const auto [type, status, reason, counts] = GENERATE(
+TEST_CASE("a machine of unknown health counts for maxUnavailable, and is out if its Node is closed or can't be reached", "[guard]") {
+  const auto [type, status, reason, is_out] = GENERATE(
       table<const char*, ConditionStatus, const char*, bool>({{"NodeReady", ConditionStatus::unknown, "NodeStatusUnknown", true},
                                                               {"NodeReady", ConditionStatus::unknown, "ConnectionLost", false},
                                                               {"SchedulingOpen", ConditionStatus::false_, "SchedulingClosed", true},
@@ -172,10 +172,12 @@ TEST_CASE("a machine of unknown health counts for maxUnavailable if its Node is 
   auto& conditions = w.machines[0]->status.conditions;
   reconcile::set_condition(conditions, {.type = "Ready", .status = ConditionStatus::unknown, .reason = "PackagesPending"}, start);
   reconcile::set_condition(conditions, {.type = type, .status = status, .reason = reason}, start);
-  CHECK(w.one(w.ask(*w.machines[1])) == (counts ? "b MaxUnavailable" : "granted"));
+  CHECK(w.one(w.ask(*w.machines[1])) == "b MaxUnavailable");
+  w.machine(State::unavailable);
+  CHECK(w.one(w.ask(*w.machines[0])) == (is_out ? "granted" : "b MaxUnavailable"));
 }
 
-TEST_CASE("a host that goes on with an update that was given up counts for maxUnavailable", "[guard]") {
+TEST_CASE("a host that goes on with an update that was given up counts for maxUnavailable, and may go back", "[guard]") {
   using api::OperationResult;
   const auto result = GENERATE(OperationResult::lost, OperationResult::superseded, OperationResult::failed, OperationResult::succeeded);
   World w;
@@ -184,9 +186,10 @@ TEST_CASE("a host that goes on with an update that was given up counts for maxUn
   auto& status = w.machines[0]->status;
   reconcile::set_condition(status.conditions, {.type = "Ready", .status = ConditionStatus::unknown, .reason = "PackagesPending"}, start);
   status.last_operation = api::LastOperation{.id = "g1", .type = api::OperationType::update, .result = result};
-  CHECK(w.one(w.ask(*w.machines[1])) == (result == OperationResult::succeeded ? "granted" : "b MaxUnavailable"));
-  reconcile::set_condition(status.conditions, {.type = "Ready", .status = ConditionStatus::unknown, .reason = "WaitingForAgent"}, start);
-  CHECK(w.one(w.ask(*w.machines[1])) == (result == OperationResult::lost ? "b MaxUnavailable" : "granted"));
+  CHECK(w.one(w.ask(*w.machines[1])) == "b MaxUnavailable");
+  w.machine(State::unavailable);
+  CHECK(w.one(w.ask(*w.machines[0], api::operation::machine_rollback)) ==
+        (result == OperationResult::succeeded ? "b MaxUnavailable" : "granted"));
 }
 
 TEST_CASE("out of sight only forced operations are permitted on machines; those on control planes go on", "[guard]") {

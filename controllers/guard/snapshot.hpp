@@ -9,6 +9,7 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/machine.hpp"
+#include "apis/v1alpha1/machine_set.hpp"
 #include "controllers/guard/schedule/schedule.hpp"
 #include "controllers/guard/trust.hpp"
 #include "reconcile/cache/view.hpp"
@@ -31,11 +32,12 @@ struct GuardSnapshot {
   reconcile::Key cluster;
   std::vector<reconcile::Ref<v1alpha1::ChangeBudget>> budgets;  // those that select the cluster, sorted by name
   std::vector<UnreadableBudget> unreadable;
-  const GuardedFleet* fleet = nullptr;                      // null: it is counted from the next four members
+  const GuardedFleet* fleet = nullptr;                      // null: it is counted from the next five members
   reconcile::Ref<v1alpha1::Cluster> object;                 // null: nothing is known of its control plane
   std::vector<reconcile::Ref<v1alpha1::Machine>> machines;  // of the cluster
   std::vector<reconcile::Ref<v1alpha1::Host>> hosts;        // claimed ones
   std::vector<reconcile::Ref<v1alpha1::HostAssignment>> assignments;
+  std::vector<reconcile::Ref<v1alpha1::MachineSet>> sets{};
   v1alpha1::GuardLedgerStatus ledger;
   std::vector<v1alpha1::LedgerChecks> checks;  // the results of breaker.checks that are newer than the ledger
   v1alpha1::LedgerSeen seen;                   // the versions that the reader's caches have reached

@@ -28,6 +28,7 @@ struct World {
   std::vector<std::shared_ptr<api::Host>> hosts;
   std::vector<std::shared_ptr<api::HostAssignment>> assignments;
   std::vector<std::shared_ptr<api::ChangeBudget>> budgets;
+  std::shared_ptr<api::MachineSet> set;
   std::shared_ptr<api::Cluster> object = std::make_shared<api::Cluster>();
   api::GuardLedgerStatus ledger;
   std::vector<api::LedgerChecks> checks;
@@ -64,6 +65,13 @@ struct World {
   }
   void fleet(int n) {
     for (int i = 0; i < n; ++i) machine();
+  }
+  // Makes all machines those of one set.
+  api::MachineSetSpec& own(std::int64_t replicas) {
+    set = std::make_shared<api::MachineSet>(api::MachineSet{.metadata = {.name = "web", .uid = "uid-web"}});
+    set->spec.replicas = replicas;
+    for (auto& m : machines) m->metadata.owner_references = {{.kind = "MachineSet", .name = "web", .uid = "uid-web", .controller = true}};
+    return set->spec;
   }
   api::ChangeBudget& budget(std::string_view name = "b") {
     auto b = std::make_shared<api::ChangeBudget>();
@@ -139,6 +147,7 @@ struct World {
                     .sight = sight,
                     .gaps = gaps,
                     .now = now};
+    if (set) s.sets = {set};
     auto d = guard::decide(s, requests);
     if (d.ledger.generation != ledger.generation + (d.changed ? 1 : 0)) throw std::logic_error("the generation counts changes");
     if (d.changed) ledger = d.ledger;  // as LedgerGuard does

@@ -25,10 +25,11 @@ consteval auto describe(const DrainAnnotations*) {
 struct DrainOwner {
   Text kind, uid;
   std::optional<bool> controller;
+  Text name{};
 };
 consteval auto describe(const DrainOwner*) {
   return object("Whose a pod is.", field<&DrainOwner::kind>("kind", "Its kind."), field<&DrainOwner::uid>("uid", "Its uid."),
-                field<&DrainOwner::controller>("controller", "It is the managing one."));
+                field<&DrainOwner::controller>("controller", "It is the managing one."), field<&DrainOwner::name>("name", "Its name."));
 }
 struct DrainMeta {
   Text name, name_space, uid;

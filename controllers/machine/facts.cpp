@@ -5,10 +5,11 @@
 #include "apis/v1alpha1/package_values.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
+#include "controllers/cluster/hosted/children/site.hpp"
 #include "controllers/common/network.hpp"
 #include "controllers/common/package_change.hpp"
-#include "controllers/hosted/children/site.hpp"
 #include "controllers/machine/pass.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::machine {
 namespace {

@@ -153,6 +153,8 @@ struct MachineInput {
   std::optional<Result<AttachedTo>> node_volumes;  // instead of `volumes`, if the cluster has too many to list them
   std::map<Text, std::size_t> evicted_again;
   ClusterHealth health;
+  std::optional<api::BlockedBy> undone;          // its Cluster's channel has taken back what its spec asks for
+  bool is_among_last = false;                    // it is being deleted, and so are all other machines of its cluster
   Ref<api::Repair> repair;                       // the open one of this Machine (common/repairs.hpp); null: none
   std::vector<Ref<api::RepairPolicy>> policies;  // of its namespace
   Evidence evidence;                             // only while there is one

@@ -5,6 +5,7 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "controllers/machine/pass.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/json/encode.hpp"
 
 namespace endstate::machine {
@@ -113,7 +114,7 @@ reconcile::Plan out_of_sight(Pass& p) {
   p.condition(api::condition::agent_alive, ConditionStatus::unknown, reason::connection_lost, p.in.blind_message);
   if (!p.in_service)
     p.condition(api::condition::ready, ConditionStatus::false_, reason::connection_lost, p.in.blind_message);
-  else if (!is_unavailable(p.machine))
+  else if (!verdict_of(p.machine).fails)
     p.condition(api::condition::ready, ConditionStatus::unknown, reason::connection_lost, p.in.blind_message);
   if (deleting) report_deleting(p, message);
   return finished(p, {});

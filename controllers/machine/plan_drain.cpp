@@ -38,6 +38,21 @@ bool stays(const DrainPod& pod) {
   return owner && owner->kind == "DaemonSet";
 }
 
+// The pods of add-ons serve the others to the end. When the last machines go, they have no other place, and their PodDisruptionBudgets
+// would never allow the last eviction.
+bool stays_to_the_end(const Pass& p, const DrainPod& pod) {
+  const auto* owner = pod.controller();
+  if (!p.in.is_among_last || owner == nullptr) return false;
+  const auto name = owner->name.view();
+  const bool is_of_deployment = owner->kind == "ReplicaSet";  // which is called <deployment>-<hash>
+  const auto is_owner = [&](const api::AddonObject& o) {
+    return o.name_space == pod.metadata.name_space &&
+           (is_of_deployment ? o.kind == "Deployment" && o.name == name.substr(0, name.rfind('-'))
+                             : o.kind == owner->kind && o.name == name);
+  };
+  return std::ranges::any_of(p.in.cluster->status.addons, [&](const auto& addon) { return std::ranges::any_of(addon.objects, is_owner); });
+}
+
 bool tolerates_isolation(const DrainPod& pod) {
   return std::any_of(pod.spec.tolerations.begin(), pod.spec.tolerations.end(), [](const DrainToleration& t) {
     if (!t.effect.empty() && !(t.effect == api::taint::no_schedule)) return false;
@@ -62,7 +77,7 @@ struct Left {
 Left left_on_node(const Pass& p, const Pods& pods, const Drain& d) {
   Left out;
   for (const auto& pod : pods) {
-    if (stays(*pod)) continue;
+    if (stays(*pod) || stays_to_the_end(p, *pod)) continue;
     const auto& deleted = pod->metadata.deletion_timestamp;
     if (deleted && is_unreachable(p) && p.elapsed(*deleted) > unreachable_wait) continue;
     const auto again = pod->controller() ? p.in.evicted_again.find(pod->controller()->uid) : p.in.evicted_again.end();

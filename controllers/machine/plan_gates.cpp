@@ -14,6 +14,7 @@
 #include "controllers/common/cut.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/repair/signs.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::machine {
 namespace {
@@ -224,7 +225,9 @@ std::chrono::seconds until_turn(const Pass& p) {
 // can't know how old it is. A Lease that can't be read changes nothing. Before the status says that the agent is silent, it isn't known how
 // many others are (MachineInput::health).
 void check_kubelet_lease(Pass& p, Gate& node) {
-  if (node.status != ConditionStatus::true_ || !p.in_service || !p.in.agent_silence || !p.silent() || !is_agent_silent(p.machine)) return;
+  if (node.status != ConditionStatus::true_ || !p.in_service || !p.in.agent_silence || !p.silent() ||
+      !verdict_of(p.machine).causes.has(MachineCause::agent_silent))
+    return;
   const auto wait = until_turn(p);
   if (wait == wait.zero())
     p.out.queries.push_back({.id = std::string(kubelet_query),

@@ -10,6 +10,7 @@
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/cluster_info/info_pace.hpp"
 #include "controllers/machine/pass.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/json/encode.hpp"
 
 namespace endstate::machine {
@@ -191,7 +192,7 @@ bool begin_info(Pass& p) {
   if (!wanted || !p.assignment || p.assignment->spec.state != api::AssignmentState::active) return false;
   const auto& a = *p.assignment;
   // The change may have cut off its Node already, so what counts is that the machine was available until now.
-  if (!p.machine.status.operation && is_available(p.machine) && is_unproven(p.machine, a, *wanted)) {
+  if (!p.machine.status.operation && verdict_of(p.machine).is_ready() && is_unproven(p.machine, a, *wanted)) {
     begin_info_change(p);
     return true;
   }
@@ -228,7 +229,7 @@ namespace {
 // Returns whether its kubelet could be restarted now without any loss.
 bool is_idle(Pass& p) {
   if (!p.in_service || p.machine.metadata.deleting()) return true;
-  if (p.machine.status.operation || !is_unavailable(p.machine)) return false;
+  if (p.machine.status.operation || !verdict_of(p.machine).fails) return false;
   const auto& ready = *find_condition(p.machine.status.conditions, api::condition::ready);
   const auto left = p.left(ready.last_transition_time, ill_for);
   if (left > left.zero()) p.again(left);

@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/machine/pass.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::machine {
 

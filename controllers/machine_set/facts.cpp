@@ -9,7 +9,8 @@
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
 #include "controllers/machine_set/walk.hpp"
-#include "controllers/repair/rules.hpp"
+#include "controllers/model/rules.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -35,34 +36,6 @@ class RevisionFinder {
   const Revisions& revisions_;
   OncePerLists<Found, 4> once_;
 };
-
-// The conditions that a set reads, found in one pass.
-struct SetConditions {
-  const api::Condition *ready = nullptr, *agent_alive = nullptr;
-  bool cordoned = false, replacement_wanted = false;
-
-  explicit SetConditions(const api::MachineStatus& status) {
-    for (const auto& c : status.conditions) {
-      const auto type = c.type.view();
-      if (type == api::condition::ready)
-        ready = &c;
-      else if (type == api::condition::agent_alive)
-        agent_alive = &c;
-      else if (type == api::condition::cordoned)
-        cordoned = c.status == api::ConditionStatus::true_;
-      else if (type == api::condition::replacement_wanted)
-        replacement_wanted = c.status == api::ConditionStatus::true_;
-    }
-  }
-};
-
-// The machine loop reports a silent agent and a lost host by the conditions AgentAlive and Ready. A machine without a host has neither.
-bool is_unreachable(const SetConditions& conditions) {
-  const auto is_silent = [](const api::Condition* c) {
-    return c && c->status != api::ConditionStatus::true_ && (c->reason == api::reason::agent_silent || c->reason == api::reason::host_lost);
-  };
-  return is_silent(conditions.ready) || is_silent(conditions.agent_alive);
-}
 
 // Says whether the machine broke together with its rack or data center, which no revision explains.
 bool is_in_suspected_place(const MachineSetSnapshot& s, const api::Machine& m) {
@@ -96,24 +69,26 @@ void judge_faults(const MachineSetSnapshot& s, const Revisions& revisions, Machi
   if (found.again) reconcile::look_again(out.next_available, std::chrono::ceil<std::chrono::seconds>(*found.again));
 }
 
-// Says whether the machine was unavailable when it got the revision, and hasn't been available with it since.
-bool was_never_well(const MachineFact& f, const Text& r) {
-  const auto& status = f.machine->status;
-  if (f.machine->metadata.annotations.get(api::annotation::was_unavailable) != r.view()) return false;
-  const auto* ready = reconcile::find_condition(status.conditions, api::condition::ready);
-  const auto& last = status.last_operation;
-  if (!ready || !last || ready->last_transition_time <= last->end_time) return true;
-  // Ready also gets a new time if it was only Unknown for a while, but a sign keeps its own.
-  return !status.signs.empty() && std::ranges::all_of(status.signs, [&](const auto& sign) { return sign.since < last->end_time; });
-}
-
 // Says whether nothing is wrong with the machine, and only its Node isn't open yet, as after a step of a repair.
-bool is_only_closed(const api::MachineStatus& status) {
-  const auto* ready = reconcile::find_condition(status.conditions, api::condition::ready);
-  return status.signs.empty() && ready && (ready->reason == api::reason::progressing || ready->reason == api::reason::scheduling_closed);
+bool is_only_closed(const MachineFact& f) {
+  return f.machine->status.signs.empty() && f.verdict.causes.are_within({MachineCause::closed, MachineCause::cordoned});
 }
 
 }  // namespace
+
+bool was_unavailable(const MachineFact& f) {
+  const auto& annotations = f.machine->metadata.annotations;
+  return !annotations.empty() && !f.revision.empty() && f.revision == annotations.get(api::annotation::was_unavailable);
+}
+
+bool was_never_well(const MachineFact& f) {
+  const auto& status = f.machine->status;
+  if (!was_unavailable(f)) return false;
+  const auto& last = status.last_operation;
+  if (!last || f.verdict.since() <= last->end_time) return true;
+  // Ready also gets a new time if it was only Unknown for a while, but a sign keeps its own.
+  return !status.signs.empty() && std::ranges::all_of(status.signs, [&](const auto& sign) { return sign.since < last->end_time; });
+}
 
 Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
   Facts out;
@@ -133,15 +108,15 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
       f.paused = m->metadata.annotations.has(api::annotation::paused);
     }
     f.paused = f.paused || m->spec.paused.value_or(false);
-    const SetConditions conditions(status);
-    f.replace = conditions.replacement_wanted;
+    const auto& verdict = f.verdict = verdict_of(*m);
+    f.replace = reconcile::is_true(status.conditions, api::condition::replacement_wanted);
     f.delete_first = f.delete_first || f.replace;
-    const auto* ready = conditions.ready;
+    const auto* ready = verdict.ready;
     f.has_host = status.host_ref.has_value();
-    f.reachable = f.has_host && !is_unreachable(conditions);
-    f.ready = ready && ready->status == api::ConditionStatus::true_;
+    f.reachable = f.has_host && !verdict.causes.has(MachineCause::agent_silent);
+    f.ready = verdict.is_ready();
     const bool unknown = ready && ready->status == api::ConditionStatus::unknown;
-    f.unseen = unknown && !is_unavailable(*m) && !conditions.cordoned;
+    f.unseen = verdict.state == MachineState::unknown;
     if (f.ready) {
       const auto ready_for = s.since(ready->last_transition_time);
       // If the time is in the future, the clock was set back. How long it has been Ready isn't known then, and it counts as available.
@@ -151,7 +126,7 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
     f.in_flight = status.operation.has_value();
     f.has_node = status.node_ref.has_value();
     f.settled = !f.in_flight && !status.revision.empty() && status.revision == desired;
-    f.cordoned = conditions.cordoned;
+    f.cordoned = verdict.causes.has(MachineCause::cordoned);
     if (!status.signs.empty()) judge_faults(s, revisions, f, out);
     f.steady = f.available && f.settled && !f.deleting && !f.ailing;
     if (f.deleting) return out.deleting.push_back(std::move(f));
@@ -168,21 +143,19 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
 Standing standing(const MachineFact& f, const Text& r, const Window& window) {
   const auto& status = f.machine->status;
   if (f.steady && status.revision == r) return Standing::good;
-  // Its spec was edited, and it has no status, not even a host: that was lost, and comes back.
-  if (status.conditions.empty() && f.machine->metadata.generation > 1) return Standing::pending;
+  if (f.verdict.causes.has(MachineCause::no_status)) return Standing::pending;
   if (!f.has_host || (!f.has_node && !window.creations)) return window.creations ? Standing::pending : Standing::ignored;
   const bool ignored = f.machine->metadata.annotations.get(api::annotation::was_unavailable) == r.view();
   if (!f.reachable) {
-    const auto* ready = reconcile::find_condition(status.conditions, api::condition::ready);
-    const bool long_ago = ready && ready->last_transition_time < window.lost_since;
+    const bool long_ago = f.verdict.ready != nullptr && f.verdict.since() < window.lost_since;
     return ignored ? Standing::ignored : long_ago ? Standing::unhealthy : Standing::lost;
   }
   if (f.in_flight) return Standing::pending;
   if (f.settled && status.revision == r) {
-    if (!is_unavailable(*f.machine)) return f.ill ? Standing::unhealthy : Standing::pending;
+    if (!f.verdict.fails) return f.ill ? Standing::unhealthy : Standing::pending;
     if (!status.signs.empty() && std::ranges::all_of(status.signs, is_wish)) return Standing::ignored;  // it is isolated for that repair
-    if (was_never_well(f, r)) return Standing::ignored;
-    return is_only_closed(status) ? Standing::pending : Standing::unhealthy;
+    if (was_never_well(f)) return Standing::ignored;
+    return is_only_closed(f) ? Standing::pending : Standing::unhealthy;
   }
   const auto& last = status.last_operation;
   if (!last || !(last->revision == r)) return Standing::pending;
@@ -202,6 +175,7 @@ RevisionTally tally_of(const Facts& facts, const Text& revision, const Window& w
   for (const auto& f : facts.live) {
     if (!(f.revision == revision)) continue;
     ++tally.at;
+    tally.were_unavailable += was_unavailable(f) ? 1 : 0;
     if (f.settled) tally.restarts += f.machine->status.restarts;
     const auto x = standing(f, revision, window);
     ++tally.by_standing[static_cast<std::size_t>(x)];

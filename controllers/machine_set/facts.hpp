@@ -1,7 +1,7 @@
 // Facts: the set's machines, judged once a pass in O(n). All other plans of this folder read these and never a Machine's status again.
 //
-// They follow from what the machine loop writes: the conditions Ready and AgentAlive; status.operation (what is being done to the machine
-// now); status.revision (the revision that it has reached); status.lastOperation {revision, result, endTime}; hostRef, nodeRef.
+// They add to the machine's verdict (controllers/model/verdict.hpp) what concerns revisions: status.revision (the revision that it has
+// reached); status.lastOperation {revision, result, endTime}; hostRef, nodeRef.
 #pragma once
 #include <array>
 #include <chrono>
@@ -11,18 +11,20 @@
 
 #include "controllers/machine_set/revisions.hpp"
 #include "controllers/machine_set/snapshot.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::machine_set {
 
 struct MachineFact {
   const api::Machine* machine = nullptr;
   Text revision;  // whose packages and gates its spec has; empty: of no known revision (it was edited by hand)
+  MachineVerdict verdict{};
   bool deleting = false, delete_first = false, protected_ = false, paused = false;
   bool replace = false;  // its Repair wants another machine on another host, and has quarantined this host
   bool has_host = false;
   bool reachable = false;   // has a host, and its agent isn't silent
   bool ready = false;       // condition Ready is True; Unknown is not
-  bool unseen = false;      // Ready is Unknown, but not because its Node or host reports so: it may work or not
+  bool unseen = false;      // its verdict is Unknown: it may work or not
   bool available = false;   // Ready for minReadySeconds
   bool in_flight = false;   // an operation is under way
   bool settled = false;     // no operation is under way, and it has reached the revision that its label names
@@ -46,6 +48,10 @@ struct Facts {
 
 Facts judge(const MachineSetSnapshot& s, const Revisions& revisions);
 
+// Says whether the machine was unavailable when it got the revision of its spec; and, whether it hasn't been available with it since.
+bool was_unavailable(const MachineFact& f);
+bool was_never_well(const MachineFact& f);
+
 // How a machine is doing with the revision that it has or is to get.
 enum class Standing : std::uint8_t {
   good,       // it has the revision, and is available
@@ -68,6 +74,7 @@ struct RevisionTally {
   std::array<std::int64_t, 6> by_standing{};
   std::int64_t at = 0;                  // machines that have it
   std::int64_t restarts = 0;            // of their hosts, since they got it
+  std::int64_t were_unavailable = 0;    // when they got it
   const MachineFact* failed = nullptr;  // the first one, for messages
   const MachineFact* lost = nullptr;
   const MachineFact* unhealthy = nullptr;

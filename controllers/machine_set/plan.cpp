@@ -8,7 +8,6 @@
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/machine_set/adoption.hpp"
 #include "controllers/machine_set/channel/channel.hpp"
-#include "controllers/machine_set/consent/consent.hpp"
 #include "controllers/machine_set/consent/deletions.hpp"
 #include "controllers/machine_set/consent/withdrawal.hpp"
 #include "controllers/machine_set/facts.hpp"
@@ -19,9 +18,12 @@
 #include "controllers/machine_set/rollout/replicas.hpp"
 #include "controllers/machine_set/rollout/updates.hpp"
 #include "controllers/machine_set/settings/in_place.hpp"
+#include "controllers/machine_set/settings/record.hpp"
 #include "controllers/machine_set/settings/size.hpp"
 #include "controllers/machine_set/status.hpp"
+#include "controllers/machine_set/waiting.hpp"
 #include "controllers/machine_set/write.hpp"
+#include "controllers/model/consent.hpp"
 #include "reconcile/json/encode.hpp"
 
 namespace endstate::machine_set {
@@ -69,7 +71,7 @@ bool has_audit_changed(const api::MachineSetStatus& old, const api::MachineSetSt
   return !(editor(old) == editor(now)) || !std::ranges::equal(old.rollout->preflight, now.rollout->preflight, {}, result, result);
 }
 
-// Machines wait until the status shows that an edit or the end of a pause was seen (consent/consent.hpp).
+// Machines wait until the status shows that an edit or the end of a pause was seen (controllers/model/consent.hpp).
 bool has_consent_changed(const api::MachineSetStatus& old, const api::MachineSetStatus& now) {
   const auto paused = [](const api::MachineSetStatus& st) { return reconcile::is_true(st.conditions, api::condition::paused); };
   return old.observed_generation != now.observed_generation || paused(old) != paused(now) ||
@@ -311,7 +313,7 @@ MachineSetPlan plan_machines(const MachineSetSnapshot& s, Revisions revisions, c
     rollout.status.aborted_in_pause = true;
   findings.updates = plan_updates(s, revisions, facts, rollout, findings.replicas.going, room(plan));
   add(plan, std::move(findings.updates.actions));
-  const auto held = hold_deletions(s, facts, plan.actions);
+  const auto held = hold_deletions(s, facts, rollout, plan.actions);
   if (held.why) findings.updates.held = held.why;
   plan_again(plan, held.again);
   add_settings(s, revisions, facts, findings.paused ? InPlaceScope::timeouts : InPlaceScope::all, findings, plan);
@@ -346,6 +348,11 @@ MachineSetPlan plan_sized(const MachineSetSnapshot& s) {
     return waiting;
   }
   auto revisions = plan_revisions(s);
+  if (revisions.undecided && !deleting && s.orphan_revisions.empty()) {
+    MachineSetPlan waiting;
+    write_status(s, status_while_waiting(s, *revisions.undecided), waiting, true);
+    return waiting;
+  }
   const bool acts = !deleting && (!stands_still(s) || is_aborted_in_pause(s, revisions));
   if (acts && !s.orphan_revisions.empty()) return only(adopt_revisions(s));
   if (acts && revisions.is_new()) {
@@ -360,6 +367,13 @@ MachineSetPlan plan_sized(const MachineSetSnapshot& s) {
   auto planned = plan_machines(s, std::move(revisions), facts);
   if (auto first = catch_up(s, planned.plan)) return {.plan = std::move(*first), .status = {}};
   return planned;
+}
+
+MachineSetSnapshot with_template(MachineSetSnapshot s, api::MachineTemplate t) {
+  auto set = std::make_shared<api::MachineSet>(*s.set);
+  set->spec.template_ = std::move(t);
+  s.set = std::move(set);
+  return s;
 }
 
 MachineSetSnapshot with_replicas(MachineSetSnapshot s, std::int64_t replicas) {
@@ -380,6 +394,7 @@ MachineSetPlan plan_in_full(const MachineSetSnapshot& s) {
   const auto& set = *s.set;
   if (!set.metadata.deleting() && !set.metadata.has_finalizer(api::finalizer::machine_set)) return only({add_finalizer(set)});
   if (auto fill = fill_in_replicas(s)) return only({std::move(*fill)});
+  if (auto back = template_of_way_back(s)) return plan_in_full(with_template(s, std::move(*back)));
   if (!set.spec.replicas) return plan_sized(with_replicas(s, replicas_of(s)));
   // An abort during a pause doesn't carry out a scaling that waits for its end.
   const auto& before = set.status.desired_replicas;
@@ -389,9 +404,10 @@ MachineSetPlan plan_in_full(const MachineSetSnapshot& s) {
 }
 
 reconcile::Plan plan(const MachineSetSnapshot& snapshot) {
-  auto out = plan_in_full(snapshot).plan;
-  out.rest = reconcile::rest_after(snapshot.machines.size());
-  return out;
+  auto out = plan_in_full(snapshot);
+  if (out.status) record_decisions(snapshot, *out.status, out.plan.actions);
+  out.plan.rest = reconcile::rest_after(snapshot.machines.size());
+  return std::move(out.plan);
 }
 
 }  // namespace endstate::machine_set

@@ -373,7 +373,7 @@ TEST_CASE("a current revision that isn't stored and that no machine has is forgo
   CHECK(actions_of(p, Verb::create, "Machine").size() == 3);
 }
 
-TEST_CASE("a status that is lost is guessed from the machines", "[machine_set]") {
+TEST_CASE("a status that is lost is read from machines that agree", "[machine_set]") {
   auto scene = settled(5, "v1");
   edit_template(scene, "v2");
   scene.set.status = {};
@@ -393,40 +393,58 @@ TEST_CASE("a set whose status is lost isn't Complete while a machine still runs 
   CHECK(p.status->rollout->phase == RolloutPhase::progressing);
 }
 
-TEST_CASE("a set whose status is lost doesn't take the canary of a reverted edit for its current revision", "[machine_set]") {
+TEST_CASE("a set whose status is lost reads its decisions from its revisions, and asks without them", "[machine_set]") {
   auto scene = settled(5, "v1");
-  const auto give = [&](api::Machine& m, std::string_view version, std::chrono::seconds at) {
-    m = machine_of(scene.set, m.metadata.name.str(), version);
-    m.status.last_operation = {.id = "g", .type = api::OperationType::update, .revision = revision_for(version), .start_time = epoch + at};
-  };
-  for (auto& m : scene.machines) give(m, "v1", seconds(-200));
-  auto& canary = scene.machines[0];
-  give(canary, "v2", seconds(-100));
-  std::string_view current = "v1";
-  SECTION("it has got the other revision later than the rest got theirs") {}
-  SECTION("it hasn't begun yet") { canary.status.last_operation->revision = canary.status.revision = revision_for("v1"); }
-  SECTION("only the time of its revision says when it got it") {
-    canary.status.last_operation->revision = revision_for("v3");
-    scene.revisions.push_back(revision_of(template_of("v2"), 2));
-    const bool is_newer = GENERATE(true, false);
-    scene.revisions.back().stored_time = epoch - seconds(is_newer ? 150 : 300);
-    current = is_newer ? "v1" : "v2";
-  }
-  SECTION("it is on its way back") {
-    give(canary, "v1", seconds(-200));
-    canary.status.revision = revision_for("v2");
-    canary.metadata.annotations.set(api::annotation::rollback_to, revision_for("v1"));
-  }
-  SECTION("it is the last one of a rollout") {
-    give(canary, "v2", seconds(-300));
-    current = "v2";
-  }
-  SECTION("most machines have the other revision") {
-    for (int i = 1; i < 3; ++i) give(scene.machines[i], "v2", seconds(-100));
-    current = "v2";
-  }
+  edit_template(scene, "v2");
+  const auto count = GENERATE(1U, 4U);  // no majority decides
+  for (std::size_t i = 0; i < count; ++i) scene.machines[i] = machine_of(scene.set, scene.machines[i].metadata.name.str(), "v2");
   scene.set.status = {};
-  CHECK(scene.plan().status->current_revision == revision_for(current));
+  SECTION("they have a record") {
+    scene.revisions[0].completion = 1;
+    scene.revisions[1].rejection = api::RejectedRevision{.revision = revision_for("v2"), .reason = "HealthDegraded"};
+    const auto p = scene.plan();
+    CHECK((p.status->current_revision == revision_for("v1") && p.status->rollout->phase == RolloutPhase::rolling_back));
+    CHECK(p.status->rejected_revisions.at(0).reason == "HealthDegraded");
+  }
+  SECTION("they have none") {
+    const auto p = scene.pass();
+    CHECK((is(p, "Stalled", true, "CurrentRevisionUnknown") && p.plan.actions.empty()));
+    CHECK(is(scene.pass(), "Stalled", true, "CurrentRevisionUnknown"));
+    scene.set.metadata.annotations.set(api::annotation::current_revision, revision_for("v1"));
+    CHECK(scene.plan().status->current_revision == revision_for("v1"));
+  }
+}
+
+TEST_CASE("a revision that is undone on trial stays rejected when its template is applied again", "[machine_set]") {
+  auto scene = settled(3, "v1");
+  edit_template(scene, "v2");
+  scene.pass();
+  edit_template(scene, "v1");
+  scene.set.metadata.annotations.set(api::annotation::reject, revision_for("v2"));
+  scene.pass();
+  scene.set.metadata.annotations = {};
+  edit_template(scene, "v2");
+  const auto p = scene.pass();
+  CHECK((edited(p).empty() && is(p, "Stalled", true, "RevisionRejected")));
+}
+
+TEST_CASE("a decision is noted on its revision, once", "[machine_set]") {
+  auto scene = settled(2, "v1");
+  CHECK(plan(scene.snapshot()).actions.at(0).name == scene.revisions[0].name);
+  scene.revisions[0].completion = 1;
+  CHECK(plan(scene.snapshot()).actions.empty());
+}
+
+TEST_CASE("Recreate isn't complete before the last old machine has a successor", "[machine_set]") {
+  auto scene = settled(2, "v1");
+  scene.set.spec.rollout.type = api::RolloutType::recreate;
+  edit_template(scene, "v2");
+  scene.pass();
+  scene.machines[0] = machine_of(scene.set, scene.machines[0].metadata.name.str(), "v2");
+  scene.machines[1].metadata.deletion_timestamp = scene.now;
+  CHECK(scene.pass().status->rollout->phase == RolloutPhase::progressing);
+  scene.machines[1] = machine_of(scene.set, scene.machines[1].metadata.name.str(), "v2");
+  CHECK(scene.pass().status->rollout->phase == RolloutPhase::complete);
 }
 
 // ---- forward ----

@@ -8,8 +8,11 @@
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/machine_set/names.hpp"
 #include "controllers/machine_set/settings/past.hpp"
+#include "controllers/machine_set/settings/record.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
 #include "controllers/machine_set/write.hpp"
+#include "controllers/model/consent.hpp"
+#include "reconcile/base/strings.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/kube/core.hpp"
 
@@ -60,6 +63,7 @@ class RevisionPlanner {
     add_lost();
     const auto update = find_or_add_update();
     out_.update = out_.all[update].hash;
+    find_recorded_rejections();
     find_current();
     find_rejection();
     find_way_back();
@@ -113,21 +117,51 @@ class RevisionPlanner {
     return out_.all.size() - 1;
   }
 
-  // When a rollout is complete, every machine has its revision. So while some have another one, it isn't, however few they are. But the
-  // canary of an edit that was reverted must not count as current: a rejection would take all machines to it.
+  void find_recorded_rejections() {
+    if (!is_past_unknown(s_) || !out_.rejected.empty()) return;
+    for (const auto& r : s_.revisions)
+      if (r.rejection && out_.rejected.size() < max_rejected) out_.rejected.push_back(*r.rejection);
+  }
+
   void find_current() {
     out_.current = set_.status.current_revision;
     if (!is_past_unknown(s_) && (out_.find(out_.current) || machines_with(out_.current) > 0)) return;
-    const auto is_other = [&](const RevisionUse& use) { return use.machines > 0 && is_earlier(use.hash); };
-    const auto is_older = [&](const RevisionUse& use) { return is_other(use) && !came_after(s_, use.hash, out_.update); };
-    auto other = std::ranges::find_if(used_, is_older);
-    if (used_.end() == other) other = std::ranges::find_if(used_, is_other);
-    out_.current = other == used_.end() ? still_installed() : other->hash;
-    if (machines_tell_of_return(s_, out_.update)) out_.current = out_.update;
+    const bool has_machines = std::ranges::any_of(used_, [](const RevisionUse& use) { return use.machines > 0; });
+    const auto* recorded = has_machines && is_past_unknown(s_) ? recorded_current(s_) : nullptr;
+    const auto* named = out_.find(set_.metadata.annotations.get(api::annotation::current_revision));
+    out_.current = recorded != nullptr ? recorded->hash : named != nullptr ? named->hash : told_by_machines();
+    if (!out_.current.empty()) return;
+    out_.current = out_.update;
+    out_.undecided = question();
   }
-  bool is_earlier(const Text& hash) const {
-    return !(hash == out_.update) && out_.find(hash) && std::ranges::count(out_.rejected, hash, &api::RejectedRevision::revision) == 0;
+
+  // Returns nothing if the machines differ, and none says which way they were going. To guess could make a canary's revision the current
+  // one, or take all machines to one that was given up.
+  Text told_by_machines() const {
+    std::vector<Text> others;
+    for (const auto& use : used_)
+      if (use.machines > 0 && is_earlier(use.hash)) others.push_back(use.hash);
+    if (others.empty()) return still_installed();
+    if (machines_tell_of_return(s_, out_.update)) return out_.update;
+    const bool is_clear = machines_with(out_.update) == 0 || machines_tell_of_rejection(s_);
+    return others.size() == 1 && is_clear ? others.front() : Text();
   }
+
+  Problem question() const {
+    std::string choices;
+    for (const auto& use : used_) {
+      const auto* r = out_.find(use.hash);
+      if (r == nullptr || use.machines == 0) continue;
+      choices += (choices.empty() ? "" : "; ") + use.hash.str() + " on " + std::to_string(use.machines) + ":";
+      for (const auto& slot : r->template_.spec.packages) choices += " " + slot.version_ref.name.str();
+    }
+    return {api::reason::current_revision_unknown,
+            "its machines have different revisions, and nothing records which one is good. No machine is changed until the annotation " +
+                std::string(api::annotation::current_revision) + " names it (" + std::string(reconcile::cut(choices, 700)) + ")",
+            "MachineSet", set_.metadata.name};
+  }
+  bool is_rejected(const Text& hash) const { return std::ranges::count(out_.rejected, hash, &api::RejectedRevision::revision) > 0; }
+  bool is_earlier(const Text& hash) const { return !(hash == out_.update) && out_.find(hash) && !is_rejected(hash); }
   // All machines may have been told the template's revision, while the last ones don't run it yet.
   Text still_installed() const {
     for (const auto& m : s_.machines)
@@ -136,25 +170,21 @@ class RevisionPlanner {
   }
 
   void find_rejection() {
-    if (!is_past_unknown(s_) || !out_.rejected.empty() || out_.current == out_.update || !machines_tell_of_rejection(s_)) return;
+    if (!is_past_unknown(s_) || out_.current == out_.update || is_rejected(out_.update) || !machines_tell_of_rejection(s_)) return;
+    if (out_.rejected.size() >= max_rejected) out_.rejected.erase(out_.rejected.begin());
     out_.rejected.push_back({.revision = out_.update,
                              .reason = api::reason::revision_rejected,
                              .message = "the set's status was lost, and its machines say that they went back from this revision",
                              .time = s_.now});
   }
 
-  // When the channel takes a release back, a revision that the set had before is its current one again. So the machines go back to it as
-  // after a rejection: without steps, and as rollbacks.
+  // The channel says that its versions are a way back. So their revision is current at once, and the machines go to it as after a
+  // rejection: without steps, and as rollbacks.
   void find_way_back() {
-    if (!s_.channel || !s_.channel->goes_back) return;
-    if (std::ranges::find(out_.rejected, out_.update, &api::RejectedRevision::revision) != out_.rejected.end()) return;
-    const auto is_template = [&](const Text& hash) {
-      const auto* r = out_.find(hash);
-      return r != nullptr && same_rolled_out(r->template_.spec, template_.spec);
-    };
-    for (const auto& change : set_.status.history)
-      if (is_template(change.from) || (change.result == api::ChangeResult::complete && is_template(change.revision)))
-        out_.current = out_.update;
+    if (!s_.channel || !s_.channel->goes_back || is_paused(set_) || s_.cluster.paused || is_rejected(out_.update)) return;
+    const auto* current = out_.find(out_.current);
+    if (current != nullptr && same_rolled_out(with_channel_packages(current->template_, *s_.channel).spec, template_.spec))
+      out_.current = out_.update;
   }
 
   // Returns the entries of `before` that the template doesn't have, and a machine still has.
@@ -216,6 +246,12 @@ class RevisionPlanner {
 
 }  // namespace
 
+api::MachineTemplate with_channel_packages(api::MachineTemplate t, const ChannelFacts& channel) {
+  for (auto& slot : t.spec.packages)
+    if (const auto version = api::version_in(channel.packages, slot.name); !version.empty()) slot.version_ref.name = version;
+  return t;
+}
+
 Revisions plan_revisions(const MachineSetSnapshot& s) { return RevisionPlanner(s).run(); }
 
 std::vector<Action> plan_history_trim(const MachineSetSnapshot& s, const Revisions& revisions) {
@@ -223,6 +259,7 @@ std::vector<Action> plan_history_trim(const MachineSetSnapshot& s, const Revisio
   if (s.revisions.size() <= limit) return {};  // saves the look at all machines
   std::unordered_set<std::string_view> used{revisions.update.view(), revisions.current.view()};
   for (const auto& m : s.machines) used.insert(m->metadata.labels.get(api::label::revision));
+  for (const auto& rejected : revisions.rejected) used.insert(rejected.revision.view());
   std::vector<const Revision*> old;
   for (const auto& r : s.revisions)
     if (!used.contains(r.hash.view())) old.push_back(&r);

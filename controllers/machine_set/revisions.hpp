@@ -9,13 +9,20 @@
 
 namespace endstate::machine_set {
 
+inline constexpr std::size_t max_rejected = 20;  // the API allows no more
+
+// Returns the template with the channel's versions in those of its slots that follow the channel.
+api::MachineTemplate with_channel_packages(api::MachineTemplate t, const ChannelFacts& channel);
+
 struct Revisions {
   std::vector<Revision> all;                      // with their present settings; also those that aren't stored yet
   Text update;                                    // of the template
-  Text current;                                   // of the last complete rollout; if the status doesn't know it, the machines tell
+  Text current;                                   // of the last complete rollout; if the status is lost, by its record
   std::vector<reconcile::Action> actions;         // that store the template's revision, and then edited and lost ones
-  std::vector<api::RejectedRevision> rejected{};  // as the status has them; if that is lost, as the machines tell
+  std::vector<api::RejectedRevision> rejected{};  // the same
   api::TemplateMeta dropped{};                    // labels and annotations that the template has lost, and that machines still have
+  std::optional<Problem> undecided{};             // nothing says which one is current, so a person must; `current` is meaningless
+
   bool is_new() const { return !actions.empty() && actions.front().stage == 0 && actions.front().get<reconcile::write::Create>(); }
 
   const Revision* find(std::string_view hash) const {
@@ -35,7 +42,8 @@ inline bool is_past_unknown(const MachineSetSnapshot& s) {
          (s.set->status.history.empty() && s.set->status.rejected_revisions.empty() && s.machines.empty() && !s.orphans.empty());
 }
 
-// Deletes revisions above spec.revisionHistoryLimit, the oldest first, but never the template's, the current one or one that a machine has.
+// Deletes revisions above spec.revisionHistoryLimit, the oldest first, but never the template's, the current one, a rejected one or one
+// that a machine has.
 std::vector<reconcile::Action> plan_history_trim(const MachineSetSnapshot& s, const Revisions& revisions);
 
 }  // namespace endstate::machine_set

@@ -25,9 +25,10 @@ struct RolloutPlan {
   // What may change now.
   std::int64_t need = 0;         // so many more machines may get the update revision
   std::int64_t quota = 0;        // so many machines may have it in all; Recreate uses this number
+  std::int64_t unwell_need = 0;  // so many of `need` may be unavailable ones, which may never show whether it works
   bool first_step = false;       // canaries: available machines are updated first
   bool last_step = false;        // machines without a host and unresponsive ones are updated too
-  std::int64_t excess = 0;       // the partition was raised: so many machines with the update revision go back
+  std::int64_t excess = 0;       // so many machines with the update revision go back: by a partition, or as replaced canaries
   std::int64_t beyond_step = 0;  // so many more machines have been given the update revision than the step asks for
   bool all_back = false;         // every machine without the current revision goes back to it
   Text new_machines;             // revision of new machines
@@ -41,6 +42,7 @@ struct RolloutPlan {
   std::vector<reconcile::EventNote> events;
   std::vector<reconcile::MetricNote> metrics;
 
+  bool is_way_back() const { return all_back && status.phase == api::RolloutPhase::rolling_back; }
   bool is_rejected(const Text& revision) const {
     for (const auto& r : rejected)
       if (r.revision == revision) return true;

@@ -38,7 +38,9 @@ struct Revision {
   api::MachineTemplate template_;
   std::string canonical;
   bool owned = true;  // has an owner reference to the set; false: only its label names the set
-  std::optional<WallTime> stored_time{};
+  // What was decided about it (settings/record.hpp).
+  std::int64_t completion = 0;  // the highest one is the current revision; 0: it never was
+  std::optional<api::RejectedRevision> rejection{};
 };
 
 struct ClusterFacts {
@@ -61,16 +63,18 @@ struct ChannelFacts {
   std::optional<Problem> unsubscribed;     // why some of them aren't from a present turn
   std::optional<Problem> hold;             // why no further machine may get them now
   Text release;                            // for people: "release 2027-01-a of ReleaseChannel stable"
-  WallTime turn_start{};
-  bool goes_back = false;  // the turn is a rollback, and lasts
+  WallTime turn_start{};                   // of a turn that lasts
+  WallTime given_time{};                   // the same, also of one that has ended
+  bool goes_back = false;                  // the turn is a rollback, and lasts
 };
 
 // What the guard would decide by.
 struct SetBudgets {
-  std::vector<Ref<api::ChangeBudget>> budgets;      // that select the cluster, by name
-  std::vector<guard::ZoneFacts> zones;              // of all zones that their schedules name
-  Ref<api::GuardLedger> ledger;                     // null: the cluster has no account yet
-  std::vector<Ref<api::Machine>> cluster_machines;  // all of the cluster; none when there is no budget
+  std::vector<Ref<api::ChangeBudget>> budgets;       // that select the cluster, by name
+  std::vector<guard::ZoneFacts> zones;               // of all zones that their schedules name
+  Ref<api::GuardLedger> ledger;                      // null: the cluster has no account yet
+  std::vector<Ref<api::Machine>> cluster_machines;   // all of the cluster; none when there is no budget
+  std::vector<Ref<api::MachineSet>> cluster_sets{};  // the same
 };
 
 // What only the pre-flight (checks/preflight.hpp) needs. It is gathered only while a pre-flight is near.
@@ -138,17 +142,18 @@ struct MachineSetSnapshot {
   std::vector<Revision> revisions;                                   // labelled with the set's uid
   std::vector<Ref<api::Machine>> orphans;                            // without an owner, and the set may adopt them (adoption.hpp)
   std::vector<Ref<reconcile::ControllerRevision>> orphan_revisions;  // left behind by a deleted set of this name, and readable
-  bool may_adopt = false;                              // since then the API server has confirmed that the set exists and stays
-  Ref<api::MachineSet> after;                          // the set that spec.rollout.after names; null: none, or it doesn't exist
-  std::vector<Ref<api::MachineSet>> after_that;        // the sets that this one waits for, as chain_after returns them
-  std::optional<PreflightInput> preflight;             // nullopt: none was near when this was made
-  std::optional<SetBudgets> budgets;                   // nullopt: the set deletes no machine now
-  std::vector<Ref<api::RepairPolicy>> policies;        // of the namespace: their rules say which signs are faults
-  std::optional<Editor> editor;                        // asked for when a change begins; nullopt: not known
-  std::vector<Text> unknown_packages;                  // MachinePackageVersions that the template names and that don't exist
-  std::vector<Text> free_names;                        // for new machines, in order; at least as many as are missing, or max_actions
-  std::vector<Text> taken_revision_names;              // ControllerRevisions that exist and aren't the set's
-  std::vector<Ref<api::MetricSource>> metric_sources;  // that the steps' checks name, as far as they exist
+  bool may_adopt = false;                                 // since then the API server has confirmed that the set exists and stays
+  Ref<api::MachineSet> after;                             // the set that spec.rollout.after names; null: none, or it doesn't exist
+  std::vector<Ref<api::MachineSet>> after_that;           // the sets that this one waits for, as chain_after returns them
+  std::optional<PreflightInput> preflight;                // nullopt: none was near when this was made
+  std::optional<SetBudgets> budgets;                      // nullopt: the set deletes no machine now
+  std::vector<Ref<api::RepairPolicy>> policies;           // of the namespace: their rules say which signs are faults
+  std::optional<Editor> editor;                           // asked for when a change begins; nullopt: not known
+  std::vector<Text> unknown_packages;                     // MachinePackageVersions that the template names and that don't exist
+  std::vector<Ref<api::MachinePackageVersion>> packages;  // all, if machines may have to be created
+  std::vector<Text> free_names;                           // for new machines, in order; at least as many as are missing, or max_actions
+  std::vector<Text> taken_revision_names;                 // ControllerRevisions that exist and aren't the set's
+  std::vector<Ref<api::MetricSource>> metric_sources;     // that the steps' checks name, as far as they exist
   std::map<std::string, metrics::MetricAnswer, std::less<>> answers;  // of the metric sources to the checks, by Query::id
   std::map<std::string, JobSeen, std::less<>> jobs;                   // of the probes, by Query::id
   std::map<std::string, reconcile::Error, std::less<>> refused_jobs;  // why the last creation of a Job failed, by its name

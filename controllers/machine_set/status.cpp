@@ -8,6 +8,7 @@
 #include "controllers/common/cut.hpp"
 #include "controllers/machine_set/channel/channel.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
+#include "controllers/model/consent.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -49,7 +50,7 @@ class MachineSetStatusWriter {
     st.selector = selector_text(s_.set->spec.selector.match_labels);
     st.history = std::move(rollout_.history);
     st.handled = std::move(rollout_.handled);
-    st.channel = channel_status(s_, revisions_, st);
+    st.channel = channel_status(s_, revisions_, facts_, st);
     deadline();
     conditions();
     return std::move(out_);

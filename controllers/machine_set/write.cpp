@@ -94,12 +94,12 @@ reconcile::OwnerReference owner_of(const api::MachineSet& set) {
           .block_owner_deletion = true};
 }
 
-Action create_machine(const api::MachineSet& set, const Revision& revision, const Text& name, const Text& rejected) {
+Action create_machine(const api::MachineSet& set, const Revision& revision, const Text& name, const Text& rejected, bool back) {
   reconcile::ObjectMeta meta;
   meta.name = name;
   meta.name_space = set.metadata.name_space;
   meta.labels = machine_labels(set, revision);
-  meta.annotations = machine_annotations(set, revision, false, false, rejected);
+  meta.annotations = machine_annotations(set, revision, false, back, rejected);
   meta.finalizers = {api::finalizer::machine};
   meta.owner_references = {owner_of(set)};
   api::Machine machine;

@@ -11,7 +11,8 @@ namespace endstate::machine_set {
 
 reconcile::OwnerReference owner_of(const api::MachineSet& set);
 
-reconcile::Action create_machine(const api::MachineSet& set, const Revision& revision, const Text& name, const Text& rejected = {});
+reconcile::Action create_machine(const api::MachineSet& set, const Revision& revision, const Text& name, const Text& rejected = {},
+                                 bool back = false);
 
 // The precondition is the uid, not the resourceVersion: the status of a busy machine changes all the time, and its deletion would only fail
 // with conflicts.

@@ -1,6 +1,6 @@
 #include "controllers/observe/channel_metrics.hpp"
 
-#include "controllers/channel/turn.hpp"
+#include "controllers/model/turn.hpp"
 #include "controllers/observe/family.hpp"
 
 namespace endstate::observe {

@@ -9,6 +9,8 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
+#include "controllers/model/consent.hpp"
+#include "controllers/model/verdict.hpp"
 #include "controllers/observe/channel_metrics.hpp"
 #include "controllers/observe/family.hpp"
 #include "controllers/observe/repair_metrics.hpp"
@@ -50,7 +52,7 @@ void count_machines(const Records& in, MachineFamilies& out) {
     const std::string_view ns = m->metadata.name_space, cluster = m->spec.cluster_name;
     begin(ns, cluster);
     ++phases[{ns, cluster, name_of(st.phase)}];
-    if (was_in_service(*m) && is_down(*m)) ++unavailable[{ns, cluster}];
+    if (const auto verdict = verdict_of(*m); verdict.is_unavailable() && verdict.fails) ++unavailable[{ns, cluster}];
     if (st.operation) {
       ++operations[{ns, cluster, name_of(st.operation->type)}];
       if (is_set(st.operation->deadline)) {
@@ -140,7 +142,7 @@ void count_set(const api::MachineSet& s, SetFamilies& out) {
                                                                           {"available", st.available_replicas},
                                                                           {"updated", st.up_to_date_replicas}}};
   for (const auto& [kind, n] : figures) out.replicas.add({ns, cluster, set, kind}, static_cast<double>(n));
-  out.max_unavailable.add({ns, cluster, set}, static_cast<double>(machine_set::allowed_unavailable(s.spec.rollout, desired)));
+  out.max_unavailable.add({ns, cluster, set}, static_cast<double>(allowed_unavailable(s.spec.rollout, desired)));
   for (const auto& rejected : st.rejected_revisions)
     if (rejected.revision == st.update_revision) out.rejected.add({ns, cluster, set, rejected.reason}, 1);
   if (st.rollout) count_rollout(s, out);

@@ -7,7 +7,7 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/keys.hpp"
-#include "controllers/hosted/testing.hpp"
+#include "controllers/cluster/hosted/testing.hpp"
 
 using namespace endstate::cluster;
 using namespace std::chrono_literals;

@@ -8,7 +8,8 @@
 #include <optional>
 #include <vector>
 
-#include "controllers/repair/rules.hpp"
+#include "controllers/model/rules.hpp"
+#include "controllers/repair/snapshot.hpp"
 
 namespace endstate::repair {
 

@@ -12,10 +12,11 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/marks.hpp"
+#include "controllers/model/rules.hpp"
+#include "controllers/model/verdict.hpp"
 #include "controllers/repair/holds.hpp"
 #include "controllers/repair/later_faults.hpp"
 #include "controllers/repair/records.hpp"
-#include "controllers/repair/rules.hpp"
 #include "controllers/repair/stops/consent.hpp"
 #include "controllers/repair/workflow.hpp"
 #include "controllers/repair/writes/case_writes.hpp"
@@ -262,7 +263,7 @@ class CasePlanner {
                  .host = s_.host_of(uid),
                  .gaps = s_.gaps,
                  .now = s_.now,
-                 .rule = present_rule(s_, repair.spec)};
+                 .rule = present_rule(s_.policies, repair.spec)};
     auto progress = advance(c);
     bool orders = false;
     if (const auto* first = first_.at(uid); progress.due && first != &repair)

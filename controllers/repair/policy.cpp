@@ -10,8 +10,9 @@
 #include "controllers/common/cut.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/repairs.hpp"
+#include "controllers/model/rules.hpp"
+#include "controllers/model/verdict.hpp"
 #include "controllers/repair/diagnosis/diagnosis.hpp"
-#include "controllers/repair/rules.hpp"
 #include "controllers/repair/stops/explained.hpp"
 
 namespace endstate::repair {
@@ -66,7 +67,7 @@ std::string describe_ignored_alerts(const PolicySnapshot& s) {
 
 bool counts_as_unhealthy(const PolicySnapshot& s, const ExplainedMachines& explained, const api::Machine& machine) {
   const auto faults = faults_of(machine, {&s.policy, 1});
-  if (faults.empty() || !was_in_service(machine)) return false;
+  if (faults.empty() || !was_in_service(machine) || machine.metadata.deleting()) return false;
   const auto at = s.hosts.find(machine.metadata.uid);
   const auto* host = at == s.hosts.end() ? nullptr : at->second.get();
   for (const auto& cluster : s.clusters)

@@ -6,9 +6,10 @@
 
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
+#include "controllers/cluster/hosted/children/site.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/machine_state.hpp"
-#include "controllers/hosted/children/site.hpp"
+#include "controllers/model/verdict.hpp"
 #include "controllers/repair/workflow.hpp"
 
 namespace endstate::repair {

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "controllers/repair/rules.hpp"
+#include "controllers/model/rules.hpp"
 #include "controllers/repair/snapshot.hpp"
 
 namespace endstate::repair {

@@ -1,4 +1,4 @@
-#include "controllers/repair/rules.hpp"
+#include "controllers/model/rules.hpp"
 
 #include <catch2/catch.hpp>
 

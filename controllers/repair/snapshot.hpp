@@ -15,13 +15,11 @@
 #include "apis/v1alpha1/repair.hpp"
 #include "controllers/common/elapsed.hpp"
 #include "controllers/guard/schedule/schedule.hpp"
+#include "controllers/model/rules.hpp"
 #include "reconcile/cache/sight.hpp"
 #include "reconcile/cache/view.hpp"
 
 namespace endstate::repair {
-
-using reconcile::Ref, reconcile::Text, reconcile::WallTime;
-namespace api = endstate::v1alpha1;
 
 // These are all bounds and waits that no object can set.
 inline constexpr std::chrono::seconds sight_settle{90};  // no order for this long after the cluster came into sight
@@ -36,13 +34,6 @@ inline constexpr std::size_t max_counted = 2'000;        // as max_kept, for tho
 inline constexpr std::size_t max_open = 200;             // of a Cluster, without those that need a person. Further ill Machines wait
 inline constexpr std::size_t max_open_in_all = 1'000;    // the same with those that need a person
 inline constexpr std::size_t max_history = 50;           // Repair.status.history
-
-// Returns whether the Machine has a sign that isn't a user's request. It is a quick look: whether the Machine counts as ill also depends on
-// the rules (faults_of in rules.hpp).
-inline bool is_ill(const api::Machine& m) {
-  return std::any_of(m.status.signs.begin(), m.status.signs.end(),
-                     [](const api::MachineSign& sign) { return sign.source != api::SignSource::user; });
-}
 
 // The Hosts of the namespace, which all of its Clusters share. `promised` are the free ones that Repairs with the order Replace wait for.
 struct HostCounts {

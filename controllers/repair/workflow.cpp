@@ -12,7 +12,7 @@
 #include "controllers/bmc/fenced_host.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/repairs.hpp"
-#include "controllers/repair/rules.hpp"
+#include "controllers/model/rules.hpp"
 #include "reconcile/plan/plan.hpp"
 
 namespace endstate::repair {

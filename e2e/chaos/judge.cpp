@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
+#include "controllers/model/consent.hpp"
 
 namespace endstate::chaos {
 namespace {
@@ -103,8 +104,8 @@ void Judge::saw_machine(const api::Machine* before, const api::Machine* after, W
   facts.set = set.empty() ? std::string() : name_space + "/" + std::string(set);
   facts.domain = status.failure_domain.str();
   facts.wanted = after->metadata.deleting() ? 0 : 1;
-  facts.in_service = facts.wanted == 1 && was_in_service(*after) ? 1 : 0;
-  facts.unavailable = facts.in_service == 1 && (!is_available(*after) || status.operation) ? 1 : 0;
+  facts.in_service = facts.wanted == 1 && after->status.node_ref ? 1 : 0;
+  facts.unavailable = facts.in_service == 1 && (!reconcile::is_true(status.conditions, api::condition::ready) || status.operation) ? 1 : 0;
   facts.operation = status.operation ? std::string(operation_name(status.operation->type)) : std::string();
   const auto id = status.operation ? status.operation->id.str() : std::string();
   if (id != facts.operation_id) facts.operation_seen = now;
@@ -160,7 +161,7 @@ void Judge::judge_counts(const Facts& facts, WallTime now) {
   if (const auto set = sets_.find(facts.set); set != sets_.end()) {
     const auto& spec = set->second.spec;
     measure("MachineSet " + facts.set + ": unavailable", tallies_[set_tally(facts.set)].unavailable,
-            machine_set::allowed_unavailable(spec.rollout, api::replicas(spec)), now);
+            allowed_unavailable(spec.rollout, api::replicas(spec)), now);
   }
   const auto& tally = tallies_[cluster_tally(facts.cluster)];
   for (const auto& [name, budget] : budgets_) {

@@ -4,8 +4,8 @@
 #include <catch2/catch.hpp>
 #include <nlohmann/json.hpp>
 
-#include "controllers/addons/loop/builtin.hpp"
-#include "controllers/addons/loop/manifest.hpp"
+#include "controllers/cluster/addons/loop/builtin.hpp"
+#include "controllers/cluster/addons/loop/manifest.hpp"
 #include "e2e/conformance/cluster.hpp"
 #include "reconcile/transport/url.hpp"
 

@@ -3,10 +3,10 @@
 #include <catch2/catch.hpp>
 #include <nlohmann/json.hpp>
 
-#include "controllers/hosted/children/child_jobs.hpp"
-#include "controllers/hosted/children/children.hpp"
-#include "controllers/hosted/children/covers.hpp"
-#include "controllers/hosted/hosted_facts.hpp"
+#include "controllers/cluster/hosted/children/child_jobs.hpp"
+#include "controllers/cluster/hosted/children/children.hpp"
+#include "controllers/cluster/hosted/children/covers.hpp"
+#include "controllers/cluster/hosted/hosted_facts.hpp"
 #include "e2e/conformance/cluster.hpp"
 #include "reconcile/plan/writes.hpp"
 

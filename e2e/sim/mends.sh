@@ -27,12 +27,12 @@ cd "$ROOT"
 # its surroundings, and the expression stands between two @.
 # breach INVARIANT NAME ...: the same, but the fault is only found if it breaks this invariant.
 repair_faults() {
-  local holds=controllers/repair/holds.cpp workflow=controllers/repair/workflow.cpp rules=controllers/repair/rules.cpp
+  local holds=controllers/repair/holds.cpp workflow=controllers/repair/workflow.cpp rules=controllers/model/rules.cpp
   local facts=controllers/machine_set/facts.cpp orders=controllers/machine/repair/orders.cpp
   fault deadlock-is-rolled-out $facts "!is_new" true
   fault request-takes-first-rule $rules "fits_request(rule, machine)" true
   fault second-fault-stops-repair $holds "unhealthy_for(repair, *policy, count.unhealthy) > limit" "count.unhealthy > limit"
-  fault isolated-machine-rejects-revision $facts "was_never_well(f, r)" false
+  fault isolated-machine-rejects-revision $facts "if (@was_never_well(f)@)" false
   fault replace-begins-in-freeze $holds "deletions_->refusal(machine)" std::nullopt \
     controllers/machine_set/consent/deletions.cpp "!names.contains(name.view())" true
   fault healed-machine-is-drained $orders "has_recovered(p)" false
@@ -57,19 +57,40 @@ repair_faults() {
 }
 people_faults() {
   local set=controllers/machine_set
-  fault lost-revisions-stay-lost $set/revisions.cpp "use.machines == 0" true
-  fault lost-status-skips-canary $set/revisions.cpp "other == used_.end()" true
-  fault pause-lets-waiting-machines-go $set/consent/consent.cpp "!is_asked_for_in_pause(set, machine, operation, revision)" false
+  fault lost-revisions-stay-lost $set/revisions.cpp "|| @use.machines == 0@ ||" true
+  fault lost-status-skips-canary $set/revisions.cpp "has_machines && is_past_unknown(s_) ? recorded_current(s_) : nullptr" nullptr \
+    $set/revisions.cpp "others.empty()" true
+  fault pause-lets-waiting-machines-go controllers/model/consent.cpp "!is_asked_for_in_pause(set, machine, operation, revision)" false
   fault abort-waits-for-end-of-pause $set/plan.cpp "is_aborted_in_pause(s, revisions)" false
   fault omitted-replicas-mean-one $set/settings/size.cpp "!set.status.desired_replicas" true \
     $set/settings/size.cpp "api::replicas(*s.set)" "api::replicas(s.set->spec)"
   fault longer-drain-comes-too-late $set/settings/in_place.cpp "return @timeouts_edited_@" "timeouts_edited_ && !m.metadata.deleting()"
   fault drain-does-not-cordon controllers/machine/outside/cordon.cpp "!recorded || refused" true
-  fault new-machine-is-never-repaired controllers/repair/rules.cpp "|| @has_failed_creation(machine)@" false
+  fault new-machine-is-never-repaired controllers/model/rules.cpp "|| @has_failed_creation(machine)@" false
   fault failed-operation-leaves-host-off controllers/bmc/plan.cpp "else if (@is_on_due(p.host)@)" false
   fault scale-down-empties-racks $set/rollout/delete_order.cpp "racks_[rack.first]" 0 \
     $set/rollout/delete_order.cpp "centers_[center_of(rack.first)]" 0
   fault host-of-lost-machine-stays-claimed controllers/host/plan.cpp "!s_.missing" true
+}
+availability_faults() {
+  local guard=controllers/guard
+  breach limits waiting-machine-passes-set-limit $guard/plan.cpp "limit->unavailable <= limit->allowed" true
+  breach limits recreate-costs-no-availability $guard/outage.cpp "emptied_by(*m->machine, 1) > 0" false
+  breach limits lost-assignment-costs-no-availability controllers/model/verdict.cpp "ready.reason == why::packages_pending" false
+  breach permit old-report-is-assigned-again controllers/machine/outside/restore.cpp "|| @may_have_gone_on(p)@" false
+  breach limits lost-status-counts-as-available controllers/model/verdict.cpp "machine.metadata.generation > 1" false
+}
+# Those of stories of releases.
+release_faults() {
+  local turns=controllers/channel/turns.cpp
+  breach way-back git-brings-undone-release-back controllers/model/history.cpp "is_condemned(*before)" "has_failed(*before)"
+  breach way-back undo-does-not-stop-rollouts controllers/model/history.cpp "if (@record == nullptr@ ||" true \
+    controllers/model/history.cpp "return @record != nullptr@;" false \
+    controllers/model/consent.cpp "!channel::goes_back(cluster)" true $turns "if (@rollback@) return true;" false
+  breach way-back way-back-waits-for-places $turns "!is_rollback(p, *c, debt)" true $turns "&& @!c->is_on_way_back()@" true
+  breach way-back lost-status-forgets-undo controllers/channel/record.cpp "history.empty() || is_older" false
+  fault recreate-ends-without-successors controllers/machine_set/rollout/forward.cpp "r.facts.live_count() < r.replicas" false
+  breach gate soak-passes-with-unwell-nodes controllers/channel/endings.cpp "!c.run.unwell.empty()" false
 }
 # For the invariants that no blindfold breaks (blindfold.hpp).
 invented_faults() {
@@ -82,10 +103,12 @@ invented_faults() {
 }
 
 names=() edits=() # edits: NAME FILE TEXT INSTEAD...
-declare -A must_break=()
+declare -A must_break=() stories_of=() # by name
+stories=machines
 fault() {
   local name=$1
   names+=("$name")
+  stories_of[$name]=$stories
   shift
   while (($# > 0)); do
     edits+=("$name" "$1" "$2" "$3")
@@ -131,14 +154,16 @@ make_switchable() {
 }
 
 # --- playing ---
-play() ( # SEED [NAME]
+play() ( # SEED [NAME], of the kind in $stories
+  flags=()
+  [[ $stories == machines ]] || flags=(--releases)
   ulimit -t 300 # seconds of CPU time: with a fault, a loop may never come to rest
-  TAKEN_OUT=${2:-} "$tree/build/release/whole_sim" --first "$1" --stories 0 2>&1
+  TAKEN_OUT=${2:-} "$tree/build/release/whole_sim" --first "$1" --stories 0 "${flags[@]}" 2>&1
 )
 status=0
 declare -A tries=() # by name, of the faults that aren't found yet: the seeds that were played with it
 try_fault() {       # SEED NAME
-  local output pattern="not ok - (seed $1 breaks '([a-z-]+)'[^"$'\n'"]*)"
+  local output pattern="not ok - (seed $1 [a-z ]*breaks '([a-z-]+)'[^"$'\n'"]*)"
   tries[$2]=$((tries[$2] + 1))
   if output=$(play "$@"); then return 0; fi
   if [[ ! $output =~ $pattern ]]; then
@@ -149,20 +174,24 @@ try_fault() {       # SEED NAME
   fi
 }
 try_seed() {
-  local mended name
+  local mended name open=()
+  for name in "${!tries[@]}"; do [[ ${stories_of[$name]} != "$stories" ]] || open+=("$name"); done
+  ((${#open[@]} > 0)) || return 0
   if ! mended=$(play "$1"); then
     echo "not ok - seed $1 fails with all mends, and is left out"
     status=1
     return 0
   fi
-  for name in "${chosen[@]}"; do
-    if [[ -v tries[$name] ]] && grep -qxF "differs $name" <<<"$mended"; then try_fault "$1" "$name"; fi
+  for name in "${open[@]}"; do
+    if grep -qxF "differs $name" <<<"$mended"; then try_fault "$1" "$name"; fi
   done
 }
 
 repair_faults
 people_faults
+availability_faults
 invented_faults
+stories=releases release_faults
 if [[ ${1:-} == --check ]]; then
   each_edit is_there || fail "edit the list of faults in e2e/sim/mends.sh"
   echo "ok - each mend's text is in its file once"
@@ -181,7 +210,9 @@ copy_source
 write_switch
 each_edit make_switchable || fail "edit the list of faults in e2e/sim/mends.sh"
 build whole_sim || fail "the copy of the source doesn't compile"
-for ((seed = first; seed < first + count && ${#tries[@]} > 0; seed++)); do try_seed "$seed"; done
+for ((seed = first; seed < first + count && ${#tries[@]} > 0; seed++)); do
+  for stories in machines releases; do try_seed "$seed"; done
+done
 for name in "${chosen[@]}"; do
   [[ -v tries[$name] ]] || continue
   echo "not ok - $name: not found in seeds $first to $((first + count - 1)); its mend changes a value in ${tries[$name]} of them"

@@ -146,8 +146,8 @@ void Judge::saw(const api::Machine& machine, WallTime at) {
   }
   const auto& operation = machine.status.operation;
   seen.in_repair = seen.set == narrow_set && operation && is_repair(*operation);
-  seen.unavailable =
-      seen.cluster == limited_cluster && was_in_service(machine) && !machine.metadata.deleting() && (operation || !is_available(machine));
+  seen.unavailable = seen.cluster == limited_cluster && machine.status.node_ref && !machine.metadata.deleting() &&
+                     (operation || !reconcile::is_true(machine.status.conditions, api::condition::ready));
   active_.add(static_cast<int>(seen.in_repair) - static_cast<int>(before.in_repair), limits_.active);
   unavailable_.add(static_cast<int>(seen.unavailable) - static_cast<int>(before.unavailable), limits_.unavailable);
   if (operation && is_repair(*operation)) ordered_.insert(seen.host);

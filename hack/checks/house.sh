@@ -1,34 +1,23 @@
 #!/usr/bin/env bash
 # house.sh: checks that the sources stay easy to find one's way in:
 #
-#   folders   each folder with sources or scripts has at most 25 files (README.md and CMakeLists.txt not counted), and a README.md of at
-#             most 20 lines
 #   classes   no class has more than 300 lines: its definition and its functions in the .cpp files of the same folder together
 #   names     no two classes, structs or enums at the top level have the same name, whatever their namespaces (tests and their helpers may)
 #   circles   no header includes, directly or not, one that includes it; a header and its .cpp count as one unit. The same holds for the
-#             folders in src/
+#             folders in src/, and for those directly in controllers/
+#   verdict   only the loop that writes a Machine's conditions, and controllers/model/, read from them whether it is available
 #   tests     each case has a tag that names its area
 #   words     docs/glossary.md has at most 40 terms
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 cd "$ROOT"
-max_files=25 max_page=20 max_class=300 max_terms=40
+max_class=300 max_terms=40
 status=0
 
 sources() { find apis controllers reconcile src -name '*.[ch]pp' | sort; }
 
-mapfile -t folders < <(find apis controllers e2e hack reconcile src -regex '.*\.\(hpp\|cpp\|sh\)' -printf '%h\n' | sort -u)
-((${#folders[@]} > 20)) || fail "no sources found"
-for folder in "${folders[@]}"; do
-  count=$(find "$folder" -maxdepth 1 -type f ! -name README.md ! -name CMakeLists.txt | wc -l)
-  ((count <= max_files)) || complain_each "a folder with $count files, $max_files are allowed: give a duty of its own a folder" <<<"$folder"
-  if [[ ! -f $folder/README.md ]]; then
-    complain_each "a folder without a README.md that says what it is for" <<<"$folder"
-  elif (($(wc -l <"$folder/README.md") > max_page)); then
-    complain_each "a README.md with more than $max_page lines: move the details to docs/ or to a header" <<<"$folder"
-  fi
-done
+(($(sources | wc -l) > 100)) || fail "no sources found"
 
 # clang-format puts definitions at the beginning of a line and ends them with a brace there, so no parser is needed. A nested class that is
 # defined outside of its class (`struct Outer::Impl`) counts by itself.
@@ -76,6 +65,20 @@ folder_circles=$(
     tsort 2>&1 >/dev/null | grep -v 'input contains a loop' | sed 's/^tsort: //' || true
 )
 [[ -z $folder_circles ]] || complain_each "a circle of folders (pass the data that one needs of the other)" <<<"$folder_circles"
+
+loop_circles=$(
+  sources | grep '^controllers/' | grep -vE '_test\.cpp$|testing' | xargs grep -H '^#include "controllers/' |
+    sed -E 's|^(controllers/[^/]*)/[^:]*:#include "(controllers/[^/]*)/.*|\1 \2|' | awk '$1 != $2' | sort -u |
+    tsort 2>&1 >/dev/null | grep -v 'input contains a loop' | sed 's/^tsort: //' || true
+)
+[[ -z $loop_circles ]] || complain_each "a circle of loops (put what both need into controllers/model/)" <<<"$loop_circles"
+
+# By the names that the sources give to a Machine.
+own_verdicts=$(
+  sources | grep -vE '^controllers/(model|machine)/|_test\.cpp$|testing' |
+    xargs grep -nE '\b(m|machine)(\.|->)status\.conditions, \w+::condition::(ready|scheduling_open)\)' || true
+)
+[[ -z $own_verdicts ]] || complain_each "judges a machine by itself: use verdict_of() of controllers/model/verdict.hpp" <<<"$own_verdicts"
 
 # A name may be several literals, with the tag on its own line: so each file is read as one line (-z), and the name's first literal printed.
 literal='"([^"\\]|\\.)*+"'

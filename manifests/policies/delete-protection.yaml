@@ -66,3 +66,74 @@ metadata:
 spec:
   policyName: delete-protection-values.endstate.dev
   validationActions: [Deny]
+---
+# Machines go before their control plane. In a deletion in the foreground, which is Argo CD's way, the garbage collector would delete all
+# that a Cluster owns at once. It is refused until endstate's finalizer is gone: endstate deletes these objects itself, in their order.
+#
+# This policy and the next are evaluated once for each Cluster in the request's namespace. They allow what can't be checked, as when the
+# CRDs are gone, because they must not keep anybody from deleting other things.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: delete-order.endstate.dev
+spec:
+  failurePolicy: Ignore
+  paramKind: {apiVersion: endstate.dev/v1alpha1, kind: Cluster}
+  matchConstraints:
+    objectSelector: {matchExpressions: [{key: endstate.dev/cluster-name, operator: Exists}]}
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [services, secrets]}
+    - {apiGroups: [apps], apiVersions: [v1], operations: [DELETE], resources: [deployments, statefulsets]}
+    - {apiGroups: [networking.k8s.io], apiVersions: [v1], operations: [DELETE], resources: [networkpolicies]}
+    - {apiGroups: [policy], apiVersions: [v1], operations: [DELETE], resources: [poddisruptionbudgets]}
+    - {apiGroups: [endstate.dev], apiVersions: ["*"], operations: [DELETE], resources: [guardledgers]}
+  matchConditions:
+  - name: by-the-garbage-collector
+    expression: >-
+      request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']
+  validations:
+  - expression: >-
+      !dyn(oldObject).metadata.?ownerReferences.orValue([]).exists(o, o.uid == dyn(params.metadata).uid) ||
+      !('endstate.dev/cluster' in dyn(params.metadata).?finalizers.orValue([]))
+    message: "the machines of its Cluster go first: endstate deletes it after them"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: delete-order.endstate.dev
+spec:
+  policyName: delete-order.endstate.dev
+  paramRef: {selector: {}, parameterNotFoundAction: Allow}
+  validationActions: [Deny]
+---
+# Kubernetes deletes the pods of a namespace first, and starts no new ones in it. The machines of a Hosted cluster could then be neither
+# drained nor wiped.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: delete-order-namespaces.endstate.dev
+spec:
+  failurePolicy: Ignore
+  paramKind: {apiVersion: endstate.dev/v1alpha1, kind: Cluster}
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [namespaces]}
+  validations:
+  - expression: >-
+      params.spec.controlPlane.type != 'Hosted' || params.?status.?machines.?replicas.orValue(0) == 0 ||
+      dyn(params.metadata).?annotations[?'endstate.dev/force-delete'].orValue('') != ''
+    messageExpression: >-
+      'the Hosted Cluster ' + string(params.metadata.name) + ' still has machines, which need its control plane to be drained and wiped: ' +
+      'delete its MachineSets first, or annotate it endstate.dev/force-delete'
+    message: "a Hosted Cluster in it still has machines: delete its MachineSets first, or annotate it endstate.dev/force-delete"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: delete-order-namespaces.endstate.dev
+spec:
+  policyName: delete-order-namespaces.endstate.dev
+  paramRef: {selector: {}, parameterNotFoundAction: Allow}
+  validationActions: [Deny]

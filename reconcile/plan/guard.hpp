@@ -22,9 +22,10 @@ struct PermitRequest {
   Text subject_uid{};
   Text revision{};  // the revision that the subject gets; empty if there is none
   std::int64_t attempt = 0;
-  Text domain{};        // the failure domain; empty if it isn't known
-  Text component{};     // the part of a control plane; empty: the subject is a machine, or the whole control plane
-  bool forced = false;  // goes on out of sight of the cluster: a user wants it (endstate.dev/force-delete), or it ends an interruption
+  Text domain{};          // the failure domain; empty if it isn't known
+  Text component{};       // the part of a control plane; empty: the subject is a machine, or the whole control plane
+  bool forced = false;    // goes on out of sight of the cluster: a user wants it (endstate.dev/force-delete), or it ends an interruption
+  bool way_back = false;  // whatever its operation is called, it takes a change back
   // The time at which limits over time count the operation, however late the guard grants it. Zero: the time of the grant.
   WallTime begins{};
   std::chrono::seconds lasts{3600};  // a grant that isn't returned expires after this time

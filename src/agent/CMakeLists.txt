@@ -34,3 +34,5 @@ unit_test(agent_tests FOLDERS ${folders}
 add_executable(systemd_tests EXCLUDE_FROM_ALL services/systemd_test.cpp world_test.cpp)
 target_link_libraries(systemd_tests PRIVATE catch_main endstate_agent_parts PkgConfig::ARCHIVE nlohmann_json::nlohmann_json OpenSSL::Crypto)
 test_options(systemd_tests)
+
+optimize(-Og endstate_agent_parts endstate-agent)

@@ -16,3 +16,5 @@ target_link_libraries(endstate_console PUBLIC endstate_kubectl_parts nlohmann_js
   PRIVATE endstate_console_assets PkgConfig::HTTPLIB OpenSSL::Crypto)
 
 unit_test(console_tests FOLDERS ${folders} LINK endstate_console)
+
+optimize(-Og endstate_console)

@@ -229,6 +229,8 @@ class ConsoleServer : private httplib::Server {
     if (++waiting_ > request_threads / 2) return refusal(429, "Too many requests wait for the API server. Try again.");
     if (request.method != "POST")
       return address.is({"rights"}) ? rights_of(viewer, address.get("namespace")) : ask_for_page(viewer, address);
+    if (request.target.find('?') != std::string::npos)
+      return refusal(400, "An action has no parameters in its address. For a dry run, ask /api/v1/actions/preview.");
     const auto body = reconcile::parse_untrusted(request.body, 4);
     if (!body.is_object()) return refusal(400, "The body must be a JSON object, sent with Content-Length.");
     return request.path.ends_with("/preview") ? preview_action(viewer, body) : run_action(viewer, body);

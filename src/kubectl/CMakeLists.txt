@@ -27,3 +27,5 @@ program(kubectl-endstate endstate_kubectl_clusters endstate_console)
 configure_file(kubectl_complete-endstate ${ENDSTATE_BIN_DIR}/kubectl_complete-endstate COPYONLY)
 
 unit_test(kubectl_tests FOLDERS ${folders} ${cluster_folders} LINK endstate_kubectl_clusters endstate_loops PkgConfig::HTTPLIB)  # previews must agree with the loops
+
+optimize(-Og endstate_kubectl_parts endstate_kubectl_clusters kubectl-endstate)

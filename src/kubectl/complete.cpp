@@ -22,7 +22,7 @@ namespace {
 
 namespace api = v1alpha1;
 
-constexpr std::chrono::seconds patience{3};  // the user is waiting for the completion
+constexpr std::chrono::seconds completion_patience{3};  // the user is waiting for the completion
 constexpr std::size_t most_names = 1'000;
 constexpr int no_files = 4;  // cobra's ShellCompDirectiveNoFileComp
 
@@ -50,7 +50,7 @@ void add_objects(const std::string& typed, Completion& out) {
   if (!credentials) return;
   std::string name_space = out.common.name_space.empty() ? credentials->name_space : out.common.name_space;
   if (name_space.empty()) name_space = "default";
-  Client client(std::move(*credentials), {.timeout = patience});
+  Client client(std::move(*credentials), {.timeout = completion_patience});
   for (const auto& kind : out.kinds) {
     const auto before = out.with_kind ? reconcile::lower(kind) + "/" : std::string();
     if (kind == "MachineSet") add_names<api::MachineSet>(client, name_space, before, typed, out);

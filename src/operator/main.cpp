@@ -4,7 +4,7 @@
 #include <iostream>
 #include <thread>
 
-#include "controllers/addons/loop/resolver.hpp"
+#include "controllers/cluster/addons/loop/resolver.hpp"
 #include "reconcile/run/lease.hpp"
 #include "reconcile/telemetry/http.hpp"
 #include "reconcile/telemetry/metrics.hpp"

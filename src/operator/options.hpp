@@ -5,7 +5,7 @@
 #include <variant>
 #include <vector>
 
-#include "controllers/hosted/children/hosted_network.hpp"
+#include "controllers/cluster/hosted/children/hosted_network.hpp"
 #include "reconcile/base/log.hpp"
 #include "reconcile/cache/caches.hpp"
 #include "reconcile/transport/curl_options.hpp"

@@ -12,10 +12,10 @@
 #include <string>
 #include <vector>
 
-#include "controllers/addons/loop/loop.hpp"
-#include "controllers/addons/loop/service_loop.hpp"
 #include "controllers/bmc/loop/loop.hpp"
 #include "controllers/channel/loop/loop.hpp"
+#include "controllers/cluster/addons/loop/loop.hpp"
+#include "controllers/cluster/addons/loop/service_loop.hpp"
 #include "controllers/cluster/loop/loop.hpp"
 #include "controllers/enrolment/loop/loop.hpp"
 #include "controllers/guard/loop/ledger_guard.hpp"

@@ -5,7 +5,7 @@
 #include "apis/v1alpha1/fence.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
-#include "controllers/addons/loop/builtin.hpp"
+#include "controllers/cluster/addons/loop/builtin.hpp"
 #include "src/operator/wiring_testing.hpp"
 
 using namespace endstate;

@@ -20,6 +20,9 @@ inline constexpr std::string_view approvals_not_enforced = "ApprovalsNotEnforced
 inline constexpr std::string_view soaking = "Soaking";
 inline constexpr std::string_view empty_wave = "EmptyWave";
 inline constexpr std::string_view cluster_failed = "ClusterFailed";
+inline constexpr std::string_view release_undone = "ReleaseUndone";
+inline constexpr std::string_view not_taken_back = "NotTakenBack";
+inline constexpr std::string_view unwell_with_release = "UnwellWithRelease";
 // Of events.
 inline constexpr std::string_view release_started = "ReleaseStarted";
 inline constexpr std::string_view wave_started = "WaveStarted";

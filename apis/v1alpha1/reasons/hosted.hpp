@@ -21,6 +21,8 @@ inline constexpr std::string_view applying_addons = "ApplyingAddons";
 inline constexpr std::string_view addon_invalid = "AddonInvalid";  // its manifest can't be used
 inline constexpr std::string_view addon_failed = "AddonFailed";    // its cluster refuses one of its objects
 inline constexpr std::string_view child_refused = "ChildRefused";  // the API server refused a child
+inline constexpr std::string_view flag_replaced = "FlagReplaced";  // of the condition SafeguardsOff
+
 // etcd and replicas of a Hosted cluster.
 inline constexpr std::string_view snapshot_pending = "SnapshotPending";
 inline constexpr std::string_view snapshot_failed = "SnapshotFailed";

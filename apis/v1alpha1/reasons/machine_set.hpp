@@ -56,5 +56,6 @@ inline constexpr std::string_view step_started = "StepStarted";
 inline constexpr std::string_view rollout_complete = "RolloutComplete";
 inline constexpr std::string_view rollout_reverted = "RolloutReverted";
 inline constexpr std::string_view preflight_skipped = "PreflightSkipped";
+inline constexpr std::string_view current_revision_unknown = "CurrentRevisionUnknown";
 
 }  // namespace endstate::v1alpha1::reason

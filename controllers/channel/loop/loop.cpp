@@ -5,8 +5,10 @@
 #include <array>
 
 #include "controllers/channel/plan.hpp"
+#include "controllers/channel/record.hpp"
 #include "controllers/common/fresh.hpp"
 #include "controllers/common/marks.hpp"
+#include "reconcile/parse/decode.hpp"
 
 namespace endstate::channel {
 namespace {
@@ -45,6 +47,23 @@ void approval_changed(const View&, std::string_view, const api::Approval* before
   enqueue({{}, (after != nullptr ? after : before)->spec.channel.name});
 }
 
+// Not for a record without a channel, which would be deleted: a restore may bring the record first.
+void record_changed(const View& view, std::string_view, const reconcile::ControllerRevision* before,
+                    const reconcile::ControllerRevision* after, const Enqueue& enqueue) {
+  const auto& meta = (after != nullptr ? after : before)->metadata;
+  if (!(meta.name_space == api::system_namespace) || !meta.name.view().starts_with(record_prefix)) return;
+  if (const auto channel = view.get<api::ReleaseChannel>("", {}, meta.name.view().substr(record_prefix.size())))
+    enqueue(channel->metadata.key());
+}
+
+// One that was edited so that it can't be read is written anew.
+void read_record(ChannelRecord& record) {
+  reconcile::Pool pool;
+  if (!record.object) return;
+  if (auto read = reconcile::decode<api::ReleaseChannelStatus>(record.object->metadata.annotations.get(decisions_key), pool))
+    record.history = std::move(read->history);
+}
+
 // For kinds of which a channel needs to know only whether an object exists. There are few channels.
 template <class T>
 void came_or_went(const View& view, std::string_view, const T* before, const T* after, const Enqueue& enqueue) {
@@ -62,18 +81,20 @@ std::function<reconcile::Plan()> ChannelLoop::observe(const reconcile::Snapshot&
                     .channel = view.get<api::ReleaseChannel>("", {}, key.name),
                     .clusters = view.by_index<api::Cluster>("", clusters_by_channel, key.name),
                     .approvals = view.by_index<api::Approval>("", approvals_by_channel, key.name)};
-  if (!s.channel && s.clusters.empty() && s.approvals.empty()) return nullptr;
+  s.record = {view.get<reconcile::ControllerRevision>("", api::system_namespace, std::string(record_prefix) + key.name.str()), {}};
+  if (!s.channel && s.clusters.empty() && s.approvals.empty() && !s.record->object) return nullptr;
   s.sets = view.list<api::MachineSet>("");
   s.packages = view.list<api::MachinePackageVersion>("");
   s.control_planes = view.list<api::ClusterPackageVersion>("");
   s.metric_sources = view.list<api::MetricSource>("");
   s.facts = given.memory.facts;
   s.fresh = is_fresh<api::ReleaseChannel, api::Approval, api::Cluster, api::MachineSet, api::MachinePackageVersion,
-                     api::ClusterPackageVersion, api::MetricSource>(view);
+                     api::ClusterPackageVersion, api::MetricSource, reconcile::ControllerRevision>(view);
   s.caught_up = given.memory.done.contains(caught_up);
   s.now = std::chrono::floor<std::chrono::seconds>(given.now.wall);
   return [s = std::move(s)]() mutable {
     if (s.channel) s.release_hash = release_hash_of(s.channel->spec);
+    read_record(*s.record);
     return plan(s);
   };
 }
@@ -84,6 +105,7 @@ std::vector<reconcile::Source> ChannelLoop::sources() const {
           source<api::Cluster>(cluster_changed),
           source<api::MachineSet>(set_changed),
           source<api::Approval>(approval_changed),
+          source<reconcile::ControllerRevision>(record_changed, {.selector = "labelSelector=endstate.dev%2Fset-uid"}),
           source<api::MachinePackageVersion>(came_or_went<api::MachinePackageVersion>),
           source<api::ClusterPackageVersion>(came_or_went<api::ClusterPackageVersion>),
           source<api::MetricSource>(came_or_went<api::MetricSource>)};

@@ -57,6 +57,7 @@ void reach_turn(const reconcile::Key& key, ChannelSnapshot& s) {
     auto& plane = cluster.status.control_plane;
     plane.package_version = release.control_plane;
     plane.upgrade_plan.clear();
+    cluster.status.addons.clear();
     cluster.status.history.push_back({.package_version = release.control_plane, .end_time = s.now, .result = api::ReleaseResult::complete});
   }
   for (auto& set : s.sets) {

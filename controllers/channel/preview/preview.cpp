@@ -90,7 +90,6 @@ class ChannelPlayer {
       if (const auto at = std::ranges::find(record.waves, wave.name, &api::WaveRecord::name); at != record.waves.end())
         preview.begin = time(at->start_time), preview.end = time(at->end_time);
     }
-    if (record.way_back) std::ranges::reverse(out);
     return out;
   }
 

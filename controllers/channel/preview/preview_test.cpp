@@ -23,8 +23,9 @@ TEST_CASE("the preview says when each cluster changes at the earliest, and what 
   SECTION("one is paused") {
     f.cluster("prod-a").spec.paused = true;
     const auto preview = play();
-    CHECK((!preview.completes && preview.why == "Cluster default/prod-a: the Cluster is paused"));
-    CHECK((!preview.clusters.back().begin && preview.clusters.back().holds == std::vector<Text>{"the Cluster is paused"}));
+    const std::string pause = "the Cluster is paused: kubectl endstate rollout resume cluster/prod-a -n default";
+    CHECK((!preview.completes && preview.why == "Cluster default/prod-a: " + pause));
+    CHECK((!preview.clusters.back().begin && preview.clusters.back().holds == std::vector<Text>{pause}));
   }
   SECTION("it is under way") {
     f.wait(10s);

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "controllers/cluster/hosted/children/child_fit.hpp"
+#include "controllers/cluster/hosted/reach/endpoint.hpp"
 #include "controllers/common/fresh.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
-#include "controllers/hosted/children/child_fit.hpp"
-#include "controllers/hosted/reach/endpoint.hpp"
 #include "controllers/pki/keys/pki.hpp"
 
 namespace endstate::cluster {

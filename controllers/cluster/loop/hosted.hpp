@@ -1,6 +1,6 @@
 // Collects the objects of a Hosted cluster's control plane from the caches, and defines which of their changes trigger a pass of the loop.
 #pragma once
-#include "controllers/hosted/children/found.hpp"
+#include "controllers/cluster/hosted/children/found.hpp"
 #include "reconcile/run/loop.hpp"
 
 namespace endstate::cluster {

@@ -1,6 +1,5 @@
 #include "controllers/cluster/loop/loop.hpp"
 
-#include "controllers/channel/turn.hpp"
 #include "controllers/cluster/admins.hpp"
 #include "controllers/cluster/loop/hosted.hpp"
 #include "controllers/cluster/plan.hpp"
@@ -8,6 +7,8 @@
 #include "controllers/common/fresh.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/turn.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::cluster {
 namespace {
@@ -17,7 +18,7 @@ using reconcile::Enqueue, reconcile::Key, reconcile::kind_of, reconcile::View;
 // Returns whether both versions of a machine are counted in the same way in the Cluster's status. A new machine writes its status many
 // times, and few of these writes change a counter.
 bool counts_alike(const api::Machine& a, const api::Machine& b) {
-  return is_available(a) == is_available(b) &&
+  return verdict_of(a).is_ready() == verdict_of(b).is_ready() &&
          (a.status.phase == api::MachinePhase::failed) == (b.status.phase == api::MachinePhase::failed) &&
          a.status.revision == b.status.revision &&
          a.metadata.labels.get(api::label::revision) == b.metadata.labels.get(api::label::revision) &&

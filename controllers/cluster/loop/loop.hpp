@@ -1,6 +1,6 @@
 // The loop of Clusters: collects the input of their plan (plan.hpp).
 #pragma once
-#include "controllers/hosted/children/hosted_network.hpp"
+#include "controllers/cluster/hosted/children/hosted_network.hpp"
 #include "reconcile/run/loop.hpp"
 
 namespace endstate::cluster {

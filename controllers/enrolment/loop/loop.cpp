@@ -12,6 +12,7 @@
 #include "controllers/common/network.hpp"
 #include "controllers/enrolment/loop/request.hpp"
 #include "controllers/enrolment/plan.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/tls/credentials.hpp"
 #include "reconcile/tls/server_info.hpp"
 
@@ -162,7 +163,7 @@ void read_claim(const reconcile::Snapshot& s, EnrolmentInput& in) {
   }
   if (in.connection.empty()) return;
   if (const auto info = s.connection ? cluster_info(*cluster, s.connection(in.connection)) : std::nullopt) in.reached = info->hash.str();
-  if (is_agent_silent(*machine))
+  if (verdict_of(*machine).causes.has(MachineCause::agent_silent))
     in.silent_since = reconcile::find_condition(machine->status.conditions, api::condition::agent_alive)->last_transition_time;
   const auto& plane = cluster->spec.control_plane;
   in.kubeconfig_namespace = cluster->metadata.name_space.str();
@@ -235,7 +236,8 @@ void machine_changed(const View& view, std::string_view, const api::Machine* bef
   if (!after || !after->status.host_ref) return;
   const auto adopted = [](const api::Machine& m) { return m.metadata.annotations.get(api::annotation::adopt_node); };
   if (before && before->status.host_ref == after->status.host_ref && before->status.node_ref == after->status.node_ref &&
-      adopted(*before) == adopted(*after) && is_agent_silent(*before) == is_agent_silent(*after))
+      adopted(*before) == adopted(*after) &&
+      verdict_of(*before).causes.has(MachineCause::agent_silent) == verdict_of(*after).causes.has(MachineCause::agent_silent))
     return;
   const Key key{after->metadata.name_space, after->status.host_ref->name};
   if (const auto host = view.get<api::Host>("", key.name_space, key.name); host && is_managed(*host)) enqueue(key);

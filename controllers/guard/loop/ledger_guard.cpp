@@ -128,8 +128,8 @@ void LedgerGuard::ask(std::vector<PermitRequest> requests, Questions::Answer ans
 
 std::vector<reconcile::Source> LedgerGuard::sources() {
   using reconcile::watched;
-  return {watched<api::Cluster>(), watched<api::Machine>(), watched<api::Host>(), watched<api::ChangeBudget>(),
-          watched<api::GuardLedger>()};
+  return {watched<api::Cluster>(),      watched<api::Machine>(),     watched<api::Host>(),
+          watched<api::ChangeBudget>(), watched<api::GuardLedger>(), watched<api::MachineSet>()};
 }
 
 }  // namespace endstate::guard

@@ -120,7 +120,7 @@ void LedgerBook::decide(const api::Cluster& cluster) {
   budgets_ = s.budgets;
   verdicts_ = std::move(decision.verdicts);
   fresh_.clear();
-  for (const auto i : decision.fresh) fresh_.emplace_back(i, requests[i].operation);
+  for (const auto i : decision.fresh) fresh_.emplace_back(i, requests[i].operation, is_way_back(requests[i]));
   distrust_ = std::move(decision.distrust);
   has_checks_ = std::any_of(s.budgets.begin(), s.budgets.end(), [](const auto& b) { return b->spec.breaker.has_value(); });
   returns_wait_ = decision.changed && decision.may_wait && context_.env.now().mono < questions_.stored_at() + return_period;
@@ -215,8 +215,8 @@ void LedgerBook::failed(const Error& error) {
 // Refuses the new grants, because they can't be stored. Only rollbacks are permitted: they must never wait for that.
 void LedgerBook::not_taken(const Error& error) {
   not_taken_ = "the API server doesn't take the account: " + error.message;
-  for (const auto& [place, operation] : fresh_)
-    if (!is_way_back(operation))
+  for (const auto& [place, operation, way_back] : fresh_)
+    if (!way_back)
       verdicts_[place] = Refused{.kind = "GuardLedger",
                                  .name = context_.cluster.name,
                                  .reason = api::reason::ledger_full,
@@ -236,7 +236,7 @@ bool LedgerBook::have_budgets_changed() const {
 
 void LedgerBook::finish_stored() {
   questions_.mark_stored();
-  for (const auto& [place, operation] : fresh_) metrics_.add_grant(operation);
+  for (const auto& [place, operation, way_back] : fresh_) metrics_.add_grant(operation);
   if (distrust_) metrics_.count_distrust(*distrust_);
   if (!verdicts_.empty() && have_budgets_changed()) return round();  // while the ledger was being stored
   finish(std::move(verdicts_));

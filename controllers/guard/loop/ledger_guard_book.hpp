@@ -80,9 +80,10 @@ class LedgerBook {
   bool reading_ = false;
   std::vector<reconcile::Ref<v1alpha1::ChangeBudget>> budgets_;  // by which it was decided
   std::vector<reconcile::Verdict> verdicts_;
-  std::vector<std::pair<std::size_t, reconcile::Text>> fresh_;  // new grants, until they are stored: index in verdicts_, and operation
-  std::optional<Distrust> distrust_;                            // why the ledger was not trusted, until the new one is stored
-  std::string not_taken_;                                       // why the ledger can't be stored, until it has been logged
+  // New grants, until they are stored: the index in verdicts_, the operation, and whether that is a way back.
+  std::vector<std::tuple<std::size_t, reconcile::Text, bool>> fresh_;
+  std::optional<Distrust> distrust_;  // why the ledger was not trusted, until the new one is stored
+  std::string not_taken_;             // why the ledger can't be stored, until it has been logged
 
   bool has_checks_ = false;    // there are breakers, whose states change by time and by checks even without requests
   bool returns_wait_ = false;  // permits were given back, and that is not stored yet

@@ -65,6 +65,7 @@ FleetObjects Fleets::objects(const Key& cluster) const {
   FleetObjects out;
   out.cluster = view_.get<api::Cluster>("", cluster.name_space, cluster.name);
   out.machines = view_.by_index<api::Machine>("", machines_by_cluster, cluster.str());
+  out.sets = view_.by_index<api::MachineSet>("", sets_by_cluster, cluster.str());
   for (auto& host : view_.by_index<api::Host>("", hosts_used, cluster.name_space))
     if (cluster_of(*host) == cluster) out.hosts.push_back(std::move(host));
   if (!out.cluster) return out;
@@ -86,6 +87,7 @@ void Fleets::changed(std::string_view connection, const Kind& kind, const Ref<vo
   if (!connection.empty()) return;
   if (&kind == &kind_of<api::Machine>) return changed_machine(as<api::Machine>(before), as<api::Machine>(after));
   if (&kind == &kind_of<api::Host>) return changed_host(as<api::Host>(before).get(), as<api::Host>(after).get());
+  if (&kind == &kind_of<api::MachineSet>) return changed_set(as<api::MachineSet>(before).get(), as<api::MachineSet>(after).get());
   if (&kind == &kind_of<api::ChangeBudget>) {
     for (const auto& [cluster, fleet] : fleets_) touched(cluster);
   }
@@ -103,6 +105,13 @@ void Fleets::changed_machine(const Ref<api::Machine>& before, const Ref<api::Mac
   if (!after) return;
   fleets_[cluster_of(*after)].put(after);
   touched(cluster_of(*after));
+}
+
+void Fleets::changed_set(const api::MachineSet* before, const api::MachineSet* after) {
+  const auto cluster_of_set = [](const api::MachineSet& set) { return Key{set.metadata.name_space, set.spec.cluster_name}; };
+  if (before) fleets_[cluster_of_set(*before)].places().remove_set(before->metadata.uid);
+  if (after) fleets_[cluster_of_set(*after)].places().put(*after);
+  touched(cluster_of_set(after ? *after : *before));
 }
 
 void Fleets::changed_host(const api::Host* before, const api::Host* after) {

@@ -45,6 +45,7 @@ class Fleets {
   FleetObjects objects(const reconcile::Key& cluster) const;
   void changed(std::string_view connection, const reconcile::Kind& kind, const reconcile::Ref<void>& before,
                const reconcile::Ref<void>& after);
+  void changed_set(const v1alpha1::MachineSet* before, const v1alpha1::MachineSet* after);
   void changed_host(const v1alpha1::Host* before, const v1alpha1::Host* after);
   void changed_assignment(std::string_view connection, const v1alpha1::HostAssignment* before, const v1alpha1::HostAssignment* after);
   void changed_machine(const reconcile::Ref<v1alpha1::Machine>& before, const reconcile::Ref<v1alpha1::Machine>& after);

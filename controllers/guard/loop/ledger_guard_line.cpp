@@ -34,7 +34,7 @@ void Invitations::add_refused(const std::vector<Questions::Question>& batch, std
       });
       if (!no) {
         line_.remove(request);
-      } else if (no->kind == "ChangeBudget" || no->reason == api::reason::ledger_full) {
+      } else if (no->kind == "ChangeBudget" || no->kind == "MachineSet" || no->reason == api::reason::ledger_full) {
         if (!line_.add(request)) continue;
         soonest = std::min(soonest.value_or(wait), no->retry_after);
         no->retry_after = std::max(no->retry_after, wait);

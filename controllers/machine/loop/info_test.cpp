@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/cluster_info.hpp"
 #include "controllers/cluster_info/info_pace.hpp"
 #include "controllers/machine/loop/testing.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/tls/server_info.hpp"
 
 using namespace endstate;
@@ -168,7 +169,7 @@ TEST_CASE_METHOD(InfoWorld, "if a node doesn't come back, its host gets back the
   CHECK(restarts == 2);
   breaking = false;  // a user has fixed the cause
   annotate(failed, "endstate.dev/retry", reconcile::quote(hash(second)));
-  CHECK(settle([&] { return all([&](const auto& m) { return reaches(m, second) && is_available(*this->m(m)); }); }, 400));
+  CHECK(settle([&] { return all([&](const auto& m) { return reaches(m, second) && verdict_of(*this->m(m)).is_ready(); }); }, 400));
   CHECK_FALSE(m(failed)->metadata.annotations.has("endstate.dev/retry"));
 }
 

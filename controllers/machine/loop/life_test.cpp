@@ -4,6 +4,7 @@
 
 #include "controllers/machine/loop/testing.hpp"
 #include "controllers/machine/pass.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/sim/seeds.hpp"
 
 using namespace endstate;

@@ -12,7 +12,9 @@
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/refusals.hpp"
-#include "controllers/machine_set/consent/consent.hpp"
+#include "controllers/model/consent.hpp"
+#include "controllers/model/turn.hpp"
+#include "controllers/model/verdict.hpp"
 #include "controllers/repair/loop/alert_book.hpp"
 #include "reconcile/parse/decode.hpp"
 #include "reconcile/parse/yaml.hpp"
@@ -524,7 +526,7 @@ ClusterHealth MachineLoop::health_of(const Snapshot& s, const api::Machine& mach
   for (const auto& m : s.view.by_index<api::Machine>("", machines_by_cluster, cluster)) {
     if (!was_in_service(*m) || m->metadata.deleting() || m->status.operation) continue;
     ++h.health.in_service;
-    if (is_unavailable(*m)) ++h.health.ill;
+    if (verdict_of(*m).fails) ++h.health.ill;
   }
   return h.health;
 }
@@ -542,6 +544,16 @@ bool is_source_unheard(const View& view, const repair::AlertBook& book, const Te
       if (sign.reason == repair::source_word(meta.name, source.name) && !book.has_answered(meta.key(), source.name.str())) return true;
   }
   return false;
+}
+void read_owners(const Snapshot& s, MachineInput& in) {
+  if (!in.cluster) return;
+  if (in.set && !in.machine->metadata.deleting())
+    in.undone = withheld_by_channel(*in.cluster, channel::channel_of(s.view, *in.cluster).get(), *in.set, *in.machine);
+  if (!in.machine->metadata.deleting()) return;
+  const auto is_emptied = [](const auto& set) { return set->metadata.deleting() || api::replicas(*set) == 0; };
+  in.is_among_last =
+      in.cluster->metadata.deleting() ||
+      (in.set && std::ranges::all_of(s.view.by_index<api::MachineSet>("", sets_by_cluster, in.cluster->metadata.key().str()), is_emptied));
 }
 }  // namespace
 
@@ -580,6 +592,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
     in.set = s.view.get<api::MachineSet>("", key.name_space, owner->name);
     if (in.set && !(in.set->metadata.uid == owner->uid)) in.set = nullptr;
   }
+  read_owners(s, in);
   read_sight(s, in);
   read_host(s, in);
   read_node(s, in);
@@ -592,7 +605,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   read_guard_refusal(s, in);
   // A machine that the guard has just refused, or that its set holds back, must not reserve a host.
   const bool waits = (in.refused && s.now.mono < in.refused_at + in.refused->retry_after) ||
-                     (!in.host && in.set && withheld_by_set(*in.set, *in.machine, api::OperationType::create));
+                     (!in.host && in.set && (in.undone || withheld_by_set(*in.set, *in.machine, api::OperationType::create)));
   if (!in.host && !in.machine->metadata.deleting() && in.cluster && in.sight.seen && (!waits || in.former_host)) {
     choose_host(s, in);
     look_for_namesake(s, in);
@@ -601,7 +614,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   if (waits)
     if (const auto pool = pools_.find(key.name_space.view()); pool != pools_.end()) pool->second.release(in.machine->metadata.uid);
   // The other machines matter only if this one may have to be closed.
-  if (was_in_service(*in.machine) && !is_available(*in.machine)) in.health = health_of(s, *in.machine);
+  if (was_in_service(*in.machine) && !verdict_of(*in.machine).is_ready()) in.health = health_of(s, *in.machine);
   read_info(s, in);
   read_alerts(s, in);
   in.repair = open_repair_of(s.view, *in.machine);
@@ -770,6 +783,7 @@ std::vector<reconcile::Source> MachineLoop::sources() const {
           source<api::Cluster>(cluster_changed),
           source<api::MachineSet>(set_changed),
           source<api::MachinePackageVersion>(package_changed),
+          reconcile::watched<api::ReleaseChannel>(),
           source<api::Repair>(repair_changed),
           source<api::RepairPolicy>(repair_policy_changed),
           source<ConfigMap>(config_map_changed, {.selector = "labelSelector=endstate.dev%2Fcondition-for"}),

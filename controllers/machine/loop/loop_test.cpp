@@ -4,6 +4,7 @@
 #include "apis/v1alpha1/agent_lease.hpp"
 #include "controllers/machine/loop/testing.hpp"
 #include "controllers/machine/pass.hpp"
+#include "controllers/model/verdict.hpp"
 
 using namespace endstate;
 using namespace endstate::machine;
@@ -94,7 +95,7 @@ TEST_CASE("a machine that a user creates gets the finalizer before anything else
   w.pass("m1");
   CHECK(w.m("m1")->metadata.has_finalizer("endstate.dev/machine"));
   CHECK(w.write_kinds == std::map<std::string, int>{{"patch machines", 1}});
-  REQUIRE(w.settle([&] { return is_available(*w.m("m1")); }, 10));
+  REQUIRE(w.settle([&] { return verdict_of(*w.m("m1")).is_ready(); }, 10));
   CHECK(w.assignment_of("m1")->spec.revision == desired_revision(*w.m("m1")));  // the hash of its packages
 }
 
@@ -333,7 +334,7 @@ TEST_CASE_METHOD(Ready, "an update without disruption: lock, assign, wait, unloc
   CHECK(locked->status.operation->id == granted.front().id());
   CHECK(granted.front().operation == "MachineUpdate");
   CHECK(locked->status.phase == api::MachinePhase::updating);
-  CHECK_FALSE(is_available(*locked));
+  CHECK_FALSE(verdict_of(*locked).is_ready());
   CHECK(locked->status.revision == "rev1");
   CHECK(assignment_of("m1")->spec.revision == "rev3");
   CHECK(assignment_of("m1")->spec.grant_id == locked->status.operation->id);
@@ -807,7 +808,7 @@ TEST_CASE_METHOD(Ready, "while a business cluster can't be seen, nothing is touc
   for (int i = 0; i < 5; ++i) step();
   CHECK(writes == 1);
   CHECK(condition("m1", "Ready") == "Unknown/ConnectionLost");
-  CHECK_FALSE(is_unavailable(*m("m1")));
+  CHECK_FALSE(verdict_of(*m("m1")).fails);
   CHECK(m("m1")->status.phase == api::MachinePhase::running);
   CHECK(has(m("m1")->status.blocked_by->message.str(), "connection refused"));
   CHECK(granted.empty());
@@ -832,12 +833,12 @@ TEST_CASE_METHOD(Ready, "a machine that was unhealthy before its cluster got out
     before = "Unknown/AgentSilent";
   }
   CHECK(condition("m1", "Ready") == before);
-  CHECK(is_unavailable(*m("m1")));
+  CHECK(verdict_of(*m("m1")).fails);
   blind();
   for (int i = 0; i < 400; ++i) step();
   CHECK(condition("m1", "Ready") == before);
   CHECK(condition("m1", "NodeReady") == "Unknown/ConnectionLost");
-  CHECK(is_unavailable(*m("m1")));
+  CHECK(verdict_of(*m("m1")).fails);
 }
 
 TEST_CASE_METHOD(Ready, "a cluster whose connection doesn't answer is out of sight, even if its watches are still open", "[machine]") {
@@ -1166,7 +1167,7 @@ TEST_CASE_METHOD(Ready, "while its deletion is refused, a machine stays in servi
   };
   remove("m1");
   for (int i = 0; i < 10; ++i) step();
-  CHECK(is_available(*m("m1")));
+  CHECK(verdict_of(*m("m1")).is_ready());
   CHECK(condition("m1", "Deleting") == "True/Deleting");
   CHECK(m("m1")->status.blocked_by->reason == "MaxUnavailable");
   CHECK(node_of("m1")->spec.taints.empty());
@@ -1313,7 +1314,7 @@ TEST_CASE_METHOD(Ready, "a node that a user or another component has closed stay
     patch(resource_of<Node>, "", host_name(), "", R"({"spec":{"unschedulable":true}})");
     for (int i = 0; i < 3; ++i) step();
     CHECK(condition("m1", "SchedulingOpen") == "False/SchedulingClosed");
-    CHECK(is_available(*m("m1")));
+    CHECK(verdict_of(*m("m1")).is_ready());
     CHECK(node_of("m1")->spec.unschedulable.value_or(false));
   }
   SECTION("isolated by repair") {

@@ -4,6 +4,7 @@
 
 #include "controllers/machine/loop/testing.hpp"
 #include "controllers/machine/pass.hpp"
+#include "controllers/model/verdict.hpp"
 
 using namespace endstate;
 using namespace endstate::machine;
@@ -137,7 +138,7 @@ TEST_CASE_METHOD(NodeWorld, "if no Node can have a taint, the labels are still s
     spec(R"({"taints":[{"key":"bad","effect":"PreferNoSchedule"}],"labels":{"zone":"a"}})");
     steps(20);
     CHECK(blocked() == "Node/NodeRefused");
-    CHECK(is_available(*m("m1")));
+    CHECK(verdict_of(*m("m1")).is_ready());
     CHECK(node()->metadata.labels.get("zone") == "a");
     hosts_state["h1"].node_ready = false;
     REQUIRE(settle([&] { return has_taint(*node(), "endstate.dev/not-ready"); }, 60));

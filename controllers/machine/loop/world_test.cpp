@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/prefetch.hpp"
 #include "controllers/guard/loop/disruptive.hpp"
 #include "controllers/machine/loop/testing.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/parse/body.hpp"
 #include "reconcile/transport/url.hpp"
 
@@ -398,7 +399,8 @@ Ref<api::HostAssignment> TestWorld::assignment_of(const std::string& machine) co
 }
 bool TestWorld::running(const std::string& name, const std::string& revision) const {
   const auto machine = m(name);
-  return machine && machine->status.phase == api::MachinePhase::running && is_available(*machine) && machine->status.revision == revision;
+  return machine && machine->status.phase == api::MachinePhase::running && verdict_of(*machine).is_ready() &&
+         machine->status.revision == revision;
 }
 std::string TestWorld::condition(const std::string& name, std::string_view type) const {
   const auto machine = m(name);

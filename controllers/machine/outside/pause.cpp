@@ -3,7 +3,7 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/machine/pass.hpp"
-#include "controllers/machine_set/consent/consent.hpp"
+#include "controllers/model/consent.hpp"
 
 namespace endstate::machine {
 
@@ -25,8 +25,14 @@ bool lacks_only_reboot(const Pass& p) { return p.assignment && p.assignment->spe
 }  // namespace
 
 bool is_withheld(Pass& p, api::OperationType type) {
-  const auto no = p.in.set ? withheld_by_set(*p.in.set, p.machine, type) : std::nullopt;
-  if (!no || (no->reason == reason::waiting_for_set && lacks_only_reboot(p))) return false;
+  constexpr std::chrono::seconds channel_look{5};  // no change of a channel wakes a machine
+  auto no = p.in.set ? withheld_by_set(*p.in.set, p.machine, type) : std::nullopt;
+  if (no && no->reason == reason::waiting_for_set && lacks_only_reboot(p)) no.reset();
+  if (!no && p.in.undone && !lacks_only_reboot(p)) {
+    no = p.in.undone;
+    p.again(channel_look);
+  }
+  if (!no) return false;
   p.block(no->kind, no->name, no->reason, no->message);
   return true;
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "controllers/machine/pass.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::machine {
 
@@ -19,9 +20,17 @@ bool is_installed_version(const Installed& package) {
          package.identity.digest == reconcile::hash_of(reconcile::encode(package.version->spec));
 }
 
+// A host may have finished an update that was given up, and the report of that may be gone with the assignment.
+bool may_have_gone_on(const Pass& p) {
+  const auto& status = p.machine.status;
+  const auto& last = status.last_operation;
+  return !status.operation && last && last->result != api::OperationResult::succeeded &&
+         !(p.assignment && reports_kept(*p.assignment, p.machine));
+}
+
 // Returns the spec's packages and values for what the host has; nothing if that isn't known, or if one of its versions is gone.
 std::optional<api::HostAssignmentSpec> installed_spec(const Pass& p) {
-  if (p.in.installed.empty() || !std::ranges::all_of(p.in.installed, is_installed_version)) return std::nullopt;
+  if (p.in.installed.empty() || may_have_gone_on(p) || !std::ranges::all_of(p.in.installed, is_installed_version)) return std::nullopt;
   api::HostAssignmentSpec spec;
   MachineInput in = p.in;
   in.packages.clear();

@@ -4,7 +4,7 @@
 
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
-#include "controllers/repair/rules.hpp"
+#include "controllers/model/rules.hpp"
 #include "controllers/repair/stops/consent.hpp"
 #include "controllers/repair/workflow.hpp"
 

@@ -16,6 +16,7 @@ namespace endstate::machine {
 
 namespace {
 
+constexpr std::chrono::seconds isolation_again{3};
 constexpr std::string_view out_of_service = "node.kubernetes.io/out-of-service";
 
 bool is_switched_off(const Pass& p) { return p.in.host && p.silent() && is_fenced(*p.in.host); }
@@ -47,14 +48,24 @@ void report_isolation(Pass& p) {
 
 bool isolate_for_repair(Pass& p) {
   if (!p.in_service || p.node_is != NodeIs::ours || !is_isolated_for_repair(p) || has_taint(*p.in.node, api::taint::isolated)) return false;
-  if (!may_begin(p) || node_waits(p)) return false;
-  if (!p.refused_wait && !has_newest_evidence(p)) return false;
+  // The taint was there, and has gone with a deleted Node, a restore or an edit. A new Node also lacks the signs for a while.
+  const bool is_lost = p.in.repair->status.isolated;
+  const bool is_new_node = is_lost && p.machine.status.node_ref && !(p.machine.status.node_ref->uid == p.in.node->metadata.uid);
+  if ((is_new_node ? why_stopped(p).has_value() : !may_begin(p)) || node_waits(p)) return false;
+  // The last refusal may be that of the Repair's next order, which can wait for days. Neither that nor the Node's opening may go ahead.
+  const bool is_first = is_new_node || (is_lost && due_order(p) != nullptr);
+  if (is_first && p.refused_wait) {
+    p.refused_wait = p.in.now.mono < p.in.refused_at + isolation_again;
+    p.again(isolation_again);
+  }
+  if (!is_new_node && !p.refused_wait && !has_newest_evidence(p)) return false;
   // One permit for each Repair: it is known by the time of its first sign, so after a restart the same one is asked for.
   const auto onset = std::chrono::floor<std::chrono::seconds>(p.in.repair->status.start_time).time_since_epoch();
   auto request = p.request(api::operation::close_scheduling, {}, onset.count());
   request.lasts = std::chrono::seconds(300);
   request.begin_within = grant_comes;
   if (!p.ask(std::move(request))) {
+    if (is_first) return true;
     p.refused_wait = false;  // the guard has refused this, and not what else the machine may need
     return false;
   }

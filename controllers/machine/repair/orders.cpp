@@ -20,7 +20,8 @@
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/repair/evidence.hpp"
 #include "controllers/machine/repair/means.hpp"
-#include "controllers/repair/rules.hpp"
+#include "controllers/model/rules.hpp"
+#include "controllers/model/verdict.hpp"
 #include "controllers/repair/workflow.hpp"
 #include "controllers/repair/writes/quarantine.hpp"
 

@@ -12,7 +12,7 @@
 #include "controllers/common/cut.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/pass.hpp"
-#include "controllers/repair/rules.hpp"
+#include "controllers/model/rules.hpp"
 
 namespace endstate::machine {
 

@@ -6,9 +6,14 @@
 #include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
-#include "controllers/channel/turn.hpp"
 #include "controllers/common/machine_state.hpp"
-#include "controllers/machine_set/consent/consent.hpp"
+#include "controllers/machine_set/channel/evidence.hpp"
+#include "controllers/machine_set/settings/record.hpp"
+#include "controllers/machine_set/settings/settings.hpp"
+#include "controllers/machine_set/waiting.hpp"
+#include "controllers/model/consent.hpp"
+#include "controllers/model/turn.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -67,6 +72,7 @@ ChannelFacts facts_of_turn(const api::MachineSet& set, const api::Cluster* clust
     out.unsubscribed = why_no_turn(set, cluster);
   out.release = channel::release_text(turn->release) + " of ReleaseChannel " + turn->name.str();
   out.turn_start = turn->result == api::TurnResult::none ? turn->start_time : WallTime{};
+  out.given_time = turn->start_time;
   out.goes_back = channel::goes_back(*cluster);
   return out;
 }
@@ -125,44 +131,42 @@ bool brings_channel_packages(const MachineSetSnapshot& s, const Revisions& revis
   return slots_in(revisions.find(revisions.current), *s.channel) != s.channel->packages;
 }
 
-std::optional<api::ChannelPackages> channel_status(const MachineSetSnapshot& s, const Revisions& revisions,
+std::optional<api::MachineTemplate> template_of_way_back(const MachineSetSnapshot& s) {
+  if (!s.channel || !s.channel->goes_back) return std::nullopt;
+  const auto& status = s.set->status;
+  if (status.channel && status.channel->reached && status.channel->packages == s.channel->packages) return std::nullopt;
+  const auto* recorded = recorded_current(s);
+  const auto current =
+      std::ranges::find(s.revisions, is_past_unknown(s) && recorded != nullptr ? recorded->hash : status.current_revision, &Revision::hash);
+  if (current == s.revisions.end()) return std::nullopt;
+  auto back = with_channel_packages(current->template_, *s.channel);
+  const auto& own = s.set->spec.template_.spec;
+  if (same_rolled_out(back.spec, own) || slots_in(&*current, *s.channel).size() < s.channel->packages.size()) return std::nullopt;
+  back.spec.host_selector = own.host_selector;
+  return back;
+}
+
+std::optional<api::ChannelPackages> channel_status(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts,
                                                    const api::MachineSetStatus& next) {
   if (!s.channel) return std::nullopt;
   const auto& before = s.set->status.channel;
-  if (before && before->reached && before->packages == s.channel->packages) return before;
   api::ChannelPackages out{.packages = s.channel->packages, .current_packages = slots_in(revisions.find(revisions.current), *s.channel)};
-  out.reached = out.current_packages == out.packages && have_machines_got(s, next);
-  if (out.reached) out.reached_time = s.now;
+  if (before && before->reached && before->packages == out.packages) {
+    out = *before;
+  } else if (out.current_packages == out.packages && have_machines_got(s, next)) {
+    out.reached = true;
+    out.reached_time = s.now;
+  }
+  if (out.reached && s.cluster.sight.seen) add_evidence(s, revisions, facts, out);
   return out;
 }
 
 api::MachineSetStatus status_without_versions(const MachineSetSnapshot& s) {
   const auto& why = *s.channel->unknown;
-  auto status = s.set->status;
-  status.observed_generation = s.set->metadata.generation;
-  status.replicas = std::ssize(s.machines);
-  status.ready_replicas = std::ranges::count_if(s.machines, [](const auto& m) { return is_available(*m); });
+  auto status = status_while_waiting(s, why);
   if (!status.channel) status.channel.emplace();
   status.channel->reached = false;
-  const auto set = [&](std::string_view type, bool holds, const Text& reason, const std::string& message) {
-    reconcile::set_condition(status.conditions,
-                             {.type = type,
-                              .status = holds ? api::ConditionStatus::true_ : api::ConditionStatus::false_,
-                              .reason = reason,
-                              .message = message,
-                              .last_transition_time = s.now,
-                              .observed_generation = s.set->metadata.generation},
-                             s.now);
-  };
-  const bool ends_by_itself = why.reason == api::reason::waiting_for_channel || why.reason == api::reason::waiting_for_control_plane;
-  set(api::condition::ready, false, why.reason, why.message);
-  set(api::condition::reconciling, ends_by_itself, why.reason, why.message);
-  set(api::condition::stalled, !ends_by_itself, why.reason, why.message);
-  set(api::condition::subscribed, false, why.reason, why.message);
-  if (is_paused(*s.set) || s.cluster.paused)
-    set(api::condition::paused, true, api::reason::paused, s.cluster.paused ? "its Cluster is paused" : "it is paused");
-  else
-    std::erase_if(status.conditions, [](const auto& c) { return c.type == api::condition::paused; });
+  show_condition(s, api::condition::subscribed, false, why, status);
   return status;
 }
 

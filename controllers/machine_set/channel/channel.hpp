@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "apis/v1alpha1/release_channel.hpp"
+#include "controllers/machine_set/facts.hpp"
 #include "controllers/machine_set/revisions.hpp"
 #include "controllers/machine_set/snapshot.hpp"
 
@@ -15,8 +16,12 @@ void follow_channel(MachineSetSnapshot& s, const api::Cluster* cluster, const ap
 // Says whether the template's revision has other versions from the channel than the current one.
 bool brings_channel_packages(const MachineSetSnapshot& s, const Revisions& revisions);
 
+// While the channel takes a release back, an edit of the set's own waits: it has steps, and the way back must not wait for them. Returns
+// the template that the set follows until then, or nothing if that is its own.
+std::optional<api::MachineTemplate> template_of_way_back(const MachineSetSnapshot& s);
+
 // Returns status.channel. `next` is the rest of the new status.
-std::optional<api::ChannelPackages> channel_status(const MachineSetSnapshot& s, const Revisions& revisions,
+std::optional<api::ChannelPackages> channel_status(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts,
                                                    const api::MachineSetStatus& next);
 
 // Returns the whole status while ChannelFacts::unknown is set.

@@ -2,8 +2,8 @@
 
 #include <catch2/catch.hpp>
 
-#include "controllers/machine_set/consent/consent.hpp"
 #include "controllers/machine_set/testing.hpp"
+#include "controllers/model/consent.hpp"
 
 using namespace endstate;
 using namespace endstate::machine_set;
@@ -24,6 +24,7 @@ struct Follower {
     if (std::ranges::count(scene.revisions, revision_for(version), &Revision::hash) == 0)
       scene.revisions.push_back(revision_of(template_of(version), std::ssize(scene.revisions) + 1));
     scene.now += seconds(10);
+    channel.spec.release.packages = {{"kubelet", {version}}};
     return cluster.status.channel.emplace(
         api::ChannelTurn{.name = "stable", .release = {version, {}, {{"kubelet", {version}}}}, .start_time = scene.now});
   }
@@ -70,6 +71,7 @@ TEST_CASE("no further machine begins while the channel holds the set", "[machine
   CHECK(f.status().history.back().field_manager == "ReleaseChannel/stable");
   SECTION("it is paused") { f.channel.spec.paused = true; }
   SECTION("the release has failed") { f.channel.status.history = {{.release = turn.release, .result = api::ChannelResult::failed}}; }
+  SECTION("a later release has replaced it") { f.channel.spec.release.packages = {{"kubelet", {"v3"}}}; }
   SECTION("the cluster was skipped") { turn.result = api::TurnResult::skipped; }
   SECTION("the cluster has left") { f.cluster.spec.channel_ref.reset(); }
   CHECK(f.edits() == 0);
@@ -84,6 +86,7 @@ TEST_CASE("machines wait for a control plane that goes first, also the first one
   f.cluster.spec.package_version = api::PackageVersionRef{.from_channel = true};
   auto& turn = f.give("v2");
   turn.release.control_plane = "new";
+  f.channel.spec.release.control_plane = {{"new"}};
   turn.control_plane = api::ControlPlaneOrder::first;
   const auto p = f.pass();
   CHECK((p.plan.actions.empty() && condition(p, "Reconciling")->reason == "WaitingForControlPlane"));

@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include "apis/v1alpha1/reasons/guard.hpp"
+#include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/quantity.hpp"
@@ -43,6 +44,22 @@ Found skipped(std::string why) { return {.result = PreflightResult::skipped, .me
 Found pending(std::string why) { return {.result = PreflightResult::pending, .message = std::move(why), .needs_person = false}; }
 Found failed(std::string why, std::string_view kind, const Text& name) {
   return {.result = PreflightResult::failed, .message = std::move(why), .kind = kind, .name = name};
+}
+
+bool has_skew_policy(const api::MachinePackageVersion& p) {
+  return p.spec.package_name == "kubelet" || p.spec.package_name == "kube-proxy";
+}
+
+std::string named_package(const api::MachinePackageVersion& p) {
+  return "MachinePackageVersion " + p.metadata.name.str() + " (" + p.spec.package_name.str() + " " + p.spec.version.str() + ")";
+}
+
+// Returns the end of a sentence about a package, or nothing if it fits.
+std::string skew_text(KubernetesVersion ours, KubernetesVersion theirs, const Text& server_version) {
+  const std::string server = "the API server (" + server_version.str() + ")";
+  if (ours > theirs) return "is newer than " + server + ": upgrade the control plane first";
+  if (ours.major == theirs.major && theirs.minor - ours.minor <= oldest_minor) return {};
+  return "is more than " + std::to_string(oldest_minor) + " minor versions older than " + server + ": take a newer one";
 }
 
 class Checker {
@@ -85,16 +102,14 @@ class Checker {
   Found version_skew() const {
     std::size_t checked = 0;
     for (const auto* p : new_) {
-      if (!(p->spec.package_name == "kubelet") && !(p->spec.package_name == "kube-proxy")) continue;
+      if (!has_skew_policy(*p)) continue;
       ++checked;
       if (auto no = skew(*p)) return *no;
     }
     return {.message = checked == 0 ? "no new kubelet or kube-proxy" : "fits the API server's version " + s_.cluster.version.str()};
   }
   std::optional<Found> skew(const api::MachinePackageVersion& p) const {
-    const std::string what =
-        "MachinePackageVersion " + p.metadata.name.str() + " (" + p.spec.package_name.str() + " " + p.spec.version.str() + ")";
-    const auto no = [&](const std::string& why) { return failed(what + " " + why, "MachinePackageVersion", p.metadata.name); };
+    const auto no = [&](const std::string& why) { return failed(named_package(p) + " " + why, "MachinePackageVersion", p.metadata.name); };
     const auto ours = parse_version(p.spec.version);
     if (!ours) return no("has a version that doesn't begin with two numbers: give it Kubernetes' own, or skip the check VersionSkew");
     if (s_.cluster.is_upgrading) return pending("waits for the release of the control plane of Cluster " + s_.set->spec.cluster_name.str());
@@ -102,10 +117,7 @@ class Checker {
       return pending("waits for Cluster " + s_.set->spec.cluster_name.str() + " to say the version of its API server");
     const auto theirs = parse_version(s_.cluster.version);
     if (!theirs) return no("can't be compared with the API server's version " + s_.cluster.version.str() + ": skip the check VersionSkew");
-    const std::string server = "the API server (" + s_.cluster.version.str() + ")";
-    if (*ours > *theirs) return no("is newer than " + server + ": upgrade the control plane first");
-    if (ours->major != theirs->major || theirs->minor - ours->minor > oldest_minor)
-      return no("is more than " + std::to_string(oldest_minor) + " minor versions older than " + server + ": take a newer one");
+    if (const auto why = skew_text(*ours, *theirs, s_.cluster.version); !why.empty()) return no(why);
     return std::nullopt;
   }
 
@@ -288,6 +300,23 @@ Preflight plan_preflight(const MachineSetSnapshot& s, const Revision* from, cons
   out.problem = problem_of(found);
   if (!checker) out.again = std::chrono::seconds(1);  // the next snapshot has it
   return out;
+}
+
+std::optional<Problem> skew_of_first_machine(const MachineSetSnapshot& s, const Facts& facts, const Revision& revision) {
+  const auto theirs = parse_version(s.cluster.version);
+  for (const auto& slot : revision.template_.spec.packages) {
+    const auto p = std::ranges::find(s.packages, slot.version_ref.name, [](const auto& one) { return one->metadata.name; });
+    const auto ours = theirs && p != s.packages.end() && has_skew_policy(**p) ? parse_version((*p)->spec.version) : std::nullopt;
+    const auto why = ours ? skew_text(*ours, *theirs, s.cluster.version) : std::string();
+    if (why.empty()) continue;
+    Preflight asked;
+    read_skips(s, asked);
+    const auto has_served = [&](const MachineFact& f) { return f.has_node && f.revision == revision.hash; };
+    if (std::ranges::count(asked.skipped, PreflightCheck::version_skew) > 0 || std::ranges::any_of(facts.live, has_served)) break;
+    return Problem{api::reason::version_skew, "no machine is created, because " + named_package(**p) + " " + why, "MachinePackageVersion",
+                   slot.version_ref.name};
+  }
+  return std::nullopt;
 }
 
 std::string preflight_check_names() {

@@ -18,6 +18,7 @@
 
 #include "controllers/common/package_change.hpp"
 #include "controllers/machine_set/checks/artifacts.hpp"
+#include "controllers/machine_set/facts.hpp"
 #include "controllers/machine_set/problem.hpp"
 #include "controllers/machine_set/snapshot.hpp"
 #include "reconcile/plan/guard.hpp"
@@ -40,6 +41,10 @@ struct Preflight {
 
 // `from` is the revision before; if it is null, all versions of `to` are new.
 Preflight plan_preflight(const MachineSetSnapshot& s, const Revision* from, const Revision& to);
+
+// The first revision of a set has no pre-flight, and neither has one that a set got while it had no machines. So VersionSkew is also
+// checked before a machine is created with a revision that none has been in service with.
+std::optional<Problem> skew_of_first_machine(const MachineSetSnapshot& s, const Facts& facts, const Revision& revision);
 
 std::string preflight_check_names();  // "ArtifactsReachable, VersionSkew, ..."
 

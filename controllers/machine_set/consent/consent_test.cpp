@@ -1,4 +1,4 @@
-#include "controllers/machine_set/consent/consent.hpp"
+#include "controllers/model/consent.hpp"
 
 #include <catch2/catch.hpp>
 

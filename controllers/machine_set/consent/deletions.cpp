@@ -9,6 +9,7 @@
 #include "controllers/guard/plan.hpp"
 #include "controllers/guard/unreadable.hpp"
 #include "controllers/machine_set/settings/size.hpp"
+#include "controllers/model/consent.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -21,8 +22,8 @@ bool deletes_machine(const reconcile::Action& a) {
   return a.kind == &reconcile::kind_of<api::Machine> && a.get<reconcile::write::Delete>();
 }
 
-// The guard doesn't count machines that are being deleted, so it is shown these as such.
-guard::GuardSnapshot guard_after_deleting(const MachineSetSnapshot& s, const MachineNames& names) {
+// The guard is shown the set and these machines as they would be after this pass.
+guard::GuardSnapshot guard_after_deleting(const MachineSetSnapshot& s, const Ref<api::MachineSet>& set, const MachineNames& names) {
   const auto& in = *s.budgets;
   guard::GuardSnapshot out{.cluster = {s.set->metadata.name_space, s.set->spec.cluster_name},
                            .budgets = in.budgets,
@@ -33,6 +34,8 @@ guard::GuardSnapshot guard_after_deleting(const MachineSetSnapshot& s, const Mac
                            .break_glass = s.cluster.break_glass,
                            .now = s.now};
   guard::set_unreadable_apart(out);
+  out.sets = in.cluster_sets;
+  out.sets.push_back(set);  // it replaces what the cache has of it
   for (auto& m : out.machines) {
     if (!names.contains(m->metadata.name.view())) continue;
     auto copy = std::make_shared<api::Machine>(*m);
@@ -43,10 +46,13 @@ guard::GuardSnapshot guard_after_deleting(const MachineSetSnapshot& s, const Mac
 }
 
 // Machines that are deleted already and wait for the guard are before the others in line.
-std::vector<reconcile::PermitRequest> deletion_requests(const MachineSetSnapshot& s, const Facts& facts,
+std::vector<reconcile::PermitRequest> deletion_requests(const MachineSetSnapshot& s, const api::MachineSet& set, const Facts& facts,
                                                         const std::vector<reconcile::Action>& actions) {
   std::vector<reconcile::PermitRequest> out;
-  const auto ask = [&](const api::Machine& m) { out.push_back(machine_permit(m, nullptr, api::operation::machine_delete, {}, 0, s.now)); };
+  const auto ask = [&](const api::Machine& m) {
+    out.push_back(machine_permit(m, nullptr, api::operation::machine_delete, {}, 0, s.now));
+    out.back().way_back = deletes_on_way_back(set, m);
+  };
   for (const auto& f : facts.deleting) {
     const auto& st = f.machine->status;
     const bool has_begun = st.operation && st.operation->type == api::OperationType::delete_;
@@ -67,7 +73,8 @@ bool waits_for_marks(const MachineSetSnapshot& s) {
 
 }  // namespace
 
-HeldDeletions hold_deletions(const MachineSetSnapshot& s, const Facts& facts, std::vector<reconcile::Action>& actions) {
+HeldDeletions hold_deletions(const MachineSetSnapshot& s, const Facts& facts, const RolloutPlan& rollout,
+                             std::vector<reconcile::Action>& actions) {
   MachineNames names, held;
   for (const auto& a : actions)
     if (deletes_machine(a)) names.insert(a.name.view());
@@ -77,8 +84,11 @@ HeldDeletions hold_deletions(const MachineSetSnapshot& s, const Facts& facts, st
     return {.why = {}, .again = soonest_forecast};
   }
   if (!s.budgets || s.budgets->budgets.empty()) return {};
-  const auto requests = deletion_requests(s, facts, actions);
-  const auto decision = guard::decide(guard_after_deleting(s, names), requests);
+  const auto set = std::make_shared<api::MachineSet>(*s.set);
+  set->status.rollout = rollout.status;
+  set->status.current_revision = rollout.current;
+  const auto requests = deletion_requests(s, *set, facts, actions);
+  const auto decision = guard::decide(guard_after_deleting(s, set, names), requests);
   HeldDeletions out;
   for (std::size_t i = 0; i < requests.size(); ++i) {
     const auto* no = std::get_if<reconcile::Refused>(&decision.verdicts[i]);

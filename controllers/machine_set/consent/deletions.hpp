@@ -9,6 +9,7 @@
 
 #include "controllers/machine_set/facts.hpp"
 #include "controllers/machine_set/problem.hpp"
+#include "controllers/machine_set/rollout_plan.hpp"
 #include "reconcile/plan/plan.hpp"
 
 namespace endstate::machine_set {
@@ -18,6 +19,7 @@ struct HeldDeletions {
   std::optional<std::chrono::seconds> again;
 };
 // Removes the deletions of Machines that must wait from `actions`.
-HeldDeletions hold_deletions(const MachineSetSnapshot& s, const Facts& facts, std::vector<reconcile::Action>& actions);
+HeldDeletions hold_deletions(const MachineSetSnapshot& s, const Facts& facts, const RolloutPlan& rollout,
+                             std::vector<reconcile::Action>& actions);
 
 }  // namespace endstate::machine_set

@@ -62,7 +62,8 @@ inline int run_set(Scene& scene) {
     for (const auto& a : p.plan.actions) {
       const auto kind = a.kind->resource->kind;
       if (kind == "ControllerRevision") store_revision(scene, planned, a);
-      if (kind == "MachineSet" && a.verb() == reconcile::Verb::json_patch) scene.set.metadata.annotations.erase(api::annotation::reject);
+      if (kind == "MachineSet" && a.verb() == reconcile::Verb::json_patch)
+        for (const auto key : {api::annotation::reject, api::annotation::current_revision}) scene.set.metadata.annotations.erase(key);
       if (kind == "MachineSet" && a.verb() == reconcile::Verb::merge_patch)
         scene.set.spec.replicas = reconcile::body_of(a)["spec"]["replicas"].get<std::int64_t>();
       if (kind != "Machine") continue;

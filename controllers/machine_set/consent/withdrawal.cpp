@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "controllers/machine_set/consent/consent.hpp"
 #include "controllers/machine_set/rollout/refusals.hpp"
 #include "controllers/machine_set/rollout/requests.hpp"
 #include "controllers/machine_set/rollout/updates.hpp"
 #include "controllers/machine_set/write.hpp"
+#include "controllers/model/consent.hpp"
 
 namespace endstate::machine_set {
 namespace {

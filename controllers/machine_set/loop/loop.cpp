@@ -6,7 +6,6 @@
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
 #include "apis/v1alpha1/packages.hpp"
-#include "controllers/channel/turn.hpp"
 #include "controllers/common/cluster_sight.hpp"
 #include "controllers/common/fresh.hpp"
 #include "controllers/common/indexes.hpp"
@@ -21,8 +20,10 @@
 #include "controllers/machine_set/names.hpp"
 #include "controllers/machine_set/plan.hpp"
 #include "controllers/machine_set/rollout/catch_up.hpp"
+#include "controllers/machine_set/settings/record.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
 #include "controllers/machine_set/settings/size.hpp"
+#include "controllers/model/turn.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/parse/decode.hpp"
 
@@ -81,6 +82,7 @@ void read_cluster(const reconcile::Snapshot& given, MachineSetSnapshot& s) {
   if (!cluster) return;
   const auto connection = connection_of(*cluster);
   s.cluster = facts_of(*cluster, cluster_sight(given, connection), s.now);
+  if (s.cluster.version.empty() && given.connection) s.cluster.version = given.connection(connection).version;  // a new Cluster
 }
 
 void read_channel(const View& view, MachineSetSnapshot& s) {
@@ -194,7 +196,9 @@ std::vector<Revision> decode_revisions(const std::vector<Ref<ControllerRevision>
     r.uid = object->metadata.uid;
     r.resource_version = object->metadata.resource_version;
     r.number = object->revision;
-    r.stored_time = object->metadata.creation_timestamp;
+    r.completion = completion_in(object->metadata);
+    if (const auto text = object->metadata.annotations.get(rejection_record); !text.empty())
+      if (auto rejection = reconcile::decode<api::RejectedRevision>(text, pool)) r.rejection = std::move(*rejection);
     const auto* owner = object->metadata.controller();
     r.owned = owner && owner->uid == set.metadata.uid;
     r.canonical = canonical_template(*decoded);  // the API server may have encoded it in another way
@@ -309,6 +313,7 @@ std::function<reconcile::Plan()> MachineSetLoop::observe(const reconcile::Snapsh
   read_channel(view, s);
   read_packages(view, s);
   choose_names(view, s);
+  if (!s.free_names.empty()) s.packages = view.list<api::MachinePackageVersion>("");
   read_taken_names(given.memory, s);
   read_metric_sources(view, s);
   read_refused_jobs(given.memory, s);

@@ -138,8 +138,9 @@ struct World {
     return p.status && p.status->status.json().find(text) != std::string::npos;
   }
   static std::size_t edits(const reconcile::Plan& p) {
-    return static_cast<std::size_t>(
-        std::count_if(p.actions.begin(), p.actions.end(), [](const auto& a) { return a.verb() == reconcile::Verb::merge_patch; }));
+    return static_cast<std::size_t>(std::count_if(p.actions.begin(), p.actions.end(), [](const auto& a) {
+      return a.verb() == reconcile::Verb::merge_patch && a.kind->resource->kind == "Machine";
+    }));
   }
 };
 

@@ -14,6 +14,7 @@
 #include "controllers/machine_set/preview/world_view.hpp"
 #include "controllers/machine_set/revisions.hpp"
 #include "controllers/machine_set/settings/size.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::machine_set {
 namespace {

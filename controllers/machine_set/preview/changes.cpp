@@ -14,6 +14,7 @@
 #include "controllers/machine_set/preview/world_view.hpp"
 #include "controllers/machine_set/revisions.hpp"
 #include "controllers/machine_set/write.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/kube/core.hpp"
 

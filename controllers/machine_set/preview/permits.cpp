@@ -19,6 +19,7 @@
 #include "controllers/machine_set/preview/work.hpp"
 #include "controllers/machine_set/preview/world_view.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
+#include "controllers/model/consent.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -44,14 +45,18 @@ reconcile::PermitRequest request_of(const PreviewWorld& w, const PreviewMachine&
   const bool moves = machine.type == OperationType::update || machine.type == OperationType::rollback;
   const Text revision = moves ? Text(m.metadata.labels.get(api::label::revision)) : Text();
   const bool again = last && last->type == machine.type && (!moves || last->revision == revision);
-  return {.cluster = {m.metadata.name_space, m.spec.cluster_name},
-          .operation = operation_name(machine.type),
-          .subject = m.metadata.key(),
-          .subject_uid = m.metadata.uid,
-          .revision = revision,
-          .attempt = again ? last->attempt + 1 : 0,
-          .domain = m.status.failure_domain,
-          .lasts = api::machine_timeout(w.set.spec.rollout) + api::drain_timeout(m.spec.deletion) + seconds(600)};
+  reconcile::PermitRequest out{.cluster = {m.metadata.name_space, m.spec.cluster_name},
+                               .operation = operation_name(machine.type),
+                               .subject = m.metadata.key(),
+                               .subject_uid = m.metadata.uid,
+                               .revision = revision,
+                               .attempt = again ? last->attempt + 1 : 0,
+                               .domain = m.status.failure_domain,
+                               .lasts = api::machine_timeout(w.set.spec.rollout) + api::drain_timeout(m.spec.deletion) + seconds(600)};
+  out.way_back = machine.type == OperationType::delete_
+                     ? deletes_on_way_back(w.set, m)
+                     : machine.type == OperationType::create && m.metadata.annotations.has(api::annotation::rollback_to);
+  return out;
 }
 
 guard::GuardSnapshot guard_snapshot(const PreviewWorld& w) {
@@ -65,6 +70,7 @@ guard::GuardSnapshot guard_snapshot(const PreviewWorld& w) {
                          .break_glass = w.in.cluster.break_glass,
                          .now = w.now};
   guard::set_unreadable_apart(s);
+  s.sets.push_back(std::make_shared<api::MachineSet>(w.set));
   if (!w.own_ledger && !w.in.ledger_trusted) s.distrust = guard::Distrust{api::reason::ledger_missing, "it was missing"};
   for (const auto& [name, machine] : w.machines) s.machines.push_back(machine.object);
   return s;

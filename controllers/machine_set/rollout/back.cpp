@@ -13,7 +13,18 @@ namespace {
 
 using api::ChangeResult, api::RolloutPhase;
 
-constexpr std::size_t max_rejected = 20;  // the API allows no more
+// With Recreate, a way back lasts until the places of the machines that it has deleted are taken again.
+bool lacks_successors(const RolloutState& r) {
+  const auto is_other = [&](const MachineFact& f) { return f.has_node && !(f.revision == r.plan.current); };
+  return api::type(r.rollout) == api::RolloutType::recreate &&
+         (r.facts.live_count() < r.replicas || std::ranges::any_of(r.facts.deleting, is_other));
+}
+
+std::string name_paused(const RolloutState& r) {
+  const auto f = std::ranges::find_if(r.facts.live, [](const MachineFact& x) { return x.paused && !x.settled; });
+  if (f == r.facts.live.end()) return {};
+  return "; machine " + f->machine->metadata.name.str() + " is paused: remove its spec.paused, or its annotation endstate.dev/paused";
+}
 
 // Names the versions that the revision brings, because the message of a failure seldom does.
 std::string brought_versions(const RolloutState& r) {
@@ -65,7 +76,7 @@ void roll_back(RolloutState& r, const api::RejectedRevision& why) {
   const auto off = r.count_off(), pending = r.count(plan.current)[Standing::pending];
   if (off > 0) {
     st.phase = RolloutPhase::rolling_back;
-  } else if (st.phase != RolloutPhase::rolled_back && pending == 0) {
+  } else if (st.phase != RolloutPhase::rolled_back && pending == 0 && !lacks_successors(r)) {
     st.phase = RolloutPhase::rolled_back;
     end_change(plan, ChangeResult::rolled_back, why.message, r.s.now);
     r.note(true, "RolledBack", "revision " + r.update.str() + r.asked_by() + " is rejected; " + r.who_has(plan.current));
@@ -73,7 +84,7 @@ void roll_back(RolloutState& r, const api::RejectedRevision& why) {
   const bool is_back = st.phase == RolloutPhase::rolled_back;
   st.message = "revision " + r.update.str() + " was rejected at step " + why.step.str() + ": " + why.message.str() +
                (is_back ? ". Edit the template, or annotate endstate.dev/retry: " + r.update.str()
-                        : ". " + std::to_string(off + pending) + " machines are being rolled back");
+                        : ". " + std::to_string(off + pending) + " machines are being rolled back" + name_paused(r));
   // Until all machines are back the set is Reconciling. Then it is Stalled, because a user must decide what to do next.
   (is_back ? plan.stalled : plan.waiting) =
       Problem{is_back ? api::reason::revision_rejected : api::reason::rolling_back, st.message.str(), {}, {}};
@@ -94,6 +105,19 @@ void mark_taken_back(RolloutState& r) {
 
 }  // namespace
 
+// A set that has joined its channel late goes back to a revision that it never had. For its history that is a change like any other.
+void record_if_new(RolloutState& r, const Text& from) {
+  const auto names_it = [&](const api::ChangeRecord& change) { return change.revision == r.update || change.from == r.update; };
+  const auto* to = r.revisions.find(r.update);
+  if (to == nullptr || std::ranges::any_of(r.plan.history, names_it)) return;
+  auto& record = r.plan.history.emplace_back();
+  record.revision = r.update;
+  record.from = from;
+  record.start_time = r.s.now;
+  record.change = Text(change_text(r.revisions.find(from), *to));
+  trim_history(r.plan.history);
+}
+
 void restore_current(RolloutState& r) {
   auto& plan = r.plan;
   auto& st = plan.status;
@@ -104,9 +128,11 @@ void restore_current(RolloutState& r) {
     const bool was_under_way = !st.revision.empty() && st.phase != RolloutPhase::complete && st.phase != RolloutPhase::rolled_back;
     end_change(plan, ChangeResult::superseded, "the template went back to revision " + r.update.str(), r.s.now);
     if (r.s.channel && r.s.channel->goes_back) mark_taken_back(r);
+    if (r.s.channel && r.s.channel->goes_back && off > 0) record_if_new(r, st.revision);
     // Without an earlier rollout (machines were adopted, or the status was lost) the machines don't go back, but forward.
-    const auto begin = st.revision.empty() ? RolloutPhase::progressing : RolloutPhase::rolling_back;
-    r.start(off > 0 || std::ranges::any_of(r.facts.live, is_on_its_way) ? begin : RolloutPhase::complete);
+    const bool goes_back = !st.revision.empty() || (r.s.channel && r.s.channel->goes_back);
+    const bool has_work = off > 0 || std::ranges::any_of(r.facts.live, is_on_its_way) || (was_under_way && lacks_successors(r));
+    r.start(!has_work ? RolloutPhase::complete : goes_back ? RolloutPhase::rolling_back : RolloutPhase::progressing);
     if (was_under_way || off > 0) r.note(false, api::reason::rollout_reverted, "back to revision " + r.update.str());
   }
   const auto tally = r.count(r.update);
@@ -117,12 +143,14 @@ void restore_current(RolloutState& r) {
   if (st.phase == RolloutPhase::paused) st.phase = RolloutPhase::progressing;
   if (r.is_creation_refused())
     st.phase = st.phase == RolloutPhase::complete ? RolloutPhase::progressing : st.phase;
-  else if (off == 0 && tally[Standing::pending] == 0)
+  else if (off == 0 && tally[Standing::pending] == 0 && !(st.phase == RolloutPhase::rolling_back && lacks_successors(r)))
     st.phase = RolloutPhase::complete;
-  st.message = st.phase == RolloutPhase::complete    ? Text()
-               : off == 0 && r.is_creation_refused() ? Text(r.refusal->message)
-                                                     : Text(std::to_string(off + tally[Standing::pending]) +
-                                                            " machines don't have revision " + r.update.str() + " yet and go back to it");
+  if (st.phase == RolloutPhase::complete) end_change(plan, ChangeResult::complete, {}, r.s.now);
+  st.message = st.phase == RolloutPhase::complete ? Text()
+               : off == 0 && r.is_creation_refused()
+                   ? Text(r.refusal->message)
+                   : Text(std::to_string(off + tally[Standing::pending]) + " machines don't have revision " + r.update.str() +
+                          " yet and go back to it" + name_paused(r));
 }
 
 void go_back(RolloutState& r) {

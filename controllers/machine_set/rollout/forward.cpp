@@ -9,6 +9,7 @@
 #include "controllers/machine_set/checks/audit.hpp"
 #include "controllers/machine_set/rollout/refusals.hpp"
 #include "controllers/machine_set/rollout/rollout_state.hpp"
+#include "controllers/model/consent.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -130,7 +131,9 @@ bool is_step_reached(const RolloutState& r, const ResolvedStep& step, const Revi
   if (step.last && r.is_creation_refused()) return false;
   if (tally[Standing::pending] > 0 || plan.excess > 0) return false;
   if (plan.need > 0 && (step.last || has_candidates(r))) return false;
-  if (api::type(r.rollout) == api::RolloutType::recreate && r.facts.live_count() - tally.at > r.replicas - plan.quota) return false;
+  const bool recreates = api::type(r.rollout) == api::RolloutType::recreate;
+  if (recreates && r.facts.live_count() - tally.at > r.replicas - plan.quota) return false;
+  if (recreates && step.last && r.facts.live_count() < r.replicas) return false;  // the last old machines have no successors yet
   // A large fleet always has some unhealthy machines. So the updated ones may be unhealthy to the share that maxUnavailable allows.
   const auto tolerated = allowed_unavailable(r.rollout, r.replicas) * tally.at / std::max<std::int64_t>(1, r.replicas);
   return tally[Standing::unhealthy] <= tolerated && (tally[Standing::good] > 0 || step.target == 0);
@@ -192,7 +195,10 @@ void allow_updates(RolloutState& r, const ResolvedStep& step, const RevisionTall
   const auto places = step.last ? r.facts.live_count() : target;
   plan.need = std::max<std::int64_t>(0, places - (step.last || shrinks ? tally.at : tally.counted()));
   plan.quota = step.last ? std::max(r.replicas, tally.at) : std::min(r.replicas, target + (shrinks ? 0 : tally[Standing::ignored]));
+  plan.unwell_need = step.last ? plan.need : std::max<std::int64_t>(0, step.target - tally.at);
   plan.excess = shrinks ? std::max<std::int64_t>(0, tally.at - target) : 0;
+  // A canary that was unavailable, and that another one has replaced, would return to service with a revision that nobody has judged.
+  if (plan.first_step && !shrinks) plan.excess = std::clamp<std::int64_t>(tally.at - step.target, 0, tally.were_unavailable);
 }
 
 // Returns true if the step is passed and there is another one.

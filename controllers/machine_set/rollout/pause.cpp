@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "apis/v1alpha1/reasons/machine_set.hpp"
-#include "controllers/channel/turn.hpp"
 #include "controllers/machine_set/checks/preflight.hpp"
 #include "controllers/machine_set/rollout/rollout_state.hpp"
+#include "controllers/model/turn.hpp"
 
 namespace endstate::machine_set {
 namespace {

@@ -5,11 +5,11 @@
 
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/elapsed.hpp"
-#include "controllers/machine_set/consent/consent.hpp"
 #include "controllers/machine_set/rollout/refusals.hpp"
 #include "controllers/machine_set/rollout/requests.hpp"
 #include "controllers/machine_set/rollout/rollout_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
+#include "controllers/model/consent.hpp"
 
 namespace endstate::machine_set {
 namespace {

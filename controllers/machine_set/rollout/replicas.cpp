@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "apis/v1alpha1/reasons/machine_set.hpp"
+#include "controllers/machine_set/checks/preflight.hpp"
 #include "controllers/machine_set/rollout/delete_order.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
 #include "controllers/machine_set/write.hpp"
@@ -53,7 +54,12 @@ void create(const MachineSetSnapshot& s, const Revisions& revisions, const Facts
                             "ControllerRevision", rollout.new_machines};
       break;
     }
-    out.actions.push_back(create_machine(*s.set, *revision, s.free_names[static_cast<std::size_t>(i)], rollout.rejected_mark));
+    if (auto skew = skew_of_first_machine(s, facts, *revision)) {
+      out.problem = std::move(skew);
+      break;
+    }
+    out.actions.push_back(create_machine(*s.set, *revision, s.free_names[static_cast<std::size_t>(i)], rollout.rejected_mark,
+                                         recreates(s) && rollout.is_way_back()));
   }
   if (facts.total() + static_cast<std::int64_t>(out.actions.size()) > limit)
     throw std::logic_error("machine_set: more machines than its cap");
@@ -98,6 +104,9 @@ ReplicasPlan plan_replicas(const MachineSetSnapshot& s, const Revisions& revisio
   const auto may_be_made = limit - kept;
   out.missing = std::max<std::int64_t>(0, replicas - facts.live_count());
   out.surplus = std::max<std::int64_t>(0, facts.live_count() - limit);
+  // A surge keeps no machine that an autoscaler has emptied.
+  const auto marked = std::ranges::count_if(facts.live, [](const MachineFact& f) { return f.delete_first && !f.replace && !f.protected_; });
+  out.surplus = std::max(out.surplus, std::min<std::int64_t>(marked, facts.live_count() - replicas));
   if (out.surplus > 0)
     remove(s, revisions, facts, rollout, room, out);
   else if (may_be_made > facts.total() && s.fresh && !blocked)

@@ -6,8 +6,8 @@
 #include "controllers/common/cut.hpp"
 #include "controllers/machine_set/channel/channel.hpp"
 #include "controllers/machine_set/checks/analysis.hpp"
-#include "controllers/machine_set/consent/consent.hpp"
 #include "controllers/machine_set/write.hpp"
+#include "controllers/model/consent.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -46,6 +46,23 @@ void retry(const MachineSetSnapshot& s, const Revisions& revisions, RolloutPlan&
   rollout.rejected.erase(it);
   if (revisions.update == asked.revision) rollout.status = {};  // it starts again
   done(s, rollout, key, false, "RetryAccepted", "revision " + std::string(asked.revision) + " is tried again");
+}
+
+// An undo restores the template, and rejects the revision that was on trial, in one write. Returns whether this request is such a one.
+bool reject_undone(const MachineSetSnapshot& s, const Revisions& revisions, std::string_view value, RolloutPlan& rollout) {
+  const Text revision(parse_request(value).revision);
+  if (!(rollout.current == revisions.update) || revision == revisions.update || revisions.find(revision) == nullptr) return false;
+  if (!rollout.is_rejected(revision)) {
+    if (rollout.rejected.size() >= max_rejected) rollout.rejected.erase(rollout.rejected.begin());
+    rollout.rejected.push_back({.revision = revision,
+                                .step = rollout.status.step,
+                                .reason = api::reason::rollout_reverted,
+                                .message = "a user has taken it back",
+                                .time = s.now});
+  }
+  rollout.handled.reject = handled_value(value);
+  done(s, rollout, api::annotation::reject, false, "RejectionAccepted", "revision " + revision.str());
+  return true;
 }
 
 // A turn that began after the rejection is the channel's request to try its versions again.
@@ -113,6 +130,8 @@ bool apply_requests(const MachineSetSnapshot& s, const Revisions& revisions, con
     retry(s, revisions, rollout);
     promote(s, revisions, steps, rollout);
   }
+  if (s.set->metadata.annotations.has(api::annotation::current_revision) && !is_past_unknown(s))
+    rollout.actions.push_back(remove_annotation(*s.set, api::annotation::current_revision));
   constexpr auto key = api::annotation::reject;
   if (!s.set->metadata.annotations.has(key)) return false;
   const auto value = s.set->metadata.annotations.get(key);
@@ -121,6 +140,7 @@ bool apply_requests(const MachineSetSnapshot& s, const Revisions& revisions, con
     done(s, rollout, key, true, api::reason::rejection_ignored, repeated_text(key, value));
     return false;
   }
+  if (reject_undone(s, revisions, value, rollout)) return false;
   if (!(revisions.update == asked.revision) || rollout.current == revisions.update) {
     done(s, rollout, key, true, api::reason::rejection_ignored, "no rollout of revision " + std::string(asked.revision) + " is under way");
     return false;

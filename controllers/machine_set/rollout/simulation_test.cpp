@@ -10,10 +10,10 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
-#include "controllers/machine_set/consent/consent.hpp"
 #include "controllers/machine_set/rollout/catch_up.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
 #include "controllers/machine_set/testing.hpp"
+#include "controllers/model/consent.hpp"
 #include "reconcile/sim/seeds.hpp"
 #include "reconcile/sim/sim_trace.hpp"
 
@@ -365,7 +365,8 @@ class World {
       const bool keeps = !m.status.operation && m.status.revision == r.hash;
       const bool leaves_update =
           old == status.update_revision && !(status.update_revision == status.current_revision) && !by_hand && !keeps;
-      if (leaves_update) REQUIRE((is_rejected(old) || scene_.set.spec.rollout.partition.value_or(0) > 0));
+      const bool was_no_canary = old == m.metadata.annotations.get(api::annotation::was_unavailable);
+      if (leaves_update && !was_no_canary) REQUIRE((is_rejected(old) || scene_.set.spec.rollout.partition.value_or(0) > 0));
       if (leaves_update && is_rejected(old)) REQUIRE(status.rollout->phase == api::RolloutPhase::rolling_back);
       if (r.hash == status.update_revision && !(status.update_revision == status.current_revision)) {
         REQUIRE(status.rollout->revision == r.hash);
@@ -430,7 +431,7 @@ class World {
     const auto replicas = scene_.set.spec.paused.value_or(false) && followed ? *followed : api::replicas(scene_.set.spec);
     if (deletion && live > replicas) return;
     const bool in_place = api::type(scene_.set.spec.rollout) == api::RolloutType::in_place;
-    const auto allowed = allowed_unavailable(scene_.set.spec.rollout, replicas);
+    const auto allowed = endstate::allowed_unavailable(scene_.set.spec.rollout, replicas);
     REQUIRE((in_place ? std::max(live, replicas) : replicas) - (count - 1) <= allowed);
   }
 

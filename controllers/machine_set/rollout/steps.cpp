@@ -62,11 +62,6 @@ std::size_t locate_step(const std::vector<ResolvedStep>& steps, const Text& name
   return at;
 }
 
-std::int64_t allowed_unavailable(const api::Rollout& rollout, std::int64_t replicas) {
-  const auto value = api::max_unavailable(rollout);
-  return value.value == 0 ? 0 : std::max<std::int64_t>(1, api::scaled(value, replicas, false));
-}
-
 std::int64_t allowed_surge(const api::Rollout& rollout, std::int64_t replicas) {
   return api::type(rollout) == api::RolloutType::recreate ? api::scaled(api::max_surge(rollout), replicas, true) : 0;
 }

@@ -28,8 +28,6 @@ std::string hash_of_steps(const api::Rollout& rollout);
 // is reached already, else the first one. So an edit of the steps never takes a machine back, and never skips a pause that is still ahead.
 std::size_t locate_step(const std::vector<ResolvedStep>& steps, const Text& name, std::int64_t reached);
 
-// maxUnavailable as a count: floor, at least 1 unless the user says 0.
-std::int64_t allowed_unavailable(const api::Rollout& rollout, std::int64_t replicas);
 // maxSurge as a count, rounded up; 0 in place.
 std::int64_t allowed_surge(const api::Rollout& rollout, std::int64_t replicas);
 

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "controllers/machine_set/testing.hpp"
+#include "controllers/model/consent.hpp"
 
 using namespace endstate::machine_set;
 using namespace endstate::machine_set::testing;
@@ -75,13 +76,13 @@ TEST_CASE("an edit of the steps neither takes back nor jumps over a pause", "[ma
 
 TEST_CASE("maxUnavailable is a floor of at least one, maxSurge a ceiling", "[machine_set]") {
   api::Rollout r;
-  CHECK(allowed_unavailable(r, 100) == 10);
-  CHECK(allowed_unavailable(r, 19) == 1);
-  CHECK(allowed_unavailable(r, 3) == 1);
+  CHECK(endstate::allowed_unavailable(r, 100) == 10);
+  CHECK(endstate::allowed_unavailable(r, 19) == 1);
+  CHECK(endstate::allowed_unavailable(r, 3) == 1);
   r.max_unavailable = api::IntOrPercent{0, false};
-  CHECK(allowed_unavailable(r, 100) == 0);
+  CHECK(endstate::allowed_unavailable(r, 100) == 0);
   r.max_unavailable = api::IntOrPercent{5, false};
-  CHECK(allowed_unavailable(r, 3) == 3);
+  CHECK(endstate::allowed_unavailable(r, 3) == 3);
   r.max_surge = api::IntOrPercent{10, true};
   CHECK(allowed_surge(r, 25) == 0);  // in place nothing is made
   r.type = api::RolloutType::recreate;

@@ -13,6 +13,7 @@
 #include "controllers/machine_set/rollout/steps.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
 #include "controllers/machine_set/write.hpp"
+#include "controllers/model/consent.hpp"
 #include "reconcile/json/encode.hpp"
 
 namespace endstate::machine_set {
@@ -151,12 +152,12 @@ class Updater {
     return false;
   }
 
-  // The partition was raised. Unavailable machines go back first.
+  // Unavailable machines go back first. Without a partition, only those go back that were unavailable when they got the revision.
   std::vector<const MachineFact*> take_back_excess() const {
     if (rollout_.excess <= 0 || rollout_.all_back) return {};
     std::vector<const MachineFact*> at;
     for (const auto& f : facts_.live)
-      if (f.revision == revisions_.update && stays(f)) at.push_back(&f);
+      if (f.revision == revisions_.update && stays(f) && (s_.set->spec.rollout.steps.empty() || was_unavailable(f))) at.push_back(&f);
     at = by_key(std::move(at), [](const MachineFact& f) { return f.steady || f.unseen ? 1 : 0; });
     at.resize(std::min(at.size(), static_cast<std::size_t>(rollout_.excess)));
     return at;
@@ -178,9 +179,7 @@ class Updater {
   // take no room, and the new revision may repair them. Then come machines of an abandoned revision. Unresponsive ones are last.
   std::vector<const MachineFact*> forward_order() const {
     std::vector<const MachineFact*> unavailable, impaired, abandoned, available, unseen, unresponsive;
-    bool pending = false;
     for (const auto& f : facts_.live) {
-      if (f.revision == revisions_.update) pending = pending || !f.steady;
       if (f.revision == revisions_.update || goes_back(f) || !stays(f)) continue;
       if (!f.reachable || f.paused)
         unresponsive.push_back(&f);
@@ -193,6 +192,7 @@ class Updater {
       else
         (f.revision == rollout_.current ? available : abandoned).push_back(&f);
     }
+    unavailable.resize(std::min(unavailable.size(), static_cast<std::size_t>(rollout_.unwell_need)));
     const auto pick = api::pick(s_.set->spec.rollout);
     const auto count = std::min<std::size_t>(static_cast<std::size_t>(rollout_.need), max_actions);
     const auto healthy = abandoned.size() + available.size();
@@ -206,9 +206,8 @@ class Updater {
       abandoned.insert(abandoned.end(), available.begin(), available.end());
       add(pick_order(std::move(abandoned), facts_, pick, revisions_.update, count));
       if (healthy < count) add(impaired);  // they say little: they get no pods, or their fault hides a new one
-      // If too few machines are available, or others use up maxUnavailable, the canaries are unavailable ones. In the second case no more
-      // follow those that have failed: they can't reject the revision, so a bad one would reach them all.
-      if (healthy + impaired.size() < count || (room_ <= 0 && !pending)) add(unavailable);
+      // If too few machines are available, or others use up maxUnavailable, the canaries are unavailable ones.
+      if (healthy + impaired.size() < count || room_ <= 0) add(unavailable);
       return out;
     }
     add(unavailable);
@@ -239,6 +238,7 @@ class Updater {
       old = std::move(unavailable);
       old.insert(old.end(), available.begin(), available.end());
     }
+    std::stable_partition(old.begin(), old.end(), [](const MachineFact* f) { return f->delete_first; });
     auto may_go = max_deleting - static_cast<std::int64_t>(facts_.deleting.size() + going_.size());
     for (const auto& f : facts_.live) {
       if (back || may_go <= 0 || !failed_before(f) || f.protected_ || !take(f)) continue;
@@ -297,8 +297,8 @@ class Updater {
   void edit(const MachineFact& f, const Revision& to, bool back, std::string why) {
     const auto* from = revisions_.find(f.machine->metadata.labels.get(api::label::revision));
     // This is still true when it is written: the write carries the machine's resourceVersion, and fails if the machine has changed since.
-    const bool was_unavailable = !f.steady && !f.ready && (!f.unseen || is_down(*f.machine));
-    out_.actions.push_back(edit_machine(*s_.set, *f.machine, from, to, was_unavailable, back, std::move(why), rollout_.rejected_mark));
+    out_.actions.push_back(
+        edit_machine(*s_.set, *f.machine, from, to, !f.ready && !f.unseen, back, std::move(why), rollout_.rejected_mark));
   }
 
   const MachineSetSnapshot& s_;

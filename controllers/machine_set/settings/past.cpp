@@ -19,36 +19,6 @@ void each_own_or_orphan(const MachineSetSnapshot& s, const Look& look) {
     walk<ReadParts::settings>(*some, std::identity(), [&](const Ref<api::Machine>& m) { look(*m); });
 }
 
-// Returns when the machine began to get the revision that it should have. A repair leaves no record of that. After the loss of its
-// status, a machine has a creation that began long ago, whatever its revision. So of a creation, the end counts.
-std::optional<WallTime> arrival_time(const api::Machine& m, WallTime now) {
-  const auto wanted = desired_revision(m);
-  const auto brings_it = [&](const auto& op) {
-    return op && op->revision == wanted && (op->type == api::OperationType::create || op->type == api::OperationType::update);
-  };
-  if (const auto& op = m.status.operation; brings_it(op)) return op->type == api::OperationType::create ? now : op->start_time;
-  if (const auto& op = m.status.last_operation; brings_it(op))
-    return op->type == api::OperationType::create ? op->end_time : op->start_time;
-  return m.status.revision.empty() || m.status.revision == wanted ? std::nullopt : std::optional(now);
-}
-
-std::optional<WallTime> first_arrival(const MachineSetSnapshot& s, const Text& hash) {
-  std::optional<WallTime> first;
-  each_own_or_orphan(s, [&](const api::Machine& m) {
-    if (m.metadata.deleting() || !(hash == desired_revision(m))) return;
-    if (const auto time = arrival_time(m, s.now); time && (!first || time < first)) first = time;
-  });
-  return first;
-}
-
-// If no machine says when it got the revision, that was at least not before it was stored. The number 1 may be of one that was lost, and
-// stored again.
-std::optional<WallTime> earliest_arrival(const MachineSetSnapshot& s, const Text& hash) {
-  if (const auto first = first_arrival(s, hash)) return first;
-  const auto stored = std::ranges::find(s.revisions, hash, &Revision::hash);
-  return stored == s.revisions.end() || stored->number <= 1 ? std::nullopt : stored->stored_time;
-}
-
 }  // namespace
 
 std::vector<RevisionUse> revisions_in_use(const MachineSetSnapshot& s) {
@@ -97,27 +67,12 @@ bool machines_tell_of_rejection(const MachineSetSnapshot& s) {
   return found;
 }
 
-bool came_after(const MachineSetSnapshot& s, const Text& hash, const Text& other) {
-  const auto theirs = first_arrival(s, other);
-  return theirs && earliest_arrival(s, hash) > theirs;
-}
-
 bool machines_tell_of_return(const MachineSetSnapshot& s, const Text& hash) {
-  bool was_taken_back = false;
-  std::int64_t lead = 0;
+  bool found = false;
   each_own_or_orphan(s, [&](const api::Machine& m) {
-    if (m.metadata.deleting()) return;
-    const bool is_here = hash == desired_revision(m);
-    was_taken_back = was_taken_back || (is_here && hash == m.metadata.annotations.get(api::annotation::rollback_to));
-    lead += is_here ? 1 : -1;
+    found = found || (hash == m.metadata.annotations.get(api::annotation::rollback_to) && hash == desired_revision(m));
   });
-  const auto first_here = first_arrival(s, hash);
-  std::optional<WallTime> first_elsewhere;
-  for (const auto& use : revisions_in_use(s)) {
-    const auto time = use.machines == 0 || use.hash == hash ? std::nullopt : earliest_arrival(s, use.hash);
-    if (time && (!first_elsewhere || time < first_elsewhere)) first_elsewhere = time;
-  }
-  return was_taken_back || (lead > 0 && first_here && first_here < first_elsewhere && !machines_tell_of_rejection(s));
+  return found;
 }
 
 }  // namespace endstate::machine_set

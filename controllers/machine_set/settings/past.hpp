@@ -20,11 +20,7 @@ std::optional<Revision> revision_from_machines(const MachineSetSnapshot& s, cons
 // Says whether a machine went back from what the template rolls out, because that was rejected.
 bool machines_tell_of_rejection(const MachineSetSnapshot& s);
 
-// Says whether the first machine that has `hash` got it after the first one that has `other`. False if that isn't known.
-bool came_after(const MachineSetSnapshot& s, const Text& hash, const Text& other);
-
-// Says whether the set was on its way back to this revision: a machine was taken back to it, or most machines have it, and one of them had
-// it before any machine got another one.
+// Says whether a machine was taken back to this revision.
 bool machines_tell_of_return(const MachineSetSnapshot& s, const Text& hash);
 
 }  // namespace endstate::machine_set

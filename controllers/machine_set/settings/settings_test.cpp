@@ -194,40 +194,15 @@ TEST_CASE("a restored set reads its past from its machines", "[machine_set]") {
     scene.set.spec.paused.reset();
   }
   CHECK(run_set(scene) == 0);
+  if (updated > 0) {  // nothing records which of the two is good
+    CHECK(reconcile::find_condition(scene.set.status.conditions, "Stalled")->reason == "CurrentRevisionUnknown");
+    scene.set.metadata.annotations.set(api::annotation::current_revision, revision_for("v1"));
+    CHECK(run_set(scene) == 0);
+  }
   CHECK(given(scene, "v2") == updated);
   CHECK(scene.set.status.current_revision == revision_for("v1"));
   CHECK(scene.set.status.rejected_revisions.size() == (updated == 0 ? 1 : 0));
   CHECK(scene.revisions.size() == 2);
-}
-
-TEST_CASE("a restored set doesn't take the canaries of a reverted edit for current, if an earlier rollout isn't complete",
-          "[machine_set]") {
-  auto scene = settled(6, "v1");
-  for (std::size_t i = 1; i < 6; ++i) {
-    auto& m = scene.machines[i] = machine_of(scene.set, "m" + std::to_string(i), i < 3 ? "v3" : "v2");
-    m.status.last_operation = {
-        .type = api::OperationType::update, .revision = m.status.revision, .start_time = epoch + seconds(i < 3 ? 2 : 1)};
-  }
-  edit_template(scene, "v2");
-  restore_set(scene, false);
-  run_set(scene);
-  CHECK(scene.set.status.current_revision == revision_for("v1"));
-}
-
-TEST_CASE("a restored set goes on with its rollout, although an updated machine has lost its status before", "[machine_set]") {
-  auto scene = settled(5, "v1");
-  for (std::size_t i = 0; i < 5; ++i) {
-    auto& m = scene.machines[i] = machine_of(scene.set, "m" + std::to_string(i), i < 2 ? "v1" : "v2");
-    m.status.last_operation = {
-        .type = api::OperationType::update, .revision = m.status.revision, .start_time = epoch + seconds(i < 2 ? 1 : 2)};
-  }
-  scene.machines[4].status.last_operation = {
-      .type = api::OperationType::create, .revision = revision_for("v2"), .start_time = epoch, .end_time = epoch + seconds(3)};
-  scene.set.spec.rollout.steps = {promoted_canary()};
-  edit_template(scene, "v2");
-  restore_set(scene, false);
-  run_set(scene);
-  CHECK(scene.set.status.current_revision == revision_for("v1"));
 }
 
 TEST_CASE("a set whose settings were edited finds its lost revision again, and rolls nothing out", "[machine_set]") {

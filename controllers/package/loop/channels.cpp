@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "controllers/channel/history.hpp"
+#include "controllers/model/history.hpp"
 
 namespace endstate::package {
 namespace {

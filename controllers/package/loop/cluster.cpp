@@ -3,8 +3,8 @@
 #include <set>
 
 #include "apis/v1alpha1/cluster.hpp"
-#include "controllers/channel/turn.hpp"
 #include "controllers/common/fresh.hpp"
+#include "controllers/model/turn.hpp"
 #include "controllers/package/loop/channels.hpp"
 #include "controllers/package/plan.hpp"
 

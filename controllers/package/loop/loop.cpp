@@ -2,10 +2,10 @@
 
 #include <set>
 
-#include "controllers/channel/turn.hpp"
 #include "controllers/common/fresh.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/turn.hpp"
 #include "controllers/package/loop/channels.hpp"
 #include "controllers/package/plan.hpp"
 #include "reconcile/parse/decode.hpp"

@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 #include <nlohmann/json.hpp>
 
-#include "controllers/hosted/children/secret_requests.hpp"
+#include "controllers/cluster/hosted/children/secret_requests.hpp"
 #include "controllers/pki/keys/pki.hpp"
 
 using namespace endstate::cluster;

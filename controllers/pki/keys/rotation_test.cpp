@@ -8,8 +8,8 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "controllers/hosted/children/secret_requests.hpp"
-#include "controllers/hosted/testing.hpp"
+#include "controllers/cluster/hosted/children/secret_requests.hpp"
+#include "controllers/cluster/hosted/testing.hpp"
 #include "controllers/pki/keys/generate.hpp"
 #include "controllers/pki/keys/pki.hpp"
 

@@ -8,7 +8,8 @@
 
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
-#include "controllers/repair/rules.hpp"
+#include "controllers/model/rules.hpp"
+#include "controllers/model/verdict.hpp"
 #include "controllers/repair/stops/explained.hpp"
 
 namespace endstate::repair {

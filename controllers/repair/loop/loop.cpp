@@ -10,10 +10,10 @@
 #include "controllers/common/marks.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/guard/zones/zones.hpp"
-#include "controllers/machine_set/consent/consent.hpp"
+#include "controllers/model/consent.hpp"
+#include "controllers/model/rules.hpp"
 #include "controllers/repair/diagnosis/diagnosis.hpp"
 #include "controllers/repair/plan.hpp"
-#include "controllers/repair/rules.hpp"
 
 namespace endstate::repair {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
-#include "controllers/machine_set/consent/consent.hpp"
-#include "controllers/repair/rules.hpp"
+#include "controllers/model/consent.hpp"
+#include "controllers/model/rules.hpp"
 #include "controllers/repair/workflow.hpp"
 
 namespace endstate::repair {

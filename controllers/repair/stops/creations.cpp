@@ -5,8 +5,9 @@
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/repairs.hpp"
+#include "controllers/model/rules.hpp"
+#include "controllers/model/verdict.hpp"
 #include "controllers/repair/diagnosis/diagnosis.hpp"
-#include "controllers/repair/rules.hpp"
 #include "controllers/repair/workflow.hpp"
 
 namespace endstate::repair {

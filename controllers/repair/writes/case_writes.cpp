@@ -11,8 +11,8 @@
 
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/indexes.hpp"
+#include "controllers/model/rules.hpp"
 #include "controllers/repair/records.hpp"
-#include "controllers/repair/rules.hpp"
 #include "controllers/repair/writes/quarantine.hpp"
 
 namespace endstate::repair {
@@ -75,7 +75,7 @@ std::chrono::microseconds applied_for(const RepairSnapshot& s, const api::Repair
 }
 // Returns the rule that led to the Repair, or null if it was deleted or got other triggers since then.
 const api::RepairRule* rule_behind(const RepairSnapshot& s, const api::RepairSpec& repair) {
-  const auto* rule = present_rule(s, repair);
+  const auto* rule = present_rule(s.policies, repair);
   return rule && rule->when.size() == repair.signs.size() ? rule : nullptr;
 }
 

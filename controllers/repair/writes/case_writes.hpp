@@ -2,7 +2,7 @@
 #pragma once
 #include <vector>
 
-#include "controllers/repair/rules.hpp"
+#include "controllers/model/rules.hpp"
 #include "controllers/repair/snapshot.hpp"
 #include "controllers/repair/workflow.hpp"
 #include "reconcile/plan/plan.hpp"

@@ -11,6 +11,9 @@ using reconcile::Code, reconcile::fail, reconcile::text_at;
 constexpr std::size_t longest_text = 256;
 constexpr std::int64_t most_replicas = 100'000;
 
+constexpr std::string_view action_fields[] = {"action", "kind", "namespace", "name",    "text", "replicas",
+                                              "to",     "wave", "gate",      "release", "rule", "digest"};
+
 struct ActionForm {
   std::string_view action, kind, group, verb;
 };
@@ -99,6 +102,10 @@ std::string ActionCommand::text() const {
 }
 
 reconcile::Result<ActionCommand> command_for(const json& request) {
+  for (const auto& [field, value] : request.items())
+    if (std::ranges::count(action_fields, field) == 0)
+      return fail(Code::invalid,
+                  "An action has no field " + std::string(reconcile::cut(field, 63)) + ". For a dry run, ask /api/v1/actions/preview.");
   ActionCommand c{text_at(request, "action"), text_at(request, "kind"), text_at(request, "namespace"), text_at(request, "name")};
   const auto* form = std::ranges::find_if(action_forms, [&](const ActionForm& f) { return f.action == c.action && f.kind == c.kind; });
   if (form == std::end(action_forms)) return fail(Code::invalid, "There is no such action for this kind.");

@@ -1,6 +1,7 @@
 #include "src/console/pages/map.hpp"
 
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/json/encode.hpp"
 
 namespace endstate::console {
@@ -23,9 +24,10 @@ MachineHealth health_of(const api::Machine& m) {
   const auto& status = m.status;
   const bool is_repaired = status.operation && status.operation->step;
   if (status.phase == api::MachinePhase::failed || is_repaired) return MachineHealth::down;
-  if (status.operation || !was_in_service(m) || m.metadata.deleting()) return MachineHealth::changing;
-  if (is_down(m)) return MachineHealth::down;
-  if (!is_available(m)) return MachineHealth::unknown;
+  const auto verdict = verdict_of(m);
+  if (verdict.causes.has(MachineCause::operation) || verdict.state == MachineState::never_opened || m.metadata.deleting())
+    return MachineHealth::changing;
+  if (verdict.state != MachineState::serving) return verdict.state == MachineState::out ? MachineHealth::down : MachineHealth::unknown;
   return status.signs.empty() ? MachineHealth::ready : MachineHealth::ailing;
 }
 

@@ -1,9 +1,10 @@
 #include "src/console/pages/pages.hpp"
 
-#include "controllers/channel/history.hpp"
 #include "controllers/channel/subscribers.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
+#include "controllers/model/history.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/base/strings.hpp"
 #include "src/console/pages/map.hpp"
 #include "src/kubectl/release/fleet.hpp"
@@ -122,8 +123,8 @@ std::pair<Text, Text> trouble_of(const api::Machine& m) {
   const auto& status = m.status;
   const auto package = std::ranges::find(status.packages, api::PackageState::failed, &api::MachinePackageStatus::state);
   if (package != status.packages.end()) return {package->reason, package->name.str() + ": " + package->message.str()};
-  if (const auto* ready = reconcile::find_condition(status.conditions, api::condition::ready); ready != nullptr && !is_available(m))
-    return {ready->reason, ready->message};
+  if (const auto verdict = verdict_of(m); verdict.ready != nullptr && !verdict.is_ready())
+    return {verdict.ready->reason, verdict.ready->message};
   if (status.blocked_by) return {status.blocked_by->reason, status.blocked_by->message};
   if (status.signs.empty()) return {};
   return {status.signs.front().reason, status.signs.front().type.str() + ": " + status.signs.front().message.str()};

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "controllers/channel/turn.hpp"
 #include "controllers/machine_set/names.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
+#include "controllers/model/turn.hpp"
 #include "reconcile/parse/decode.hpp"
 
 namespace endstate::kubectl {

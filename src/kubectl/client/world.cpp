@@ -5,7 +5,6 @@
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
-#include "controllers/channel/turn.hpp"
 #include "controllers/common/host_selector.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/guard/zones/zones.hpp"
@@ -14,6 +13,7 @@
 #include "controllers/machine_set/cluster_facts.hpp"
 #include "controllers/machine_set/names.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
+#include "controllers/model/turn.hpp"
 #include "reconcile/transport/url.hpp"
 
 namespace endstate::kubectl {

@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "controllers/addons/pattern.hpp"
+#include "controllers/cluster/addons/pattern.hpp"
 #include "controllers/common/host_selector.hpp"
 #include "controllers/common/indexes.hpp"
 #include "reconcile/json/untrusted.hpp"

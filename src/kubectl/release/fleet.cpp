@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <map>
 
+#include "apis/v1alpha1/reasons/channel.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/run.hpp"
+#include "controllers/model/verdict.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
@@ -17,15 +20,18 @@ void add_turn(const api::Cluster& cluster, const std::vector<Ref<api::MachineSet
   out.channel = cluster.spec.channel_ref->name;
   out.state = "Waiting";
   if (const auto* turn = channel::turn_of(cluster)) {
-    const auto has_it = [&](const auto& set) {
-      return !(set->spec.cluster_name == out.name && set->metadata.name_space == out.name_space) ||
-             channel::has_packages(*set, turn->release);
-    };
+    std::vector<const api::MachineSet*> own;
+    for (const auto& set : sets)
+      if (set->spec.cluster_name == out.name && set->metadata.name_space == out.name_space) own.push_back(set.get());
+    const auto run = channel::run_of(cluster, own);
     out.wave = turn->wave, out.release = turn->release.id, out.message = turn->message;
-    out.state = turn->result != api::TurnResult::none                                      ? reconcile::name_of(turn->result)
-                : channel::goes_back(cluster)                                              ? "RollingBack"
-                : channel::has_control_plane(cluster) && std::ranges::all_of(sets, has_it) ? "Soaking"
-                                                                                           : "Updating";
+    out.state = turn->result != api::TurnResult::none ? reconcile::name_of(turn->result)
+                : channel::goes_back(cluster)         ? "RollingBack"
+                : run.reached                         ? "Soaking"
+                                                      : "Updating";
+    if (turn->rollback.value_or(false) && !run.behind.empty()) out.state = api::reason::not_taken_back, out.message = run.behind;
+    if (turn->result == api::TurnResult::none && !run.unwell.empty())
+      out.state = api::reason::unwell_with_release, out.message = run.unwell;
   }
   const auto* subscribed = reconcile::find_condition(cluster.status.conditions, api::condition::subscribed);
   if (subscribed != nullptr && subscribed->status == api::ConditionStatus::false_)
@@ -39,7 +45,7 @@ void add_machines(const std::vector<const api::Machine*>& machines, ClusterInFle
   std::map<std::pair<Text, Text>, std::int64_t> counts;
   for (const auto* m : machines) {
     ++out.machines;
-    out.ready += is_available(*m) ? 1 : 0;
+    out.ready += verdict_of(*m).is_ready() ? 1 : 0;
     const auto like = by_revision.find(m->status.revision.view());
     if (like == by_revision.end())
       ++out.unknown;

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "controllers/channel/turn.hpp"
+#include "controllers/model/turn.hpp"
 
 namespace endstate::kubectl {
 

@@ -3,7 +3,8 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/reasons/channel.hpp"
-#include "controllers/channel/history.hpp"
+#include "apis/v1alpha1/reasons/common.hpp"
+#include "controllers/model/history.hpp"
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/patch.hpp"
@@ -117,8 +118,9 @@ RequestEffect effect_of_decision(const api::ApprovalSpec& spec, const api::Relea
 const api::ReleaseRecord* completion_to_restore(const api::ReleaseChannel& channel, const std::string& id) {
   const auto& history = channel.status.history;
   if (id.empty()) return channel::way_back_from(history, channel::content_of(channel.spec.release));
-  const auto named = std::find_if(history.rbegin(), history.rend(),
-                                  [&](const auto& r) { return r.result == api::ChannelResult::complete && r.release.id == id; });
+  const auto named = std::find_if(history.rbegin(), history.rend(), [&](const auto& r) {
+    return r.result == api::ChannelResult::complete && !r.undone && r.release.id == id;
+  });
   return named != history.rend() ? &*named : nullptr;
 }
 
@@ -134,7 +136,15 @@ api::ChannelRelease restoring_release(const api::ReleaseChannel& channel, const 
 WriteDecision decide_undo(const ReleaseArgs& args, const api::ReleaseChannel& channel, const std::string& user, const FieldOwners& owners) {
   const auto name = "releasechannel/" + channel.metadata.name.str();
   const auto present = channel::content_of(channel.spec.release);
+  auto history = channel.status.history;  // as it is when the operator has seen the spec
+  channel::open_record(history, channel.spec.release, {});
+  if (const auto& undone = history.back().undoes; args.release.empty() && !undone.empty())
+    return {WriteDecision::What::nothing, name + " has taken release " + undone.str() + " back already; --to names a release further back"};
+  const auto is_named = [&](const api::ReleaseRecord& r) { return r.release.id == args.release && r.undone; };
   const auto* to = completion_to_restore(channel, args.release);
+  if (to == nullptr && std::ranges::any_of(history, is_named))
+    return {WriteDecision::What::refused,
+            "release " + args.release + " was taken back; to try it again, release it with a higher release.attempt"};
   if (to == nullptr)
     return {WriteDecision::What::refused, name + " has no " + (args.release.empty() ? "earlier release" : "release " + args.release) +
                                               " that was complete; kubectl endstate release history " + channel.metadata.name.str() +
@@ -152,13 +162,27 @@ WriteDecision decide_undo(const ReleaseArgs& args, const api::ReleaseChannel& ch
                     .request = "the return of " + name + " to release " + id.str()};
   if (is_paused(channel)) out.held = "the channel is paused; to end that: kubectl endstate release resume " + channel.metadata.name.str();
   if (!owners.of_template.empty())
-    out.notes.push_back(owners.of_template + " applies this release, and puts the other one back unless you revert the change in Git");
+    out.notes.push_back(owners.of_template +
+                        " applies this release: revert the change in Git. Until then the channel is Stalled, and no cluster gets it");
   return out;
 }
 
 RequestEffect effect_of_undo(const api::ReleaseChannel& asked, const api::ReleaseChannel& now) {
-  if (now.spec.release != asked.spec.release) return {RequestEffect::Is::missed, "another client has changed the release again"};
-  return {now.status.observed_generation >= asked.metadata.generation ? RequestEffect::Is::reached : RequestEffect::Is::awaited};
+  using Is = RequestEffect::Is;
+  const auto is_taken = [&](const api::ReleaseRecord& r) {
+    return r.way_back && same_versions(r.release, channel::content_of(asked.spec.release));
+  };
+  // A GitOps tool may have applied the old release again by now. That changes nothing, if the operator has seen this one.
+  const auto& history = now.status.history;
+  const bool is_overwritten = now.spec.release != asked.spec.release;
+  if (is_overwritten ? !is_spec_seen(now) : now.status.observed_generation < asked.metadata.generation) return {Is::awaited};
+  if (is_overwritten && !(history.size() > 1 && history.back().undone && is_taken(history[history.size() - 2])))
+    return {Is::missed, "another client has changed the release again"};
+  const auto& clusters = now.status.clusters;
+  const auto paused = std::ranges::find(clusters, api::reason::paused, [](const auto& c) { return c.reason.view(); });
+  if (paused == clusters.end()) return {Is::reached};
+  return {Is::reached,
+          "Cluster " + paused->name_space.str() + "/" + paused->name.str() + " doesn't go back yet, because " + paused->message.str()};
 }
 
 }  // namespace endstate::kubectl

@@ -1,6 +1,7 @@
 #include "src/kubectl/release/texts.hpp"
 
 #include "apis/v1alpha1/reasons/channel.hpp"
+#include "apis/v1alpha1/reasons/common.hpp"
 #include "reconcile/base/strings.hpp"
 #include "src/kubectl/release/requests.hpp"
 #include "src/kubectl/text/text.hpp"
@@ -38,9 +39,9 @@ std::string period_text(WallTime start, WallTime end) {
 
 TextTree tree_of_record(const api::ReleaseRecord& r) {
   const auto attempt = r.attempt > 1 ? ", attempt " + std::to_string(r.attempt) : "";
-  TextTree root{r.release.id.str() + " by " + r.author.str() + attempt + (r.way_back ? ", a way back" : "") + ": " +
-                (r.result == api::ChannelResult::none ? "in flight" : word_of(r.result)) + " (" + period_text(r.start_time, r.end_time) +
-                ")"};
+  TextTree root{r.release.id.str() + " by " + r.author.str() + attempt + (r.way_back ? ", a way back" : "") +
+                (r.undone ? ", taken back" : "") + ": " + (r.result == api::ChannelResult::none ? "in flight" : word_of(r.result)) + " (" +
+                period_text(r.start_time, r.end_time) + ")"};
   root.add(versions_text(r.release));
   for (const auto& wave : r.waves)
     root.add("wave " + wave.name.str() + ": " + period_text(wave.start_time, wave.end_time) +
@@ -66,7 +67,7 @@ Progress progress_of(const api::ReleaseChannel& channel) {
   const auto line = (hides_stall ? "Stalled (" + ready->reason.str() + ")" : word_of(phase)) + ": " + ready->message.str();
   if (ready->status == api::ConditionStatus::true_) return {Is::complete, line};
   if (phase == api::ChannelPhase::rolling_back || reconcile::is_true(conditions, api::condition::stalled)) return {Is::failed, line};
-  return {phase == api::ChannelPhase::paused || ready->reason == api::reason::waiting_for_approval ? Is::waits : Is::going, line};
+  return {ready->reason == api::reason::paused || ready->reason == api::reason::waiting_for_approval ? Is::waits : Is::going, line};
 }
 
 std::string waves_text(const api::ReleaseChannel& channel, WallTime now) {

@@ -2,7 +2,7 @@
 
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
-#include "controllers/repair/rules.hpp"
+#include "controllers/model/rules.hpp"
 
 namespace endstate::kubectl {
 namespace {

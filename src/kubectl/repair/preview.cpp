@@ -18,6 +18,7 @@
 #include "controllers/guard/plan.hpp"
 #include "controllers/machine/repair/means.hpp"
 #include "controllers/machine_set/cluster_facts.hpp"
+#include "controllers/model/verdict.hpp"
 #include "controllers/repair/plan.hpp"
 #include "src/kubectl/repair/requests.hpp"
 #include "src/kubectl/text/text.hpp"

@@ -5,7 +5,7 @@
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
-#include "controllers/repair/rules.hpp"
+#include "controllers/model/rules.hpp"
 #include "controllers/repair/stops/consent.hpp"
 #include "controllers/repair/workflow.hpp"
 #include "reconcile/json/patch.hpp"

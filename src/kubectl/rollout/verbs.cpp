@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/reasons/machine_set.hpp"
-#include "controllers/channel/turn.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
+#include "controllers/model/turn.hpp"
 #include "reconcile/json/patch.hpp"
 
 namespace endstate::kubectl {
@@ -213,8 +213,29 @@ WriteDecision abort_release(const api::Cluster& cluster, const Pausable& own) {
                   "release " + wanted + " aborted: the control plane goes back to " + plane.package_version.str(), request);
 }
 
+// Of a MachineSet: the revision to which the last undo has led. Only the plugin reads it.
+constexpr std::string_view undone_to = "endstate.dev/undone-to";
+
+// Notes the undo, and rejects a revision that is still on trial, so that no GitOps tool begins its rollout again. Returns whether it did.
+bool note_undo(const api::MachineSet& set, const Recorded& to, reconcile::JsonPatch& patch) {
+  const auto& st = set.status;
+  auto annotations = set.metadata.annotations;
+  annotations.set(undone_to, to.hash);
+  const bool rejects = to.hash == st.current_revision && !(st.update_revision == to.hash) && !rejection(set, st.update_revision);
+  if (rejects) annotations.set(api::annotation::reject, request_value(set, st.update_revision.str(), st.handled.reject));
+  if (set.metadata.annotations.empty()) patch.add("/metadata/annotations", Value::raw("{}"));
+  for (const auto key : {undone_to, api::annotation::reject})
+    if (annotations.get(key) != set.metadata.annotations.get(key))
+      patch.add("/metadata/annotations/endstate.dev~1" + std::string(key.substr(key.find('/') + 1)), reconcile::Text(annotations.get(key)));
+  return rejects;
+}
+
 WriteDecision undo(const RolloutArgs& args, const api::MachineSet& set, const std::vector<Recorded>& revisions, const std::string& paused,
                    const FieldOwners& owners) {
+  const auto last = std::ranges::find(revisions, set.metadata.annotations.get(undone_to), [](const Recorded& r) { return r.hash.view(); });
+  if (!args.revision && last != revisions.end() && last->template_ == present_template(set))
+    return {What::nothing,
+            name_of_set(set) + " was taken back to revision " + std::to_string(last->number) + " already; --to-revision names another one"};
   const auto found = undo_target(set, revisions, args.revision);
   if (!found) return {What::refused, found.error().message};
   const auto& to = **found;
@@ -233,6 +254,7 @@ WriteDecision undo(const RolloutArgs& args, const api::MachineSet& set, const st
   patch.replace("/spec/template", Value::raw(*restored));
   // It is no part of a revision.
   if (const auto& selector = set.spec.template_.spec.host_selector) patch.add("/spec/template/spec/hostSelector", *selector);
+  const bool rejects = note_undo(set, to, patch);
   const auto title = "revision " + std::to_string(to.number) + " (" + to.hash.str() + ")";
   WriteDecision out{.what = What::write,
                     .message = name_of_set(set) + " rolled back to " + title,
@@ -242,7 +264,8 @@ WriteDecision undo(const RolloutArgs& args, const api::MachineSet& set, const st
                     .held = paused};
   if (rejection(set, to.hash)) out.notes.push_back("no machine gets it before: kubectl endstate rollout retry " + name_of_set(set));
   if (!owners.of_template.empty())
-    out.notes.push_back(owners.of_template + " applies this template, and puts the other one back unless you revert the change in Git");
+    out.notes.push_back(owners.of_template + " applies this template, and puts the other one back unless you revert the change in Git" +
+                        (rejects ? "; it stays rejected" : ""));
   return out;
 }
 

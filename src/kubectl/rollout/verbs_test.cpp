@@ -157,10 +157,15 @@ TEST_CASE("undo restores exactly the recorded template, and only if the set has 
   const auto decision = decide_on(RolloutVerb::undo, set);
   CHECK(decision.what == What::write);
   CHECK(decision.json_patch);
-  CHECK(decision.body ==
-        R"([{"op":"test","path":"/metadata/uid","value":"u"},{"op":"test","path":"/metadata/resourceVersion","value":"7"},)"
-        R"({"op":"replace","path":"/spec/template","value":)" +
-            canonical("old") + "}]");
+  CHECK_THAT(
+      decision.body,
+      Catch::StartsWith(R"([{"op":"test","path":"/metadata/uid","value":"u"},{"op":"test","path":"/metadata/resourceVersion","value":"7"},)"
+                        R"({"op":"replace","path":"/spec/template","value":)" +
+                        canonical("old") + "},"));
+  CHECK_THAT(decision.body, Catch::Contains(R"(/endstate.dev~1reject","value":")" + set.status.update_revision.str()));
+  auto undone = set;
+  undone.metadata.annotations.set("endstate.dev/undone-to", set.status.update_revision);
+  CHECK(decide_on(RolloutVerb::undo, undone).what == What::nothing);
   RolloutArgs args;
   args.revision = 2;
   CHECK(decide_on(RolloutVerb::undo, set, args).what == What::nothing);

@@ -11,6 +11,7 @@
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
+#include "controllers/model/verdict.hpp"
 #include "src/kubectl/text/progress.hpp"
 
 namespace endstate::kubectl {
@@ -49,7 +50,7 @@ std::string machine_line(const api::Machine& m, WallTime now) {
   const auto& st = m.status;
   std::string out = m.metadata.name.str() + "  " + std::string(name_of(st.phase));
   if (st.host_ref) out += " on " + st.host_ref->name.str();
-  const auto* ready = reconcile::find_condition(st.conditions, api::condition::ready);
+  const auto* ready = verdict_of(m).ready;
   if (!ready) return out + waits_for(m);
   if (ready->status != api::ConditionStatus::true_)
     out += ", not ready for " + age(ready->last_transition_time, now) + ": " + ready->reason.str() +
@@ -63,7 +64,7 @@ void add_problems(const api::Machine& m, WallTime now, TextTree& node) {
   if (is_paused(m)) node.add("is paused by hand");
   if (st.operation) node.add(operation_text(*st.operation, now));
   // Skip what the machine's own line already says, and packages that were not started yet.
-  const auto* ready = reconcile::find_condition(st.conditions, api::condition::ready);
+  const auto* ready = verdict_of(m).ready;
   if (st.blocked_by && !(ready && ready->message == st.blocked_by->message)) node.add(blocked_text(*st.blocked_by, now));
   for (const auto& p : st.packages)
     if (p.state != api::PackageState::ready && (p.state != api::PackageState::pending || st.operation))
@@ -188,8 +189,8 @@ void add_all_conditions(const reconcile::ObjectMeta& meta, const std::vector<api
 }
 
 bool is_fine(const api::Machine& m) {
-  return is_available(m) && !m.status.operation && !m.status.blocked_by && !m.metadata.deleting() && !is_paused(m) && signs_of(m).empty() &&
-         m.status.phase == api::MachinePhase::running;
+  return verdict_of(m).is_ready() && !m.status.operation && !m.status.blocked_by && !m.metadata.deleting() && !is_paused(m) &&
+         signs_of(m).empty() && m.status.phase == api::MachinePhase::running;
 }
 
 std::string phases_of(const Refs<api::Machine>& machines) {

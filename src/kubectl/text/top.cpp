@@ -8,6 +8,7 @@
 
 #include "apis/v1alpha1/change_budget.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/json/encode.hpp"
 #include "src/kubectl/text/progress.hpp"
 
@@ -27,8 +28,9 @@ struct Count {
 
   void add(const api::Machine& m) {
     ++all;
-    ready += is_available(m);
-    unavailable += was_in_service(m) && is_down(m) && !m.metadata.deleting();
+    const auto verdict = verdict_of(m);
+    ready += verdict.is_ready();
+    unavailable += verdict.state == MachineState::out;
     // A newer operator may write values that this version doesn't know.
     if (reconcile::is_known(m.status.phase)) ++by_phase[static_cast<std::size_t>(m.status.phase)];
     if (m.status.operation && reconcile::is_known(m.status.operation->type))

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "controllers/hosted/release/kubelets.hpp"
+#include "controllers/cluster/hosted/release/kubelets.hpp"
 #include "reconcile/json/patch.hpp"
 
 namespace endstate::kubectl {

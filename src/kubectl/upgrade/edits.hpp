@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "apis/v1alpha1/packages.hpp"
-#include "controllers/channel/turn.hpp"
+#include "controllers/model/turn.hpp"
 #include "reconcile/base/result.hpp"
 
 namespace endstate::kubectl {

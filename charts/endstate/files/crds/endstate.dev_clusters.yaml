@@ -1101,6 +1101,22 @@ spec:
                             - name
                         maxItems: 128
                         x-kubernetes-list-type: atomic
+                      packageVersion:
+                        description: packageVersion is the ClusterPackageVersion that this status is about.
+                        type: string
+                        maxLength: 253
+                      health:
+                        description: health says whether the add-on is applied and has its pods. A DaemonSet may lack those of a few nodes.
+                        type: object
+                        properties:
+                          problem:
+                            description: problem says what is wrong. It is empty while all is well.
+                            type: string
+                            maxLength: 512
+                          since:
+                            description: since is the time at which the problem began, or at which the last one ended.
+                            type: string
+                            format: date-time
                     required:
                       - name
                       - state
@@ -1339,7 +1355,7 @@ spec:
                   maxItems: 20
                   x-kubernetes-list-type: atomic
                 conditions:
-                  description: "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, Deleting and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed."
+                  description: "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, Deleting and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, SafeguardsOff, AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed."
                   type: array
                   items:
                     description: Condition describes one aspect of the state of the object, as metav1.Condition does.

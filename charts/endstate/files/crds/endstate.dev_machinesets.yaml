@@ -1135,12 +1135,33 @@ spec:
                       x-kubernetes-list-map-keys:
                         - name
                     reached:
-                      description: reached says whether the Machines have got the versions in packages.
+                      description: reached says whether the rollout of the versions in packages has ended.
                       type: boolean
                     reachedTime:
-                      description: reachedTime is the time since which they have them.
+                      description: reachedTime is the time at which it ended.
                       type: string
                       format: date-time
+                    serving:
+                      description: serving is the number of Machines that run these versions and take pods, once they are reached.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    behind:
+                      description: behind names the Machines whose hosts still have other versions, once these are reached.
+                      type: string
+                      maxLength: 512
+                    health:
+                      description: health says whether more than a tenth of the Machines have become unwell with these versions.
+                      type: object
+                      properties:
+                        problem:
+                          description: problem says what is wrong. It is empty while all is well.
+                          type: string
+                          maxLength: 512
+                        since:
+                          description: since is the time at which the problem began, or at which the last one ended.
+                          type: string
+                          format: date-time
                 history:
                   description: history lists the last 20 changes of the template, the newest last.
                   type: array

@@ -78,7 +78,7 @@ spec:
               type: object
               properties:
                 release:
-                  description: "release names the versions. A new one replaces the one in flight. Versions that have completed in this channel before are a way back: they go through the waves in reverse, without approvals, soak times and checks."
+                  description: "release names the versions. A new one replaces the one in flight. Versions that have completed in this channel before, and weren't taken back, are a way back: all Clusters get them at once, without gates."
                   type: object
                   properties:
                     id:
@@ -143,7 +143,7 @@ spec:
                       x-kubernetes-list-map-keys:
                         - name
                     attempt:
-                      description: attempt is a number. Raising it tries versions again that have failed. Defaults to 1.
+                      description: attempt is a number. Raising it tries versions again that have failed or were taken back. Defaults to 1.
                       type: integer
                       format: int64
                       minimum: 1
@@ -220,7 +220,7 @@ spec:
                             maxItems: 16
                             x-kubernetes-list-type: atomic
                       maxConcurrent:
-                        description: "maxConcurrent limits how many Clusters of the wave change at the same time. It is a number, or a percentage of the wave, rounded down but at least 1. Those that soak don't count. Defaults to 1."
+                        description: "maxConcurrent limits how many Clusters of the wave change at the same time. It is a number, or a percentage of the wave, rounded down but at least 1. Those that soak or go back don't count. Defaults to 1."
                         x-kubernetes-int-or-string: true
                         anyOf:
                           - type: integer
@@ -819,6 +819,13 @@ spec:
                               format: date-time
                         maxItems: 64
                         x-kubernetes-list-type: atomic
+                      undoes:
+                        description: undoes is the id of the release that this way back has taken back.
+                        type: string
+                        maxLength: 63
+                      undone:
+                        description: undone says that its versions were taken back. Only a higher attempt releases them again.
+                        type: boolean
                   maxItems: 20
                   x-kubernetes-list-type: atomic
                 conditions:

@@ -1,0 +1,32 @@
+// AddonsLoop observes a Hosted cluster for the plan of its add-ons (plan.hpp). It writes into the hosted cluster. In the meta cluster it
+// only needs the right to write a Cluster's status.
+#pragma once
+#include <map>
+#include <memory>
+#include <mutex>
+
+#include "apis/v1alpha1/packages.hpp"
+#include "controllers/cluster/addons/plan.hpp"
+#include "reconcile/run/loop.hpp"
+
+namespace endstate::addons {
+
+class AddonsLoop final : public reconcile::Loop {
+ public:
+  // The kinds must outlive all calls to the API server. If the Env outlives this loop, the caller must keep them.
+  explicit AddonsLoop(std::shared_ptr<Kinds> kinds = std::make_shared<Kinds>()) : kinds_(std::move(kinds)) {}
+  std::string_view name() const override { return "addons"; }
+  const reconcile::Kind& kind() const override;
+  std::vector<reconcile::Source> sources() const override;
+  std::function<reconcile::Plan()> observe(const reconcile::Snapshot& snapshot, const reconcile::Key& key) const override;
+
+ private:
+  struct Read;  // the add-ons of one version with one cluster's settings, parsed by the first plan that needs them
+  std::shared_ptr<Read> of(const api::Cluster& cluster, const Ref<api::ClusterPackageVersion>& version, std::string_view root_ca) const;
+
+  // By Cluster. Those with the same input share one. To be used on the Env's thread only, unlike the kinds.
+  mutable std::map<reconcile::Key, std::shared_ptr<Read>> read_;
+  std::shared_ptr<Kinds> kinds_;
+};
+
+}  // namespace endstate::addons

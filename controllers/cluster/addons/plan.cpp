@@ -1,0 +1,409 @@
+#include "controllers/cluster/addons/plan.hpp"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "apis/v1alpha1/names.hpp"
+#include "apis/v1alpha1/reasons/addons.hpp"
+#include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/hosted.hpp"
+#include "controllers/cluster/addons/conditions.hpp"
+#include "controllers/cluster/addons/settings.hpp"
+#include "controllers/cluster/addons/shared_fields.hpp"
+#include "controllers/cluster/addons/workloads.hpp"
+#include "controllers/common/cut.hpp"
+#include "controllers/common/machine_state.hpp"
+#include "controllers/common/marks.hpp"
+#include "reconcile/json/encode.hpp"
+#include "reconcile/json/untrusted.hpp"
+
+namespace endstate::addons {
+namespace {
+
+namespace reason = api::reason;
+using nlohmann::json;
+using reconcile::MonoTime, reconcile::Text, reconcile::text_at;
+using namespace std::chrono_literals;
+
+// These objects are never deleted, because that would delete other people's objects and data, too.
+bool holds_data(const api::AddonObject& o) {
+  return o.kind == "Namespace" || o.kind == "CustomResourceDefinition" || o.kind == "PersistentVolumeClaim" || o.kind == "PersistentVolume";
+}
+std::string group_of(std::string_view api_version) {
+  const auto slash = api_version.find('/');
+  return slash == std::string_view::npos ? std::string() : std::string(api_version.substr(0, slash));
+}
+std::string id_of(const api::AddonObject& o) {
+  return group_of(o.api_version.view()) + "/" + o.kind.str() + "/" + o.name_space.str() + "/" + o.name.str();
+}
+std::string text_of(const api::AddonObject& o) {
+  return o.kind.str() + " " + (o.name_space.empty() ? "" : o.name_space.str() + "/") + o.name.str();
+}
+
+// Returns what is wrong with settings that belong to no add-on of the version, or "".
+std::string unknown_addon(const AddonsSnapshot& s) {
+  const auto& all = s.version->spec.addons;
+  for (const auto& set : s.cluster->status.control_plane.addons) {
+    if (std::any_of(all.begin(), all.end(), [&](const api::Addon& a) { return a.name == set.name; })) continue;
+    const auto& listed = s.cluster->spec.addons;  // the status also has disabled add-ons that the spec no longer names
+    if (std::none_of(listed.begin(), listed.end(), [&](const api::ClusterAddon& a) { return a.name == set.name; })) continue;
+    std::string names;
+    for (const auto& a : all) names += (names.empty() ? ", only " : ", ") + a.name.str();
+    return "ClusterPackageVersion " + s.version->metadata.name.str() + " has no add-on " + set.name.str() + names +
+           ": correct the Cluster's spec.addons";
+  }
+  return {};
+}
+
+api::Condition addons_ready(const AddonsSnapshot& s, const std::vector<api::AddonStatus>& addons) {
+  const auto line = [&](std::string_view why, const std::string& message) {
+    const auto status = why == reason::ready ? api::ConditionStatus::true_ : api::ConditionStatus::false_;
+    return cluster_condition(*s.cluster, api::condition::addons_ready, status, why, message, s.now.wall);
+  };
+  for (const auto& a : addons) {
+    if (a.state != api::AddonState::failed) continue;
+    const auto parsed = std::find_if(s.addons->begin(), s.addons->end(), [&](const ParsedAddon& x) { return a.name == x.name; });
+    const auto invalid = parsed->settings_error ? reason::addon_settings_invalid : reason::addon_invalid;
+    return line(parsed->error.empty() ? reason::addon_failed : invalid, "add-on " + a.name.str() + ": " + a.message.str());
+  }
+  if (const auto why = unknown_addon(s); !why.empty()) return line(reason::addon_settings_invalid, why);
+  if (!settings_in_force(*s.cluster))
+    return line(reason::applying_addons, "the edit of spec.addons waits for the permit ControlPlaneUpdate");
+  for (const auto& a : addons)
+    if (a.state == api::AddonState::pending)
+      return line(reason::applying_addons,
+                  "add-on " + a.name.str() + (a.message.empty() ? " is being applied or pruned" : " " + a.message.str()));
+  return line(reason::ready, {});
+}
+
+// Adds the conditions about pods, and the write of the status. `out` has the add-ons and the condition AddonsReady.
+void write_addons_status(const AddonsSnapshot& s, MonoTime workloads_changed, AddonsPlan& out) {
+  for (auto& c : pod_conditions(s, out.addons, workloads_changed, out.plan)) out.conditions.push_back(std::move(c));
+  const auto& stored = s.cluster->status;
+  bool changed = !(out.addons == stored.addons);
+  for (const auto type : {api::condition::addons_ready, api::condition::addons_available, api::condition::addons_restarted}) {
+    const auto *old = reconcile::find_condition(stored.conditions, type), *now = reconcile::find_condition(out.conditions, type);
+    changed = changed || (old && now ? !(*old == *now) : old != now);
+  }
+  out.plan.status = reconcile::new_status(reconcile::kind_of<api::Cluster>, s.cluster->metadata,
+                                          ClusterAddonsStatus{out.addons, out.conditions}, changed);
+}
+
+class AddonPlanner {
+ public:
+  explicit AddonPlanner(const AddonsSnapshot& s)
+      : s_(s), memory_(*s.memory), now_(s.now.mono), connection_(connection_of(*s.cluster)), uid_(s.cluster->metadata.uid.str()) {}
+
+  AddonsPlan run() {
+    for (const auto& a : *s_.addons) addon(a);
+    prune();
+    for (auto& a : out_.addons) a.package_version = s_.version->metadata.name;
+    out_.conditions = {addons_ready(s_, out_.addons)};
+    write_addons_status(s_, workloads_changed_, out_);
+    out_.plan.status->first = out_.plan.status->changed && grown_;
+    return std::move(out_);
+  }
+
+ private:
+  // ---- state ----
+
+  // Objects without a namespace have that of `default` here, because the manifest and the status may differ in that.
+  std::string mark_of_all(std::string_view group, std::string_view kind, std::string_view space, std::string_view name) const {
+    std::string out = std::string(addon_mark) + uid_ + "/";
+    for (const auto part : {group, kind, space.empty() ? std::string_view("default") : space, name}) out.append(part).append("/");
+    return out;
+  }
+  std::string mark_of_all(const WantedObject& o) const { return mark_of_all(o.group, o.kind, o.name_space, o.name); }
+  std::string mark(const WantedObject& o) const { return mark_of_all(o) + o.hash; }
+  // Returns when this version of the object was applied, or nullopt if it wasn't, or if it was replaced or pruned after that.
+  std::optional<MonoTime> applied(const WantedObject& o) const {
+    const auto all = mark_of_all(o);
+    auto newest = memory_.done.end();
+    for (auto it = memory_.done.lower_bound(all); it != memory_.done.end() && it->first.starts_with(all); ++it)
+      if (newest == memory_.done.end() || it->second > newest->second) newest = it;
+    return newest == memory_.done.end() || newest->first != mark(o) ? std::nullopt : std::optional(newest->second);
+  }
+  const api::AddonStatus* before(std::string_view name) const {
+    for (const auto& a : s_.cluster->status.addons)
+      if (a.name == name) return &a;
+    return nullptr;
+  }
+  // Returns the error of the last pass for this object, or "" if there was none.
+  std::string failure(const WantedObject& o, const reconcile::Kind& place) const {
+    for (const auto& f : memory_.failures)
+      if (f.resource == place.resource && f.verb == reconcile::Verb::apply && f.key == key(o, place)) return f.error.message;
+    return {};
+  }
+  static reconcile::Key key(const WantedObject& o, const reconcile::Kind& place) {
+    return {place.resource->namespaced && o.name_space.empty() ? Text("default") : Text(o.name_space), o.name};
+  }
+  // The period differs a little between clusters, so that those created together aren't repaired together.
+  std::chrono::milliseconds own_period() const { return period - std::chrono::seconds(std::hash<std::string>{}(uid_) % 120); }
+
+  // ---- applying ----
+
+  void addon(const ParsedAddon& a) {
+    for (const auto& o : a.objects) {
+      wanted_.insert(o.id());
+      if (!o.place && o.name_space.empty()) wanted_.insert(o.id("default"));  // in case its kind turns out to be namespaced
+    }
+    api::AddonStatus status{.name = a.name, .state = api::AddonState::applied, .hash = {}, .message = {}, .objects = {}};
+    const auto* old = before(a.name);
+    if (old) status.hash = old->hash, status.objects = old->objects, status.health = old->health;
+    if (!a.error.empty()) {
+      failed(status, a.error);
+      unread_ = true;
+    } else if (!a.waits.empty()) {
+      status.state = api::AddonState::pending;
+      status.message = "waits until the cluster has a value for ${endstate." + a.waits + "}";
+      unread_ = true;
+    } else {
+      const bool reported = old && old->hash == a.hash;  // an earlier operator has applied it completely
+      apply(a, status, reported);
+    }
+    out_.addons.push_back(std::move(status));
+  }
+  void apply(const ParsedAddon& a, api::AddonStatus& status, bool reported) {
+    bool all = true;
+    auto phase = AddonPhase::admission;  // the first one that isn't complete
+    for (const auto& o : a.objects)
+      if (!applied(o)) phase = std::min(phase, o.phase), all = false;
+    for (const auto& o : a.objects) {
+      const auto* place = o.place ? o.place : query_kind(o, status);
+      if (!place) continue;
+      const auto done = applied(o);
+      if (done && is_workload(o.api_version, o.kind)) workloads_changed_ = std::max(workloads_changed_, *done);
+      if (const auto why = failure(o, *place); !why.empty()) failed(status, o.text() + ": " + why);
+      if (done && now_ < *done + own_period()) {
+        look_at(*done + own_period());
+        continue;
+      }
+      if (o.phase > phase || !is_served(o)) continue;
+      write(o, *place, status);
+    }
+    if (all && status.state == api::AddonState::applied) {
+      status.hash = a.hash;
+    } else if (status.state == api::AddonState::applied && !reported) {
+      status.state = api::AddonState::pending;
+    }
+    pending_ = pending_ || !all;
+  }
+  void failed(api::AddonStatus& status, const std::string& why) const {
+    if (status.state == api::AddonState::failed) return;
+    status.state = api::AddonState::failed;
+    status.message = cut(why, 1024);
+  }
+  // Returns whether the kind is served. If a CRD in one of the add-ons defines it, that must have been applied a moment ago.
+  bool is_served(const WantedObject& o) {
+    for (const auto& a : *s_.addons)
+      for (const auto& crd : a.objects) {
+        if (crd.defines != o.group_kind()) continue;
+        const auto done = applied(crd);
+        if (done && now_ >= *done + settles) return true;
+        if (done) look_at(*done + settles);
+        return false;
+      }
+    return true;
+  }
+  // Queries the URL of a kind that no CRD in the add-ons defines. Returns null if the cluster doesn't know it (yet).
+  const reconcile::Kind* query_kind(const WantedObject& o, api::AddonStatus& status) {
+    const auto id = "kinds of " + o.api_version;
+    const auto* place = found_kind(o, id);
+    // If the kind is unknown, it is queried again soon, because someone else may create its CRD.
+    out_.plan.queries.push_back({.id = id,
+                                 .cluster = connection_,
+                                 .path = (o.group.empty() ? "/api/" : "/apis/") + o.api_version,
+                                 .max_age = place ? std::chrono::milliseconds(period) : 30s});
+    if (place && !place->resource->namespaced && !o.name_space.empty()) {
+      failed(status, o.text() + ": a " + o.kind + " has no namespace: leave it out");
+      return nullptr;
+    }
+    if (!place && memory_.facts.contains(id)) {
+      failed(status, o.text() + ": the cluster knows no " + o.kind + " of " + o.api_version + ": its CRD must be there first");
+      look_at(now_ + 30s);
+    }
+    return place;
+  }
+  const reconcile::Kind* found_kind(const WantedObject& o, const std::string& id) const {
+    const auto fact = memory_.facts.find(id);
+    if (fact == memory_.facts.end() || !fact->second.body) return nullptr;
+    const auto list = json::parse(*fact->second.body, nullptr, false);
+    if (!list.is_object() || !list.contains("resources") || !list["resources"].is_array()) return nullptr;
+    for (const auto& r : list["resources"]) {
+      const auto name = text_at(r, "name");
+      if (text_at(r, "kind") != o.kind || name.empty() || name.find('/') != std::string::npos) continue;
+      const auto namespaced = r.find("namespaced");
+      return s_.kinds->get(o.group, o.version, o.kind, {name, namespaced == r.end() || *namespaced != json(false)});
+    }
+    return nullptr;
+  }
+  void write(const WantedObject& o, const reconcile::Kind& place, api::AddonStatus& status) {
+    const auto space = key(o, place).name_space;
+    const auto id = o.id(space.view());
+    const bool there = std::any_of(status.objects.begin(), status.objects.end(), [&](const auto& x) { return id_of(x) == id; });
+    if (!there && status.objects.size() >= api::max_addon_objects) {  // until another object was pruned
+      full_.insert(status.name);
+      return;
+    }
+    if (out_.plan.actions.size() >= max_actions) {
+      look_at(now_ + 200ms);
+      return;
+    }
+    const auto body = there && may_be_shared(o) ? own_part(o, place) : std::optional(o.body);
+    if (!body) return;
+    if (!there) {
+      status.objects.push_back(
+          {.api_version = o.api_version, .kind = o.kind, .resource = place.resource->plural, .name_space = space, .name = o.name});
+      grown_ = true;
+    }
+    out_.plan.actions.push_back({.operation = reconcile::write::Apply{reconcile::Value::raw(*body)},
+                                 .kind = &place,
+                                 .cluster = connection_,
+                                 .name_space = space,
+                                 .name = o.name,
+                                 .why = "an add-on of its package",
+                                 .mark = mark(o)});
+    // After a success the next phase may begin. After an error the runtime's backoff repeats the write first, and then this does.
+    look_at(now_ + (failure(o, place).empty() ? std::chrono::milliseconds(200) : std::chrono::milliseconds(30s)));
+  }
+
+  // Returns nothing until the object has been read. If it can't be, the apply reports why.
+  std::optional<std::string> own_part(const WantedObject& o, const reconcile::Kind& place) {
+    const auto id = "owners of " + o.id();
+    out_.plan.queries.push_back({.id = id,
+                                 .cluster = connection_,
+                                 .resource = place.resource,
+                                 .name_space = key(o, place).name_space.str(),
+                                 .name = o.name,
+                                 .max_age = 2s});
+    const auto fact = memory_.facts.find(id);
+    if (fact != memory_.facts.end() && now_ < fact->second.at + 10s)
+      return fact->second.body ? without_fields_of_others(o.body, *fact->second.body) : o.body;
+    look_at(now_ + 200ms);
+    return std::nullopt;
+  }
+
+  // ---- pruning ----
+
+  void prune() {
+    for (const auto& old : s_.cluster->status.addons)
+      if (std::none_of(s_.addons->begin(), s_.addons->end(), [&](const ParsedAddon& a) { return old.name == a.name; }))
+        out_.addons.push_back({.name = old.name, .state = api::AddonState::pending, .hash = {}, .message = {}, .objects = old.objects});
+    if (unread_) return;
+    const bool all_applied = !pending_ && !grown_;
+    std::size_t asked = 0;
+    for (auto& a : out_.addons)
+      if (all_applied || full_.contains(a.name))
+        std::erase_if(a.objects, [&](const api::AddonObject& o) { return !wanted_.contains(id_of(o)) && is_gone(a, o, asked); });
+    if (!all_applied) return;
+    std::erase_if(out_.addons, [&](const api::AddonStatus& a) {
+      return a.objects.empty() &&
+             std::none_of(s_.addons->begin(), s_.addons->end(), [&](const ParsedAddon& x) { return a.name == x.name; });
+    });
+  }
+  // Returns whether an object can be removed from the status: it was deleted, or it must stay, or it has another owner now. Otherwise it is
+  // deleted.
+  bool is_gone(const api::AddonStatus& a, const api::AddonObject& o, std::size_t& asked) {
+    if (holds_data(o)) {
+      out_.plan.events.push_back({.warning = false,
+                                  .reason = reason::applying_addons,
+                                  .action = "Prune",
+                                  .note = text_of(o) + " is no part of add-on " + a.name.str() +
+                                          " any more, but stays, because it may contain other data. Delete it yourself if it isn't needed",
+                                  .regarding = {}});
+      return true;
+    }
+    if (asked++ >= max_prunes) {
+      look_at(now_ + 1s);
+      return false;
+    }
+    const auto* kind = kind_of(o);
+    if (!kind) return false;
+    const auto id = "is there: " + id_of(o);
+    const auto fact = memory_.facts.find(id);
+    out_.plan.queries.push_back({.id = id,
+                                 .cluster = connection_,
+                                 .resource = kind->resource,
+                                 .name_space = o.name_space.str(),
+                                 .name = o.name.str(),
+                                 .max_age = 5s});
+    look_at(now_ + 6s);
+    if (fact == memory_.facts.end()) return false;
+    if (!fact->second.body) return fact->second.body.error().code == reconcile::Code::not_found;
+    const auto object = json::parse(*fact->second.body, nullptr, false);
+    const auto meta = object.is_object() ? object.value("metadata", json::object()) : json();
+    const auto uid = text_at(meta, "uid");
+    if (uid.empty()) return false;
+    if (text_at(meta.value("labels", json::object()), api::label::addon) != a.name.view()) return true;  // it has another owner now
+    if (!meta.contains("deletionTimestamp")) remove(o, *kind, uid);
+    return false;
+  }
+  const reconcile::Kind* kind_of(const api::AddonObject& o) const {
+    const auto group = group_of(o.api_version.view());
+    const auto version = group.empty() ? o.api_version.str() : o.api_version.str().substr(group.size() + 1);
+    return s_.kinds->get(group, version, o.kind.view(), {o.resource.str(), !o.name_space.empty()});
+  }
+  void remove(const api::AddonObject& o, const reconcile::Kind& kind, const std::string& uid) {
+    if (out_.plan.actions.size() >= max_actions) return;
+    out_.plan.actions.push_back({.operation = reconcile::write::Delete{},
+                                 .kind = &kind,
+                                 .cluster = connection_,
+                                 .name_space = o.name_space,
+                                 .name = o.name,
+                                 .uid = uid,
+                                 .why = "its package doesn't have it any more",
+                                 .mark = mark_of_all(kind.resource->group, o.kind.view(), o.name_space.view(), o.name.view()) + "gone"});
+  }
+
+  void look_at(MonoTime when) {
+    reconcile::look_again(out_.plan.again, std::max(std::chrono::ceil<std::chrono::milliseconds>(when - now_), 200ms));
+  }
+
+  const AddonsSnapshot& s_;
+  const reconcile::Memory& memory_;
+  MonoTime now_;
+  std::string connection_, uid_;
+  AddonsPlan out_;
+  std::set<std::string> wanted_;
+  std::set<Text> full_;  // add-ons whose lists in the status have no place for another object
+  MonoTime workloads_changed_{};
+  bool unread_ = false;  // the objects of some add-on are unknown
+  bool pending_ = false, grown_ = false;
+};
+
+// While nothing may be applied, only the conditions about pods change.
+AddonsPlan only_report(const AddonsSnapshot& s) {
+  const auto* ready = reconcile::find_condition(s.cluster->status.conditions, api::condition::addons_ready);
+  const bool connecting = s.connection.reachable == api::ConditionStatus::unknown && s.connection.message.empty();  // after a start
+  if (!ready || connecting) return {};
+  AddonsPlan out{.plan = {}, .addons = s.cluster->status.addons, .conditions = {*ready}};
+  write_addons_status(s, {}, out);
+  return out;
+}
+
+}  // namespace
+
+Text package_of(const api::Cluster& cluster) {
+  const auto& now = cluster.status.control_plane.package_version;
+  if (now.empty() || (cluster.spec.package_version && cluster.spec.package_version->name == now)) return now;
+  const auto& history = cluster.status.history;
+  const auto last =
+      std::find_if(history.rbegin(), history.rend(), [](const api::Release& r) { return r.result == api::ReleaseResult::complete; });
+  return last == history.rend() ? now : last->package_version;
+}
+
+bool has_templates(const api::ClusterPackageVersion& version) {
+  const auto& all = version.spec.addons;
+  return std::any_of(all.begin(), all.end(), [](const api::Addon& a) { return a.templated.value_or(false); });
+}
+
+AddonsPlan plan_in_full(const AddonsSnapshot& s) {
+  if (!s.addons || s.cluster->metadata.deleting()) return {};
+  const bool reachable = s.connection.known && s.connection.reachable == api::ConditionStatus::true_;
+  return reachable && !is_paused(*s.cluster) ? AddonPlanner(s).run() : only_report(s);
+}
+
+reconcile::Plan plan(const AddonsSnapshot& snapshot) { return plan_in_full(snapshot).plan; }
+
+}  // namespace endstate::addons

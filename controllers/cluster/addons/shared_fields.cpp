@@ -1,0 +1,61 @@
+#include "controllers/cluster/addons/shared_fields.hpp"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "reconcile/json/untrusted.hpp"
+
+namespace endstate::addons {
+namespace {
+
+using nlohmann::json;
+
+// Of the items of a list, managedFields names the one with these keys as k:{"name":"a"}.
+json* item_with_keys(json& list, std::string_view keys_text) {
+  const auto keys = json::parse(keys_text, nullptr, false);
+  if (!list.is_array() || !keys.is_object()) return nullptr;
+  for (auto& item : list) {
+    bool has_all = item.is_object();
+    for (const auto& [key, value] : keys.items()) has_all = has_all && item.value(key, json()) == value;
+    if (has_all) return &item;
+  }
+  return nullptr;
+}
+
+void drop_owned(json& wanted, const json& owned, bool is_aggregated) {
+  if (!owned.is_object()) return;
+  for (const auto& [step, below] : owned.items()) {
+    const auto name = step.substr(std::min<std::size_t>(2, step.size()));
+    if (step.starts_with("k:")) {
+      if (auto* item = item_with_keys(wanted, name)) drop_owned(*item, below, false);
+    } else if (step.starts_with("f:") && wanted.is_object() && wanted.contains(name)) {
+      if (name == "replicas" || name == "caBundle" || (name == "rules" && is_aggregated))
+        wanted.erase(name);
+      else
+        drop_owned(wanted[name], below, false);
+    }
+  }
+}
+
+}  // namespace
+
+bool may_be_shared(const WantedObject& object) {
+  if (object.kind == "CustomResourceDefinition") return object.body.find(R"("caBundle":")") != std::string::npos;
+  return std::ranges::any_of(std::array{R"("replicas":)", R"("caBundle":)", R"("aggregationRule":)"},
+                             [&](const char* field) { return object.body.find(field) != std::string::npos; });
+}
+
+std::string without_fields_of_others(const std::string& body, const std::string& stored) {
+  auto wanted = json::parse(body, nullptr, false);
+  const auto object = json::parse(stored, nullptr, false);
+  const json::json_pointer managers("/metadata/managedFields");
+  if (!wanted.is_object() || !object.is_object() || !object.contains(managers)) return body;
+  for (const auto& entry : object[managers]) {
+    const auto manager = reconcile::text_at(entry, "manager");
+    const bool is_other = !manager.empty() && !manager.starts_with("endstate") && !manager.starts_with("kubectl");
+    if (is_other) drop_owned(wanted, entry.value("fieldsV1", json()), wanted.contains("aggregationRule"));
+  }
+  return wanted.dump();
+}
+
+}  // namespace endstate::addons

@@ -1,0 +1,16 @@
+// Some fields of an add-on's objects are only first values, and other controllers take them over: an autoscaler the number of replicas,
+// cert-manager a CA bundle, Kubernetes the rules of an aggregated role. An apply must leave those to them. Pure.
+#pragma once
+#include <string>
+
+#include "controllers/cluster/addons/addon.hpp"
+
+namespace endstate::addons {
+
+bool may_be_shared(const WantedObject& object);
+
+// Returns the body without such fields as a controller owns in the stored object, by its managedFields. What a person has set with kubectl
+// is drift, and stays in the body.
+std::string without_fields_of_others(const std::string& body, const std::string& stored);
+
+}  // namespace endstate::addons

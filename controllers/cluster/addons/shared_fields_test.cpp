@@ -1,0 +1,27 @@
+#include "controllers/cluster/addons/shared_fields.hpp"
+
+#include <catch2/catch.hpp>
+
+using namespace endstate::addons;
+
+namespace {
+
+std::string managed_by(const std::string& manager, const std::string& fields) {
+  return R"({"metadata":{"managedFields":[{"manager":")" + manager + R"(","fieldsV1":)" + fields + "}]}}";
+}
+
+}  // namespace
+
+TEST_CASE("replicas stay with an autoscaler, but not with kubectl", "[addons]") {
+  const std::string body = R"({"spec":{"paused":false,"replicas":2}})", fields = R"({"f:spec":{"f:paused":{},"f:replicas":{}}})";
+  CHECK(without_fields_of_others(body, managed_by("kube-controller-manager", fields)) == R"({"spec":{"paused":false}})");
+  for (const auto* manager : {"kubectl", "kubectl-edit", "endstate-addons"})
+    CHECK(without_fields_of_others(body, managed_by(manager, fields)) == body);
+  CHECK(without_fields_of_others(body, "no JSON") == body);
+}
+
+TEST_CASE("a CA bundle stays with its injector, in just that webhook", "[addons]") {
+  const auto stored = managed_by("cainjector", R"({"f:webhooks":{"k:{\"name\":\"a\"}":{"f:caBundle":{}}}})");
+  CHECK(without_fields_of_others(R"({"webhooks":[{"caBundle":"","name":"a"},{"caBundle":"","name":"b"}]})", stored) ==
+        R"({"webhooks":[{"name":"a"},{"caBundle":"","name":"b"}]})");
+}

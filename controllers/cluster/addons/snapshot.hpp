@@ -1,0 +1,40 @@
+// The input of the plan of add-ons, and the part of a Cluster's status that it writes. Pure data.
+#pragma once
+#include <memory>
+#include <vector>
+
+#include "apis/v1alpha1/cluster.hpp"
+#include "apis/v1alpha1/packages.hpp"
+#include "controllers/cluster/addons/addon.hpp"
+#include "reconcile/cache/view.hpp"
+#include "reconcile/run/loop.hpp"
+
+namespace endstate::addons {
+
+using reconcile::Ref;
+namespace api = v1alpha1;
+
+struct AddonsSnapshot {
+  Ref<api::Cluster> cluster;
+  Ref<api::ClusterPackageVersion> version;
+  std::size_t root_cas = 0;  // the number of CAs that the cluster's pods get
+  reconcile::ConnectionState connection;
+  std::shared_ptr<const std::vector<ParsedAddon>> addons;  // of the version, without those that the cluster doesn't get
+  std::shared_ptr<const reconcile::Memory> memory;
+  Kinds* kinds = nullptr;
+  reconcile::Now now{};
+};
+
+// The part of a Cluster's status that the loops of this folder write. The rest belongs to the cluster loop.
+struct ClusterAddonsStatus {
+  std::vector<api::AddonStatus> addons;
+  std::vector<reconcile::Condition> conditions;
+  friend bool operator==(const ClusterAddonsStatus&, const ClusterAddonsStatus&) = default;
+};
+consteval auto describe(const ClusterAddonsStatus*) {
+  return reconcile::object("The add-ons' part of a Cluster's status.",
+                           reconcile::field<&ClusterAddonsStatus::addons>("addons", "The add-ons."),
+                           reconcile::field<&ClusterAddonsStatus::conditions>("conditions", "Their conditions."));
+}
+
+}  // namespace endstate::addons

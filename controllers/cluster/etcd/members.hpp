@@ -1,0 +1,37 @@
+// plan_members decides what to do about single members of a Hosted cluster's etcd. Pure.
+//
+// Starting      A member with an empty volume can start only if its pod has an annotation (the value of --initial-cluster). The pod gets it
+//               only while the cluster is being created, and when the member was added again. Otherwise the member stops at once and
+//               reports that, so an etcd that has lost its data neither starts empty nor votes about data that it has forgotten. A member
+//               with data needs no annotation.
+// Replacement   A member that reports lost data is removed, added as a learner, allowed to start, and promoted when it has caught up. Each
+//               step is a Job with etcdctl, based on a recent `member list`. This happens only if more than half of all members are ready,
+//               and only after that report: a member that is missing, slow or broken in another way isn't touched.
+// Size          see space.hpp.
+#pragma once
+#include <chrono>
+#include <cstdint>
+#include <optional>
+
+#include "controllers/cluster/etcd/input.hpp"
+
+namespace endstate::cluster {
+
+inline constexpr std::chrono::seconds member_retry{20};    // the delay after a failed Job
+inline constexpr std::chrono::seconds member_unready{90};  // a running member is examined if it isn't ready for this long
+
+MembersPlan plan_members(const MembersInput& input);
+
+// Returns the pod of the i-th member, or null if there is none.
+const reconcile::Pod* member_pod(const Site& site, const HostedFacts& facts, std::int64_t i);
+bool is_ready(const reconcile::Pod& pod);
+std::optional<std::int64_t> ready_member(const Site& site, const HostedFacts& facts);  // returns the first one
+
+// Returns whether a change of etcd's StatefulSet must wait because a member is down. The restart of another one could cost the quorum: the
+// controller of the StatefulSet doesn't check that, and replaces the last member first (k8s.io/kubernetes pkg/controller/statefulset,
+// updateStatefulSet). And a release would fail because of a member that was down before.
+// Returns false if the change may be what etcd needs: if it has no quorum, if the last change of its pods isn't complete, or if new pods
+// may give a member the node, the image or the memory that it lacks.
+bool must_wait_for_members(const Site& site, const HostedFacts& facts, const reconcile::Workload& etcd, const ChildObject& wanted);
+
+}  // namespace endstate::cluster

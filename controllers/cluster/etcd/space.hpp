@@ -1,0 +1,36 @@
+// plan_space checks how full etcd is and frees space. Pure; a part of plan_members (members.hpp).
+//
+// Survey      A Job queries the members' sizes and alarms every hour, or as often as snapshots are taken, and every 5 minutes if more than
+//             60 % of the quota are in use. It runs soon after a scheduler or a controller manager has ended: if etcd accepts no writes, it
+//             renews no Leases, and these programs end without theirs.
+// Defragment  A member is defragmented if that frees much space: one at a time, the leader last, after another one has become the leader.
+// Full        The alarm NOSPACE stops all writes, including the compaction by the API server. So the history is compacted up to the last
+//             survey, each member is defragmented, and the alarm is disarmed if there is space again. Otherwise the problem is reported,
+//             and the procedure is repeated every 10 minutes.
+// Corrupt     The alarm CORRUPT is never disarmed here, because a user must decide which data is right.
+#pragma once
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "controllers/cluster/etcd/input.hpp"
+
+namespace endstate::cluster {
+
+// The shortest time between surveys: after a scheduler or controller manager has ended, while etcd is filling, and otherwise.
+inline constexpr std::chrono::seconds survey_hint{60}, survey_filling{300}, survey_at_rest{3600};
+inline constexpr std::chrono::seconds heal_again{600};
+inline constexpr std::int64_t worth_defragmenting = 100 << 20;       // bytes; smaller databases aren't defragmented
+inline constexpr std::int64_t former_limit = std::int64_t{1} << 30;  // nor larger ones, if the pods' liveness probe would fail meanwhile
+
+// `running` contains the members that can be queried.
+void plan_space(const MembersInput& input, const std::vector<std::int64_t>& running, MembersPlan& out);
+
+// Returns the condition EtcdSpaceLow, or nullopt if the sizes of the members are unknown.
+std::optional<HostedLine> space_line(const std::vector<v1alpha1::EtcdMember>& members);
+
+// Returns the size in bytes at which etcd stops accepting writes, from its flags.
+std::int64_t quota_of(const Site& site, const v1alpha1::Component& etcd);
+
+}  // namespace endstate::cluster

@@ -1,0 +1,64 @@
+// HostedPass contains what the two halves of plan_hosted share during a pass.
+//
+//   plan_hosted.cpp   HostedPlanner decides on the version of each part, and reports the state and problems
+//   plan_writes.cpp   HostedWriter plans the writes: objects, keys, workloads, repairs, snapshots
+#pragma once
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "controllers/cluster/hosted/children/found.hpp"
+#include "controllers/cluster/hosted/children/site.hpp"
+#include "controllers/cluster/hosted/hosted_facts.hpp"
+#include "controllers/cluster/hosted/reach/exposure.hpp"
+#include "controllers/cluster/hosted/release/release.hpp"
+#include "reconcile/kube/workloads.hpp"
+
+namespace endstate::cluster {
+
+struct HostedPlan;  // plan_hosted.hpp
+
+struct HostedPass {
+  const HostedInput& in;
+  const Site& site;
+  const ReleaseInput& release;
+  const ReleaseDecision& decision;
+  const ExposurePlan& exposure;
+  HostedPlan& out;
+  std::string snapshot_before{};        // the version whose release waits for a snapshot; empty: none waits
+  WallTime snapshot_since{};            // the earliest start of that snapshot
+  std::optional<HostedProblem> lost{};  // a requested change that Kubernetes doesn't allow for an existing object
+
+  // ---- questions ----
+  const reconcile::Workload* found(ControlPlanePart part) const;  // null if it doesn't exist
+  const v1alpha1::ClusterPackageVersion* etcd_package() const;    // of etcd's workload; null if there is none
+  std::int64_t replicas(ControlPlanePart part) const { return part == ControlPlanePart::etcd ? site.members : site.replicas; }
+  bool rolled_out(ControlPlanePart part, Readiness readiness) const {
+    return found(part) && is_rolled_out(*found(part), replicas(part), readiness);
+  }
+
+  // ---- reports, written to `out` ----
+  void problem(std::string_view why, std::string kind, std::string name, std::string message, bool serious = true);  // the first one counts
+  void event(bool warning, std::string_view why, std::string_view action, const std::string& note);
+  void look_again_after(std::optional<std::chrono::seconds> after);  // at least 1 s; the soonest wins
+};
+
+inline HostedLine is_true(std::string_view why, std::string message = {}) {
+  return {reconcile::ConditionStatus::true_, why, std::move(message)};
+}
+inline HostedLine is_false(std::string_view why, std::string message = {}) {
+  return {reconcile::ConditionStatus::false_, why, std::move(message)};
+}
+
+// The second half.
+void plan_writes(HostedPass& pass);
+// The same while the Cluster is paused: only what makes its pods stand still, or the rollback after an abort.
+void plan_paused_writes(HostedPass& pass);
+
+void record_release(HostedPass& pass);  // release/history.cpp, for the first half
+void plan_backups(HostedPass& pass);    // controllers/cluster/etcd/backups.cpp, for the second
+
+}  // namespace endstate::cluster

@@ -1,0 +1,59 @@
+#include "controllers/model/run.hpp"
+
+#include <algorithm>
+
+namespace endstate::channel {
+namespace {
+
+// What was unwell before the turn says nothing against its versions.
+void add_health(const char* kind, const Text& name, const api::HealthNote& note, const api::ChannelTurn& turn, ClusterRun& out) {
+  if (!out.unwell.empty() || note.since < turn.start_time) return;
+  if (note.problem.empty()) {
+    out.well_since = std::max(out.well_since, note.since);
+    return;
+  }
+  out.unwell = kind + name.str() + ": " + note.problem.str();
+  out.well_since = note.since;
+}
+
+void add_addons(const api::Cluster& cluster, const api::ChannelTurn& turn, ClusterRun& out) {
+  const bool changes = follows(cluster) && !turn.release.control_plane.empty() && turn.control_plane != api::ControlPlaneOrder::stays;
+  // The add-ons of a new cluster wait for its first machines.
+  const bool had_versions = !is_empty(turn.previous) && !same_versions(turn.previous, turn.release);
+  for (const auto& addon : cluster.status.addons) {
+    if (changes && !addon.package_version.empty() && !(addon.package_version == turn.release.control_plane)) out.reached = false;
+    if (had_versions) add_health("add-on ", addon.name, addon.health, turn, out);
+  }
+}
+
+}  // namespace
+
+ClusterRun run_of(const api::Cluster& cluster, std::span<const api::MachineSet* const> sets) {
+  const auto& turn = *turn_of(cluster);
+  ClusterRun out{.reached = has_control_plane(cluster), .reached_time = turn.start_time};
+  if (const auto& history = cluster.status.history; follows(cluster) && !history.empty())
+    out.reached_time = std::max(out.reached_time, history.back().end_time);
+  for (const auto* set : sets) {
+    out.reached = out.reached && has_packages(*set, turn.release);
+    const auto& has = set->status.channel;
+    if (!has) continue;
+    out.reached_time = std::max(out.reached_time, has->reached_time);
+    if (out.behind.empty() && !has->behind.empty()) out.behind = "MachineSet " + set->metadata.name.str() + ": " + has->behind.str();
+    add_health("MachineSet ", set->metadata.name, has->health, turn, out);
+  }
+  add_addons(cluster, turn, out);
+  return out.reached ? out : ClusterRun{.reached_time = out.reached_time};
+}
+
+bool is_witness(const api::Cluster& cluster, bool with_addons) {
+  const auto is_well = [](const api::AddonStatus& addon) { return addon.health.problem.empty(); };
+  return follows(cluster) && (!with_addons || std::ranges::all_of(cluster.status.addons, is_well));
+}
+
+bool is_witness(const api::MachineSet& set) {
+  const auto& status = set.status;
+  const auto serving = status.channel ? status.channel->serving.value_or(status.ready_replicas) : 0;
+  return follows(set) && serving > 0 && 2 * serving >= status.replicas;
+}
+
+}  // namespace endstate::channel

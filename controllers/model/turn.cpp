@@ -1,0 +1,129 @@
+#include "controllers/model/turn.hpp"
+
+#include <algorithm>
+
+#include "apis/v1alpha1/reasons/channel.hpp"
+#include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/hosted.hpp"
+#include "controllers/model/history.hpp"
+
+namespace endstate::channel {
+
+bool follows(const api::Cluster& cluster) {
+  return cluster.spec.package_version && cluster.spec.package_version->from_channel.value_or(false);
+}
+bool follows(const api::MachineSet& set) { return std::ranges::any_of(set.spec.template_.spec.packages, api::is_from_channel); }
+
+const api::ChannelTurn* turn_of(const api::Cluster& cluster) {
+  const auto& turn = cluster.status.channel;
+  const auto& ref = cluster.spec.channel_ref;
+  return turn && ref && turn->name == ref->name && turn->start_time != WallTime{} ? &*turn : nullptr;
+}
+
+bool goes_back(const api::Cluster& cluster) {
+  const auto* turn = turn_of(cluster);
+  return turn != nullptr && turn->rollback.value_or(false) && turn->result == api::TurnResult::none;
+}
+
+std::string release_text(const api::ReleaseContent& release) {
+  return release.id.empty() ? "the versions from before the first release" : "release " + release.id.str();
+}
+
+std::optional<ChannelProblem> why_held(const api::Cluster& cluster, const api::ReleaseChannel* channel) {
+  const auto& turn = *turn_of(cluster);
+  const auto because = [&](std::string_view reason, const std::string& what) {
+    return ChannelProblem{reason, "ReleaseChannel " + turn.name.str() + " " + what};
+  };
+  if (channel != nullptr && is_undone(*channel, turn.release))
+    return because(api::reason::release_undone, "takes " + release_text(turn.release) + " back");
+  if (turn.result == api::TurnResult::complete || turn.rollback.value_or(false)) return std::nullopt;
+  if (turn.result == api::TurnResult::failed)
+    return because(api::reason::cluster_failed,
+                   "counts " + release_text(turn.release) + " as failed in this Cluster: " + turn.message.str());
+  if (turn.result == api::TurnResult::skipped)
+    return because(api::reason::waiting_for_channel, "has skipped the Cluster while it was out of sight, and gives it another turn");
+  if (channel == nullptr) return because(api::reason::channel_not_found, "doesn't exist");
+  if (is_paused(*channel)) return because(api::reason::paused, "is paused");
+  const auto* record = last_record_of(channel->status.history, turn.release);
+  if (record != nullptr && has_failed(*record)) return because(api::reason::release_failed, "has stopped " + release_text(turn.release));
+  if (last_completion_of(channel->status.history, turn.release) == nullptr &&
+      !same_versions(content_of(channel->spec.release), turn.release))
+    return because(api::reason::waiting_for_channel, "has replaced " + release_text(turn.release) + " by a later one");
+  return std::nullopt;
+}
+
+std::vector<api::PackageSlot> packages_of(const api::MachineSet& set) {
+  std::vector<api::PackageSlot> out;
+  for (const auto& slot : set.spec.template_.spec.packages) {
+    const bool is_told = is_from_channel(slot) && set.status.channel;
+    auto version = is_told ? api::version_in(set.status.channel->packages, slot.name) : slot.version_ref.name;
+    if (!version.empty()) out.push_back({slot.name, {std::move(version)}});
+  }
+  return out;
+}
+
+bool has_packages(const api::MachineSet& set, const api::ReleaseContent& release) {
+  const auto& has = set.status.channel;
+  return set.metadata.deleting() || std::ranges::all_of(set.spec.template_.spec.packages, [&](const api::TemplateSlot& slot) {
+           const auto wanted = std::ranges::find(release.packages, slot.name, &api::PackageSlot::name);
+           if (!is_from_channel(slot) || wanted == release.packages.end()) return true;
+           return has && has->reached && std::ranges::count(has->packages, *wanted) > 0;
+         });
+}
+
+bool has_control_plane(const api::Cluster& cluster) {
+  const auto& turn = *turn_of(cluster);
+  if (!follows(cluster) || turn.release.control_plane.empty() || turn.control_plane == api::ControlPlaneOrder::stays) return true;
+  const auto& plane = cluster.status.control_plane;
+  return plane.package_version == turn.release.control_plane &&
+         std::ranges::all_of(plane.upgrade_plan, [](const auto& step) { return step.state == api::PlanStepState::done; });
+}
+
+Text control_plane_heading(const api::Cluster& cluster) {
+  const auto& status = cluster.status;
+  const auto& steps = status.control_plane.upgrade_plan;
+  const auto has_begun = [](const api::UpgradeStep& step) { return step.start_time != WallTime{}; };
+  if (!steps.empty() && status.control_plane.rejected_package_version.empty() &&
+      (std::ranges::any_of(steps, has_begun) || !status.operations.empty()))
+    return steps.back().to;
+  if (!status.control_plane.package_version.empty() || status.history.empty()) return status.control_plane.package_version;
+  return status.history.back().package_version;  // it is being created
+}
+
+Text wanted_control_plane(const api::Cluster& cluster, const api::ReleaseChannel* channel, const std::vector<Ref<api::MachineSet>>& sets) {
+  const auto* turn = turn_of(cluster);
+  if (turn == nullptr || turn->release.control_plane.empty() || turn->control_plane == api::ControlPlaneOrder::stays ||
+      why_held(cluster, channel))
+    return control_plane_heading(cluster);
+  const bool waits = turn->control_plane == api::ControlPlaneOrder::last && turn->result != api::TurnResult::complete &&
+                     !std::ranges::all_of(sets, [&](const auto& set) { return has_packages(*set, turn->release); });
+  return waits ? control_plane_heading(cluster) : turn->release.control_plane;
+}
+
+Ref<api::ReleaseChannel> channel_of(const reconcile::View& view, const api::Cluster& cluster) {
+  return cluster.spec.channel_ref ? view.get<api::ReleaseChannel>("", {}, cluster.spec.channel_ref->name) : nullptr;
+}
+
+bool has_turn_changed(const api::Cluster& before, const api::Cluster& after) {
+  const auto subscribed = [](const api::Cluster& c) {
+    const auto* found = reconcile::find_condition(c.status.conditions, api::condition::subscribed);
+    return found != nullptr ? found->message : Text();
+  };
+  const auto &a = before.status.control_plane, &b = after.status.control_plane;
+  return before.spec.channel_ref != after.spec.channel_ref || before.spec.package_version != after.spec.package_version ||
+         before.status.channel != after.status.channel || !(a.package_version == b.package_version) || a.upgrade_plan != b.upgrade_plan ||
+         !(subscribed(before) == subscribed(after));
+}
+
+std::vector<Ref<api::Cluster>> clusters_to_wake(const reconcile::View& view, const api::ReleaseChannel* before,
+                                                const api::ReleaseChannel* after) {
+  if (before != nullptr && after != nullptr && is_paused(*before) == is_paused(*after) && before->spec.release == after->spec.release &&
+      before->status.observed_generation == after->status.observed_generation &&
+      std::ranges::equal(before->status.history, after->status.history, {}, &api::ReleaseRecord::result, &api::ReleaseRecord::result))
+    return {};
+  auto clusters = view.by_index<api::Cluster>("", clusters_by_channel, (after != nullptr ? after : before)->metadata.name);
+  std::erase_if(clusters, [](const auto& c) { return turn_of(*c) == nullptr; });
+  return clusters;
+}
+
+}  // namespace endstate::channel

@@ -1,0 +1,63 @@
+// What a Cluster's turn (Cluster.status.channel) means for its control plane and its sets. Their loops, the channel's loop and the plugin
+// all read it with these functions. Pure.
+#pragma once
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "apis/v1alpha1/cluster.hpp"
+#include "apis/v1alpha1/machine_set.hpp"
+#include "apis/v1alpha1/release_channel.hpp"
+#include "reconcile/cache/view.hpp"
+
+namespace endstate::channel {
+
+namespace api = v1alpha1;
+using reconcile::Ref, reconcile::Text, reconcile::WallTime;
+
+struct ChannelProblem {
+  std::string_view reason;
+  std::string message;
+};
+
+// Whether the control plane, or a package of the set, says fromChannel.
+bool follows(const api::Cluster& cluster);
+bool follows(const api::MachineSet& set);
+
+// Returns null if the channel in channelRef hasn't given the Cluster a turn.
+const api::ChannelTurn* turn_of(const api::Cluster& cluster);
+bool goes_back(const api::Cluster& cluster);  // its turn is a rollback, and lasts
+std::string release_text(const api::ReleaseContent& release);
+
+// Returns why nothing more may begin to get the versions of the Cluster's turn, which must exist. A rollback is held only
+// if its own versions were taken back since.
+std::optional<ChannelProblem> why_held(const api::Cluster& cluster, const api::ReleaseChannel* channel);
+
+// Returns the packages of a template, with the versions that the set's status has for fromChannel. Slots without one are left out.
+std::vector<api::PackageSlot> packages_of(const api::MachineSet& set);
+// Says whether the machines of the set have what the release has for them.
+bool has_packages(const api::MachineSet& set, const api::ReleaseContent& release);
+// Says whether the control plane has what the Cluster's turn, which must exist, asks of it.
+bool has_control_plane(const api::Cluster& cluster);
+// Returns the version that a control plane runs, or that it has begun to get. Empty: none.
+Text control_plane_heading(const api::Cluster& cluster);
+// Returns the version that stands for fromChannel now. Empty: the control plane can't be created yet.
+Text wanted_control_plane(const api::Cluster& cluster, const api::ReleaseChannel* channel, const std::vector<Ref<api::MachineSet>>& sets);
+
+// ---- for loops ----
+
+// Value: the channel in channelRef or, if there is none, the one that has written the status.
+inline constexpr reconcile::Index clusters_by_channel = reconcile::index<api::Cluster>("channel", [](const api::Cluster& c, auto& emit) {
+  if (c.spec.channel_ref)
+    emit(c.spec.channel_ref->name.view());
+  else if (c.status.channel)
+    emit(c.status.channel->name.view());
+});
+Ref<api::ReleaseChannel> channel_of(const reconcile::View& view, const api::Cluster& cluster);
+// Says whether one of the functions above may give another answer for the Cluster.
+bool has_turn_changed(const api::Cluster& before, const api::Cluster& after);
+// Returns the subscribers for which this change of their channel may begin or end a hold.
+std::vector<Ref<api::Cluster>> clusters_to_wake(const reconcile::View& view, const api::ReleaseChannel* before,
+                                                const api::ReleaseChannel* after);
+
+}  // namespace endstate::channel

@@ -1,0 +1,57 @@
+#!/usr/bin/env bash
+# Tests the policies by which the machines of a Hosted cluster go before its control plane: against the garbage collector, which a deletion
+# in the foreground sets to work, and against the deletion of the namespace.
+set -euo pipefail
+export RUN_DIR=.run/test-deletion PORT_BASE=${TEST_PORT_BASE:-17000} SIM_HOSTS=1 HOSTED_CONTROL_PLANES=1
+# shellcheck source=hack/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
+# shellcheck source=e2e/scenarios/cases.sh
+source "$ROOT/e2e/scenarios/cases.sh"
+cd "$ROOT"
+
+hack/down.sh
+trap hack/down.sh EXIT
+hack/up.sh >/dev/null
+
+explain() { kubectl_admin get clusters.endstate.dev -A -o yaml; }
+kubectl_admin create namespace shop
+kubectl_admin create namespace other
+kubectl_admin apply -n shop -f - <<'YAML'
+apiVersion: endstate.dev/v1alpha1
+kind: Cluster
+metadata: {name: prod}
+spec: {packageVersion: {name: v}, controlPlane: {type: Hosted}}
+---
+apiVersion: endstate.dev/v1alpha1
+kind: Machine
+metadata: {name: worker}
+spec: {clusterName: prod}
+YAML
+has_machine() { [[ $(kubectl_admin get clusters.endstate.dev prod -n shop -o jsonpath='{.status.machines.replicas}') == 1 ]]; }
+check "the Cluster has a machine" within 60 has_machine
+
+kubectl_admin create -n shop -f - <<YAML
+apiVersion: v1
+kind: Service
+metadata:
+  name: part
+  labels: {endstate.dev/cluster-name: prod}
+  ownerReferences:
+  - apiVersion: endstate.dev/v1alpha1
+    kind: Cluster
+    name: prod
+    uid: $(kubectl_admin get clusters.endstate.dev prod -n shop -o jsonpath='{.metadata.uid}')
+spec: {clusterIP: None}
+YAML
+try_delete() { kubectl_admin delete --dry-run=server "$@"; }
+collect() { try_delete service part -n shop --as system:serviceaccount:kube-system:generic-garbage-collector; }
+is_refused() { ! "$@"; }
+check "the policies are in force" within 60 is_refused collect
+refuses "the garbage collector leaves the control plane alone" "go first" collect
+check "a person may delete a part of it" try_delete service part -n shop
+
+refuses "the namespace can't be deleted" "still has machines" try_delete namespace shop
+check "another one can" try_delete namespace other
+kubectl_admin annotate clusters.endstate.dev prod -n shop endstate.dev/force-delete="its hosts are gone"
+check "and so can this one, by force" within 30 try_delete namespace shop
+finish
