@@ -55,12 +55,21 @@ run_unit() {
   record "unit tests ($TEST_PRESET)" "$status" $(count_catch "$log")
 }
 
-# A fixed set of seeds, of which RECONCILE_SEED_PERCENT plays a part, as in the unit tests.
+# Fixed seeds, of which RECONCILE_SEED_PERCENT plays a part, as in the unit tests; those that once failed; and some that follow from the
+# commit's files, so that each commit tries new ones, and always the same.
 run_sim() {
-  local status=0 log=$RUN_DIR/sim.log percent=${RECONCILE_SEED_PERCENT:-100}
+  local status=0 log=$RUN_DIR/sim.log percent=${RECONCILE_SEED_PERCENT:-100} tree stories seed
   mkdir -p "$RUN_DIR"
   SIM_STORIES=machines SIM_SEED=1 SIM_SEEDS=$((2 * percent)) e2e/sim/run.sh 2>&1 | tee "$log" || status=$?
   SIM_STORIES=releases SIM_SEED=1 SIM_SEEDS=$(((6 * percent + 9) / 10)) e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
+  while read -r stories seed; do
+    SIM_STORIES=$stories SIM_SEED=$seed SIM_SEEDS=1 e2e/sim/run.sh 2>&1 </dev/null | tee -a "$log" || status=$?
+  done < <(grep -v '^#' e2e/sim/failed_seeds.txt)
+  if tree=$(git rev-parse --quiet --verify 'HEAD^{tree}' 2>/dev/null); then
+    seed=$((16#${tree:0:10} + 1))
+    say "the seeds of this commit: SIM_SEED=$seed SIM_SEEDS=5 make sim"
+    SIM_SEED=$seed SIM_SEEDS=5 e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
+  fi
   build/release/whole_sim --check-itself 2>&1 | tee -a "$log" || status=$?
   record simulation "$status" "$(grep -c '^ok - ' "$log" || true)" "$(grep -c '^not ok - ' "$log" || true)"
 }

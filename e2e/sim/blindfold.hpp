@@ -26,6 +26,8 @@ inline constexpr Blindfold blindfolds[] = {
     {"freezes", "stop", R"("schedules")", R"("unseen")", R"("clusterSelector")"},
     {"concurrency", "limits", R"("maxConcurrent")", R"("unseen")", R"("clusterSelector")"},
     {"windows", "limits", R"("windows")", R"("unseen")", R"("clusterSelector")"},
+    {"budget-availability", "limits", R"("maxUnavailable")", R"("unseen")", R"("clusterSelector")"},
+    {"set-availability", "limits", R"("maxUnavailable":)", R"("maxUnavailable":9)", R"("machineTimeoutSeconds":300,"maxUnavailable")"},
     {"ready-node", "healthy", R"("KubeletReady","status":"True")", R"("KubeletReady","status":"False")", "example.com/marked"},
     {"analysis", "canary", R"("analysis":{"checks":[{"count")", R"("unseen":{"checks":[{"count")"},
     {"metric", "good-revision", R"([0,"0"])", R"([0,"1"])"},
@@ -43,6 +45,7 @@ inline constexpr Blindfold blindfolds[] = {
     {"wave-checks", "bad-release", R"([0,"0.5"])", R"([0,"0"])", "", false, true},
     {"wave-metric", "good-release", R"([0,"0"])", R"([0,"1"])", "", false, true},
     {"reached", "status", R"("reached":false)", R"("reached":true)", "", false, true},
+    {"undone", "way-back", R"("undone":true)", R"("unseen":true)", "", false, true},
     {"on-failure", "ends", R"("action":"RollbackAll","maxClusters")", R"("action":"Pause","maxClusters")", "", false, true},
 };
 

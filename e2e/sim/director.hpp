@@ -32,6 +32,7 @@ class People {
   void say(const std::string& word, const Step& step, const std::string& text, const std::function<bool(bool)>& write);
   void until_done(const std::function<bool()>& write);
   void lose(const Step& step);
+  void lose_set_status();
   const api::Machine* choose_machine(const Step& step) const;
 
   // on_call.cpp
@@ -39,6 +40,7 @@ class People {
   const api::Repair* choose_repair(const Step& step) const;
   void end_repair(const Step& step);
   void acknowledge(const Step& step);
+  void answer_set();
   void remove_finalizer(const Step& step);
   void release_orphan(const std::string& host, const std::string& machine_uid, int asked);
 

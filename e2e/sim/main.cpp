@@ -27,10 +27,12 @@ void tell(const Story& story, const Outcome& outcome) {
 std::uint64_t play_seeds(const SimOptions& options) {
   std::uint64_t failed = 0, played = 0;
   seconds simulated{};
+  ExcuseCounts excused{};
   for (auto seed = options.first; seed < options.first + options.count; seed += options.stride, ++played) {
     auto story = options.releases ? release_story_of(seed) : story_of(seed);
     auto outcome = play(story, options.watching);
     simulated += outcome.simulated;
+    for (std::size_t i = 0; i < excused.size(); ++i) excused[i] += outcome.excused[i];
     if (const auto v = outcome.violation) {
       std::cout << "not ok - seed " << seed << (options.releases ? " of releases" : "") << " breaks '" << v->invariant << "': " << v->text
                 << std::endl;
@@ -42,6 +44,8 @@ std::uint64_t play_seeds(const SimOptions& options) {
     }
     if (outcome.violation || options.tell) tell(story, outcome);
   }
+  for (std::size_t i = 0; i < excused.size(); ++i)
+    if (excused[i] > 0) std::cout << "excused " << excuse_names[i] << ' ' << excused[i] << '\n';
   const double cpu = static_cast<double>(std::clock()) / CLOCKS_PER_SEC;
   std::cout << "played " << played << " failed " << failed << " simulated " << simulated.count() << " cpu " << cpu << std::endl;
   return failed;

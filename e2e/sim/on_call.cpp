@@ -32,6 +32,7 @@ void People::end_repair(const Step& step) {
   const auto name = repair->metadata.name.str();
   stage_.truth.words["cancel " + repair->metadata.uid.str().substr(0, 8)] = stage_.now();  // so begin the ids of its orders
   stage_.truth.left_alone.insert(repair->spec.subject.uid.str());
+  if (step.move == Move::delete_repair) stage_.truth.repair_deleted.insert(repair->spec.subject.uid.str());
   stage_.tell("a person " + std::string(step.move == Move::cancel_repair ? "cancels" : "deletes") + " Repair " + name);
   if (step.move == Move::cancel_repair)
     stage_.site.patch(resource_of<api::Repair>, name, annotation(api::annotation::cancel, "by a person"));
@@ -52,6 +53,28 @@ void People::acknowledge(const Step& step) {
     stage_.truth.repair_asked.insert(still->spec.subject.uid.str());
     stage_.site.patch(resource_of<api::Repair>, name, annotation(api::annotation::release, ticket));
   });
+}
+
+// As docs/runbook/CurrentRevisionUnknown.md says: of the revisions that machines have, the person names the one that was good before.
+void People::answer_set() {
+  stage_.after(std::chrono::minutes(2), [this] { answer_set(); });
+  const auto& status = stage_.records.set().status;
+  const auto* stalled = reconcile::find_condition(status.conditions, api::condition::stalled);
+  if (stalled == nullptr || stalled->reason != "CurrentRevisionUnknown" || stage_.site.troubles.api_down > 0) return;
+  std::string oldest;
+  auto its_place = good_.size() + 1;
+  for (const auto& [name, machine] : stage_.records.machines.all) {
+    const auto is_its = [&packages = machine.spec.packages](const Versions& versions) {
+      return std::ranges::all_of(packages, [&](const auto& p) { return p.version_ref.name == versions.at(p.name.str()); });
+    };
+    const auto is_bad = [&](const api::PackageSlot& p) { return stage_.truth.is_bad(p.version_ref.name); };
+    const auto place = static_cast<std::size_t>(std::ranges::find_if(good_, is_its) - good_.begin());
+    if (place >= its_place || std::ranges::any_of(machine.spec.packages, is_bad)) continue;
+    its_place = place;
+    oldest = machine.metadata.labels.get(api::label::revision);
+  }
+  stage_.tell("a person says that revision " + oldest + " is the current one");
+  stage_.site.patch(resource_of<api::MachineSet>, the_set, annotation(api::annotation::current_revision, oldest));
 }
 
 // What docs/runbook/MachineGone.md advises against.

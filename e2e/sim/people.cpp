@@ -36,6 +36,7 @@ void People::install() {
   push(first);
   stage_.truth.replicas = stage_.setup.machines;
   site.patch(resource_of<api::MachineSet>, the_set, {{"spec", {{"replicas", stage_.truth.replicas}}}});
+  answer_set();
 }
 
 void People::act(const Step& step) {
@@ -200,6 +201,17 @@ const api::Machine* People::choose_machine(const Step& step) const {
   return among.empty() ? nullptr : among[step.who % among.size()];
 }
 
+void People::lose_set_status() {
+  auto& truth = stage_.truth;
+  if (!stage_.records.set().spec.replicas) return;  // the status is the only record of its size
+  stage_.tell("the set's status is lost");
+  truth.set_forgot = stage_.now();
+  truth.edit_unseen = truth.edit_unseen || stage_.now() - truth.drains_raised < seconds(30);
+  if (stage_.excuses(Excuse::no_record, truth.revisions_deleted != never))
+    std::erase_if(truth.words, [](const auto& word) { return word.first.starts_with("abort "); });
+  stage_.site.patch(resource_of<api::MachineSet>, the_set, {{"status", nullptr}}, "status");
+}
+
 void People::lose(const Step& step) {
   auto& site = stage_.site;
   if (step.move == Move::delete_ledger) {
@@ -208,17 +220,20 @@ void People::lose(const Step& step) {
     site.remove(resource_of<api::GuardLedger>, the_cluster);
     return;
   }
-  if (step.move == Move::lose_set_status) {
-    if (!stage_.records.set().spec.replicas) return;  // the status is the only record of its size
-    stage_.tell("the set's status is lost");
-    stage_.truth.set_forgot = stage_.now();
-    stage_.truth.edit_unseen = stage_.truth.edit_unseen || stage_.now() - stage_.truth.drains_raised < seconds(30);
-    std::erase_if(stage_.truth.words, [](const auto& word) { return word.first.starts_with("abort "); });
-    site.patch(resource_of<api::MachineSet>, the_set, {{"status", nullptr}}, "status");
+  if (step.move == Move::lose_set_status) return lose_set_status();
+  if (step.move == Move::lose_all_statuses) {
+    lose_set_status();
+    stage_.tell("the statuses of all Machines are lost");
+    for (auto& host : stage_.truth.hosts) host.last_harmed = stage_.now();  // as for the loss of a single one
+    for (const auto& text : site.meta.list(resource_of<api::Machine>))
+      site.patch(resource_of<api::Machine>, json::parse(text)["metadata"].value("name", ""), {{"status", nullptr}}, "status");
     return;
   }
   if (step.move == Move::delete_revisions) {
     stage_.tell("the set's ControllerRevisions are deleted");
+    stage_.truth.revisions_deleted = stage_.now();
+    if (stage_.excuses(Excuse::no_record, stage_.truth.set_forgot != never))
+      std::erase_if(stage_.truth.words, [](const auto& word) { return word.first.starts_with("abort "); });
     for (const auto& text : site.meta.list(resource_of<reconcile::ControllerRevision>))
       site.remove(resource_of<reconcile::ControllerRevision>, json::parse(text)["metadata"].value("name", ""));
     return;
@@ -234,6 +249,7 @@ void People::lose(const Step& step) {
     site.remove(resource_of<api::Machine>, name);
   } else if (step.move == Move::delete_node) {
     stage_.tell("the Node " + host + " is deleted");
+    stage_.truth.host(host)->node_deleted = stage_.now();
     stage_.truth.words.erase("cordon " + host);
     site.remove(resource_of<reconcile::Node>, host);
   } else if (step.move == Move::delete_assignment) {

@@ -29,7 +29,7 @@ class Performance {
     if (!violation) violation = perform();
     if (!watching_.dump.empty()) dump();
     return {std::move(violation), std::chrono::floor<seconds>(stage_.now().time_since_epoch()), stage_.site.world.trace(),
-            std::move(stage_.lines)};
+            std::move(stage_.lines), stage_.excused};
   }
 
  private:
@@ -47,7 +47,7 @@ class Performance {
     while (!judge_.violation() && stage_.now() < end) {
       stage_.site.world.run_for(std::min<std::chrono::nanoseconds>(tick, end - stage_.now()));
       run_kubernetes(stage_);
-      if constexpr (requires { judge_.look(); }) judge_.look();
+      judge_.look();
       follow_cues();
     }
     return !judge_.violation();

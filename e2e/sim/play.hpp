@@ -9,6 +9,7 @@ struct Outcome {
   seconds simulated{};
   std::uint64_t trace = 0;         // a hash over the times of all that happened
   std::vector<std::string> lines;  // the steps; indented, what the operator did
+  ExcuseCounts excused{};
 };
 
 struct Watching {

@@ -29,10 +29,13 @@ play() { # STORIES
   done
   for pid in "${players[@]}"; do wait "$pid" || status=1; done
   players=()
-  grep -hv '^played ' "$logs"/* || true
+  grep -hvE '^(played|excused) ' "$logs"/* || true
+  sed -n "s/^not ok - seed \([0-9]*\) .*/to play it again: SIM_STORIES=$1 SIM_SEED=\1 make sim/p" "$logs"/*
   awk -v count="$count" -v status="$status" -v stories="$1" '
     /^played / { played += $2; failed += $4; simulated += $6; cpu += $8 }
+    /^excused / { if (!($2 in times)) names[++known] = $2; times[$2] += $3 }
     END {
+      for (i = 1; i <= known; i++) printf "%s%s %d%s", i == 1 ? "excused: " : ", ", names[i], times[names[i]], i == known ? "\n" : ""
       if (played < count) print "not ok - the simulation has crashed"
       if (played) printf "%s - %d of %d seeds of %s break no invariant: %.0f simulated hours, %.2f seeds a second on one core\n",
         status ? "not ok" : "ok", played - failed, played, stories, simulated / 3600, played / cpu

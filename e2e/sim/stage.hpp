@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "e2e/sim/excuses.hpp"
 #include "e2e/sim/records.hpp"
 #include "e2e/sim/site.hpp"
 #include "e2e/sim/truth.hpp"
@@ -22,6 +23,13 @@ struct Stage {
   bool is_verbose = false;         // the lines also tell how each machine's health changes
   std::string cued;                // during a step that has waited for a cue: the Machine that gave it
 
+  ExcuseCounts excused{};
+
+  // A judge calls this only when it would fail otherwise. Returns `applies`.
+  bool excuses(Excuse excuse, bool applies = true) {
+    excused[static_cast<std::size_t>(excuse)] += applies ? 1 : 0;
+    return applies;
+  }
   MonoTime now() const { return site.world.now(); }
   seconds time() const { return std::chrono::floor<seconds>(now() - began); }
   const api::Machine* subject() const { return records.machines.find(cued); }

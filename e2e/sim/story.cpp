@@ -68,6 +68,10 @@ constexpr Odds odds[] = {
 constexpr Odds release_odds[] = {
     {Move::release, 12},
     {Move::revert, 4},
+    {Move::undo, 6},
+    {Move::apply_from_git, 5},
+    {Move::host_breaks, 4, 30s, 25min},
+    {Move::cordon, 3, 1min, 20min},
     {Move::retry_release, 2},
     {Move::pause_channel, 4, 30s, 10min},
     {Move::reject_release, 2},
@@ -196,7 +200,13 @@ Story with_cued_steps(Story story, Dice& dice) {
 
 Story story_of(std::uint64_t seed) {
   Dice dice(seed);
-  return with_cued_steps(with_steps({.seed = seed, .setup = setup_of(dice)}, dice, odds, 70min), dice);
+  auto story = with_cued_steps(with_steps({.seed = seed, .setup = setup_of(dice)}, dice, odds, 70min), dice);
+  // New moves are drawn last, so that the seeds of failed_seeds.txt keep their other steps.
+  if (dice.below(6) == 0 && !story.steps.empty()) {
+    const auto at = story.steps.begin() + dice.below(story.steps.size());
+    story.steps.insert(at, {.at = at->at, .move = Move::lose_all_statuses});
+  }
+  return story;
 }
 
 Story release_story_of(std::uint64_t seed) {
@@ -208,7 +218,8 @@ Story release_story_of(std::uint64_t seed) {
                     .clusters = clusters,
                     .wave_concurrent = dice.from(1, 2),
                     .soak = dice.between(0s, 3min),
-                    .on_failure = actions[dice.below(std::size(actions))]};
+                    .on_failure = actions[dice.below(std::size(actions))],
+                    .recreating = dice.below(2 * clusters)};
   return with_steps({.seed = seed, .setup = setup}, dice, release_odds, 50min);
 }
 
@@ -216,7 +227,8 @@ std::string describe(const Setup& s) {
   const auto n = [](std::int64_t number) { return std::to_string(number); };
   if (s.clusters > 0)
     return n(s.clusters) + " clusters of 2 machines in the waves test, canary and prod; " + n(s.wave_concurrent) + " at once, a soak of " +
-           n(s.soak.count()) + " s, and " + std::string(s.on_failure) + " on a failure";
+           n(s.soak.count()) + " s, and " + std::string(s.on_failure) + " on a failure" +
+           (s.recreating < s.clusters ? "; c" + n(s.recreating) + " has the type Recreate" : "");
   return n(s.machines) + " machines on " + n(s.hosts()) + " hosts in " + n(s.racks) + " racks, " + (s.bmcs ? "with" : "without") +
          " BMCs, in " + (s.own_cluster ? "a cluster of their own" : "the meta cluster") + (s.slow_pods ? ", with slow pods" : "") +
          "\nrollouts: " + (s.recreate ? "Recreate" : "InPlace") + ", a canary of " + n(s.canary) + ", maxUnavailable " +

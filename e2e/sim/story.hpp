@@ -55,7 +55,9 @@ enum class Move : std::uint8_t {
   delete_ledger,
   lose_set_status,
   lose_machine_status,
+  lose_all_statuses,  // of the set and its Machines, as in a restore from a backup of objects
   // Only in stories of releases (releases/).
+  undo,  // by the plugin, so Git still has what it had
   retry_release,
   pause_channel,
   reject_release,
@@ -134,6 +136,7 @@ struct Setup {
   std::int64_t wave_concurrent = 1;
   seconds soak{};
   std::string_view on_failure{};
+  std::uint32_t recreating = ~0U;  // the cluster whose set has the type Recreate, if there is one with this number
   std::uint32_t hosts() const { return machines + spare_hosts; }
 };
 

@@ -20,7 +20,7 @@ struct HostTruth {
   MonoTime last_well = never, last_unwell = never;
   MonoTime last_harmed = never;                       // by a fault of its own or by a person, and not by what was installed
   MonoTime last_heard = never, last_unheard = never;  // its kubelet
-  MonoTime last_served = never, last_panicked = never, last_uncordoned = never;
+  MonoTime last_served = never, last_panicked = never, last_uncordoned = never, node_deleted = never;
   int faults = 0;                // counts the steps that break it now
   MonoTime fault_began = never;  // of the last such step
   bool reboot_heals = false;     // ... and whether a reboot by the agent heals its fault
@@ -34,13 +34,14 @@ struct ClusterTruth {
   std::size_t wave = 0;
   std::set<std::size_t> waves{};  // all that it has been in
   MonoTime interrupted = never;   // until when something has kept its turn from going as usual
-  bool is_forgotten = false;      // its turn, or the channel's history, was lost at some time
+  bool is_forgotten = false;      // its turn was lost at some time
+  bool recreates = false;         // the type of its set
 };
 enum class Flaw : std::uint8_t { none, install_fails, errors_everywhere, errors_from_canary };
 struct ReleaseTruth {
   Flaw flaw{};
   std::set<std::string> approved{};  // "WAVE/GATE"
-  bool is_rejected = false;          // in its last attempt
+  bool is_rejected = false;          // by a person, or with an excuse
 };
 
 struct Truth {
@@ -54,13 +55,14 @@ struct Truth {
 
   // Words by which people forbid something, and since when they hold: "pause", "freeze", "abort REVISION", "cordon HOST", ...
   std::map<std::string, MonoTime, std::less<>> words;
-  std::set<std::string, std::less<>> repair_asked;  // Machines, by uid
-  std::set<std::string, std::less<>> left_alone;    // the same: a person has cancelled or deleted its Repair
-  std::set<std::string, std::less<>> deleted;       // the same: a person has deleted it
-  std::set<std::string, std::less<>> orphaned;      // the same: ... and has removed its finalizer
-  std::set<std::string, std::less<>> ever_aborted;  // revisions
+  std::set<std::string, std::less<>> repair_asked;    // Machines, by uid
+  std::set<std::string, std::less<>> left_alone;      // the same: a person has cancelled or deleted its Repair
+  std::set<std::string, std::less<>> repair_deleted;  // the same: ... has deleted it
+  std::set<std::string, std::less<>> deleted;         // the same: a person has deleted it
+  std::set<std::string, std::less<>> orphaned;        // the same: ... and has removed its finalizer
+  std::set<std::string, std::less<>> ever_aborted;    // revisions
   std::int64_t replicas = 0;
-  MonoTime scaled = never, drains_raised = never, set_forgot = never;
+  MonoTime scaled = never, drains_raised = never, set_forgot = never, revisions_deleted = never;
   bool edit_unseen = false;  // drains got more time just when the set lost its status, by which it knows of such an edit
 
   MonoTime last_disturbed = never;  // the operators' view may be late: by the network, a freeze, or an API server

@@ -12,6 +12,10 @@ constexpr seconds well_for_sure{120};  // a host that has been well for so long 
 constexpr seconds grant_lasts{60};     // the guard counts an operation up to this long before it begins
 constexpr std::int64_t most_assignments = 200;
 
+bool is_rolling(const api::MachineSet& set) {
+  const auto& rollout = set.status.rollout;
+  return rollout && rollout->phase != api::RolloutPhase::complete && rollout->phase != api::RolloutPhase::rolled_back;
+}
 bool is_update(const api::Machine& m) { return m.status.operation && m.status.operation->type == OperationType::update; }
 bool is_ready(const api::Machine& m) { return reconcile::is_true(m.status.conditions, api::condition::ready); }
 
@@ -43,15 +47,16 @@ std::string health_of(const api::Machine& machine) {
 void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
   if (after == nullptr) return;
   const auto name = after->metadata.name.str();
-  if (before == nullptr) out_already_.erase(name);
-  if (!after->status.host_ref) repair_reboots_.erase(name);  // its status, with the record of its repairs, is lost
-  if (before != nullptr && before->status.operation && !after->status.host_ref) lost_updates_.insert(before->status.operation->id.str());
+  if (before == nullptr) {  // a new Machine may have the name of an earlier one
+    out_already_.erase(name);
+    repair_reboots_.erase(name);
+  }
+  availability_.saw(*after);
+  if (!after->status.host_ref && repair_reboots_.contains(name) &&
+      stage_.excuses(Excuse::no_record, truth_.repair_deleted.contains(after->metadata.uid.view())))
+    repair_reboots_.erase(name);
   if (stage_.is_verbose && (before == nullptr || health_of(*before) != health_of(*after)))
     stage_.tell("        " + name + " has" + health_of(*after));
-  if (is_ready(*after))
-    unready_.erase(name);
-  else
-    unready_.try_emplace(name, stage_.now());
   if (before != nullptr && before->spec.packages != after->spec.packages) {
     if (is_ready(*before))
       out_already_.erase(name);
@@ -67,7 +72,7 @@ void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
     condemned_.insert(after->metadata.uid.str());
   if (!is_by_operator()) return;
   if (before == nullptr) {
-    check_pauses(name + " is created", stage_.setup.recreate && !truth_.ever_aborted.empty());
+    check_pauses(name + " is created", replaces_for_abort());
     const auto live = std::ranges::count_if(records_.machines.all, [](const auto& m) { return !m.second.metadata.deleting(); });
     if (live > truth_.replicas && is_known(truth_.scaled))
       fail("limits", name + " is machine " + std::to_string(live) + " of " + std::to_string(truth_.replicas));
@@ -83,7 +88,7 @@ void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
 
 void Judge::check_pauses(const std::string& what, bool is_asked_for) {
   if (holds("pause cluster")) fail("stop", what + " while the Cluster is paused");
-  if (!holds("pause set") || is_asked_for) return;
+  if (is_asked_for || !holds("pause set")) return;
   fail("stop", what + " while the set is paused");
 }
 
@@ -91,15 +96,24 @@ void Judge::check_pauses(const std::string& what, bool is_asked_for) {
 bool Judge::goes_back(const api::Machine& machine) const {
   const auto& op = *machine.status.operation;
   if (op.type == OperationType::rollback && op.revision == machine.status.revision) return true;
-  return !truth_.ever_aborted.empty() &&
-         (op.type == OperationType::rollback || op.type == OperationType::delete_ || op.revision == records_.set().status.current_revision);
+  if (!aborted_in_pause_) return false;
+  return op.type == OperationType::delete_ ? is_taken_back(machine) : op.revision == records_.set().status.current_revision;
+}
+
+// Says whether Recreate deletes the machine to be rid of a revision that was rejected or reverted.
+bool Judge::is_taken_back(const api::Machine& machine) const {
+  const auto& set = records_.set().status;
+  return stage_.setup.recreate && set.current_revision != machine.metadata.labels.get(api::label::revision) &&
+         (set.update_revision == set.current_revision ||
+          std::ranges::count(set.rejected_revisions, set.update_revision, &api::RejectedRevision::revision) > 0);
 }
 
 void Judge::check_healthy(const api::Machine& machine, const std::string& what) {
-  if (truth_.repair_asked.contains(machine.metadata.uid.view()) || !machine.status.host_ref) return;
+  if (!machine.status.host_ref) return;
   const auto& host = *truth_.host(machine.status.host_ref->name);
   const auto well = std::chrono::floor<seconds>(stage_.now() - std::max({host.last_unwell, host.fault_began, truth_.last_restored}));
-  if (well > well_for_sure) fail("healthy", what + ", but its host has been well for " + clock_text(well));
+  if (well > well_for_sure && !stage_.excuses(Excuse::asked_repair, truth_.repair_asked.contains(machine.metadata.uid.view())))
+    fail("healthy", what + ", but its host has been well for " + clock_text(well));
 }
 
 void Judge::check_planned(const api::Machine& machine, const std::string& what) {
@@ -128,7 +142,7 @@ void Judge::saw_operation(const api::Machine& before, const api::Machine& machin
   stage_.tell("    " + what + (op.step || op.revision.empty() ? "" : ", to revision " + op.revision.str()));
   const bool deleted_by_person = truth_.deleted.contains(machine.metadata.uid.view());
   check_pauses(what, deleted_by_person || goes_back(machine));
-  if (op.type != OperationType::rollback && !(op.type == OperationType::delete_ && stage_.setup.recreate) && holds("freeze"))
+  if (op.type != OperationType::rollback && !(op.type == OperationType::delete_ && is_taken_back(machine)) && holds("freeze"))
     fail("stop", what + " in a freeze");
   if (op.type == OperationType::update && holds("abort " + op.revision.str()) && records_.set().status.current_revision != op.revision)
     fail("stop", what + " after its revision was aborted");
@@ -139,6 +153,7 @@ void Judge::saw_operation(const api::Machine& before, const api::Machine& machin
     check_healthy(machine, what);
     check_planned(machine, what);
     if (op.step == api::RepairStepType::reboot) check_interval(machine);
+    if (op.step == api::RepairStepType::evict) evicted_[machine.status.host_ref->name.str()] = stage_.now();
   }
   if (machine.status.host_ref)  // the reboot of an operation that this one replaces may be under way
     boots_[machine.metadata.name.str()] = stage_.host(machine.status.host_ref->name).boots() + (before.status.operation ? 1 : 0);
@@ -155,39 +170,39 @@ void Judge::check_limits(const api::Machine& before, const api::Operation& op) {
   };
   if (op.type == OperationType::update) {
     updates_.try_emplace(op.id.str(), stage_.now());  // after the loss of a status, the same one begins again
-    lost_updates_.erase(op.id.str());
     std::erase_if(updates_, [&](const auto& update) { return stage_.now() - update.second > budget_period - grant_lasts; });
-    const auto is_on_record = [&](const auto& update) { return !lost_updates_.contains(update.first); };
-    exceeds(std::ranges::count_if(updates_, is_on_record), setup.budget_window, " updates begin in one window of ");
+    exceeds(std::ssize(updates_), setup.budget_window, " updates begin in one window of ");
     exceeds(count(is_update), setup.budget_concurrent, " updates run at once, and maxConcurrent is ");
   }
-  if (!is_ready(before) || before.status.operation || before.metadata.deleting() ||
-      truth_.words.contains("cordon " + before.status.host_ref->name.str()))
-    return;
-  const auto* node = records_.nodes.find(before.status.host_ref->name);
-  if (node != nullptr && node->spec.unschedulable.value_or(false) && truth_.last_restored != never) return;  // a cordon has come back
-  const auto is_unavailable = [&](const api::Machine& m) {
-    const auto since = unready_.find(m.metadata.name.view());
-    if (!m.status.node_ref || m.metadata.deleting()) return false;
-    return m.status.operation || (since != unready_.end() && is_known(since->second) && !truth_.host(m.status.node_ref->name)->well);
-  };
-  const auto unavailable = count(is_unavailable);
-  if (unavailable <= setup.budget_unavailable) return;
-  for (const auto& [name, m] : records_.machines.all)
-    if (const auto* ready = reconcile::find_condition(m.status.conditions, api::condition::ready); ready && is_unavailable(m))
-      stage_.tell("    " + named(m) + " is unavailable: " + ready->reason.str() + ", " + ready->message.str());
-  fail("limits", "with " + named(before) + ", " + std::to_string(unavailable) + " machines are unavailable, and the budget allows " +
-                     std::to_string(setup.budget_unavailable));
+  check_availability(before, op);
+}
+
+void Judge::check_availability(const api::Machine& before, const api::Operation& op) {
+  const auto& setup = stage_.setup;
+  const bool is_replaced = setup.recreate && op.type == OperationType::delete_ && is_rolling(records_.set());
+  if (!availability_.serves(before) || (before.metadata.deleting() && !is_replaced)) return;
+  if (const auto excess = availability_.excess(setup.budget_unavailable, {.successors = is_replaced}); !excess.empty())
+    return fail("limits", "with " + named(before) + ", " + excess + ", and the budget allows " + std::to_string(setup.budget_unavailable));
+  if (setup.recreate || (op.type != OperationType::update && op.type != OperationType::rollback)) return;
+  if (const auto excess = availability_.excess(setup.max_unavailable, {}); !excess.empty())
+    fail("limits", "with " + named(before) + ", " + excess + ", and the set allows " + std::to_string(setup.max_unavailable));
 }
 
 void Judge::saw_deletion(const api::Machine& machine) {
   const auto what = named(machine) + " is deleted";
   stage_.tell("    " + what);
-  check_pauses(what, stage_.setup.recreate && !truth_.ever_aborted.empty());
+  check_pauses(what, replaces_for_abort());
   const auto* repair = records_.open_repair_of(machine);
   const auto live = std::ranges::count_if(records_.machines.all, [](const auto& m) { return !m.second.metadata.deleting(); });
   if (live == truth_.replicas) check_spread(machine);
-  if (live >= truth_.replicas || !is_known(truth_.scaled) || stage_.setup.recreate || !machine.status.node_ref) return;
+  if (live >= truth_.replicas || !is_known(truth_.scaled) || !machine.status.node_ref) return;
+  if (stage_.setup.recreate && availability_.serves(machine) && repair == nullptr) {
+    const auto allowed = stage_.setup.max_unavailable;
+    if (const auto excess = availability_.excess(allowed, {.successors = true, .deleted = true}); !excess.empty())
+      fail("limits", what + ": " + excess + ", and the set allows " + std::to_string(allowed));
+  }
+  if (stage_.setup.recreate && machine.metadata.labels.get(api::label::revision) != records_.set().status.current_revision) return;
+  if (stage_.setup.recreate && is_rolling(records_.set())) return;
   if (repair == nullptr) return fail("limits", what + ", which leaves " + std::to_string(live) + " of " + std::to_string(truth_.replicas));
   check_healthy(machine, what + " for a repair");
   if (holds("freeze") && repair->status.step == api::RepairStepType::replace) fail("stop", what + " for a repair in a freeze");
@@ -235,7 +250,7 @@ void Judge::saw_claim(const api::Host* before, const api::Host* after) {
     return;
   }
   stage_.tell("    " + what);
-  check_pauses(what, stage_.setup.recreate && !truth_.ever_aborted.empty());
+  check_pauses(what, replaces_for_abort());
 }
 
 void Judge::saw_assignment(const api::HostAssignment* before, const api::HostAssignment* after) {
@@ -274,6 +289,7 @@ void Judge::check_new_packages(const api::Machine& machine, const api::HostAssig
     if (truth_.versions.at(version)->disruption != "RestartService") check_drained(machine, what);
   }
   if (!truth_.is_bad(version)) return;
+  stage_.excuses(Excuse::out_before, out_already_.contains(machine.metadata.name.view()));
   const auto holders = std::ranges::count_if(records_.assignments.all, [&](const auto& entry) {
     const auto& spec = entry.second.spec;
     const auto* its = records_.machine_on(spec.node_name);
@@ -292,16 +308,19 @@ void Judge::check_drained(const api::Machine& machine, const std::string& what) 
   const bool is_raised = truth_.drains_raised != never && !truth_.edit_unseen &&
                          truth_.last_disturbed + well_for_sure < truth_.drains_raised &&
                          truth_.drains_raised + seconds(30) < stage_.now() - since_start + drain_limit;
+  const auto is_recent = [&](MonoTime time) { return stage_.now() - time <= since_start + well_for_sure; };
   if (pod != nullptr && since_start < (is_raised ? longer_drain_limit : drain_limit) &&
-      stage_.now() - host.last_harmed > since_start + well_for_sure)
+      !stage_.excuses(Excuse::unreachable_node, is_recent(std::max(host.last_unheard, host.node_deleted))) &&
+      !stage_.excuses(Excuse::restore, is_recent(truth_.last_restored)))
     fail("drain", what + " while its Node has a pod");
 }
 
 // ---- Nodes and pods ----
 
 void Judge::saw_node(const reconcile::Node* before, const reconcile::Node* after) {
+  const auto host = (before != nullptr ? before : after)->metadata.name.str();
+  availability_.saw_node(host);
   if (before == nullptr) return;
-  const auto host = before->metadata.name.str();
   if (!before->spec.taints.empty()) tainted_[host] = stage_.now();
   if (!is_by_operator()) return;
   if (after == nullptr) {

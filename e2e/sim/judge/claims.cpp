@@ -30,7 +30,7 @@ void Judge::check_ready(const api::Machine& before, const api::Machine& machine)
   }
   if (!reconcile::is_true(status.conditions, api::condition::ready) || reconcile::is_true(before.status.conditions, api::condition::ready))
     return;
-  if (!is_known(truth_.last_restored + noticed_within)) return;
+  if (stage_.excuses(Excuse::restore, !is_known(truth_.last_restored + noticed_within))) return;
   if (!model.serves() && model.state() != fleet::HostState::ready && stage_.now() - host.last_served > noticed_within &&
       is_known(stage_.now() - seconds(5)))
     fail("status", named(machine) + " is Ready, but its host has not served for " +
@@ -39,8 +39,18 @@ void Judge::check_ready(const api::Machine& before, const api::Machine& machine)
     if (slot.awaits_boot) fail("reboot", named(machine) + " is Ready, but has not booted " + slot.actual->name.str());
 }
 
+// An abort that the set hasn't handled when a pause comes counts as said in it, because nothing tells their order.
+void Judge::note_pause(const api::MachineSet& before, const api::MachineSet& after) {
+  const auto is_paused = [](const api::MachineSet& set) { return set.metadata.annotations.has(api::annotation::paused); };
+  if (!is_paused(before) && !reconcile::is_true(after.status.conditions, api::condition::paused)) aborted_in_pause_ = false;
+  const auto abort = after.metadata.annotations.get(api::annotation::reject);
+  if (is_paused(after) && !abort.empty() && after.status.handled.reject != abort) aborted_in_pause_ = true;
+}
+
 void Judge::saw_set(const api::MachineSet* before, const api::MachineSet* after) {
-  if (before == nullptr || after == nullptr || !is_by_operator()) return;
+  if (before == nullptr || after == nullptr) return;
+  note_pause(*before, *after);
+  if (!is_by_operator()) return;
   auto spec = after->spec;
   if (!before->spec.replicas) spec.replicas.reset();
   if (!(spec == before->spec)) fail("owners", "the operator has changed the set's spec");
@@ -78,7 +88,12 @@ void Judge::check_rejection(const api::RejectedRevision& rejected) {
   const auto revision = revisions_.find(rejected.revision.view());
   if (revision == revisions_.end() || revision->second.bad || truth_.ever_aborted.contains(rejected.revision.view())) return;
   const auto is_harmed = [&](const std::string& host) { return truth_.host(host)->last_harmed >= revision->second.first_seen; };
-  if (std::ranges::none_of(revision->second.hosts, is_harmed)) fail("good-revision", "the good " + text);
+  std::set<std::string> blamed;
+  for (const auto& [name, machine] : records_.machines.all)
+    if (machine.status.host_ref && rejected.message.view().find(name) != std::string_view::npos)
+      blamed.insert(machine.status.host_ref->name.str());
+  if (!stage_.excuses(Excuse::own_fault, std::ranges::any_of(blamed.empty() ? revision->second.hosts : blamed, is_harmed)))
+    fail("good-revision", "the good " + text);
 }
 
 void Judge::check_isolation(const api::Repair& before, const api::Repair& repair) {

@@ -43,10 +43,15 @@ bool Deadlines::is_in_rack(const std::vector<api::Suspect>& suspects, std::strin
   });
 }
 
-// Who is in another group than a rack isn't looked into.
-bool Deadlines::may_be_suspected(std::string_view host) const {
-  return is_in_rack(suspects_, host) ||
-         std::ranges::any_of(suspects_, [](const api::Suspect& suspect) { return suspect.scope != api::SuspectScope::rack; });
+// All hosts of a story are in one zone, and have one agent. One that has left a suspected revision or kernel isn't looked into.
+bool Deadlines::is_suspected(const api::Machine& machine) const {
+  return is_in_rack(suspects_, machine.status.host_ref->name) || std::ranges::any_of(suspects_, [&](const api::Suspect& suspect) {
+           if (suspect.scope != api::SuspectScope::revision) return suspect.scope != api::SuspectScope::rack;
+           const auto& last = machine.status.last_operation;
+           const auto is_it = [&](std::string_view revision) { return !revision.empty() && suspect.value.view().ends_with(revision); };
+           return is_it(machine.status.revision) || is_it(machine.metadata.labels.get(api::label::revision)) ||
+                  (last && is_it(last->revision));
+         });
 }
 
 bool Deadlines::was_ill_lately(const api::Machine& machine) const {
@@ -93,8 +98,8 @@ Deadlines::Problem Deadlines::look_at(const api::Machine& machine, bool calm) {
   const auto now = stage_.now();
   auto& clocks = clocks_[machine.metadata.name.str()];
   const auto* host = machine.status.host_ref ? truth_.host(machine.status.host_ref->name) : nullptr;
-  if (!calm || host == nullptr || host->well || machine.metadata.deleting() || truth_.left_alone.contains(machine.metadata.uid.view()) ||
-      truth_.words.contains("skip " + machine.metadata.uid.str())) {
+  if (host == nullptr || host->well || stage_.excuses(Excuse::unquiet, !calm) || machine.metadata.deleting() ||
+      truth_.left_alone.contains(machine.metadata.uid.view()) || truth_.words.contains("skip " + machine.metadata.uid.str())) {
     clocks = {now, now, now, now, clocks.needless};
     return std::nullopt;
   }
@@ -102,14 +107,14 @@ Deadlines::Problem Deadlines::look_at(const api::Machine& machine, bool calm) {
   const auto& op = machine.status.operation;
   const auto* ready = reconcile::find_condition(machine.status.conditions, api::condition::ready);
   const auto& by = machine.status.blocked_by;
-  const bool awaits_reboot = ready && ready->reason == "RebootRequired" && by && by->kind == "ChangeBudget";  // its lock was lost
-  const bool is_covered =
-      repair != nullptr || op || awaits_reboot || may_be_suspected(host->name) || names_restored_object(truth_, machine);
+  const bool awaits_reboot =
+      ready && ready->reason == "RebootRequired" && by && (by->kind == "ChangeBudget" || by->kind == "MachineSet");  // its lock was lost
+  const bool is_covered = repair != nullptr || op || awaits_reboot || is_suspected(machine) || names_restored_object(truth_, machine);
   if (lasts(clocks.unattended, !is_covered, until_repair)) return "is broken and has no Repair";
   const bool is_curable = host->reboot_heals && host->faults == 1 && host->fault_began < host->last_well + seconds(30);
   if (lasts(clocks.alone, is_curable && machine.status.node_ref && (!op || op->step) && is_only_trouble(machine), until_well))
     return "isn't well after 10 minutes, although a reboot heals it and nothing else is going on";
-  const bool is_idle = repair != nullptr && repair->spec.rule == "agent" && !op && !may_be_suspected(host->name);
+  const bool is_idle = repair != nullptr && repair->spec.rule == "agent" && !op && !is_suspected(machine);
   if (lasts(clocks.hidden, is_idle && !stage_.host(host->name).serves(), until_repair))
     return "doesn't serve, and its Repair is still only about its agent";
   if (lasts(clocks.wrongly_held, repair != nullptr && is_wrongly_held(*repair), until_hold_ends))

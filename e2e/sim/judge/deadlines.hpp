@@ -17,6 +17,8 @@ class Deadlines {
 
   // To be called every few seconds. Returns what is overdue.
   std::optional<std::string> look();
+  // Says whether the machine belongs to a group that its Cluster names as suspected.
+  bool is_suspected(const api::Machine& machine) const;
 
  private:
   using Problem = std::optional<std::string>;
@@ -28,7 +30,6 @@ class Deadlines {
   bool can_act();
   bool lasts(MonoTime& since, bool holds, seconds limit) const;
   bool is_in_rack(const std::vector<api::Suspect>& suspects, std::string_view host) const;
-  bool may_be_suspected(std::string_view host) const;
   bool was_ill_lately(const api::Machine& machine) const;
   std::int64_t count_ill_outside_racks() const;
   bool is_only_trouble(const api::Machine& machine) const;

@@ -13,14 +13,15 @@ std::string condition_text(const std::vector<reconcile::Condition>& conditions, 
 
 class Ending {
  public:
-  explicit Ending(Stage& stage) : stage_(stage), records_(stage.records), truth_(stage.truth), set_(records_.set()) {}
+  Ending(Stage& stage, const Deadlines& deadlines)
+      : stage_(stage), deadlines_(deadlines), records_(stage.records), truth_(stage.truth), set_(records_.set()) {}
 
-  Problem of_power() const {
+  Problem of_power(const std::set<std::string>& fenced) const {
     for (const auto& host : truth_.hosts) {
+      if (stage_.host(host.name).is_on()) continue;
       const auto* machine = records_.machine_on(host.name);
-      if (is_told_to_switch_on(host.name)) continue;
-      if (!stage_.host(host.name).is_on() && !(machine != nullptr && truth_.left_alone.contains(machine->metadata.uid.view())))
-        return host.name + " is left off";
+      const bool is_told = machine != nullptr ? truth_.left_alone.contains(machine->metadata.uid.view()) : has_failed(host.name);
+      if (!stage_.excuses(Excuse::fenced_host, fenced.contains(host.name) && is_told)) return host.name + " is left off";
     }
     return std::nullopt;
   }
@@ -53,11 +54,7 @@ class Ending {
   static bool is_ready(const api::Machine& m) { return reconcile::is_true(m.status.conditions, api::condition::ready); }
 
   // An Evict with OutOfService leaves a host off on purpose, and its Machine may be deleted before the next step.
-  bool is_told_to_switch_on(const std::string& name) const {
-    const auto* host = records_.hosts.find(name);
-    if (host == nullptr || host->status.phase != api::HostPhase::failed) return false;
-    return condition_text(host->status.conditions, api::condition::wiped).find("switch it on") != std::string::npos;
-  }
+  bool has_failed(const std::string& host) const { return records_.hosts.find(host)->status.phase == api::HostPhase::failed; }
 
   bool is_broken(const api::Machine& m) const {
     return m.status.host_ref && stage_.now() - truth_.host(m.status.host_ref->name)->last_unwell < seconds(10);
@@ -80,11 +77,30 @@ class Ending {
   bool is_stalled_rightly() const {
     const auto* stalled = reconcile::find_condition(set_.status.conditions, api::condition::stalled);
     if (stalled == nullptr || stalled->status != reconcile::ConditionStatus::true_) return false;
-    if (std::ranges::any_of(records_.machines.all, [&](const auto& m) { return names_restored_object(truth_, m.second); })) return true;
-    const bool any_broken = std::ranges::any_of(records_.machines.all, [&](const auto& m) { return is_broken(m.second); });
-    if (stalled->reason == "NoFreeHost") return !has_free_host();
-    if (stalled->reason == "AnalysisInconclusive") return truth_.metrics_failed || any_broken || was_canary_harmed();
-    return any_broken || !has_free_host();
+    if (stage_.excuses(Excuse::restore, count([&](const api::Machine& m) { return names_restored_object(truth_, m); }) > 0)) return true;
+    const auto is_broken_with_update = [&](const api::Machine& m) {
+      return is_broken(m) && set_.status.update_revision == m.metadata.labels.get(api::label::revision);
+    };
+    const auto& why = stalled->reason;
+    if (why == "NoFreeHost") return !has_free_host();
+    if (why == "AnalysisInconclusive") return truth_.metrics_failed || count(is_broken_with_update) > 0 || was_canary_harmed();
+    if (why == "MachinesLost") return count(is_broken_with_update) > 0;
+    return why == "ProgressDeadlineExceeded" && is_progress_impossible();
+  }
+
+  template <class Matches>
+  std::int64_t count(const Matches& matches) const {
+    return std::ranges::count_if(records_.machines.all, [&](const auto& entry) { return matches(entry.second); });
+  }
+
+  // Machines that no rollout can mend use up the set's limit, or the rollout waits for one of them.
+  bool is_progress_impossible() const {
+    const auto is_lost = [&](const api::Machine& m) { return is_broken(m) || (!m.status.host_ref && !has_free_host()); };
+    const auto is_awaited = [&](const api::Machine& m) {
+      return is_lost(m) && (m.metadata.deleting() || m.status.revision != m.metadata.labels.get(api::label::revision) ||
+                            m.status.revision == set_.status.update_revision);
+    };
+    return count(is_lost) >= stage_.setup.max_unavailable || count(is_awaited) > 0;
   }
 
   // Then Prometheus had no data for the revision.
@@ -95,7 +111,7 @@ class Ending {
   }
 
   bool calls_a_person(const api::Machine& m) const {
-    if (truth_.left_alone.contains(m.metadata.uid.view()) || !records_.cluster().status.suspects.empty()) return true;
+    if (truth_.left_alone.contains(m.metadata.uid.view()) || deadlines_.is_suspected(m)) return true;
     const auto* repair = records_.open_repair_of(m);
     if (repair == nullptr) return false;
     const auto& held = repair->status.blocked_by;
@@ -140,6 +156,7 @@ class Ending {
   }
 
   Stage& stage_;
+  const Deadlines& deadlines_;
   const Records& records_;
   const Truth& truth_;
   const api::MachineSet& set_;
@@ -148,8 +165,8 @@ class Ending {
 }  // namespace
 
 std::optional<Violation> Judge::unfinished() const {
-  const Ending ending(stage_);
-  if (auto problem = ending.of_power()) return Violation{"power", std::move(*problem), stage_.time()};
+  const Ending ending(stage_, deadlines_);
+  if (auto problem = ending.of_power(fenced_)) return Violation{"power", std::move(*problem), stage_.time()};
   auto problem = ending.of_set();
   if (!problem) problem = ending.of_machines();
   if (problem) return Violation{"ends", std::move(*problem), stage_.time()};

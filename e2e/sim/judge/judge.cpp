@@ -20,6 +20,13 @@ void Judge::fail(std::string_view invariant, std::string text) {
 }
 
 void Judge::look() {
+  availability_.look();
+  std::erase_if(fenced_, [&](const std::string& host) { return stage_.host(host).is_on(); });
+  for (const auto& [name, m] : records_.machines.all)
+    if (const auto& op = m.status.operation; op && op->step == api::RepairStepType::evict)
+      evicted_[m.status.host_ref->name.str()] = stage_.now();
+  for (const auto& [host, time] : evicted_)
+    if (stage_.now() - time < std::chrono::minutes(1) && !stage_.host(host).is_on()) fenced_.insert(host);
   if (auto overdue = deadlines_.look()) fail("timely", std::move(*overdue));
 }
 
@@ -39,7 +46,7 @@ bool Judge::is_known(MonoTime since) const {
 
 bool Judge::holds(std::string_view word) const {
   const auto said = truth_.words.find(word);
-  return said != truth_.words.end() && is_known(said->second);
+  return said != truth_.words.end() && !stage_.excuses(Excuse::late_word, !is_known(said->second));
 }
 
 bool Judge::has_bad_version(const api::Machine& machine) const {

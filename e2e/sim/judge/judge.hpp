@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "e2e/sim/judge/availability.hpp"
 #include "e2e/sim/judge/deadlines.hpp"
 #include "e2e/sim/stage.hpp"
 
@@ -40,11 +41,14 @@ class Judge {
   void saw_deletion(const api::Machine& machine);
   void check_spread(const api::Machine& deleted);
   void check_pauses(const std::string& what, bool is_asked_for);
+  bool replaces_for_abort() const { return stage_.setup.recreate && aborted_in_pause_; }
+  bool is_taken_back(const api::Machine& machine) const;
   bool goes_back(const api::Machine& machine) const;
   void check_healthy(const api::Machine& machine, const std::string& what);
   void check_planned(const api::Machine& machine, const std::string& what);
   void check_interval(const api::Machine& machine);
   void check_limits(const api::Machine& before, const api::Operation& op);
+  void check_availability(const api::Machine& before, const api::Operation& op);
   void saw_claim(const api::Host* before, const api::Host* after);
   void check_freed(const api::Host& host, const api::ConsumerRef& machine);
   void saw_assignment(const api::HostAssignment* before, const api::HostAssignment* after);
@@ -56,6 +60,7 @@ class Judge {
   // claims.cpp: what statuses say
   void check_ready(const api::Machine& before, const api::Machine& machine);
   void saw_set(const api::MachineSet* before, const api::MachineSet* after);
+  void note_pause(const api::MachineSet& before, const api::MachineSet& after);
   void check_rejection(const api::RejectedRevision& rejected);
   void check_isolation(const api::Repair& before, const api::Repair& repair);
   void check_rule(const api::Repair& repair);
@@ -67,11 +72,13 @@ class Judge {
   const Truth& truth_;
   std::optional<Violation> violation_;
   Deadlines deadlines_{stage_};
-  std::set<std::string> lost_updates_;                    // with their statuses, perhaps before the guard saw them begin
-  std::map<std::string, MonoTime> updates_;               // when they began, by their ids
-  std::map<std::string, MonoTime, std::less<>> unready_;  // since when a Machine isn't Ready
-  std::set<std::string, std::less<>> out_already_;        // Machines that weren't Ready when they got their present revision
-  std::set<std::string, std::less<>> condemned_;          // by uid: Machines that were deleted while their hardware awaited a person
+  Availability availability_{stage_};
+  bool aborted_in_pause_ = false;                   // of the set: the pause that lasts, or that endstate must still take for it
+  std::map<std::string, MonoTime> evicted_;         // by host: when a Repair last evicted its pods
+  std::set<std::string> fenced_;                    // hosts that a Repair has switched off to evict their pods
+  std::map<std::string, MonoTime> updates_;         // when they began, by their ids
+  std::set<std::string, std::less<>> out_already_;  // Machines that weren't Ready when they got their present revision
+  std::set<std::string, std::less<>> condemned_;    // by uid: Machines that were deleted while their hardware awaited a person
   struct Revision {
     MonoTime first_seen{};
     bool bad = false;

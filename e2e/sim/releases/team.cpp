@@ -24,14 +24,16 @@ std::string gate_name(const api::WaveStatus& wave) { return wave.name.str() + "/
 void ReleaseTeam::install_cluster(std::uint32_t index) {
   const std::size_t wave = index == 0 ? 0 : index < 3 ? 1 : 2;
   const auto name = "c" + std::to_string(index);
-  stage_.truth.clusters.push_back({.name = name, .wave = wave, .waves = {wave}});
+  stage_.truth.clusters.push_back({.name = name, .wave = wave, .waves = {wave}, .recreates = index == stage_.setup.recreating});
   auto cluster = cluster_manifest({.own_cluster = index % 2 == 1});
   cluster["metadata"] = {{"name", name}, {"labels", wave_labels(wave)}};
   cluster["spec"]["channelRef"] = {{"name", the_channel}};
   stage_.site.create(resource_of<api::Cluster>, cluster);
   const json pool{{"pool", name}}, slot{{"name", "kubelet"}, {"fromChannel", true}};
   const json canary{{"name", "canary"}, {"updated", 1}, {"pause", {{"type", "Duration"}, {"seconds", 40}}}};
-  const json rollout{{"machineTimeoutSeconds", 300}, {"steps", json::array({canary, {{"name", "all"}, {"updated", "100%"}}})}};
+  const json rollout{{"type", index == stage_.setup.recreating ? "Recreate" : "InPlace"},
+                     {"machineTimeoutSeconds", 300},
+                     {"steps", json::array({canary, {{"name", "all"}, {"updated", "100%"}}})}};
   const json machine{{"metadata", {{"labels", pool}}}, {"spec", {{"packages", json::array({slot})}}}};
   stage_.site.create(
       resource_of<api::MachineSet>,
@@ -93,7 +95,7 @@ bool ReleaseTeam::fails_requests(std::string_view query) const {
     for (std::size_t i = 0; i < truth.releases.size(); ++i) {
       const auto flaw = truth.releases[i].flaw;
       const bool shows = flaw == Flaw::errors_everywhere || (flaw == Flaw::errors_from_canary && wave > 0);
-      if (shows && assignment.spec.packages.at(0).version.name == package_of_release(i)) return true;
+      if (shows && !assignment.spec.packages.empty() && assignment.spec.packages[0].version.name == package_of_release(i)) return true;
     }
   }
   return false;
@@ -114,7 +116,26 @@ void ReleaseTeam::release(Flaw flaw) {
 }
 
 void ReleaseTeam::push(std::size_t release) {
-  stage_.truth.release = release;
+  in_git_ = release;
+  apply_from_git();
+}
+
+void ReleaseTeam::apply_from_git() {
+  stage_.truth.release = in_git_;
+  stage_.site.patch(resource_of<api::ReleaseChannel>, the_channel, {{"spec", channel_manifest()["spec"]}});
+}
+
+// As `kubectl endstate release undo` does it.
+void ReleaseTeam::undo() {
+  const auto* channel = stage_.records.channels.find(the_channel);
+  if (channel == nullptr || channel->status.history.empty() || channel->status.observed_generation != channel->metadata.generation) return;
+  const auto& history = channel->status.history;
+  const auto target = std::find_if(history.rbegin(), history.rend(), [&](const api::ReleaseRecord& r) {
+    return r.result == api::ChannelResult::complete && !r.undone && r.release.id != channel->spec.release.id;
+  });
+  if (target == history.rend() || history.back().way_back) return;
+  stage_.truth.release = number_in(target->release.id);
+  stage_.tell("a person undoes " + channel->spec.release.id.str() + ", back to " + target->release.id.str());
   stage_.site.patch(resource_of<api::ReleaseChannel>, the_channel, {{"spec", channel_manifest()["spec"]}});
 }
 
@@ -185,12 +206,24 @@ void ReleaseTeam::disturb_cluster(const Step& step) {
   });
 }
 
+void ReleaseTeam::disturb_node(const Step& step) {
+  const auto index = step.who % stage_.setup.hosts();
+  const auto host = stage_.truth.hosts[index].name;
+  if (step.move == Move::cordon)
+    return say("cordon " + host, step, host + " is cordoned", [this, host](bool on) {
+      stage_.truth.host(host)->last_uncordoned = stage_.now();
+      stage_.site.patch(resource_of<reconcile::Node>, host, {{"spec", {{"unschedulable", on ? json(true) : json()}}}});
+    });
+  stage_.tell("the Node " + host + " isn't Ready for " + clock_text(step.lasts));
+  break_host(stage_, index, "NodeNotReady", step.lasts);
+}
+
 void ReleaseTeam::forget(const Step& step) {
   auto& site = stage_.site;
   auto& all = stage_.truth.clusters;
   for (auto& c : all)
     if (step.move != Move::lose_turn || &c == &all[step.who % all.size()]) {
-      c.is_forgotten = true;
+      c.is_forgotten = c.is_forgotten || step.move != Move::lose_channel_status;
       c.interrupted = std::max(c.interrupted, stage_.now() + step.lasts);
     }
   if (step.move == Move::lose_turn) {
@@ -214,6 +247,10 @@ void ReleaseTeam::act(const Step& step) {
       if (good_.size() > 1 && good_.back() == stage_.truth.release) good_.pop_back();
       stage_.tell("the channel goes back to r" + std::to_string(good_.back()) + " in Git");
       return push(good_.back());
+    case Move::undo: return undo();
+    case Move::apply_from_git: stage_.tell("r" + std::to_string(in_git_) + " is applied from Git again"); return apply_from_git();
+    case Move::host_breaks:
+    case Move::cordon: return disturb_node(step);
     case Move::retry_release:
       stage_.tell("the attempt is raised");
       ++attempt_;

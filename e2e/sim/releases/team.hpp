@@ -10,6 +10,7 @@ inline constexpr std::string_view the_channel = "stable";
 // Each has a check. The last one needs an approval before it begins, and the one before it after it is done.
 inline constexpr std::array<std::string_view, 3> wave_names{"test", "canary", "prod"};
 
+inline std::size_t number_in(std::string_view name) { return std::stoul(std::string(name.substr(name.find_first_of("0123456789")))); }
 inline std::string package_of_release(std::size_t release) { return "kubelet-" + std::to_string(release); }
 
 class ReleaseTeam {
@@ -24,6 +25,9 @@ class ReleaseTeam {
   nlohmann::json channel_manifest() const;
   void release(Flaw flaw);
   void push(std::size_t release);
+  void undo();
+  void apply_from_git();
+  void disturb_node(const Step& step);
   void approve_in_time();
   bool decide(const api::WaveStatus& wave, const char* decision);
   void reject();
@@ -35,6 +39,7 @@ class ReleaseTeam {
   Stage& stage_;
   std::vector<std::size_t> good_;  // the releases without a flaw so far
   std::int64_t attempt_ = 1;
+  std::size_t in_git_ = 0;  // the release; an undo doesn't change it
   int decisions_ = 0;
 };
 
