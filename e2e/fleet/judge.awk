@@ -71,7 +71,7 @@ $3 == "HostAssignment" {
   }
 }
 
-# A span is the time in which a cluster changes to one package: from its first assignment to its last report. A cluster that is out of
+# A span is the time in which a cluster changes to a release: from its first assignment to its last report. A cluster that is out of
 # sight or has left gives up its place.
 function halt(cluster) { delete span[cluster] }
 function extend_span(cluster, package) {
@@ -93,9 +93,9 @@ function assigned(cluster, machine, package,    w, forward) {
   if (!subscribed[cluster] && ++unasked[cluster] > (touched[cluster] > 1 ? batch[cluster] : 0))
     broken("outsiders", cluster " doesn't subscribe, and was changed at " $1)
   if (kind == "failing" && w > 2) broken("contained", cluster " was changed at " $1)
+  if (!forward) return # on the way back no cluster waits for another
   extend_span(cluster, package)
-  if (begun[w, package]++) return
-  if (forward) begins(w); else goes_back(w, package)
+  if (!begun[w, package]++) begins(w)
 }
 
 function gate(w, which, beginning) {
@@ -110,9 +110,6 @@ function begins(w,    v, c) {
     else if (!has(c, target)) broken("order", name[w] " began at " $1 ", before " c " had the release")
     else if ($2 - since[c] < soak[wave[c]] - slack) broken("soak", name[w] " began " $2 - since[c] " s after " c " had the release")
   }
-}
-function goes_back(w, package,    c) {
-  for (c in wave) if (wave[c] > w && counts(c) && !has(c, package)) broken("reverse", name[w] " went back at " $1 ", before " c)
 }
 
 function allowed(w,    n) {

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # run.sh (`make fleet`): releases go through a fleet of 40 clusters with 2,000 simulated machines, on a real API server and with a real
-# Prometheus: a good one, a bad one, one with all kinds of trouble, and a revert. They are judged at the end, by a recorded watch.
+# Prometheus: a good one, a bad one, one with all kinds of trouble, a revert, and an undo on a bad night. A recorded watch judges them.
 #
-#   FLEET_SHORT     1: the form for CI, at most 3 minutes: 10 clusters with 40 machines
+#   FLEET_SHORT     1: the form for CI, at most 5 minutes: 10 clusters with 40 machines
 #   FLEET_KILLS     how often the operator is killed (default 30; short form: 5)
 #   FLEET_SEED      of the moments of the kills (default: a new one; it is printed)
 #   FLEET_NO_BUILD  not empty: uses the existing programs without building them
@@ -27,6 +27,8 @@ source "$ROOT/e2e/fleet/world.sh"
 source "$ROOT/e2e/fleet/verdict.sh"
 # shellcheck source=e2e/fleet/stories.sh
 source "$ROOT/e2e/fleet/stories.sh"
+# shellcheck source=e2e/fleet/night.sh
+source "$ROOT/e2e/fleet/night.sh"
 cd "$ROOT"
 seed=${FLEET_SEED:-$((RANDOM * 32768 + RANDOM))}
 RANDOM=$seed
@@ -61,12 +63,15 @@ say "== the verdict"
 check "the record has no gap" within 60 record_is_whole
 write_record
 claims good gates order soak canary
-claims bad gates order soak canary contained reverse alone
+claims bad gates order soak canary contained alone
 claims rough gates order soak canary troubled
-claims revert reverse alone
+claims revert alone
 check "no set has exceeded its maxUnavailable" stop_recorder
 check "the change log has each release, each turn, and each rollout" answers '' unlogged "$change_log"
 judge_can_fail
+say "== a bad night"
+story_night
+judge_night
 
 echo
 {
@@ -77,5 +82,6 @@ echo
     echo
   done
 } | column -t -s $'\t'
+night_summary
 say "seed $seed; $((SECONDS - run_began)) s"
 finish

@@ -4,19 +4,20 @@
 
 readonly watched=(hostassignments approvals releasechannels clusters) record=$RUN_DIR/record.tsv
 
+watch_resource() {
+  rm -f "$RUN_DIR/$1.tsv"
+  start_process "watch-$1" e2e/fleet/watch.sh "$1"
+  disown "$(<"$RUN_DIR/watch-$1.pid")"
+  await_process "watch-$1" 30 test -e "$RUN_DIR/$1.tsv"
+}
 start_watching() {
   local resource
   : >"$RUN_DIR/sight.tsv"
-  for resource in "${watched[@]}"; do
-    rm -f "$RUN_DIR/$resource.tsv"
-    start_process "watch-$resource" e2e/fleet/watch.sh "$resource"
-    disown "$(<"$RUN_DIR/watch-$resource.pid")"
-  done
-  for resource in "${watched[@]}"; do await_process "watch-$resource" 30 test -e "$RUN_DIR/$resource.tsv"; done
+  for resource in "${watched[@]}"; do watch_resource "$resource"; done
 }
 stop_watching() {
   local resource pid
-  for resource in "${watched[@]}"; do
+  for resource in "${watched[@]}" machines; do
     ! pid=$(process_pid "watch-$resource") || kill -- "-$pid" # with its kubectl and jq
   done
 }
@@ -30,7 +31,7 @@ given() {
   awk -F '\t' -v package="$1" -v cluster="${2:-}" '
     NR == FNR { if (cluster == "" || $2 == cluster) ours[$1]; next }
     $5 == package && ($4 in ours) && !seen[$4]++ { count++ }
-    END { print count + 0 }' "$RUN_DIR/machines.tsv" "$RUN_DIR/hostassignments.tsv"
+    END { print count + 0 }' "$RUN_DIR/members.tsv" "$RUN_DIR/hostassignments.tsv"
 }
 
 record_is_whole() {
@@ -47,7 +48,7 @@ write_record() {
     printf '%s\n' "${waves[@]}" | awk -v OFS='\t' '{ print 0, 0, "Wave", $1, $3, $4, $5, $6 }'
     for name in "${clusters[@]}"; do printf '0\t0\tMember\t%s\t%s\t%s\t%s\n' "$name" "${name%-*}" "$machines" "$batch"; done
     awk -F '\t' -v OFS='\t' 'NR == FNR { cluster[$1] = $2; next } { $8 = $7; $7 = cluster[$4]; print }' \
-      "$RUN_DIR"/{machines,hostassignments}.tsv
+      "$RUN_DIR"/{members,hostassignments}.tsv
     cat "$RUN_DIR"/{approvals,releasechannels,clusters,sight}.tsv
   } | sort --stable --numeric-sort --key 1,1 >"$record"
 }
@@ -64,7 +65,6 @@ declare -A claim_text=(
   [outsiders]="clusters that don't subscribe were left alone"
   [writes]="a Cluster's status was written at most twice for a turn"
   [contained]="it came to the second wave, and touched no cluster of a later one"
-  [reverse]="the waves went back in reverse order"
   [alone]="no person had to act"
   [troubled]="one cluster joined, one left, and one was out of sight in the middle of it"
 )
@@ -116,7 +116,6 @@ judge_can_fail() {
   check "falsified: a cluster had left before" finds rough outsiders '$4 == "'"$leaver"'" { $5 = "-"; $1 = began }'
   check "falsified: a third write" finds good writes '$3 == "Cluster" && $4 == "prod-2" && !seen++ { print; $6 = "{}" }'
   check "falsified: the bad version in the last wave" finds bad contained "$assignment"' && !seen++ { print; $4 = "other"; $7 = "prod-2" }'
-  check "falsified: the first wave goes back first" finds revert reverse "$(hurried '^test-1$')"
   check "falsified: a person helps" finds bad alone '$3 == "ReleaseChannel" && seen++ { $7++ }'
   check "falsified: nobody is out of sight" finds rough troubled '$3 == "Sight" { next }'
   grep -v "\"$far\"" "$change_log" >"$RUN_DIR/falsified.jsonl"

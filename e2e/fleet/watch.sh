@@ -16,6 +16,7 @@ columns='
       if .kind == "HostAssignment" then
         [.spec.machineUID, (.spec | kubelet | .version.name) // "-", (.status | kubelet | select(.state == "Ready") | .actual.name) // "-",
          .spec.revision]
+      elif .kind == "Machine" then [.metadata.uid, .spec.clusterName, .status.operation.type // "-", $type]
       elif .kind == "Approval" then [$type, .spec.wave, .spec.gate, .spec.approvedBy]
       elif .kind == "ReleaseChannel" then
         [.spec.release.id, (.spec.release | kubelet | .versionRef.name), .spec.release.author, .metadata.generation]

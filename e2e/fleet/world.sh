@@ -137,6 +137,7 @@ world_up() {
     package kubelet-good 1.34.2
     package kubelet-bad 1.34.3
     package kubelet-next 1.34.4
+    package kubelet-night 1.34.5
     for name in "${clusters[@]}"; do cluster_with_set "$name"; done
     cat <<YAML
 ---
@@ -150,8 +151,8 @@ YAML
   make_people
   message="see 'kubectl get machinesets -A'"
   await 900 all_ready || fail "the machines did not come up"
-  # Each Machine's uid and cluster. No machine comes or goes after this.
-  kubectl get machines.endstate.dev -A -o json | jq -r '.items[] | [.metadata.uid, .spec.clusterName] | @tsv' >"$RUN_DIR/machines.tsv"
+  # Each Machine's uid and cluster. No machine comes or goes before the bad night.
+  kubectl get machines.endstate.dev -A -o json | jq -r '.items[] | [.metadata.uid, .spec.clusterName] | @tsv' >"$RUN_DIR/members.tsv"
 }
 
 # fault CLUSTER FAULT: of all its hosts; an empty one ends it.
