@@ -173,6 +173,7 @@ bool continue_repair(Pass& p);                     // returns whether an order i
 bool begin_repair(Pass& p);                        // returns whether an order begins, or ends at once because nobody can carry it out
 const api::RepairOrder* due_order(const Pass& p);  // the one that is carried out next, or null
 void report_replacement(Pass& p);                  // ReplacementWanted: its Repair asks its set for a machine on another host
+void restore_trace(Pass& p);                       // status.repairs gets the open Repair again, if the status was lost
 void end_quarantine(Pass& p);                      // takes the Host out of quarantine if the machine isn't replaced after all
 // For a machine that is being deleted: quarantines its Host if its Repair suspects that. Returns whether this pass does it.
 bool quarantine_on_delete(Pass& p, std::uint8_t stage);

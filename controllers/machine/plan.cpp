@@ -178,6 +178,7 @@ reconcile::Plan plan_active(const MachineInput& in) {
   follow_timeouts(p);
   judge_gates(p);
   judge_signs(p);
+  restore_trace(p);
   report_isolation(p);
   report_replacement(p);
   act(p);

@@ -348,6 +348,8 @@ void keep_node_spec(Pass& p) {
   if (!p.node_kept) put_spec(p);
   if (writes_node(p) || !p.in_service || p.in.node_refused.value_or(node_retry) < node_retry) return;
   JsonPatch patch;
+  // A Node that has registered again may stay closed for long. If the status is lost meanwhile, only the mark says that it has served.
+  if (was_in_service(p.machine) && has_taint(*p.in.node, api::taint::not_ready)) put_marks(p, patch);
   put_provider_id(p, patch);
   // After somebody has uncordoned the Node, the next cordon is theirs.
   if (!p.cordons && !cordoned_by_us(*p.in.node)) put_uncordon(*p.in.node, patch);

@@ -97,12 +97,12 @@ api::Operation lock_for(const Pass& p, const api::RepairOrder& order, bool by_bm
   return op;
 }
 
-void leave_trace(Pass& p) {
+void leave_trace(Pass& p, WallTime time) {
   const auto& meta = p.in.repair->metadata;
   auto& traces = p.status.repairs.edit();
   std::erase_if(traces, [&](const api::RepairTrace& trace) { return trace.uid == meta.uid; });
   if (traces.size() >= max_traces) traces.erase(traces.begin(), traces.end() - (max_traces - 1));
-  traces.push_back({.name = meta.name, .uid = meta.uid, .time = p.now});
+  traces.push_back({.name = meta.name, .uid = meta.uid, .time = time});
 }
 
 void store_result(Pass& p, const api::Operation& op, api::OperationResult result, std::string_view why, std::string_view message) {
@@ -275,6 +275,15 @@ void withdraw_requests(Pass& p, const api::Operation& op, std::uint8_t stage) {
   if (p.assignment && !p.assignment->spec.requests.empty()) ask_host(p, op, {}, stage);
 }
 
+void restore_trace(Pass& p) {
+  if (!p.in.repair || std::ranges::count(p.status.repairs, p.in.repair->metadata.uid, &api::RepairTrace::uid) > 0) return;
+  const auto& status = p.in.repair->status;
+  if (!repair::has_touched(status)) return;
+  auto last = status.order ? status.order->start_time : WallTime{};
+  for (const auto& record : status.history) last = std::max(last, record.start_time);
+  leave_trace(p, last);
+}
+
 const api::RepairOrder* due_order(const Pass& p) {
   if (!p.in.repair || !p.in.repair->status.order || p.machine.status.operation) return nullptr;
   const auto& order = *p.in.repair->status.order;
@@ -306,7 +315,7 @@ bool begin_repair(Pass& p) {
   }
   p.status.phase = evicts ? api::MachinePhase::draining : api::MachinePhase::updating;
   p.status.operation = op;
-  leave_trace(p);
+  leave_trace(p, p.now);
   p.lock();
   p.note(reason::repairing, "Repair",
          std::string(reconcile::name_of(order->step)) + " for Repair " + p.in.repair->metadata.name.str() + (by_bmc ? ", by its BMC" : ""));

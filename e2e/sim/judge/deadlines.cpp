@@ -115,7 +115,10 @@ Deadlines::Problem Deadlines::look_at(const api::Machine& machine, bool calm) {
   if (lasts(clocks.alone, is_curable && machine.status.node_ref && (!op || op->step) && is_only_trouble(machine), until_well))
     return "isn't well after 10 minutes, although a reboot heals it and nothing else is going on";
   const bool is_idle = repair != nullptr && repair->spec.rule == "agent" && !op && !is_suspected(machine);
-  if (lasts(clocks.hidden, is_idle && !stage_.host(host->name).serves(), until_repair))
+  const auto& model = stage_.host(host->name);
+  const bool is_worse =
+      !model.serves() && (machine.status.node_ref || model.has(fleet::FaultKind::node_not_ready) || model.has(fleet::FaultKind::host_down));
+  if (lasts(clocks.hidden, is_idle && is_worse, until_repair))  // a new machine doesn't serve merely because its agent is silent
     return "doesn't serve, and its Repair is still only about its agent";
   if (lasts(clocks.wrongly_held, repair != nullptr && is_wrongly_held(*repair), until_hold_ends))
     return "has a Repair that is held for no true reason: " + repair->status.blocked_by->message.str();
