@@ -73,8 +73,7 @@ reconcile::PermitRequest Pass::request(std::string_view operation, std::string_v
   auto permit = machine_permit(machine, host.get(), operation, to_revision, attempt, now);
   permit.forced = !forced().empty() && machine.metadata.deleting();
   if (in.set && operation == api::operation::machine_delete) permit.way_back = deletes_on_way_back(*in.set, machine);
-  if (in.set && operation == api::operation::machine_create && !in_service)
-    permit.way_back = machine.metadata.annotations.get(api::annotation::rollback_to) == revision;
+  if (in.set && operation == api::operation::machine_create && !in_service) permit.way_back = is_created_on_way_back(machine);
   permit.lasts = timeout() + drain_timeout(machine.spec.deletion) + std::chrono::seconds(600);
   if (disruption == api::Disruption::reboot) permit.lasts += timeout();
   return permit;

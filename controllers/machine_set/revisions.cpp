@@ -171,11 +171,10 @@ class RevisionPlanner {
 
   void find_rejection() {
     if (!is_past_unknown(s_) || out_.current == out_.update || is_rejected(out_.update) || !machines_tell_of_rejection(s_)) return;
-    if (out_.rejected.size() >= max_rejected) out_.rejected.erase(out_.rejected.begin());
-    out_.rejected.push_back({.revision = out_.update,
-                             .reason = api::reason::revision_rejected,
-                             .message = "the set's status was lost, and its machines say that they went back from this revision",
-                             .time = s_.now});
+    add_rejection(out_.rejected, {.revision = out_.update,
+                                  .reason = api::reason::revision_rejected,
+                                  .message = "the set's status was lost, and its machines say that they went back from this revision",
+                                  .time = s_.now});
   }
 
   // The channel says that its versions are a way back. So their revision is current at once, and the machines go to it as after a

@@ -10,6 +10,10 @@
 namespace endstate::machine_set {
 
 inline constexpr std::size_t max_rejected = 20;  // the API allows no more
+inline void add_rejection(std::vector<api::RejectedRevision>& all, api::RejectedRevision one) {
+  if (all.size() >= max_rejected) all.erase(all.begin());
+  all.push_back(std::move(one));
+}
 
 // Returns the template with the channel's versions in those of its slots that follow the channel.
 api::MachineTemplate with_channel_packages(api::MachineTemplate t, const ChannelFacts& channel);

@@ -117,6 +117,11 @@ bool deletes_on_way_back(const MachineSet& set, const Machine& machine) {
          rollout->phase == v1alpha1::RolloutPhase::rolling_back && !(set.status.current_revision == revision);
 }
 
+bool is_created_on_way_back(const Machine& machine) {
+  const auto to = machine.metadata.annotations.get(v1alpha1::annotation::rollback_to);
+  return !to.empty() && to == machine.metadata.labels.get(v1alpha1::label::revision);
+}
+
 bool consent_changed(const MachineSet& before, const MachineSet& after) {
   const auto rollout_of = [](const MachineSet& set) {
     const auto& r = set.status.rollout;

@@ -21,6 +21,7 @@ std::optional<v1alpha1::BlockedBy> withheld_by_channel(const v1alpha1::Cluster& 
 
 // A set of the type Recreate takes a change back by deleting machines. Those that it creates for that have the annotation rollback-to.
 bool deletes_on_way_back(const v1alpha1::MachineSet& set, const v1alpha1::Machine& machine);
+bool is_created_on_way_back(const v1alpha1::Machine& machine);
 
 // Returns whether withheld_by_set may answer differently for the two versions of a set.
 bool consent_changed(const v1alpha1::MachineSet& before, const v1alpha1::MachineSet& after);

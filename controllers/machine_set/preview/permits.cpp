@@ -53,9 +53,8 @@ reconcile::PermitRequest request_of(const PreviewWorld& w, const PreviewMachine&
                                .attempt = again ? last->attempt + 1 : 0,
                                .domain = m.status.failure_domain,
                                .lasts = api::machine_timeout(w.set.spec.rollout) + api::drain_timeout(m.spec.deletion) + seconds(600)};
-  out.way_back = machine.type == OperationType::delete_
-                     ? deletes_on_way_back(w.set, m)
-                     : machine.type == OperationType::create && m.metadata.annotations.has(api::annotation::rollback_to);
+  out.way_back = machine.type == OperationType::delete_ ? deletes_on_way_back(w.set, m)
+                                                        : machine.type == OperationType::create && is_created_on_way_back(m);
   return out;
 }
 

@@ -179,12 +179,11 @@ void reject_update(RolloutState& r, std::string_view reason, const std::string& 
   const auto message = what + brought_versions(r);
   plan.need = plan.excess = plan.quota = 0;
   plan.new_machines = plan.current;
-  if (plan.rejected.size() >= max_rejected) plan.rejected.erase(plan.rejected.begin());
-  plan.rejected.push_back({.revision = r.update,
-                           .step = st.step,
-                           .reason = reason,
-                           .message = cut(message, 512),  // 20 of them must leave room in the status
-                           .time = r.s.now});
+  add_rejection(plan.rejected, {.revision = r.update,
+                                .step = st.step,
+                                .reason = reason,
+                                .message = cut(message, 512),  // 20 of them must leave room in the status
+                                .time = r.s.now});
   r.note(true, "RevisionRejected", "revision " + r.update.str() + r.asked_by() + " at step " + st.step.str() + ": " + message);
   r.count_permits();
   record_step(plan, "Rejected", r.s.now);

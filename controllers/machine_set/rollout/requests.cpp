@@ -53,12 +53,11 @@ bool reject_undone(const MachineSetSnapshot& s, const Revisions& revisions, std:
   const Text revision(parse_request(value).revision);
   if (!(rollout.current == revisions.update) || revision == revisions.update || revisions.find(revision) == nullptr) return false;
   if (!rollout.is_rejected(revision)) {
-    if (rollout.rejected.size() >= max_rejected) rollout.rejected.erase(rollout.rejected.begin());
-    rollout.rejected.push_back({.revision = revision,
-                                .step = rollout.status.step,
-                                .reason = api::reason::rollout_reverted,
-                                .message = "a user has taken it back",
-                                .time = s.now});
+    add_rejection(rollout.rejected, {.revision = revision,
+                                     .step = rollout.status.step,
+                                     .reason = api::reason::rollout_reverted,
+                                     .message = "a user has taken it back",
+                                     .time = s.now});
   }
   rollout.handled.reject = handled_value(value);
   done(s, rollout, api::annotation::reject, false, "RejectionAccepted", "revision " + revision.str());
