@@ -53,10 +53,20 @@ no_longer_required() {
     done
 }
 
+# widened: prints the lines that may be gone by hack/api_widened.txt, because all that takes their place is there.
+widened() {
+  awk 'NR == FNR { is_new[$0]; next }
+    function end() { if (pluses > 0 && !lacks) printf "%s", gone; gone = ""; pluses = lacks = 0 }
+    /^$/ { end() }
+    /^- / { gone = gone substr($0, 3) "\n" }
+    /^\+ / { pluses++; lacks += !(substr($0, 3) in is_new) }
+    END { end() }' <(echo "$new") hack/api_widened.txt
+}
+
 old=$(names "$1" | sort -u)
 new=$(names "${2:-}" | sort -u)
 # A minimum that has become lower refuses nothing that was valid.
-gone=$(comm -23 <(echo "$old") <({ echo "$new" && no_longer_required; } | sort -u) | awk '
+gone=$(comm -23 <(echo "$old") <({ echo "$new" && no_longer_required && widened; } | sort -u) | awk '
   function place() { return $1 " " $2 " " $3 }
   NR == FNR { if ($4 == "minimum:") minimum[place()] = $5; next }
   !($4 == "minimum:" && place() in minimum && minimum[place()] < $5) { print "- " $0 }' <(echo "$new") -)

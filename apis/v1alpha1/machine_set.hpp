@@ -335,7 +335,9 @@ consteval auto describe(const Rollout*) {
                                .list_key = "name",
                                .cel = {{{"self.map(s, type(s.updated) == int, int(s.updated)).isSorted()",
                                          "steps must rise: each step's updated count must be at least that of the step before"},
-                                        {"self.map(s, type(s.updated) == string, int(s.updated.replace('%', ''))).isSorted()",
+                                        // Not replace(): Kubernetes before 1.34 estimates its cost too high, and refuses the CRD.
+                                        {"self.map(s, type(s.updated) == string && s.updated.endsWith('%'), "
+                                         "int(s.updated.substring(0, size(s.updated) - 1))).isSorted()",
                                          "steps must rise: each step's updated share must be at least that of the step before"}}}}),
              field<&S::machine_timeout>("machineTimeoutSeconds",
                                         "machineTimeoutSeconds limits how many seconds the creation or update of one Machine may take. The "

@@ -637,7 +637,7 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.map(s, type(s.updated) == int, int(s.updated)).isSorted()
                           message: "steps must rise: each step's updated count must be at least that of the step before"
-                        - rule: "self.map(s, type(s.updated) == string, int(s.updated.replace('%', ''))).isSorted()"
+                        - rule: "self.map(s, type(s.updated) == string && s.updated.endsWith('%'), int(s.updated.substring(0, size(s.updated) - 1))).isSorted()"
                           message: "steps must rise: each step's updated share must be at least that of the step before"
                     machineTimeoutSeconds:
                       description: machineTimeoutSeconds limits how many seconds the creation or update of one Machine may take. The time limit of a drain is added to it. After that the operation has failed. Defaults to 1800.
