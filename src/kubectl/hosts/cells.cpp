@@ -1,6 +1,9 @@
 #include "src/kubectl/hosts/cells.hpp"
 
+#include <arpa/inet.h>
+
 #include <algorithm>
+#include <array>
 #include <sstream>
 
 #include "controllers/common/network.hpp"
@@ -22,6 +25,19 @@ constexpr const char* format_as_text = ": format the column as text, and enter t
 bool is_dns_name_cell(const std::string& cell) {
   return cell.size() <= 253 && cell_is(cell, std::string(cell_dns_label) + "([.]" + cell_dns_label + ")*") &&
          !cell_is(cell, ".*[^.]{64}.*");
+}
+
+// As NetBox and `ip address` write it: 192.0.2.11/24. The first address of a network is no host's, except in a /31 (RFC 3021).
+bool is_address_in_network(const std::string& text) {
+  if (!cell_is(text, "[0-9a-f:.]+/[1-9][0-9]{0,2}")) return false;
+  const auto address = text.substr(0, text.find('/'));
+  const bool is_v6 = address.find(':') != std::string::npos;
+  const int bits = is_v6 ? 128 : 32, length = std::stoi(text.substr(address.size() + 1));
+  std::array<unsigned char, 16> bytes{};
+  if (length > bits || ::inet_pton(is_v6 ? AF_INET6 : AF_INET, address.c_str(), bytes.data()) != 1) return false;
+  for (auto bit = static_cast<unsigned>(length); bit < static_cast<unsigned>(bits); ++bit)
+    if ((bytes.at(bit / 8) & (0x80U >> (bit % 8))) != 0) return true;
+  return length >= bits - 1;
 }
 
 // Returns why a cell is something that a spreadsheet has made of the value, or "".
@@ -63,13 +79,14 @@ reconcile::Result<std::string> name_cell(const std::string& cell) {
 
 reconcile::Result<std::string> address_cell(const std::string& cell) {
   auto text = reconcile::lower(cell);
+  if (const auto slash = text.find('/'); slash != std::string::npos && is_address_in_network(text)) text.erase(slash);
   if (text.starts_with('[') && text.ends_with(']')) text = text.substr(1, text.size() - 2);
   if (const auto address = canonical_address(text)) {
     if (in_range("0.0.0.0/8", *address) || in_range("224.0.0.0/3", *address) || in_range("ff00::/8", *address) || *address == "::")
       return bad_cell("is reserved, and no host has it: give the host's own address");
     return *address;
   }
-  if (cell_is(text, "[0-9a-f:.]+/[0-9.]+")) return bad_cell("has a network's length or mask: give only the address");
+  if (cell_is(text, "[0-9a-f:.]+/[0-9.]+")) return bad_cell("is a network, or has a mask or a wrong length: give only the host's address");
   if (cell_is(text, "[^:]+:[0-9]+|\\[.*\\]:[0-9]+")) return bad_cell("has a port: give only the address");
   if (cell_is(text, "[0-9]{1,3}([.][0-9]{1,3}){3}") && cell_is(text, "(.*[.])?0[0-9].*"))
     return bad_cell("has leading zeros, which some programs read as octal: write it without them");
@@ -89,7 +106,8 @@ reconcile::Result<std::string> bmc_cell(const std::string& cell) {
   if (text.starts_with(scheme)) text.erase(0, scheme.size());
   if (text.find("://") != std::string::npos) return bad_cell("isn't an address for Redfish: write it like https://10.0.1.11");
   if (const auto slash = text.find('/'); slash != std::string::npos) {
-    if (!cell_is(text.substr(slash), "(/redfish(/v1)?)?/?")) return bad_cell("has a path: give only the address, like https://10.0.1.11");
+    if (!is_address_in_network(text) && !cell_is(text.substr(slash), "(/redfish(/v1)?)?/?"))
+      return bad_cell("has a path: give only the address, like https://10.0.1.11");
     text.erase(slash);
   }
   std::string port;

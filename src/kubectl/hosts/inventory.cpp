@@ -18,6 +18,7 @@ struct InventoryColumn {
   std::string_view other_titles;       // in the form of title_key(), between blanks; they count only if `title` is missing
   std::string InventoryHost::*member;  // null: the labels
   reconcile::Result<std::string> (*read)(const std::string&);
+  std::string_view netbox_titles{};  // the same, if the others are missing, too; the first that a header has counts
 };
 // The limits are those of Hardware in apis/v1alpha1/machine.hpp.
 reconcile::Result<std::string> short_text_cell(const std::string& cell) { return text_cell(cell, 63); }
@@ -25,14 +26,15 @@ reconcile::Result<std::string> long_text_cell(const std::string& cell) { return 
 constexpr std::size_t required_columns = 2;  // the first ones
 constexpr std::array<InventoryColumn, 10> inventory_columns{{
     {"name", " hostname host ", &InventoryHost::name, name_cell},
-    {"address", " ip ipaddress ", &InventoryHost::address, address_cell},
-    {"idc", " datacenter datacentre ", &InventoryHost::idc, short_text_cell},
-    {"room", "", &InventoryHost::room, short_text_cell},
+    {"address", " ip ipaddress ", &InventoryHost::address, address_cell,
+     " ipv4address primaryipv4 primaryip4 primaryip ipv6address primaryipv6 primaryip6 "},
+    {"idc", " datacenter datacentre ", &InventoryHost::idc, short_text_cell, " site "},
+    {"room", "", &InventoryHost::room, short_text_cell, " location "},
     {"rack", "", &InventoryHost::rack, short_text_cell},
     {"serialNumber", " serial serialno servicetag ", &InventoryHost::serial_number, serial_cell},
     {"vendor", " manufacturer ", &InventoryHost::vendor, short_text_cell},
-    {"model", "", &InventoryHost::model, long_text_cell},
-    {"bmc", " bmcaddress bmcip bmcurl ", &InventoryHost::bmc, bmc_cell},
+    {"model", "", &InventoryHost::model, long_text_cell, " devicetype type "},
+    {"bmc", " bmcaddress bmcip bmcurl ", &InventoryHost::bmc, bmc_cell, " oobip outofbandip "},
     {"labels", " label ", nullptr, nullptr},
 }};
 
@@ -59,7 +61,11 @@ std::vector<std::size_t> places_of(const InventoryColumn& column, const CsvRow& 
     if (key == wanted) exact.push_back(i);
     if (column.other_titles.find(" " + key + " ") != std::string_view::npos) others.push_back(i);
   }
-  return exact.empty() ? others : exact;
+  if (!exact.empty() || !others.empty()) return exact.empty() ? others : exact;
+  const auto rank = [&](const std::string& cell) { return column.netbox_titles.find(" " + title_key(cell) + " "); };
+  const auto best = std::ranges::min_element(header.cells, {}, rank);
+  if (best == header.cells.end() || rank(*best) == std::string_view::npos) return {};
+  return {static_cast<std::size_t>(best - header.cells.begin())};
 }
 
 std::string shown_cell(const std::string& cell) { return "\"" + clip(plain(cell), 80) + "\""; }

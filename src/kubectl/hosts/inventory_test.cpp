@@ -83,7 +83,8 @@ TEST_CASE("a value that is wrong or ambiguous is refused with its row and the ca
                          {"h2;10.0.0.1O", "address \"10.0.0.1O\" is neither"},
                          {"h2;10.0.2", "address \"10.0.2\" is neither"},
                          {"h2;10.0.0.010", "address \"10.0.0.010\" has leading zeros"},
-                         {"h2;10.0.0.2/24", "address \"10.0.0.2/24\" has a network's"},
+                         {"h2;10.0.2.0/24", "address \"10.0.2.0/24\" is a network"},
+                         {"h2;10.0.0.2/33", "a wrong length"},
                          {"h2;10.0.0.2:22", "address \"10.0.0.2:22\" has a port"},
                          {"h2;192168100200", "address \"192168100200\" is no address"},
                          {"h2;0.0.0.0", "address \"0.0.0.0\" is reserved"},
@@ -134,4 +135,14 @@ TEST_CASE("an import keeps the values of others, and the address of a Host in us
   CHECK_THAT(joined(plan_of("name,address\nh1,10.0.0.7", existing).problems), Contains("Machine m uses it"));
   CHECK_THAT(joined(plan_of("name,address\nh3,10.0.0.2", existing, {.overwrite = true}).problems), Contains("belongs to Host h2"));
   CHECK(plan_of("name,address,rack\nh1,10.0.0.2,r2\nh2,10.0.0.1,", existing, {.overwrite = true}).problems.empty());
+}
+
+TEST_CASE("NetBox's export is read as it is", "[inventory]") {
+  const auto hosts = hosts_of(
+      "Name,Site,Location,Rack,Type,IPv6 Address,IPv4 Address,OOB IP\nh1,fra1,Hall "
+      "2,R01,R650,2001:db8::1/64,192.0.2.11/24,198.51.100.11/24\n");
+  CHECK(hosts.at(0)["spec"]["address"] == "192.0.2.11");
+  CHECK(hosts.at(0)["spec"]["hardware"] == json{{"idc", "fra1"}, {"room", "Hall 2"}, {"rack", "R01"}, {"model", "R650"}});
+  CHECK(read_inventory("name,ip,OOB IP\nh1,192.0.2.0/31,198.51.100.11/24\n").hosts.at(0).bmc == "https://198.51.100.11");
+  CHECK(hosts_of("name,ip,Site,Data center\nh1,192.0.2.1,europe,fra1\n").at(0)["spec"]["hardware"]["idc"] == "fra1");
 }
