@@ -114,6 +114,14 @@ class ConsoleServer : private httplib::Server {
     set_exception_handler([](const Request&, Response& response, const std::exception_ptr&) {
       send_reply(response, refusal(500, "The console has a bug."));
     });
+    // cpp-httplib refuses such a request itself, and without a word.
+    set_error_handler([](const Request&, Response& response) {
+      if (response.status == 400 && response.body.empty())
+        send_reply(
+            response,
+            refusal(400,
+                    "The request can't be read. A header may have 8 KB: have the proxy keep its sessions in Redis, and not in cookies."));
+    });
     set_pre_routing_handler([this](const Request& request, Response& response) {
       const_cast<Request&>(request).ranges.clear();  // NOLINT(cppcoreguidelines-pro-type-const-cast): nothing here is served in parts
       if (request.method == "POST" && request.path.starts_with("/api/v1/actions") && request.has_header("Content-Length") &&
