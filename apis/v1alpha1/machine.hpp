@@ -156,6 +156,7 @@ struct Operation {
   std::optional<std::chrono::seconds> timeout{};
   std::optional<Deletion> limits{};
   std::optional<bool> reboot{};
+  Text job{};
   friend bool operator==(const Operation&, const Operation&) = default;
 };
 consteval auto describe(const Operation*) {
@@ -190,6 +191,7 @@ consteval auto describe(const Operation*) {
       field<&S::by_bmc>("byBMC",
                         "byBMC says whether the step is carried out by the Host's baseboard management controller, because its agent is "
                         "silent or can't do it. Defaults to false."),
+      field<&S::job>("job", "job is the name of the Job that installs the host again. It is not set before that Job exists.", text(63)),
       field<&S::timeout>("timeoutSeconds",
                          "timeoutSeconds is the number of seconds that the deadline allows for a repair step, or for an update or a "
                          "rollback without its drain and its reboot. The deadline moves when the Machine, its set or the step gets another "
@@ -614,6 +616,7 @@ struct HostSpec {
   std::optional<ConsumerRef> consumer_ref;
   Boxed<Maintenance> maintenance;
   Boxed<Bmc> bmc;
+  Boxed<NameRef> installer_ref{};
   friend bool operator==(const HostSpec&, const HostSpec&) = default;
 };
 consteval auto describe(const HostSpec*) {
@@ -638,7 +641,10 @@ consteval auto describe(const HostSpec*) {
                              "uses the Host goes on, but is not repaired. It is not set if there is no maintenance."),
       field<&S::bmc>("bmc",
                      "bmc describes how the power of the Host is switched. If it is not set, repairs that need this ask a person "
-                     "to do it."));
+                     "to do it."),
+      field<&S::installer_ref>("installerRef",
+                               "installerRef names a suspended CronJob in the Host's namespace. The repair step Reinstall runs one Job of "
+                               "its template. If it is not set, the BMC starts the Host from the network instead."));
 }
 
 enum class HostPhase : std::uint8_t { registered, ready, maintenance, failed };

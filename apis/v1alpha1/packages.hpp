@@ -1,71 +1,14 @@
 // A package version describes what is installed. It is immutable, so that a name always refers to the same bytes: an upgrade refers to a
 // new version, and a rollback to the old one. While an object uses a package version, a finalizer keeps it from being deleted.
 #pragma once
-#include "apis/v1alpha1/common.hpp"
+#include <cstring>
+#include <span>
+
+#include "apis/v1alpha1/install.hpp"
 
 namespace endstate::v1alpha1 {
 
 // ---- MachinePackageVersion: one version of one package on a worker machine ----
-
-enum class InstallMethod : std::uint8_t { archive, deb, rpm, file };
-consteval auto describe(const InstallMethod*) {
-  return names(
-      "InstallMethod says how an artifact is installed on the host. An Archive is unpacked, a Deb is installed with dpkg, and an Rpm with "
-      "rpm. A File is one program, which is installed as it is.",
-      "Archive", "Deb", "Rpm", "File");
-}
-
-struct Artifact {
-  Text arch, url, sha256;
-  std::optional<std::int64_t> size;
-  friend bool operator==(const Artifact&, const Artifact&) = default;
-};
-consteval auto describe(const Artifact*) {
-  return object(
-      "Artifact describes the file that a host downloads for one processor architecture.",
-      field<&Artifact::arch>("arch", "arch is the processor architecture in the notation of GOARCH, e.g. amd64 or arm64.",
-                             {.required = true, .min_length = 1, .max_length = 16, .pattern = "^[a-z0-9]+$"}),
-      field<&Artifact::url>("url",
-                            "url is the URL from which the host downloads the artifact. The agent's option --allow-url must permit it.",
-                            {.required = true, .min_length = 1, .max_length = 2048, .pattern = "^(https?|file)://.+$"}),
-      field<&Artifact::sha256>(
-          "sha256",
-          "sha256 is the SHA-256 checksum of the artifact in lower-case hexadecimal digits. The host refuses a file with another checksum.",
-          {.required = true, .max_length = 64, .pattern = "^[0-9a-f]{64}$"}),
-      field<&Artifact::size>("sizeBytes",
-                             "sizeBytes is the size of the artifact in bytes. A rollout waits while a host has less than three times this "
-                             "much free disk space. When it is left out, the rollout doesn't check for free space.",
-                             duration(1, 68'719'476'736)));
-}
-
-struct Install {
-  InstallMethod method{};
-  std::vector<Artifact> artifacts;
-  Text destination;
-  Text path{};
-  friend bool operator==(const Install&, const Install&) = default;
-};
-consteval auto describe(const Install*) {
-  return object("Install describes how a package is installed on a host.",
-                field<&Install::method>("method",
-                                        "method says how the artifact is installed. An Archive is unpacked into destination, a Deb is "
-                                        "installed with dpkg, and an Rpm with rpm. A File is one program, which is installed at path.",
-                                        {.required = true}),
-                field<&Install::artifacts>("artifacts", "artifacts lists one artifact for each supported processor architecture.",
-                                           {.required = true, .min_items = 1, .max_items = 8, .list_key = "arch"}),
-                field<&Install::destination>("destination",
-                                             "destination is the directory on the host that an Archive is unpacked into. It is allowed for "
-                                             "method Archive only. Defaults to /usr/local.",
-                                             {.max_length = 255, .pattern = "^/.*$"}),
-                field<&Install::path>("path",
-                                      "path is the absolute path of the program on the host, e.g. /usr/local/bin/kubelet. It is required "
-                                      "for method File, and not allowed for the others.",
-                                      {.min_length = 2, .max_length = 255, .pattern = "^(/[^/]+)+$"}))
-      .check("has(self.path) == (self.method == 'File')", "path is for method File only, and File needs it: write where the program goes")
-      .check("!has(self.path) || (!self.path.contains('/../') && !self.path.endsWith('/..'))",
-             "path must not contain '..'; write the folder that is meant")
-      .check("!has(self.destination) || self.method == 'Archive'", "destination is for method Archive only; leave it out for Deb and Rpm");
-}
 
 struct PackageRequirement {
   Text package_name, version;
@@ -81,9 +24,26 @@ consteval auto describe(const PackageRequirement*) {
                                                     text(63)));
 }
 
+struct FileSecret {
+  Text name, key;
+  friend bool operator==(const FileSecret&, const FileSecret&) = default;
+};
+consteval auto describe(const FileSecret*) {
+  return object(
+      "FileSecret refers to the content of a file in a Secret.",
+      field<&FileSecret::name>("name",
+                               "name is the name of a Secret in the namespace of the Machine. It must be immutable, and have the "
+                               "label endstate.dev/for-hosts with the value true.",
+                               {.required = true, .min_length = 1, .max_length = 120, .pattern = "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"}),
+      field<&FileSecret::key>("key", "key is the key in the data of the Secret.",
+                              {.required = true, .min_length = 1, .max_length = 120, .pattern = "^[-._A-Za-z0-9]+$"}));
+}
+
 struct PackageFile {
   Text path, content;
   std::optional<std::int64_t> mode;
+  std::optional<FileSecret> secret_ref{};
+  std::optional<bool> keep_edits{};
   friend bool operator==(const PackageFile&, const PackageFile&) = default;
 };
 consteval auto describe(const PackageFile*) {
@@ -93,15 +53,21 @@ consteval auto describe(const PackageFile*) {
                 field<&PackageFile::content>(
                     "content",
                     "content is the text of the file. Variables such as ${endstate.nodeName} and ${endstate.clusterDNS} are "
-                    "replaced (docs/agent.md lists them). Don't put secrets here: everyone who may read packages can read them.",
+                    "replaced (docs/agent.md lists them). Everyone who may read packages can read it, so passwords need secretRef.",
                     text(65'536)),
                 field<&PackageFile::mode>("mode",
                                           "mode holds the permission bits of the file as a decimal number, e.g. 420 for 0644. Defaults "
-                                          "to 420.",
-                                          duration(0, 4095)))
-      .check("!self.path.contains('/../') && !self.path.endsWith('/..')", "path must not contain '..'; write the folder that is meant");
+                                          "to 420, and with secretRef to 384 (0600).",
+                                          duration(0, 4095)),
+                field<&PackageFile::secret_ref>("secretRef",
+                                                "secretRef refers to the content of the file in a Secret. No variable is replaced in it."),
+                field<&PackageFile::keep_edits>("keepEdits",
+                                                "keepEdits says whether others may change the file. Then it is written again only if it is "
+                                                "missing, or if a new version has another content. Defaults to false."))
+      .check("!self.path.contains('/../') && !self.path.endsWith('/..')", "path must not contain '..'; write the folder that is meant")
+      .check("!has(self.content) || !has(self.secretRef)", "set only one of content and secretRef");
 }
-inline std::int64_t mode(const PackageFile& f) { return f.mode.value_or(0644); }
+inline std::int64_t mode(const PackageFile& f) { return f.mode.value_or(f.secret_ref ? 0600 : 0644); }
 
 struct Sysctl {
   Text name, value;
@@ -159,6 +125,7 @@ struct Probe {
   Text http_url;
   std::optional<std::chrono::seconds> timeout, period;
   std::optional<std::int64_t> failure_threshold;
+  Text pull_image{};
   friend bool operator==(const Probe&, const Probe&) = default;
 };
 consteval auto describe(const Probe*) {
@@ -172,6 +139,10 @@ consteval auto describe(const Probe*) {
              field<&Probe::http_url>("httpURL",
                                      "httpURL is a URL on the host itself. The probe succeeds if the response has a 2xx status code.",
                                      {.max_length = 512, .pattern = "^https?://(127\\.0\\.0\\.1|localhost|\\[::1\\])(:[0-9]+)?(/.*)?$"}),
+             field<&Probe::pull_image>("pullImage",
+                                       "pullImage is an image. The probe succeeds if the container runtime can pull it, as for a pod "
+                                       "without imagePullSecrets.",
+                                       {.min_length = 1, .max_length = 512, .pattern = "^[A-Za-z0-9][A-Za-z0-9._:/@-]*$"}),
              field<&Probe::timeout>("timeoutSeconds", "timeoutSeconds is the maximum duration of one attempt in seconds. Defaults to 5.",
                                     duration(1, 600)),
              field<&Probe::period>("periodSeconds", "periodSeconds is the time between two attempts in seconds. Defaults to 5.",
@@ -180,7 +151,8 @@ consteval auto describe(const Probe*) {
                  "failureThreshold",
                  "failureThreshold is the number of consecutive failed attempts after which the installation has failed. Defaults to 12.",
                  duration(1, 1000)))
-      .check("(has(self.command) && size(self.command) > 0) != has(self.httpURL)", "set exactly one of command and httpURL");
+      .check("[has(self.command) && size(self.command) > 0, has(self.httpURL), has(self.pullImage)].exists_one(x, x)",
+             "set exactly one of command and httpURL, or else pullImage");
 }
 inline std::chrono::seconds timeout(const Probe& p) { return p.timeout.value_or(std::chrono::seconds(5)); }
 inline std::chrono::seconds period(const Probe& p) { return p.period.value_or(std::chrono::seconds(5)); }
@@ -233,17 +205,18 @@ inline HookFailure on_failure(const Hook& h) { return h.on_failure.value_or(Hook
 inline std::int64_t priority(const Hook& h) { return h.priority.value_or(100); }
 
 // The values are in the order of their cost. If several packages of a machine change, the largest value counts.
-enum class Disruption : std::uint8_t { none, restart_service, drain, reboot };
+enum class Disruption : std::uint8_t { none, restart_service, drain, reboot_if_needed, reboot };
 consteval auto describe(const Disruption*) {
   return names(
       "Disruption says how much the installation of a package disturbs the workloads on a machine. For Drain and Reboot the Node is "
-      "drained first. For Reboot the host is rebooted when all packages are installed, and the package's probes run after that.",
-      "None", "RestartService", "Drain", "Reboot");
+      "drained first. For Reboot the host is rebooted when all packages are installed, and the package's probes run after that. "
+      "RebootIfNeeded does the same only if the distribution asks for a reboot.",
+      "None", "RestartService", "Drain", "RebootIfNeeded", "Reboot");
 }
 
 struct MachinePackageVersionSpec {
   Text package_name, version;
-  Install install;
+  std::optional<Install> install;
   std::vector<PackageRequirement> requires_;
   std::vector<PackageFile> files;
   std::vector<Sysctl> sysctls;
@@ -254,44 +227,72 @@ struct MachinePackageVersionSpec {
   std::optional<Disruption> disruption;
   std::vector<ReadinessGate> readiness_gates;
   std::optional<Disruption> minor_change_disruption{};
+  std::vector<Text> restarts{};
   friend bool operator==(const MachinePackageVersionSpec&, const MachinePackageVersionSpec&) = default;
 };
 consteval auto describe(const MachinePackageVersionSpec*) {
   using S = MachinePackageVersionSpec;
   return object(
-      "MachinePackageVersionSpec describes the content of one version of a package.",
-      field<&S::package_name>("packageName", "packageName is the name of the package, e.g. containerd or kubelet.", slot_name),
-      field<&S::version>("version", "version is the version of the package. Other packages refer to it in requires.",
-                         {.required = true, .min_length = 1, .max_length = 63, .pattern = "^[A-Za-z0-9][A-Za-z0-9.+:~_-]*$"}),
-      field<&S::install>("install", "install describes how the package is installed on a host.", {.required = true}),
-      field<&S::requires_>("requires", "requires lists the packages that must be Ready before this one is installed.",
-                           list(16, "packageName")),
-      field<&S::files>("files", "files lists the files that belong to the package.", list(32, "path")),
-      field<&S::sysctls>("sysctls", "sysctls lists the kernel parameters that the package needs.", list(64, "name")),
-      field<&S::kernel_modules>("kernelModules", "kernelModules lists the kernel modules that the package needs.", list(32, "name")),
-      field<&S::service>("service",
-                         "service describes the systemd unit that the package runs as. When it is left out, the package has no service."),
-      field<&S::probes>("probes", "probes lists the checks that must succeed after an installation before the package is Ready.",
-                        list(16, "name")),
-      field<&S::hooks>("hooks",
-                       "hooks lists the commands that run before or after an installation, an update or an uninstallation, or before the "
-                       "service starts.",
-                       list(32, "name")),
-      field<&S::disruption>("disruption",
-                            "disruption says how much the installation of the package disturbs the workloads on a machine. For Drain and "
-                            "Reboot the Node is drained first. For Reboot the host is rebooted when all packages are installed, and the "
-                            "package's probes run after that. Defaults to RestartService."),
-      field<&S::minor_change_disruption>(
-          "minorChangeDisruption",
-          "minorChangeDisruption takes the place of disruption, if it is larger, when the package replaces or is replaced by a version "
-          "with another major or minor number, e.g. 1.33.4 by 1.34.3. Kubernetes supports a new minor version of the kubelet only after a "
-          "drain. When it is left out, disruption applies to all changes."),
-      field<&S::readiness_gates>(
-          "readinessGates",
-          "readinessGates lists the conditions that must be True before pods are scheduled on a machine with this package.",
-          list(16, "conditionType")));
+             "MachinePackageVersionSpec describes the content of one version of a package.",
+             field<&S::package_name>("packageName", "packageName is the name of the package, e.g. containerd or kubelet.", slot_name),
+             field<&S::version>("version", "version is the version of the package. Other packages refer to it in requires.",
+                                {.required = true, .min_length = 1, .max_length = 63, .pattern = "^[A-Za-z0-9][A-Za-z0-9.+:~_-]*$"}),
+             field<&S::install>("install",
+                                "install describes how the package is installed on a host. When it is left out, the package has only "
+                                "settings, such as files and sysctls."),
+             field<&S::requires_>("requires", "requires lists the packages that must be Ready before this one is installed.",
+                                  list(16, "packageName")),
+             field<&S::files>("files", "files lists the files that belong to the package.", list(32, "path")),
+             field<&S::sysctls>("sysctls", "sysctls lists the kernel parameters that the package needs.", list(64, "name")),
+             field<&S::kernel_modules>("kernelModules", "kernelModules lists the kernel modules that the package needs.", list(32, "name")),
+             field<&S::service>(
+                 "service",
+                 "service describes the systemd unit that the package runs as. When it is left out, the package has no service."),
+             field<&S::restarts>(
+                 "restarts",
+                 "restarts lists the packageNames of other packages whose services read this one's files. They are restarted when "
+                 "it is installed, changed, restored or removed.",
+                 {.max_length = 63, .max_items = 8, .pattern = dns_label, .atomic = true}),
+             field<&S::probes>("probes", "probes lists the checks that must succeed after an installation before the package is Ready.",
+                               list(16, "name")),
+             field<&S::hooks>(
+                 "hooks",
+                 "hooks lists the commands that run before or after an installation, an update or an uninstallation, or before the "
+                 "service starts.",
+                 list(32, "name")),
+             field<&S::disruption>(
+                 "disruption",
+                 "disruption says how much the installation of the package disturbs the workloads on a machine. For Drain and "
+                 "Reboot the Node is drained first. For Reboot the host is rebooted when all packages are installed, and the "
+                 "package's probes run after that. RebootIfNeeded does the same only if the distribution asks for a reboot. "
+                 "Defaults to RestartService, and for the method Distribution to RebootIfNeeded."),
+             field<&S::minor_change_disruption>("minorChangeDisruption",
+                                                "minorChangeDisruption takes the place of disruption, if it is larger, when the package "
+                                                "replaces or is replaced by a version "
+                                                "with another major or minor number, e.g. 1.33.4 by 1.34.3. Kubernetes supports a new "
+                                                "minor version of the kubelet only after a "
+                                                "drain. When it is left out, disruption applies to all changes."),
+             field<&S::readiness_gates>(
+                 "readinessGates",
+                 "readinessGates lists the conditions that must be True before pods are scheduled on a machine with this package.",
+                 list(16, "conditionType")))
+      // An agent that doesn't know these fields would ignore them, but it refuses a package without install.
+      .check("!has(self.install) || (!has(self.restarts) && (!has(self.files) || self.files.all(f, !has(f.secretRef))))",
+             "restarts and secretRef are for packages without install: put the settings into a package of their own");
 }
-inline Disruption disruption(const MachinePackageVersionSpec& s) { return s.disruption.value_or(Disruption::restart_service); }
+inline bool is_from_distribution(const MachinePackageVersionSpec& s) {
+  return s.install && s.install->method == InstallMethod::distribution;
+}
+inline Disruption disruption(const MachinePackageVersionSpec& s) {
+  return s.disruption.value_or(is_from_distribution(s) ? Disruption::reboot_if_needed : Disruption::restart_service);
+}
+inline std::span<const Artifact> artifacts_of(const MachinePackageVersionSpec& s) {
+  return s.install ? std::span<const Artifact>(s.install->artifacts) : std::span<const Artifact>();
+}
+// The way back to earlier patches installs nothing, since the repositories would give the same packages again.
+inline bool returns_to_earlier_patches(const MachinePackageVersionSpec& from, const MachinePackageVersionSpec& to) {
+  return is_from_distribution(from) && is_from_distribution(to) && ::strverscmp(to.version.str().c_str(), from.version.str().c_str()) < 0;
+}
 
 struct PackageVersionStatus {
   std::optional<std::int64_t> observed_generation;

@@ -6,9 +6,22 @@
 
 namespace endstate::v1alpha1 {
 
+// The method Distribution has no artifact. A host asks its package manager what there is to do, and downloads that.
+struct PrefetchedPatches {
+  Text uid;
+  Install install;
+  friend bool operator==(const PrefetchedPatches&, const PrefetchedPatches&) = default;
+};
+consteval auto describe(const PrefetchedPatches*) {
+  return object("PrefetchedPatches describes a package of the method Distribution.",
+                field<&PrefetchedPatches::uid>("uid", "uid is the UID of the MachinePackageVersion.", text(64)),
+                field<&PrefetchedPatches::install>("install", "install is that of its spec.", {.required = true}));
+}
+
 struct Prefetch {
-  Text id;  // the hash of the artifacts
+  Text id;  // the hash of the artifacts and patches
   std::vector<Artifact> artifacts;
+  std::vector<PrefetchedPatches> patches{};
   friend bool operator==(const Prefetch&, const Prefetch&) = default;
 };
 consteval auto describe(const Prefetch*) {
@@ -18,7 +31,8 @@ consteval auto describe(const Prefetch*) {
                            {.required = true, .min_length = 1, .max_length = 64}),
       field<&Prefetch::artifacts>(
           "artifacts", "artifacts lists the artifacts for all processor architectures. A host downloads those of its own architecture.",
-          {.required = true, .max_items = 256, .atomic = true}));
+          {.required = true, .max_items = 256, .atomic = true}),
+      field<&Prefetch::patches>("patches", "patches lists the packages of the method Distribution.", {.max_items = 32, .atomic = true}));
 }
 
 namespace prefetch {
@@ -27,6 +41,8 @@ inline constexpr std::string_view annotation = "endstate.dev/prefetch";  // on a
 // downloaded, and also if there is no Prefetch. HostAssignmentStatus::observed_prefetch says which Prefetch it is about. In a Machine's
 // status the condition is False while a change waits for the download.
 inline constexpr std::string_view condition = "Prefetched";
+// The reason of that condition if the Prefetch has patches, and the host has all of them and needs no reboot.
+inline constexpr std::string_view nothing_to_patch = "NothingToPatch";
 }  // namespace prefetch
 
 namespace reason {

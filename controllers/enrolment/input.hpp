@@ -9,6 +9,7 @@
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine.hpp"
+#include "apis/v1alpha1/secret_files.hpp"
 #include "controllers/enrolment/rules.hpp"
 #include "controllers/enrolment/serving.hpp"
 #include "reconcile/base/time.hpp"
@@ -58,6 +59,7 @@ struct EnrolmentInput {
   bool sees_roles = false;  // if false, the two roles are null
   Ref<reconcile::ClusterRole> cluster_role;
   Ref<reconcile::ClusterRoleBinding> cluster_binding;
+  std::set<std::string> secret_files;  // the keys that its packages refer to (apis/v1alpha1/secret_files.hpp)
   Isolation isolation{};
   std::string isolation_error;
 

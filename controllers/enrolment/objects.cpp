@@ -100,6 +100,8 @@ PolicyRule rule(std::string_view group, std::string_view resource, std::string_v
   return {.groups = {group}, .resources = {resource}, .names = {name}, .verbs = std::move(verbs)};
 }
 
+PolicyRule reads_assignment(std::string_view uid) { return rule("endstate.dev", "hostassignments", uid, {"get", "list", "watch"}); }
+
 // Says where a role or binding is, and to which host it belongs.
 struct RbacLocation {
   std::string connection, name_space, uid;
@@ -305,9 +307,40 @@ RbacLocation in_business(const EnrolmentInput& in, std::int64_t identity, bool p
 }  // namespace
 
 Action business_role(const EnrolmentInput& in, std::int64_t identity, bool put, std::uint8_t stage) {
-  std::vector<PolicyRule> rules{rule("endstate.dev", "hostassignments", in.host->metadata.uid, {"get", "list", "watch"})};
-  return role(kind_of<reconcile::ClusterRole>, in_business(in, identity, put), std::move(rules), stage);
+  return role(kind_of<reconcile::ClusterRole>, in_business(in, identity, put), {reads_assignment(in.host->metadata.uid)}, stage);
 }
+std::string secret_files_hash(const EnrolmentInput& in) {
+  std::string all;
+  for (const auto& key : in.secret_files) all.append(key) += ' ';
+  return all.empty() ? all : reconcile::hash_of(all);
+}
+
+// The role is written last, because it records that the copy is there. The operator may create and delete Secrets, but not patch them.
+std::vector<Action> copy_secret_files(const EnrolmentInput& in, std::int64_t identity) {
+  namespace files = api::secret_files;
+  const auto& host = in.host->metadata;
+  const auto at = in_business(in, identity, true);
+  std::vector<Action> out{act(write::Delete{}, kind_of<Secret>, in.connection, files::name_space, files::name(host.uid), 0)};
+  out.back().why = "the packages of host " + host.name.str() + " refer to other Secrets now";
+  RoleObject role{role_metadata(at), {reads_assignment(host.uid)}};
+  if (!in.secret_files.empty()) {
+    TokenRequest request{.make = TokenSecret::files, .object = {.metadata = labelled(files::name_space, files::name(host.uid))}};
+    request.object.metadata.owner_references = at.owners;
+    std::vector<reconcile::Key> from;
+    for (const auto& key : in.secret_files) {
+      request.keys.emplace_back(key);
+      const reconcile::Key secret{host.name_space, files::ref_of(key).name};
+      if (std::ranges::count(from, secret) == 0) from.push_back(secret);
+    }
+    out.push_back(create_secret(request, std::move(from), 1, "copy the Secrets of its packages for host " + host.name.str()));
+    out.back().cluster = in.connection;
+    role.rules.push_back(rule("", "secrets", files::name(host.uid), {"get"}));
+    role.metadata.annotations.set(files::copied, secret_files_hash(in));
+  }
+  out.push_back(put(kind_of<reconcile::ClusterRole>, at, std::move(role), 2));
+  return out;
+}
+
 Action business_binding(const EnrolmentInput& in, std::int64_t identity, bool put, std::uint8_t stage) {
   return binding(kind_of<reconcile::ClusterRoleBinding>, "ClusterRole", in_business(in, identity, put), stage);
 }

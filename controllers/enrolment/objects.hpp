@@ -41,6 +41,9 @@ inline Action remove_secret(const reconcile::Secret& secret, std::uint8_t stage,
 Action business_role(const EnrolmentInput& in, std::int64_t identity, bool put,
                      std::uint8_t stage);  // lets the host read its HostAssignment only
 Action business_binding(const EnrolmentInput& in, std::int64_t identity, bool put, std::uint8_t stage);
+// Replaces the copy of the Secrets that the packages of the host refer to. Its ClusterRole then has the hash, which is "" for none.
+std::vector<reconcile::Action> copy_secret_files(const EnrolmentInput& in, std::int64_t identity);
+std::string secret_files_hash(const EnrolmentInput& in);
 // Returns whether the object exists (`found` isn't null), is for that identity, and has that owner (if `owner_uid` isn't empty).
 bool is_right(const reconcile::ObjectMeta* found, std::int64_t identity, std::string_view owner_uid);
 

@@ -18,6 +18,10 @@ using reconcile::Condition, reconcile::ConditionStatus, reconcile::kind_of;
 
 namespace {
 
+bool has_other_secret_files(const EnrolmentInput& in) {
+  return in.cluster_role && in.cluster_role->metadata.annotations.get(api::secret_files::copied) != secret_files_hash(in);
+}
+
 class EnrolmentPlanner {
  public:
   explicit EnrolmentPlanner(const EnrolmentInput& in)
@@ -35,6 +39,8 @@ class EnrolmentPlanner {
     meta_roles();
     business_roles();
     write_status();
+    // In a pass of its own, so that a user's Secret that is missing holds up no certificate.
+    if (out_.plan.actions.empty() && has_other_secret_files(in_)) out_.plan.actions = copy_secret_files(in_, identity_);
     return std::move(out_.plan);
   }
 

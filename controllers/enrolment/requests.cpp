@@ -41,13 +41,18 @@ class RequestPlanner {
     if (in_.isolation != Isolation::there) out_.again(fact_age);
   }
 
+  // The Node has registered since the host was assigned, and the Machine has had no other.
+  bool is_node_new() const {
+    return in_.node && in_.node_ref.empty() && in_.node->metadata.creation_timestamp > in_.assignment->metadata.creation_timestamp;
+  }
+
   // Returns why its Node can't get certificates now, or "". The Node's own annotations don't count, because a kubelet may write them.
-  std::string node_problem() const {
+  std::string node_problem(bool trusts_node) const {
     if (!in_.seen) return "cluster " + in_.cluster + " can't be seen now";
     if (!(in_.host_ref == host_.metadata.uid)) return "its Machine's status doesn't name this Host yet";
     const std::string node = "Node " + in_.assignment->spec.node_name.str();
     if (in_.name_shared) return node + " is another host's too: two active HostAssignments have that name";
-    if (in_.node && !(in_.node->metadata.uid == in_.node_ref) && !(in_.node->metadata.uid == in_.adopted))
+    if (!trusts_node && in_.node && !(in_.node->metadata.uid == in_.node_ref) && !(in_.node->metadata.uid == in_.adopted))
       return node + " is there, and is not known to be this Machine's: " +
              (in_.node_ref.empty() ? "it is once the Machine is in service, else delete the Node"
                                    : "its uid is not that of status.nodeRef");
@@ -82,7 +87,8 @@ class RequestPlanner {
     if (is_valid(in_.hand_over.get(), now_)) f.hand_over_token = token_user(in_.hand_over.get());
     if (in_.assignment->spec.state != api::AssignmentState::active) return f;
     f.node_name = in_.assignment->spec.node_name.str();
-    f.node_problem = node_problem();
+    f.node_problem = node_problem(false);
+    f.node_is_new = is_node_new() && node_problem(true).empty();
     f.name_problem = not_its_own(in_.assignment->spec.node_name, in_.name_owner);
     f.address_problem = not_its_own(host_.spec.address, in_.address.owner);
     f.address_unknown = in_.address.unknown;

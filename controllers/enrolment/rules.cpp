@@ -151,7 +151,8 @@ class CsrJudge {
     if (!f_.dns_names.empty() && !h_.name_problem.empty()) return deny(purpose, h_.name_problem);
     if (!f_.addresses.empty() && !h_.address_problem.empty()) return deny(purpose, h_.address_problem);
     if (!f_.addresses.empty() && !h_.address_unknown.empty()) return {CsrVerdict::wait, purpose, h_.address_unknown};
-    if (!h_.node_problem.empty()) return {CsrVerdict::wait, purpose, h_.node_problem};
+    // Without the certificate, kubectl logs can't show why the Node's network doesn't start.
+    if (!h_.node_problem.empty() && !h_.node_is_new) return {CsrVerdict::wait, purpose, h_.node_problem};
     return {CsrVerdict::approve, purpose, "the kubelet of a host that is assigned here, for its own name and address"};
   }
 

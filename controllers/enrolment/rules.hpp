@@ -37,6 +37,7 @@ struct RequestingHost {
   std::string node_name;      // in its assignment, if that is active and for its Machine; else empty
   // The following are reasons for users. They are empty if there is no such reason.
   std::string node_problem;     // why the Node can't get certificates now
+  bool node_is_new = false;     // that problem is only that the Machine, whose host has registered the Node, is not in service yet
   std::string name_problem;     // why the Node's name can't be in a serving certificate
   std::string address_problem;  // why `address` can't be in a serving certificate
   std::string address_unknown;  // why it isn't known yet whether `address` belongs to the host

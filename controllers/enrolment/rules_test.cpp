@@ -151,6 +151,9 @@ TEST_CASE("a kubelet gets no certificate for a Node or an address that isn't its
   c.usages = {"digital signature", "server auth"};
   c.dns = {"h1"};
   CHECK(verdict(c) == CsrVerdict::wait);
+  c.host.node_is_new = true;
+  CHECK(verdict(c) == CsrVerdict::approve);
+  c.host.node_is_new = false;
   c.host.node_problem.clear();
   CHECK(verdict(c) == CsrVerdict::approve);
   c.ips = {"10.0.0.1"};

@@ -93,7 +93,7 @@ void compare(Pass& p, const api::HostAssignment& a) {
     const auto h = std::find_if(have.begin(), have.end(), [&](const auto& x) { return x.name == w.slot; });
     if (!w.version || (h != have.end() && h->version.uid == w.version->metadata.uid)) continue;
     p.differs = true;
-    p.disruption = std::max(p.disruption, disruption(w.version->spec));
+    p.disruption = std::max(p.disruption, disruption_for(p, w));
   }
 }
 

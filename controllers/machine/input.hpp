@@ -92,6 +92,13 @@ struct KubeletLease {
   bool is_expired = false;  // it hasn't changed for twice as long as it is valid, by our clock
 };
 
+// What is known of a Host's installer while it carries out an order (repair/installer.hpp). nullopt: not read lately.
+struct InstallerFacts {
+  std::optional<Result<reconcile::Job>> job{};
+  std::optional<Result<std::string>> cron_job{};  // as JSON
+  Text token_request{};                           // for which the Host has an open token now
+};
+
 // MachineRemains are what a Machine that is gone left behind: an assignment that was released, and whose host has reported its wipe only
 // now. The Node and the assignment are deleted, and the Host may be claimed again. An assignment that is still Active is released if its
 // Host was freed without a wipe while the cluster couldn't be seen. In all other cases it isn't touched: a missing Machine alone never
@@ -158,6 +165,7 @@ struct MachineInput {
   Ref<api::Repair> repair;                       // the open one of this Machine (common/repairs.hpp); null: none
   std::vector<Ref<api::RepairPolicy>> policies;  // of its namespace
   Evidence evidence;                             // only while there is one
+  InstallerFacts installer;
   // The alerts that fire for it, as signs. Stored ones are among them as long as their source hasn't answered to this process.
   std::vector<api::MachineSign> alerts;
   std::vector<MachineRemains> remains;  // of an earlier Machine with the same name, since sets reuse names

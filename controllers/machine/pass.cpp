@@ -75,7 +75,7 @@ reconcile::PermitRequest Pass::request(std::string_view operation, std::string_v
   if (in.set && operation == api::operation::machine_delete) permit.way_back = deletes_on_way_back(*in.set, machine);
   if (in.set && operation == api::operation::machine_create && !in_service) permit.way_back = is_created_on_way_back(machine);
   permit.lasts = timeout() + drain_timeout(machine.spec.deletion) + std::chrono::seconds(600);
-  if (disruption == api::Disruption::reboot) permit.lasts += timeout();
+  if (disruption >= api::Disruption::reboot_if_needed) permit.lasts += timeout();
   return permit;
 }
 

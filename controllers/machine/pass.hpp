@@ -185,7 +185,9 @@ bool continue_info(Pass& p);  // returns whether such a change is in progress
 bool begin_info(Pass& p);     // returns whether such a change begins
 void inform_idle(Pass& p);    // informs the host of a machine that does no work: at once, and beside everything else
 
-bool prefetched(Pass& p);   // plan_prefetch.cpp: returns whether the host has the desired artifacts, or has had long enough to fetch them
+bool prefetched(Pass& p);  // plan_prefetch.cpp: returns whether the host has the desired artifacts, or has had long enough to fetch them
+// As its spec says, but less for patches that change nothing on this host.
+api::Disruption disruption_for(const Pass& p, const Package& package);
 void plan_settle(Pass& p);  // plan_settle.cpp: no operation but perhaps the creation is in progress: opens and closes the Node
 // The same file: while an update waits, this opens a Node that was isolated for a repair.
 void end_isolation(Pass& p);

@@ -16,6 +16,7 @@
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/plan.hpp"
 #include "controllers/machine/refusals.hpp"
+#include "controllers/machine/repair/installer.hpp"
 
 namespace endstate::machine {
 
@@ -179,6 +180,19 @@ bool waits_for_power(Pass& p) {
   return true;
 }
 
+// A host that is being installed couldn't be wiped either, and would come back with the assignment of a Machine that is gone.
+bool waits_for_installer(Pass& p) {
+  const auto& op = p.machine.status.operation;
+  if (!op || op->job.empty() || !p.in.host || !has_open_token(*p.in.host) || !p.forced().empty()) return false;
+  const auto left = p.left(*op);
+  if (left <= left.zero()) return false;
+  const std::string message = "Job " + op->job.str() + " is installing its host: the deletion begins after that";
+  p.block("Job", op->job, reason::repairing, message);
+  p.condition(api::condition::deleting, ConditionStatus::true_, reason::repairing, message);
+  p.again(left);
+  return true;
+}
+
 bool has_open_request(const api::HostAssignment& a) {
   return std::ranges::any_of(a.spec.requests, [&](const api::HostRequest& request) {
     const auto report = std::ranges::find(a.status.requests, request.id, &api::RequestReport::id);
@@ -192,7 +206,8 @@ void end_earlier_work(Pass& p) {
   if (!op) return end_isolation(p);
   const bool is_asked = p.assignment && has_open_request(*p.assignment);
   const bool is_assigned = p.assignment && p.assignment->spec.grant_id == op->id && op->step != api::RepairStepType::evict;
-  const bool is_at_work = op->by_bmc.value_or(false) || is_asked || (is_assigned && p.gates_status != ConditionStatus::true_);
+  const bool is_at_work =
+      op->by_bmc.value_or(false) || !op->job.empty() || is_asked || (is_assigned && p.gates_status != ConditionStatus::true_);
   if (const auto left = p.left(*op); is_at_work && left > left.zero()) return p.again(left);
   if (!is_asked) return end_operation(p, *op, api::OperationResult::superseded, reason::superseded, "the machine is being deleted");
   p.refused_wait = false;  // the guard has refused the deletion, and not this
@@ -200,7 +215,8 @@ void end_earlier_work(Pass& p) {
 }
 
 void begin_deletion(Pass& p) {
-  if (held_by_hook(p, api::annotation::pre_drain_hook_prefix) || waits_for_power(p) || is_withheld(p, api::OperationType::delete_))
+  if (held_by_hook(p, api::annotation::pre_drain_hook_prefix) || waits_for_power(p) || waits_for_installer(p) ||
+      is_withheld(p, api::OperationType::delete_))
     return end_earlier_work(p);
   auto request = p.request(api::operation::machine_delete, {}, 0);
   const std::string id = request.id();

@@ -86,6 +86,7 @@ void begin_update(Pass& p) {
   if (drains) op.drain_start_time = p.now;
   if (p.disruption == api::Disruption::reboot) op.reboot = true;
   set_deadline(p, op);
+  if (p.disruption == api::Disruption::reboot_if_needed) op.deadline += p.timeout();
   p.status.phase = drains ? api::MachinePhase::draining : api::MachinePhase::updating;
   p.status.operation = std::move(op);
   p.lock();
@@ -130,7 +131,7 @@ bool wait_for_gates(Pass& p, const api::Operation& op) {
 
 // The deadline also has time for a drain and an installation. A host that stays away after its reboot needs its repair sooner.
 std::chrono::microseconds left_of(const Pass& p, const api::Operation& op) {
-  if (!op.reboot.value_or(false) || !p.in.agent_silence || !p.silent()) return p.left(op);
+  if ((!op.reboot.value_or(false) && !includes_reboot(p)) || !p.in.agent_silence || !p.silent()) return p.left(op);
   const auto silent = std::min(std::chrono::ceil<std::chrono::microseconds>(*p.in.agent_silence), p.elapsed(op.start_time));
   return std::min(p.left(op), p.left_of_settling(p.timeout() - silent));
 }

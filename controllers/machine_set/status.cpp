@@ -90,7 +90,8 @@ class MachineSetStatusWriter {
   // Reports a rollout that makes no progress. A closed budget doesn't count, because it isn't the rollout's fault, and blockedBy shows it.
   void deadline() {
     const auto& st = *out_.status.rollout;
-    if (findings_.paused || findings_.deleting || !is_in_progress() || (st.blocked_by && !(st.blocked_by->kind == "MachineSet"))) return;
+    const bool is_excused = st.blocked_by && st.blocked_by->kind != "MachineSet" && st.blocked_by->kind != "HostAssignment";
+    if (findings_.paused || findings_.deleting || !is_in_progress() || is_excused) return;
     const auto limit = api::progress_deadline(s_.set->spec.rollout);
     const auto waited = s_.since(st.last_progress_time);
     if (waited < limit) {

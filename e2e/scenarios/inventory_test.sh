@@ -47,13 +47,16 @@ check "and keeps what the file doesn't have" field_is h2 '.metadata.labels.team}
 
 # --- enrol ---
 machine() { # ADDRESS
-  mkdir -p "$work/$1"/{etc/ssl/certs,var/lib,usr/local,proc/net,run/systemd/system,sys/fs/cgroup}
+  mkdir -p "$work/$1"/{etc/ssl/certs,var/lib,usr/local,usr/sbin,proc/net,run/systemd/system,sys/fs/cgroup}
+  install /dev/null "$work/$1/usr/sbin/nft"
+  printf '|-- %s\n   /32 host LOCAL\n' "$1" >"$work/$1/proc/net/fib_trie"
   echo 'cpuset cpu io memory pids' >"$work/$1/sys/fs/cgroup/cgroup.controllers"
   echo CAs >"$work/$1/etc/ssl/certs/ca-certificates.crt"
 }
 # What the plugin prints is for hosts elsewhere; these are on loopback.
 cat >"$work/bin/ssh" <<SSH
 #!/bin/sh
+[ "\$1" != -G ] || exit 0
 echo "\$*" >>"$work/ssh.log"
 while [ "\$1" != -- ]; do shift; done
 [ -d "$work/\$2" ] || { echo "ssh: connect to host \$2 port 22: No route to host" >&2; exit 255; }
@@ -63,6 +66,7 @@ SSH
 {
   printf '#!/bin/sh\necho "$*" >>"$ENDSTATE_ROOT/systemctl.log"\n' >"$work/bin/systemctl"
   printf '#!/bin/sh\nshift\nexec "$@"\n' >"$work/bin/sudo"
+  for name in swapoff apt-get; do printf '#!/bin/sh\necho "${0##*/} $*" >>"$ENDSTATE_ROOT/commands.log"\n' >"$work/bin/$name"; done
 }
 chmod +x "$work"/bin/*
 export PATH=$work/bin:$PATH
@@ -75,7 +79,9 @@ h1=10.0.0.11 h2=10.0.0.12 h3=10.0.0.13 h4=h4.example.com
 for address in $h1 $h2 $h4; do machine "$address"; done
 mkdir "$work/$h1/etc/endstate"
 printf 'lease-seconds = 10\nallow-url = ["https://own.example.com/"]\n' >"$work/$h1/etc/endstate/agent.conf"
-printf 'Filename Type\n/swap.img file\n' >"$work/$h2/proc/swaps"
+install -D /dev/stdin "$work/$h2/sys/fs/selinux/enforce" <<<1
+install -D /dev/stdin "$work/$h2/etc/ufw/ufw.conf" <<<ENABLED=yes
+sed -i "s/$h2/192.168.0.12/" "$work/$h2/proc/net/fib_trie" # behind NAT
 echo '0: 00000000:280A 00000000:0000 0A 0' >"$work/$h2/proc/net/tcp"
 echo 'cpu io' >"$work/$h2/sys/fs/cgroup/cgroup.controllers"
 rm -r "$work/$h2"/{run/systemd,etc/ssl}
@@ -83,7 +89,9 @@ enrol_three() { enrol -l pool --ssh --ssh-option Port=2222 --mirror https://mirr
 refuses "hosts that fail make the command fail" "not done: 2 of 3 Hosts" enrol_three
 check "the good one is enrolled all the same" is_enrolled h1
 check "one that can't be reached is named" has out "h3: failed: ssh: connect to host $h3"
-for name in systemd cgroups swap ports ca; do check "the check $name has its say" grep -E "^h2: failed:( .*;)? $name: " "$work/out"; done
+for name in systemd cgroups address selinux firewall ports ca; do
+  check "the check $name has its say" grep -E "^h2: failed:( .*;)? $name: " "$work/out"
+done
 check "and nothing on that host was changed" is_untouched $h2
 check "the agent is installed" "$work/$h1/usr/local/bin/endstate-agent" --version
 check "its unit, too" cmp manifests/agent/endstate-agent.service "$work/$h1/etc/systemd/system/endstate-agent.service"
@@ -104,11 +112,19 @@ machine $h2
 cp -a "$work/$h1" "$work/$h3"
 refuses "a copy of an enrolled machine is refused" "identity of another Host (h1)" enrol h3 --ssh
 rm -r "$work/$h3/var/lib/endstate"
+machine $h3
+printf 'Filename Type\n/dev/sda3 partition\n' >"$work/$h2/proc/swaps"
+rm "$work/$h2/usr/sbin/nft"
 check "a second run does the rest" prints "left alone: 1 Host" enrol -l pool --ssh
 check "h2 is enrolled" is_enrolled h2
+check "its swap is turned off" has $h2/commands.log "swapoff -a"
+check "also for the next boot" has $h2/systemctl.log "mask swap.target"
+check "it gets nftables" has $h2/commands.log "apt-get -y install nftables"
 check "and h1 only once" is_enrolled h1
 check "without a mirror, the publishers are allowed" has $h2/etc/endstate/agent.conf '["https://dl.k8s.io/", '
-check "a Host that is named enrols again" prints "h1: enrolled" enrol h1 --ssh --mirror https://other.example.com/
+check "a Host that is named enrols again" prints "h1: enrolled" enrol h1 --ssh --mirror https://other.example.com/ \
+  --proxy http://127.0.0.1:9 --no-proxy .example.com
+check "its proxy is stored, and wasn't asked for the API server" has $h1/etc/endstate/proxy.env "https_proxy='http://127.0.0.1:9'"
 check "and only its mirror has changed" options_are https://other.example.com/
 
 # --- scripts and user data ---
@@ -133,9 +149,11 @@ refuses "a server that doesn't answer is named" "error: server: can't reach" edi
 refuses "a token that has expired is named" "error: token: it has expired" edited 's/^expires=.*/expires=1/'
 # shellcheck disable=SC2016 # for the script
 refuses "a wrong clock is named" "error: clock: it differs by 360" edited 's/^now=.*/now=$(($(date +%s) + 3601))/'
+refuses "a DNS name can't be a Node's address" "error: address: the Host needs an IPv4 address" edited ''
 check "none of them has changed the host" is_untouched $h4
 printf 'Filename Type\n/swap.img file\n' >"$work/$h4/proc/swaps"
-check "a check can be skipped, and an old script runs" edited 's/^skipped=.*/skipped=swap/; s/^made=.*/made=1/'
+check "a check can be skipped, and an old script runs" edited 's/^skipped=.*/skipped="address swap"/; s/^made=.*/made=1/'
+check "the swap that was skipped stays" test ! -e "$work/$h4/commands.log"
 check "h4 is enrolled" within 10 is_enrolled h4
 check "then nothing is left to do" prints "left alone: 4 Hosts" enrol --all --ssh
 finish

@@ -7,7 +7,8 @@ probes:
 - {name: runs, command: [/usr/local/sbin/runc, --version], periodSeconds: 1, failureThreshold: 3}
 ---
 packageName: cni-plugins
-install: {method: Archive, destination: /opt/cni/bin}
+# Calico and other networks bring their own copies of some plugins.
+install: {method: Archive, destination: /opt/cni/bin, keepEdits: true}
 disruption: None
 hooks:
 # What the plugins, kube-router and kube-proxy have made in the kernel. The next Node on this host gets another range of addresses, and a
@@ -61,15 +62,19 @@ sysctls:
 - {name: net.bridge.bridge-nf-call-iptables, value: "1"}
 - {name: net.bridge.bridge-nf-call-ip6tables, value: "1"}
 files:
-- {path: /etc/modules-load.d/containerd.conf, content: "overlay\nbr_netfilter\n"}
-# containerd spares an image from garbage collection only if its name in pinned_images is the normalized one, which has no tag beside a
-# digest (getLabels in internal/cri/server/images/image_pull.go).
+- {path: /etc/modules-load.d/containerd.conf, content: "overlay\nbr_netfilter\nnf_conntrack\n"}
+# NVIDIA's toolkit writes this file again, even if it has a drop-in.
 - path: /etc/containerd/config.toml
+  keepEdits: true
   content: |
-    # endstate restores this file. Settings of this host belong in /etc/containerd/conf.d/*.toml, and those of registries in
-    # /etc/containerd/certs.d/.
     version = 3
     imports = ["/etc/containerd/conf.d/*.toml"]
+# containerd spares an image from garbage collection only if its name in pinned_images is the normalized one, which has no tag beside a
+# digest (getLabels in internal/cri/server/images/image_pull.go).
+- path: /etc/containerd/conf.d/00-endstate.toml
+  content: |
+    # endstate restores this file. Other settings belong in files beside it, and those of registries in /etc/containerd/certs.d/.
+    version = 3
 
     [plugins."io.containerd.cri.v1.images".pinned_images]
       sandbox = "${catalog.untagged.pause}"
@@ -93,6 +98,7 @@ service:
 
     [Service]
     ExecStart=/usr/local/bin/containerd
+    EnvironmentFile=-/etc/endstate/proxy.env
     Type=notify
     Delegate=yes
     KillMode=process
@@ -118,6 +124,7 @@ hooks:
   - |
     grep -qw overlay /proc/filesystems || modprobe overlay
     test -e /proc/sys/net/bridge/bridge-nf-call-iptables || modprobe br_netfilter
+    test -e /proc/sys/net/netfilter/nf_conntrack_max || modprobe nf_conntrack
 - name: load-modules-again
   point: PreUpdate
   command:
@@ -126,6 +133,7 @@ hooks:
   - |
     grep -qw overlay /proc/filesystems || modprobe overlay
     test -e /proc/sys/net/bridge/bridge-nf-call-iptables || modprobe br_netfilter
+    test -e /proc/sys/net/netfilter/nf_conntrack_max || modprobe nf_conntrack
 # Shims outlive containerd (KillMode=process), and the pods' mounts and network namespaces outlive them. The kubelet's package has ended
 # the pods. Nothing here asks containerd, which may wait for ever for a task.
 - name: remove-containers
@@ -171,6 +179,11 @@ files:
     resolvConf: "${endstate.resolvConf}"
     serializeImagePulls: false
     maxParallelImagePulls: 4
+    # Enrolment turns swap off. If it comes back, the kubelet still runs, and with cgroup v2 pods get none.
+    failSwapOn: false
+    # More than 30 s would conflict with the limit that unattended-upgrades gives logind.
+    shutdownGracePeriod: 30s
+    shutdownGracePeriodCriticalPods: 10s
     registerWithTaints: [{key: endstate.dev/not-ready, effect: NoSchedule}]
 service:
   unit: kubelet.service

@@ -1,8 +1,8 @@
 # What belongs to a release of Kubernetes, and where it is published. Checksums and digests are never written here: `kubectl endstate
 # catalog lock` reads them from the publishers.
 versions:
-  containerd: 2.2.10
-  runc: 1.4.1
+  containerd: 2.3.9
+  runc: 1.5.4
   cni-plugins: 1.9.1
   pause: 3.10.1
   kube-router: 2.11.2
@@ -10,13 +10,19 @@ versions:
   metrics-server: 0.8.1
   konnectivity: 0.36.0
   agnhost: "2.56"
-# The supported minor versions, each with the versions that are its own. etcd is as in kubeadm, but 1.33 has that of 1.34: a new cluster
-# then never needs a minor upgrade of etcd, which can't be rolled back.
+# The known minor versions, each with the versions that are its own; a newer one gets those of the last. containerd is one that its
+# RELEASES.md names for that minor version, or a later one with long-term support. etcd is as in kubeadm, but stays at 3.6: a minor upgrade
+# of etcd can't be rolled back.
 minors:
-  "1.33": {etcd: 3.6.5-0}
-  "1.34": {etcd: 3.6.5-0}
+  "1.33": {etcd: 3.6.5-0, containerd: 2.2.10, runc: 1.4.5}
+  "1.34": {etcd: 3.6.5-0, containerd: 2.2.10, runc: 1.4.5}
   "1.35": {etcd: 3.6.6-0}
   "1.36": {etcd: 3.6.8-0}
+  "1.37": {etcd: 3.6.8-0}
+# When Kubernetes has stopped patching them.
+ended:
+  "1.33": "2026-06-28"
+  "1.34": "2026-10-27"
 architectures: [amd64, arm64, ppc64le, s390x]
 # In the order of installation.
 files:

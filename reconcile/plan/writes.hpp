@@ -73,7 +73,7 @@ using Operation = std::variant<Create, Update, Apply, ApplyStatus, Patch, PatchS
 // that are needed and lets the program make the body on a worker (ActorOptions::make). Nothing of it is kept.
 struct SecretRequest {
   Value what{};
-  std::vector<Key> secrets{};  // in the meta cluster; at most 4
+  std::vector<Key> secrets{};  // in the meta cluster; at most 16
 };
 
 // One write. The actions of a stage run in parallel (bounded). A stage starts when all actions of the stages before it have succeeded.

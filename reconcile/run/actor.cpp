@@ -13,8 +13,8 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr std::size_t max_actions = 100;
-constexpr std::size_t max_secrets = 4;  // limit for one body
-constexpr auto permit_life = 30s;       // half of the time that the guard waits for the lock (controllers/guard/account.cpp)
+constexpr std::size_t max_secrets = 16;  // limit for one body
+constexpr auto permit_life = 30s;        // half of the time that the guard waits for the lock (controllers/guard/account.cpp)
 
 // BodyMaker makes bodies that contain keys (Action::secret_request). It reads the Secrets that such a body needs, one after the other, and
 // lets the program make the body on a worker. Nothing of it is kept.

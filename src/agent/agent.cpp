@@ -114,6 +114,7 @@ void HostAgent::on_assignment(const api::HostAssignment* assignment) {
   order_ = std::move(order);
   pass_on(*assignment);
   if (is_known) return;
+  secrets_.follow(order_->spec);
   log_(Level::info, "ordered",
        {{"revision", order_->spec.revision.str()},
         {"generation", std::to_string(order_->generation)},
@@ -149,8 +150,8 @@ void HostAgent::work() {
   work_again_ = false;
   next_round_.reset();
   // Only the worker may use the engine until on_round() is called.
-  job_ = env_.compute([this, order = order_, now = env_.now()]() -> std::function<void()> {
-    auto round = std::make_shared<Round>(engine_.round(order, now));
+  job_ = env_.compute([this, order = order_, now = env_.now(), secrets = secrets_.contents()]() -> std::function<void()> {
+    auto round = std::make_shared<Round>(engine_.round(order, now, *secrets));
     return [this, round] { on_round(std::move(*round)); };
   });
 }

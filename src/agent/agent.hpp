@@ -13,6 +13,7 @@
 #include "src/agent/agent_lease.hpp"
 #include "src/agent/converge/engine.hpp"
 #include "src/agent/host/system_info.hpp"
+#include "src/agent/secret_files.hpp"
 
 namespace endstate::agent {
 
@@ -95,6 +96,7 @@ class HostAgent {
   reconcile::Handle report_call_, report_timer_;
 
   AgentLease lease_;
+  SecretFiles secrets_{env_, options_.host_uid, [this] { work(); }};
 };
 
 }  // namespace endstate::agent

@@ -13,6 +13,7 @@
 #include "src/agent/packages/archive.hpp"
 #include "src/agent/packages/fetcher.hpp"
 #include "src/agent/packages/system_packages.hpp"
+#include "src/agent/services/cri.hpp"
 #include "src/agent/types/reasons.hpp"
 
 namespace endstate::agent {
@@ -164,6 +165,9 @@ class LinuxHost final : public HostSystem {
   Result<Ended> run(const HostCommand& command) override { return run_(command); }
   Result<int> http_status(const std::string& url, std::chrono::milliseconds timeout) override {
     return http_status_of(url, timeout, cancelled_);
+  }
+  Result<void> pull_image(const std::string& image, std::chrono::milliseconds timeout) override {
+    return pull_through_cri(tree_.outside("/run/containerd/containerd.sock"), image, timeout, cancelled_);
   }
   Result<void> reboot(Shutdown how) override { return services_->reboot(how); }
   void cancel() override { cancelled_ = true; }

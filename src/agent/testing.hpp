@@ -55,6 +55,7 @@ struct UnitBook {
   int reboots = 0, forced_reboots = 0;
   bool refuses_reload = false;
   bool unreachable = false;
+  std::function<Ended(const HostCommand&)> answer;  // if it is set, it stands for all commands
 };
 std::unique_ptr<Services> booked_services(std::shared_ptr<UnitBook> book);
 
@@ -156,6 +157,9 @@ class FaultHost final : public HostSystem {
   }
   Result<int> http_status(const std::string& url, std::chrono::milliseconds timeout) override {
     return alive(), host_->http_status(url, timeout);
+  }
+  Result<void> pull_image(const std::string& image, std::chrono::milliseconds timeout) override {
+    return alive(), host_->pull_image(image, timeout);
   }
   Result<void> reboot(Shutdown how) override {
     return change("reboot", false, [&] { return host_->reboot(how); });

@@ -115,6 +115,10 @@ class BookedServices final : public Services {
  public:
   explicit BookedServices(std::shared_ptr<UnitBook> book) : book_(std::move(book)) {}
 
+  Result<Ended> run(const HostCommand& command, const Cancelled& cancelled) override {
+    return book_->answer ? book_->answer(command) : Services::run(command, cancelled);
+  }
+
   Result<UnitInfo> unit(const std::string& name) override {
     if (book_->unreachable) return fail(Error{Code::unavailable, "systemd doesn't answer", {}, "ServiceFailed"});
     if (book_->crashing.contains(name)) return UnitInfo{UnitState::starting, "auto-restart after exit-code", true};

@@ -17,7 +17,7 @@ embed(catalog_machines.cpp ${embedded} endstate::kubectl::catalog_machine_packag
 embed(catalog_plane.cpp ${embedded} endstate::kubectl::catalog_control_plane_yaml ${catalog}/control_plane.yaml ${catalog_addons})
 embed(catalog_cluster.cpp ${embedded} endstate::kubectl::catalog_cluster_yaml ${catalog}/cluster.yaml)
 add_library(endstate_kubectl_catalog STATIC ${catalog_versions.cpp} ${catalog_machines.cpp} ${catalog_plane.cpp} ${catalog_cluster.cpp})
-set(cluster_folders objects catalog verify create upgrade)
+set(cluster_folders objects catalog verify create upgrade settings)
 folder_sources(files ${cluster_folders})
 add_library(endstate_kubectl_clusters STATIC ${files})
 target_link_libraries(endstate_kubectl_clusters PUBLIC endstate_kubectl_parts endstate_kubectl_catalog endstate_keys nlohmann_json::nlohmann_json

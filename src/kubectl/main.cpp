@@ -15,6 +15,7 @@
 #include "src/kubectl/release/run.hpp"
 #include "src/kubectl/repair/run.hpp"
 #include "src/kubectl/rollout/run.hpp"
+#include "src/kubectl/settings/run.hpp"
 #include "src/kubectl/upgrade/run.hpp"
 
 int main(int argc, char** argv) {
@@ -76,6 +77,7 @@ int main(int argc, char** argv) {
   if (const auto* rights = std::get_if<RightsArgs>(&args.command)) return run_rights(session, *rights);
   if (std::holds_alternative<DoctorArgs>(args.command)) return run_doctor(session);
   if (const auto* leader = std::get_if<LeaderArgs>(&args.command)) return run_leader(session, *leader);
+  if (const auto* settings = std::get_if<SettingsArgs>(&args.command)) return run_settings(session, *settings, std::cin);
   if (versions != nullptr) return run_version(&client, *versions, std::cout, std::cerr);
   if (catalog != nullptr) return run_catalog(&client, *catalog, std::cout, std::cerr);
   if (create != nullptr) return run_create_cluster(session, *create, interruption);

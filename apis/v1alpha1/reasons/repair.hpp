@@ -35,6 +35,7 @@ inline constexpr std::string_view repair_ended = "RepairEnded";
 inline constexpr std::string_view quarantined = "Quarantined";
 // An order could not be carried out by the host or its baseboard management controller.
 inline constexpr std::string_view repair_request_failed = "RepairRequestFailed";
+inline constexpr std::string_view installer_failed = "InstallerFailed";
 inline constexpr std::string_view no_bmc = "NoBmc";
 inline constexpr std::string_view bmc_not_allowed = "BmcNotAllowed";
 inline constexpr std::string_view bmc_mismatch = "BmcMismatch";

@@ -13,6 +13,7 @@
 #include "controllers/enrolment/loop/request.hpp"
 #include "controllers/enrolment/plan.hpp"
 #include "controllers/model/verdict.hpp"
+#include "reconcile/parse/decode.hpp"
 #include "reconcile/tls/credentials.hpp"
 #include "reconcile/tls/server_info.hpp"
 
@@ -140,6 +141,13 @@ void read_roles(const reconcile::Snapshot& s, EnrolmentInput& in) {
   in.cluster_binding = s.view.get<reconcile::ClusterRoleBinding>(in.connection, {}, name);
 }
 
+std::set<std::string> secret_files_of(const api::HostAssignment& a) {
+  return api::secret_files::keys_for(a.spec.packages, [](std::string_view text) {
+    reconcile::Pool pool;
+    return reconcile::decode<api::MachinePackageVersionSpec>(text, pool, reconcile::UnknownWords::kept);
+  });
+}
+
 // A claim counts only if it names a Machine in the Host's own namespace, whatever else the claim or a business cluster says.
 void read_claim(const reconcile::Snapshot& s, EnrolmentInput& in) {
   const auto* consumer = claim_of(*in.host);
@@ -160,6 +168,7 @@ void read_claim(const reconcile::Snapshot& s, EnrolmentInput& in) {
     read_node(s, *machine, *cluster, in);
     read_roles(s, in);
     read_isolation(s, in);
+    in.secret_files = secret_files_of(*in.assignment);
   }
   if (in.connection.empty()) return;
   if (const auto info = s.connection ? cluster_info(*cluster, s.connection(in.connection)) : std::nullopt) in.reached = info->hash.str();
@@ -220,12 +229,13 @@ void request_changed(const View& view, std::string_view connection, const Certif
       });
 }
 
-// Wakes the Host only if something has changed that matters to its credentials: the assignment itself, its machine, its state, or that its
-// agent has reported.
+// Wakes the Host only if something has changed that matters to its credentials: the assignment itself, its machine, its state, its Secrets,
+// or that its agent has reported.
 void assignment_changed(const View& view, std::string_view connection, const api::HostAssignment* before, const api::HostAssignment* after,
                         const Enqueue& enqueue) {
   if (before && after && before->spec.machine_uid == after->spec.machine_uid && before->spec.state == after->spec.state &&
-      before->status.agent.has_value() == after->status.agent.has_value())
+      before->status.agent.has_value() == after->status.agent.has_value() &&
+      (before->spec.revision == after->spec.revision || secret_files_of(*before) == secret_files_of(*after)))
     return;
   for (const auto& host : hosts_named(view, connection, (after ? after : before)->metadata.name))
     if (is_managed(*host)) enqueue(host->metadata.key());

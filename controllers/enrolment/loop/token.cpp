@@ -4,9 +4,11 @@
 #include <openssl/rand.h>
 
 #include <array>
+#include <map>
 #include <nlohmann/json.hpp>
 
 #include "apis/v1alpha1/enrolment.hpp"
+#include "apis/v1alpha1/secret_files.hpp"
 #include "controllers/enrolment/token_request.hpp"
 #include "controllers/pki/keys/pki.hpp"
 #include "reconcile/json/encode.hpp"
@@ -104,12 +106,35 @@ Result<SecretObject> copied_object(const TokenRequest& request, const std::vecto
   return object;
 }
 
+// A Secret that could change would reach hosts without a canary.
+Result<SecretObject> files_object(const TokenRequest& request, const std::vector<std::string>& secrets) {
+  namespace files = v1alpha1::secret_files;
+  std::map<std::string, json> by_name;
+  for (const auto& text : secrets)
+    if (const auto secret = json::parse(text, nullptr, false); secret.is_object())
+      by_name[secret.value("/metadata/name"_json_pointer, "")] = secret;
+  auto object = request.object;
+  for (const auto& key : request.keys) {
+    const auto ref = files::ref_of(key);
+    const auto& from = by_name.try_emplace(ref.name.str(), json::object()).first->second;
+    const auto refuse = [&](const std::string& why) { return fail(Code::invalid, "Secret " + ref.name.str() + " " + why); };
+    if (from.value("/metadata/labels"_json_pointer, json::object()).value(std::string(files::label), "") != "true")
+      return refuse("isn't copied to hosts without the label " + std::string(files::label) + "=true");
+    if (!from.value("immutable", false)) return refuse("isn't copied to hosts without 'immutable: true'");
+    const auto data = from.value("data", json::object());
+    if (!data.contains(ref.key.str())) return refuse("has no key " + ref.key.str());
+    object.data.set(key, data.at(ref.key.str()).get<std::string>());
+  }
+  return object;
+}
+
 Result<SecretObject> generate_object(const TokenRequest& request, const std::vector<std::string>& secrets) {
   switch (request.make) {
     case TokenSecret::enrolment:
     case TokenSecret::hand_over: return token_object(request, secrets);
     case TokenSecret::bootstrap: return bootstrap_object(request, secrets);
     case TokenSecret::copy: return copied_object(request, secrets);
+    case TokenSecret::files: return files_object(request, secrets);
   }
   return fail(Code::invalid, "the request doesn't say what to generate");
 }

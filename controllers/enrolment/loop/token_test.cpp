@@ -83,3 +83,18 @@ TEST_CASE("requests for other Secrets aren't accepted", "[enrolment]") {
   REQUIRE_FALSE(body);
   CHECK(body.error().code == reconcile::Code::invalid);
 }
+
+TEST_CASE("only the named keys of an immutable Secret with the label are copied for a host", "[enrolment]") {
+  const auto secret = [](const std::string& label, const std::string& immutable) {
+    return R"({"metadata":{"name":"s","labels":{"endstate.dev/for-hosts":")" + label + R"("}},"immutable":)" + immutable +
+           R"(,"data":{"a_b":"eA==","other":"eQ=="}})";
+  };
+  const TokenRequest request{.make = TokenSecret::files, .keys = {"s_a_b"}};
+  const auto copy = generated(request, {secret("true", "true")});
+  CHECK(data(copy, "s_a_b") == "x");
+  CHECK(copy.data.size() == 1);
+  CHECK_THAT(generate(request, {secret("no", "true")}, {}).error().message, Catch::Contains("without the label"));
+  CHECK_THAT(generate(request, {secret("true", "false")}, {}).error().message, Catch::Contains("immutable"));
+  CHECK_THAT(generate(TokenRequest{.make = TokenSecret::files, .keys = {"s_c"}}, {secret("true", "true")}, {}).error().message,
+             Catch::Contains("no key c"));
+}

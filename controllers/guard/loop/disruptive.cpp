@@ -80,7 +80,8 @@ bool node_patch_disturbs(const Action& a) {
 bool is_enrolment(const Action& a) {
   namespace names = api::enrolment;
   const auto name = a.name.view();
-  if (a.name_space == names::bootstrap_namespace) return starts_with(name, names::bootstrap_prefix) && !a.get<write::Patch>();
+  if (a.name_space == names::bootstrap_namespace)  // also the copy of the Secrets of its packages
+    return (starts_with(name, names::bootstrap_prefix) || starts_with(name, names::hand_over_secret({}))) && !a.get<write::Patch>();
   return starts_with(name, names::token_secret({})) || starts_with(name, names::hand_over_secret({}));
 }
 

@@ -68,7 +68,7 @@ class EvidenceReader {
 
 }  // namespace
 
-void MachineLoop::read_evidence(const reconcile::Snapshot& s, MachineInput& in) {
+void read_evidence(const reconcile::Snapshot& s, MachineInput& in) {
   if (!in.cluster || !in.repair) return;
   EvidenceReader reader(s, in.evidence);
   reader.read<api::Repair>("", in.repair->metadata.name_space.str(), in.repair->metadata.name.str());

@@ -619,6 +619,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   read_alerts(s, in);
   in.repair = open_repair_of(s.view, *in.machine);
   read_evidence(s, in);
+  read_installer(s, in);
   in.policies = s.view.list<api::RepairPolicy>("", key.name_space);
   if (in.cluster) read_remains(s, key, *in.cluster, in.machine->metadata.uid, in.remains);
   in.failures = s.memory.failures;

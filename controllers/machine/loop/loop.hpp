@@ -23,6 +23,9 @@ struct LastRefusals {
   void note(const reconcile::Outcome& failure, reconcile::MonoTime now);
 };
 
+void read_evidence(const reconcile::Snapshot& snapshot, MachineInput& in);   // evidence.cpp
+void read_installer(const reconcile::Snapshot& snapshot, MachineInput& in);  // installer.cpp
+
 class MachineLoop final : public reconcile::Loop {
  public:
   // `alerts` has the alerts that fire for Machines. It must outlive this. Null: no alerts are known.
@@ -72,7 +75,6 @@ class MachineLoop final : public reconcile::Loop {
   void read_refusals(const reconcile::Snapshot& snapshot, MachineInput& in) const;
   void read_info(const reconcile::Snapshot& snapshot, MachineInput& in) const;
   void read_alerts(const reconcile::Snapshot& snapshot, MachineInput& in) const;
-  static void read_evidence(const reconcile::Snapshot& snapshot, MachineInput& in);
   void choose_host(const reconcile::Snapshot& snapshot, MachineInput& in) const;
   ClusterHealth health_of(const reconcile::Snapshot& snapshot, const api::Machine& machine) const;
   std::function<reconcile::Plan()> observe_remains(const reconcile::Snapshot& snapshot, const reconcile::Key& key) const;

@@ -392,6 +392,30 @@ TEST_CASE_METHOD(Ready, "an update that drains: isolate, evict, assign, reopen",
   }
 }
 
+TEST_CASE_METHOD(Ready, "a machine is drained for patches only if its host has some, and can install them", "[machine]") {
+  must(
+      {.verb = reconcile::Verb::create,
+       .resource = &reconcile::resource_of<api::MachinePackageVersion>,
+       .body =
+           R"({"metadata":{"name":"patches"},"spec":{"packageName":"kubelet","version":"2","install":{"method":"Distribution","upgrade":"All"}}})"});
+  const std::string answer = GENERATE("PatchFailed", "NothingToPatch", "Prefetched");
+  its_host().fetched = answer != "PatchFailed";
+  on_report = [&](const api::Host&, const api::HostAssignment&, api::HostAssignmentStatus& status) {
+    status.conditions.at(0).reason = answer;
+  };
+  for (int i = 0; i < 3; ++i) step();
+  update("m1", "patches", "rev2");
+  bool was_drained = false;
+  const bool is_done = settle(
+      [&] {
+        was_drained = was_drained || has_taint(*node_of("m1"), "endstate.dev/isolated");
+        return running("m1", "rev2");
+      },
+      700);
+  CHECK(is_done == (answer != "PatchFailed"));
+  CHECK(was_drained == (answer == "Prefetched"));
+}
+
 TEST_CASE_METHOD(Ready, "the artifacts of an update that drains are fetched before the guard is asked", "[machine]") {
   const auto is_requested = [&] { return assignment_of("m1")->metadata.annotations.has("endstate.dev/prefetch"); };
   its_host().fetched = false;

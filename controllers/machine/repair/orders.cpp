@@ -2,7 +2,7 @@
 //
 //   RestartService, RecoverPackage   the host's agent
 //   Reboot                           the agent; or the host's BMC (controllers/bmc), if the agent is silent. It ends when the Node is Ready
-//   Reinstall                        the BMC
+//   Reinstall                        a Job of the Host's installer (installer.cpp); else the BMC
 //   Evict                            this loop. If the order says OutOfService and the Node can't be reached, the BMC switches the host off
 //                                    first, and then Kubernetes deletes the pods (fence.cpp)
 //
@@ -19,6 +19,7 @@
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/repair/evidence.hpp"
+#include "controllers/machine/repair/installer.hpp"
 #include "controllers/machine/repair/means.hpp"
 #include "controllers/model/rules.hpp"
 #include "controllers/model/verdict.hpp"
@@ -177,6 +178,14 @@ bool has_booted(const Pass& p) {
   return !p.silent() && agent && !(agent->boot_id == p.machine.status.boot_id);
 }
 
+std::optional<OrderEnd> reported_by_installer(const Pass& p, const api::Operation& op, const api::RepairOrder* order) {
+  const bool has_enrolled = order ? p.in.host->status.identity.value_or(0) > order->identity.value_or(0) : !has_open_token(*p.in.host);
+  if (has_enrolled && !op.job.empty() && has_booted(p)) return OrderEnd{api::OperationResult::succeeded, reason::succeeded, {}};
+  if (order && has_enrolled) return std::nullopt;  // whatever becomes of its Job
+  if (auto why = installer_failure(p, op)) return OrderEnd{api::OperationResult::failed, reason::installer_failed, std::move(*why)};
+  return std::nullopt;
+}
+
 std::optional<OrderEnd> reported_by_bmc(const Pass& p, const api::Operation& op, const api::RepairOrder* order) {
   if (!p.in.host->status.bmc || !(p.in.host->status.bmc->operation_id == op.id)) return std::nullopt;
   const auto& bmc = *p.in.host->status.bmc;
@@ -209,6 +218,7 @@ OrderEnd end_at_deadline(const Pass& p) {
 // What was before the end of a step must not count against it, so the count for the sign Flapping begins anew (keep_signs). To evict pods
 // heals nothing.
 void end_order(Pass& p, const api::Operation& op, const OrderEnd& end) {
+  if (is_by_installer(op)) end_installer_token(p, op);
   store_result(p, op, end.result, end.why, end.message);
   p.status.phase = was_in_service(p.machine) ? api::MachinePhase::running : api::MachinePhase::failed;
   if (end.result == api::OperationResult::succeeded && op.step != RepairStep::evict) p.status.recoveries.clear();
@@ -243,10 +253,12 @@ void carry_out(Pass& p, const api::Operation& op, const api::RepairOrder* order)
     }
   }
   if (op.step == RepairStep::evict) evict_pods(p, op);
+  if (is_by_installer(op)) run_installer(p, op);
 }
 
 // Returns whether the host may have begun. Then the order isn't given up any more, because nobody could tell how the host is.
 bool may_have_begun(const Pass& p, const api::Operation& op) {
+  if (is_by_installer(op)) return may_be_installing(p, op);
   const auto& requests = p.assignment->spec.requests;
   return op.by_bmc.value_or(false) || std::any_of(requests.begin(), requests.end(), [&](const auto& r) { return r.id == op.revision; });
 }
@@ -300,7 +312,7 @@ bool begin_repair(Pass& p) {
   }
   if (!p.refused_wait && !has_newest_evidence(p)) return false;
   const Contact contact{.agent_silent = p.silent(), .node_ready = p.node_ready().status};
-  const bool by_bmc = needs_bmc(*order, contact), evicts = order->step == RepairStep::evict;
+  const bool by_bmc = needs_bmc(*order, contact, *p.in.host), evicts = order->step == RepairStep::evict;
   if (const auto no = refusal_of(*order, contact, *p.in.host)) {
     refuse_order(p, *order, no->reason, no->message);
     return true;
@@ -333,7 +345,9 @@ bool continue_repair(Pass& p) {
   if (extend_deadline(p, *op, order)) return true;
   const auto left = p.left(*op);
   if (left > left.zero()) p.again(left);
-  const auto end = op->by_bmc.value_or(false) ? reported_by_bmc(p, *op, order) : reported_by_agent(p, *op);
+  const auto end = is_by_installer(*op)         ? reported_by_installer(p, *op, order)
+                   : op->by_bmc.value_or(false) ? reported_by_bmc(p, *op, order)
+                                                : reported_by_agent(p, *op);
   if (end && waits_for_node(p, *op, *end)) return true;
   if (end)
     end_order(p, *op, *end);

@@ -133,6 +133,8 @@ class RepairWorld {
   Evidence evidence{.was_read = true};        // the caches have the newest state
   std::vector<reconcile::Outcome> failures;   // of the last pass
   std::vector<api::HostRequest> carried_out;  // by the agent
+  InstallerFacts installer;
+  std::vector<std::string> jobs;  // that were created
   reconcile::Plan last;
 
  private:
@@ -151,6 +153,7 @@ class RepairWorld {
     in.policies = policies;
     in.evidence = evidence;
     in.failures = failures;
+    in.installer = installer;
     in.agent_silence = alive ? std::chrono::seconds(10) : silence;
     std::vector<Ref<DrainPod>> listed;
     for (const auto& pod : pods) listed.push_back(std::make_shared<DrainPod>(pod));
@@ -194,6 +197,12 @@ class RepairWorld {
       if (const auto* identity = changes.find({"spec", "identity"}))
         assignment.spec.identity = *identity->as<std::optional<std::int64_t>>();
       assignment.metadata.generation = *assignment.metadata.generation + 1;
+    } else if (kind == "jobs") {
+      jobs.emplace_back(a.get<reconcile::write::Create>()->object.json());
+      installer.job = reconcile::Job{};
+    } else if (const auto* token = patch ? patch->changes.find({"metadata", "annotations", "endstate.dev/enrol"}) : nullptr) {
+      installer.token_request = *token->as<Text>();
+      host.status.conditions = {{.type = "TokenOpen", .status = ConditionStatus::true_}};
     } else if (kind == "hosts") {
       const auto* conditions = patch ? patch->changes.find({"status", "conditions"}) : nullptr;
       if (conditions)

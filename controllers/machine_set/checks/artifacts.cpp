@@ -39,7 +39,7 @@ class ArtifactChecker {
   void check(const api::MachinePackageVersion& package) {
     package_ = package.metadata.name;
     if (!is_allowed_on_hosts(package)) return;
-    for (const auto& artifact : package.spec.install.artifacts) {
+    for (const auto& artifact : artifacts_of(package.spec)) {
       const auto url = artifact.url.str();
       const auto reach = reach_of(url);
       if (reach == Reach::file) doubts_.insert("file:// is on the hosts themselves: not looked at");
@@ -85,7 +85,7 @@ class ArtifactChecker {
 
   // The architectures of the hosts aren't known here, so one allowed artifact is enough.
   bool is_allowed_on_hosts(const api::MachinePackageVersion& package) {
-    const auto& artifacts = package.spec.install.artifacts;
+    const auto artifacts = artifacts_of(package.spec);
     for (const auto& o : options_) {
       std::string refused;
       const auto is_allowed = [&](const api::Artifact& artifact) {

@@ -191,7 +191,7 @@ class Checker {
     std::int64_t size = 0;
     for (const auto* p : new_) {
       std::int64_t largest = 0;  // of its architectures, because the hosts' architecture isn't known here
-      for (const auto& a : p->spec.install.artifacts) largest = std::max(largest, a.size.value_or(0));
+      for (const auto& a : artifacts_of(p->spec)) largest = std::max(largest, a.size.value_or(0));
       size += largest;
     }
     if (size == 0)

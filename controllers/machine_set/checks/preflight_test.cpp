@@ -26,7 +26,8 @@ std::shared_ptr<api::MachinePackageVersion> package(std::string_view object, std
   p->spec.version = version;
   int arch = 0;
   for (const auto url : urls)
-    p->spec.install.artifacts.push_back({.arch = arch++ == 0 ? "amd64" : "arm64", .url = url, .sha256 = Text(sha()), .size = size});
+    (p->spec.install ? *p->spec.install : p->spec.install.emplace())
+        .artifacts.push_back({.arch = arch++ == 0 ? "amd64" : "arm64", .url = url, .sha256 = Text(sha()), .size = size});
   return p;
 }
 // A set at v1 whose template was edited to v2: package version "v2" is new, "v1" is what it has.
@@ -205,8 +206,9 @@ TEST_CASE("new artifacts must answer", "[preflight]") {
   }
   SECTION("a bounded number is asked for") {
     auto many = std::make_shared<api::MachinePackageVersion>(*package("v2", "agent", "2", {}));
+    many->spec.install.emplace();
     for (int i = 0; i < 40; ++i)
-      many->spec.install.artifacts.push_back(
+      many->spec.install->artifacts.push_back(
           {.arch = "amd64", .url = Text("https://m.corp/" + std::to_string(i)), .sha256 = Text(sha()), .size = {}});
     scene.preflight->packages[1] = many;
     auto p = look(scene);

@@ -122,7 +122,7 @@ struct World {
     p.metadata.name = name;
     p.spec.package_name = "kubelet";
     p.spec.version = "1.34.4";
-    p.spec.install.artifacts = {{.arch = "amd64", .url = url, .sha256 = {}, .size = size}};
+    p.spec.install.emplace().artifacts = {{.arch = "amd64", .url = url, .sha256 = {}, .size = size}};
     view.put(p);
   }
   void answer(const std::string& id, int status, reconcile::Result<std::string> body = std::string()) {

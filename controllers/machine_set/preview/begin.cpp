@@ -58,7 +58,7 @@ bool will_drain(const PreviewInput& in) {
   for (const auto& slot : wanted) {
     const auto it = by_name.find(slot.version_ref.name.view());
     if (had.contains(slot.version_ref.name.view()) || it == by_name.end()) continue;
-    if (it->second->spec.disruption.value_or(api::Disruption::none) >= api::Disruption::drain) return true;
+    if (disruption(it->second->spec) >= api::Disruption::drain) return true;
     for (const auto& [version, its_slot] : had) {
       const auto old = by_name.find(version);
       if (old == by_name.end() || (slot.name != its_slot && old->second->spec.package_name != it->second->spec.package_name)) continue;

@@ -506,7 +506,7 @@ Ref<api::MachinePackageVersion> kubelet(std::string_view name, std::string_view 
   p->spec.package_name = "kubelet";
   p->spec.version = version;
   p->spec.disruption = api::Disruption::restart_service;
-  p->spec.install.artifacts = {{.arch = "amd64", .url = url, .sha256 = Text(std::string(64, 'a')), .size = size}};
+  p->spec.install.emplace().artifacts = {{.arch = "amd64", .url = url, .sha256 = Text(std::string(64, 'a')), .size = size}};
   return p;
 }
 // A set of three at v1 whose template goes to v2.

@@ -24,6 +24,20 @@ void warn_of_unresponsive(const PreviewWorld& w, Preview& result) {
                                           names + (machines.size() > max_listed ? ", ..." : ""));
 }
 
+void warn_of_patches(const PreviewInput& in, Preview& result) {
+  if (!in.packages) return;
+  const auto has = [](const api::MachineTemplate& t, const Text& version) {
+    return std::ranges::any_of(t.spec.packages, [&](const auto& slot) { return slot.version_ref.name == version; });
+  };
+  const auto current = std::ranges::find(in.revisions, in.set->status.current_revision, &Revision::hash);
+  for (const auto& p : *in.packages) {
+    const auto& name = p->metadata.name;
+    if (is_from_distribution(p->spec) && has(in.set->spec.template_, name) &&
+        (current == in.revisions.end() || !has(current->template_, name)))
+      warn(result, name.str() + " can't be rolled back: what it installs from the distribution stays on each host that it has reached");
+  }
+}
+
 void report_settings(const PreviewWorld& w, Preview& result) {
   auto s = snapshot_of(w);
   s.writes_settings = true;
@@ -59,6 +73,7 @@ void report_beginning(const PreviewWorld& w, Preview& result) {
   if (!in.cluster.sight.seen)
     warn(result, "its Cluster can't be seen now (" + in.cluster.sight.why + "): nothing of this happens before it can");
   report_settings(w, result);
+  warn_of_patches(in, result);
   if (!in.orphans.empty())
     assume(result, count_of(in.orphans.size(), "machine") + " without an owner, which its selector matches, are adopted first");
   const auto& steps = set.spec.rollout.steps;

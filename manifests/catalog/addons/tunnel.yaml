@@ -96,6 +96,7 @@ manifest: |
           - --proxy-server-port=${endstate.tunnelPort}
           - --ca-cert=/var/run/secrets/kubernetes.io/serviceaccount/ca.crt
           - --service-account-token-path=/var/run/secrets/tunnel/token
+          - --agent-identifiers=ipv4=$(HOST_IP) # a call of a kubelet goes through its own host
           - --count-server-leases=true
           - --lease-namespace=kube-system
           - --lease-label=k8s-app=konnectivity-server
@@ -107,6 +108,7 @@ manifest: |
           - --admin-bind-address=127.0.0.1
           - --admin-server-port=8094
           env:
+          - {name: HOST_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
           - {name: KUBERNETES_SERVICE_HOST, value: "${endstate.apiHost}"}
           - {name: KUBERNETES_SERVICE_PORT, value: "${endstate.apiPort}"}
           readinessProbe: {httpGet: {host: 127.0.0.1, path: /readyz, port: 8093}, periodSeconds: 3, timeoutSeconds: 5}

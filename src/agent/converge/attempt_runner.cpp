@@ -83,7 +83,7 @@ Result<std::optional<std::chrono::nanoseconds>> AttemptRunner::probe_slot(const 
   }
   const auto context = context_of(record, seen_);
   const bool repairs_unbooted = record.attempt->work == Work::repair && awaits_boot(record, seen_);
-  if (needs_boot(context) || repairs_unbooted) return std::nullopt;  // check_after_boot() probes it
+  if (needs_boot(engine_.host, context) || repairs_unbooted) return std::nullopt;  // check_after_boot() probes it
   return probe(engine_.host, context, memory, now_.mono);
 }
 
@@ -122,7 +122,7 @@ Result<void> AttemptRunner::end_phase(Journal& journal, SlotRecord& record, cons
   const auto work = record.attempt->work;
   const auto slot = record.slot;
   const bool installs = (work == Work::install || work == Work::update) && record.attempt->phase == InstallPhase::probe;
-  if (installs) record.installed_in_boot = needs_boot(context) ? Text(seen_.boot_id) : Text();
+  if (installs) record.installed_in_boot = needs_boot(engine_.host, context) ? Text(seen_.boot_id) : Text();
   const auto ending = advance(record);
   if (ending == Ending::removed) std::erase_if(journal.slots, [&](const SlotRecord& r) { return r.slot == slot; });
   if (auto saved = engine_.save(journal); !saved) return saved;

@@ -8,6 +8,8 @@
 #include "reconcile/json/encode.hpp"
 #include "reconcile/parse/decode.hpp"
 #include "src/agent/converge/package_change.hpp"
+#include "src/agent/converge/phases.hpp"
+#include "src/agent/packages/patches.hpp"
 #include "src/agent/types/reasons.hpp"
 
 namespace endstate::agent {
@@ -26,6 +28,8 @@ class Changing {
     if (auto loaded = load_modules(); !loaded) return loaded;
     PackageChange package(host_, record_, seen_, save_);
     if (auto done = package.bring_in(); !done) return done;
+    if (const auto* patches = patches_to_apply(context_of(record_, seen_)))
+      if (auto done = apply_patches(host_, *patches); !done) return done;
     if (auto done = begin_trial(); !done) return done;
     if (auto surveyed = survey(); !surveyed) return surveyed;
     const bool fresh = seen_.slots.contains(record_.slot.str()) ? seen_.slots.at(record_.slot.str()).current.empty() : true;
@@ -104,7 +108,15 @@ class Changing {
     return at != manifest.entries.end() && at->path == path ? &*at : nullptr;
   }
 
+  // Returns the good version's entry for the path if others may have edited its file, and else null.
+  const ManifestEntry* editable_at(std::string_view path) const {
+    const auto good = seen_.generations.find(record_.good.view());
+    const auto* entry = good != seen_.generations.end() ? entry_at(*good->second.manifest, path) : nullptr;
+    return entry != nullptr && entry->editable ? entry : nullptr;
+  }
+
   bool is_ours(const std::string& path, const FileInfo& info) const {
+    if (info.kind == FileKind::file && editable_at(path) != nullptr) return true;
     if (info.kind == FileKind::link && info.target.starts_with(current_path(record_.slot) + "/")) return true;
     return std::any_of(all_.begin(), all_.end(), [&](const PackageManifest* manifest) {
       const auto* entry = entry_at(*manifest, path);
@@ -184,12 +196,24 @@ class Changing {
     return {};
   }
 
+  // The copy of a version that has failed is no edit.
+  bool keeps_edit(const ManifestEntry& e, const std::optional<FileInfo>& there) const {
+    const auto* before = e.editable ? editable_at(e.path) : nullptr;
+    if (before == nullptr || before->sha256 != e.sha256 || !there || there->kind != FileKind::file || is_requested(*record_.attempt))
+      return false;
+    return std::ranges::none_of(all_, [&](const PackageManifest* manifest) {
+      const auto* other = entry_at(*manifest, e.path);
+      return other != nullptr && is_copy_of(*there, *other);
+    });
+  }
+
   Result<void> bring_in_entry(const ManifestEntry& e) {
     const auto path = e.path.str();
     auto info = host_.look(path);
     if (!info) return fail(info.error());
     if (e.copied) {
       if (*info && is_copy_of(**info, e)) return {};
+      if (keeps_edit(e, *info)) return {};
       auto copied = host_.copy(generation_path(record_.attempt->to, "root" + path), path);
       // A Revert must end on a full disk, too, and a link is better than a file of the version that has failed.
       if (copied || copied.error().reason != reason::disk_full || record_.attempt->work != Work::revert) return copied;

@@ -116,7 +116,7 @@ Result<void> Engine::take(const Order& order) {
 
 // ---- a round ----
 
-Round Engine::round(const std::optional<Order>& order, Now now) {
+Round Engine::round(const std::optional<Order>& order, Now now, const SecretContents& secrets) {
   Round out;
   // Only look() creates the state folders, so there may be no journal yet: it then counts as empty.
   auto ready = load(now);
@@ -138,8 +138,9 @@ Round Engine::round(const std::optional<Order>& order, Now now) {
   out.machine_uid = state_.journal.machine_uid;
   out.boot_id = seen->boot_id;
   out.free_bytes = seen->free_bytes;
-  const auto target =
+  auto target =
       state_.journal.order ? target_of(*state_.journal.order, state_.journal.machine_uid, settings_.arch, seen->resolv_conf) : HostTarget{};
+  target.secrets = &secrets;
   out.plan = plan({.now = now, .journal = state_.journal, .target = target, .seen = *seen, .memory = state_.memory});
   const auto& host_conditions = health_.look(package_units(*seen, target), now);
   out.plan.conditions.insert(out.plan.conditions.end(), host_conditions.begin(), host_conditions.end());
@@ -179,7 +180,7 @@ Result<void> Engine::perform(const ConvergeStep& step, const HostTarget& target,
   switch (step.what) {
     case Do::fetch:
     case Do::prefetch:
-    case Do::stage: return prepare(step, target);
+    case Do::stage: return prepare(step, target, seen);
     case Do::abandon: return abandon(step, out);
     case Do::begin: return AttemptRunner(state_, seen, now, out).begin(step);
     case Do::drop: {
@@ -201,7 +202,7 @@ Result<void> Engine::perform(const ConvergeStep& step, const HostTarget& target,
 
 // Records the start of the work in the journal and removes the record at its end. If the agent dies in between, for example because it
 // needs too much memory, the record remains and counts.
-Result<void> Engine::prepare(const ConvergeStep& step, const HostTarget& target) {
+Result<void> Engine::prepare(const ConvergeStep& step, const HostTarget& target, const Seen& seen) {
   auto next = state_.journal;
   const auto is_this = [&](const Preparation& p) { return p.what == step.preparing; };
   const auto at = std::find_if(next.preparations.begin(), next.preparations.end(), is_this);
@@ -210,9 +211,10 @@ Result<void> Engine::prepare(const ConvergeStep& step, const HostTarget& target)
   else
     next.preparations.push_back({step.preparing, 1});
   if (auto saved = state_.save(next); !saved) return saved;
-  auto done = step.what != Do::stage
-                  ? fetch_artifact(state_.host, *step.artifact, settings_.sources)
-                  : stage(state_.host, step.of ? *step.of : *target.find(step.slot), step.generation.str(), settings_.arch);
+  auto done = step.what == Do::stage
+                  ? stage(state_.host, step.of ? *step.of : *target.find(step.slot), step.generation.str(), settings_.arch, *target.secrets)
+              : step.patches ? fetch_patches(state_.host, *step.artifact, *step.patches, seen)
+                             : fetch_artifact(state_.host, *step.artifact, settings_.sources);
   std::erase_if(next.preparations, is_this);
   if (!state_.save(next)) state_.journal = next;  // if the disk is full, the count is removed in memory only
   return done;

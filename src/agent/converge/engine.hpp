@@ -26,7 +26,7 @@ class Engine {
   Engine(HostSystem& host, EngineSettings settings)
       : state_{.host = host}, settings_(std::move(settings)), observer_(host), health_(host, [this] { return clock_offset(); }) {}
 
-  Round round(const std::optional<Order>& order, Now now);
+  Round round(const std::optional<Order>& order, Now now, const SecretContents& secrets = {});
   const Journal& journal() const { return state_.journal; }
   std::vector<std::string> owned_paths() const { return observer_.owned_paths(state_.journal); }
   // Reports that this agent has read its HostAssignment and written its status (own_version.hpp). May be called from any thread.
@@ -39,7 +39,7 @@ class Engine {
   Result<std::optional<Order>> understand(const Order& order, Round& out) const;
   Result<void> take(const Order& order);
   Result<void> perform(const ConvergeStep& step, const HostTarget& target, const Seen& seen, Now now, Round& out);
-  Result<void> prepare(const ConvergeStep& step, const HostTarget& target);
+  Result<void> prepare(const ConvergeStep& step, const HostTarget& target, const Seen& seen);
   Result<void> abandon(const ConvergeStep& step, Round& out);
   Result<void> sweep(const ConvergeStep& step);
   Result<void> forget();

@@ -105,7 +105,7 @@ TEST_CASE("artifacts that will be needed later are fetched and kept, and nothing
   b.settle(order);
   const auto next = make_package(b, app("2"));
   reconcile::Pool pool;
-  const auto artifact = reconcile::decode<api::MachinePackageVersionSpec>(next.spec.raw, pool)->install.artifacts.front();
+  const auto artifact = reconcile::decode<api::MachinePackageVersionSpec>(next.spec.raw, pool)->install->artifacts.front();
   auto foreign = artifact;
   foreign.arch = "arm64";
   foreign.sha256 = Text(std::string(64, 'a'));

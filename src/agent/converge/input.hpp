@@ -52,6 +52,7 @@ struct ConvergeStep {
   std::optional<PackageFailure> failure{};  // begin, abandon: to be stored in the slot's record
   std::string request{};                    // request: its id
   std::optional<api::Artifact> artifact{};  // fetch, prefetch
+  std::optional<api::Install> patches{};    // the same, if the artifact stands for a PatchPlan
   std::optional<TargetSlot> of{};           // stage: the version to stage, if it isn't the desired one
   Text preparing{};                         // fetch, prefetch, stage, abandon: Preparation::what
   std::vector<std::string> paths{};         // sweep: relative to the state folder

@@ -4,6 +4,7 @@
 
 #include "reconcile/parse/decode.hpp"
 #include "src/agent/host/process.hpp"
+#include "src/agent/packages/patches.hpp"
 #include "src/agent/types/reasons.hpp"
 
 namespace endstate::agent {
@@ -77,23 +78,29 @@ bool has_units(const PackageManifest& manifest) {
                      [](const ManifestEntry& e) { return e.path.view().find("/systemd/system/") != std::string_view::npos; });
 }
 
-Result<Wait> probe_service(HostSystem& host, const std::string& unit, SlotMemory& memory, MonoTime now) {
-  auto info = host.unit(unit);
-  if (!info) return fail(info.error());
-  if (info->state == UnitState::active) {
-    if (!memory.up_since) memory.up_since = now;
-    if (now - *memory.up_since >= service_settles) return Wait();
-    return Wait(service_settles - (now - *memory.up_since));
+Result<Wait> probe_services(HostSystem& host, const std::set<std::string>& units, SlotMemory& memory, MonoTime now) {
+  for (const auto& unit : units) {
+    auto info = host.unit(unit);
+    if (!info) return fail(info.error());
+    if (info->state == UnitState::active) continue;
+    memory.up_since.reset();
+    const bool failed = info->state == UnitState::failed;
+    if (!failed && ++memory.probe_failures["/service"] < service_tries) return Wait(std::chrono::seconds(1));
+    const auto output = host.unit_output(unit);
+    return fail(bad(reason::service_failed,
+                    unit + (failed ? " has failed: " : " doesn't come up: ") + info->detail + (output.empty() ? "" : "; " + output)));
   }
-  memory.up_since.reset();
-  const bool failed = info->state == UnitState::failed;
-  if (!failed && ++memory.probe_failures["/service"] < service_tries) return Wait(std::chrono::seconds(1));
-  const auto output = host.unit_output(unit);
-  return fail(bad(reason::service_failed,
-                  unit + (failed ? " has failed: " : " doesn't come up: ") + info->detail + (output.empty() ? "" : "; " + output)));
+  if (!memory.up_since) memory.up_since = now;
+  if (now - *memory.up_since >= service_settles) return Wait();
+  return Wait(service_settles - (now - *memory.up_since));
 }
 
 Result<std::string> ask(HostSystem& host, const api::Probe& probe) {  // empty: the probe has succeeded
+  if (!probe.pull_image.empty()) {
+    const auto pulled = host.pull_image(probe.pull_image.str(), timeout(probe));
+    if (!pulled && pulled.error().code == Code::cancelled) return fail(pulled.error());
+    return pulled ? std::string() : pulled.error().message;
+  }
   if (!probe.http_url.empty()) {
     auto status = host.http_status(probe.http_url.str(), timeout(probe));
     if (!status && status.error().code == Code::cancelled) return fail(status.error());
@@ -116,6 +123,12 @@ PhaseContext context_of(const SlotRecord& record, const Seen& seen) {
     context.all.push_back(generation.manifest.get());
     if (record.attempt->to == id) context.to = generation.manifest.get();
     if (record.good == id) context.good = generation.manifest.get();
+    const auto spec = record.good == id || record.attempt->to == id || record.attempt->work == Work::revert
+                          ? spec_of(*generation.manifest)
+                          : api::MachinePackageVersionSpec{};
+    for (const auto& [name, other] : seen.slots)
+      if (spec && !other.unit_name.empty() && std::ranges::count(spec->restarts, other.spec.package_name) > 0)
+        context.restarts.insert(other.unit_name);
   }
   return context;
 }
@@ -151,6 +164,10 @@ std::optional<UnitJob> job_for(const api::PackageService& service, UnitState sta
 Result<void> start_service(HostSystem& host, const PhaseContext& context) {
   if (std::any_of(context.all.begin(), context.all.end(), [](const PackageManifest* m) { return has_units(*m); }))
     if (auto reloaded = host.reload_units(); !reloaded) return reloaded;
+  // A service that doesn't start must not keep a host from being released.
+  if (const auto& attempt = *context.record.attempt; attempt.restart)
+    for (const auto& other : context.restarts)
+      if (auto done = host.unit_job(other, UnitJob::restart); !done && attempt.work != Work::remove) return done;
   if (context.to == nullptr) return {};
   auto spec = spec_of(*context.to);
   if (!spec) return fail(spec.error());
@@ -182,19 +199,34 @@ Result<Wait> confirm_version(const SlotRecord& record, const OwnVersion& own) {
   return Wait(std::chrono::seconds(1));  // no limit here, because the watchdog ends a trial that takes too long
 }
 
-bool needs_boot(const PhaseContext& context) {
+const PatchPlan* patches_to_apply(const PhaseContext& context) {
+  const auto work = context.record.attempt->work;
+  if (context.to == nullptr || !context.to->patches || (work != Work::install && work != Work::update)) return nullptr;
+  if (context.good != nullptr)
+    if (const auto from = spec_of(*context.good), to = spec_of(*context.to); from && to && returns_to_earlier_patches(*from, *to))
+      return nullptr;
+  return &*context.to->patches;
+}
+
+bool needs_boot(HostSystem& host, const PhaseContext& context) {
   const auto work = context.record.attempt->work;
   if (context.to == nullptr || (work != Work::install && work != Work::update)) return false;
   const auto spec = spec_of(*context.to);
-  return spec && disruption(*spec) == api::Disruption::reboot;
+  if (!spec || disruption(*spec) != api::Disruption::reboot_if_needed) return spec && disruption(*spec) == api::Disruption::reboot;
+  const auto* patches = patches_to_apply(context);
+  if (context.to->patches && (patches == nullptr || patches->is_idle())) return false;  // then the Node wasn't drained
+  return wants_reboot(host);
 }
 
 Result<Wait> probe(HostSystem& host, const PhaseContext& context, SlotMemory& memory, MonoTime now) {
   if (context.to == nullptr) return Wait();
   auto spec = spec_of(*context.to);
   if (!spec) return fail(spec.error());
-  if (spec->service) {
-    auto up = probe_service(host, spec->service->unit.str(), memory, now);
+  std::set<std::string> units;
+  if (context.record.attempt->restart) units.insert(context.restarts.begin(), context.restarts.end());
+  if (spec->service) units.insert(spec->service->unit.str());
+  if (!units.empty()) {
+    auto up = probe_services(host, units, memory, now);
     if (!up || *up) return up;
   }
   if (context.record.attempt->work == Work::revert) return Wait();  // its probes don't matter, because the version was Ready before

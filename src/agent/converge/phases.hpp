@@ -2,6 +2,7 @@
 #pragma once
 #include <chrono>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "src/agent/converge/input.hpp"
@@ -14,6 +15,7 @@ struct PhaseContext {
   const PackageManifest* to = nullptr;      // the version to install; null: the package is removed
   const PackageManifest* good = nullptr;    // the last good version; null: none
   std::vector<const PackageManifest*> all;  // all staged versions of the slot
+  std::set<std::string> restarts{};         // the units of other slots that read the files of one of them
 };
 // The version of the running agent, and the current trial (own_version.hpp).
 struct OwnVersion {
@@ -30,7 +32,8 @@ PhaseContext context_of(const SlotRecord& record, const Seen& seen);
 
 Result<void> run_hooks(HostSystem& host, const PhaseContext& context);  // of the phases Prepare and Finish
 Result<void> start_service(HostSystem& host, const PhaseContext& context);
-bool needs_boot(const PhaseContext& context);  // the attempt installs a version with `disruption: Reboot`
+const PatchPlan* patches_to_apply(const PhaseContext& context);  // null: none, as on each way back
+bool needs_boot(HostSystem& host, const PhaseContext& context);  // the attempt installs a version that takes effect with the next boot
 // Checks the service and the probes once. Returns nullopt if all is well, or the time to wait before the next check.
 Result<std::optional<std::chrono::nanoseconds>> probe(HostSystem& host, const PhaseContext& context, SlotMemory& memory, MonoTime now);
 

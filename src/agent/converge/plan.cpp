@@ -179,11 +179,17 @@ class Planning {
     if (t.artifact && !in_.seen.blobs.contains(t.artifact->sha256.view())) {
       step.what = Do::fetch;
       step.artifact = t.artifact;
+      if (is_from_distribution(t.spec)) step.patches = has_later_patches(t) ? api::Install{} : *t.spec.install;
       step.why = t.artifact->url.str();
     } else {
       step.generation = free_id(t);
     }
     return step;
+  }
+
+  bool has_later_patches(const TargetSlot& t) const {
+    const auto slot = in_.seen.slots.find(t.slot.view());
+    return slot != in_.seen.slots.end() && returns_to_earlier_patches(slot->second.spec, t.spec);
   }
 
   std::int64_t starts_of(const Text& what) const {
@@ -239,7 +245,7 @@ class Planning {
       const auto request = recovery_of(record.slot);
       // Running processes may have read the wrong file, so the service is restarted. But the agent must not decide on a restart that needs
       // a drain.
-      const bool restart = !request.empty() || ((damaged || seen.file_off) && seen.disruption <= api::Disruption::restart_service);
+      const bool restart = !request.empty() || ((damaged || seen.file_off) && disruption(seen.spec) <= api::Disruption::restart_service);
       return begin(record.slot, Work::repair, to, request, restart, what);
     }
     return std::nullopt;
@@ -273,8 +279,11 @@ class Planning {
   std::optional<ConvergeStep> prefetch() {
     for (const auto& a : in_.target.prefetch) {
       const Text key(prefetch_key(a));
-      if (!in_.seen.blobs.contains(a.sha256.view()) && !waits(key.view()) && starts_of(key) < max_starts)
-        return ConvergeStep{.what = Do::prefetch, .artifact = a, .preparing = key, .why = a.url.str()};
+      if (in_.seen.blobs.contains(a.sha256.view()) || waits(key.view()) || starts_of(key) >= max_starts) continue;
+      ConvergeStep step{.what = Do::prefetch, .artifact = a, .preparing = key, .why = a.url.str()};
+      for (const auto& patches : in_.journal.order->prefetch->patches)
+        if (a == patches_as_artifact(patches.uid)) step.patches = patches.install;
+      return step;
     }
     return std::nullopt;
   }

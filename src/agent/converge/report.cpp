@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "reconcile/base/strings.hpp"
+#include "reconcile/json/encode.hpp"
 #include "src/agent/converge/attempt.hpp"
 #include "src/agent/types/reasons.hpp"
 
@@ -88,7 +89,12 @@ void of_good(api::PackageReport& r, const ConvergeInput& in, const SlotRecord& r
     return set_state(r, State::unknown, reason::service_failed, "systemd doesn't answer");
   if (awaits_boot_check(record, in.seen)) return set_state(r, State::probing);
   if (awaits_boot(record, in.seen)) return set_state(r, State::ready, api::reason::reboot_required, "it takes effect with the next boot");
-  set_state(r, State::ready);
+  const auto& patches = in.seen.generations.at(record.good.str()).manifest->patches;
+  if (!patches) return set_state(r, State::ready);
+  // Hosts with the same hash have got the same versions.
+  set_state(r, State::ready, {},
+            "packages of the distribution changed: " + std::to_string(patches->changes.size()) + " (hash " +
+                reconcile::hash_of(reconcile::encode(patches->changes)) + ")");
 }
 
 api::PackageReport report_of(const ConvergeInput& in, const TargetSlot& t) {
@@ -151,7 +157,9 @@ void prefetch_condition(const ConvergeInput& in, ConvergePlan& out) {
       return add(false, reason::interrupted, "the agent or the host died over it again and again");
     return add(false, api::reason::prefetching, a.url);
   }
-  add(true, api::prefetch::condition, "");
+  const auto& patches = in.journal.order->prefetch->patches;
+  const auto is_idle = [&](const auto& p) { return in.seen.idle_patches.contains(patches_as_artifact(p.uid).sha256.view()); };
+  add(true, !patches.empty() && std::ranges::all_of(patches, is_idle) ? api::prefetch::nothing_to_patch : api::prefetch::condition, "");
 }
 
 // The simulator's hosts report the same. If there is no slot for the runtime, it is ready when all packages run. If there is none for the

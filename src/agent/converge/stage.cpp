@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <map>
 
+#include "apis/v1alpha1/proxy.hpp"
+#include "apis/v1alpha1/secret_files.hpp"
 #include "reconcile/json/encode.hpp"
+#include "src/agent/packages/patches.hpp"
 #include "src/agent/state/own_version.hpp"
 #include "src/agent/types/reasons.hpp"
 
@@ -37,15 +40,16 @@ bool needs_copy(std::string_view path, const DiskSpace& disk) {
   const auto is_below = [&](std::initializer_list<std::string_view> folders) {
     return std::any_of(folders.begin(), folders.end(), [&](std::string_view folder) { return path.starts_with(folder); });
   };
-  if (disk.no_exec) return true;                          // not only programs: they find their libraries and files beside themselves
-  if (is_below({"/opt/cni/", "/etc/cni/"})) return true;  // the pods of networks mount these, and not the state folder
+  if (disk.no_exec) return true;  // not only programs: they find their libraries and files beside themselves
+  // The pods of networks and GPU toolkits mount these, and not the state folder.
+  if (is_below({"/opt/cni/", "/etc/cni/", "/etc/containerd/conf.d/"})) return true;
   return disk.apart && is_below({"/etc/systemd/", "/etc/sysctl.d/", "/etc/modules-load.d/", "/etc/modprobe.d/"});  // read early in the boot
 }
 
 class Staging {
  public:
-  Staging(HostSystem& host, const TargetSlot& slot, const std::string& id, std::string_view arch)
-      : host_(host), slot_(slot), part_(part_path(id)), root_(part_ + "/root"), arch_(arch) {}
+  Staging(HostSystem& host, const TargetSlot& slot, const std::string& id, std::string_view arch, const SecretContents& secrets)
+      : host_(host), slot_(slot), secrets_(secrets), part_(part_path(id)), root_(part_ + "/root"), arch_(arch) {}
 
   Result<void> run(const std::string& whole) {
     auto disk = host_.disk_space(state_path("generations"));
@@ -59,7 +63,7 @@ class Staging {
     if (auto done = host_.remove_tree(part_); !done) return done;
     for (const auto& folder : {part_, root_})
       if (auto done = host_.make_folder(folder, 0755); !done) return done;
-    if (auto done = slot_.format ? take_package() : slot_.program.empty() ? unpack() : take_program(); !done) return done;
+    if (auto done = take_artifact(); !done) return done;
     if (auto done = write_files(); !done) return done;
     if (auto done = write_manifest(); !done) return done;
     if (auto done = host_.sync(state_path("generations")); !done) return done;
@@ -67,8 +71,33 @@ class Staging {
   }
 
  private:
-  Result<void> unpack() {
+  Result<void> take_artifact() {
     if (!slot_.artifact) return {};
+    if (is_from_distribution(slot_.spec)) return take_patches();
+    auto taken = slot_.format ? take_package() : slot_.program.empty() ? unpack() : take_program();
+    for (auto& [path, entry] : entries_) entry.editable = slot_.spec.install->keep_edits.value_or(false);
+    return taken;
+  }
+
+  Result<void> take_patches() {
+    patches_ = read_patch_plan(host_, slot_.artifact->sha256);
+    if (patches_) return {};
+    if (auto gone = host_.remove(blob_path(slot_.artifact->sha256)); !gone) return gone;
+    return fail(patch_error("the list of patches was damaged on the disk, and is made again"));
+  }
+
+  Result<std::string> content_of(const api::PackageFile& file) const {
+    if (!file.secret_ref) return file.content.str();
+    if (const auto at = secrets_.find(api::secret_files::key_of(*file.secret_ref)); at != secrets_.end()) return at->second;
+    return fail(Error{Code::unavailable,
+                      "key " + file.secret_ref->key.str() + " of Secret " + file.secret_ref->name.str() +
+                          " hasn't reached the host: it must be in the Machine's namespace, be immutable, and have the label " +
+                          std::string(api::secret_files::label) + "=true",
+                      {},
+                      std::string(reason::secret_unavailable)});
+  }
+
+  Result<void> unpack() {
     const auto below = slot_.destination + "/";
     if (auto done = make_way(host_, root_, below); !done) return done;
     auto entries = host_.unpack(blob_path(slot_.artifact->sha256), root_ + slot_.destination, {.keep_free = to_keep_free(disk_)});
@@ -140,12 +169,15 @@ class Staging {
     for (const auto& f : slot_.files) {
       const auto path = f.path.str();
       if (auto done = make_way(host_, root_, path); !done) return done;
-      if (auto done = host_.write(root_ + path, f.content.str(), static_cast<std::uint32_t>(mode(f))); !done) return done;
+      const auto content = content_of(f);
+      if (!content) return fail(content.error());
+      if (auto done = host_.write(root_ + path, *content, static_cast<std::uint32_t>(mode(f))); !done) return done;
       auto digest = host_.sha256(root_ + path);
       if (!digest) return fail(digest.error());
       ManifestEntry entry;
       entry.path = f.path;
       entry.sha256 = Text(*digest);
+      entry.editable = f.keep_edits.value_or(false);
       entries_[path] = entry;
     }
     if (!slot_.spec.service) return {};
@@ -169,6 +201,7 @@ class Staging {
     manifest.version = slot_.version;
     manifest.spec = slot_.raw;
     manifest.system = system_;
+    manifest.patches = patches_;
     manifest.folders = folders_;
     for (auto& [path, entry] : entries_) {
       auto info = host_.look(root_ + path);
@@ -177,7 +210,7 @@ class Staging {
       entry.mode = (*info)->mode;
       entry.size = static_cast<std::int64_t>((*info)->size);
       entry.changed = (*info)->changed;
-      entry.copied = needs_copy(path, disk_);
+      entry.copied = entry.editable || needs_copy(path, disk_);
       manifest.entries.push_back(entry);
     }
     return host_.write(part_ + "/manifest.json", reconcile::encode(manifest), 0600);
@@ -185,10 +218,12 @@ class Staging {
 
   HostSystem& host_;
   const TargetSlot& slot_;
+  const SecretContents& secrets_;
   std::string part_, root_;
   std::string_view arch_;
   DiskSpace disk_;
   std::optional<SystemPackage> system_;
+  std::optional<PatchPlan> patches_;
   std::map<std::string, ManifestEntry> entries_;
   std::vector<ManifestFolder> folders_;
 };
@@ -215,6 +250,8 @@ Result<void> fetch_artifact(HostSystem& host, const api::Artifact& artifact, con
   if (!disk) return fail(disk.error());
   if (size != 0)
     if (auto room = must_have_room_for(host, blob_path(artifact.sha256) + ".part", size); !room) return room;
+  const auto proxy = host.read(std::string(api::proxy_file), 65'536);
+  if (!proxy && proxy.error().code != Code::not_found) return fail(proxy.error());
   return host.fetch({.urls = std::move(*urls),
                      .sha256 = artifact.sha256.str(),
                      .size = size,
@@ -222,11 +259,21 @@ Result<void> fetch_artifact(HostSystem& host, const api::Artifact& artifact, con
                      .destination = blob_path(artifact.sha256),
                      .netrc = sources.netrc,
                      .ca = sources.ca,
-                     .rules = static_cast<const api::DownloadRules&>(sources)});
+                     .rules = static_cast<const api::DownloadRules&>(sources),
+                     .proxy = proxy.value_or("")});
 }
 
-Result<void> stage(HostSystem& host, const TargetSlot& slot, const std::string& id, std::string_view arch) {
-  return Staging(host, slot, id, arch).run(generation_path(id, {}));
+Result<void> fetch_patches(HostSystem& host, const api::Artifact& artifact, const api::Install& wanted, const Seen& seen) {
+  PackageNames owned;
+  for (const auto& [id, generation] : seen.generations)
+    if (const auto& system = generation.manifest->system; system && seen.in_use.contains(id)) owned.insert(system->name.str());
+  const auto plan = wanted.method == api::InstallMethod::distribution ? plan_patches(host, wanted, owned) : PatchPlan{};
+  if (!plan) return fail(plan.error());
+  return host.write(blob_path(artifact.sha256), reconcile::encode(*plan), 0600);
+}
+
+Result<void> stage(HostSystem& host, const TargetSlot& slot, const std::string& id, std::string_view arch, const SecretContents& secrets) {
+  return Staging(host, slot, id, arch, secrets).run(generation_path(id, {}));
 }
 
 }  // namespace endstate::agent

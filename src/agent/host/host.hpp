@@ -63,6 +63,7 @@ struct Fetch {
   std::string netrc{};              // netrc(5) file of this machine with credentials by host, used for https only; empty: none
   std::string ca{};                 // file of this machine with the CAs of https servers; empty: the system's
   v1alpha1::DownloadRules rules{};  // which redirects are followed
+  std::string proxy{};              // the text of the host's proxy file (apis/v1alpha1/proxy.hpp)
 };
 
 // With systemd a command has its own memory limit and rights, not those of the agent (transient_unit.hpp).
@@ -161,7 +162,8 @@ class HostSystem {
   virtual Result<Ended> run(const HostCommand& command) = 0;  // fails only if the command could not be started, or was cancelled
   // For probes. The API allows only loopback addresses in their URLs.
   virtual Result<int> http_status(const std::string& url, std::chrono::milliseconds timeout) = 0;
-  virtual Result<void> reboot(Shutdown how) = 0;  // only requests the reboot
+  virtual Result<void> pull_image(const std::string& image, std::chrono::milliseconds timeout) = 0;  // by containerd, as for a pod
+  virtual Result<void> reboot(Shutdown how) = 0;                                                     // only requests the reboot
 
   // Ends running calls soon, and all later ones, with Code::cancelled. May be called from any thread.
   virtual void cancel() = 0;

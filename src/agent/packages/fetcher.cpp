@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <memory>
 
+#include "apis/v1alpha1/proxy.hpp"
 #include "reconcile/tls/system_ca.hpp"
 #include "src/agent/host/tree.hpp"
 #include "src/agent/types/reasons.hpp"
@@ -94,9 +95,19 @@ Curl easy(const std::string& url) {
   curl_easy_setopt(curl.get(), CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(curl.get(), CURLOPT_PROTOCOLS_STR, "http,https,file");
   curl_easy_setopt(curl.get(), CURLOPT_USERAGENT, "endstate-agent");
-  curl_easy_setopt(curl.get(), CURLOPT_NOPROXY, "localhost,127.0.0.0/8,::1");
+  curl_easy_setopt(curl.get(), CURLOPT_NOPROXY, std::string(v1alpha1::never_proxied).c_str());
   curl_easy_setopt(curl.get(), CURLOPT_CONNECTTIMEOUT_MS, 10'000L);
   return curl;
+}
+
+// The host's proxy file comes before the environment. libcurl reads no_proxy only if CURLOPT_NOPROXY isn't set.
+void use_proxy(CURL* curl, const std::string& url, const std::string& file) {
+  const auto proxy = v1alpha1::proxy_value(file, url.starts_with("https:") ? "https_proxy" : "http_proxy");
+  if (!proxy.empty()) curl_easy_setopt(curl, CURLOPT_PROXY, proxy.c_str());
+  auto direct = std::string(v1alpha1::never_proxied) + "," + v1alpha1::proxy_value(file, "no_proxy");
+  for (const char* name : {"no_proxy", "NO_PROXY"})
+    if (const char* more = std::getenv(name)) direct.append(",").append(more);  // NOLINT(concurrency-mt-unsafe): nothing sets it
+  curl_easy_setopt(curl, CURLOPT_NOPROXY, direct.ends_with(",*") ? "*" : direct.c_str());
 }
 
 // One request of a download: to an allowed address, or to where a redirect leads.
@@ -137,6 +148,7 @@ curl_socket_t open_unless_local(void* self, curlsocktype, curl_sockaddr* to) {
 // Succeeds if the artifact has come, or a redirect.
 Result<void> request_hop(Hop& hop, const Fetch& what, const Fd& file, std::uint64_t have, const Cancelled& cancelled) {
   auto curl = easy(hop.url);
+  use_proxy(curl.get(), hop.url, what.proxy);
   if (hop.foreign) {
     hop.port = port_of_url(hop.url);
     curl_easy_setopt(curl.get(), CURLOPT_OPENSOCKETFUNCTION, open_unless_local);

@@ -1,7 +1,7 @@
 // Downloads artifacts into a file with libcurl, continues where an earlier try stopped, and checks their SHA-256. Blocking.
 //
 // Redirects are followed as Fetch::rules say.
-// The proxies of the environment are used, but never for loopback. A transfer is given up if the server sends
+// The proxy of Fetch::proxy is used, else that of the environment, but never for loopback. A transfer is given up if the server sends
 // less than 1 KiB/s for 30 s. Errors: ArtifactUnavailable (try again later); ArtifactRejected (the bytes are not the expected ones, and are
 // deleted); DiskFull (also if less than Fetch::keep_free would stay free; the partial download is deleted).
 #pragma once

@@ -1,6 +1,7 @@
 #include "src/agent/packages/kernel.hpp"
 
 #include <cctype>
+#include <cstring>
 
 #include "src/agent/types/reasons.hpp"
 
@@ -32,8 +33,21 @@ std::string kernel_in(const PackageManifest& manifest) {
   return {};
 }
 
+bool brings_kernel(const PatchPlan& plan) {
+  return std::ranges::any_of(plan.changes, [](const Text& change) {
+    return change.view().starts_with("kernel-core ") || !release_after(change, "linux-image-").empty();
+  });
+}
+
+std::string newest_kernel(HostSystem& host) {
+  std::string newest;
+  for (const auto& name : host.list("/boot").value_or(std::vector<std::string>()))
+    if (const std::string release(release_after(name, "vmlinuz-")); ::strverscmp(release.c_str(), newest.c_str()) > 0) newest = release;
+  return newest;
+}
+
 Result<void> check_kernel(HostSystem& host, const PackageManifest& manifest) {
-  const auto wanted = kernel_in(manifest);
+  const auto wanted = manifest.patches && brings_kernel(*manifest.patches) ? newest_kernel(host) : kernel_in(manifest);
   if (wanted.empty()) return {};
   const auto running = host.sysctl("kernel.osrelease");
   if (!running) return fail(running.error());

@@ -12,4 +12,7 @@ std::string kernel_in(const PackageManifest& manifest);
 
 Result<void> check_kernel(HostSystem& host, const PackageManifest& manifest);  // succeeds if the package has no kernel
 
+bool brings_kernel(const PatchPlan& plan);
+std::string newest_kernel(HostSystem& host);  // the release of the newest in /boot, or ""
+
 }  // namespace endstate::agent

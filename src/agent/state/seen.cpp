@@ -152,7 +152,7 @@ Result<void> Observer::look_at_slot(const SlotRecord& record, Seen& seen) {
   // A newer agent may have staged this version. What this agent doesn't know of it is not checked.
   const auto spec = reconcile::decode<api::MachinePackageVersionSpec>(manifest.spec.raw, pool, UnknownWords::kept);
   if (!spec) return fail(spec.error());
-  slot.disruption = disruption(*spec);
+  slot.spec = *spec;
   if (spec->service) {
     slot.unit_name = spec->service->unit.str();
     auto unit = host_.unit(spec->service->unit.str());
@@ -173,7 +173,7 @@ Result<void> Observer::look_at_slot(const SlotRecord& record, Seen& seen) {
     if (!info) return fail(info.error());
     const auto& there = *info;
     if (there && there->kind == FileKind::link && there->target == link_target(record.slot, e.path)) continue;
-    if (there && is_copy_of(*there, e)) continue;
+    if (there && (is_copy_of(*there, e) || (e.editable && there->kind == FileKind::file))) continue;
     slot.off = e.path.str() + (there ? " was replaced" : " was removed");
     slot.file_off = true;
     return {};
@@ -224,6 +224,13 @@ std::vector<std::string> Observer::owned_paths(const Journal& journal) const {
   return paths;
 }
 
+std::optional<PatchPlan> read_patch_plan(HostSystem& host, std::string_view blob) {
+  const auto text = host.read(blob_path(blob), max_manifest);
+  reconcile::Pool pool;
+  auto plan = reconcile::decode<PatchPlan>(text.value_or(""), pool);
+  return plan ? std::optional(std::move(*plan)) : std::nullopt;
+}
+
 Result<std::optional<Trial>> read_trial(HostSystem& host) {
   auto text = host.read(trial_path(), 4096);
   if (!text && text.error().code == Code::not_found) return std::optional<Trial>();
@@ -265,6 +272,8 @@ Result<Seen> Observer::look(const Journal& journal) {
   if (!blobs) return fail(blobs.error());
   for (auto& name : *blobs) {
     const bool part = name.ends_with(".part");
+    if (const auto plan = name.starts_with(patch_plan_prefix) ? read_patch_plan(host_, name) : std::nullopt; plan && plan->is_idle())
+      seen.idle_patches.insert(name);
     (part ? seen.leftovers : seen.blobs).insert(part ? "blobs/" + name : name);
   }
   auto displaced = host_.list(state_path("displaced"));

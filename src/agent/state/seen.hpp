@@ -18,11 +18,11 @@ struct GenerationSeen {
 };
 
 struct SlotSeen {
-  Text current;           // the generation in effect; empty: none
-  std::string off;        // the first file, module or sysctl that differs from the good version; empty: none
-  bool file_off = false;  // `off` is a file, so running processes may have read the wrong one
-  std::string unit_name;  // of the good generation's service; empty: it has none
-  api::Disruption disruption{};
+  Text current;                           // the generation in effect; empty: none
+  std::string off;                        // the first file, module or sysctl that differs from the good version; empty: none
+  bool file_off = false;                  // `off` is a file, so running processes may have read the wrong one
+  std::string unit_name;                  // of the good generation's service; empty: it has none
+  api::MachinePackageVersionSpec spec{};  // of the good generation
   std::optional<UnitInfo> unit;
   bool unit_unknown = false;  // the state of the unit could not be read
 };
@@ -33,6 +33,7 @@ struct Seen {
   std::set<std::string, std::less<>> in_use;                       // generations that are installed, or to which a slot is being changed
   std::set<std::string, std::less<>> blobs;                        // SHA-256 of each complete artifact
   std::set<std::string, std::less<>> leftovers;                    // paths below the state folder that are unfinished or not used
+  std::set<std::string, std::less<>> idle_patches;                 // the blobs that are a PatchPlan with nothing to do
   std::string boot_id;
   std::string resolv_conf;  // resolv_conf.hpp
   std::uint64_t free_bytes = 0;
@@ -55,6 +56,7 @@ Result<std::string> damage_of(HostSystem& host, const std::string& id, const Pac
 bool is_copy_of(const FileInfo& there, const ManifestEntry& entry);
 
 Result<std::optional<Trial>> read_trial(HostSystem& host);
+std::optional<PatchPlan> read_patch_plan(HostSystem& host, std::string_view blob);  // nullopt: it can't be read
 
 class Observer {
  public:

@@ -78,7 +78,7 @@ Result<void> add_modules(TargetSlot& t, const Variables& variables) {
 
 // The folder is beside the first version, which the host's unit starts, and which executes the installed version (own_version.hpp).
 Result<void> choose_agent_folder(TargetSlot& t) {
-  if (!t.spec.install.destination.empty() && t.spec.install.destination != agent_destination)
+  if (!t.spec.install->destination.empty() && t.spec.install->destination != agent_destination)
     return fail(not_usable("the agent's own package is unpacked into " + std::string(agent_destination) + ": leave the destination out"));
   if (t.spec.service) return fail(not_usable("the agent's own package has no service: the host's unit stays what it is"));
   t.destination = agent_destination;
@@ -86,25 +86,28 @@ Result<void> choose_agent_folder(TargetSlot& t) {
 }
 
 Result<void> choose_artifact(TargetSlot& t, std::string_view arch) {
-  for (const auto& a : t.spec.install.artifacts)
+  if (t.slot == agent_slot && (!t.spec.install || t.spec.install->method != api::InstallMethod::archive))
+    return fail(not_usable("the agent's own package is of method Archive"));
+  if (!t.spec.install) return {};
+  if (is_from_distribution(t.spec)) t.artifact = patches_as_artifact(t.version.uid);
+  for (const auto& a : t.spec.install->artifacts)
     if (a.arch == arch) t.artifact = a;
   if (!t.artifact) return fail(not_usable("the package has no artifact for " + std::string(arch)));
-  if (t.slot == agent_slot && t.spec.install.method != api::InstallMethod::archive)
-    return fail(not_usable("the agent's own package is of method Archive"));
-  switch (t.spec.install.method) {
+  switch (t.spec.install->method) {
     case api::InstallMethod::deb:
     case api::InstallMethod::rpm:
-      t.format = t.spec.install.method == api::InstallMethod::deb ? PackageFormat::deb : PackageFormat::rpm;
+      t.format = t.spec.install->method == api::InstallMethod::deb ? PackageFormat::deb : PackageFormat::rpm;
       return {};
     case api::InstallMethod::file:
-      t.program = t.spec.install.path.str();
+      t.program = t.spec.install->path.str();
       if (!t.program.starts_with('/') || t.program.ends_with('/') || is_forbidden(t.program))
         return fail(not_usable("a program can't be installed at '" + t.program + "': write another install.path"));
       return {};
+    case api::InstallMethod::distribution: return {};
     case api::InstallMethod::archive: break;
   }
   if (t.slot == agent_slot) return choose_agent_folder(t);
-  t.destination = t.spec.install.destination.empty() ? "/usr/local" : t.spec.install.destination.str();
+  t.destination = t.spec.install->destination.empty() ? "/usr/local" : t.spec.install->destination.str();
   while (t.destination.size() > 1 && t.destination.ends_with('/')) t.destination.pop_back();
   if (t.destination == "/") t.destination.clear();
   if (is_forbidden(t.destination + "/")) return fail(not_usable("an archive can't be unpacked into " + t.destination));
@@ -113,8 +116,11 @@ Result<void> choose_artifact(TargetSlot& t, std::string_view arch) {
 
 Result<void> fill(TargetSlot& t, const Variables& variables, std::string_view arch) {
   if (auto chosen = choose_artifact(t, arch); !chosen) return chosen;
-  for (const auto& f : t.spec.files)
+  for (const auto& f : t.spec.files) {
     if (auto added = add_file(t, f.path, f.content, mode(f), variables); !added) return added;
+    t.files.back().secret_ref = f.secret_ref;
+    t.files.back().keep_edits = f.keep_edits;
+  }
   if (t.spec.service)
     if (auto added = add_service(t, variables); !added) return added;
   if (auto added = add_sysctls(t, variables); !added) return added;
@@ -212,6 +218,13 @@ Result<std::string> render(std::string_view text, const Variables& variables) {
   }
 }
 
+api::Artifact patches_as_artifact(const Text& uid) {
+  return {.arch = {},
+          .url = "the packages of the distribution",
+          .sha256 = Text(std::string(patch_plan_prefix) + reconcile::hash_of(uid)),
+          .size = {}};
+}
+
 const TargetSlot* HostTarget::find(std::string_view slot) const {
   const auto at = std::find_if(slots.begin(), slots.end(), [&](const TargetSlot& t) { return t.slot == slot; });
   return at == slots.end() ? nullptr : &*at;
@@ -238,9 +251,10 @@ HostTarget target_of(const Order& order, std::string_view machine_uid, std::stri
   const auto variables = variables_of(order.spec, arch, resolv_conf);
   if (!order.spec.files.empty()) target.slots.push_back(machine_files(order, variables));
   for (const auto& p : order.spec.packages) target.slots.push_back(package_of(p, variables, order, arch));
-  if (order.prefetch)
-    for (const auto& a : order.prefetch->artifacts)
-      if (a.arch == arch) target.prefetch.push_back(a);
+  if (!order.prefetch) return target;
+  for (const auto& a : order.prefetch->artifacts)
+    if (a.arch == arch) target.prefetch.push_back(a);
+  for (const auto& patches : order.prefetch->patches) target.prefetch.push_back(patches_as_artifact(patches.uid));
   return target;
 }
 

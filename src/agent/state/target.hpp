@@ -27,11 +27,17 @@ struct TargetSlot {
   std::optional<Error> error;             // why the package can't be used at all
 };
 
+// A PatchPlan is fetched, kept and deleted like an artifact. `uid` is that of the package version.
+api::Artifact patches_as_artifact(const Text& uid);
+
+using SecretContents = std::map<std::string, std::string, std::less<>>;  // by the keys of apis/v1alpha1/secret_files.hpp
+
 struct HostTarget {
   std::string arch;   // GOARCH of this machine
   bool wipe = false;  // remove everything: the host was released, or its disk belongs to another Machine
   std::vector<TargetSlot> slots;
-  std::vector<api::Artifact> prefetch;  // artifacts for this machine's architecture that will be needed later
+  std::vector<api::Artifact> prefetch;      // artifacts for this machine's architecture that will be needed later
+  const SecretContents* secrets = nullptr;  // for staging only
   const TargetSlot* find(std::string_view slot) const;
 };
 

@@ -3,6 +3,7 @@
 //
 //   /var/lib/endstate/journal.json             written before each change, so that a new agent continues where the last one stopped
 //                     blobs/SHA256             an artifact; SHA256.part holds the bytes of an unfinished download
+//                     blobs/patches-HASH       a PatchPlan
 //                     generations/ID/root/...  one complete version of one package: archive, files and unit, rendered; never changed
 //                     generations/ID/manifest.json
 //                     generations/ID/package     the .deb or .rpm file, if the package is one
@@ -36,6 +37,7 @@ struct ManifestEntry {
   Text sha256;  // files only
   Text target;  // links only
   bool copied = false;
+  bool editable = false;
   friend bool operator==(const ManifestEntry&, const ManifestEntry&) = default;
 };
 consteval auto describe(const ManifestEntry*) {
@@ -45,7 +47,8 @@ consteval auto describe(const ManifestEntry*) {
                 field<&S::changed>("changed", "changed is the st_mtim of the staged file in nanoseconds."),
                 field<&S::sha256>("sha256", "sha256 is the hash of a file. Links have none."),
                 field<&S::target>("target", "target is the target of a link."),
-                field<&S::copied>("copied", "copied says whether the host gets a copy of the entry instead of a link to it."));
+                field<&S::copied>("copied", "copied says whether the host gets a copy of the entry instead of a link to it."),
+                field<&S::editable>("editable", "editable says whether others may change that copy."));
 }
 
 struct ManifestFolder {
@@ -73,6 +76,24 @@ consteval auto describe(const SystemPackage*) {
                 field<&S::changed>("changed", "changed is the st_mtim of the package file in nanoseconds."));
 }
 
+inline constexpr std::string_view patch_plan_prefix = "patches-";  // of its name in blobs/
+
+struct PatchPlan {
+  PackageFormat format{};
+  std::vector<Text> arguments{}, changes{};
+  bool owes_reboot = false;
+  bool is_idle() const { return arguments.empty() && !owes_reboot; }
+  friend bool operator==(const PatchPlan&, const PatchPlan&) = default;
+};
+consteval auto describe(const PatchPlan*) {
+  using S = PatchPlan;
+  return object("PatchPlan is what a package of the method Distribution installs on this host.",
+                field<&S::format>("format", "format says which package manager does it.", {.required = true}),
+                field<&S::arguments>("arguments", "arguments lists the packages that it is asked for, with their versions."),
+                field<&S::changes>("changes", "changes lists the packages that change, as NAME VERSION."),
+                field<&S::owes_reboot>("owesReboot", "owesReboot says whether earlier patches had left a reboot to do."));
+}
+
 struct PackageManifest {
   Text slot, key;  // key: identifies what it was staged from (TargetSlot::key)
   PackageIdentity version;
@@ -80,6 +101,7 @@ struct PackageManifest {
   std::vector<ManifestEntry> entries;   // sorted by path
   std::vector<ManifestFolder> folders;  // sorted by path; a folder that already exists on the host is not changed
   std::optional<SystemPackage> system;
+  std::optional<PatchPlan> patches{};
 };
 consteval auto describe(const PackageManifest*) {
   using S = PackageManifest;
@@ -89,7 +111,8 @@ consteval auto describe(const PackageManifest*) {
                 field<&S::spec>("spec", "spec is the spec of the MachinePackageVersion."),
                 field<&S::entries>("entries", "entries lists the files and links."),
                 field<&S::folders>("folders", "folders lists the folders that the archive names."),
-                field<&S::system>("system", "system is set if this is a package of the distribution."));
+                field<&S::system>("system", "system is set if this is a package of the distribution."),
+                field<&S::patches>("patches", "patches is set for the method Distribution."));
 }
 
 // ---- journal ----

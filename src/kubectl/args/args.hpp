@@ -9,6 +9,7 @@
 #include "src/kubectl/args/cluster_args.hpp"
 #include "src/kubectl/args/global_flags.hpp"
 #include "src/kubectl/args/hosts_args.hpp"
+#include "src/kubectl/args/settings_args.hpp"
 #include "src/kubectl/args/targets.hpp"
 
 namespace endstate::kubectl {
@@ -127,7 +128,8 @@ struct ConsoleArgs {
 struct Args {
   Common common;
   std::variant<RolloutArgs, DiffArgs, DescribeArgs, KubeconfigArgs, TopArgs, EnrolArgs, RepairArgs, RightsArgs, DoctorArgs, LeaderArgs,
-               CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs, ConsoleArgs>
+               CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs, ConsoleArgs,
+               SettingsArgs>
       command;
 };
 

@@ -10,12 +10,13 @@ namespace endstate::kubectl {
 
 // Where the files and images of a Kubernetes release come from.
 struct CatalogOptions {
-  std::string version;             // as it was typed; "": that of the lock
-  std::string lock;                // a file
-  std::string mirror, registry;    // "": the publishers
-  std::string ca_file;             // "": $SSL_CERT_FILE, else the system's
-  std::vector<std::string> archs;  // none: those of the lock, else amd64
-  bool check = true;               // whether the mirror and the registry are compared with the lock
+  std::string version;              // as it was typed; "": that of the lock
+  std::string lock;                 // a file
+  std::string mirror, registry;     // "": the publishers
+  std::string ca_file;              // "": $SSL_CERT_FILE, else the system's
+  std::vector<std::string> archs;   // none: those of the lock, else amd64
+  bool check = true;                // whether the mirror and the registry are compared with the lock
+  std::vector<std::string> uses{};  // NAME=VERSION, in the place of the catalog's versions
 };
 
 // What a command that creates objects does with them.

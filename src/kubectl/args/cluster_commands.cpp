@@ -37,6 +37,9 @@ void add_address_flags(CLI::App& app, CatalogOptions& source) {
   app.add_option("--arch", source.archs, "The hosts' architecture; may be repeated; absent: those of the lock, else amd64")
       ->allow_extra_args(false)
       ->delimiter(',');
+  app.add_option("--use", source.uses, "NAME=VERSION, like containerd=2.3.10, instead of the catalog's version; may be repeated")
+      ->allow_extra_args(false)
+      ->delimiter(',');
   app.add_option("--mirror", source.mirror, "A server that has the file https://HOST/PATH at URL/HOST/PATH; absent: the publishers");
   app.add_option("--registry", source.registry, "HOST[:PORT][/PREFIX] that has the image ORIGIN/PATH at PATH; absent: the publishers");
 }

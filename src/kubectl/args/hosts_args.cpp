@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "reconcile/base/strings.hpp"
+#include "reconcile/json/bounds.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -33,7 +34,7 @@ std::string setup_urls_problem(const SetupArgs& args) {
 std::string setup_form_problem(const CLI::App& command, const SetupArgs& args) {
   const auto given = [&](const char* flag) { return command.count(flag) > 0; };
   if (args.form == EnrolForm::token)
-    for (const char* flag : {"--agent", "--agent-url", "--agent-sha256", "--mirror", "--allow-url", "--skip-check"})
+    for (const char* flag : {"--agent", "--agent-url", "--agent-sha256", "--mirror", "--allow-url", "--skip-check", "--proxy"})
       if (given(flag)) return std::string(flag) + " needs --ssh, --script or --cloud-init";
   if (args.form != EnrolForm::ssh)
     for (const char* flag : {"--ssh-user", "--ssh-option"})
@@ -41,6 +42,7 @@ std::string setup_form_problem(const CLI::App& command, const SetupArgs& args) {
   if (args.form == EnrolForm::ssh || args.form == EnrolForm::token) {
     if (!args.output_dir.empty()) return "--output-dir needs --cloud-init or --script";
   }
+  if (given("--token-file") && args.all) return "--token-file has the token of one Host: give no --all or -l";
   if (args.all && args.form != EnrolForm::ssh && args.output_dir.empty())
     return "each Host gets its own token, so several Hosts need --ssh, or --cloud-init or --script with --output-dir FOLDER";
   if (args.form == EnrolForm::cloud_init && args.agent_url.empty())
@@ -76,6 +78,7 @@ void add_setup_options(CLI::App& command, SetupArgs& args) {
   command.add_flag("--all", args.all, "All Hosts of the namespace that aren't enrolled");
   command.add_option("-l,--selector", args.selector, "Only those of them with these labels, as in kubectl");
   command.add_option("--output-dir", args.output_dir, "With --cloud-init or --script: a folder that gets one file for each Host");
+  command.add_option("--token-file", args.token_file, "Uses the token that a Host's installer has got, which --ttl says the life of");
   command.add_option("--agent", args.agent, "The agent's bundle; absent: the one that is installed with this plugin");
   command.add_option("--agent-url", args.agent_url, "Hosts download the bundle from there");
   command.add_option("--agent-sha256", args.agent_sha256, "The checksum of --agent-url; absent: that of --agent");
@@ -86,13 +89,24 @@ void add_setup_options(CLI::App& command, SetupArgs& args) {
   repeated("--allow-url", args.allow_urls, "The agent may also download from below this address; may be repeated");
   repeated("--skip-check", args.skip_checks, "Leaves out a check of the host; may be repeated")
       ->delimiter(',')
-      ->check(CLI::IsMember({"systemd", "architecture", "cgroups", "swap", "clock", "ports", "noexec", "server", "identity", "ca"}));
-  command.add_option("--ssh-user", args.ssh_user, "Who logs in; a user other than root needs sudo without a password")
-      ->capture_default_str();
+      ->check(CLI::IsMember({"systemd", "architecture", "cgroups", "swap", "clock", "ports", "noexec", "server", "identity", "ca",
+                             "address", "selinux", "firewall", "nftables"}));
+  command.add_option("--proxy", args.proxy, "http://[USER:PASSWORD@]HOST:PORT, for the downloads of the agent, containerd, apt and dnf");
+  command.add_option("--no-proxy", args.no_proxy, "Names, domains and ranges that hosts reach without it, with commas")->needs("--proxy");
+  command.add_option("--ssh-user", args.ssh_user,
+                     "Who logs in, with sudo that asks for no password; absent: as ssh is configured, else root");
   repeated("--ssh-option", args.ssh_options, "NAME=VALUE, as for ssh -o; may be repeated");
   command.add_option("--parallel", args.parallel, "How many hosts are enrolled at a time")
       ->check(CLI::Range(1, 100))
       ->capture_default_str();
+}
+
+std::string proxy_problem(const std::string& flag, const std::string& url, const std::string& no_proxy) {
+  if (!reconcile::matches_pattern("^https?://([-A-Za-z0-9._~%:]+@)?([-A-Za-z0-9._]+|[[][0-9A-Fa-f:]+]):[0-9]{1,5}/?$", url))
+    return flag + ": give http://HOST:PORT, like http://proxy.example.com:3128; in a password, write signs as %XX";
+  if (!reconcile::matches_pattern("^[-A-Za-z0-9._:/*,]*$", no_proxy))
+    return "--no-proxy: give names, domains and ranges with commas and without blanks, like .example.com,10.0.0.0/8";
+  return {};
 }
 
 std::string finish_setup_options(const CLI::App& command, SetupArgs& args) {
@@ -111,7 +125,10 @@ std::string finish_setup_options(const CLI::App& command, SetupArgs& args) {
     if (args.agent_sha256.size() != 64 || args.agent_sha256.find_first_not_of("0123456789abcdef") != std::string::npos)
       return "--agent-sha256: give the 64 digits that sha256sum prints";
   }
-  if (args.ssh_user.empty() || args.ssh_user.starts_with('-')) return "--ssh-user: give the name of a user";
+  if (command.count("--ssh-user") > 0 && (args.ssh_user.empty() || args.ssh_user.starts_with('-')))
+    return "--ssh-user: give the name of a user";
+  if (command.count("--proxy") > 0)
+    if (auto problem = proxy_problem("--proxy", args.proxy, args.no_proxy); !problem.empty()) return problem;
   for (const auto& option : args.ssh_options)
     if (option.starts_with('-') || option.find_first_of("= ") == std::string::npos)
       return "--ssh-option: give NAME=VALUE as for ssh -o, like IdentityFile=key or Port=2222";

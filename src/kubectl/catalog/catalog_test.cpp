@@ -83,7 +83,22 @@ TEST_CASE("a version is read with or without its v, and one outside of the catal
   CHECK(catalog_version("1.33.0").value() == "v1.33.0");
   CHECK(catalog_version("V1.36.0-rc.1").value() == "v1.36.0-rc.1");
   CHECK_THAT(error_of(catalog_version(GENERATE("1.34", "latest", "v1.34.03", "v1.34.3/../x", ""))), Contains("all three numbers"));
-  CHECK_THAT(error_of(catalog_version(GENERATE("v1.32.9", "v1.99.0", "v2.34.0", "v1.3.4"))), Contains("has Kubernetes 1.33 to 1."));
+  CHECK_THAT(error_of(catalog_version(GENERATE("v1.32.9", "v2.34.0", "v1.3.4"))), Contains("has Kubernetes 1.33 and later"));
+}
+
+TEST_CASE("a minor version after the catalog's last gets a warning, and the runtime that the user names", "[catalog]") {
+  CHECK(catalog_version("1.100.2").value() == "v1.100.2");
+  CHECK_THAT(catalog_warning("v1.100.2"), Contains("doesn't know Kubernetes 1.100"));
+  CHECK_THAT(catalog_warning("v1.34.3"), Contains("no patches since 2026-10-27"));
+  CHECK(catalog_warning("v1.37.3").empty());
+  const auto containerd = [](const CatalogRelease& release) {
+    return std::ranges::find(release.files, "containerd", &CatalogFile::key)->url;
+  };
+  CHECK_THAT(containerd(catalog_sources("v1.34.3", {})), Contains("/v2.2."));
+  CHECK(containerd(catalog_sources("v1.100.2", {})) == containerd(catalog_sources("v1.37.3", {})));
+  CHECK_THAT(containerd(catalog_sources("v1.100.2", {}, {"containerd=2.9.1"})), Contains("/v2.9.1/"));
+  CHECK_THAT(error_of(checked_options({.uses = {GENERATE("containerd", "docker=1.2", "runc=v1.2", "runc=1.2/../x")}})),
+             Contains("--use: give NAME=VERSION"));
 }
 
 TEST_CASE("the catalog's flags have one spelling, and wrong ones are named", "[catalog]") {

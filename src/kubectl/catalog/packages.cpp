@@ -15,6 +15,12 @@ Json package_object(const char* kind, const std::string& name, const std::string
   return out;
 }
 
+// containerd uses https for all registries but those on localhost.
+Json plain_http_file(const std::string& registry) {
+  const auto host = image_name("-/-:-", registry).host;
+  return {{"path", "/etc/containerd/certs.d/" + host + "/hosts.toml"}, {"content", "server = \"http://" + host + "\"\n"}};
+}
+
 TemplateValues values_of_lock(const CatalogRelease& lock, const std::string& registry) {
   TemplateValues out{{"version.kubernetes", lock.kubernetes.substr(1)}};
   for (const auto& image : lock.images) {
@@ -43,7 +49,8 @@ Json CatalogPackages::slots() const {
 
 std::string source_of(const CatalogOptions& options, const std::vector<std::string>& archs) {
   return "--arch " + join_with(archs, ",") + (options.mirror.empty() ? "" : " --mirror " + options.mirror) +
-         (options.registry.empty() ? "" : " --registry " + options.registry);
+         (options.registry.empty() ? "" : " --registry " + options.registry) +
+         (options.uses.empty() ? "" : " --use " + join_with(options.uses, ","));
 }
 
 CatalogPackages catalog_packages(const CatalogRelease& lock, const CatalogOptions& options) {
@@ -53,6 +60,7 @@ CatalogPackages catalog_packages(const CatalogRelease& lock, const CatalogOption
   for (const auto& document : template_documents(catalog_machine_packages_yaml())) {
     auto spec = filled(document, values);
     const auto key = dig_text(spec, "packageName");
+    if (key == "containerd" && options.registry.starts_with("http://")) spec["files"].push_back(plain_http_file(options.registry));
     for (const auto& arch : archs_of(lock))  // sorted, so the order in the lock doesn't change the name
       for (const auto& file : lock.files) {
         if (file.key != key || file.arch != arch) continue;

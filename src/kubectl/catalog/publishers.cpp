@@ -133,8 +133,8 @@ std::string token_url(std::string_view challenge) {
 
 Result<CatalogRelease> make_lock(const CatalogOptions& options, std::ostream& log) {
   const Web web(options.ca_file);
-  auto lock = catalog_sources(options.version, options.archs);
-  log << "Reading the checksums and digests of Kubernetes " << options.version << "\n" << std::flush;
+  auto lock = catalog_sources(options.version, options.archs, options.uses);
+  log << catalog_warning(options.version) << "Reading the checksums and digests of Kubernetes " << options.version << "\n" << std::flush;
   // The kubelet is the last file, and the one that shows a wrong version.
   for (auto file = lock.files.rbegin(); file != lock.files.rend(); ++file) {
     const auto found = read_checksum_file(web, *file, options.mirror);

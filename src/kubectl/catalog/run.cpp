@@ -20,6 +20,7 @@ using reconcile::Code, reconcile::fail;
 Result<CatalogRelease> read_lock_file(const CatalogOptions& options) {
   const auto bytes = read_whole_file(options.lock);
   // PowerShell redirects the output of `catalog lock` as UTF-16.
+  if (!options.uses.empty()) return fail(Code::invalid, "--use: a lock has its versions already; give the flag to `catalog lock`");
   Result<CatalogRelease> lock = bytes ? read_lock(table_text(*bytes).value_or("")) : fail(bytes.error());
   if (lock) lock = narrowed(std::move(*lock), options.archs);
   if (lock && !options.version.empty() && lock->kubernetes != options.version)
@@ -45,7 +46,7 @@ std::string catalog_shell_word(const std::string& text) {
 }
 
 int print_catalog_sources(const CatalogOptions& options, std::ostream& out) {
-  const auto release = catalog_sources(options.version, options.archs);
+  const auto release = catalog_sources(options.version, options.archs, options.uses);
   for (const auto& f : release.files)
     out << "file " << f.key << " " << f.arch << " " << mirrored(f.url, options.mirror) << " " << mirrored(f.checksum_url, options.mirror)
         << "\n";
@@ -81,6 +82,8 @@ int export_catalog(const CatalogArgs& args, const CatalogOptions& options, std::
   } else {
     for (const auto& file : lock->files) err << "Would save " << (folder / mirror_path(file.url)).string() << "\n";
   }
+  err << "note: a restore of etcd needs etcdutl, which Kubernetes' image lacks: also copy gcr.io/etcd-development/etcd, in etcd's minor "
+         "version (docs/restore-etcd.md)\n";
   out << skopeo_commands(*lock, options.registry, args.folder);
   return exit_code::good;
 }
@@ -189,7 +192,9 @@ int run_catalog(Client* client, const CatalogArgs& args, std::ostream& out, std:
   const auto options = checked_options(args.source);
   if (!options) return report_catalog_error(options.error(), err);
   switch (args.verb) {
-    case CatalogVerb::sources: return print_catalog_sources(*options, out);
+    case CatalogVerb::sources:
+      if (const auto warning = catalog_warning(options->version); !warning.empty()) err << warning;
+      return print_catalog_sources(*options, out);
     case CatalogVerb::lock: return lock_catalog(*options, out, err);
     case CatalogVerb::add: return add_catalog(client, args, *options, out, err);
     case CatalogVerb::export_: return export_catalog(args, *options, out, err);

@@ -4,6 +4,7 @@
 #include <regex>
 #include <set>
 
+#include "controllers/common/package_change.hpp"
 #include "reconcile/base/strings.hpp"
 #include "src/kubectl/catalog/embedded.hpp"
 #include "src/kubectl/catalog/templates.hpp"
@@ -17,6 +18,21 @@ Json catalog_data() { return template_documents(catalog_versions_yaml()).at(0); 
 
 // Returns "1.34" for "v1.34.3".
 std::string minor_of_release(const std::string& version) { return version.substr(1, version.find('.', version.find('.') + 1) - 1); }
+
+std::string newest_known_minor(const Json& data) { return std::prev(data.at("minors").end()).key(); }
+bool is_newer_than_catalog(const Json& data, const std::string& version) {
+  return version.starts_with("v1.") && parse_version(version) > parse_version(newest_known_minor(data));
+}
+
+Result<void> check_uses(const CatalogOptions& options) {
+  const auto data = catalog_data();
+  std::vector<std::string> names{"etcd"};
+  for (const auto& item : data.at("versions").items()) names.push_back(item.key());
+  for (const auto& use : options.uses)
+    if (use.size() > 100 || !std::regex_match(use, std::regex("(" + join_with(names, "|") + ")=[0-9]+([.-][a-z0-9]+)+")))
+      return fail(Code::invalid, "--use: give NAME=VERSION without a v, like containerd=2.3.10; the names are " + join_with(names, ", "));
+  return {};
+}
 
 std::string without_last_slashes(std::string text) {
   while (text.ends_with('/')) text.pop_back();
@@ -46,10 +62,19 @@ Result<std::string> catalog_version(std::string_view text) {
   auto version = "v" + parts[1].str();
   const auto data = catalog_data();
   const auto& minors = data.at("minors");
-  if (minors.contains(minor_of_release(version))) return version;
-  return fail(Code::invalid, "this plugin's catalog has Kubernetes " + minors.begin().key() + " to " + std::prev(minors.end()).key() +
-                                 ", not " + version + ": choose one of these, or use a release of endstate that has " +
-                                 minor_of_release(version));
+  if (minors.contains(minor_of_release(version)) || is_newer_than_catalog(data, version)) return version;
+  return fail(Code::invalid, "this plugin's catalog has Kubernetes " + minors.begin().key() + " and later minor versions, not " + version);
+}
+
+std::string catalog_warning(const std::string& version) {
+  const auto data = catalog_data();
+  const auto minor = minor_of_release(version), newest = newest_known_minor(data);
+  if (is_newer_than_catalog(data, version))
+    return "Warning: this plugin doesn't know Kubernetes " + minor + " yet, and takes the runtime and add-ons of " + newest +
+           "; --use NAME=VERSION chooses others.\n";
+  if (!data.at("ended").contains(minor)) return {};
+  return "Warning: Kubernetes " + minor + " has got no patches since " + data.at("ended").at(minor).get<std::string>() + "; " + newest +
+         " does.\n";
 }
 
 Result<CatalogOptions> checked_options(CatalogOptions options) {
@@ -58,6 +83,7 @@ Result<CatalogOptions> checked_options(CatalogOptions options) {
     if (!version) return fail(version.error());
     options.version = *version;
   }
+  if (const auto usable = check_uses(options); !usable) return fail(usable.error());
   const auto archs = checked_archs(options.archs);
   if (!archs) return fail(archs.error());
   options.archs = *archs;
@@ -85,12 +111,14 @@ Result<CatalogOptions> checked_options(CatalogOptions options) {
   return options;
 }
 
-CatalogRelease catalog_sources(const std::string& version, const std::vector<std::string>& archs) {
+CatalogRelease catalog_sources(const std::string& version, const std::vector<std::string>& archs, const std::vector<std::string>& uses) {
   const auto data = catalog_data();
   TemplateValues values{{"version.kubernetes", version.substr(1)}};
-  for (const auto* versions : {&data.at("versions"), &data.at("minors").at(minor_of_release(version))})
+  const auto minor = is_newer_than_catalog(data, version) ? newest_known_minor(data) : minor_of_release(version);
+  for (const auto* versions : {&data.at("versions"), &data.at("minors").at(minor)})
     for (const auto& [name, number] : versions->items()) values["version." + name] = number.get<std::string>();
 
+  for (const auto& use : uses) values["version." + use.substr(0, use.find('='))] = use.substr(use.find('=') + 1);
   CatalogRelease out{.kubernetes = version, .files = {}, .images = {}};
   for (const auto& entry : data.at("files"))
     for (const auto& arch : archs.empty() ? std::vector<std::string>{"amd64"} : archs) {

@@ -84,7 +84,7 @@ ClusterChoices cluster_choices(const ClusterRequest& request, const MetaFacts& f
 
 const StoredRelease* usable_release(const ClusterRequest& request, const MetaFacts& facts) {
   const auto& source = request.args.source;
-  const bool says_source = !source.mirror.empty() || !source.registry.empty() || !source.archs.empty();
+  const bool says_source = kubectl::says_source(source);
   const auto wanted = source_of(source, source.archs.empty() ? std::vector<std::string>{"amd64"} : source.archs);
   const StoredRelease* out = nullptr;
   for (const auto& release : facts.releases) {

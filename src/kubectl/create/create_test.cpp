@@ -144,6 +144,17 @@ TEST_CASE("what the meta cluster lacks is named, and what can't be read isn't ju
                                          Contains("the address of Host h1") && Contains("not selected by --host-selector: h1, h2"));
 }
 
+TEST_CASE("the load balancer of k3s isn't given the port of its own API server", "[create]") {
+  auto facts = good_facts();
+  auto args = usual();
+  facts.nodes->front()["status"]["nodeInfo"]["kubeletVersion"] = "v1.34.1+k3s1";
+  CHECK_THAT(obstacles(args, facts), Contains("--expose NodePort"));
+  args.endpoint = "api.example.com:7443";
+  CHECK(obstacles(args, facts).empty());
+  facts.nodes->front()["metadata"]["annotations"]["k3s.io/node-args"] = R"(["server","--disable","servicelb"])";
+  CHECK(obstacles(usual(), facts).empty());
+}
+
 TEST_CASE("Hosts count if they are free and enrolled, or are the cluster's own", "[create]") {
   auto facts = good_facts();
   const auto waiting = host("h1", ""), claimed = host("h2", "");

@@ -60,6 +60,21 @@ void check_etcd_nodes(std::int64_t members, const std::vector<Json>& nodes, Obst
                 (open > 0 ? ", or give --control-plane-replicas 1 --etcd-replicas 1" : ", or remove a taint"));
 }
 
+// k3s' own load balancer takes each port of a Service on each node. On a server that would be the port of the meta cluster's own API.
+void check_service_lb(const ClusterRequest& request, const std::vector<Json>& nodes, Obstacles& out) {
+  constexpr int k3s_api_port = 6443;
+  const auto is_k3s = [](const Json& node) { return dig_text(node, "status.nodeInfo.kubeletVersion").find("+k3s") != std::string::npos; };
+  const auto disables_it = [](const Json& node) {
+    return reconcile::text_at(dig(node, "metadata.annotations"), "k3s.io/node-args").find("servicelb") != std::string::npos;
+  };
+  const auto& port = dig(request.endpoint, "port");
+  if (request.args.expose != "LoadBalancer" || (!port.is_null() && port != k3s_api_port)) return;
+  if (std::ranges::any_of(nodes, is_k3s) && std::ranges::none_of(nodes, disables_it))
+    out.emplace_back(
+        "the meta cluster is k3s, whose load balancer would take port 6443 from its own API server: give --expose NodePort --endpoint "
+        "HOST:30443, or an --endpoint HOST:PORT and a --tunnel-port that nothing else there uses");
+}
+
 const char* why_not_claimable(const v1alpha1::Host& host) {
   if (host.spec.consumer_ref) return "in use";
   if (host.spec.maintenance) return "in maintenance";
@@ -139,6 +154,7 @@ Obstacles meta_obstacles(const ClusterRequest& request, const ClusterChoices& ch
   if (facts.cluster.is_null()) {
     if (facts.storage_classes) check_storage(request.args.storage_class, *facts.storage_classes, out);
     if (facts.nodes) check_etcd_nodes(choices.etcd_members, *facts.nodes, out);
+    if (facts.nodes) check_service_lb(request, *facts.nodes, out);
     for (auto& line : range_conflicts(choices.ranges, used_ranges(request, facts))) out.push_back(std::move(line));
   } else {
     for (auto& line : wrong_ranges(choices.ranges, request.args.workers)) out.push_back(std::move(line));

@@ -96,6 +96,10 @@ void print_creation_notes(const ClusterRequest& request, const MetaFacts& facts,
       request.args.workers == 1 && !is_switched_off(request.addons, "coredns") &&
       std::none_of(values.begin(), values.end(), [](const std::string& v) { return v.starts_with("coredns.replicas="); }))
     err << "Note: the only node can't be drained while two replicas of CoreDNS run on it; --set coredns.replicas=1 avoids that.\n";
+  if (is_switched_off(request.addons, "network"))
+    err << "Note: Nodes have the taint " << v1alpha1::taint::not_ready
+        << " until your network runs, so all of its pods must tolerate that. Cilium's chart needs --set "
+           "'operator.tolerations[0].operator=Exists'.\n";
   const auto is_usual = [](const Json& port) { return port >= first_node_port && port <= last_node_port; };
   if (request.args.expose == "NodePort" && !(is_usual(dig(request.endpoint, "port")) && is_usual(dig(request.tunnel, "port"))))
     err << "Warning: node ports are from " << first_node_port << " to " << last_node_port

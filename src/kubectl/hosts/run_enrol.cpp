@@ -2,17 +2,21 @@
 
 #include <filesystem>
 #include <list>
+#include <sstream>
 
 #include "apis/v1alpha1/enrolment.hpp"
 #include "controllers/enrolment/token_life.hpp"
+#include "reconcile/json/bounds.hpp"
 #include "reconcile/transport/url.hpp"
 #include "src/kubectl/client/decision.hpp"
+#include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/hosts/bundle.hpp"
 #include "src/kubectl/hosts/enrol.hpp"
 #include "src/kubectl/hosts/input.hpp"
 #include "src/kubectl/hosts/run.hpp"
 #include "src/kubectl/hosts/ssh.hpp"
+#include "src/kubectl/hosts/ssh_login.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
@@ -106,7 +110,18 @@ class Enroller {
     return token;
   }
 
+  void deliver_given_token(EnrolJob& job) {
+    auto text = read_whole_file(setup_.token_file);
+    if (!text) return refuse(job, "--token-file: " + text.error().message, exit_code::usage);
+    text->erase(text->find_last_not_of(" \r\n") + 1);
+    if (!reconcile::matches_pattern("^[a-z0-9]{6}[.][a-z0-9]{16}$", *text))
+      return refuse(job, "--token-file: " + setup_.token_file + " holds no token of an enrolment", exit_code::usage);
+    const auto expires = s_.client.now() + args_.ttl.value_or(v1alpha1::enrolment::token_life);
+    deliver(job, {.text = *text, .identity = job.host->status.identity.value_or(0) + 1, .expires = expires});
+  }
+
   void request(EnrolJob& job) {
+    if (!setup_.token_file.empty()) return deliver_given_token(job);
     if (const auto token = token_in_file(job)) return deliver(job, *token);
     job.request = reconcile::format_rfc3339_micro(s_.client.now());
     if (args_.ttl) job.request = enrolment::with_token_life(job.request, *args_.ttl);
@@ -141,7 +156,7 @@ class Enroller {
       s_.err << "warning: the token of " << job.name() << " is only " << until << ": is the operator older than this plugin?\n";
     auto text = enrolment_text(*job.host, token, args_, credentials_, ca_pem_).value();
     if (setup_.form != EnrolForm::token)
-      text = setup_script({job.name(), job.host->metadata.uid.str(), text, now, expires}, setup_, bundle_);
+      text = setup_script({job.name(), job.host->metadata.uid.str(), text, now, expires, job.host->spec.address.str()}, setup_, bundle_);
     if (setup_.form == EnrolForm::ssh) return start_ssh(job, text);
     if (setup_.form == EnrolForm::cloud_init) {
       text = cloud_config(text);
@@ -160,7 +175,7 @@ class Enroller {
   }
 
   void start_ssh(EnrolJob& job, const std::string& script) {
-    auto started = SshRun::start(ssh_command(job.host->spec.address.str(), setup_), script);
+    auto started = SshRun::start(ssh_command(ssh_login(job.name(), job.host->spec.address.str(), setup_), setup_), script);
     if (!started) {
       gives_up_ = gives_up_ || started.error().code == reconcile::Code::not_found;
       return refuse(job, started.error().message);
@@ -171,6 +186,9 @@ class Enroller {
   void look_at_ssh(EnrolJob& job) {
     const auto failure = job.ssh->ended();
     if (!failure && !is_late(job)) return;
+    std::istringstream said(job.ssh->output());
+    for (std::string line; std::getline(said, line);)
+      if (line.starts_with("warning: ") || line.starts_with("note: ")) s_.err << job.name() << ": " << clip(plain(line), 300) << "\n";
     job.ssh.reset();
     if (!failure) return refuse(job, "ssh hasn't ended within " + std::to_string(longest_ssh_run.count()) + " minutes");
     if (!failure->empty()) return refuse(job, *failure);
@@ -229,6 +247,9 @@ int run_enrol(const Session& s, const EnrolArgs& args, const reconcile::Credenti
   // Report unusable settings before a token is requested.
   if (const auto usable = enrolment_text(*hosts->front(), {.text = "-"}, args, credentials, loaded->ca_pem); !usable)
     return s.fail(usable.error().message, exit_code::usage);
+  if (const auto version = s.client.send({.path = "/version"}); version && version->find("-eks-") != std::string::npos)
+    return s.fail("the meta cluster is EKS, which signs no client certificates, so no host can enrol: use another meta cluster",
+                  exit_code::no);
   auto bundle = setup.form == EnrolForm::token ? Result<AgentBundle>() : load_agent_bundle(setup);
   if (!bundle) return s.fail(bundle.error().message, exit_code::usage);
   std::error_code error;

@@ -6,6 +6,7 @@
 #include <array>
 #include <sstream>
 
+#include "apis/v1alpha1/proxy.hpp"
 #include "reconcile/tls/base64.hpp"
 
 namespace endstate::kubectl {
@@ -66,6 +67,8 @@ std::string setup_script(const SetupTarget& target, const SetupArgs& args, const
   out += sh_assignment("allowed", allowed_urls(args)) + sh_assignment("skipped", skipped);
   out += sh_assignment("patience", args.form == EnrolForm::cloud_init ? "180" : "0");
   out += sh_assignment("agent_url", args.agent_url) + sh_assignment("agent_sha256", bundle.sha256);
+  out += sh_assignment("address", target.address);
+  out += sh_assignment("proxy", args.proxy.empty() ? "" : v1alpha1::proxy_file_text(args.proxy, args.no_proxy));
   out += compact_setup_source();
   if (args.agent_url.empty()) out.append("bundle() {\ncat <<'END_OF_BUNDLE'\n").append(bundle.base64).append("END_OF_BUNDLE\n}\n");
   out += "main </dev/null\n}\n";

@@ -18,6 +18,7 @@ struct SetupTarget {
   std::string host, host_uid;
   std::string enrolment;  // of enrolment_text()
   reconcile::WallTime made, expires;
+  std::string address{};
 };
 std::string setup_script(const SetupTarget& target, const SetupArgs& args, const AgentBundle& bundle);
 

@@ -8,6 +8,7 @@
 #include "reconcile/parse/yaml.hpp"
 #include "src/kubectl/args/args.hpp"
 #include "src/kubectl/hosts/ssh.hpp"
+#include "src/kubectl/hosts/ssh_login.hpp"
 
 using namespace endstate::kubectl;
 using namespace std::chrono_literals;
@@ -69,7 +70,7 @@ TEST_CASE("a failure of ssh says what to do, and only the script's last line is 
   CHECK_THAT(ssh_failure(255, "root@h1: Permission denied (publickey).\n"), Contains("IdentityFile"));
   CHECK_THAT(ssh_failure(1, "sudo: a password is required\n"), Contains("sudo without a password"));
   CHECK(SshRun::start({"/nowhere/ssh"}, "").error().code == reconcile::Code::not_found);
-  for (const auto& word : ssh_command("h1", {})) CHECK_THAT(word, !Contains("StrictHostKeyChecking"));
+  for (const auto& word : ssh_command({"h1"}, {})) CHECK_THAT(word, !Contains("StrictHostKeyChecking"));
 }
 
 TEST_CASE("enrol: options that don't go together are refused", "[enrol]") {
@@ -102,4 +103,22 @@ TEST_CASE("a token lasts as long as its request says, within bounds", "[enrol]")
   CHECK(requested_token_life(with_token_life("r1", 1000h)) == 168h);
   CHECK(requested_token_life("r1;ttl=-5") == 1min);
   CHECK(requested_token_life("r1;ttl=99999999999999999999") == 1h);
+}
+
+TEST_CASE("ssh logs in as the user's configuration says, which may know a host by its name or its address", "[enrol]") {
+  std::map<std::string, std::string> configured;
+  const auto login = [&](const SetupArgs& args = {}) {
+    const auto found = ssh_login("h1", "192.0.2.1", args, [&](std::vector<std::string> words) { return configured[words.back()]; });
+    auto text = found.destination;
+    for (const auto& option : found.options) text += " " + option;
+    return text;
+  };
+  CHECK(login() == "192.0.2.1 User=root");
+  configured["h1"] = "user ops-of-site\nport 2222\nhostname h1\nproxyjump bastion\n";
+  CHECK(login() == "h1 HostName=192.0.2.1");
+  configured["192.0.2.1"] = "user ubuntu-of-site\nhostname 192.0.2.1\n";
+  CHECK(login() == "192.0.2.1");
+  CHECK(login({.ssh_user = "admin"}) == "192.0.2.1 User=admin");
+  configured["h1"] = "hostname 203.0.113.5\n";
+  CHECK(login() == "h1 User=root");
 }

@@ -7,11 +7,14 @@
 #   made, expires     when the script was made, and when the token expires, in seconds since 1970
 #   allowed           the value of allow-url
 #   skipped           the names of checks, between blanks
+#   address           of the Host
+#   proxy             the text of proxy.env (apis/v1alpha1/proxy.hpp), or nothing
 #   patience          how many seconds the network and the clock may need after a boot
 #   agent_url, agent_sha256; without a URL, the function `bundle` prints the agent's bundle in Base64
 #
 # User data has room for 16 KB. Problems are lines that begin with "error: ", and the last line of a success begins with "enrolled as":
-# ssh.cpp reads them. ENDSTATE_ROOT is a folder that is taken for the host's /, in tests.
+# ssh.cpp reads them. Lines that begin with "warning: " or "note: " are shown, too.
+# ENDSTATE_ROOT is a folder that is taken for the host's /, in tests.
 # shellcheck disable=SC2154 # the values above
 set -u
 umask 022
@@ -48,14 +51,43 @@ check_cgroups() {
     fi || missing="$missing $name"
   done
   [ -z "$missing" ] || problem cgroups "the kubelet needs the controllers$missing: boot with cgroup_enable=NAME for each"
+  [ -f "$root/sys/fs/cgroup/cgroup.controllers" ] ||
+    say "warning: kubelets from 1.35 on refuse this host's cgroup v1: boot with systemd.unified_cgroup_hierarchy=1"
 }
 
-check_swap() {
-  if grep -q '^/' "$root/proc/swaps" 2>/dev/null; then
-    problem swap "the kubelet doesn't start with swap: run 'swapoff -a', and remove it from /etc/fstab or turn zram off"
-  elif awk '$1 !~ /^#/ && $3 == "swap" && $4 !~ /noauto/' "$root/etc/fstab" 2>/dev/null | grep -q .; then
-    problem swap "swap comes back at the next boot, and then the kubelet doesn't start: remove it from /etc/fstab"
-  fi
+# It becomes the Node's address.
+check_address() {
+  case $address in
+    *[!0-9.]*) problem address "the Host needs an IPv4 address, not $address; ~/.ssh/config may have another" ;;
+    *) ! grep -qs . "$root/proc/net/fib_trie" || grep -A 1 -e "-- $address\$" "$root/proc/net/fib_trie" | grep -q LOCAL ||
+      problem address "no interface has $address: give the Host its own address; ~/.ssh/config may have another" ;;
+  esac
+}
+
+check_selinux() {
+  ! grep -qs 1 "$root/sys/fs/selinux/enforce" || problem selinux "it forbids the programs of packages: make it permissive"
+}
+
+check_firewall() {
+  [ ! -e "$root/run/firewalld/firewalld.pid" ] && [ ! -L "$root/run/systemd/units/invocation:firewalld.service" ] &&
+    ! grep -qs ^ENABLED=yes "$root/etc/ufw/ufw.conf" ||
+    problem firewall "turn firewalld or ufw off, or open TCP 179 and 10250, IP-in-IP and forwarding, and give --skip-check firewall"
+}
+
+# Without swap.target, no swap comes back at a boot: not from fstab, a GPT partition or zram.
+settle_swap() {
+  ! is_skipped swap && grep -qs -e '^/.* \(file\|partition\)' -e '^[^#]*\sswap\s' "$root/proc/swaps" "$root/etc/fstab" || return 0
+  swapoff -a && systemctl -q mask swap.target && say "note: swap is off for good; 'systemctl unmask swap.target' undoes that"
+}
+
+# Host ports of pods need it.
+settle_nftables() {
+  if is_skipped nftables || [ -x "$root/usr/sbin/nft" ] || [ -x "$root/usr/sbin/iptables" ]; then return; fi
+  tool=dnf
+  ! has apt-get || tool=apt-get
+  { [ $tool = dnf ] || proxied $tool update; } >/dev/null 2>&1
+  proxied $tool -y install nftables >/dev/null 2>&1 &&
+    say "note: nftables was installed"
 }
 
 # Those of the kubelet and kube-proxy. On a host that enrols again, they are its own.
@@ -118,7 +150,13 @@ patiently() {
     sleep 10
   done
 }
-fetch() { download >"$work/bundle" 2>"$work/why"; }
+# The agent's calls of the API server never go through the proxy.
+proxied() (
+  eval "$proxy"
+  export http_proxy https_proxy no_proxy
+  "$@"
+)
+fetch() { proxied download >"$work/bundle" 2>"$work/why"; }
 # A minimal RHEL has no tar.
 extract() { if has tar; then tar -xzof "$work/bundle" -C "$work"; else python3 -m tarfile -e "$work/bundle" "$work"; fi; }
 
@@ -201,13 +239,16 @@ main() {
   trap 'exit 1' INT TERM
   # If the connection is lost, the script goes on: a host that has enrolled must run its agent.
   trap '' HUP PIPE
-  for check in systemd cgroups swap ports identity ca; do "check_$check"; done
+  for check in systemd cgroups address selinux firewall ports identity ca; do "check_$check"; done
   make_work
   unpack
   check_server
   [ -z "$failed" ] || die "nothing was changed, and the token wasn't used"
   [ -n "$agent" ] || die "the agent can't run here"
 
+  settle_nftables || die "nftables: host ports need it, and it can't be installed; the token wasn't used"
+  settle_swap || die "swap: it can't be turned off; the token wasn't used"
+  [ -z "$proxy" ] || (mkdir -p "${conf%/*}" && umask 077 && rm -f "${conf%/*}/proxy.env" && say "$proxy" >"${conf%/*}/proxy.env") || die "can't write proxy.env"
   install_agent || die "can't install the agent into /usr/local"
   configure || die "can't write $conf"
   sync "$agent" "$conf" "${agent%/bin/*}"/lib/endstate/*

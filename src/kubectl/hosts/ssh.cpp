@@ -36,12 +36,13 @@ std::string ssh_advice(int exit_code, const std::string& output) {
 
 }  // namespace
 
-std::vector<std::string> ssh_command(const std::string& address, const SetupArgs& args) {
+std::vector<std::string> ssh_command(const SshLogin& login, const SetupArgs& args) {
   std::vector<std::string> words{"ssh", "-T"};
   auto options = args.ssh_options;  // ssh takes the first value of an option
-  options.insert(options.end(), {"User=" + args.ssh_user, "BatchMode=yes", "ConnectTimeout=20", "ServerAliveInterval=15"});
+  options.insert(options.end(), login.options.begin(), login.options.end());
+  options.insert(options.end(), {"BatchMode=yes", "ConnectTimeout=20", "ServerAliveInterval=15"});
   for (const auto& option : options) words.insert(words.end(), {"-o", option});
-  words.insert(words.end(), {"--", address, run_input_as_root});
+  words.insert(words.end(), {"--", login.destination, run_input_as_root});
   return words;
 }
 
@@ -104,9 +105,9 @@ std::optional<std::string> SshRun::ended() {
   struct stat file {};
   if (::fstat(output_, &file) != 0 || file.st_size > most_ssh_output) return "the host has printed more than 1 MiB";
   if (!has_ended) return std::nullopt;
-  std::string output(static_cast<std::size_t>(file.st_size), '\0');
-  output.resize(static_cast<std::size_t>(std::max<ssize_t>(0, ::pread(output_, output.data(), output.size(), 0))));
-  return ssh_failure(WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status), output);
+  said_.resize(static_cast<std::size_t>(file.st_size));
+  said_.resize(static_cast<std::size_t>(std::max<ssize_t>(0, ::pread(output_, said_.data(), said_.size(), 0))));
+  return ssh_failure(WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status), said_);
 }
 
 }  // namespace endstate::kubectl

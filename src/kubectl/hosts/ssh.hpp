@@ -13,7 +13,12 @@
 
 namespace endstate::kubectl {
 
-std::vector<std::string> ssh_command(const std::string& address, const SetupArgs& args);
+struct SshLogin {
+  std::string destination;
+  std::vector<std::string> options{};  // for ssh -o, after the user's own
+};
+
+std::vector<std::string> ssh_command(const SshLogin& login, const SetupArgs& args);
 // Returns in one line why a host wasn't enrolled, from ssh's exit code and output, or "" if it was.
 std::string ssh_failure(int exit_code, const std::string& output);
 
@@ -29,8 +34,10 @@ class SshRun {
 
   // Doesn't wait. Returns ssh_failure() once the program has ended, and must not be called after that.
   std::optional<std::string> ended();
+  const std::string& output() const { return said_; }  // all of it, once the program has ended
 
  private:
+  std::string said_;
   pid_t pid_ = -1;
   int input_ = -1, output_ = -1;  // files in memory: unlike pipes, they never block either side
 };

@@ -48,10 +48,10 @@ Result<CatalogPackages> packages_for_upgrade(CatalogOptions options, const api::
   for (const auto& release : stored)
     if (cluster.status.control_plane.package_version == dig_text(release.packages.cluster, "metadata.name"))
       options = with_present_source(std::move(options), release.source);
-  const bool says_source = !options.mirror.empty() || !options.registry.empty() || !options.archs.empty();
   const auto source = source_of(options, options.archs.empty() ? std::vector<std::string>{"amd64"} : options.archs);
   for (const auto& release : stored)
-    if (options.lock.empty() && release.complete && release.version == options.version && (!says_source || release.source == source))
+    if (options.lock.empty() && release.complete && release.version == options.version &&
+        (!says_source(options) || release.source == source))
       return release.packages;
   const auto lock = obtain_lock(options, log);
   if (!lock) return reconcile::fail(lock.error());

@@ -229,6 +229,18 @@ spec:
                       maximum: 300
                   required:
                     - address
+                installerRef:
+                  description: "installerRef names a suspended CronJob in the Host's namespace. The repair step Reinstall runs one Job of its template. If it is not set, the BMC starts the Host from the network instead."
+                  type: object
+                  properties:
+                    name:
+                      description: name is the name of the object that is referred to.
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                  required:
+                    - name
               required:
                 - address
             status:

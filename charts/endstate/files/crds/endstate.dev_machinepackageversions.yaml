@@ -86,19 +86,20 @@ spec:
                   maxLength: 63
                   pattern: "^[A-Za-z0-9][A-Za-z0-9.+:~_-]*$"
                 install:
-                  description: install describes how the package is installed on a host.
+                  description: install describes how the package is installed on a host. When it is left out, the package has only settings, such as files and sysctls.
                   type: object
                   properties:
                     method:
-                      description: method says how the artifact is installed. An Archive is unpacked into destination, a Deb is installed with dpkg, and an Rpm with rpm. A File is one program, which is installed at path.
+                      description: "method says how the package is installed. An Archive is unpacked into destination, a Deb is installed with dpkg, and an Rpm with rpm. A File is one program, which is installed at path. Distribution installs packages and upgrades with apt or dnf, which can't be rolled back."
                       type: string
                       enum:
                         - Archive
                         - Deb
                         - Rpm
                         - File
+                        - Distribution
                     artifacts:
-                      description: artifacts lists one artifact for each supported processor architecture.
+                      description: artifacts lists one artifact for each supported processor architecture. All methods but Distribution need it.
                       type: array
                       items:
                         description: Artifact describes the file that a host downloads for one processor architecture.
@@ -147,9 +148,43 @@ spec:
                       minLength: 2
                       maxLength: 255
                       pattern: "^(/[^/]+)+$"
+                    keepEdits:
+                      description: keepEdits says whether others may replace the files of an Archive or a File, as networks do with CNI plugins. Then a file is restored only if it is missing. Defaults to false.
+                      type: boolean
+                    packages:
+                      description: packages lists what the method Distribution installs.
+                      type: array
+                      items:
+                        description: "DistributionPackage describes a package in the repositories of the host's distribution."
+                        type: object
+                        properties:
+                          name:
+                            description: name is the name of the package for apt or dnf, e.g. keepalived.
+                            type: string
+                            minLength: 1
+                            maxLength: 128
+                            pattern: "^[A-Za-z0-9]([A-Za-z0-9+._-]*[A-Za-z0-9+])?$"
+                          version:
+                            description: version is the version of the package, as apt or dnf writes it. Defaults to the newest one.
+                            type: string
+                            minLength: 1
+                            maxLength: 128
+                            pattern: "^[0-9]([A-Za-z0-9+.:~^_-]*[A-Za-z0-9~])?$"
+                        required:
+                          - name
+                      maxItems: 64
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                    upgrade:
+                      description: "upgrade says which installed packages the method Distribution upgrades: None, those with Security updates, or All. Defaults to None."
+                      type: string
+                      enum:
+                        - None
+                        - Security
+                        - All
                   required:
                     - method
-                    - artifacts
                   x-kubernetes-validations:
                     - rule: "has(self.path) == (self.method == 'File')"
                       message: "path is for method File only, and File needs it: write where the program goes"
@@ -157,6 +192,10 @@ spec:
                       message: "path must not contain '..'; write the folder that is meant"
                     - rule: "!has(self.destination) || self.method == 'Archive'"
                       message: destination is for method Archive only; leave it out for Deb and Rpm
+                    - rule: "has(self.artifacts) != (self.method == 'Distribution')"
+                      message: "artifacts: Distribution has none, and each other method needs them"
+                    - rule: "(self.method == 'Distribution') == ((has(self.packages) && size(self.packages) > 0) || (has(self.upgrade) && self.upgrade != 'None'))"
+                      message: packages and upgrade are for method Distribution only, and Distribution needs one of them
                 requires:
                   description: requires lists the packages that must be Ready before this one is installed.
                   type: array
@@ -194,20 +233,44 @@ spec:
                         maxLength: 255
                         pattern: "^(/[^/]+)+$"
                       content:
-                        description: "content is the text of the file. Variables such as ${endstate.nodeName} and ${endstate.clusterDNS} are replaced (docs/agent.md lists them). Don't put secrets here: everyone who may read packages can read them."
+                        description: "content is the text of the file. Variables such as ${endstate.nodeName} and ${endstate.clusterDNS} are replaced (docs/agent.md lists them). Everyone who may read packages can read it, so passwords need secretRef."
                         type: string
                         maxLength: 65536
                       mode:
-                        description: mode holds the permission bits of the file as a decimal number, e.g. 420 for 0644. Defaults to 420.
+                        description: mode holds the permission bits of the file as a decimal number, e.g. 420 for 0644. Defaults to 420, and with secretRef to 384 (0600).
                         type: integer
                         format: int64
                         minimum: 0
                         maximum: 4095
+                      secretRef:
+                        description: secretRef refers to the content of the file in a Secret. No variable is replaced in it.
+                        type: object
+                        properties:
+                          name:
+                            description: name is the name of a Secret in the namespace of the Machine. It must be immutable, and have the label endstate.dev/for-hosts with the value true.
+                            type: string
+                            minLength: 1
+                            maxLength: 120
+                            pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
+                          key:
+                            description: key is the key in the data of the Secret.
+                            type: string
+                            minLength: 1
+                            maxLength: 120
+                            pattern: "^[-._A-Za-z0-9]+$"
+                        required:
+                          - name
+                          - key
+                      keepEdits:
+                        description: keepEdits says whether others may change the file. Then it is written again only if it is missing, or if a new version has another content. Defaults to false.
+                        type: boolean
                     required:
                       - path
                     x-kubernetes-validations:
                       - rule: "!self.path.contains('/../') && !self.path.endsWith('/..')"
                         message: "path must not contain '..'; write the folder that is meant"
+                      - rule: "!has(self.content) || !has(self.secretRef)"
+                        message: set only one of content and secretRef
                   maxItems: 32
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -284,6 +347,15 @@ spec:
                         - None
                   required:
                     - unit
+                restarts:
+                  description: "restarts lists the packageNames of other packages whose services read this one's files. They are restarted when it is installed, changed, restored or removed."
+                  type: array
+                  items:
+                    type: string
+                    maxLength: 63
+                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                  maxItems: 8
+                  x-kubernetes-list-type: atomic
                 probes:
                   description: probes lists the checks that must succeed after an installation before the package is Ready.
                   type: array
@@ -310,6 +382,12 @@ spec:
                         type: string
                         maxLength: 512
                         pattern: "^https?://(127\\.0\\.0\\.1|localhost|\\[::1\\])(:[0-9]+)?(/.*)?$"
+                      pullImage:
+                        description: pullImage is an image. The probe succeeds if the container runtime can pull it, as for a pod without imagePullSecrets.
+                        type: string
+                        minLength: 1
+                        maxLength: 512
+                        pattern: "^[A-Za-z0-9][A-Za-z0-9._:/@-]*$"
                       timeoutSeconds:
                         description: timeoutSeconds is the maximum duration of one attempt in seconds. Defaults to 5.
                         type: integer
@@ -331,8 +409,8 @@ spec:
                     required:
                       - name
                     x-kubernetes-validations:
-                      - rule: "(has(self.command) && size(self.command) > 0) != has(self.httpURL)"
-                        message: set exactly one of command and httpURL
+                      - rule: "[has(self.command) && size(self.command) > 0, has(self.httpURL), has(self.pullImage)].exists_one(x, x)"
+                        message: set exactly one of command and httpURL, or else pullImage
                   maxItems: 16
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -397,12 +475,13 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 disruption:
-                  description: "disruption says how much the installation of the package disturbs the workloads on a machine. For Drain and Reboot the Node is drained first. For Reboot the host is rebooted when all packages are installed, and the package's probes run after that. Defaults to RestartService."
+                  description: "disruption says how much the installation of the package disturbs the workloads on a machine. For Drain and Reboot the Node is drained first. For Reboot the host is rebooted when all packages are installed, and the package's probes run after that. RebootIfNeeded does the same only if the distribution asks for a reboot. Defaults to RestartService, and for the method Distribution to RebootIfNeeded."
                   type: string
                   enum:
                     - None
                     - RestartService
                     - Drain
+                    - RebootIfNeeded
                     - Reboot
                 minorChangeDisruption:
                   description: minorChangeDisruption takes the place of disruption, if it is larger, when the package replaces or is replaced by a version with another major or minor number, e.g. 1.33.4 by 1.34.3. Kubernetes supports a new minor version of the kubelet only after a drain. When it is left out, disruption applies to all changes.
@@ -411,6 +490,7 @@ spec:
                     - None
                     - RestartService
                     - Drain
+                    - RebootIfNeeded
                     - Reboot
                 readinessGates:
                   description: readinessGates lists the conditions that must be True before pods are scheduled on a machine with this package.
@@ -434,8 +514,9 @@ spec:
               required:
                 - packageName
                 - version
-                - install
               x-kubernetes-validations:
+                - rule: "!has(self.install) || (!has(self.restarts) && (!has(self.files) || self.files.all(f, !has(f.secretRef))))"
+                  message: "restarts and secretRef are for packages without install: put the settings into a package of their own"
                 - rule: self == oldSelf
                   message: "a package version is immutable: create one with another name and refer to that"
             status:

@@ -380,6 +380,10 @@ spec:
                     byBMC:
                       description: "byBMC says whether the step is carried out by the Host's baseboard management controller, because its agent is silent or can't do it. Defaults to false."
                       type: boolean
+                    job:
+                      description: job is the name of the Job that installs the host again. It is not set before that Job exists.
+                      type: string
+                      maxLength: 63
                     timeoutSeconds:
                       description: timeoutSeconds is the number of seconds that the deadline allows for a repair step, or for an update or a rollback without its drain and its reboot. The deadline moves when the Machine, its set or the step gets another timeout.
                       type: integer

@@ -129,6 +129,10 @@ rules:
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [get, create, delete]
+# The installer of a Host (spec.installerRef) is a Job, too. Its template is read by name.
+- apiGroups: [batch]
+  resources: [cronjobs]
+  verbs: [get]
 # If a Job can't create its pods, for example because of a quota, only its events contain the reason.
 - apiGroups: [events.k8s.io]
   resources: [events]
