@@ -49,6 +49,7 @@ build_cluster() {
     compile "$name" "$containerd/cmd/$name" "-X $containerd/version.Version=$(pinned "$module" "$containerd")"
   done
   module=$ROOT/e2e/cluster/tunnel-agent unoptimized=k8s.io compile proxy-agent sigs.k8s.io/apiserver-network-proxy/cmd/agent
+  module=$ROOT/e2e/cluster/portmap compile portmap github.com/containernetworking/plugins/plugins/meta/portmap # Debian's needs iptables
   compile agnhost k8s.io/kubernetes/test/images/agnhost '-X main.Version=2.56'
 }
 

@@ -3,8 +3,7 @@
 # command. To be sourced after lib.sh.
 # shellcheck disable=SC2154 # variables of lib.sh
 
-# CLUSTER_KUBERNETES=previous takes the minor version before.
-kubernetes_folder() { printf '%s%s' "$(kube_bin_dir)" "$([[ ${CLUSTER_KUBERNETES:-} != previous ]] || echo /previous)"; }
+kubernetes_folder() { printf '%s%s' "$(kube_bin_dir)" "${CLUSTER_KUBERNETES:+/$CLUSTER_KUBERNETES}"; }
 from_this_site=(--mirror "$mirror" --registry "$registry" --ca-file "$site/trust/ca.crt")
 
 shown() {
@@ -25,8 +24,9 @@ kubectl() {
       ;;
     'endstate create cluster '*)
       # One machine of two cores runs all of it, and its servers can't change the kernel's connection table.
-      read -ra more <<<"--control-plane-replicas 1 --set kube-proxy.conntrackMaxPerCore=0 ${CLUSTER_FLAGS:-}"
-      more+=("${from_this_site[@]}")
+      read -ra more <<<"--control-plane-replicas ${CLUSTER_API_SERVERS:-1} --etcd-replicas 1 ${CLUSTER_FLAGS:-}"
+      more+=(--set kube-proxy.conntrackMaxPerCore=0 "${from_this_site[@]}")
+      [[ -z ${CLUSTER_NODE_PORT:-} ]] || set -- "${@/LoadBalancer/NodePort}"
       set -- "${@/#v1.*/$(version_in "$(kubernetes_folder)")}"
       ;;
     'endstate catalog '*) more=("${from_this_site[@]}") ;;

@@ -17,6 +17,7 @@ site=$RUN_DIR/site         # keys and configuration of the site's servers
 servers=(h2 h3)
 balancer_address=$net.200
 api_name=api.prod.test # the site's name server resolves it to the balancer's address
+api_port=${CLUSTER_NODE_PORT:-6443}
 mirror=https://$net.1:$((PORT_BASE + 1))
 registry=$net.1:$((PORT_BASE + 3))
 meta_gateway=10.244.77.1 # e2e/hosted/node.sh

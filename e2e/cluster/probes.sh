@@ -91,8 +91,8 @@ start_probes() {
   kubectl_prod config view --raw -o jsonpath='{.clusters[0].cluster.certificate-authority-data}' | base64 -d >"$site/prod-ca.crt"
   printf 'Authorization: Bearer %s\n' "$(kubectl_probes create token default)" >"$site/prober-header"
   start_process prober bash -c "$calling"'; call webhook "$@"' prober --cacert "$site/prod-ca.crt" -H "@$site/prober-header" \
-    --resolve "$api_name:6443:$balancer_address" --json "$probed_object" \
-    "https://$api_name:6443/api/v1/namespaces/probes/configmaps?dryRun=All"
+    --resolve "$api_name:$api_port:$balancer_address" --json "$probed_object" \
+    "https://$api_name:$api_port/api/v1/namespaces/probes/configmaps?dryRun=All"
 }
 
 # Ends the calls, and leaves them in RUN_DIR/calls.txt, with their caller in front.
@@ -118,7 +118,7 @@ start_versions() {
   start_process versions bash -c 'while sleep 1; do
       kubelets=$("$@" get nodes -o jsonpath="{.items[*].status.nodeInfo.kubeletVersion}") &&
         server=$("$@" get --raw /version | jq -er .gitVersion) && echo "$server $kubelets"
-    done' versions "$(kubectl_binary)" --kubeconfig "$RUN_DIR/prod.kubeconfig" --server "https://$balancer_address:6443" \
+    done' versions "$(kubectl_binary)" --kubeconfig "$RUN_DIR/prod.kubeconfig" --server "https://$balancer_address:$api_port" \
     --tls-server-name "$api_name" --request-timeout 10s
 }
 # The log must cover the upgrade: it has an old API server, and a new kubelet.

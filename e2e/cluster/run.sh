@@ -2,15 +2,18 @@
 # run.sh: the life of a real cluster (`make e2e E2E_LANES=cluster`, as root). It is made by up.sh in the minor version before, with a DNS
 # name as its endpoint. Then it is used, upgraded and given a new CA by the commands of the manual, and a host leaves it and joins again.
 #
-#   E2E_STORIES     of "works again upgrade rotation reuse" (default: all)
+#   E2E_STORIES     of "works again upgrade rotation reuse settings" (default: all of these). `make e2e-vm` plays
+#                   "vm_joins vm_kernel vm_reuse vm_power vm_reinstall"
+#   E2E_NEWEST      not empty: from the minor version before the newest to the newest, with three API servers behind a NodePort
 #   E2E_UPGRADE_BY  channel (default): the upgrade is one edit of a ReleaseChannel; command: it is `kubectl endstate upgrade cluster`
 #   E2E_NO_BUILD    not empty: uses the existing programs without building them
 #   KEEP=1          leaves the cluster running, and takes one that is running already
 set -euo pipefail
 export CLUSTER_KUBERNETES=previous
+[[ -z ${E2E_NEWEST:-} ]] || export CLUSTER_KUBERNETES=before-newest CLUSTER_API_SERVERS=3 CLUSTER_NODE_PORT=30443
 # shellcheck source=e2e/cluster/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-export CLUSTER_FLAGS="--endpoint $api_name"
+export CLUSTER_FLAGS="--endpoint $api_name${CLUSTER_NODE_PORT:+:$CLUSTER_NODE_PORT}"
 # shellcheck source=e2e/scenarios/cases.sh
 source e2e/scenarios/cases.sh
 # shellcheck source=e2e/cluster/site.sh
@@ -19,10 +22,18 @@ source e2e/cluster/site.sh
 source e2e/cluster/commands.sh
 # shellcheck source=e2e/cluster/probes.sh
 source e2e/cluster/probes.sh
+# shellcheck source=e2e/cluster/api_servers.sh
+source e2e/cluster/api_servers.sh
 # shellcheck source=e2e/cluster/upgrade.sh
 source e2e/cluster/upgrade.sh
 # shellcheck source=e2e/cluster/reuse.sh
 source e2e/cluster/reuse.sh
+# shellcheck source=e2e/cluster/settings.sh
+source e2e/cluster/settings.sh
+# shellcheck source=e2e/cluster/servers.sh
+source e2e/cluster/servers.sh
+# shellcheck source=e2e/cluster/real_server.sh
+source e2e/cluster/real_server.sh
 [[ ${E2E_UPGRADE_BY:-channel} =~ ^(channel|command)$ ]] || fail "E2E_UPGRADE_BY: channel or command, not '$E2E_UPGRADE_BY'"
 
 plugin() { on_site "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" "$@"; }
@@ -57,6 +68,7 @@ uses_it() {
   check "$1: kubectl logs" within 30 has_logs
   check "$1: kubectl top nodes" within 120 has_metrics
   check "$1: a webhook in the cluster is called" within 30 webhook_is_called
+  [[ -z ${CLUSTER_API_SERVERS:-} ]] || check "$1: each API server serves logs and calls the webhook" within 60 each_api_server_tunnels
 }
 
 story_works() {
@@ -99,9 +111,10 @@ story_rotation() {
 trap '[[ -n ${KEEP:-} ]] || e2e/cluster/down.sh' EXIT
 if [[ -z ${KEEP:-} ]] || ! is_running "${servers[0]}"; then
   [[ -n ${E2E_NO_BUILD:-} ]] || hack/build.sh release programs
+  [[ -z ${E2E_NEWEST:-} ]] || e2e/kubernetes/build.sh newest
   e2e/cluster/up.sh
   report 0 "the README's four commands give a cluster that passes kubectl endstate verify"
 fi
 kubectl_prod get namespace probes >/dev/null 2>&1 || start_workloads
-for story in ${E2E_STORIES:-works again upgrade rotation reuse}; do "story_$story"; done
+for story in ${E2E_STORIES:-works again upgrade rotation reuse settings}; do "story_$story"; done
 finish

@@ -1,21 +1,29 @@
 # shellcheck shell=bash
 # Bare servers: machines of systemd-nspawn with systemd and sshd, and nothing of Kubernetes or endstate. To be sourced after lib.sh.
-# shellcheck disable=SC2154 # variables of lib.sh
+# shellcheck disable=SC2153,SC2154 # variables of lib.sh
 
-# What an installer would leave on the disk.
-install_server() {
+# shellcheck source=e2e/cluster/vm.sh
+source "$ROOT/e2e/cluster/vm.sh"
+
+# install_system NAME TREE RELEASE HOME: what an installer would leave on the disk. The user with that home may log in.
+install_system() {
   local name=$1 disk=$hosts/$1
   mkdir -p "$hosts"
-  cp -a --reflink=auto "$cache/server" "$disk"
+  cp -a --reflink=auto "$2" "$disk"
+  apt_source "$3" >"$disk/etc/apt/sources.list"
   printf '%s\n' "$name" >"$disk/etc/hostname"
   printf '127.0.0.1 localhost\n%s %s\n' "$(host_address "$name")" "$name" >"$disk/etc/hosts"
   cp "$site/resolv.conf" "$disk/etc/resolv.conf"
-  install -D -m 600 "$site/ssh-key.pub" "$disk/root/.ssh/authorized_keys"
+  install -D -m 644 "$site/ssh-key.pub" "$disk/$4/.ssh/authorized_keys"
   cat "$site/trust/ca.crt" >>"$disk/etc/ssl/certs/ca-certificates.crt"
   rm "$disk"/etc/ssh/ssh_host_*
   ssh-keygen -q -t ed25519 -N '' -C '' -f "$disk/etc/ssh/ssh_host_ed25519_key"
   printf '%s %s\n' "$(host_address "$name")" "$(<"$disk/etc/ssh/ssh_host_ed25519_key.pub")" >>"$site/known-hosts"
-  # The drop-ins are for what a machine within a machine lacks: the capability CAP_SYS_RESOURCE, and a disk of its own.
+}
+install_server() {
+  local disk=$hosts/$1
+  install_system "$1" "$cache/server" bookworm root
+  # The drop-ins are for what a machine within a machine lacks: the capability CAP_SYS_RESOURCE, a disk of its own, and perhaps cgroup v2.
   install -D /dev/stdin "$disk/etc/containerd/conf.d/nested.toml" <<'TOML'
 version = 3
 [plugins."io.containerd.cri.v1.runtime"]
@@ -25,6 +33,7 @@ TOML
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 evictionHard: {memory.available: 100Mi, nodefs.available: 1%, imagefs.available: 1%}
+failCgroupV1: false
 imageGCHighThresholdPercent: 100
 imageGCLowThresholdPercent: 99
 YAML
@@ -64,5 +73,6 @@ start_servers() {
 stop_servers() {
   local name
   for name in "${servers[@]}"; do host_off "$name"; done
+  vm_off
   rm -rf "${hosts:?}"
 }

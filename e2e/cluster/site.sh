@@ -4,6 +4,10 @@
 # shellcheck disable=SC2153,SC2154 # variables of lib.sh
 # shellcheck source=e2e/cluster/images.sh
 source "$ROOT/e2e/cluster/images.sh"
+# shellcheck source=e2e/cluster/repository.sh
+source "$ROOT/e2e/cluster/repository.sh"
+# shellcheck source=e2e/cluster/gateways.sh
+source "$ROOT/e2e/cluster/gateways.sh"
 
 # Hosts reach this machine and the meta cluster's Services. Pods of the meta cluster answer them, but can't open a connection to a host,
 # so an API server gets there only through the tunnel. Nothing of either leaves this machine.
@@ -79,13 +83,13 @@ start_name_server() {
 # publish_file KEY URL CHECKSUM-URL KUBERNETES-FOLDER: the file, and its checksum in the form in which its publisher has it.
 publish_file() {
   local key=$1 file=$published/files/${2#https://} sums=$published/files/${3#https://} sum
-  [[ ! -f $sums || $sums -ot $4/kubelet || $sums -ot $cache/bin/containerd ]] || return 0
+  [[ ! -f $sums || $sums -ot $4/kubelet || $sums -ot $cache/bin/containerd || $sums -ot $cache/bin/portmap ]] || return 0
   mkdir -p "${file%/*}" "${sums%/*}"
   case $key in
     kubelet) cp "$4/kubelet" "$file" ;;
     runc) cp /usr/sbin/runc "$file" ;;
     containerd) tar -C "$cache" --mtime=@0 -I 'gzip -1n' -cf "$file" --no-recursion bin bin/{containerd,containerd-shim-runc-v2,ctr} ;;
-    cni-plugins) tar -C /usr/lib/cni --sort=name -I 'gzip -1n' -cf "$file" . ;;
+    cni-plugins) tar --sort=name -I 'gzip -1n' -cf "$file" -C "$cache/bin" portmap --exclude ./portmap -C /usr/lib/cni . ;;
     *) fail "the catalog has a file that e2e/cluster/site.sh can't make: $key" ;;
   esac
   sum=$(digest <"$file")
@@ -105,15 +109,15 @@ publish() {
   done <<<"$sources"
 }
 
-# publish_endstate PROGRAM TAG
+# publish_endstate PROGRAM TAG: with the plugin that is beside it.
 publish_endstate() {
-  hack/image.sh "endstate-operator:$2" "$1" >"$site/operator.tar"
+  hack/image.sh "endstate-operator:$2" "$1" "${1%/*}/kubectl-endstate" >"$site/operator.tar"
   to_registry "oci-archive:$site/operator.tar" "endstate-operator:$2" --preserve-digests
   rm "$site/operator.tar"
 }
 
 start_site() {
-  mkdir -p "$published/files"
+  empty_repository bookworm
   make_site_keys
   network_up
   ip addr replace "$balancer_address/24" dev "$bridge"
@@ -123,7 +127,8 @@ start_site() {
   start_name_server
 }
 stop_site() {
-  stop_processes 10 files registry names
+  stop_processes 10 files registry names http-proxy private-registry
+  open_direct_ways
   remove_walls
   network_down
   rm -rf "$site"

@@ -2,7 +2,9 @@
 # up.sh: a real cluster on this one machine, as root (`make cluster`). It makes what a team has before it meets endstate: a meta cluster,
 # two bare servers, and a mirror of the publishers. Then it runs the README's commands, and leaves all of it running; down.sh stops it.
 #
-#   CLUSTER_KUBERNETES   previous: the minor version before
+#   CLUSTER_KUBERNETES   previous: the minor version before; newest or before-newest, after `e2e/kubernetes/build.sh newest`
+#   CLUSTER_API_SERVERS  how many (default 1)
+#   CLUSTER_NODE_PORT    exposes them as a NodePort; CLUSTER_FLAGS must have an --endpoint with this port
 #   CLUSTER_FLAGS        more flags for `kubectl endstate create cluster`
 #   RUN_DIR, PORT_BASE   see hack/lib.sh (default .run/cluster and 20000)
 set -euo pipefail

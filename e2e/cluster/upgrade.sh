@@ -56,18 +56,21 @@ upgrade_by_command() { # VERSION
 }
 
 story_upgrade() {
-  local version release what began by=${E2E_UPGRADE_BY:-channel}
-  version=$(version_in "$(kube_bin_dir)")
-  publish "$(kube_bin_dir)"
+  local version release what began by=${E2E_UPGRADE_BY:-channel} folder
+  folder=$(kube_bin_dir)${E2E_NEWEST:+/newest}
+  version=$(version_in "$folder")
+  publish "$folder"
   release=$(catalog_release "$version")
   [[ $by != channel ]] || prepare_channel "$version"
   began=$SECONDS
   start_probes
   start_versions
+  [[ -z ${CLUSTER_API_SERVERS:-} ]] || start_tunnel_calls
   "upgrade_by_$by" "$version" "$release"
   check "the control plane is at $version, with its add-ons" within 120 released "$(jq -r .controlPlane.packageVersion.name <<<"$release")"
   check "the workers have completed their rollout" within 120 plugin rollout status machineset/prod-workers --watch=false
   check "their kubelets are $version" nodes_run "$version"
+  stop_processes 10 tunnel-calls
   stop_probes
   stop_processes 10 versions
   say "the upgrade took $((SECONDS - began)) s"
@@ -78,6 +81,8 @@ story_upgrade() {
   check "no call of a pod to the API has failed" none_failed api
   check "no call of a pod to a Service has failed" none_failed service
   check "the webhook was never away for 30 s" soon_again webhook 30
+  [[ -z ${CLUSTER_API_SERVERS:-} ]] ||
+    check "old and new API servers have each served logs and called the webhook, with no gap of 30 s" tunnels_stayed_open
   check "upgraded: kubectl endstate verify passes" plugin verify prod
   uses_it "upgraded"
 }

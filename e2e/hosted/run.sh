@@ -136,6 +136,9 @@ isolation() {
 
 release() { patch_cluster "$business" "{\"packageVersion\":{\"name\":\"$1\"}}"; }
 releases() {
+  kubectl_hosted apply --server-side --force-conflicts --dry-run=server -f "$ROOT/manifests/crds" >/dev/null ||
+    fail "Kubernetes $kubernetes_before refuses endstate's CRDs"
+  report_ok "Kubernetes $kubernetes_before accepts endstate's CRDs"
   start_prober
   release good
   sleep 10

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# File systems of Debian 12, from the mirror that apt uses here. To be sourced after hack/lib.sh.
+# File systems of Debian, from the mirror that apt uses here. To be sourced after hack/lib.sh.
 
 # In whatever form apt's sources are written.
 debian_mirror() {
@@ -8,7 +8,7 @@ debian_mirror() {
     awk '$2 == "bookworm" && !uri { uri = $1 } END { print uri }'
 }
 
-# debian_tree FOLDER PACKAGE,...: a minimal Debian with these packages. A second call does nothing.
+# debian_tree FOLDER PACKAGE,... [RELEASE]: a minimal Debian (default: 12) with these packages. A second call does nothing.
 debian_tree() {
   local tree=$1 packages=$2 mirror
   [[ ! -d $tree || ! -f $tree.stamp || $(<"$tree.stamp") != "$packages" ]] || return 0
@@ -16,7 +16,7 @@ debian_tree() {
   [[ -n $mirror ]] || fail "apt's sources name no Debian mirror"
   rm -rf "$tree.part"
   with_progress "making a bare Debian (${tree##*/})" "$tree.log" debootstrap --variant=minbase "--include=$packages" \
-    bookworm "$tree.part" "$mirror" || fail "debootstrap failed"
+    "${3:-bookworm}" "$tree.part" "$mirror" || fail "debootstrap failed"
   rm -rf "$tree.part"/{var/cache/apt,var/lib/apt/lists,usr/share/doc,usr/share/man}
   mkdir -p "$tree.part/var/cache/apt/archives/partial"
   # What a test host need not do: ask for a password.

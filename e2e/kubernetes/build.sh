@@ -8,6 +8,7 @@
 #   node            kubelet and kube-proxy, for tests with real pods
 #   previous        the programs of the control plane in the minor version before, in .cache/kubernetes/bin/previous
 #   previous-node   kubelet and kube-proxy of that version
+#   newest          all five programs of the newest minor version and of the one before it, in bin/newest and bin/before-newest
 #   policy          kube-router, which enforces NetworkPolicies
 #
 # The go.mod files in this folder have the versions, and go.work makes one list of them. A file beside each binary has the hash of its
@@ -50,15 +51,16 @@ helm_flags() {
 }
 
 # Much of what is compiled is code that was generated for each kind, and hardly runs here. Without inlining, the compiler needs less time
-# for it. Code that runs all the time (codecs, etcd, HTTP, the standard library) keeps it, except in previous/, which few tests use.
+# for it. Code that runs all the time (codecs, etcd, HTTP, the standard library) keeps it, except in other minor versions.
 compile_flags() { # DIRECTORY
   if in_workspace "$1"; then
     printf -- '-gcflags=%s/...=-l\n' k8s.io/api k8s.io/client-go k8s.io/kubernetes k8s.io/kubectl helm.sh/helm/v3
   else
     echo -gcflags=all=-l
+    [[ $1 == "$here/previous" ]] || printf -- '-gcflags=%s/...=-N -l\n' k8s.io/api k8s.io/client-go k8s.io/kubernetes
   fi
 }
-in_workspace() { [[ $1 != "$here/previous" ]]; } # DIRECTORY
+in_workspace() { [[ $1 != "$here"/@(previous|newest|before-newest) ]]; } # DIRECTORY
 # versions DIRECTORY: the files that decide which sources are compiled.
 versions() {
   if in_workspace "$1"; then
@@ -122,9 +124,15 @@ build_target() {
     node) build_kubernetes "$here" kubelet kube-proxy ;;
     previous) bin=$bin/previous build_kubernetes "$here/previous" kube-apiserver kube-controller-manager kube-scheduler ;;
     previous-node) bin=$bin/previous build_kubernetes "$here/previous" kubelet kube-proxy ;;
+    newest)
+      for minor in newest before-newest; do
+        mkdir -p "$bin/$minor"
+        bin=$bin/$minor build_kubernetes "$here/$minor" kube-{apiserver,controller-manager,scheduler,proxy} kubelet
+      done
+      ;;
     policy) build kube-router "$here/kube-router" github.com/cloudnativelabs/kube-router/v2/cmd/kube-router '' ;;
     helm) build helm "$here/helm" helm.sh/helm/v3/cmd/helm "$(helm_flags)" ;;
-    *) fail "build.sh knows etcd, kubernetes, helm, node, previous, previous-node and policy, not '$1'" ;;
+    *) fail "build.sh knows etcd, kubernetes, helm, node, previous, previous-node, newest and policy, not '$1'" ;;
   esac
 }
 
@@ -140,6 +148,7 @@ given_ready() {
     node) set -- kubelet kube-proxy ;;
     previous) set -- previous/{kube-apiserver,kube-controller-manager,kube-scheduler} ;;
     previous-node) set -- previous/{kubelet,kube-proxy} ;;
+    newest) set -- {before-,}newest/{kube-apiserver,kube-controller-manager,kube-scheduler,kube-proxy,kubelet} ;;
     policy) set -- kube-router ;;
   esac
   for name in "$@"; do
