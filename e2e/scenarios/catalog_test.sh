@@ -74,7 +74,7 @@ check "an unknown CA" gives 1 --ca-file -- offline catalog lock v1.34.3 "${from[
 trusts_environment() { SSL_CERT_FILE=$work/server.crt offline catalog lock v1.34.3 "${from[@]:0:4}" | cmp - "$work/lock"; }
 check "SSL_CERT_FILE names a CA, too" trusts_environment
 check "a version that doesn't exist" gives 1 "no Kubernetes v1.34.99" "check the version" -- offline catalog lock v1.34.99 "${from[@]}"
-check "a version that is too new" gives 2 "catalog has Kubernetes 1.33 to" -- offline catalog sources v1.99.0
+check "a version that is too new gets a warning" gives 0 "know Kubernetes 1.99 yet" -- offline catalog sources v1.99.0
 check "a lock of another version" gives 2 "it is for v1.34.3" -- offline catalog add v1.35.1 --lock "$work/lock" -o yaml
 check "an export prints skopeo's commands" gives 0 "--preserve-digests" -- offline catalog export "$work/a b" v1.34.3 "${from[@]}"
 check "it has the files behind the redirects" grep -x kubelet "$work/a b/dl.k8s.io/release/v1.34.3/bin/linux/amd64/kubelet"
@@ -153,7 +153,7 @@ check "it has saved the kubeconfig" test "$(stat -c %a "$work/prod.kubeconfig")"
 
 # ---- an upgrade ----
 endstate catalog add v1.35.1 "${from[@]}" >"$work/added" 2>/dev/null
-check "two releases share containerd" grep -E '/containerd-.* unchanged' "$work/added"
+check "two releases share the CNI plugins" grep -E '/cni-plugins-.* unchanged' "$work/added"
 check "both are listed" gives 0 v1.34.3 v1.35.1 -- endstate catalog list
 upgrade() {
   eval "$(sed -n 's/^  kubectl patch \(.*\) NAME/kubectl_admin patch \1 prod/p' "$work/added")" &&

@@ -1,4 +1,4 @@
-# expect: supported values: "None", "RestartService", "Drain", "Reboot"
+# expect: supported values: "None", "RestartService", "Drain", "RebootIfNeeded", "Reboot"
 apiVersion: endstate.dev/v1alpha1
 kind: MachinePackageVersion
 metadata: {name: bad}

@@ -565,12 +565,11 @@ TEST_CASE("whether a kubelet gets certificates depends on endstate's records, no
   CHECK(approved(first));
   const auto uid = node();
   const auto second = client(), third = serving("DNS:h1,IP:10.0.0.1");
-  CHECK(waits(second));  // the Node exists, but isn't known to be this Machine's
-  CHECK(waits(third));
+  CHECK(waits(second));    // the Node exists, but isn't known to be this Machine's
+  CHECK(approved(third));  // it has registered since the host was assigned, and kubectl logs must work before it is in service
   SECTION("in service") {
     machine({{"phase", "Running"}, {"hostRef", {{"name", "h1"}, {"uid", r.uid}}}, {"nodeRef", {{"name", "h1"}, {"uid", uid}}}});
     CHECK(approved(second));
-    CHECK(approved(third));
   }
   SECTION("taken over because a user asks for it") {
     r.patch<api::Machine>(r.meta, "default", "m-far", {{"metadata", {{"annotations", {{api::annotation::adopt_node, uid}}}}}});
@@ -579,6 +578,7 @@ TEST_CASE("whether a kubelet gets certificates depends on endstate's records, no
   SECTION("of another machine") {
     machine({{"phase", "Running"}, {"hostRef", {{"name", "h1"}, {"uid", r.uid}}}, {"nodeRef", {{"name", "h1"}, {"uid", "gone"}}}});
     CHECK(waits(second));
+    CHECK(waits(serving("DNS:h1,IP:10.0.0.1")));
     REQUIRE(r.business.request({.verb = Verb::remove, .resource = &resource_of<reconcile::Node>, .name = "h1"}));
     CHECK(approved(second));
   }

@@ -97,7 +97,8 @@ TEST_CASE("enrolment needs no permit for its tokens, its hosts' roles and approv
   }
   CHECK(disruptive(named(of<reconcile::Secret>(Verb::remove), "default", "c-ca")));
   CHECK_FALSE(disruptive(named(of<reconcile::Secret>(Verb::remove), "kube-system", "bootstrap-token-abcdef")));
-  CHECK(disruptive(named(of<reconcile::Secret>(Verb::remove), "kube-system", "endstate-host-u1")));
+  CHECK_FALSE(disruptive(named(of<reconcile::Secret>(Verb::remove), "kube-system", "endstate-host-u1")));  // a copy, for its packages
+  CHECK(disruptive(named(of<reconcile::Secret>(Verb::remove), "kube-system", "endstate-enrol-u1")));
   CHECK_FALSE(disruptive(named(of<reconcile::ClusterRole>(Verb::create), "", "endstate:host:u1")));
   CHECK(disruptive(named(of<reconcile::ClusterRole>(Verb::create), "", "cluster-admin")));
   CHECK_FALSE(disruptive(named(of<reconcile::ClusterRole>(Verb::apply), "", "endstate:host:u1")));
