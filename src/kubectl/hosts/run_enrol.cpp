@@ -165,7 +165,8 @@ class Enroller {
     }
     if (!setup_.output_dir.empty()) {
       if (const auto written = write_private(file_of(job), text); !written) return refuse(job, written.error().message);
-      return succeed(job, file_of(job) + ", " + until + (job.request.empty() ? " as before; delete the file to get another token" : ""));
+      return succeed(job, file_of(job) + ", " + until +
+                              (job.request.empty() && setup_.token_file.empty() ? " as before; delete the file to get another token" : ""));
     }
     if (!(s_.out << text << std::flush)) return refuse(job, "can't write to the standard output");
     if (setup_.form == EnrolForm::cloud_init) s_.err << "This user data is for one host, and " << until << ".\n";
