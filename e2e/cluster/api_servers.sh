@@ -10,7 +10,7 @@ api_servers() {
 }
 # tunnels ADDRESS WORKLOAD: the API server reaches a kubelet, and the webhook's pod.
 tunnels() {
-  local -a there=(--server "https://$1:6443" --tls-server-name "$api_name" --request-timeout 10s)
+  local -a there=(--server "https://$1:$api_port" --tls-server-name "$api_name" --request-timeout 10s)
   kubectl_probes "${there[@]}" logs --tail 1 "$2" >/dev/null &&
     kubectl_probes "${there[@]}" create --dry-run=server --validate=false -o yaml -f - <<<"$probed_object" | grep -q mutation-stage-1
 }
