@@ -138,6 +138,27 @@ TEST_CASE("a canary whose status is lost is still the canary", "[machine_set]") 
   CHECK(run_on(scene) == 1);
 }
 
+TEST_CASE("the time for which the only canary is down doesn't count for its pause", "[machine_set]") {
+  auto step = step_of("canary", {1, false});
+  step.pause = api::Pause{};
+  step.pause->seconds = seconds(600);
+  auto scene = under_way({step});
+  REQUIRE(run_on(scene) == 1);
+  auto& canary = *std::ranges::find(scene.machines, revision_for("v2"), [](const auto& m) { return m.status.revision; });
+  const auto well = canary.status;
+  auto& ready = *std::ranges::find(canary.status.conditions, Text(api::condition::ready), &api::Condition::type);
+  ready.status = GENERATE(api::ConditionStatus::false_, api::ConditionStatus::unknown);
+  ready.reason = ready.status == api::ConditionStatus::false_ ? "NodeUnhealthy" : "AgentSilent";
+  ready.last_transition_time = scene.now;
+  canary.status.signs.push_back({.type = "NodeReady"});
+  scene.pass();
+  scene.now += seconds(600);
+  canary.status = well;
+  CHECK(run_on(scene) == 1);
+  scene.now += seconds(600);
+  CHECK(run_on(scene) == 10);
+}
+
 TEST_CASE("a revert is Complete when the hosts are back, and not when their specs are", "[machine_set]") {
   auto scene = under_way({waiting_step("canary", {1, false})});
   REQUIRE(run_on(scene) == 1);

@@ -168,6 +168,14 @@ bool is_gate_open(RolloutState& r, const ResolvedStep& step) {
   return !has_analysis(*step.spec) || is_analysis_over(r, step);
 }
 
+// A timed pause tries the revision only while a machine serves with it. If none does any more, the pause begins again when one is back.
+void void_empty_pause(RolloutState& r, const ResolvedStep& step, const RevisionTally& tally) {
+  const bool is_timed = step.spec && step.spec->pause && step.spec->pause->type != api::PauseType::promotion;
+  if (is_timed && !has_begun(r.plan.status.analysis) && tally[Standing::good] == 0 &&
+      tally[Standing::unhealthy] + tally[Standing::lost] > 0)
+    r.plan.status.pause_start_time = {};
+}
+
 // Returns whether there is another step.
 bool leave_step(RolloutState& r, std::size_t index) {
   const auto& step = r.steps[index];
@@ -214,6 +222,7 @@ bool take_step(RolloutState& r, std::size_t index) {
   plan.last_step = step.last;
   plan.beyond_step = step.last ? 0 : (shrinks ? tally.at : tally.counted()) - step.target;
   if (step.last) plan.new_machines = r.update;
+  void_empty_pause(r, step, tally);
   if (!may_go_on(r, step, tally)) return false;
   allow_updates(r, step, tally, target, shrinks);
   st.phase = RolloutPhase::progressing;
