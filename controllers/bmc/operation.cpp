@@ -11,6 +11,7 @@
 #include "controllers/common/elapsed.hpp"
 #include "controllers/common/machine_permit.hpp"
 #include "controllers/common/operation_name.hpp"
+#include "controllers/enrolment/token_life.hpp"
 
 namespace endstate::bmc {
 
@@ -241,13 +242,15 @@ class PowerOperation {
     p_.out.permit->forced = is_forced;
   }
   // The site's installer finds the token in the Host's namespace, and the Host enrols with it. The annotation has the same value each time,
-  // so the same request makes no second token.
+  // so the same request makes no second token. The token lasts as long as the step may.
   void prepare_installation() {
     bmc_.network_boot = true;
     const auto wanted = api::enrolment::wanted;
-    if (p_.host.metadata.annotations.get(wanted) == op_.id.view()) return;
+    if (p_.host.metadata.annotations.get(wanted).starts_with(op_.id.view())) return;
+    const auto life = std::max(std::chrono::ceil<std::chrono::seconds>(total_), api::enrolment::token_life);
+    const auto request = life == api::enrolment::token_life ? op_.id.str() : enrolment::with_token_life(op_.id.str(), life);
     p_.out.actions.push_back(
-        reconcile::write::annotate(reconcile::kind_of<api::Host>, p_.host.metadata, wanted, op_.id, "it enrols again"));
+        reconcile::write::annotate(reconcile::kind_of<api::Host>, p_.host.metadata, wanted, request, "it enrols again"));
   }
 
   // ---- results ----

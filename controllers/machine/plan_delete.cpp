@@ -165,32 +165,32 @@ void wait_for_wipe(Pass& p) {
   finish(p, wiped);
 }
 
+// Lets the deletion wait for the step of a repair, until that step's deadline.
+bool waits_for_step(Pass& p, std::string_view kind, const Text& name, const std::string& what) {
+  const auto left = p.left(*p.machine.status.operation);
+  if (left <= left.zero()) return false;
+  const std::string message = what + ": the deletion begins after that";
+  p.block(kind, name, reason::repairing, message);
+  p.condition(api::condition::deleting, ConditionStatus::true_, reason::repairing, message);
+  p.again(left);
+  return true;
+}
+
 // Returns whether the BMC is switching the host off and on for a repair. A host that stayed off in the middle of that couldn't be wiped.
 bool waits_for_power(Pass& p) {
   const auto& op = p.machine.status.operation;
   if (!op || !op->by_bmc.value_or(false) || !p.in.host || !p.in.host->status.bmc || !p.forced().empty()) return false;
   const auto& bmc = *p.in.host->status.bmc;
-  const auto left = p.left(*op);
-  if (!(bmc.operation_id == op->id) || bmc.result != api::BmcResult::none || left <= left.zero()) return false;
-  const std::string message =
-      "the BMC of Host " + p.in.host->metadata.name.str() + " is switching it off and on for a repair: the deletion begins after that";
-  p.block("Host", p.in.host->metadata.name, reason::repairing, message);
-  p.condition(api::condition::deleting, ConditionStatus::true_, reason::repairing, message);
-  p.again(left);
-  return true;
+  if (!(bmc.operation_id == op->id) || bmc.result != api::BmcResult::none) return false;
+  const auto& name = p.in.host->metadata.name;
+  return waits_for_step(p, "Host", name, "the BMC of Host " + name.str() + " is switching it off and on for a repair");
 }
 
 // A host that is being installed couldn't be wiped either, and would come back with the assignment of a Machine that is gone.
 bool waits_for_installer(Pass& p) {
   const auto& op = p.machine.status.operation;
   if (!op || op->job.empty() || !p.in.host || !has_open_token(*p.in.host) || !p.forced().empty()) return false;
-  const auto left = p.left(*op);
-  if (left <= left.zero()) return false;
-  const std::string message = "Job " + op->job.str() + " is installing its host: the deletion begins after that";
-  p.block("Job", op->job, reason::repairing, message);
-  p.condition(api::condition::deleting, ConditionStatus::true_, reason::repairing, message);
-  p.again(left);
-  return true;
+  return waits_for_step(p, "Job", op->job, "Job " + op->job.str() + " is installing its host");
 }
 
 bool has_open_request(const api::HostAssignment& a) {
