@@ -1,5 +1,6 @@
 // The kind Cluster describes a business cluster: its control plane, and how many of its Machines are in which state.
 #pragma once
+#include "apis/v1alpha1/api_server.hpp"
 #include "apis/v1alpha1/common.hpp"
 #include "apis/v1alpha1/exposure.hpp"
 #include "apis/v1alpha1/placement.hpp"
@@ -229,6 +230,10 @@ struct ControlPlane {
   std::optional<std::chrono::seconds> trust;
   std::optional<Exposure> exposure{};
   std::optional<Tunnel> tunnel{};
+  std::optional<std::chrono::seconds> certificate_life{};
+  std::optional<Authentication> authentication{};
+  std::optional<AuditLog> audit{};
+  std::optional<Encryption> encryption{};
   friend bool operator==(const ControlPlane&, const ControlPlane&) = default;
 };
 consteval auto describe(const ControlPlane*) {
@@ -276,7 +281,27 @@ consteval auto describe(const ControlPlane*) {
              field<&S::tunnel>("tunnel",
                                "tunnel describes the tunnel by which the API servers reach kubelets, webhooks and aggregated APIs in their "
                                "cluster. It is allowed for type Hosted only, and needs components.konnectivityServer in the package "
-                               "version. When it is left out, the API servers connect to kubelets directly."))
+                               "version. When it is left out, the API servers connect to kubelets directly."),
+             field<&S::certificate_life>(
+                 "certificateSeconds",
+                 "certificateSeconds is the longest time in seconds for which the cluster signs certificates of kubelets and agents. Nodes "
+                 "outlive a tenth of it without the operator. It is allowed for type Hosted only. Defaults to 15552000, 180 days.",
+                 duration(600, 31'536'000)),
+             field<&S::authentication>(
+                 "authentication",
+                 "authentication describes the OIDC issuers whose tokens the API server accepts. An edit, also of its "
+                 "ConfigMap, needs the permit ControlPlaneUpdate. It is allowed for type Hosted only."),
+             field<&S::audit>(
+                 "audit",
+                 "audit describes the audit log; {} records metadata on the API server's standard output. An edit, also of what "
+                 "it refers to, needs the permit ControlPlaneUpdate. It is allowed for type Hosted only."),
+             field<&S::encryption>("encryption",
+                                   "encryption describes the encryption at rest; {} encrypts Secrets. It is allowed for type Hosted only. "
+                                   "When it is left out, the cluster encrypts what it did before, and a new one nothing."))
+      .check(
+          "self.type == 'Hosted' || (!has(self.certificateSeconds) && !has(self.authentication) && !has(self.audit) && "
+          "!has(self.encryption))",
+          "certificateSeconds, authentication, audit and encryption are for type Hosted only: leave them out for External")
       .check("self.type == 'Hosted' || (!has(self.exposure) && !has(self.tunnel))",
              "exposure and tunnel are for type Hosted only: leave them out for External")
       .check("!has(self.exposure) || self.exposure.type != 'NodePort' || (has(self.endpoint) && has(self.endpoint.port))",
@@ -569,6 +594,8 @@ struct ControlPlaneStatus {
   std::vector<ClusterAddon> addons{};
   std::optional<bool> aborted_in_pause{};
   std::optional<std::int64_t> etcd_replicas{};
+  std::optional<ServerSettingsStatus> settings{};
+  std::optional<EncryptionStatus> encryption{};
   friend bool operator==(const ControlPlaneStatus&, const ControlPlaneStatus&) = default;
 };
 consteval auto describe(const ControlPlaneStatus*) {
@@ -609,7 +636,9 @@ consteval auto describe(const ControlPlaneStatus*) {
       field<&S::etcd_replicas>("etcdReplicas",
                                "etcdReplicas is the number of members of an etcd that existed before this Cluster, for example before a "
                                "restore. It is set only if the spec has another number.",
-                               counter));
+                               counter),
+      field<&S::settings>("settings", "settings describes the release of authentication and audit. It is not set if there are none."),
+      field<&S::encryption>("encryption", "encryption describes the encryption at rest. It is not set if the cluster never had any."));
 }
 // Returns since when a member of etcd hasn't been ready, or WallTime{} if all are.
 inline WallTime etcd_unready_since(const ControlPlaneStatus& s) { return s.etcd ? s.etcd->unready_since : WallTime{}; }
@@ -848,7 +877,7 @@ consteval auto describe(const ClusterStatus*) {
           "conditions",
           "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, "
           "Deleting and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, "
-          "SafeguardsOff, "
+          "SafeguardsOff, Encrypted, "
           "AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed.",
           condition_list));
 }

@@ -731,9 +731,20 @@ consteval auto describe(const BmcStatus*) {
       field<&S::check>("check", "check is the result of the check of spec.bmc. It is not set before the first check."));
 }
 
+struct CertificatePeriod {
+  WallTime not_before{}, not_after{};
+  friend bool operator==(const CertificatePeriod&, const CertificatePeriod&) = default;
+};
+consteval auto describe(const CertificatePeriod*) {
+  return object("CertificatePeriod is the time for which a certificate is valid.",
+                field<&CertificatePeriod::not_before>("notBefore", "notBefore is the time from which the certificate is valid."),
+                field<&CertificatePeriod::not_after>("notAfter", "notAfter is the time at which the certificate expires."));
+}
+
 struct Agent {
   Text version, boot_id;
   Text system_uuid{}, kernel_version{};
+  std::optional<CertificatePeriod> certificate{};
   friend bool operator==(const Agent&, const Agent&) = default;
 };
 consteval auto describe(const Agent*) {
@@ -742,7 +753,9 @@ consteval auto describe(const Agent*) {
       field<&Agent::boot_id>("bootID", "bootID is the kernel's ID of the current boot of the Host. It changes with every reboot.",
                              text(64)),
       field<&Agent::system_uuid>("systemUUID", "systemUUID is the UUID of the Host's hardware, as its firmware gives it.", text(64)),
-      field<&Agent::kernel_version>("kernelVersion", "kernelVersion is the release of the running kernel.", text(128)));
+      field<&Agent::kernel_version>("kernelVersion", "kernelVersion is the release of the running kernel.", text(128)),
+      field<&Agent::certificate>("certificate",
+                                 "certificate describes the certificate of the agent or of the kubelet that expires first."));
 }
 
 inline constexpr Rules capacity_rules{.max_length = 32, .max_properties = 32};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/reasons/addons.hpp"
+#include "apis/v1alpha1/reasons/api_server.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
@@ -108,6 +109,7 @@ class ClusterStatusWriter {
       set(api::condition::certificates_ready, line(hosted_->certificates));
       if (hosted_->backed_up) set(api::condition::etcd_backed_up, line(*hosted_->backed_up));
       if (hosted_->space_low) set(api::condition::etcd_space_low, line(*hosted_->space_low));
+      if (hosted_->encrypted) set(api::condition::encrypted, line(*hosted_->encrypted));
       if (!hosted_->safeguards_off.empty()) set(api::condition::safeguards_off, yes(api::reason::flag_replaced, hosted_->safeguards_off));
     } else if (is_external(*s_.cluster)) {
       status_.control_plane.endpoint = s_.cluster->spec.control_plane.endpoint;

@@ -12,6 +12,11 @@ inline constexpr std::string_view power_back_mark = "power back/";
 // The same for the patches that stop and resume the replacement of a control plane's pods, which had its permit.
 inline constexpr std::string_view standstill_mark = "standstill/";
 
+// The same for the empty patches with which a Hosted cluster's objects are encrypted again.
+inline constexpr std::string_view rewrite_mark = "rewrite/";
+// The same for the deletion of a Secret with settings that no API server has any more.
+inline constexpr std::string_view unused_settings_mark = "unused settings";
+
 // A new leader may not act on objects that the old one wrote before its cache has those writes. So it first annotates one of them with the
 // resourceVersion that its cache has, which always changes the object. That write has the mark caught_up: when the cache has it, the cache
 // has all earlier ones, too. The mark is lost with the leadership.

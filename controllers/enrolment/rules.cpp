@@ -82,8 +82,8 @@ class CsrJudge {
                   "its subject isn't that of host " + h_.uid +
                       ": CN endstate:host:<uid>, O endstate:hosts or endstate:agents and the number of its enrolment, and nothing else");
     if (!usages_are(r_, "client auth")) return deny(purpose, "a host's certificate is for client auth only");
-    if (!r_.spec.life || *r_.spec.life > names::longest_life)
-      return deny(purpose, "it must say for how long (expirationSeconds), and for 31 days at most");
+    if (!r_.spec.life || *r_.spec.life > names::certificate_life)
+      return deny(purpose, "it must say for how long (expirationSeconds), and for 180 days at most");
     const auto& token = agent ? h_.hand_over_token : h_.enrolment_token;
     const bool by_token = !token.empty() && r_.spec.username == token;
     if (!is_from_host() && !by_token)

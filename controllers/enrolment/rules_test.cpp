@@ -128,8 +128,8 @@ TEST_CASE("a certificate must have the number of the host's last enrolment", "[e
 }
 
 TEST_CASE("how long a host's certificate lives is bounded", "[enrolment]") {
-  CHECK(verdict({.seconds = 31 * 86400}) == CsrVerdict::approve);  // older agents request 30 days
-  CHECK(verdict({.seconds = 31 * 86400 + 1}) == CsrVerdict::deny);
+  CHECK(verdict({.seconds = 180 * 86400}) == CsrVerdict::approve);
+  CHECK(verdict({.seconds = 180 * 86400 + 1}) == CsrVerdict::deny);
   CHECK(verdict({.seconds = 0}) == CsrVerdict::deny);  // the signer's default may be a year
 }
 

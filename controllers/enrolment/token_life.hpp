@@ -11,8 +11,8 @@
 
 namespace endstate::enrolment {
 
-// User data remains readable on a host and at its provider, so no token is valid for longer than a certificate.
-inline constexpr std::chrono::seconds shortest_token_life{60}, longest_token_life = v1alpha1::enrolment::usual_life;
+// User data remains readable on a host and at its provider, so no token is valid for long.
+inline constexpr std::chrono::seconds shortest_token_life{60}, longest_token_life = std::chrono::days(7);
 inline constexpr std::string_view token_life_mark = ";ttl=";
 
 inline std::string with_token_life(const std::string& request, std::chrono::seconds life) {

@@ -4,6 +4,7 @@
 #include <array>
 #include <iterator>
 #include <limits>
+#include <unordered_map>
 
 #include "apis/v1alpha1/reasons/host.hpp"
 #include "controllers/common/indexes.hpp"
@@ -178,6 +179,31 @@ Family count_orphans(const Records& in) {
   return out;
 }
 
+struct ExpiryFamilies {
+  Family expiry{"host_certificate_expiry_timestamp_seconds",
+                "When the first certificate of an agent or a kubelet of the cluster's machines expires.",
+                {"namespace", "cluster"}};
+  Family lifetime{"host_certificate_lifetime_seconds", "For how long that certificate was issued.", {"namespace", "cluster"}};
+};
+
+void count_expiries(const Records& in, ExpiryFamilies& out) {
+  std::unordered_map<std::string_view, const api::CertificatePeriod*> by_host;
+  for (const auto& h : in.hosts)
+    if (const auto& agent = h->status.agent; agent && agent->certificate) by_host[h->metadata.uid.view()] = &*agent->certificate;
+  if (by_host.empty()) return;
+  std::map<std::pair<std::string_view, std::string_view>, const api::CertificatePeriod*> first;
+  for (const auto& m : in.machines) {
+    const auto its = m->status.host_ref ? by_host.find(m->status.host_ref->uid.view()) : by_host.end();
+    if (its == by_host.end()) continue;
+    auto& known = first[{m->metadata.name_space.view(), m->spec.cluster_name.view()}];
+    if (!known || its->second->not_after < known->not_after) known = its->second;
+  }
+  for (const auto& [cluster, period] : first) {
+    out.expiry.add({cluster.first, cluster.second}, seconds(period->not_after));
+    out.lifetime.add({cluster.first, cluster.second}, seconds(period->not_after) - seconds(period->not_before));
+  }
+}
+
 struct HostedFamilies {  // certificates have the same names as in the Cluster's status
   Family certificates{"certificate_expiry_timestamp_seconds",
                       "When a certificate of a Hosted control plane ends, by its Secret without the Cluster's name.",
@@ -259,6 +285,8 @@ std::vector<GaugeFamily> state_metrics(const Records& records) {
   count_conditions(records, conditions);
   HostedFamilies hosted;
   count_hosted(records, hosted);
+  ExpiryFamilies expiries;
+  count_expiries(records, expiries);
   auto hosts = count_hosts(records);
   auto orphans = count_orphans(records);
   std::vector<GaugeFamily> out;
@@ -272,6 +300,8 @@ std::vector<GaugeFamily> state_metrics(const Records& records) {
                   &machines.packages,
                   &hosts,
                   &orphans,
+                  &expiries.expiry,
+                  &expiries.lifetime,
                   &sets.replicas,
                   &sets.max_unavailable,
                   &sets.phase,

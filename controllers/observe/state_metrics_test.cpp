@@ -220,6 +220,23 @@ TEST_CASE("ten thousand machines are counted in milliseconds", "[observe]") {
   CHECK(static_cast<double>(std::clock() - began) / CLOCKS_PER_SEC < 0.5);  // some 10 ms; under sanitizers much more
 }
 
+TEST_CASE("each cluster has the expiry and the lifetime of its hosts' first certificate", "[observe]") {
+  Records in;
+  for (const auto& [name, cluster, left] : {std::tuple{"a", "hz", 48h}, {"b", "hz", 24h}, {"c", "sh", 72h}, {"free", "", 1h}}) {
+    auto host = named<api::Host>(name);
+    host.metadata.uid = name;
+    host.status.agent = api::Agent{.certificate = api::CertificatePeriod{t0 - 1h, t0 + left}};
+    in.hosts.push_back(ref(host));
+    auto m = machine(name, api::MachinePhase::running, true, cluster);
+    m.status.host_ref = api::UidRef{name, name};
+    if (!m.spec.cluster_name.empty()) in.machines.push_back(ref(m));
+  }
+  const auto found = flat(in);
+  CHECK(found.at("host_certificate_expiry_timestamp_seconds{prod,hz}") == 1'700'086'400);
+  CHECK(found.at("host_certificate_lifetime_seconds{prod,hz}") == 25 * 3600);
+  CHECK(found.at("host_certificate_lifetime_seconds{prod,sh}") == 73 * 3600);
+}
+
 TEST_CASE("the expiry of a hosted control plane's certificates, and the time of its newest snapshot", "[observe][hosted]") {
   auto c = named<api::Cluster>("hz");
   c.status.control_plane.certificates = {{.name = "apiserver", .not_after = t0 + 24h, .fingerprints = {}},

@@ -1,11 +1,7 @@
 # shellcheck shell=bash
 # The life of a server with its own kernel, whose only way out is a proxy: it joins, gets another kernel, is given back and claimed again,
-# and loses its power. To be sourced by run.sh.
+# loses its power, and is installed again. To be sourced by run.sh.
 # shellcheck disable=SC2034,SC2154 # variables of lib.sh, gateways.sh, settings.sh and vm.sh
-
-# Like within, but with pauses: an emulated machine needs the processor.
-patiently() { within "$1" or_pause "${@:2}"; }
-or_pause() { "$@" || ! sleep 5; }
 
 vm_machine() { kubectl_admin get host "$vm_name" -o json | jq -er .spec.consumerRef.name; }
 vm_answers_on_host_port() { servers=("$vm_name") && host_ports_answer; }
@@ -13,12 +9,6 @@ vm_runs_pods() { patiently 1500 workers_are 3 && patiently 900 eval '(vm_answers
 has_no_swap() { [[ $(in_vm cat /proc/swaps | wc -l) == 1 ]]; }
 vm_boot() { in_vm cat /proc/sys/kernel/random/boot_id; }
 node_has_booted_since() { [[ $(kubectl_prod get node "$vm_name" -o 'jsonpath={.status.nodeInfo.bootID}') != @(""|"$1") ]]; }
-timed() {
-  local began=$SECONDS
-  check "$@"
-  say "that took $((SECONDS - began)) s"
-}
-
 story_vm_joins() {
   e2e/cluster/vm_image.sh
   empty_repository trixie

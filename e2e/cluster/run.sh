@@ -2,7 +2,7 @@
 # run.sh: the life of a real cluster (`make e2e E2E_LANES=cluster`, as root). It is made by up.sh in the minor version before, with a DNS
 # name as its endpoint. Then it is used, upgraded and given a new CA by the commands of the manual, and a host leaves it and joins again.
 #
-#   E2E_STORIES     of "works again upgrade rotation reuse settings" (default: all of these). `make e2e-vm` plays
+#   E2E_STORIES     of "works again upgrade rotation reuse settings encryption sign_on" (default: all of these). `make e2e-vm` plays
 #                   "vm_joins vm_kernel vm_reuse vm_power vm_reinstall"
 #   E2E_NEWEST      not empty: from the minor version before the newest to the newest, with three API servers behind a NodePort
 #   E2E_UPGRADE_BY  channel (default): the upgrade is one edit of a ReleaseChannel; command: it is `kubectl endstate upgrade cluster`
@@ -34,11 +34,21 @@ source e2e/cluster/settings.sh
 source e2e/cluster/servers.sh
 # shellcheck source=e2e/cluster/real_server.sh
 source e2e/cluster/real_server.sh
+# shellcheck source=e2e/cluster/access.sh
+source e2e/cluster/access.sh
 [[ ${E2E_UPGRADE_BY:-channel} =~ ^(channel|command)$ ]] || fail "E2E_UPGRADE_BY: channel or command, not '$E2E_UPGRADE_BY'"
 
 plugin() { on_site "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" "$@"; }
 cluster_has() { kubectl_admin get clusters.endstate.dev prod -o json | jq -e "$1"; }
 condition_is() { cluster_has ".status.conditions[] | select(.type == \"$1\") | .status == \"$2\""; }
+# Like within, but with pauses: what it waits for needs the processor.
+patiently() { within "$1" or_pause "${@:2}"; }
+or_pause() { "$@" || ! sleep 5; }
+timed() {
+  local began=$SECONDS
+  check "$@"
+  say "that took $((SECONDS - began)) s"
+}
 explain() {
   kubectl_admin get clusters.endstate.dev,machines.endstate.dev,pods -o wide
   cluster_has '.status.conditions[] | select(.message != "") | "\(.type)=\(.status): \(.message)"'
@@ -116,5 +126,5 @@ if [[ -z ${KEEP:-} ]] || ! is_running "${servers[0]}"; then
   report 0 "the README's four commands give a cluster that passes kubectl endstate verify"
 fi
 kubectl_prod get namespace probes >/dev/null 2>&1 || start_workloads
-for story in ${E2E_STORIES:-works again upgrade rotation reuse settings}; do "story_$story"; done
+for story in ${E2E_STORIES:-works again upgrade rotation reuse settings encryption sign_on}; do "story_$story"; done
 finish

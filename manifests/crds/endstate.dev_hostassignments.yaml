@@ -889,6 +889,18 @@ spec:
                       description: kernelVersion is the release of the running kernel.
                       type: string
                       maxLength: 128
+                    certificate:
+                      description: certificate describes the certificate of the agent or of the kubelet that expires first.
+                      type: object
+                      properties:
+                        notBefore:
+                          description: notBefore is the time from which the certificate is valid.
+                          type: string
+                          format: date-time
+                        notAfter:
+                          description: notAfter is the time at which the certificate expires.
+                          type: string
+                          format: date-time
                   x-kubernetes-map-type: atomic
                 capacity:
                   description: capacity holds the resources of the host as quantities, for example cpu and memory. endstate.dev/free-disk is the number of bytes that are free where packages are stored.

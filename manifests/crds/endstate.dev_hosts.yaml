@@ -285,6 +285,18 @@ spec:
                       description: kernelVersion is the release of the running kernel.
                       type: string
                       maxLength: 128
+                    certificate:
+                      description: certificate describes the certificate of the agent or of the kubelet that expires first.
+                      type: object
+                      properties:
+                        notBefore:
+                          description: notBefore is the time from which the certificate is valid.
+                          type: string
+                          format: date-time
+                        notAfter:
+                          description: notAfter is the time at which the certificate expires.
+                          type: string
+                          format: date-time
                 bmc:
                   description: bmc is what endstate knows from the BMC of the Host. It is not set before the BMC was asked.
                   type: object

@@ -238,6 +238,8 @@ void HostAgent::make_report(const Round& round) {
                              .boot_id = Text(round.boot_id),
                              .system_uuid = Text(options_.system.uuid),
                              .kernel_version = Text(options_.system.kernel)};
+  if (options_.first_to_expire && env_.now().mono >= std::max(no_expiry_until_, old_schema_until_))
+    status_.agent->certificate = options_.first_to_expire();
   if (env_.now().mono < old_schema_until_) remove_new_fields(status_);
   status_.capacity = options_.capacity;
   status_.capacity.set(free_disk_key, Text(free_disk(round.free_bytes)));
@@ -281,6 +283,11 @@ void HostAgent::send_report() {
         const auto now = env_.now().mono;
         if (result.error().reason == reconcile::undeclared_field && now >= old_schema_until_) {
           log_(Level::info, "the CRDs are older than the agent: fields that they don't have are not reported", {});
+          if (status_.agent && status_.agent->certificate) {
+            no_expiry_until_ = now + old_schema_lasts;
+            status_.agent->certificate.reset();
+            return send_report();
+          }
           old_schema_until_ = now + old_schema_lasts;
           remove_new_fields(status_);
           return send_report();

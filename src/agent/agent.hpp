@@ -28,7 +28,8 @@ struct AgentOptions {
   std::function<void(const std::vector<std::string>&)> watch{};
   std::function<void(const api::HostAssignment&)> assigned{};  // called with each HostAssignment that is followed; may be null
   std::function<void()> begin_again{};                         // called when another version of the agent must take over; may be null
-  std::chrono::seconds lease_period{60};                       // between two renewals, +/- 10 %; the Lease expires after three periods
+  std::function<std::optional<api::CertificatePeriod>()> first_to_expire{};  // of this host's certificates; may be null
+  std::chrono::seconds lease_period{60};  // between two renewals, +/- 10 %; the Lease expires after three periods
 };
 
 class HostAgent {
@@ -93,6 +94,7 @@ class HostAgent {
   std::string sending_;
   int report_failures_ = 0;
   reconcile::MonoTime old_schema_until_{};  // until then the report has only what older CRDs have, too
+  reconcile::MonoTime no_expiry_until_{};   // the same for the CRDs that lack only the expiry of certificates
   reconcile::Handle report_call_, report_timer_;
 
   AgentLease lease_;

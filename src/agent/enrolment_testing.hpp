@@ -299,13 +299,15 @@ struct Rig : Machine, endstate::testing::Objects {
     engine = std::make_unique<Engine>(*fault, settings());
     env = std::make_unique<HostEnv>(world, meta, business, net, fronts, faults);
     identity = std::make_unique<Identity>(*identity_host);
-    agent = std::make_unique<HostAgent>(*env, *engine,
-                                        AgentOptions{.host_uid = uid,
-                                                     .identity = "h1",
-                                                     .version = "1",
-                                                     .capacity = {},
-                                                     .assigned = [this](const auto& a) { enrolment->assigned(a); }},
-                                        reconcile::seed_log("agent"));
+    agent = std::make_unique<HostAgent>(
+        *env, *engine,
+        AgentOptions{.host_uid = uid,
+                     .identity = "h1",
+                     .version = "1",
+                     .capacity = {},
+                     .assigned = [this](const auto& a) { enrolment->assigned(a); },
+                     .first_to_expire = [this] { return enrolment ? enrolment->first_to_expire() : std::nullopt; }},
+        reconcile::seed_log("agent"));
     const auto file = identity->enrolment();
     REQUIRE((file && *file));
     enrolment = std::make_unique<Enrolment>(

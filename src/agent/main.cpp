@@ -82,6 +82,7 @@ class Program {
       if (!files_->watch(paths))
         log_(reconcile::Level::warning, "some files can't be watched: their changes are found when the host is examined the next time", {});
     };
+    options.first_to_expire = [this] { return enrolment_ ? enrolment_->first_to_expire() : std::nullopt; };
     options.assigned = [this](const auto& assignment) {
       if (enrolment_) enrolment_->assigned(assignment);
     };

@@ -73,7 +73,7 @@ std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* con
   app.add_option("--context", c.context, "Which context of the kubeconfig; absent: its current-context");
   app.add_option("--host-uid", uid, "With --kubeconfig: the uid of this host's Host object, the name of its HostAssignment");
   app.add_option("--certificate-seconds", certificate_seconds,
-                 "The requested lifetime of this host's certificates; they are renewed at two thirds of it")
+                 "The requested lifetime of this host's certificates; they are renewed after 30 days, or at two thirds of it")
       ->check(CLI::Range(600, 31'536'000))
       ->capture_default_str();
   app.add_option("--enrol-timeout-seconds", enrol_seconds, "How long --enrol waits for the certificate")

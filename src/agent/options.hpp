@@ -2,6 +2,7 @@
 #pragma once
 #include <variant>
 
+#include "apis/v1alpha1/enrolment.hpp"
 #include "reconcile/base/log.hpp"
 #include "src/agent/agent.hpp"
 #include "src/agent/services/systemd.hpp"
@@ -13,7 +14,7 @@ struct AgentCommandLine {
   std::string enrol;                // file with the output of `kubectl endstate enrol`, or "-" for stdin: enrol and exit
   bool check_server = false;        // with `enrol`: only check that its API server answers
   std::chrono::seconds enrol_timeout{300};
-  std::chrono::seconds certificate_life{std::chrono::hours(24 * 7)};
+  std::chrono::seconds certificate_life{v1alpha1::enrolment::certificate_life};
   AgentOptions agent;
   EngineSettings engine;
   std::string root = "/";

@@ -24,6 +24,7 @@ struct MembersInput {
   bool patient = true;   // whether the pods' liveness probe tolerates a defragmentation
   std::int64_t quota = 0;
   WallTime now{};
+  WallTime wipe_since{};  // if it is set: nothing that was overwritten before then may stay in the members' databases
 };
 struct MembersPlan {
   std::vector<reconcile::Action> actions;

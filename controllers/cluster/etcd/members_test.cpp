@@ -67,6 +67,8 @@ struct Etcd {
   std::map<std::string, json> bodies;  // of Jobs, by uid
   std::map<std::string, std::string> logs;
 
+  WallTime wipe_since{};
+
   explicit Etcd(std::int64_t members = 3) {
     site.name = "hz-a";
     site.name_space = "prod";
@@ -298,7 +300,8 @@ struct Etcd {
                          .created = created,
                          .busy = busy,
                          .patient = patient,
-                         .now = now});
+                         .now = now,
+                         .wipe_since = wipe_since});
   }
   MembersPlan pass(std::size_t limit = 1000) {
     auto p = plan();
@@ -696,6 +699,20 @@ TEST_CASE("a full etcd works again in the end, despite missing permits and a cra
     CHECK(e.alarm.empty());
     CHECK_FALSE(e.led);
   }
+}
+
+TEST_CASE("after an encryption etcd is compacted at a newer revision, and each member is defragmented once", "[hosted][etcd]") {
+  Etcd e;
+  e.settle();
+  e.done.clear();
+  e.wipe_since = e.now;
+  CHECK_FALSE(is_wiped(e.site, e.facts, e.wipe_since));
+  e.tick();
+  e.settle(60);
+  CHECK(e.done == std::vector<std::string>{"status all", "compact-0 all", "defragment-1 hz-a-etcd-1", "defragment-2 hz-a-etcd-2",
+                                           "defragment-0 hz-a-etcd-0"});
+  CHECK(is_wiped(e.site, e.facts, e.wipe_since));
+  CHECK_FALSE(is_wiped(e.site, e.facts, e.now));
 }
 
 TEST_CASE("the alarm CORRUPT is reported and never disarmed", "[hosted][etcd]") {

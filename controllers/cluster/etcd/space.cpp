@@ -59,6 +59,21 @@ bool lost_lease_since(const HostedFacts& facts, WallTime since) {
   });
 }
 
+const Job* newest_compaction(const Site& site, const HostedFacts& facts) {
+  const Job* newest = nullptr;
+  for (const auto step : compaction_steps) {
+    const auto* j = find_job(facts, site.child("etcd-" + std::string(step)));
+    if (j && (!newest || EtcdSteps::created(*newest) <= EtcdSteps::created(*j))) newest = j;
+  }
+  return newest;
+}
+bool is_complete_after(const Job* job, WallTime time) {
+  return job && EtcdSteps::created(*job) > time && state_of(*job) == JobState::complete;
+}
+bool is_defragmented_after(const Site& site, const HostedFacts& facts, std::int64_t member, const Job& compaction) {
+  return is_complete_after(find_job(facts, site.child("etcd-" + defragment_step(member))), EtcdSteps::created(compaction));
+}
+
 class SpacePlanner {
  public:
   SpacePlanner(const MembersInput& in, const std::vector<std::int64_t>& running, MembersPlan& out)
@@ -87,6 +102,8 @@ class SpacePlanner {
     if (!in_.settled || !all_run() || with_alarm(out_.members, corrupt)) return;
     if (with_alarm(out_.members, no_space))
       heal();
+    else if (!in_.busy && in_.wipe_since != WallTime{})
+      wipe();
     else if (!in_.busy && in_.now - out_.members_time < sizes_max_age)
       defragment([this](std::int64_t i, const EtcdMember& m) { return is_worth_it(i, m); }, "much of its database is empty");
   }
@@ -186,14 +203,20 @@ class SpacePlanner {
                  out_);
   }
 
-  // ---- full ----
-
-  const Job* newest_compaction() const {
-    const Job* newest = nullptr;
-    for (const auto step : compaction_steps)
-      if (const auto* j = steps_.job(step); j && (!newest || created(*newest) <= created(*j))) newest = j;
-    return newest;
+  // The revision of the compaction must come from a survey that is newer than the last write, and than a compaction that has failed.
+  void wipe() {
+    constexpr auto why = "its objects are encrypted now";
+    const auto* compaction = newest_compaction(in_.site, in_.facts);
+    if (is_complete_after(compaction, in_.wipe_since)) {
+      defragment([&](std::int64_t i, const EtcdMember&) { return !is_defragmented_after(in_.site, in_.facts, i, *compaction); }, why);
+    } else if (out_.members_time > std::max(in_.wipe_since, compaction ? created(*compaction) : WallTime{})) {
+      compact(compaction, why);
+    } else {
+      survey("its revision after the encryption");
+    }
   }
+
+  // ---- full ----
   // Returns whether the known sizes are from after a compaction.
   bool is_compacted() const {
     return std::any_of(std::begin(compaction_steps), std::end(compaction_steps), [this](std::string_view step) {
@@ -206,8 +229,8 @@ class SpacePlanner {
   }
 
   void heal() {
-    const auto* compaction = newest_compaction();
-    if (!compaction || in_.now - created(*compaction) >= heal_again) return compact(compaction);
+    const auto* compaction = newest_compaction(in_.site, in_.facts);
+    if (!compaction || in_.now - created(*compaction) >= heal_again) return compact(compaction, "etcd is full");
     // Each member compacts on its own, a little later than it reports, so the sizes must be queried again.
     if (out_.members_time < ended_at(*compaction)) {
       const auto* asked = steps_.job("status");
@@ -229,7 +252,7 @@ class SpacePlanner {
   }
   // Compacts up to the revision of the last survey, so that newer reads and watches aren't affected. If the history was already compacted
   // further, the Job fails, which does no harm.
-  void compact(const Job* last) {
+  void compact(const Job* last, const std::string& why) {
     const auto known = report();
     if (!known || known->revision <= 0) return;
     const bool second = last && last->metadata.name == in_.site.child("etcd-" + std::string(compaction_steps[0]));
@@ -237,7 +260,7 @@ class SpacePlanner {
                   .subject = "all",
                   .first = {},
                   .then = {{"compact", ctl({"--command-timeout=100s", "compaction", std::to_string(known->revision), "--physical"})}},
-                  .why = "etcd is full: its history is compacted"},
+                  .why = why + ": its history is compacted"},
                  out_);
   }
 
@@ -272,6 +295,14 @@ class SpacePlanner {
 
 void plan_space(const MembersInput& input, const std::vector<std::int64_t>& running, MembersPlan& out) {
   SpacePlanner(input, running, out).run();
+}
+
+bool is_wiped(const Site& site, const HostedFacts& facts, WallTime since) {
+  const auto* compaction = newest_compaction(site, facts);
+  if (!is_complete_after(compaction, since)) return false;
+  for (std::int64_t i = 0; i < site.members; ++i)
+    if (!is_defragmented_after(site, facts, i, *compaction)) return false;
+  return true;
 }
 
 std::optional<HostedLine> space_line(const std::vector<EtcdMember>& members) {

@@ -7,6 +7,8 @@
 // Full        The alarm NOSPACE stops all writes, including the compaction by the API server. So the history is compacted up to the last
 //             survey, each member is defragmented, and the alarm is disarmed if there is space again. Otherwise the problem is reported,
 //             and the procedure is repeated every 10 minutes.
+// Wipe        Overwritten values stay in the database until its history is compacted and each member is defragmented. Both are done once
+//             after the objects were encrypted.
 // Corrupt     The alarm CORRUPT is never disarmed here, because a user must decide which data is right.
 #pragma once
 #include <chrono>
@@ -26,6 +28,9 @@ inline constexpr std::int64_t former_limit = std::int64_t{1} << 30;  // nor larg
 
 // `running` contains the members that can be queried.
 void plan_space(const MembersInput& input, const std::vector<std::int64_t>& running, MembersPlan& out);
+
+// Returns whether the wipe that was wanted since then is done (MembersInput::wipe_since).
+bool is_wiped(const Site& site, const HostedFacts& facts, WallTime since);
 
 // Returns the condition EtcdSpaceLow, or nullopt if the sizes of the members are unknown.
 std::optional<HostedLine> space_line(const std::vector<v1alpha1::EtcdMember>& members);

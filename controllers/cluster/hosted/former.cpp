@@ -107,6 +107,11 @@ bool has_former_admission(const reconcile::Workload& api_server) {
 ChildObject workload_after(Site site, ControlPlanePart part, const PartVersion& version, const reconcile::Workload* there) {
   site.former_admission = part == ControlPlanePart::api_server && there && has_former_admission(*there) &&
                           there->metadata.annotations.get(api::annotation::package_version) == version.package;
+  constexpr std::string_view former_signing_duration = "168h";
+  if (part == ControlPlanePart::controller_manager && there && site.signing_duration == usual_signing_duration() &&
+      flag_of(*there, "--cluster-signing-duration") == former_signing_duration &&
+      there->metadata.annotations.get(api::annotation::package_version) == version.package)
+    site.signing_duration = former_signing_duration;
   if (part == ControlPlanePart::etcd) site.members_apart = must_be_apart(site, there);
   if (part == ControlPlanePart::api_server && there) return api_server_after(site, version, *there);
   return with_former_pods(site, part, version, there);

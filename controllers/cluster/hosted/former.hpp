@@ -8,6 +8,7 @@
 // etcd       New members must not share a node. Existing ones may continue to, if their StatefulSet allows it and the Cluster doesn't set
 //            etcdAntiAffinity.
 // Admission  An API server whose package's --enable-admission-plugins has replaced NodeRestriction gets that back with its next release.
+// Signing    A controller manager that signs for 7 days does so until its next release.
 // Egress     The API servers of new Clusters may only connect to what they need. A former NetworkPolicy that allows any connection remains
 //            until a user deletes it; then the new one is created.
 // Admin      A kubeconfig in the group system:masters stays in it until a user deletes its Secret.

@@ -5,6 +5,7 @@
 
 #include "apis/v1alpha1/names.hpp"
 #include "controllers/cluster/hosted/children/covers.hpp"
+#include "controllers/cluster/hosted/children/server_files.hpp"
 #include "controllers/common/network.hpp"
 #include "reconcile/json/encode.hpp"
 
@@ -33,7 +34,12 @@ void fill_from(const HostedFacts& facts, Site& site) {
     return there == facts.workloads.end() || flag_of(there->second, flag);
   };
   site.verify_kubelets = made_with(ControlPlanePart::api_server, "--kubelet-certificate-authority");
-  site.brief_certificates = made_with(ControlPlanePart::controller_manager, "--cluster-signing-duration");
+  if (site.signing_duration == usual_signing_duration() && !made_with(ControlPlanePart::controller_manager, "--cluster-signing-duration"))
+    site.signing_duration.clear();
+  const auto* servers = find_workload(facts, site, ControlPlanePart::api_server);
+  auto mounted = servers ? mounted_files(site, servers->spec) : MountedFiles{};
+  site.settings = std::move(mounted.settings);
+  site.encryption_file = facts.encryption ? config_file(*facts.encryption) : std::move(mounted.encryption_file);
   site.service_address = service_address(facts, site.child("apiserver"));
   site.member_addresses.clear();
   for (std::int64_t i = 0; i < site.members; ++i) site.member_addresses.push_back(service_address(facts, site.member(i)));
@@ -125,6 +131,7 @@ std::string wanted_trust(const HostedFacts& facts, ControlPlanePart part) {
     for (const auto& one : keys.trusted) text += " " + one;
     text += " signs " + keys.fingerprint + "\n";
   }
+  if (facts.encryption && part == ControlPlanePart::api_server) text += config_file(*facts.encryption);
   return reconcile::hash_of(text);
 }
 

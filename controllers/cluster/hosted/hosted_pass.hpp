@@ -21,6 +21,8 @@ namespace endstate::cluster {
 
 struct HostedPlan;  // plan_hosted.hpp
 
+inline constexpr std::uint8_t last_stage = 200;  // of actions that nothing else waits for
+
 struct HostedPass {
   const HostedInput& in;
   const Site& site;
@@ -31,6 +33,8 @@ struct HostedPass {
   std::string snapshot_before{};        // the version whose release waits for a snapshot; empty: none waits
   WallTime snapshot_since{};            // the earliest start of that snapshot
   std::optional<HostedProblem> lost{};  // a requested change that Kubernetes doesn't allow for an existing object
+
+  bool awaits_settings = false;  // the API server can't be created yet
 
   // ---- questions ----
   const reconcile::Workload* found(ControlPlanePart part) const;  // null if it doesn't exist

@@ -26,6 +26,8 @@
 #include "controllers/cluster/hosted/release/abort.hpp"
 #include "controllers/cluster/hosted/release/kubelets.hpp"
 #include "controllers/cluster/hosted/release/release.hpp"
+#include "controllers/cluster/hosted/server/plan_encryption.hpp"
+#include "controllers/cluster/hosted/server/settings.hpp"
 
 namespace endstate::cluster {
 namespace {
@@ -128,10 +130,9 @@ class HostedPlanner {
       pass_.look_again_after(30s);  // the other Cluster may be deleted
     }
     report_refused(true);
-    if (in_.paused)
-      plan_paused_writes(pass_);
-    else if (!refused)
-      plan_writes(pass_);
+    if (!in_.paused && !refused) site_.settings = plan_server_settings(pass_);
+    if (!in_.paused && !refused) plan_writes(pass_);
+    if (in_.paused) plan_paused_writes(pass_);
     end_abort();
     for (const auto* p : {&no_tunnel_server_, &exposure_.problem})
       if (const auto& one = *p) pass_.problem(one->reason, one->kind, one->name, one->message, one->serious);
@@ -147,6 +148,7 @@ class HostedPlanner {
  private:
   void observe() {
     out_.connect = in_.facts.leaves.contains("kubeconfig");
+    out_.encrypted = encryption_line(in_);
     out_.status.certificates = certificate_status(site_, in_.facts, in_.cluster.status.control_plane);
     versions();
     snapshots();

@@ -35,6 +35,7 @@ struct HostedPlan {
   HostedLine control_plane, certificates;
   std::optional<HostedLine> backed_up;  // nullopt if snapshots are disabled
   std::optional<HostedLine> space_low;  // of etcd; nullopt if its size is unknown
+  std::optional<HostedLine> encrypted;  // nullopt if nothing is, or is to be
   std::string safeguards_off;           // which ones the flags of its package take away; empty: none
   std::vector<reconcile::Query> queries;
   std::optional<HostedProblem> problem;

@@ -1,6 +1,6 @@
 // Deletes a Hosted control plane after its Cluster: first the API servers, controller managers and schedulers, then etcd, then Services and
 // policies, then the keys. Volumes are deleted with their StatefulSet if the policy says so (persistentVolumeClaimRetentionPolicy). If they
-// are kept, the CAs and the signing keys are kept too, because the data would be of little use without them.
+// are kept, the CAs and the other keys are kept too, because the data would be of little use without them.
 #include <algorithm>
 #include <utility>
 
@@ -23,7 +23,7 @@ std::string owner_of(const reconcile::Text& finalizer) {
 }
 
 bool is_lasting(std::string_view secret) {
-  return secret == service_account_suffix ||
+  return secret == service_account_suffix || secret == encryption_suffix ||
          std::any_of(std::begin(all_cas), std::end(all_cas), [&](CaName ca) { return secret == secret_suffix(ca); });
 }
 

@@ -17,6 +17,7 @@
 #include "controllers/cluster/hosted/children/child_fit.hpp"
 #include "controllers/cluster/hosted/children/child_jobs.hpp"
 #include "controllers/cluster/hosted/children/children.hpp"
+#include "controllers/cluster/hosted/children/server_files.hpp"
 #include "controllers/cluster/hosted/former.hpp"
 #include "controllers/cluster/hosted/hosted_facts.hpp"
 #include "controllers/cluster/hosted/hosted_pass.hpp"
@@ -27,6 +28,7 @@
 #include "controllers/cluster/hosted/reach/tunnel.hpp"
 #include "controllers/cluster/hosted/release/standstill.hpp"
 #include "controllers/cluster/hosted/replica_repair.hpp"
+#include "controllers/cluster/hosted/server/plan_encryption.hpp"
 #include "controllers/model/turn.hpp"
 #include "reconcile/base/time.hpp"
 
@@ -39,7 +41,16 @@ using api::ConditionStatus;
 using reconcile::Action;
 using namespace std::chrono_literals;
 
-constexpr std::uint8_t last_stage = 200;
+// Returns the operation for other files of the API server, or "" if it keeps them. A new key is a rotation like that of a CA.
+std::string_view operation_for_files(const HostedPass& pass, const reconcile::Workload& servers) {
+  const auto mounted = mounted_files(pass.site, servers.spec);
+  const auto& status = pass.out.status.settings;
+  if (mounted.settings != pass.site.settings)
+    return pass.site.settings == (status ? status->current.view() : "") ? api::operation::control_plane_rollback
+                                                                        : api::operation::control_plane_update;
+  const bool is_edit = mounted.encryption_file != pass.site.encryption_file && !is_only_new_key(pass.in.facts.encryption);
+  return is_edit ? api::operation::control_plane_update : std::string_view();
+}
 
 class HostedWriter {
  public:
@@ -80,7 +91,9 @@ class HostedWriter {
     if (!pass_.found(ControlPlanePart::etcd) || !site_.has_addresses()) return;
     const bool busy = !nothing_else || has_more_to_do();
     members(busy);
-    if (!busy && decision_.phase == ReleasePhase::steady && !release_.current.empty()) repair();
+    // A pod that fails with new settings speaks against them. Its replacement would count as progress, and put off their rollback.
+    const bool tries_settings = out_.status.settings && out_.status.settings->start_time != WallTime{};
+    if (!busy && !tries_settings && decision_.phase == ReleasePhase::steady && !release_.current.empty()) repair();
     if (!release_.current.empty() && site_.snapshots.enabled && in_.facts.leaves.contains("apiserver-etcd-client")) plan_backups(pass_);
   }
 
@@ -162,7 +175,7 @@ class HostedWriter {
     out_.certificates = plan.line ? std::move(*plan.line) : is_false(reason::control_plane_creating, "not all of them are made yet");
     if (plan.again) reconcile::look_again(out_.again, *plan.again);
     out_.status.rotations = std::move(plan.rotations);
-    return plan.done;
+    return plan_encryption(pass_, settled && plan.done) && plan.done;
   }
 
   // ---- workloads ----
@@ -183,7 +196,8 @@ class HostedWriter {
         if (fits && !(back && step_is(part, api::PlanStepState::pending))) go_on(part, *there);
         if (!there) {
           // Only a creation has an order: a part that was deleted doesn't wait until another one has all of its pods.
-          if (before_ready || site_.created) create(wanted, "it is missing");
+          const bool has_files = part != ControlPlanePart::api_server || !pass_.awaits_settings;
+          if ((before_ready || site_.created) && has_files) create(wanted, "it is missing");
         } else if (!there->metadata.deleting() && !fits) {
           const auto operation = operation_of(part, *there, target, wanted);
           const bool waits = operation != api::operation::control_plane_rollback;
@@ -236,6 +250,8 @@ class HostedWriter {
     if (decision_.phase == ReleasePhase::rolling_back || (stopped && !same)) return api::operation::control_plane_rollback;
     if (!same && channel::follows(in_.cluster) && channel::goes_back(in_.cluster)) return api::operation::control_plane_rollback;
     if (changes_tunnel(there, wanted)) return api::operation::control_plane_update;
+    if (const auto files = same && part == ControlPlanePart::api_server ? operation_for_files(pass_, there) : ""; !files.empty())
+      return files;
     const bool renewed = pod_annotation(there.spec, tunnel_certificate) != pod_annotation(wanted.spec, tunnel_certificate);
     if (same && (renewed || trust_of(there) != wanted_trust(in_.facts, part))) return api::operation::certificate_rotation;
     return same && has_drifted(there, wanted) ? api::operation::control_plane_rollback : api::operation::control_plane_update;
@@ -282,7 +298,8 @@ class HostedWriter {
                               .settled = pass_.rolled_out(ControlPlanePart::etcd, Readiness::ready),
                               .patient = !has_former_pods(*pass_.found(ControlPlanePart::etcd)),
                               .quota = package ? quota_of(site_, package->spec.components.etcd) : 0,
-                              .now = in_.now});
+                              .now = in_.now,
+                              .wipe_since = compacts_since(in_.facts.encryption)});
     // Guarded actions need their own permit. If the plan has one already, they wait for the next pass.
     for (auto& a : plan.actions) {
       if (a.guarded && out_.permit) continue;

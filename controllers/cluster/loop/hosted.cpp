@@ -3,7 +3,10 @@
 #include <algorithm>
 
 #include "controllers/cluster/hosted/children/child_fit.hpp"
+#include "controllers/cluster/hosted/children/server_files.hpp"
 #include "controllers/cluster/hosted/reach/endpoint.hpp"
+#include "controllers/cluster/hosted/server/rewrite.hpp"
+#include "controllers/cluster/loop/server_sources.hpp"
 #include "controllers/common/fresh.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
@@ -71,7 +74,9 @@ void read_secrets(const View& view, const api::Cluster& cluster, HostedFacts& ou
       if (name == secret_suffix(which)) out.cas[static_cast<std::size_t>(which)] = read_ca(*secret), ca = true;
     if (name == service_account_suffix) {
       out.signing_keys = read_signing_keys(*secret);
-    } else if (!ca) {
+    } else if (name == encryption_suffix) {
+      out.encryption = read_encryption(*secret);
+    } else if (!ca && !name.starts_with(settings_prefix)) {
       auto found = read(secret->data.certificate);
       out.leaves[name] = {.certificate = found ? std::optional(found->front()) : std::nullopt,
                           .made_for = std::string(secret->metadata.annotations.get(api::annotation::made_for))};
@@ -130,6 +135,7 @@ void read_memory(const reconcile::Memory& memory, HostedFacts& out) {
   std::sort(marks.begin(), marks.end());
   for (const auto& [when, mark] : marks) remember(out.applied, mark);
   for (const auto& f : memory.failures) {
+    if (is_rewrite(f)) continue;
     const bool exists = f.error.code == reconcile::Code::exists;
     if (exists && f.resource == kind_of<reconcile::Secret>.resource) out.taken_secrets.push_back(f.key.name.str());
     if (exists || f.error.code == reconcile::Code::invalid || f.error.code == reconcile::Code::forbidden)
@@ -187,6 +193,8 @@ HostedFacts observe_hosted(const reconcile::Snapshot& given, const api::Cluster&
   read_users(given, cluster, out);
   read_nodes(view, cluster, out);
   read_memory(given.memory, out);
+  read_settings_sources(given.memory, out);
+  out.rewrite = read_rewrite(given.memory);
   return out;
 }
 

@@ -118,6 +118,8 @@ bool disruptive(const Action& a) {
   // Objects of add-ons in a Hosted cluster, which may have any kind. The release of their package had permits, so they need none of their
   // own (docs/decisions/0012-add-ons.md).
   if (!a.cluster.empty() && a.mark.starts_with(addon_mark)) return !a.get<write::Apply>() && !a.get<write::Delete>();
+  if (const auto* patch = a.get<write::Patch>(); patch && a.mark.starts_with(rewrite_mark)) return !patch->changes.empty();
+  if (kind == "secrets" && a.mark == unused_settings_mark) return a.name.view().find("-settings-") == std::string_view::npos;
   // Children of a Hosted control plane. Their creation disrupts nothing. Their deletion does, and so do changes that restart pods.
   if (kind == "deployments" || kind == "statefulsets") return !a.get<write::Create>() && !stands_still(a);
   // An apply can't remove the ports and annotations that a Service was created with, so these patches count as one.

@@ -46,6 +46,16 @@ TEST_CASE("a patch that only stops or resumes the replacement of a control plane
   CHECK(disruptive(of<reconcile::Deployment>(Verb::merge_patch, R"({"spec":{"paused":true}})")));
 }
 
+TEST_CASE("an object is encrypted again without a permit only by a patch that changes nothing", "[guard][disruptive]") {
+  const auto marked = [](const char* body) {
+    auto action = of<reconcile::Secret>(Verb::merge_patch, body);
+    action.mark = "rewrite/x";
+    return disruptive(action);
+  };
+  CHECK_FALSE(marked("{}"));
+  CHECK(marked(R"({"data":{"a":null}})"));
+}
+
 TEST_CASE("every write of a pod is disruptive", "[guard][disruptive]") {
   CHECK(disruptive(of<reconcile::Pod>(Verb::create, "{}", "eviction")));
   for (const auto verb : {Verb::create, Verb::apply, Verb::update, Verb::merge_patch, Verb::json_patch, Verb::remove})

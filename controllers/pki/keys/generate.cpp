@@ -5,6 +5,7 @@
 #include "apis/v1alpha1/names.hpp"
 #include "controllers/pki/key_request.hpp"
 #include "controllers/pki/keys/pki.hpp"
+#include "controllers/pki/keys/server_files.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/tls/base64.hpp"
 
@@ -122,6 +123,8 @@ Result<std::string> switch_over(const KeyRequest& request, const Ca& ca) {
 }  // namespace
 
 Result<std::string> generate(const reconcile::Value& wanted, const std::vector<std::string>& secrets, WallTime now) {
+  if (const auto* files = wanted.as<EncryptionRequest>()) return encryption_secret(*files, secrets);
+  if (const auto* files = wanted.as<ServerSettingsRequest>()) return settings_secret(*files, secrets);
   const auto* request = wanted.as<KeyRequest>();
   if (request == nullptr) return fail(Code::invalid, "this isn't a request for keys");
   const bool first = request->step == KeyStep::make_ca || request->step == KeyStep::make_signing_keys;

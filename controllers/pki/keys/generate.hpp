@@ -12,7 +12,7 @@ namespace endstate::cluster {
 
 // Returns the body of the write: a complete Secret if it is created, or a merge patch if it exists. `secrets` contains the Secret of the CA
 // that signs, or of the CA or signing keys that are replaced, as JSON; it is empty for a new CA and for new signing keys. Returns
-// Code::invalid if `wanted` isn't a KeyRequest, or if the Secret is invalid. Errors never contain a key.
+// Code::invalid if `wanted` is no known request, or if the Secret is invalid. Errors never contain a key.
 reconcile::Result<std::string> generate(const reconcile::Value& wanted, const std::vector<std::string>& secrets, reconcile::WallTime now);
 
 }  // namespace endstate::cluster

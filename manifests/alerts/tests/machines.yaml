@@ -132,6 +132,25 @@ tests:
   - {series: 'endstate_certificate_expiry_timestamp_seconds{namespace="prod",cluster="hz",certificate="apiserver"}', values: '10368000x300'}
   promql_expr_test:
   - {expr: 'count(ALERTS{alertname="EndstateCertificateExpiring",alertstate="firing"})', eval_time: 100m, exp_samples: []}
+- name: 'EndstateHostCertificateExpiring fires 14 days before, also while the operator is down'
+  interval: 5m
+  input_series:
+  - {series: 'endstate_leader', values: '1x12 stale'}
+  - {series: 'endstate_host_certificate_expiry_timestamp_seconds{namespace="prod",cluster="hz"}', values: '1252800x12 stale'}
+  - {series: 'endstate_host_certificate_lifetime_seconds{namespace="prod",cluster="hz"}', values: '15552000x12 stale'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateHostCertificateExpiring",alertstate="firing"})', eval_time: 11h, exp_samples: []}
+  - {expr: 'count(ALERTS{alertname="EndstateHostCertificateExpiring",alertstate="firing"})', eval_time: 13h, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateHostCertificateExpiring is silent: a certificate for a week has a day left, and a cluster was deleted'
+  interval: 5m
+  input_series:
+  - {series: 'endstate_leader', values: '1x24'}
+  - {series: 'endstate_host_certificate_expiry_timestamp_seconds{namespace="prod",cluster="hz"}', values: '86400x24'}
+  - {series: 'endstate_host_certificate_lifetime_seconds{namespace="prod",cluster="hz"}', values: '604800x24'}
+  - {series: 'endstate_host_certificate_expiry_timestamp_seconds{namespace="prod",cluster="gone"}', values: '86400 stale'}
+  - {series: 'endstate_host_certificate_lifetime_seconds{namespace="prod",cluster="gone"}', values: '15552000 stale'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateHostCertificateExpiring",alertstate="firing"})', eval_time: 100m, exp_samples: []}
 - name: 'EndstateEtcdFull fires'
   interval: 30s
   input_series:

@@ -75,8 +75,9 @@ void Certificate::plan() {
   }
   if (!validity_) return ask();
   const auto now = env_.now().wall;
-  const auto due = validity_->from + (validity_->to - validity_->from) * 2 / 3;
-  if (now >= validity_->to) {  // renewing has failed for a third of its life
+  const auto due =
+      validity_->from + std::min<WallTime::duration>((validity_->to - validity_->from) * 2 / 3, v1alpha1::enrolment::renew_after);
+  if (now >= validity_->to) {
     log_(Level::error, "the certificate has expired before it could be renewed", {{"certificate", options_.name}});
     pem_.clear();
     validity_.reset();
@@ -109,10 +110,11 @@ void Certificate::ask() {
     waiting_since_ = logged_ = env_.now().mono;
     log_(Level::info, "requesting a certificate", {{"certificate", options_.name}, {"request", request_}});
   }
+  const auto life = briefer_ ? std::chrono::seconds(v1alpha1::enrolment::former_longest_life) : options_.life;
   nlohmann::json body{{"apiVersion", "certificates.k8s.io/v1"}, {"kind", "CertificateSigningRequest"}, {"metadata", {{"name", request_}}}};
   body["spec"] = {{"request", reconcile::to_base64(*request)},
                   {"signerName", v1alpha1::enrolment::client_signer},
-                  {"expirationSeconds", options_.life.count()},
+                  {"expirationSeconds", life.count()},
                   {"usages", {"digital signature", "client auth"}}};
   Call call{.cluster = *by,
             .verb = Verb::create,
@@ -177,7 +179,7 @@ void Certificate::take(const std::string& certificate_base64) {
   validity_ = *valid;
   key_.clear();
   waiting_since_.reset();
-  early_ = false;
+  early_ = briefer_ = false;
   problem_.clear();
   failures_ = 0;
   log_(Level::info, "the certificate was issued", {{"certificate", options_.name}, {"until", reconcile::format_rfc3339(valid->to)}});
@@ -192,12 +194,15 @@ void Certificate::take(const std::string& certificate_base64) {
 
 // The request will never be signed, so another one is made after a while, with a new key.
 void Certificate::refused(const std::string& why) {
+  const bool is_too_long = !briefer_ && why.ends_with(v1alpha1::enrolment::former_life_refusal);
+  briefer_ = briefer_ || is_too_long;
   problem_ = why;
-  log_(Level::error, "a certificate was refused", {{"certificate", options_.name}, {"request", request_}, {"why", why}});
+  log_(is_too_long ? Level::info : Level::error, "a certificate was refused",
+       {{"certificate", options_.name}, {"request", request_}, {"why", why}});
   key_.clear();
   waiting_since_.reset();
   if (auto gone = identity_.remove(options_.name + ".next"); !gone) return failed("delete the used key", gone.error().message);
-  again(after_denial, &Certificate::plan);
+  again(is_too_long ? 0s : after_denial, &Certificate::plan);
 }
 
 void Certificate::failed(const std::string& doing, const std::string& why) {

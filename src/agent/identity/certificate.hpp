@@ -1,5 +1,5 @@
-// Certificate requests and stores one client certificate of this host, and renews it at two thirds of its life. To be used on the Env's
-// thread only.
+// Certificate requests and stores one client certificate of this host, and renews it after 30 days, or at two thirds of a shorter
+// life. To be used on the Env's thread only.
 //
 // The key is stored before a certificate is requested for it, and the request is named after the key. So an agent that was killed at any
 // point finds its own request again. If a request is denied, its key is deleted. Failures are retried forever, after 1 s to 5 min. Each new
@@ -20,8 +20,8 @@ struct CertificateOptions {
   std::string name;  // of its files: "host", "agent"
   std::string common_name;
   std::vector<std::string> organizations;
-  std::string request_prefix;                             // of its requests' names
-  std::chrono::seconds life{std::chrono::hours(24 * 7)};  // the requested lifetime; the signer may grant less
+  std::string request_prefix;   // of its requests' names
+  std::chrono::seconds life{};  // the requested lifetime; the signer may grant less
 };
 
 class Certificate {
@@ -33,10 +33,11 @@ class Certificate {
   Certificate(const Certificate&) = delete;
   Certificate& operator=(const Certificate&) = delete;
 
-  Result<void> load();                                     // reads the certificate from the disk; one that can't be used is ignored
-  void start();                                            // requests a certificate now if there is none, otherwise when it must be renewed
-  void renew();                                            // requests a new certificate now
-  const std::string& pem() const { return pem_; }          // certificate and key; empty: there is no valid one
+  Result<void> load();                             // reads the certificate from the disk; one that can't be used is ignored
+  void start();                                    // requests a certificate now if there is none, otherwise when it must be renewed
+  void renew();                                    // requests a new certificate now
+  const std::string& pem() const { return pem_; }  // certificate and key; empty: there is no valid one
+  const std::optional<Validity>& validity() const { return validity_; }
   const std::string& problem() const { return problem_; }  // why there is no certificate yet, for users; empty: no failure is known
 
  private:
@@ -62,7 +63,8 @@ class Certificate {
   std::string key_, request_;  // the key for which a certificate is requested; the request's name
   std::optional<reconcile::MonoTime> waiting_since_, logged_;
   int failures_ = 0;
-  bool early_ = false;  // renew() was called
+  bool early_ = false;    // renew() was called
+  bool briefer_ = false;  // the operator is an earlier one, and has refused the lifetime
   std::string problem_;
   reconcile::Handle call_, timer_;
 };

@@ -1,5 +1,6 @@
 #include "src/agent/identity/enrolment.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 #include "apis/v1alpha1/enrolment.hpp"
@@ -70,6 +71,15 @@ Result<void> Enrolment::start() {
   if (joined_.cluster) join();
   look_round();
   return {};
+}
+
+std::optional<api::CertificatePeriod> Enrolment::first_to_expire() const {
+  auto all = Kubelet(identity_.host()).validities();
+  for (const auto* own : {&host_, static_cast<const Certificate*>(joined_.certificate.get())})
+    if (own && own->validity()) all.push_back(*own->validity());
+  const auto first = std::ranges::min_element(all, {}, &Validity::to);
+  if (first == all.end()) return std::nullopt;
+  return api::CertificatePeriod{.not_before = first->from, .not_after = first->to};
 }
 
 // ---- certificate 1 ----

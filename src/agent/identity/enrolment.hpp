@@ -30,7 +30,7 @@ CertificateOptions agent_certificate_options(const std::string& uid, std::int64_
 class Enrolment {
  public:
   struct Options {
-    std::chrono::seconds life{v1alpha1::enrolment::usual_life};  // the requested lifetime of certificates
+    std::chrono::seconds life{v1alpha1::enrolment::certificate_life};  // the requested lifetime of certificates
   };
   // `file`: the enrolment on the disk. `enrolled` is called when there is a certificate 1.
   Enrolment(reconcile::Env& env, Identity& identity, EnrolmentFile file, Options options, Worker worker, std::function<void()> enrolled,
@@ -41,6 +41,7 @@ class Enrolment {
   Result<void> start();
   bool is_enrolled() const { return !host_.pem().empty(); }
   const std::string& certificate() const { return host_.pem(); }  // certificate 1 and its key; empty: there is no valid one
+  std::optional<api::CertificatePeriod> first_to_expire() const;  // of the agent's certificates and the kubelet's
   void assigned(const api::HostAssignment& assignment) { info_.assigned(assignment); }  // to be called with each one that was read
 
  private:

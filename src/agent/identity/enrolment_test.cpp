@@ -140,6 +140,47 @@ TEST_CASE("certificates are renewed at two thirds of their life, each time with 
   }));
 }
 
+TEST_CASE("a host that is off for three months just before its renewal comes back by itself, and reports its expiry", "[enrolment]") {
+  Rig r;
+  r.life = names::certificate_life;
+  r.enrol(r.request_token("w1"));
+  r.start();
+  r.claim("far");
+  const auto expiry = [&] {
+    return r.object<v1alpha1::HostAssignment>(r.business, "", r.uid).value("/status/agent/certificate/notAfter"_json_pointer, "");
+  };
+  REQUIRE(r.until([&] { return !expiry().empty(); }));
+  const auto first = expiry();
+  const auto is_renewed_after = [&](std::chrono::days off) {
+    r.kill();
+    r.op.reset();
+    r.world.run_for(off);
+    r.start_operator();
+    r.start();
+    return r.until([&] { return expiry() > first; }, 10min);
+  };
+  CHECK_FALSE(is_renewed_after(std::chrono::days(29)));
+  CHECK(is_renewed_after(std::chrono::days(GENERATE(2, 92))));
+}
+
+TEST_CASE("an agent that an earlier operator denies its 180 days asks for 31 at once", "[enrolment]") {
+  Rig r;
+  r.life = names::certificate_life;
+  r.enrol(r.request_token("w1"));
+  r.op.reset();
+  r.start();
+  const auto requests = [&] { return r.meta.list(resource_of<CertificateSigningRequest>); };
+  REQUIRE(r.until([&] { return requests().size() == 1; }));
+  const json denial{
+      {"type", "Denied"}, {"status", "True"}, {"message", "it must say for how long (expirationSeconds), and for 31 days at most"}};
+  r.patch<CertificateSigningRequest>(r.meta, "", json::parse(requests()[0])["metadata"]["name"],
+                                     {{"status", {{"conditions", json::array({denial})}}}}, "status");
+  REQUIRE(r.until([&] { return requests().size() == 2; }, 10s));
+  std::set<std::int64_t> days;
+  for (const auto& text : requests()) days.insert(json::parse(text)["spec"]["expirationSeconds"].get<std::int64_t>() / 86'400);
+  CHECK(days == std::set<std::int64_t>{31, 180});
+}
+
 TEST_CASE("a host whose clock was far ahead for some hours keeps its certificates, and renews them", "[enrolment][clock]") {
   Rig r;
   r.life = 12h;

@@ -83,6 +83,15 @@ Result<std::string> fingerprint(std::string_view key_pem) {
   return out;
 }
 
+Result<Validity> validity_of(std::string_view certificate_pem) {
+  const auto certificate = openssl::read_certificate(certificate_pem);
+  if (!certificate) return broken("it is no certificate in PEM");
+  const Validity out{time_of(X509_get0_notBefore(certificate.get())), time_of(X509_get0_notAfter(certificate.get()))};
+  if (out.from == WallTime{} || out.to <= out.from) return broken("the certificate has no time");
+  ERR_clear_error();
+  return out;
+}
+
 Result<Validity> check_certificate(std::string_view certificate_pem, std::string_view key_pem, const std::string& common_name,
                                    const std::vector<std::string>& organizations) {
   const auto certificate = openssl::read_certificate(certificate_pem);
@@ -92,10 +101,7 @@ Result<Validity> check_certificate(std::string_view certificate_pem, std::string
   const auto* subject = X509_get_subject_name(certificate.get());
   if (entry_of(subject, NID_commonName) != common_name || !same_set(organizations_of(subject), organizations))
     return broken("the certificate is not for " + common_name + " of " + (organizations.empty() ? "" : organizations.back()));
-  const Validity out{time_of(X509_get0_notBefore(certificate.get())), time_of(X509_get0_notAfter(certificate.get()))};
-  if (out.from == WallTime{} || out.to <= out.from) return broken("the certificate has no time");
-  ERR_clear_error();
-  return out;
+  return validity_of(certificate_pem);
 }
 
 }  // namespace endstate::agent

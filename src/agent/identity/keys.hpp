@@ -20,7 +20,8 @@ Result<std::string> fingerprint(std::string_view key_pem);
 struct Validity {
   WallTime from{}, to{};
 };
-// Returns the validity of the first certificate. Fails with Code::invalid if it isn't for this key, common name and organizations (in any
+Result<Validity> validity_of(std::string_view certificate_pem);  // of the first certificate
+// The same, but it fails with Code::invalid if it isn't for this key, common name and organizations (in any
 // order, because signers sort them).
 Result<Validity> check_certificate(std::string_view certificate_pem, std::string_view key_pem, const std::string& common_name,
                                    const std::vector<std::string>& organizations);

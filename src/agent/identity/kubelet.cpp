@@ -110,6 +110,13 @@ Result<std::vector<std::string>> Kubelet::issuers(const std::string& ca) const {
   return all;
 }
 
+std::vector<Validity> Kubelet::validities() const {
+  std::vector<Validity> all;
+  for (const auto name : certificates)
+    if (const auto valid = validity_of(read(pki_path(name)).value_or(""))) all.push_back(*valid);
+  return all;
+}
+
 Result<std::vector<std::string>> Kubelet::of_others(const std::string& wanted, const std::string& ca) const {
   std::vector<std::string> all;
   for (const auto name : certificates) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "src/agent/identity/identity.hpp"
+#include "src/agent/identity/keys.hpp"
 #include "src/agent/types/types.hpp"
 
 namespace endstate::agent {
@@ -24,6 +25,7 @@ class Kubelet {
   // Returns the SHA-256 of each CA that signed one of its certificates. "unknown": the CA is not in `ca`, or a certificate was put aside
   // and there is no new one yet. Empty: the kubelet never had a certificate.
   Result<std::vector<std::string>> issuers(const std::string& ca) const;
+  std::vector<Validity> validities() const;  // of those of its certificates that can be read
   // Returns its certificates that were not signed by `issuer`.
   Result<std::vector<std::string>> of_others(const std::string& issuer, const std::string& ca) const;
   Result<void> put_aside(const std::vector<std::string>& names);  // renames them, so that the kubelet requests new ones when it starts

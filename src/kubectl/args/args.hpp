@@ -79,6 +79,7 @@ struct DescribeArgs {
 struct KubeconfigArgs {
   ObjectArg target;
   std::string output;  // a file; "": standard output
+  bool oidc = false;
 };
 struct EnrolArgs {
   std::string host;

@@ -43,6 +43,8 @@ struct CreateClusterArgs {
   std::chrono::seconds timeout{1200};
   bool wait = true, verify = true;
   Delivery delivery = Delivery::create;
+  bool encryption = true, audit = false;
+  std::string oidc_issuer{}, oidc_client_id{}, oidc_ca{};  // oidc_ca: a file
 };
 
 struct UpgradeArgs {

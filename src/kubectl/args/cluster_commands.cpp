@@ -147,6 +147,11 @@ void add_create_cluster(CLI::App& parent, const CommandTools& tools) {
       ->check(CLI::IsMember({1, 3}));
   app->add_option("--etcd-replicas", args.etcd_replicas, "It can't be changed later; absent: as the control plane's")
       ->check(CLI::IsMember({1, 3, 5}));
+  app->add_flag("--encryption", args.encryption, "Encrypts Secrets in etcd; --encryption=false: doesn't");
+  app->add_flag("--audit", args.audit, "The API servers write an audit log to their standard output");
+  app->add_option("--oidc-issuer", args.oidc_issuer, "The https URL of an issuer whose tokens the cluster accepts");
+  app->add_option("--oidc-client-id", args.oidc_client_id, "The audience of these tokens");
+  app->add_option("--oidc-ca", args.oidc_ca, "A file with the issuer's CA; absent: a public one");
   app->add_option("--addon", args.addons, "NAME=off leaves out an add-on; may be repeated")->allow_extra_args(false)->delimiter(',');
   app->add_option("--set", args.values, "ADDON.VALUE=TEXT sets a value of an add-on; may be repeated")->allow_extra_args(false);
   add_creation_flags(*app, *flags);

@@ -1,5 +1,6 @@
 #include "src/kubectl/create/cluster_objects.hpp"
 
+#include "apis/v1alpha1/api_server.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/untrusted.hpp"
@@ -67,6 +68,12 @@ std::vector<UsedRange> used_ranges(const ClusterRequest& request, const MetaFact
 ClusterChoices cluster_choices(const ClusterRequest& request, const MetaFacts& facts) {
   const auto& args = request.args;
   ClusterChoices out{.ranges = {args.pod_cidr, args.service_cidr}};
+  out.encryption = facts.cluster.is_null() && args.encryption ? Json{{"resources", Json::array({"secrets"})}}
+                                                              : dig(facts.cluster, "spec.controlPlane.encryption");
+  out.audit = dig(facts.cluster, "spec.controlPlane.audit");
+  if (args.audit && out.audit.is_null()) out.audit = Json::object();
+  out.authentication = dig(facts.cluster, "spec.controlPlane.authentication");
+  if (!request.authentication.empty()) out.authentication["configRef"]["name"] = args.name + "-authentication";
   if (facts.cluster.is_null()) {
     out.ranges = chosen_ranges(out.ranges, args.workers, used_ranges(request, facts));
     const bool is_small = facts.nodes && open_nodes(*facts.nodes) < available_replicas;
@@ -97,6 +104,12 @@ const StoredRelease* usable_release(const ClusterRequest& request, const MetaFac
   return out;
 }
 
+std::vector<Json> ClusterObjects::all() const {
+  std::vector<Json> out{budget, cluster, set, policy};
+  if (!authentication.is_null()) out.insert(out.begin(), authentication);
+  return out;
+}
+
 ClusterObjects cluster_objects(const ClusterRequest& request, const ClusterChoices& choices, const CatalogPackages& packages) {
   const auto& args = request.args;
   const TemplateValues values{{"name", args.name},
@@ -118,6 +131,14 @@ ClusterObjects cluster_objects(const ClusterRequest& request, const ClusterChoic
   plane["exposure"]["type"] = args.expose;
   plane["tunnel"] = request.tunnel;
   set_unless_null(plane, "endpoint", request.endpoint);
+  set_unless_null(plane, "encryption", choices.encryption);
+  set_unless_null(plane, "audit", choices.audit);
+  set_unless_null(plane, "authentication", choices.authentication);
+  if (!request.authentication.empty()) {
+    out.authentication = {{"apiVersion", "v1"}, {"kind", "ConfigMap"}};
+    out.authentication["metadata"] = {{"name", dig_text(choices.authentication, "configRef.name")}, {"namespace", request.name_space}};
+    out.authentication["data"][std::string(v1alpha1::authentication_key)] = request.authentication;
+  }
 
   out.set["spec"]["replicas"] = args.workers;
   auto& machine = out.set["spec"]["template"]["spec"];

@@ -8,6 +8,7 @@ namespace endstate::kubectl {
 struct ClusterChoices {
   ClusterRanges ranges;
   std::int64_t replicas = 3, etcd_members = 3;
+  Json encryption{}, audit{}, authentication{};  // as in the Cluster; null: it has none
 };
 
 // Takes what the flags don't say from the existing Cluster. For a new one, it chooses free ranges, and three replicas unless the meta
@@ -23,8 +24,8 @@ const StoredRelease* usable_release(const ClusterRequest& request, const MetaFac
 
 struct ClusterObjects {
   Json budget, cluster, set, policy;
-  // In the order of creation: the Cluster never exists without its budget.
-  std::vector<Json> all() const { return {budget, cluster, set, policy}; }
+  Json authentication{};          // a ConfigMap, or null
+  std::vector<Json> all() const;  // in the order of creation: the Cluster never exists without its budget
 };
 ClusterObjects cluster_objects(const ClusterRequest& request, const ClusterChoices& choices, const CatalogPackages& packages);
 

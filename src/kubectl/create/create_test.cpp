@@ -2,6 +2,7 @@
 
 #include "reconcile/parse/yaml.hpp"
 #include "src/kubectl/catalog/testing.hpp"
+#include "src/kubectl/client/oidc.hpp"
 #include "src/kubectl/create/creation_progress.hpp"
 #include "src/kubectl/create/obstacles.hpp"
 
@@ -256,4 +257,27 @@ status:
   CHECK(progress.stalled.empty());  // b may still get ready
   machines[1]["status"]["conditions"] = yaml("[{type: Ready, status: 'True'}]");
   CHECK(creation_progress(cluster, set, machines).stalled.size() == 1);
+}
+
+TEST_CASE("a new cluster encrypts, an existing one stays as it is, and an issuer gets a ConfigMap", "[kubectl][create]") {
+  auto args = usual();
+  auto facts = good_facts();
+  CHECK(dig(cluster_choices(request_of(args), facts).encryption, "resources") == Json::array({"secrets"}));
+  facts.cluster = yaml("spec: {controlPlane: {type: Hosted}}");
+  CHECK(cluster_choices(request_of(args), facts).encryption.is_null());
+  args.encryption = false;
+  CHECK(cluster_choices(request_of(args), good_facts()).encryption.is_null());
+
+  CHECK_THAT(refusal([](auto& a) { a.oidc_issuer = "https://sso"; }), Contains("--oidc-client-id"));
+  CHECK_THAT(refusal([](auto& a) { a.oidc_issuer = a.oidc_client_id = "http://sso"; }), Contains("https URL"));
+  args.oidc_issuer = "https://sso.example.com/dex";
+  args.oidc_client_id = "no: #1";
+  const auto request = request_of(args);
+  const auto packages = catalog_packages(catalog_sources(args.source.version, {}), args.source);
+  const auto objects = cluster_objects(request, cluster_choices(request, good_facts()), packages);
+  CHECK(dig(objects.cluster, "spec.controlPlane.authentication.configRef.name") == dig(objects.all().front(), "metadata.name"));
+  const auto issuer = first_issuer(objects.authentication.dump()).value();
+  CHECK(issuer.client_id == args.oidc_client_id);
+  const auto users = oidc_kubeconfig("{clusters: [{name: prod, cluster: {server: 'https://a'}}], users: [{user: {token: hush}}]}", issuer);
+  CHECK_THAT(users.value(), Contains("--oidc-issuer-url=https://sso.example.com/dex") && Contains("https://a") && !Contains("hush"));
 }

@@ -177,6 +177,8 @@ Obstacles existing_differences(const ClusterObjects& wanted, const MetaFacts& fa
                     {"spec.controlPlane.etcd.storage.storageClassName", "--storage-class"},
                     {"spec.clusterNetwork.pods.cidrBlocks", "--pod-cidr"},
                     {"spec.clusterNetwork.services.cidrBlocks", "--service-cidr"},
+                    {"spec.controlPlane.audit", "--audit"},
+                    {"spec.controlPlane.authentication.configRef.name", "--oidc-issuer"},
                     {"spec.addons", "--addon, --set"}},
                    out);
   compare_existing(wanted.set, facts.set,

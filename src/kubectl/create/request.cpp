@@ -7,7 +7,10 @@
 #include "controllers/common/network.hpp"
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/encode.hpp"
+#include "reconcile/tls/server_info.hpp"
+#include "src/kubectl/client/oidc.hpp"
 #include "src/kubectl/create/ranges.hpp"
+#include "src/kubectl/hosts/input.hpp"
 #include "src/kubectl/input/selector.hpp"
 
 namespace endstate::kubectl {
@@ -85,6 +88,27 @@ void read_addon_flags(ClusterRequest& request, std::vector<std::string>& wrong) 
   }
 }
 
+void read_oidc_flags(ClusterRequest& request, std::vector<std::string>& wrong) {
+  const auto& args = request.args;
+  if (args.oidc_issuer.empty() && args.oidc_client_id.empty() && args.oidc_ca.empty()) return;
+  if (args.oidc_issuer.empty() || args.oidc_client_id.empty()) {
+    wrong.emplace_back("give both --oidc-issuer and --oidc-client-id");
+    return;
+  }
+  if (std::smatch parts; !flag_matches(args.oidc_issuer, "https://[^/?#@\\s]+(/[^?#\\s]*)?", parts))
+    wrong.emplace_back("--oidc-issuer: give an https URL without a query, as the tokens' claim iss has it");
+  OidcIssuer issuer{args.oidc_issuer, args.oidc_client_id};
+  if (!args.oidc_ca.empty()) {
+    const auto ca = read_whole_file(args.oidc_ca);
+    issuer.ca = ca.value_or("");
+    if (!ca)
+      wrong.push_back("--oidc-ca: " + args.oidc_ca + ": " + ca.error().message);
+    else if (reconcile::fingerprints_of(*ca).empty() || ca->find("PRIVATE KEY") != std::string::npos)
+      wrong.push_back("--oidc-ca: " + args.oidc_ca + " must have certificates in PEM, and no key");
+  }
+  request.authentication = authentication_config(issuer);
+}
+
 }  // namespace
 
 Result<Json> read_label_selector(std::string_view text) {
@@ -111,6 +135,7 @@ Result<ClusterRequest> read_cluster_request(const CreateClusterArgs& args, const
     wrong.push_back("--storage-class: '" + args.storage_class + "' can't name one; kubectl get storageclasses lists them");
   read_exposure_flags(request, wrong);
   read_addon_flags(request, wrong);
+  read_oidc_flags(request, wrong);
   if (!args.host_selector.empty()) {
     if (auto selector = read_label_selector(args.host_selector))
       request.host_selector = std::move(*selector);

@@ -1,4 +1,4 @@
-// Reads the flags of `create cluster` whose values have a syntax of their own. Pure.
+// Reads the flags of `create cluster` whose values have a syntax of their own, or name a file.
 #pragma once
 #include "reconcile/base/result.hpp"
 #include "src/kubectl/args/cluster_args.hpp"
@@ -11,6 +11,7 @@ struct ClusterRequest {
   std::string name_space;
   // As in the objects; null if the flags don't give them.
   Json endpoint{}, tunnel{}, host_selector{}, addons{};
+  std::string authentication{};  // the configuration for the issuer of the flags; empty: they name none
 };
 
 // Returns Code::invalid with a line for each wrong flag.

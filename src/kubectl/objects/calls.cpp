@@ -7,6 +7,7 @@
 #include "reconcile/transport/url.hpp"
 #include "src/kubectl/client/decision.hpp"
 #include "src/kubectl/input/kinds.hpp"
+#include "src/kubectl/objects/resources.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -54,13 +55,15 @@ Result<Json> create_json(Client& client, const reconcile::Resource& resource, co
 }
 
 const reconcile::Resource& resource_of_manifest(const Json& object) {
+  if (dig_text(object, "kind") == core_resource::config_map.kind) return core_resource::config_map;
   const auto* kind = kind_named(dig_text(object, "apiVersion"), dig_text(object, "kind"));
   if (kind == nullptr) throw std::logic_error("not a kind of endstate: " + dig_text(object, "kind"));
   return *kind->resource;
 }
 
 std::string kubectl_name(const Json& object) {
-  return reconcile::lower(dig_text(object, "kind")) + ".endstate.dev/" + dig_text(object, "metadata.name");
+  return reconcile::lower(dig_text(object, "kind")) + (dig_text(object, "apiVersion") == "v1" ? "/" : ".endstate.dev/") +
+         dig_text(object, "metadata.name");
 }
 
 Result<void> create_missing(Client& client, const Json& object, Delivery delivery, std::ostream& out) {

@@ -363,6 +363,22 @@ groups:
       description: It should have been renewed before (certificates when less than four months are left, CAs when less than two years are left). Check the Cluster's conditions CertificatesReady and Stalled.
       runbook_url: docs/runbook/alerts/EndstateCertificateExpiring.md
       console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
+  # An operator that is down renews nothing and exports nothing, so then its last values count. A twelfth of a short lifetime is less than
+  # a kubelet leaves.
+  - alert: EndstateHostCertificateExpiring
+    expr: >-
+      (max by (namespace, cluster) (endstate_host_certificate_expiry_timestamp_seconds)
+        or max by (namespace, cluster) (last_over_time(endstate_host_certificate_expiry_timestamp_seconds[30d])) unless on () (endstate_leader == 1))
+      - time()
+      < clamp_max(max by (namespace, cluster) (endstate_host_certificate_lifetime_seconds
+        or last_over_time(endstate_host_certificate_lifetime_seconds[30d]) unless on () (endstate_leader == 1)) / 12, 14 * 86400)
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "A certificate of a host of cluster {{ $labels.namespace }}/{{ $labels.cluster }} expires in {{ $value | humanizeDuration }}."
+      description: Its agent or kubelet should have renewed it. The operator must run, and the host must be on and reach its cluster.
+      runbook_url: docs/runbook/alerts/EndstateHostCertificateExpiring.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateEtcdNotBackedUp
     expr: max by (namespace, cluster, reason) (endstate_cluster_condition{condition="EtcdBackedUp",status!="True"}) == 1
     for: 1h

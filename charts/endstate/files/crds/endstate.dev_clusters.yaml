@@ -461,9 +461,79 @@ spec:
                           format: int64
                           minimum: 1024
                           maximum: 65535
+                    certificateSeconds:
+                      description: certificateSeconds is the longest time in seconds for which the cluster signs certificates of kubelets and agents. Nodes outlive a tenth of it without the operator. It is allowed for type Hosted only. Defaults to 15552000, 180 days.
+                      type: integer
+                      format: int64
+                      minimum: 600
+                      maximum: 31536000
+                    authentication:
+                      description: authentication describes the OIDC issuers whose tokens the API server accepts. An edit, also of its ConfigMap, needs the permit ControlPlaneUpdate. It is allowed for type Hosted only.
+                      type: object
+                      properties:
+                        configRef:
+                          description: "configRef refers to a ConfigMap in the Cluster's namespace that holds an AuthenticationConfiguration, under the key config.yaml or as its only key."
+                          type: object
+                          properties:
+                            name:
+                              description: name is the name of the object that is referred to.
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                              pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                          required:
+                            - name
+                      required:
+                        - configRef
+                    audit:
+                      description: "audit describes the audit log; {} records metadata on the API server's standard output. An edit, also of what it refers to, needs the permit ControlPlaneUpdate. It is allowed for type Hosted only."
+                      type: object
+                      properties:
+                        policyRef:
+                          description: "policyRef refers to a ConfigMap in the Cluster's namespace that holds an audit Policy, under the key policy.yaml or as its only key. When it is left out, the metadata of all requests but health checks and renewals of Leases is recorded."
+                          type: object
+                          properties:
+                            name:
+                              description: name is the name of the object that is referred to.
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                              pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                          required:
+                            - name
+                        webhookSecretRef:
+                          description: "webhookSecretRef refers to a Secret in the Cluster's namespace that holds the kubeconfig of a webhook under the key `value`. It may name no file and no program. When it is left out, the log goes to the API server's standard output."
+                          type: object
+                          properties:
+                            name:
+                              description: name is the name of the object that is referred to.
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                              pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                          required:
+                            - name
+                    encryption:
+                      description: "encryption describes the encryption at rest; {} encrypts Secrets. It is allowed for type Hosted only. When it is left out, the cluster encrypts what it did before, and a new one nothing."
+                      type: object
+                      properties:
+                        enabled:
+                          description: enabled says whether objects are encrypted. When it becomes false, they are decrypted. Defaults to true.
+                          type: boolean
+                        resources:
+                          description: "resources lists what is encrypted: secrets, configmaps. Defaults to secrets."
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 16
+                            pattern: "^(configmaps|secrets)$"
+                          maxItems: 2
+                          x-kubernetes-list-type: set
                   required:
                     - type
                   x-kubernetes-validations:
+                    - rule: "self.type == 'Hosted' || (!has(self.certificateSeconds) && !has(self.authentication) && !has(self.audit) && !has(self.encryption))"
+                      message: "certificateSeconds, authentication, audit and encryption are for type Hosted only: leave them out for External"
                     - rule: "self.type == 'Hosted' || (!has(self.exposure) && !has(self.tunnel))"
                       message: "exposure and tunnel are for type Hosted only: leave them out for External"
                     - rule: "!has(self.exposure) || self.exposure.type != 'NodePort' || (has(self.endpoint) && has(self.endpoint.port))"
@@ -901,6 +971,60 @@ spec:
                       type: integer
                       format: int64
                       minimum: 0
+                    settings:
+                      description: settings describes the release of authentication and audit. It is not set if there are none.
+                      type: object
+                      properties:
+                        current:
+                          description: current identifies the files with which all API servers were available last. Empty means none.
+                          type: string
+                          maxLength: 63
+                        rejected:
+                          description: "rejected identifies files with which they weren't. These aren't tried again until they are edited."
+                          type: string
+                          maxLength: 63
+                        message:
+                          description: message is a human-readable explanation of why they were rejected.
+                          type: string
+                          maxLength: 1024
+                        startTime:
+                          description: startTime is the time at which the API servers got the files that are being tried.
+                          type: string
+                          format: date-time
+                    encryption:
+                      description: encryption describes the encryption at rest. It is not set if the cluster never had any.
+                      type: object
+                      properties:
+                        key:
+                          description: "key is the name of the newest key. endstate refuses a Secret that doesn't hold it."
+                          type: string
+                          maxLength: 63
+                        resources:
+                          description: resources lists what is encrypted when it is written.
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 16
+                            pattern: "^(configmaps|secrets)$"
+                          maxItems: 2
+                          x-kubernetes-list-type: set
+                        stage:
+                          description: stage says how far a change is. In Trust all API servers learn the new key, in Switch they write with it, in Rewrite all objects are written again, in Compact etcd drops their plain text, and in Retire old keys are removed.
+                          type: string
+                          enum:
+                            - Trust
+                            - Switch
+                            - Rewrite
+                            - Compact
+                            - Retire
+                        startTime:
+                          description: startTime is the time at which the stage began.
+                          type: string
+                          format: date-time
+                        rewritten:
+                          description: rewritten names the last object that the stage Rewrite has written, as resource/namespace/name.
+                          type: string
+                          maxLength: 400
                 machines:
                   description: machines counts the Machines that belong to the cluster.
                   type: object
@@ -1355,7 +1479,7 @@ spec:
                   maxItems: 20
                   x-kubernetes-list-type: atomic
                 conditions:
-                  description: "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, Deleting and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, SafeguardsOff, AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed."
+                  description: "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, Deleting and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, SafeguardsOff, Encrypted, AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed."
                   type: array
                   items:
                     description: Condition describes one aspect of the state of the object, as metav1.Condition does.

@@ -1,6 +1,6 @@
 // kube-apiserver, kube-controller-manager and kube-scheduler of a Hosted cluster: Deployments.
-#include "apis/v1alpha1/enrolment.hpp"
 #include "controllers/cluster/hosted/children/child_workloads.hpp"
+#include "controllers/cluster/hosted/children/server_files.hpp"
 #include "controllers/common/network.hpp"
 
 namespace endstate::cluster {
@@ -109,8 +109,7 @@ std::vector<std::string> controller_manager_flags(const Site& s) {
       "--service-cluster-ip-range=" + s.service_range,
       "--use-service-account-credentials=true",
   };
-  // As long as an agent's certificate: a host that was away for longer must enrol again, whatever certificate its kubelet has.
-  if (s.brief_certificates) out.push_back("--cluster-signing-duration=" + std::to_string(v1alpha1::enrolment::usual_life.count()) + "h");
+  if (!s.signing_duration.empty()) out.push_back("--cluster-signing-duration=" + s.signing_duration);
   if (!s.pod_range.empty()) {
     out.emplace_back("--allocate-node-cidrs=true");
     out.push_back("--cluster-cidr=" + s.pod_range);
@@ -148,6 +147,7 @@ ChildObject api_server(const Site& s, const PartVersion& version) {
   add_pair(pod.files, "apiserver-etcd-client", "etcd-client");
   add_pair(pod.files, "apiserver-kubelet-client", "kubelet-client");
   add_pair(pod.files, "front-proxy-client", "front-proxy-client");
+  add_server_files(s, pod);
   const int served = s.served().port;
   pod.ports = port("https", served);
   pod.startup = with(http_probe("/readyz", served, true), 2, 90);

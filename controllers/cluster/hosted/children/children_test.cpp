@@ -97,6 +97,7 @@ TEST_CASE("workloads have the specs that earlier versions of endstate wrote, to 
                  .image_pull_secrets = {{"registry"}},
                  .etcd_anti_affinity = {}};
   s.former_api_server = true;
+  s.signing_duration = "168h";
   auto v = version();
   v.component.args = {"--v=2"};
   v.component.resources.requests = {{"cpu", "1"}, {"memory", "1Gi"}};

@@ -13,6 +13,7 @@
 #include "apis/v1alpha1/packages.hpp"
 #include "controllers/cluster/hosted/children/child.hpp"
 #include "controllers/cluster/hosted/children/hosted_network.hpp"
+#include "controllers/pki/encryption.hpp"
 #include "controllers/pki/rotation.hpp"
 #include "controllers/pki/rotation_audience.hpp"
 #include "reconcile/cache/view.hpp"
@@ -28,6 +29,20 @@ using reconcile::Ref;
 struct RefusedChildWrite {
   const reconcile::Resource* resource = nullptr;
   std::string name, message;
+};
+
+// What a Cluster's authentication or audit refers to.
+struct SettingsSource {
+  std::string problem{};               // why it can't be used
+  std::string text{};                  // as JSON; of a Secret only its hash
+  std::vector<std::string> servers{};  // that a Secret names
+};
+
+// What is known about the objects that must be encrypted again (server/rewrite.hpp).
+struct RewriteFacts {
+  std::map<std::string, reconcile::Result<std::vector<std::string>>, std::less<>> lists{};  // sorted names, by the id of their query
+  std::set<std::string, std::less<>> done{};                                                // marks of writes
+  std::string failure{};                                                                    // of a write of the last pass
 };
 
 // What the meta cluster has of a control plane. Secrets are read by the loop: here are only facts about them.
@@ -51,10 +66,13 @@ struct HostedFacts {
   std::map<std::string, std::string, std::less<>> events;  // lists of Events, by the id of their query
   bool nodes_known = false;                                // of the business cluster, looked at only while another version is wanted
   std::vector<Ref<reconcile::Node>> nodes;
-  std::optional<ClusterUsers> users;                             // absent: not needed now, or not known
-  std::optional<std::vector<LegacyToken>> tokens;                // the same
-  std::vector<std::string> taken_secrets;                        // names of existing Secrets that it needs, but that belong to others
-  std::vector<Ref<reconcile::PersistentVolumeClaim>> volumes{};  // all but that of the snapshots
+  std::optional<ClusterUsers> users;                              // absent: not needed now, or not known
+  std::optional<std::vector<LegacyToken>> tokens;                 // the same
+  std::vector<std::string> taken_secrets;                         // names of existing Secrets that it needs, but that belong to others
+  std::vector<Ref<reconcile::PersistentVolumeClaim>> volumes{};   // all but that of the snapshots
+  std::map<std::string, SettingsSource, std::less<>> settings{};  // by the id of their query; absent: there is no answer yet
+  std::optional<EncryptionState> encryption{};                    // absent: its Secret is missing, or can't be read
+  RewriteFacts rewrite{};
 };
 
 struct HostedInput {

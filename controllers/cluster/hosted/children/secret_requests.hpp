@@ -8,6 +8,12 @@
 
 namespace endstate::cluster {
 
+// Of a new Secret; `name` is without the cluster's. One that isn't `owned` is never deleted by garbage collection.
+reconcile::ObjectMeta secret_metadata(const Site& site, std::string_view name, bool owned);
+// The write of a Secret whose body the actor has made. `found`: the existing one; null: it is created.
+reconcile::Action secret_action(const Site& site, std::string_view name, const reconcile::Secret* found, reconcile::SecretRequest request,
+                                std::string why);
+
 // The action for a step of a rotation. `found`: the existing Secret (for its uid and resourceVersion); null: it is created.
 reconcile::Action key_action(const Site& site, const RotationStep& step, const std::vector<WantedLeaf>& wanted, KeyType type,
                              const reconcile::Secret* found);

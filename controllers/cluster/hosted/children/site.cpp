@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "apis/v1alpha1/enrolment.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/network.hpp"
 
@@ -23,6 +24,8 @@ bool Site::has_addresses() const {
   return !awaits_balancer && !service_address.empty() && member_addresses.size() == static_cast<std::size_t>(members) &&
          std::none_of(member_addresses.begin(), member_addresses.end(), [](const auto& a) { return a.empty(); });
 }
+
+std::string usual_signing_duration() { return std::to_string(api::enrolment::certificate_life.count()) + "h"; }
 
 Site site_of(const api::Cluster& c) {
   const auto& plane = c.spec.control_plane;
@@ -63,6 +66,7 @@ Site site_of(const api::Cluster& c) {
     for (const auto& address : plane.endpoint->addresses)
       s.endpoint_addresses.push_back(canonical_address(address).value_or(address.str()));
   }
+  if (plane.certificate_life) s.signing_duration = std::to_string(plane.certificate_life->count()) + "s";
   s.exposure = plane.exposure;
   if (plane.tunnel) s.tunnel_port = static_cast<int>(api::port(*plane.tunnel));
   return s;

@@ -40,6 +40,8 @@ inline constexpr std::string_view inner_kubeconfig = "kubeconfig-inner", tunnel_
 // The group of the administrator's kubeconfig, and the name of its ClusterRoleBinding (controllers/cluster/admins.hpp).
 inline constexpr std::string_view admins_group = "endstate:cluster-admins";
 
+std::string usual_signing_duration();  // as the flag's value
+
 struct SnapshotSite {
   bool enabled = true;
   std::chrono::seconds interval{3600};
@@ -78,7 +80,10 @@ struct Site {
   // The API server accepts a kubelet's serving certificate only from the cluster's CA. A Cluster that was created without this rule stays
   // without it, since its kubelets may serve with certificates of their own.
   bool verify_kubelets = true;
-  bool brief_certificates = true;   // the controller manager signs for days. A Cluster that was created without this signs for a year
+  // Of the controller manager. It is empty for a Cluster that was created without one, which signs for a year.
+  std::string signing_duration = usual_signing_duration();
+  // The API server's files (server_files.hpp); empty: it has none.
+  std::string settings{}, encryption_file{};
   std::vector<int> former_ports{};  // its earlier ports, on which it is still reached (former_endpoint.hpp)
   std::vector<int> former_tunnel_ports{};
   // Where its API servers listen, and the address that they advertise (empty or a name: none).

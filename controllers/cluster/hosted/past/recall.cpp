@@ -5,6 +5,7 @@
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
+#include "controllers/cluster/hosted/children/server_files.hpp"
 #include "controllers/cluster/hosted/hosted_facts.hpp"
 #include "controllers/cluster/hosted/past/omitted.hpp"
 #include "controllers/cluster/hosted/past/volume_notes.hpp"
@@ -29,6 +30,7 @@ class Recaller {
     if (!read_versions() || !lost) return std::move(out_);
     read_members();
     out_.status.addons = in_.cluster.spec.addons;
+    read_settings();
     if (in_.cluster.spec.package_version && in_.cluster.spec.package_version->name == notes_.rejected)
       out_.status.rejected_package_version = notes_.rejected;
     return std::move(out_);
@@ -133,6 +135,12 @@ class Recaller {
                                           .state = state,
                                           .start_time = state == api::PlanStepState::pending ? WallTime{} : in_.now});
     }
+  }
+
+  void read_settings() {
+    const auto* servers = workload_of(ControlPlanePart::api_server);
+    if (const auto id = servers ? mounted_files(site_, servers->spec).settings : std::string(); !id.empty())
+      out_.status.settings = api::ServerSettingsStatus{.current = reconcile::Text(id)};
   }
 
   // Members are never added or removed. Objects of some of them may be missing, so without a StatefulSet they only prove a minimum.

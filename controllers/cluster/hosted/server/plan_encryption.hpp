@@ -1,0 +1,20 @@
+// Turns the steps of a cluster's encryption (controllers/pki/encryption.hpp) into writes, events and status. Pure; a part of plan_hosted.
+#pragma once
+#include <optional>
+
+#include "controllers/cluster/hosted/hosted_pass.hpp"
+
+namespace endstate::cluster {
+
+// `settled` must be true only if all programs of the control plane use the current contents of their Secrets. Returns whether pods may be
+// made with the Secret as it is.
+bool plan_encryption(HostedPass& pass, bool settled);
+
+std::optional<HostedLine> encryption_line(const HostedInput& input);  // the condition Encrypted
+
+// Returns whether the change that runs only replaces the key.
+bool is_only_new_key(const std::optional<EncryptionState>& state);
+// Returns since when etcd must drop its plain text, or WallTime{}.
+WallTime compacts_since(const std::optional<EncryptionState>& state);
+
+}  // namespace endstate::cluster
