@@ -88,10 +88,12 @@ reports() { [[ -n $(kubectl_admin get hostassignment "$uid" -o jsonpath='{.statu
 check "and reports there" within 30 reports
 check "it lives" within 30 kubectl_admin get lease -n endstate-system "host-$uid"
 check "certificate 2 is known as the agent" known_as agent.pem "endstate:host:$uid endstate:agents endstate:host:$uid:1"
-lives_a_week() {
-  [[ $(openssl x509 -noout -enddate -in "$identity/$1" | cut -d= -f2 | xargs -0 date +%s -d) -lt $(date +%s -d '8 days') ]]
+lives_180_days() {
+  local end
+  end=$(openssl x509 -noout -enddate -in "$identity/$1" | cut -d= -f2 | xargs -0 date +%s -d)
+  ((end > $(date +%s -d '179 days') && end < $(date +%s -d '181 days')))
 }
-for file in host.pem agent.pem; do check "$file lives a week" lives_a_week "$file"; done
+for file in host.pem agent.pem; do check "$file lives 180 days" lives_180_days "$file"; done
 check "the kubelet's bootstrap stands ready" test -s "$disk/etc/endstate/kubelet/bootstrap-kubeconfig"
 
 # --- what they may not do ---

@@ -33,6 +33,11 @@ void remove_new_fields(api::HostAssignmentStatus& status) {
   if (status.agent) status.agent->system_uuid = status.agent->kernel_version = {};
 }
 
+// The same for the CRDs of format 3. Returns false if the report had nothing that these lack.
+bool remove_newest_fields(api::HostAssignmentStatus& status) {
+  return status.agent && std::exchange(status.agent->certificate, std::nullopt);
+}
+
 // If the annotation can't be read, it is ignored: prefetching is a hint, and without it a change is delayed by some minutes at most.
 std::optional<api::Prefetch> prefetch_of(const api::HostAssignment& assignment) {
   const auto text = assignment.metadata.annotations.get(api::prefetch::annotation);
@@ -283,13 +288,8 @@ void HostAgent::send_report() {
         const auto now = env_.now().mono;
         if (result.error().reason == reconcile::undeclared_field && now >= old_schema_until_) {
           log_(Level::info, "the CRDs are older than the agent: fields that they don't have are not reported", {});
-          if (status_.agent && status_.agent->certificate) {
-            no_expiry_until_ = now + old_schema_lasts;
-            status_.agent->certificate.reset();
-            return send_report();
-          }
-          old_schema_until_ = now + old_schema_lasts;
-          remove_new_fields(status_);
+          (remove_newest_fields(status_) ? no_expiry_until_ : old_schema_until_) = now + old_schema_lasts;
+          if (now < old_schema_until_) remove_new_fields(status_);
           return send_report();
         }
         ++report_failures_;

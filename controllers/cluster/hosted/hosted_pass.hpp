@@ -62,6 +62,10 @@ void plan_writes(HostedPass& pass);
 // The same while the Cluster is paused: only what makes its pods stand still, or the rollback after an abort.
 void plan_paused_writes(HostedPass& pass);
 
+// server/, for the first half: the id of the settings that the API servers must have now, and the condition Encrypted.
+std::string plan_server_settings(HostedPass& pass);
+std::optional<HostedLine> encryption_line(const HostedInput& input);
+
 void record_release(HostedPass& pass);  // release/history.cpp, for the first half
 void plan_backups(HostedPass& pass);    // controllers/cluster/etcd/backups.cpp, for the second
 

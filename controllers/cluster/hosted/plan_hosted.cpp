@@ -26,8 +26,6 @@
 #include "controllers/cluster/hosted/release/abort.hpp"
 #include "controllers/cluster/hosted/release/kubelets.hpp"
 #include "controllers/cluster/hosted/release/release.hpp"
-#include "controllers/cluster/hosted/server/plan_encryption.hpp"
-#include "controllers/cluster/hosted/server/settings.hpp"
 
 namespace endstate::cluster {
 namespace {

@@ -29,7 +29,8 @@ using reconcile::Action, reconcile::kind_of, reconcile::Verb;
 
 constexpr std::size_t at(CaName ca) { return static_cast<std::size_t>(ca); }
 
-struct MetaCluster {
+// Its API server.
+struct MetaObjects {
   api::Cluster cluster;
   HostedFacts facts;
   reconcile::ConnectionState connection;
@@ -49,52 +50,6 @@ struct MetaCluster {
   std::string snapshot_job;                                                              // the last one that was created
   bool gone = false, volumes_kept = false;
   std::set<std::string> inside;  // names of the objects that the cluster loop has written in the hosted cluster
-
-  explicit MetaCluster(std::int64_t replicas = 3) {
-    cluster.metadata.name = "hz-a";
-    cluster.metadata.name_space = "prod";
-    cluster.metadata.uid = "u1";
-    cluster.metadata.resource_version = "1";
-    cluster.metadata.finalizers = {api::finalizer::cluster};
-    cluster.spec.control_plane.type = api::ControlPlaneType::hosted;
-    cluster.spec.control_plane.replicas = replicas;
-    cluster.spec.control_plane.etcd = api::Etcd{.replicas = replicas, .storage = {}};
-    cluster.spec.package_version = api::PackageVersionRef{"v1.33.1"};
-    api::ClusterNetwork network;
-    network.services.cidr_blocks = {"10.112.0.0/16"};
-    cluster.spec.cluster_network = network;
-    facts.synced = true;
-    facts.users.emplace();  // the cluster is in sight and has no Node
-    facts.synced = facts.nodes_known = true;
-    for (const auto* v : {"v1.33.1", "v1.34.4"}) add_package(v);
-  }
-  void add_package(const std::string& version) {
-    auto p = std::make_shared<api::ClusterPackageVersion>();
-    p->metadata.name = version;
-    p->spec.kubernetes_version = version;
-    p->spec.components.etcd.image = "r/etcd:3.6.4";
-    p->spec.components.kube_api_server.image = "r/kube-apiserver:" + version;
-    p->spec.components.kube_controller_manager.image = "r/kube-controller-manager:" + version;
-    p->spec.components.kube_scheduler.image = "r/kube-scheduler:" + version;
-    facts.packages[version] = p;
-  }
-
-  ClusterPlan plan() const {
-    ClusterSnapshot s;
-    s.cluster = std::make_shared<api::Cluster>(cluster);
-    s.connection = connection;
-    s.machines = machines;
-    s.hosted = facts;
-    const auto answer = [&](const char* name) {
-      return inside.contains(name) ? reconcile::Fact{} : reconcile::Fact{.body = reconcile::fail(reconcile::Code::not_found, name)};
-    };
-    s.admins_binding = answer("endstate:cluster-admins");
-    s.admins_record = answer("endstate-cluster-admins");
-    s.now = now;
-    return plan_in_full(s);
-  }
-
-  // ---- the API server ----
 
   std::string version() { return std::to_string(++versions); }
   CertificateFacts certificate(std::chrono::seconds life) {
@@ -331,6 +286,53 @@ struct MetaCluster {
       volume = changed;
     }
   }
+};
+
+struct MetaCluster : MetaObjects {
+  explicit MetaCluster(std::int64_t replicas = 3) {
+    cluster.metadata.name = "hz-a";
+    cluster.metadata.name_space = "prod";
+    cluster.metadata.uid = "u1";
+    cluster.metadata.resource_version = "1";
+    cluster.metadata.finalizers = {api::finalizer::cluster};
+    cluster.spec.control_plane.type = api::ControlPlaneType::hosted;
+    cluster.spec.control_plane.replicas = replicas;
+    cluster.spec.control_plane.etcd = api::Etcd{.replicas = replicas, .storage = {}};
+    cluster.spec.package_version = api::PackageVersionRef{"v1.33.1"};
+    api::ClusterNetwork network;
+    network.services.cidr_blocks = {"10.112.0.0/16"};
+    cluster.spec.cluster_network = network;
+    facts.synced = true;
+    facts.users.emplace();  // the cluster is in sight and has no Node
+    facts.synced = facts.nodes_known = true;
+    for (const auto* v : {"v1.33.1", "v1.34.4"}) add_package(v);
+  }
+  void add_package(const std::string& version) {
+    auto p = std::make_shared<api::ClusterPackageVersion>();
+    p->metadata.name = version;
+    p->spec.kubernetes_version = version;
+    p->spec.components.etcd.image = "r/etcd:3.6.4";
+    p->spec.components.kube_api_server.image = "r/kube-apiserver:" + version;
+    p->spec.components.kube_controller_manager.image = "r/kube-controller-manager:" + version;
+    p->spec.components.kube_scheduler.image = "r/kube-scheduler:" + version;
+    facts.packages[version] = p;
+  }
+
+  ClusterPlan plan() const {
+    ClusterSnapshot s;
+    s.cluster = std::make_shared<api::Cluster>(cluster);
+    s.connection = connection;
+    s.machines = machines;
+    s.hosted = facts;
+    const auto answer = [&](const char* name) {
+      return inside.contains(name) ? reconcile::Fact{} : reconcile::Fact{.body = reconcile::fail(reconcile::Code::not_found, name)};
+    };
+    s.admins_binding = answer("endstate:cluster-admins");
+    s.admins_record = answer("endstate-cluster-admins");
+    s.now = now;
+    return plan_in_full(s);
+  }
+
   void write(const Action& a, const ClusterPlan& p) {
     sent->add(a);
     if (a.guarded) REQUIRE(p.plan.permit);

@@ -10,8 +10,6 @@ namespace endstate::cluster {
 // made with the Secret as it is.
 bool plan_encryption(HostedPass& pass, bool settled);
 
-std::optional<HostedLine> encryption_line(const HostedInput& input);  // the condition Encrypted
-
 // Returns whether the change that runs only replaces the key.
 bool is_only_new_key(const std::optional<EncryptionState>& state);
 // Returns since when etcd must drop its plain text, or WallTime{}.

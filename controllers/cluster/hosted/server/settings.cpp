@@ -1,8 +1,12 @@
-#include "controllers/cluster/hosted/server/settings.hpp"
-
+// Releases a Cluster's authentication and audit to its API servers. Pure; a part of plan_hosted.
+//
+// The files are checked, copied into a Secret of their own (children/server_files.hpp), and tried. If the API servers don't become
+// available with them, they are rejected, and the ones before come back. Files that can't be read or used change nothing. A release of
+// another version goes first, so that a failure has one cause.
 #include "apis/v1alpha1/reasons/api_server.hpp"
 #include "controllers/cluster/hosted/children/secret_requests.hpp"
 #include "controllers/cluster/hosted/children/server_files.hpp"
+#include "controllers/cluster/hosted/hosted_pass.hpp"
 #include "controllers/cluster/hosted/plan_hosted.hpp"
 #include "controllers/cluster/hosted/server/sources.hpp"
 #include "controllers/common/cut.hpp"
@@ -37,7 +41,7 @@ class ServerSettingsPlanner {
       return wait(status_.current.str());
     }
     if (!wanted.files) return wait(servers_ ? mounted_ : status_.current.str());
-    const auto id = settings_id(*wanted.files);
+    auto id = settings_id(*wanted.files);
     if (status_.rejected.view() != id) status_.rejected = status_.message = {};
     if (servers_ && id == mounted_ && id != status_.current.view() && status_.rejected.empty()) judge();
     if (!status_.rejected.empty()) return rejected();

@@ -1,5 +1,3 @@
-#include "controllers/cluster/hosted/server/settings.hpp"
-
 #include <catch2/catch.hpp>
 
 #include "apis/v1alpha1/reasons/api_server.hpp"
