@@ -55,8 +55,9 @@ std::string waits_for(const Pod& pod, ControlPlanePart part) {
       const auto& waiting = c.state.waiting;
       const auto& last = c.last_state.terminated;
       const auto sidecar = list == &pod.status.init_container_statuses ? c.name.str() + ": " : std::string();
-      if (waiting && waiting->reason == "CrashLoopBackOff" && last && !last->message.empty())
-        return sidecar + "CrashLoopBackOff: " + last_line(last->message.view());
+      // Between two crashes it runs for a moment, and then is shown as terminated.
+      const bool crashes = waiting ? waiting->reason == "CrashLoopBackOff" : c.started == false && last && last->exit_code != 0;
+      if (crashes && last && !last->message.empty()) return sidecar + "CrashLoopBackOff: " + last_line(last->message.view());
     }
   auto why = waiting_of(pod);
   if (part == ControlPlanePart::etcd && why.find("anti-affinity") != std::string::npos)

@@ -35,6 +35,11 @@ TEST_CASE("a pod without a node is reported with the scheduler's message, and wi
                                           .state = {.waiting = reconcile::Waiting{.reason = "CrashLoopBackOff"}},
                                           .last_state = {.terminated = reconcile::Terminated{.message = "unknown flag: --x\n"}}}};
   CHECK(problem()->message == "sidecar: CrashLoopBackOff: unknown flag: --x");
+  auto& between_crashes = pod->status.init_container_statuses[0];
+  between_crashes.state = {.running = reconcile::Running{}};
+  between_crashes.last_state.terminated->exit_code = 1;
+  between_crashes.started = false;
+  CHECK(problem()->message == "sidecar: CrashLoopBackOff: unknown flag: --x");
 }
 
 }  // namespace endstate::cluster
