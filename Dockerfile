@@ -1,6 +1,6 @@
 # endstate-operator: docker build -t endstate/endstate-operator:0.1.0 .
 #
-# The image holds the operator, the plugin (for the console), the libraries that they name, and CA certificates: no shell, no package manager. It runs as user 65532 and writes nothing.
+# The image holds the operator, the plugin (for the console and backups) with tar, age and rclone, their libraries, and CA certificates: no shell, no package manager. It runs as user 65532.
 # `make image` makes the same without a Docker engine.
 FROM debian:12-slim AS build
 WORKDIR /endstate

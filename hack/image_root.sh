@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # image_root.sh FOLDER PROGRAM...: fills FOLDER with all that a container image of these programs holds, without shell or package manager.
 #
-# The programs go to /usr/local/bin; beside them the shared libraries that they name with their licences, the machine's CA certificates and
-# time zones, and the user 65532. The Dockerfile and the lane `hosted`, which has no Docker engine, both make their images of this folder.
+# The programs, and those that they start, go to /usr/local/bin; beside them the shared libraries that they name with their licences, the
+# machine's CA certificates and time zones, and the user 65532. The Dockerfile and the lanes, which have no Docker engine, use this folder.
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -13,8 +13,10 @@ root=$1
 shift
 
 mkdir -p "$root/usr/local/bin" "$root/etc/ssl/certs" "$root/tmp"
-held=() # packages whose code is in the image
-for program in "$@"; do
+# `held` are the packages whose code is in the image.
+mapfile -t helpers < <(for program in "$@"; do programs_run_by "$program"; done)
+mapfile -t held < <(packages_of "${helpers[@]}")
+for program in "$@" "${helpers[@]}"; do
   [[ -x $program ]] || fail "no program $program"
   ! ldd "$program" 2>/dev/null | grep -F 'not found' || fail "$program misses libraries"
   install -m 755 "$program" "$root/usr/local/bin/"

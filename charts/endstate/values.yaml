@@ -41,6 +41,11 @@ hostedControlPlanes:
     # They can take other people's addresses or publish DNS names, so allow only what your users need. Empty: none.
     annotations: []
 
+backups:
+  # Drills and restores need etcdutl, which Kubernetes' images of etcd lack. Unless a package has an etcdutlImage, they take it from this
+  # repository, with etcd's version as the tag (v3.6.5). Empty: from the image of etcd.
+  etcdutlRepository: gcr.io/etcd-development/etcd
+
 crds:
   # Set this to false if you install the CRDs with another tool. They must exist before the operator starts.
   install: true

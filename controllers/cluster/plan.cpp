@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/reasons/addons.hpp"
 #include "apis/v1alpha1/reasons/api_server.hpp"
+#include "apis/v1alpha1/reasons/backup.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
@@ -119,6 +120,8 @@ class ClusterStatusWriter {
     if (was_connected(*s_.cluster)) status_.blind = note_blind(s_.cluster->status.blind, s_.sight, s_.now);
     status_.blocked_by = blocked_by(link);
     set(api::condition::connected, link);
+    if (const auto& proof = s_.hosted.backups.proof)
+      set(api::condition::backup_proven, proof->holds ? yes(proof->reason, proof->message) : no(proof->reason, proof->message));
     rights_complete();
     if (admins_) set(api::condition::admins_bound, line(*admins_));
     machines();
@@ -358,6 +361,15 @@ reconcile::Action add_finalizer(const api::Cluster& c) {
                                          "it must not be deleted before what belongs to it");
 }
 
+// Its machines need the control plane that a restore has stopped.
+ClusterDeletionPlan end_restore_first(const ClusterSnapshot& s) {
+  auto held = plan_hosted({.cluster = *s.cluster, .facts = s.hosted, .connection = s.connection, .now = s.now});
+  ClusterDeletionPlan out{.actions = std::move(held.actions), .reason = api::reason::restoring, .message = held.control_plane.message};
+  out.permit = std::move(held.permit);
+  out.waits = true;
+  return out;
+}
+
 // Schedules the pass in which the current gap is long enough to be written, because no watch event will trigger it. Emits an event if the
 // gap is a jump of the clock.
 void look_for_gap(const ClusterSnapshot& s, ClusterPlan& out) {
@@ -408,7 +420,7 @@ ClusterPlan plan_in_full(const ClusterSnapshot& s) {
     if (is_off(s))
       deletion = {.actions = {}, .reason = api::reason::hosted_control_planes_off, .message = std::string(off_text), .stalled = true};
     else if (!is_paused(*s.cluster))
-      deletion = plan_delete(s);
+      deletion = is_held_by_restore(s.hosted) ? end_restore_first(s) : plan_delete(s);
     else
       deletion = {.actions = {}, .reason = api::reason::paused, .message = "it is paused: nothing of it is deleted", .stalled = true};
   }
@@ -438,6 +450,8 @@ ClusterPlan plan_in_full(const ClusterSnapshot& s) {
   for (auto& event : glass.events) out.plan.events.push_back(std::move(event));
   if (glass.again) reconcile::look_again(out.plan.again, *glass.again);
   if (!deletion.done) write_status(s, ClusterStatusWriter(s, deletion, hosted ? &*hosted : nullptr, asked).run(), out);
+  if (const auto& ends = s.hosted.backups.ends)
+    reconcile::look_again(out.plan.again, std::chrono::ceil<std::chrono::milliseconds>(*ends - s.now));
   look_for_gap(s, out);
   return out;
 }

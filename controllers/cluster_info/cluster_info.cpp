@@ -5,6 +5,7 @@
 
 #include "apis/v1alpha1/agent_lease.hpp"
 #include "apis/v1alpha1/cluster_info.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/common/elapsed.hpp"
 #include "controllers/common/indexes.hpp"
@@ -75,7 +76,7 @@ std::vector<InformedHost> informed_hosts(const reconcile::View& view, const api:
   for (auto& machine : view.by_index<api::Machine>("", machines_by_cluster, cluster.metadata.key().str())) {
     if (!machine->status.host_ref) continue;
     auto assignment = view.get<api::HostAssignment>(connection, {}, machine->status.host_ref->uid);
-    if (!assignment || !(assignment->spec.machine_uid == machine->metadata.uid) || is_wiped(*assignment)) continue;
+    if (!assignment || !(assignment->spec.machine_uid == api::identity_of(machine->metadata)) || is_wiped(*assignment)) continue;
     const auto lease = view.get<reconcile::Lease>(connection, api::system_namespace, api::agent_lease_name(assignment->metadata.name));
     const auto heard = lease ? lease->spec.renew_time.time : assignment->metadata.creation_timestamp.value_or(reconcile::WallTime{});
     out.push_back({std::move(machine), std::move(assignment), heard});

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/cluster_info.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/info.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/verdict.hpp"
@@ -96,7 +97,7 @@ InfoPace info_pace(const std::vector<InformedHost>& hosts, const api::ClusterInf
       case InfoState::died: ++died; break;
       case InfoState::failed: ++failed; break;
       case InfoState::waiting: {
-        out.chosen.push_back(host.machine->metadata.uid);
+        out.chosen.push_back(v1alpha1::identity_of(host.machine->metadata));
         const auto& had = host.assignment->spec.cluster_info;
         restarts = restarts || info_restarts(had ? &*had : nullptr, wanted);
       }

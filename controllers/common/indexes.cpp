@@ -1,5 +1,7 @@
 #include "controllers/common/indexes.hpp"
 
+#include "apis/v1alpha1/identity.hpp"
+
 namespace endstate {
 
 // hack/mutation.sh removes each check of a namespace in this file, and expects tests to fail.
@@ -15,7 +17,7 @@ const v1alpha1::ConsumerRef* claim_of(const v1alpha1::Host& h) {
 
 bool belongs_to(const v1alpha1::Host& h, const v1alpha1::Machine& m) {
   const auto* claim = claim_of(h);
-  return claim && claim->name_space == m.metadata.name_space && claim->uid == m.metadata.uid;
+  return claim && claim->name_space == m.metadata.name_space && claim->uid == v1alpha1::identity_of(m.metadata);
 }
 
 std::string owned_in(std::string_view name_space, std::string_view set_uid) { return path(name_space, set_uid); }
@@ -45,7 +47,7 @@ std::vector<reconcile::Ref<v1alpha1::Host>> hosts_claimed_by(const reconcile::Vi
 
 std::vector<reconcile::Ref<v1alpha1::Host>> hosts_named(const reconcile::View& view, std::string_view connection, std::string_view uid) {
   static constexpr auto by_uid =
-      reconcile::index<v1alpha1::Host>("uid", [](const v1alpha1::Host& h, auto& emit) { emit(h.metadata.uid.view()); });
+      reconcile::index<v1alpha1::Host>("uid", [](const v1alpha1::Host& h, auto& emit) { emit(v1alpha1::identity_of(h.metadata).view()); });
   auto hosts = view.by_index<v1alpha1::Host>("", by_uid, uid);
   std::erase_if(hosts, [&](const auto& h) { return !may_speak_of(connection, h->metadata.name_space); });
   return hosts;

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/machine.hpp"
 #include "reconcile/plan/guard.hpp"
 
@@ -15,7 +16,7 @@ inline reconcile::PermitRequest machine_permit(const v1alpha1::Machine& m, const
   return {.cluster = {m.metadata.name_space, m.spec.cluster_name},
           .operation = operation,
           .subject = m.metadata.key(),
-          .subject_uid = m.metadata.uid,
+          .subject_uid = v1alpha1::identity_of(m.metadata),
           .revision = revision,
           .attempt = attempt,
           .domain = host ? reconcile::Text(v1alpha1::failure_domain(host->spec.hardware)) : m.status.failure_domain,

@@ -12,6 +12,9 @@ inline constexpr std::string_view power_back_mark = "power back/";
 // The same for the patches that stop and resume the replacement of a control plane's pods, which had its permit.
 inline constexpr std::string_view standstill_mark = "standstill/";
 
+// The same for the patches that start a control plane again, which a restore has stopped with a permit.
+inline constexpr std::string_view restart_mark = "restart/";
+
 // The same for the empty patches with which a Hosted cluster's objects are encrypted again.
 inline constexpr std::string_view rewrite_mark = "rewrite/";
 // The same for the deletion of a Secret with settings that no API server has any more.

@@ -2,6 +2,7 @@
 #pragma once
 #include <string_view>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "controllers/common/indexes.hpp"
 #include "reconcile/cache/view.hpp"
@@ -33,7 +34,7 @@ inline constexpr reconcile::Index replacements =
 
 // Returns the open Repair of that Machine, or null. If there are several, it is the first by name: all loops choose the same one.
 inline reconcile::Ref<v1alpha1::Repair> open_repair_of(const reconcile::View& view, const v1alpha1::Machine& m) {
-  const auto all = view.by_index<v1alpha1::Repair>("", open_repairs, path(m.metadata.name_space, m.metadata.uid), 1);
+  const auto all = view.by_index<v1alpha1::Repair>("", open_repairs, path(m.metadata.name_space, v1alpha1::identity_of(m.metadata)), 1);
   return all.empty() ? reconcile::Ref<v1alpha1::Repair>() : all.front();
 }
 

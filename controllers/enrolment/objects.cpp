@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "apis/v1alpha1/enrolment.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/info.hpp"
 #include "controllers/common/cut.hpp"
@@ -184,14 +185,14 @@ namespace {
 RbacLocation beside(const api::Host& host, std::int64_t identity) {
   return {.connection = {},
           .name_space = host.metadata.name_space.str(),
-          .uid = host.metadata.uid.str(),
+          .uid = api::identity_of(host.metadata).str(),
           .identity = identity,
           .owners = owned_by_host(host)};
 }
 RbacLocation in_system(const api::Host& host, std::int64_t identity) {
   return {.connection = {},
           .name_space = std::string(api::system_namespace),
-          .uid = host.metadata.uid.str(),
+          .uid = api::identity_of(host.metadata).str(),
           .identity = identity,
           .host = host.metadata.key().str()};
 }
@@ -214,17 +215,19 @@ Action copy(const api::Host& host, const Secret& from, const std::string& name, 
 
 Action host_role(const api::Host& host, std::int64_t identity, std::uint8_t stage) {
   std::vector<PolicyRule> rules{rule("endstate.dev", "hosts", host.metadata.name, {"get"})};
-  if (identity == 0) rules.push_back(reads_hand_over(host.metadata.uid));
+  if (identity == 0) rules.push_back(reads_hand_over(api::identity_of(host.metadata)));
   return role(kind_of<reconcile::Role>, beside(host, identity), std::move(rules), stage);
 }
 Action host_binding(const api::Host& host, std::int64_t identity, std::uint8_t stage) {
   return binding(kind_of<reconcile::RoleBinding>, "Role", beside(host, identity), stage);
 }
 Action copy_token(const api::Host& host, const Secret& from, std::uint8_t stage) {
-  return copy(host, from, names::token_secret(host.metadata.uid), {names::wanted, names::token_expires, names::identity}, stage);
+  return copy(host, from, names::token_secret(api::identity_of(host.metadata)), {names::wanted, names::token_expires, names::identity},
+              stage);
 }
 Action copy_hand_over(const api::Host& host, const Secret& from, std::uint8_t stage) {
-  return copy(host, from, names::hand_over_secret(host.metadata.uid), {names::claimed_by, names::cluster, names::enrolled}, stage);
+  return copy(host, from, names::hand_over_secret(api::identity_of(host.metadata)), {names::claimed_by, names::cluster, names::enrolled},
+              stage);
 }
 // Deletes any Secret of that name. Its uid isn't known, but the name contains the uid of the Host.
 Action remove_copy(const api::Host& host, const std::string& name, std::uint8_t stage) {
@@ -236,7 +239,7 @@ Action remove_copy(const api::Host& host, const std::string& name, std::uint8_t 
 // ---- in endstate-system ----
 
 Action system_role(const api::Host& host, std::int64_t identity, std::uint8_t stage) {
-  return role(kind_of<reconcile::Role>, in_system(host, identity), {reads_hand_over(host.metadata.uid)}, stage);
+  return role(kind_of<reconcile::Role>, in_system(host, identity), {reads_hand_over(api::identity_of(host.metadata))}, stage);
 }
 Action system_binding(const api::Host& host, std::int64_t identity, std::uint8_t stage) {
   return binding(kind_of<reconcile::RoleBinding>, "Role", in_system(host, identity), stage);
@@ -244,7 +247,7 @@ Action system_binding(const api::Host& host, std::int64_t identity, std::uint8_t
 
 // If a Secret of that name exists already, the create fails, and the next pass looks at that one.
 Action enrolment_secret(const api::Host& host, std::string_view request_id, WallTime now, std::uint8_t stage) {
-  const auto& uid = host.metadata.uid;
+  const auto& uid = api::identity_of(host.metadata);
   TokenRequest request{.make = TokenSecret::enrolment, .object = {.metadata = system_metadata(host, names::token_secret(uid))}};
   auto& annotations = request.object.metadata.annotations;
   annotations.set(names::wanted, request_id);
@@ -254,7 +257,7 @@ Action enrolment_secret(const api::Host& host, std::string_view request_id, Wall
 }
 
 Action hand_over(const EnrolmentInput& in, std::int64_t identity, std::string_view enrolled, WallTime now, std::uint8_t stage) {
-  const auto& uid = in.host->metadata.uid;
+  const auto& uid = api::identity_of(in.host->metadata);
   TokenRequest request{.make = TokenSecret::hand_over, .object = {.metadata = system_metadata(*in.host, names::hand_over_secret(uid))}};
   const auto& meta = request.object.metadata;
   auto& annotations = request.object.metadata.annotations;
@@ -298,7 +301,7 @@ namespace {
 RbacLocation in_business(const EnrolmentInput& in, std::int64_t identity, bool put) {
   return {.connection = in.connection,
           .name_space = {},
-          .uid = in.host->metadata.uid.str(),
+          .uid = api::identity_of(in.host->metadata).str(),
           .identity = identity,
           .owners = owned_by_assignment(*in.assignment),
           .put = put};
@@ -307,7 +310,8 @@ RbacLocation in_business(const EnrolmentInput& in, std::int64_t identity, bool p
 }  // namespace
 
 Action business_role(const EnrolmentInput& in, std::int64_t identity, bool put, std::uint8_t stage) {
-  return role(kind_of<reconcile::ClusterRole>, in_business(in, identity, put), {reads_assignment(in.host->metadata.uid)}, stage);
+  return role(kind_of<reconcile::ClusterRole>, in_business(in, identity, put), {reads_assignment(api::identity_of(in.host->metadata))},
+              stage);
 }
 std::string secret_files_hash(const EnrolmentInput& in) {
   std::string all;
@@ -320,11 +324,12 @@ std::vector<Action> copy_secret_files(const EnrolmentInput& in, std::int64_t ide
   namespace files = api::secret_files;
   const auto& host = in.host->metadata;
   const auto at = in_business(in, identity, true);
-  std::vector<Action> out{act(write::Delete{}, kind_of<Secret>, in.connection, files::name_space, files::name(host.uid), 0)};
+  std::vector<Action> out{act(write::Delete{}, kind_of<Secret>, in.connection, files::name_space, files::name(api::identity_of(host)), 0)};
   out.back().why = "the packages of host " + host.name.str() + " refer to other Secrets now";
-  RoleObject role{role_metadata(at), {reads_assignment(host.uid)}};
+  RoleObject role{role_metadata(at), {reads_assignment(api::identity_of(host))}};
   if (!in.secret_files.empty()) {
-    TokenRequest request{.make = TokenSecret::files, .object = {.metadata = labelled(files::name_space, files::name(host.uid))}};
+    TokenRequest request{.make = TokenSecret::files,
+                         .object = {.metadata = labelled(files::name_space, files::name(api::identity_of(host)))}};
     request.object.metadata.owner_references = at.owners;
     std::vector<reconcile::Key> from;
     for (const auto& key : in.secret_files) {
@@ -334,7 +339,7 @@ std::vector<Action> copy_secret_files(const EnrolmentInput& in, std::int64_t ide
     }
     out.push_back(create_secret(request, std::move(from), 1, "copy the Secrets of its packages for host " + host.name.str()));
     out.back().cluster = in.connection;
-    role.rules.push_back(rule("", "secrets", files::name(host.uid), {"get"}));
+    role.rules.push_back(rule("", "secrets", files::name(api::identity_of(host)), {"get"}));
     role.metadata.annotations.set(files::copied, secret_files_hash(in));
   }
   out.push_back(put(kind_of<reconcile::ClusterRole>, at, std::move(role), 2));
@@ -358,7 +363,7 @@ Action publish_token(const api::Host& host, const Secret& from, std::string conn
   TokenRequest request{.make = TokenSecret::bootstrap, .object = {.metadata = labelled(names::bootstrap_namespace, bootstrap_name(from))}};
   if (owner) request.object.metadata.owner_references = owned_by_assignment(*owner);
   request.expires = from.metadata.annotations.get(names::token_expires);
-  request.extra_groups = std::string(names::token_group) + "," + names::token_group_of(host.metadata.uid);
+  request.extra_groups = std::string(names::token_group) + "," + names::token_group_of(api::identity_of(host.metadata));
   auto a = create_secret(request, {from.metadata.key()}, stage, "let the API server know the token of host " + host.metadata.name.str());
   a.operation = write::Create{.or_exists = true};
   a.cluster = std::move(connection);

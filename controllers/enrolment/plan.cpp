@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "apis/v1alpha1/enrolment.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/info.hpp"
@@ -132,9 +133,8 @@ class EnrolmentPlanner {
   void enrolled_by(const EnrolmentRequest& r) {
     std::int64_t number = 0;
     if (r.facts)
-      for (const auto& o : r.facts->organizations) number = std::max(number, names::identity_in(o, host_.metadata.uid).value_or(0));
-    if (number > 0 && identity_ == 0)
-      out_.act(remove_copy(host_, names::hand_over_secret(host_.metadata.uid), 1));  // a newer agent doesn't read it
+      for (const auto& o : r.facts->organizations) number = std::max(number, names::identity_in(o, uid_).value_or(0));
+    if (number > 0 && identity_ == 0) out_.act(remove_copy(host_, names::hand_over_secret(uid_), 1));  // a newer agent doesn't read it
     identity_ = std::max(identity_, number);
     drop_condition(api::condition::enrolled);
     condition(api::condition::enrolled, ConditionStatus::true_, api::reason::enrolled, "");
@@ -147,7 +147,7 @@ class EnrolmentPlanner {
   }
   void close(std::string why) {
     out_.act(withdraw_token(*in_.token, {}, 1));
-    out_.act(remove_copy(host_, names::token_secret(host_.metadata.uid), 1));
+    out_.act(remove_copy(host_, names::token_secret(uid_), 1));
     out_.act(remove_secret(*in_.token, 2, std::move(why)));
   }
   void open(const std::string& request_id, const reconcile::Secret* secret) {
@@ -155,7 +155,7 @@ class EnrolmentPlanner {
     if (!secret) return out_.act(enrolment_secret(host_, request_id, now_, 1));
     out_.act(publish_token(host_, *secret, {}, nullptr, 0));
     if (!is_published(*secret)) {
-      out_.act(remove_copy(host_, names::token_secret(host_.metadata.uid), 0));
+      out_.act(remove_copy(host_, names::token_secret(uid_), 0));
       out_.act(copy_token(host_, *secret, 1));
       out_.act(mark_published(*secret, 2));
     }
@@ -199,7 +199,7 @@ class EnrolmentPlanner {
   // An older agent reads a copy in the namespace of its Host.
   bool needs_copy() const { return identity_ == 0; }
   void take_back(const reconcile::Secret* secret, std::string why) {
-    if (needs_copy()) out_.act(remove_copy(host_, names::hand_over_secret(host_.metadata.uid), 1));
+    if (needs_copy()) out_.act(remove_copy(host_, names::hand_over_secret(uid_), 1));
     if (secret) out_.act(remove_secret(*secret, 2, std::move(why)));
   }
   // Also deletes its token in the cluster, because not every cluster deletes tokens that have expired.
@@ -249,7 +249,7 @@ class EnrolmentPlanner {
   void publish(const reconcile::Secret& secret, bool own) {
     if (!own) out_.act(publish_token(host_, secret, in_.connection, in_.assignment.get(), 0));
     if (needs_copy()) {
-      out_.act(remove_copy(host_, names::hand_over_secret(host_.metadata.uid), 0));
+      out_.act(remove_copy(host_, names::hand_over_secret(uid_), 0));
       out_.act(copy_hand_over(host_, secret, 1));
     }
     out_.act(mark_published(secret, 2));
@@ -315,6 +315,7 @@ class EnrolmentPlanner {
 
   const EnrolmentInput& in_;
   const api::Host& host_;
+  const Text uid_ = api::identity_of(host_.metadata);
   const WallTime now_;
   std::vector<Condition> conditions_;
   api::HostPhase phase_{};

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "apis/v1alpha1/enrolment.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "controllers/enrolment/objects.hpp"
 #include "reconcile/kube/rbac.hpp"
 
@@ -49,7 +50,7 @@ class RequestPlanner {
   // Returns why its Node can't get certificates now, or "". The Node's own annotations don't count, because a kubelet may write them.
   std::string node_problem(bool trusts_node) const {
     if (!in_.seen) return "cluster " + in_.cluster + " can't be seen now";
-    if (!(in_.host_ref == host_.metadata.uid)) return "its Machine's status doesn't name this Host yet";
+    if (!(in_.host_ref == api::identity_of(host_.metadata))) return "its Machine's status doesn't name this Host yet";
     const std::string node = "Node " + in_.assignment->spec.node_name.str();
     if (in_.name_shared) return node + " is another host's too: two active HostAssignments have that name";
     if (!trusts_node && in_.node && !(in_.node->metadata.uid == in_.node_ref) && !(in_.node->metadata.uid == in_.adopted))
@@ -73,7 +74,7 @@ class RequestPlanner {
   }
 
   RequestingHost facts_in(const std::string& connection) const {
-    RequestingHost f{.uid = host_.metadata.uid.str(), .name = host_.metadata.name.str(), .address = host_.spec.address.str()};
+    RequestingHost f{.uid = api::identity_of(host_.metadata).str(), .name = host_.metadata.name.str(), .address = host_.spec.address.str()};
     f.identity = identity_;
     f.meta = connection.empty();
     if (f.meta && is_valid(in_.token.get(), now_)) {

@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "apis/v1alpha1/change_budget.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
@@ -49,7 +50,7 @@ std::uint64_t short_id(std::string_view id) {
 // ---- locks ----
 
 std::optional<Lock> GuardedFleet::find_lock(const api::Machine& m) const {
-  const auto& uid = m.metadata.uid;
+  const auto& uid = api::identity_of(m.metadata);
   const auto& domain = m.status.failure_domain;
   if (const auto& op = m.status.operation)
     return Lock{.id = op->id, .operation = operation_of(*op), .domain = domain, .start = op->start_time, .deadline = op->deadline};
@@ -83,7 +84,7 @@ void GuardedFleet::count(const Lock& lock, std::int64_t sign) {
 }
 
 void GuardedFleet::count(const Member& m, std::int64_t sign) {
-  const auto& uid = m.machine->metadata.uid;
+  const auto& uid = api::identity_of(m.machine->metadata);
   if (m.wanted) {
     wanted_ += sign;
     const auto at = wanted_in_.try_emplace(m.machine->status.failure_domain).first;
@@ -109,8 +110,8 @@ void GuardedFleet::name(const Member& member, bool is) {
     if (id.empty()) return;
     const auto key = short_id(id);
     if (is) {
-      named_[key] = m.metadata.uid;
-    } else if (const auto at = named_.find(key); at != named_.end() && at->second == m.metadata.uid) {
+      named_[key] = api::identity_of(m.metadata);
+    } else if (const auto at = named_.find(key); at != named_.end() && at->second == api::identity_of(m.metadata)) {
       named_.erase(at);
     }
   };
@@ -123,7 +124,7 @@ void GuardedFleet::name(const Member& member, bool is) {
 
 void GuardedFleet::put(Ref<api::Machine> machine) {
   const auto& m = *machine;
-  const Text uid = m.metadata.uid;
+  const Text uid = api::identity_of(m.metadata);
   remove_machine(uid);
   Member member{.machine = machine, .lock = find_lock(m)};
   member.wanted = !m.metadata.deleting();
@@ -152,15 +153,15 @@ void GuardedFleet::refresh(const Text& uid) {
 }
 
 void GuardedFleet::put(const api::Host& host) {
-  remove_host(host.metadata.uid);
+  remove_host(api::identity_of(host.metadata));
   const auto grant = host.metadata.annotations.get(api::annotation::grant);
   const auto* claim = claim_of(host);
   if (!claim || grant.empty()) return;
   const Text machine = claim->uid;
-  claims_[host.metadata.uid] = {machine, grant, Text(api::failure_domain(host.spec.hardware))};
+  claims_[api::identity_of(host.metadata)] = {machine, grant, Text(api::failure_domain(host.spec.hardware))};
   // A machine may have claimed two hosts, if a reply was lost. The same one counts in whatever order they are seen.
-  const auto at = claimed_.try_emplace(machine, host.metadata.uid).first;
-  if (host.metadata.uid < at->second) at->second = host.metadata.uid;
+  const auto at = claimed_.try_emplace(machine, api::identity_of(host.metadata)).first;
+  if (api::identity_of(host.metadata) < at->second) at->second = api::identity_of(host.metadata);
   refresh(machine);
 }
 
@@ -233,7 +234,7 @@ bool GuardedFleet::under_way(std::string_view id) const {
   for (const auto& lock : plane_)
     if (lock.id == id) return true;
   const auto* m = named_by(short_id(id));
-  const auto* member = m ? find(m->metadata.uid) : nullptr;
+  const auto* member = m ? find(api::identity_of(m->metadata)) : nullptr;
   return member && member->lock && member->lock->id == id;
 }
 

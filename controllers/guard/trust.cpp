@@ -4,6 +4,7 @@
 #include <set>
 
 #include "apis/v1alpha1/guard_ledger.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "controllers/common/operation_name.hpp"
 #include "controllers/guard/digest.hpp"
@@ -55,7 +56,7 @@ std::optional<Distrust> find_newer_operation(const api::GuardLedgerStatus& ledge
     if (found) return;
     const auto& machine = *member.machine;
     for (const auto& begun : begun_on(machine))
-      if (begun.start > ledger.time + slack && !known.contains(begun.id.view()) && was_granted(begun, machine.metadata.uid))
+      if (begun.start > ledger.time + slack && !known.contains(begun.id.view()) && was_granted(begun, api::identity_of(machine.metadata)))
         found = Distrust{api::reason::ledger_old, "it was written at " + reconcile::format_rfc3339(ledger.time) +
                                                       " and doesn't know the grant by which machine " + machine.metadata.name.str() +
                                                       " began at " + reconcile::format_rfc3339(begun.start)};

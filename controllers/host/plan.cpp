@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/host.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/bmc/fenced_host.hpp"
@@ -58,8 +59,10 @@ class OrphanPlanner {
     if (!s_.machine) return false;
     if (!s_.machine->body) return s_.machine->body.error().code == reconcile::Code::not_found;
     const auto found = nlohmann::json::parse(*s_.machine->body, nullptr, false);
-    const auto uid = found.is_object() ? reconcile::text_at(found.value("metadata", nlohmann::json::object()), "uid") : std::string();
-    return !uid.empty() && uid != s_.missing->uid.view();
+    const auto meta = found.is_object() ? found.value("metadata", nlohmann::json::object()) : nlohmann::json::object();
+    const auto uid = reconcile::text_at(meta, "uid");
+    const auto former = reconcile::text_at(meta.value("annotations", nlohmann::json::object()), api::annotation::identity_uid);
+    return !uid.empty() && uid != s_.missing->uid.view() && former != s_.missing->uid.view();
   }
 
   void decide() {

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/package_values.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
@@ -26,7 +27,7 @@ NodeIs owner_of_node(const Pass& p) {
   if (p.machine.metadata.annotations.get(api::annotation::adopt_node) == meta.uid.view()) return NodeIs::ours;
   const auto& annotations = meta.annotations;
   if (annotations.has(api::annotation::machine_uid))
-    return annotations.get(api::annotation::machine_uid) == p.machine.metadata.uid.view() ? NodeIs::ours : NodeIs::foreign;
+    return annotations.get(api::annotation::machine_uid) == api::identity_of(p.machine.metadata).view() ? NodeIs::ours : NodeIs::foreign;
   // It is ours if the kubelet registered it after the host was assigned to this machine. A Node that existed before isn't. If the status
   // has a Node or its addresses, an earlier assignment may have been lost. The same holds for a claimed Host's Node with endstate's taint.
   const bool had_node = known || !p.machine.status.addresses.empty() || (p.in.host && has_taint(*node, api::taint::not_ready));
@@ -91,7 +92,7 @@ void compare(Pass& p, const api::HostAssignment& a) {
   if (!same_slots) p.disruption = api::Disruption::restart_service;  // the version of a removed package may be gone, and with it its answer
   for (const Package& w : want) {
     const auto h = std::find_if(have.begin(), have.end(), [&](const auto& x) { return x.name == w.slot; });
-    if (!w.version || (h != have.end() && h->version.uid == w.version->metadata.uid)) continue;
+    if (!w.version || (h != have.end() && h->version.uid == api::identity_of(w.version->metadata))) continue;
     p.differs = true;
     p.disruption = std::max(p.disruption, disruption_for(p, w));
   }
@@ -200,10 +201,11 @@ Result<reconcile::Labels> package_values(const MachineInput& in) {
 void assess(Pass& p) {
   p.revision = desired_revision(p.machine);
   const auto* a = p.in.assignment.get();
-  if (a && a->spec.machine_uid == p.machine.metadata.uid) p.assignment = a;
+  if (a && a->spec.machine_uid == api::identity_of(p.machine.metadata)) p.assignment = a;
   p.node_is = owner_of_node(p);
   // The mark means that the Node was opened, even if the status doesn't say so yet.
-  const bool marked = p.in.node && p.in.node->metadata.annotations.get(api::annotation::machine_uid) == p.machine.metadata.uid.view();
+  const bool marked =
+      p.in.node && p.in.node->metadata.annotations.get(api::annotation::machine_uid) == api::identity_of(p.machine.metadata).view();
   p.in_service = was_in_service(p.machine) || (p.node_is == NodeIs::ours && marked);
   for (const Package& package : p.in.packages)
     if (!package.version)
@@ -228,7 +230,7 @@ void assess(Pass& p) {
   if (p.differs && change_needs_reboot(p)) p.disruption = api::Disruption::reboot;
   if (p.differs || !p.assignment) assess_values(p);
   if (p.in.host) {
-    p.status.host_ref = {p.in.host->metadata.name, p.in.host->metadata.uid};
+    p.status.host_ref = {p.in.host->metadata.name, api::identity_of(p.in.host->metadata)};
     p.status.failure_domain = api::failure_domain(p.in.host->spec.hardware);
   }
 }

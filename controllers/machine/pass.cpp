@@ -4,6 +4,7 @@
 #include <charconv>
 #include <stdexcept>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/prefetch.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
@@ -125,7 +126,7 @@ api::ResolvedPackage resolve(const Package& package) {
   api::ResolvedPackage r;
   r.name = package.slot;
   r.spec.raw = encode(package.version->spec);
-  r.version = {package.name, package.version->metadata.uid, reconcile::hash_of(r.spec.raw)};
+  r.version = {package.name, api::identity_of(package.version->metadata), reconcile::hash_of(r.spec.raw)};
   return r;
 }
 
@@ -159,8 +160,8 @@ void Pass::assign(std::uint8_t stage, std::string_view grant, std::optional<std:
 // The Host on which the machine runs or ran: the claimed one, else the one in its status.
 namespace {
 Text host_uid_of(const MachineInput& in) {
-  if (in.host) return in.host->metadata.uid;
-  return in.candidate ? in.candidate->metadata.uid : in.machine->status.host_ref ? in.machine->status.host_ref->uid : Text();
+  if (in.host) return api::identity_of(in.host->metadata);
+  return in.candidate ? api::identity_of(in.candidate->metadata) : in.machine->status.host_ref ? in.machine->status.host_ref->uid : Text();
 }
 }  // namespace
 
@@ -193,7 +194,7 @@ void Pass::put_assignment(api::HostAssignment a, std::uint8_t stage, std::string
   a.metadata.labels.set(api::label::cluster_name, machine.spec.cluster_name);
   a.metadata.annotations.set(api::annotation::machine, key());
   a.metadata.annotations.erase(api::prefetch::annotation);  // the host fetches what it is assigned anyway
-  a.spec.machine_uid = machine.metadata.uid;
+  a.spec.machine_uid = api::identity_of(machine.metadata);
   if (const auto& host = in.host ? in.host : in.candidate; host) a.spec.identity = host->status.identity;  // who may report
   // Its name is the host's uid. So if a create is repeated, the object that exists is the one of the first try.
   write::Operation operation = assignment ? write::Operation(write::Update{a}) : write::Create{a, true};

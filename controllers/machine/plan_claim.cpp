@@ -1,6 +1,7 @@
 // A machine without a host claims one and creates its assignment. The guard is asked first, so a machine that is refused holds no host. The
 // claim is the lock of the creation: it names the grant, and is a compare-and-swap on the Host. If two machines claim the same Host, one of
 // them gets a 409, sees that the Host is taken, and chooses again.
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/machine/pass.hpp"
@@ -14,8 +15,10 @@ namespace {
 
 void claim(Pass& p, const api::Host& host, std::string_view grant, bool guarded) {
   p.check_namespace(host);
-  const api::ConsumerRef consumer{
-      .kind = "Machine", .name_space = p.machine.metadata.name_space, .name = p.machine.metadata.name, .uid = p.machine.metadata.uid};
+  const api::ConsumerRef consumer{.kind = "Machine",
+                                  .name_space = p.machine.metadata.name_space,
+                                  .name = p.machine.metadata.name,
+                                  .uid = api::identity_of(p.machine.metadata)};
   std::vector<Text> finalizers = host.metadata.finalizers;
   if (!host.metadata.has_finalizer(api::finalizer::claimed)) finalizers.push_back(api::finalizer::claimed);
   MergePatch changes;

@@ -7,6 +7,7 @@
 // removed when it comes back (plan_remains).
 #include <algorithm>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
@@ -308,7 +309,7 @@ bool was_given_up(const MachineRemains& r) {
 bool was_succeeded(const MachineRemains& r) {
   if (!r.successor || !belongs_to(*r.host, *r.successor) || !(r.successor->spec.cluster_name == r.cluster.name)) return false;
   const auto& status = r.successor->status;
-  return status.host_ref && status.host_ref->uid == r.host->metadata.uid &&
+  return status.host_ref && status.host_ref->uid == api::identity_of(r.host->metadata) &&
          r.successor->metadata.creation_timestamp > r.assignment->metadata.creation_timestamp &&
          status.assignment_sequence.value_or(0) > r.assignment->spec.sequence.value_or(0);
 }

@@ -6,6 +6,7 @@
 // change to come back. So it is informed at once and without a lock, whatever else is done to it.
 #include <algorithm>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/info.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/cluster_info/info_pace.hpp"
@@ -216,7 +217,7 @@ bool begin_info(Pass& p) {
   if (!a.status.cluster_info || is_informed(a, *wanted)) return false;  // the agent doesn't support it, or is working on it
   const auto& chosen = p.in.info_pace.chosen;
   const bool quiet = !p.machine.status.operation && p.gates_status == ConditionStatus::true_;
-  if (quiet && std::binary_search(chosen.begin(), chosen.end(), p.machine.metadata.uid)) {
+  if (quiet && std::binary_search(chosen.begin(), chosen.end(), api::identity_of(p.machine.metadata))) {
     begin_info_change(p);
     return true;
   }

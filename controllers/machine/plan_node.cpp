@@ -9,6 +9,7 @@
 // that an update or a rollback of the machine can end meanwhile.
 #include <algorithm>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/refusals.hpp"
@@ -133,7 +134,7 @@ void put_marks(const Pass& p, JsonPatch& patch) {
   const auto& meta = p.in.node->metadata;
   MapPatch annotations{patch, "/metadata/annotations", meta.annotations, meta.resource_version};
   annotations.set(api::annotation::machine, p.key());
-  annotations.set(api::annotation::machine_uid, p.machine.metadata.uid);
+  annotations.set(api::annotation::machine_uid, api::identity_of(p.machine.metadata));
   if (!patch.empty()) annotations.drop(api::annotation::owned);  // the record of an older version; that alone is no reason for a write
 }
 
@@ -145,7 +146,8 @@ void put_provider_id(const Pass& p, JsonPatch& patch) {
   if (!node.spec.provider_id.empty() || !p.machine.spec.provider_id.empty()) return;
   if (has_taint(node, "node.cloudprovider.kubernetes.io/uninitialized")) return;
   const auto& meta = p.machine.metadata;
-  patch.add("/spec/providerID", "endstate://" + meta.name_space.str() + "/" + node.metadata.name.str() + "/" + meta.uid.str());
+  patch.add("/spec/providerID",
+            "endstate://" + meta.name_space.str() + "/" + node.metadata.name.str() + "/" + api::identity_of(meta).str());
 }
 
 Action node_patch(const Pass& p, const JsonPatch& patch, std::string why) {
@@ -306,7 +308,7 @@ bool is_open(const Pass& p) {
   if (p.node_is != NodeIs::ours) return false;
   const Node& node = *p.in.node;
   return !has_taint(node, api::taint::not_ready) && !has_taint(node, api::taint::isolated) && !cordoned_by_us(node) &&
-         node.metadata.annotations.get(api::annotation::machine_uid) == p.machine.metadata.uid.view();
+         node.metadata.annotations.get(api::annotation::machine_uid) == api::identity_of(p.machine.metadata).view();
 }
 
 bool node_waits(Pass& p) {

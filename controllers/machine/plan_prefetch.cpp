@@ -2,6 +2,7 @@
 // asked yet. So a download that takes long or fails uses up no budget, and keeps no node closed.
 #include <algorithm>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/prefetch.hpp"
 #include "controllers/machine/pass.hpp"
 #include "reconcile/json/encode.hpp"
@@ -25,7 +26,7 @@ api::Prefetch desired_prefetch(const Pass& p) {
   const auto& have = p.assignment->spec.packages;
   for (const Package& package : p.in.packages) {
     if (!package.version) continue;
-    const auto& uid = package.version->metadata.uid;
+    const auto& uid = api::identity_of(package.version->metadata);
     if (std::any_of(have.begin(), have.end(), [&](const auto& h) { return h.version.uid == uid; })) continue;
     if (brings_patches(package)) out.patches.push_back({uid, *package.version->spec.install});
     const auto artifacts = artifacts_of(package.version->spec);

@@ -2,6 +2,7 @@
 // is written when it has lasted for a while, so that a machine that comes up fast costs one write.
 #include <algorithm>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/machine/pass.hpp"
@@ -77,10 +78,11 @@ void show_packages(Pass& p) {
     api::MachinePackageStatus s;
     s.name = package.slot;
     const auto have = assigned(p, package.slot);
-    if (package.version && have && have->uid == package.version->metadata.uid)
+    if (package.version && have && have->uid == api::identity_of(package.version->metadata))
       s.desired = have;
     else if (package.version)
-      s.desired = api::PackageIdentity{package.name, package.version->metadata.uid, {}};  // the digest is computed when it is assigned
+      s.desired = api::PackageIdentity{
+          package.name, api::identity_of(package.version->metadata), {}};  // the digest is computed when it is assigned
     const auto* report = report_of(p, package.slot);
     if (report) {
       s.actual = report->actual;

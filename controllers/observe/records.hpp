@@ -2,6 +2,7 @@
 #pragma once
 #include <vector>
 
+#include "apis/v1alpha1/backup.hpp"
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine.hpp"
@@ -23,6 +24,7 @@ struct Records {  // all objects of these kinds in the meta cluster
   std::vector<reconcile::Ref<v1alpha1::Repair>> repairs;
   std::vector<reconcile::Ref<v1alpha1::RepairPolicy>> policies;
   std::vector<reconcile::Ref<v1alpha1::ReleaseChannel>> channels{};
+  std::vector<reconcile::Ref<v1alpha1::BackupTarget>> targets{};
 };
 
 }  // namespace endstate::observe

@@ -6,12 +6,14 @@
 #include <limits>
 #include <unordered_map>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/host.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
 #include "controllers/model/consent.hpp"
 #include "controllers/model/verdict.hpp"
+#include "controllers/observe/backup_metrics.hpp"
 #include "controllers/observe/channel_metrics.hpp"
 #include "controllers/observe/family.hpp"
 #include "controllers/observe/repair_metrics.hpp"
@@ -189,7 +191,8 @@ struct ExpiryFamilies {
 void count_expiries(const Records& in, ExpiryFamilies& out) {
   std::unordered_map<std::string_view, const api::CertificatePeriod*> by_host;
   for (const auto& h : in.hosts)
-    if (const auto& agent = h->status.agent; agent && agent->certificate) by_host[h->metadata.uid.view()] = &*agent->certificate;
+    if (const auto& agent = h->status.agent; agent && agent->certificate)
+      by_host[api::identity_of(h->metadata).view()] = &*agent->certificate;
   if (by_host.empty()) return;
   std::map<std::pair<std::string_view, std::string_view>, const api::CertificatePeriod*> first;
   for (const auto& m : in.machines) {
@@ -266,6 +269,7 @@ void count_conditions(const Records& in, ConditionFamilies& out) {
   }
   for (const auto& s : in.sets) add_stalled(out.stalled, "MachineSet", s->metadata, s->status.conditions);
   for (const auto& b : in.budgets) add_stalled(out.stalled, "ChangeBudget", b->metadata, b->status.conditions);
+  for (const auto& t : in.targets) add_stalled(out.stalled, "BackupTarget", t->metadata, t->status.conditions);
   for (const auto& p : in.policies) add_stalled(out.stalled, "RepairPolicy", p->metadata, p->status.conditions);
   for (const auto& s : in.sources) {
     add_stalled(out.stalled, "MetricSource", s->metadata, s->status.conditions);
@@ -321,7 +325,7 @@ std::vector<GaugeFamily> state_metrics(const Records& records) {
                   &hosted.in_use,
                   &hosted.quota})
     out.push_back(std::move(f->out));
-  for (const auto count : {repair_metrics, channel_metrics}) std::ranges::move(count(records), std::back_inserter(out));
+  for (const auto count : {backup_metrics, repair_metrics, channel_metrics}) std::ranges::move(count(records), std::back_inserter(out));
   return out;
 }
 

@@ -59,6 +59,7 @@ EncryptionStep retiring(const EncryptionInput& in) {
   for (auto key = keys.begin() + 1; key != keys.end(); ++key)
     if (key->replaced == reconcile::WallTime{}) key->replaced = in.now;
   const auto is_unused = [&](const EncryptionKey& key) {
+    if (in.oldest_backup && *in.oldest_backup <= key.replaced) return false;
     return std::ranges::none_of(in.snapshots, [&](reconcile::WallTime taken) { return taken >= key.made && taken <= key.replaced; });
   };
   if (keys.size() > 2) keys.erase(std::remove_if(keys.begin() + 2, keys.end(), is_unused), keys.end());

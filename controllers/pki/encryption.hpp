@@ -6,7 +6,7 @@
 //   Switch    it is written with
 //   Rewrite   every object is written again
 //   Compact   only if etcd had plain text: its history is compacted, and its files are defragmented
-//   Retire    keys go that neither an object nor a snapshot needs. The one before the newest always stays
+//   Retire    keys go that no object, snapshot or backup needs. The one before the newest always stays
 // Plain text can always be read, so that a snapshot from before the encryption opens. The state is an annotation of the Secret with the
 // keys, so both change in one write, and outlive a lost status.
 #pragma once
@@ -63,6 +63,7 @@ struct EncryptionInput {
   bool rewritten = false, compacted = false;  // since the stage began
   std::vector<reconcile::WallTime> snapshots{};
   reconcile::WallTime now{};
+  std::optional<reconcile::WallTime> oldest_backup{};
 };
 struct EncryptionStep {
   EncryptionState next;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
@@ -47,7 +48,7 @@ std::int64_t unhealthy_for(const api::Repair& repair, const api::RepairPolicy& p
 
 // Returns whether the Repair is about this Machine, has treated it, and has ended. limits.intervalSeconds and limits.tries count no others.
 bool was_treated_by(const api::Machine& machine, const api::Repair& repair) {
-  return repair.spec.subject.uid == machine.metadata.uid && is_final(repair.status.phase) && has_treated(repair);
+  return repair.spec.subject.uid == api::identity_of(machine.metadata) && is_final(repair.status.phase) && has_treated(repair);
 }
 
 // Returns whether the rollout of its set judges the present revision by the Machine: it has that revision, and broke during the present
@@ -145,7 +146,7 @@ RepairTally::RepairTally(const RepairSnapshot& s, const std::vector<api::Suspect
       ++count.selected;
       const auto faults = faults_of(*m, {&policy, 1});
       if (faults.empty()) continue;
-      const auto* host = s.host_of(m->metadata.uid);
+      const auto* host = s.host_of(api::identity_of(m->metadata));
       count.unhealthy += !explained.by_person(*m, host, faults) && !is_in_group(member_of(*m, host), suspects);
     }
   }
@@ -156,7 +157,7 @@ std::optional<api::BlockedBy> RepairTally::hold(const api::Repair& repair, const
   if (auto by = by_sight(s_)) return by;
   if (auto by = wait_for_alerts(repair, machine)) return by;
   if (auto by = by_scope(repair, machine)) return by;
-  if (auto by = stopped_by_user(machine, s_.host_of(machine.metadata.uid), set_of(machine))) return by;
+  if (auto by = stopped_by_user(machine, s_.host_of(api::identity_of(machine.metadata)), set_of(machine))) return by;
   if (auto by = by_cordon(s_, repair, machine)) return by;
   if (auto by = by_change(repair, machine)) return by;
   if (auto by = by_creations(repair, machine, true)) return by;
@@ -292,7 +293,7 @@ RepairTally::Hold RepairTally::by_machine(const api::Machine& machine) const {
     return blocked_by("Machine", machine.metadata.name, api::reason::not_replaceable, "the Machine can't be replaced: " + std::string(why));
   };
   const auto* set = set_of(machine);
-  const auto* host = s_.host_of(machine.metadata.uid);
+  const auto* host = s_.host_of(api::identity_of(machine.metadata));
   if (!set) return refuse("it belongs to no MachineSet, so nothing would make another one");
   if (set->metadata.deleting()) return refuse("its MachineSet is being deleted");
   if (machine.metadata.annotations.has(api::annotation::delete_protection))
@@ -304,7 +305,7 @@ RepairTally::Hold RepairTally::by_machine(const api::Machine& machine) const {
 
 std::optional<api::BlockedBy> RepairTally::forbid_ordered_replacement(const api::Machine& machine) const {
   if (auto why = by_machine(machine)) return why;
-  const auto& host = *s_.host_of(machine.metadata.uid);
+  const auto& host = *s_.host_of(api::identity_of(machine.metadata));
   if (s_.host_counts.free == 0) return blocked_by("Host", host.metadata.name, api::reason::no_spare_host, no_host_left);
   return by_quarantined(machine, s_.host_counts.quarantined - (is_quarantined(host) ? 1 : 0));
 }
@@ -312,7 +313,7 @@ std::optional<api::BlockedBy> RepairTally::forbid_ordered_replacement(const api:
 std::optional<api::BlockedBy> RepairTally::forbid_replacement(const api::Machine& machine) const {
   if (auto why = by_machine(machine)) return why;
   const auto* set = set_of(machine);
-  const auto* host = s_.host_of(machine.metadata.uid);
+  const auto* host = s_.host_of(api::identity_of(machine.metadata));
   if (is_quarantined(*host)) return std::nullopt;  // it was counted when it was quarantined, and then the write of the order failed
   const auto& hosts = s_.host_counts;
   if (hosts.free <= quarantined_.size() + hosts.promised)
@@ -343,7 +344,7 @@ void RepairTally::add_order(const api::Machine& machine) {
 }
 
 void RepairTally::add_replacement(const api::Machine& machine) {
-  if (const auto* host = s_.host_of(machine.metadata.uid); host && !is_quarantined(*host)) quarantined_.push_back(&machine);
+  if (const auto* host = s_.host_of(api::identity_of(machine.metadata)); host && !is_quarantined(*host)) quarantined_.push_back(&machine);
   if (!was_in_service(machine)) creations().add_replacement(machine);
   if (deletions_) deletions_->add_order(machine);
 }

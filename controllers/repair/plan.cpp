@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/indexes.hpp"
@@ -135,7 +136,7 @@ WallTime first_seen(const RepairSnapshot& s, const api::Repair& repair) {
 // Returns whether there is or was a Repair for what the user has asked for.
 bool is_answered(const RepairSnapshot& s, const api::Machine& machine, const Text& request) {
   return has_carried_out(machine, request) || std::any_of(s.repairs.begin(), s.repairs.end(), [&](const auto& r) {
-           return r->spec.subject.uid == machine.metadata.uid && r->spec.requested_by == request;
+           return r->spec.subject.uid == api::identity_of(machine.metadata) && r->spec.requested_by == request;
          });
 }
 
@@ -171,7 +172,7 @@ std::optional<Text> free_name(const RepairSnapshot& s, Text name, const api::Rep
 // Returns whether a Repair by that rule can take over from `ending`. It is open already if the write that ended this one has failed.
 bool can_take_over(const RepairSnapshot& s, const api::Machine& machine, const Match& next, const api::Repair& ending) {
   const auto is_successor = [&](const auto& r) {
-    return r.get() != &ending && r->spec.subject.uid == machine.metadata.uid && r->spec.rule == next.rule->name &&
+    return r.get() != &ending && r->spec.subject.uid == api::identity_of(machine.metadata) && r->spec.rule == next.rule->name &&
            !is_final(r->status.phase);
   };
   return std::ranges::any_of(s.repairs, is_successor) || free_name(s, new_repair(machine, next).metadata.name, &ending);
@@ -352,7 +353,7 @@ class CasePlanner {
   void open_new() {
     for (const auto& m : s_.machines) {
       if (m->status.signs.empty() && !m->metadata.annotations.has(api::annotation::remediate_machine)) continue;
-      if (is_repairable(*m) && !m->metadata.deleting() && !with_repair_.contains(m->metadata.uid)) open_one(*m);
+      if (is_repairable(*m) && !m->metadata.deleting() && !with_repair_.contains(api::identity_of(m->metadata))) open_one(*m);
     }
     std::stable_sort(new_.begin(), new_.end(), [](const NewCase& a, const NewCase& b) { return a.since < b.since; });
     for (const auto& c : new_) preview(c);
@@ -398,7 +399,7 @@ class CasePlanner {
     auto writes = open_case(*s_.cluster, repair);
     if (!by_user && !suspect) writes.metrics.push_back(detection_time(s_, *found));
     add(std::move(writes));
-    with_repair_.insert(machine.metadata.uid);
+    with_repair_.insert(api::identity_of(machine.metadata));
     ++at_work_;
     const auto since = first_seen(s_, repair);
     new_.push_back({.repair = std::move(repair), .machine = &machine, .since = since});
@@ -415,7 +416,8 @@ class CasePlanner {
   // Decides what the next pass will do with a new Repair. Nothing of this is written.
   void preview(const NewCase& one) {
     const auto& machine = *one.machine;
-    const Case c{.repair = one.repair, .machine = &machine, .host = s_.host_of(machine.metadata.uid), .gaps = s_.gaps, .now = s_.now};
+    const Case c{
+        .repair = one.repair, .machine = &machine, .host = s_.host_of(api::identity_of(machine.metadata)), .gaps = s_.gaps, .now = s_.now};
     auto progress = advance(c);
     const bool orders = decide(c, progress);
     decided(one.repair, progress.status, true, orders);

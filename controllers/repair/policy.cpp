@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
@@ -68,7 +69,7 @@ std::string describe_ignored_alerts(const PolicySnapshot& s) {
 bool counts_as_unhealthy(const PolicySnapshot& s, const ExplainedMachines& explained, const api::Machine& machine) {
   const auto faults = faults_of(machine, {&s.policy, 1});
   if (faults.empty() || !was_in_service(machine) || machine.metadata.deleting()) return false;
-  const auto at = s.hosts.find(machine.metadata.uid);
+  const auto at = s.hosts.find(api::identity_of(machine.metadata));
   const auto* host = at == s.hosts.end() ? nullptr : at->second.get();
   for (const auto& cluster : s.clusters)
     if (cluster->metadata.name == machine.spec.cluster_name && is_in_group(member_of(machine, host), cluster->status.suspects))
@@ -89,7 +90,7 @@ void count_machines(const PolicySnapshot& s, api::RepairPolicyStatus& status) {
     if (!api::matches(s.policy->spec.selector, m->metadata.labels)) continue;
     ++status.machines;
     status.unhealthy += counts_as_unhealthy(s, explained, *m);
-    status.active += (m->status.operation && is_repair(*m->status.operation)) || busy.contains(m->metadata.uid);
+    status.active += (m->status.operation && is_repair(*m->status.operation)) || busy.contains(api::identity_of(m->metadata));
   }
 }
 

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/cluster/hosted/children/site.hpp"
@@ -31,8 +32,10 @@ std::string eight_digits(std::string_view text) {  // 32-bit FNV-1a
 }
 
 std::string case_name(const api::Machine& machine, const std::string& what, WallTime onset) {
-  return repair_name(
-      {.kind = api::RepairSubjectKind::machine, .name = machine.metadata.name, .uid = machine.metadata.uid.str() + "/" + what}, onset);
+  return repair_name({.kind = api::RepairSubjectKind::machine,
+                      .name = machine.metadata.name,
+                      .uid = api::identity_of(machine.metadata).str() + "/" + what},
+                     onset);
 }
 
 std::string name_by_signs(const api::Machine& machine, const std::vector<api::MachineSign>& signs) {
@@ -114,7 +117,7 @@ api::Repair new_repair(const api::Machine& machine, const Match& match) {
   api::Repair out;
   auto& spec = out.spec;
   spec.cluster_name = machine.spec.cluster_name;
-  spec.subject = {.kind = api::RepairSubjectKind::machine, .name = machine.metadata.name, .uid = machine.metadata.uid};
+  spec.subject = {.kind = api::RepairSubjectKind::machine, .name = machine.metadata.name, .uid = api::identity_of(machine.metadata)};
   spec.policy_ref = api::NameRef{match.policy->metadata.name};
   spec.rule = match.rule->name;
   spec.requested_by = match.requested_by;

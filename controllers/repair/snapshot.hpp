@@ -10,6 +10,7 @@
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/machine.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/repair.hpp"
@@ -72,7 +73,7 @@ struct RepairSnapshot {
     if (subject.kind != api::RepairSubjectKind::machine) return nullptr;
     const auto at = std::lower_bound(machines.begin(), machines.end(), subject.name,
                                      [](const Ref<api::Machine>& m, const Text& name) { return m->metadata.name < name; });
-    return at != machines.end() && (*at)->metadata.uid == subject.uid ? at->get() : nullptr;
+    return at != machines.end() && api::identity_of((*at)->metadata) == subject.uid ? at->get() : nullptr;
   }
   // Returns the Host that the Machine has, or null if it has none or that isn't known.
   const api::Host* host_of(const Text& machine_uid) const {

@@ -13,7 +13,7 @@ shown() {
 }
 helm() {
   shown helm "${@/#image.repository=*/image.repository=$registry/endstate-operator}" \
-    --set "networkPolicy.egressPorts={443,6443,$((PORT_BASE + 443))}"
+    --set "networkPolicy.egressPorts={443,6443,$((PORT_BASE + 443))}" --set "backups.etcdutlRepository=$registry/etcd-development/etcd"
 }
 kubectl() {
   local -a more=()
@@ -24,10 +24,13 @@ kubectl() {
       ;;
     'endstate create cluster '*)
       # One machine of two cores runs all of it, and its servers can't change the kernel's connection table.
-      read -ra more <<<"--control-plane-replicas ${CLUSTER_API_SERVERS:-1} --etcd-replicas 1 ${CLUSTER_FLAGS:-}"
+      read -ra more <<<"--control-plane-replicas ${CLUSTER_API_SERVERS:-1} --etcd-replicas ${CLUSTER_ETCD_MEMBERS:-1} ${CLUSTER_FLAGS:-}"
       more+=(--set kube-proxy.conntrackMaxPerCore=0 "${from_this_site[@]}")
       [[ -z ${CLUSTER_NODE_PORT:-} ]] || set -- "${@/LoadBalancer/NodePort}"
       set -- "${@/#v1.*/$(version_in "$(kubernetes_folder)")}"
+      # The command gives each member a node, and takes a Cluster that exists as it is.
+      ((${CLUSTER_ETCD_MEMBERS:-1} == 1)) || shown kubectl "$@" "${more[@]}" -o yaml | kubectl_admin create --dry-run=client -o json -f - |
+        jq 'if .kind == "Cluster" then .spec.controlPlane.placement.etcdAntiAffinity = "Preferred" else . end' | kubectl_admin apply -f -
       ;;
     'endstate catalog '*) more=("${from_this_site[@]}") ;;
   esac

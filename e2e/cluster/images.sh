@@ -139,6 +139,8 @@ catalog_image() {
     etcd)
       push_image "$name" '{WorkingDir: "/"}' "$base" "$(layer program "$(kube_bin_dir)/etcd" /usr/local/bin/etcd)" \
         "$(layer program "$(kube_bin_dir)/etcdctl" /usr/local/bin/etcdctl)"
+      name=${name##*:} # etcd's own image has etcdutl, too
+      push_image "etcd-development/etcd:v${name%-*}" '{}' "$base" "$(layer program "$(kube_bin_dir)/etcdutl" /usr/local/bin/etcdutl)"
       ;;
     pause) push_image "$name" '{Entrypoint: ["/pause"], User: "65535:65535"}' "$(layer program "$ROOT/.cache/hosted/pause" /pause)" ;;
     coredns)

@@ -127,7 +127,7 @@ start_site() {
   start_name_server
 }
 stop_site() {
-  stop_processes 10 files registry names http-proxy private-registry
+  stop_processes 10 files registry names http-proxy private-registry bucket
   open_direct_ways
   remove_walls
   network_down

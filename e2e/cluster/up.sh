@@ -4,7 +4,8 @@
 #
 #   CLUSTER_KUBERNETES   previous: the minor version before; newest or before-newest, after `e2e/kubernetes/build.sh newest`
 #   CLUSTER_API_SERVERS  how many (default 1)
-#   CLUSTER_NODE_PORT    exposes them as a NodePort; CLUSTER_FLAGS must have an --endpoint with this port
+#   CLUSTER_ETCD_MEMBERS how many (default 1)
+#   CLUSTER_NODE_PORT    exposes the API servers as a NodePort; CLUSTER_FLAGS must have an --endpoint with this port
 #   CLUSTER_FLAGS        more flags for `kubectl endstate create cluster`
 #   RUN_DIR, PORT_BASE   see hack/lib.sh (default .run/cluster and 20000)
 set -euo pipefail

@@ -79,6 +79,7 @@ mapfile -t held < <(compiled_in "$program")
 notices "${held[@]}" "${brought[@]}" >"$tree/usr/share/doc/$name/copyright"
 depends=$(dependencies)
 [[ -n $depends ]] || fail "dpkg-shlibdeps names nothing that $name needs"
+[[ $name != kubectl-endstate ]] || depends+=', age, rclone'
 # 1.0.0~rc.1 is before 1.0.0, 1.0.0-rc.1 would be after it.
 cat >"$tree/DEBIAN/control" <<CONTROL
 Package: $name

@@ -19,6 +19,9 @@ compiled_in() {
   esac
 }
 
+# programs_run_by PROGRAM: the paths of the programs that it starts in a container.
+programs_run_by() { [[ $(basename "$1") != kubectl-endstate ]] || printf '/usr/bin/%s\n' tar age age-keygen rclone; }
+
 # packages_of FILE...: the Debian packages that these files belong to. /lib is a link to /usr/lib by now, and a package may say either.
 packages_of() {
   (($# > 0)) || return 0

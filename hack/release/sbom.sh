@@ -33,11 +33,15 @@ relations_of() {
     kubectl-endstate_*) program=$BUILD_BIN/kubectl-endstate ;;
     *) return 0 ;; # text
   esac
-  local -a libraries
-  mapfile -t libraries < <(shared_libraries "$program" && { [[ $file != *.oci.tar ]] || shared_libraries "$BUILD_BIN/kubectl-endstate"; })
+  local -a libraries helpers=() beside=()
+  [[ $file != *.oci.tar ]] || mapfile -t helpers < <(programs_run_by kubectl-endstate)
+  [[ $file != *.oci.tar ]] || beside=("$BUILD_BIN/kubectl-endstate" "${helpers[@]}")
+  mapfile -t libraries < <(for one in "$program" "${beside[@]}"; do shared_libraries "$one"; done)
   packages_of "${libraries[@]}" >"$work/runs"
   case $file in
-    *.oci.tar) { cat "$work/runs" && printf '%s\n' ca-certificates tzdata; } >"$work/brings" ;; # hack/image_root.sh
+    *.oci.tar) # hack/image_root.sh
+      { cat "$work/runs" && packages_of "${helpers[@]}" && printf '%s\n' ca-certificates tzdata; } >"$work/brings"
+      ;;
     *.deb) dpkg-deb --fsys-tarfile "$folder/$file" | tar -t | libraries_brought "$program" >"$work/brings" ;;
     *) tar -tf "$folder/$file" | libraries_brought "$program" >"$work/brings" ;;
   esac

@@ -388,6 +388,19 @@ groups:
       description: Its condition EtcdBackedUp has the cause. Releases that change etcd or the API server wait in the meantime.
       runbook_url: docs/runbook/alerts/EndstateEtcdNotBackedUp.md
       console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
+  # The value is the age of the last proven backup, or 0 if there is none. An operator that is down takes none, so then its last values count.
+  - alert: EndstateBackupOverdue
+    expr: >-
+      (time() - max by (target, subject) (last_over_time(endstate_backup_proven_timestamp_seconds[30d]))
+        or 0 * max by (target, subject) (last_over_time(endstate_backup_overdue_timestamp_seconds[30d])))
+      and (max by (target, subject) (endstate_backup_overdue_timestamp_seconds)
+        or max by (target, subject) (last_over_time(endstate_backup_overdue_timestamp_seconds[30d])) unless on () (endstate_leader == 1)) < time()
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: "BackupTarget {{ $labels.target }} has {{ if $value }}a proven backup of {{ $labels.subject }} that is {{ $value | humanizeDuration }} old{{ else }}no proven backup of {{ $labels.subject }}{{ end }}."
+      description: Two backups or two drills were missed. The target's condition BackupProven has the cause.
+      runbook_url: docs/runbook/alerts/EndstateBackupOverdue.md
   - alert: EndstateEtcdFull
     expr: max by (namespace, cluster) (endstate_cluster_condition{condition="EtcdSpaceLow",status="True",reason="EtcdFull"}) == 1
     for: 5m

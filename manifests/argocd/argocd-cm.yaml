@@ -57,6 +57,8 @@ data:
   resource.customizations.health.endstate.dev_Machine: *reported
   resource.customizations.health.endstate.dev_ChangeBudget: *reported
   resource.customizations.health.endstate.dev_MetricSource: *reported
+  resource.customizations.health.endstate.dev_BackupTarget: *reported
+  resource.customizations.health.endstate.dev_ClusterRestore: *reported
   resource.customizations.health.endstate.dev_RepairPolicy: *reported
   resource.customizations.health.endstate.dev_Repair: *reported
   resource.customizations.health.endstate.dev_ReleaseChannel: *reported

@@ -28,11 +28,13 @@ rules:
   - repairs
   - releasechannels
   - approvals
+  - backuptargets
+  - clusterrestores
   verbs: [get, list, watch]
 # The operator changes only metadata: it adds and removes finalizers, and removes annotations that it has carried out. It never writes a
 # user's spec, but RBAC can't express that.
 - apiGroups: [endstate.dev]
-  resources: [clusters, clusterpackageversions, machinesets, machinepackageversions, changebudgets]
+  resources: [clusters, clusterpackageversions, machinesets, machinepackageversions, changebudgets, clusterrestores]
   verbs: [patch]
 # If a Cluster with the annotation endstate.dev/delete-protection: Cascading is deleted, its MachineSets are deleted, too.
 - apiGroups: [endstate.dev]
@@ -63,6 +65,8 @@ rules:
   - repairpolicies/status
   - repairs/status
   - releasechannels/status
+  - backuptargets/status
+  - clusterrestores/status
   verbs: [patch]
 # The operator deletes the Approvals of past releases. It can't create one, and can't edit a ReleaseChannel.
 - apiGroups: [endstate.dev]
@@ -209,6 +213,10 @@ rules:
 - apiGroups: [rbac.authorization.k8s.io]
   resources: [roles, rolebindings]
   verbs: [list, watch, create, patch, delete]
+# It also has the Jobs of backups.
+- apiGroups: [batch]
+  resources: [jobs]
+  verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -36,6 +36,8 @@ rules:
   - fences
   - releasechannels
   - approvals
+  - backuptargets
+  - clusterrestores
   verbs: [get, list, watch]
 - apiGroups: [endstate.dev]
   resources: [machinesets/scale]
@@ -106,7 +108,8 @@ rules:
   resources: [clusters]
   verbs: [break-glass]
 ---
-# To restore objects from a backup: the keys of hosted control planes (docs/runbook/KeyLost.md), and Hosts with their claims.
+# To restore a cluster's etcd, and objects from a backup: the keys of hosted control planes (docs/runbook/KeyLost.md), and Hosts with their
+# claims.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -115,6 +118,9 @@ rules:
 - apiGroups: [endstate.dev]
   resources: [clusters]
   verbs: [restore-keys]
+- apiGroups: [endstate.dev]
+  resources: [clusterrestores]
+  verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [endstate.dev]
   resources: [hosts]
   verbs: [claim]

@@ -1,6 +1,7 @@
 // endstate-agent runs on each worker host. This file connects the parts; each part's header describes it.
 #include <iostream>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "reconcile/telemetry/events.hpp"
 #include "reconcile/tls/credentials.hpp"
 #include "reconcile/transport/curl_env.hpp"
@@ -85,6 +86,7 @@ class Program {
     options.first_to_expire = [this] { return enrolment_ ? enrolment_->first_to_expire() : std::nullopt; };
     options.assigned = [this](const auto& assignment) {
       if (enrolment_) enrolment_->assigned(assignment);
+      if (enrolment_) move_home(assignment.metadata);
     };
     const auto emit = [this, uid](const PackageEvent& event, const Text& assignment) {
       events_.emit({.api_version = "endstate.dev/v1alpha1", .kind = "HostAssignment", .key = {{}, uid}, .uid = assignment},
@@ -108,6 +110,17 @@ class Program {
     enrolment_ = std::make_unique<Enrolment>(env_, identity_, *file_, Enrolment::Options{options_.certificate_life}, std::move(worker),
                                              nullptr, log_);
     return enrolment_->start();
+  }
+  // Each token is tried once. look_for_enrolment() does the rest.
+  void move_home(const reconcile::ObjectMeta& assignment) {
+    if (!assignment.annotations.has(endstate::v1alpha1::annotation::home)) return;
+    const auto stored = identity_.enrolment();
+    const auto home = stored && *stored ? new_home(assignment, **stored) : std::nullopt;
+    if (!home || home->token == home_token_) return;
+    home_token_ = home->token;
+    log_(reconcile::Level::info, "the HostAssignment names another meta cluster", {{"server", home->server.address}});
+    if (const auto begun = begin_enrolment(identity_, *home, env_.now().wall); !begun)
+      log_(reconcile::Level::error, "the new enrolment can't be stored", {{"error", begun.error().message}});
   }
   // Checks every 3 s whether a user has enrolled this host again, and if so restarts the agent. Also goes on with a new enrolment that
   // `endstate-agent --enrol` has begun and not ended.
@@ -147,6 +160,7 @@ class Program {
   reconcile::Events events_;
   std::optional<EnrolmentFile> file_;
   std::string began_with_;  // certificate 1 as it was on the disk at the start; empty: none
+  std::string home_token_;
   std::unique_ptr<FileWatch> files_;
   std::unique_ptr<HostAgent> agent_;
   std::unique_ptr<Enrolment> enrolment_;

@@ -23,9 +23,14 @@ add_library(endstate_kubectl_clusters STATIC ${files})
 target_link_libraries(endstate_kubectl_clusters PUBLIC endstate_kubectl_parts endstate_kubectl_catalog endstate_keys nlohmann_json::nlohmann_json
   PRIVATE PkgConfig::CURL OpenSSL::Crypto)
 
-program(kubectl-endstate endstate_kubectl_clusters endstate_console)
+set(backup_folders backup restore)
+folder_sources(files ${backup_folders})
+add_library(endstate_kubectl_backups STATIC ${files})
+target_link_libraries(endstate_kubectl_backups PUBLIC endstate_kubectl_clusters PRIVATE OpenSSL::Crypto)
+
+program(kubectl-endstate endstate_kubectl_backups endstate_console)
 configure_file(kubectl_complete-endstate ${ENDSTATE_BIN_DIR}/kubectl_complete-endstate COPYONLY)
 
-unit_test(kubectl_tests FOLDERS ${folders} ${cluster_folders} LINK endstate_kubectl_clusters endstate_loops PkgConfig::HTTPLIB)  # previews must agree with the loops
+unit_test(kubectl_tests FOLDERS ${folders} ${cluster_folders} ${backup_folders} LINK endstate_kubectl_backups endstate_loops PkgConfig::HTTPLIB)  # previews must agree with the loops
 
-optimize(-Og endstate_kubectl_parts endstate_kubectl_clusters kubectl-endstate)
+optimize(-Og endstate_kubectl_parts endstate_kubectl_clusters endstate_kubectl_backups kubectl-endstate)

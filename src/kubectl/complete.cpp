@@ -11,6 +11,7 @@
 #include "apis/v1alpha1/metric_source.hpp"
 #include "apis/v1alpha1/release_channel.hpp"
 #include "apis/v1alpha1/repair.hpp"
+#include "apis/v1alpha1/restore.hpp"
 #include "controllers/common/indexes.hpp"
 #include "reconcile/base/strings.hpp"
 #include "src/kubectl/client/client.hpp"
@@ -60,6 +61,8 @@ void add_objects(const std::string& typed, Completion& out) {
     if (kind == "ReleaseChannel") add_names<api::ReleaseChannel>(client, name_space, before, typed, out);
     if (kind == "Approval") add_names<api::Approval>(client, name_space, before, typed, out);
     if (kind == "RepairPolicy") add_names<api::RepairPolicy>(client, name_space, before, typed, out);
+    if (kind == "BackupTarget") add_names<api::BackupTarget>(client, name_space, before, typed, out);
+    if (kind == "ClusterRestore") add_names<api::ClusterRestore>(client, name_space, before, typed, out);
     if (kind == "MetricSource") add_names<api::MetricSource>(client, name_space, before, typed, out);
     if (kind == "MachinePackageVersion") add_names<api::MachinePackageVersion>(client, name_space, before, typed, out);
     if (kind == "ClusterPackageVersion") add_names<api::ClusterPackageVersion>(client, name_space, before, typed, out);
@@ -76,6 +79,8 @@ std::optional<std::vector<std::string>> kinds_of_only_name(const std::string& pa
   using Kinds = std::vector<std::string>;
   if (parent == "release") return Kinds{"ReleaseChannel"};
   if (parent == "upgrade") return Kinds{"Cluster"};
+  if (parent == "backup") return command == "setup" || command == "step" ? Kinds{} : Kinds{"Cluster"};
+  if (parent == "restore") return Kinds{"Cluster"};
   if (command == "fleet") return Kinds{};
   if (command == "kubeconfig" || command == "rights" || command == "verify") return Kinds{"Cluster"};
   if (command == "top" || command == "doctor" || command == "leader" || command == "list" || command == "version") return Kinds{};

@@ -5,6 +5,7 @@
 #include "src/common/signals.hpp"
 #include "src/console/run.hpp"
 #include "src/kubectl/args/args.hpp"
+#include "src/kubectl/backup/run.hpp"
 #include "src/kubectl/catalog/run.hpp"
 #include "src/kubectl/client/kubeconfig.hpp"
 #include "src/kubectl/commands/run.hpp"
@@ -14,6 +15,7 @@
 #include "src/kubectl/hosts/run.hpp"
 #include "src/kubectl/release/run.hpp"
 #include "src/kubectl/repair/run.hpp"
+#include "src/kubectl/restore/run.hpp"
 #include "src/kubectl/rollout/run.hpp"
 #include "src/kubectl/settings/run.hpp"
 #include "src/kubectl/upgrade/run.hpp"
@@ -24,6 +26,7 @@ int main(int argc, char** argv) {
   const auto parsed = parse_args(argc, argv);
   if (const auto* code = std::get_if<int>(&parsed)) return *code;
   const auto& args = std::get<Args>(parsed);
+  if (const auto* step = std::get_if<BackupStepArgs>(&args.command)) return run_backup_step(*step, args.common, std::cerr);
   const auto* catalog = std::get_if<CatalogArgs>(&args.command);
   if (catalog != nullptr && !needs_cluster(*catalog)) return run_catalog(nullptr, *catalog, std::cout, std::cerr);
   const auto* create = std::get_if<CreateClusterArgs>(&args.command);
@@ -78,6 +81,9 @@ int main(int argc, char** argv) {
   if (std::holds_alternative<DoctorArgs>(args.command)) return run_doctor(session);
   if (const auto* leader = std::get_if<LeaderArgs>(&args.command)) return run_leader(session, *leader);
   if (const auto* settings = std::get_if<SettingsArgs>(&args.command)) return run_settings(session, *settings, std::cin);
+  if (const auto* backup = std::get_if<BackupArgs>(&args.command)) return run_backup(session, *backup, *credentials);
+  if (const auto* restore = std::get_if<RestoreClusterArgs>(&args.command)) return run_restore_cluster(session, *restore, std::cin);
+  if (const auto* restore = std::get_if<RestoreMetaArgs>(&args.command)) return run_restore_meta(session, *restore, *credentials);
   if (versions != nullptr) return run_version(&client, *versions, std::cout, std::cerr);
   if (catalog != nullptr) return run_catalog(&client, *catalog, std::cout, std::cerr);
   if (create != nullptr) return run_create_cluster(session, *create, interruption);

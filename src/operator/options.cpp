@@ -49,6 +49,15 @@ void add_network(CLI::App& app, cluster::HostedNetwork& n) {
       ->take_all();
 }
 
+void add_jobs(CLI::App& app, backup::JobOptions& jobs) {
+  app.add_option("--job-image", jobs.image,
+                 "The operator's own image, for the Jobs of backups and restores; absent: BackupTargets and ClusterRestores are ignored");
+  app.add_option("--job-pod", jobs.pod, "imagePullSecrets, nodeSelector and tolerations of their pods in endstate-system, as a JSON object")
+      ->check([](const std::string& text) { return backup::refusal({.pod = text}); });
+  app.add_option("--etcdutl-repository", jobs.etcdutl,
+                 "Images with etcdutl, tagged like v3.6.5, for packages without an etcdutlImage; absent: etcd's own image has it");
+}
+
 }  // namespace
 
 // The other half of the memory is for the objects of the meta cluster, which need about as much. One cluster gets at most half of what all
@@ -80,6 +89,7 @@ std::variant<OperatorOptions, int> parse_options(int argc, const char* const* ar
   app.add_flag("--hosted-control-planes", o.hosted_control_planes,
                "Run the control planes of Clusters of type Hosted; needs rights to write Secrets and workloads in all namespaces");
   add_network(app, o.network);
+  add_jobs(app, o.jobs);
   app.add_option(
          "--bmc-ranges", o.bmc_ranges,
          "CIDR[,CIDR...] in which the baseboard management controllers of hosts are: repairs may switch their power; absent: no BMC "

@@ -5,6 +5,7 @@
 #include <variant>
 #include <vector>
 
+#include "controllers/backup/options.hpp"
 #include "controllers/cluster/hosted/children/hosted_network.hpp"
 #include "reconcile/base/log.hpp"
 #include "reconcile/cache/caches.hpp"
@@ -25,6 +26,7 @@ struct OperatorOptions {
   cluster::HostedNetwork network{};    // of Hosted control planes
   // --bmc-ranges: the networks in which baseboard management controllers are, as CIDRs. Empty: no BMC is ever called.
   std::vector<std::string> bmc_ranges{};
+  backup::JobOptions jobs{};
   int workers = 1;           // number of threads that run plans
   std::string change_log{};  // a file; "": the standard output
   std::size_t memory = 0;    // in bytes: what this process may use

@@ -76,16 +76,16 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
       caches_(env, log, caches_options(options.cache_limits)),
       guard_(
           env, caches_, [&env, &leadership] { return leadership.may_act(env.now().mono); }, metrics, log),
-      cluster_({.hosted = options.hosted_control_planes, .network = options.network}),
+      cluster_({.hosted = options.hosted_control_planes, .network = options.network, .backups = !options.jobs.image.empty()}),
       kubernetes_service_(options.resolve),
       alerts_([this](const std::string& name_space, const std::string& name) { alerts_changed(name_space, name); }),
       bmc_(options.bmc_ranges),
       budget_([this](const reconcile::Key& of, const v1alpha1::ChangeBudget& b) { return guard_.usage(of, b); }),
       checks_(guard_),
       enrolment_({.hosted = options.hosted_control_planes}),
-      manager_(env, caches_, guard_,
-               {&cluster_, &addons_, &machine_set_, &machine_, &repair_, &repair_policy_, &bmc_, &package_, &cluster_package_, &budget_,
-                &checks_, &metric_source_, &enrolment_, &kubernetes_service_, &host_, &channel_},
+      backup_(options.jobs, options.hosted_control_planes),
+      restore_(options.jobs, options.hosted_control_planes),
+      manager_(env, caches_, guard_, loops(options),
                {.program = "endstate",
                 .instance = options.identity,
                 .lease = &leadership,
@@ -105,6 +105,14 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
   };
   guard_.judge = [this](const reconcile::Error& error) { return manager_.judge("", error); };
   metrics_.add(jumps, jumps_help, {}, 0);
+}
+
+std::vector<const reconcile::Loop*> Wiring::loops(const WiringOptions& options) {
+  std::vector<const reconcile::Loop*> all{
+      &cluster_,         &addons_, &machine_set_, &machine_,       &repair_,    &repair_policy_,      &bmc_,  &package_,
+      &cluster_package_, &budget_, &checks_,      &metric_source_, &enrolment_, &kubernetes_service_, &host_, &channel_};
+  if (!options.jobs.image.empty()) all.insert(all.end(), {&backup_, &restore_});
+  return all;
 }
 
 void Wiring::start() {

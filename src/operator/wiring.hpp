@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "controllers/backup/loop/loop.hpp"
 #include "controllers/bmc/loop/loop.hpp"
 #include "controllers/channel/loop/loop.hpp"
 #include "controllers/cluster/addons/loop/loop.hpp"
@@ -31,6 +32,7 @@
 #include "controllers/repair/loop/alert_book.hpp"
 #include "controllers/repair/loop/loop.hpp"
 #include "controllers/repair/loop/policy_loop.hpp"
+#include "controllers/restore/loop/loop.hpp"
 #include "reconcile/fence/fence_options.hpp"
 #include "reconcile/run/lease.hpp"
 #include "reconcile/run/manager.hpp"
@@ -46,6 +48,7 @@ struct WiringOptions {
   addons::ResolveName resolve{};          // null: no DNS name is resolved
   observe::WriteLine change_log{};        // null: changes go to the log
   reconcile::CacheLimits cache_limits{};
+  backup::JobOptions jobs{};
 };
 
 // Returns the fence of the meta cluster, for LeaseOptions. `address` is where this process serves its metrics.
@@ -73,6 +76,7 @@ class Wiring {
   const reconcile::Manager& manager() const { return manager_; }
 
  private:
+  std::vector<const reconcile::Loop*> loops(const WiringOptions& options);
   void alerts_changed(const std::string& name_space, const std::string& name);
 
   reconcile::Metrics& metrics_;
@@ -96,6 +100,8 @@ class Wiring {
   metric_source::MetricSourceLoop metric_source_;
   enrolment::EnrolmentLoop enrolment_;
   channel::ChannelLoop channel_;
+  backup::BackupLoop backup_;
+  restore::RestoreLoop restore_;
   reconcile::Manager manager_;
   observe::StateExporter exporter_;
   observe::ChangeLog change_log_;

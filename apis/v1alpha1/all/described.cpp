@@ -8,9 +8,11 @@ namespace reconcile {
 using namespace endstate::v1alpha1;  // NOLINT(google-build-using-namespace): this file is about nothing else
 
 template struct TypeOf<Approval>;
+template struct TypeOf<BackupTarget>;
 template struct TypeOf<ChangeBudget>;
 template struct TypeOf<Cluster>;
 template struct TypeOf<ClusterPackageVersion>;
+template struct TypeOf<ClusterRestore>;
 template struct TypeOf<Fence>;
 template struct TypeOf<GuardLedger>;
 template struct TypeOf<Host>;

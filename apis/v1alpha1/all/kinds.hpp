@@ -14,12 +14,13 @@
 #include "apis/v1alpha1/packages.hpp"
 #include "apis/v1alpha1/release_channel.hpp"
 #include "apis/v1alpha1/repair.hpp"
+#include "apis/v1alpha1/restore.hpp"
 
 namespace endstate::v1alpha1 {
 
 // In the order of the reference page.
 using Kinds = std::tuple<Cluster, ClusterPackageVersion, MachineSet, MachinePackageVersion, Machine, Host, HostAssignment, ChangeBudget,
-                         GuardLedger, MetricSource, RepairPolicy, Repair, ReleaseChannel, Approval, Fence>;
+                         GuardLedger, MetricSource, RepairPolicy, Repair, ReleaseChannel, Approval, BackupTarget, ClusterRestore, Fence>;
 
 template <class T>
 inline constexpr bool is_written_by_users =

@@ -52,6 +52,12 @@ spec:
         - --namespace=$(POD_NAMESPACE)
         - --http-address=:{{ .Values.port }}
         - --log-level={{ .Values.logLevel }}
+        - {{ printf "--job-image=%s" (include "endstate.image" .) | quote }}
+        - {{ printf "--job-pod=%s" (pick .Values "imagePullSecrets" "nodeSelector" "tolerations" | toJson) | quote }}
+        {{- /* The default is here, too, for helm upgrade --reuse-values. */}}
+        {{- with dig "etcdutlRepository" "gcr.io/etcd-development/etcd" (.Values.backups | default dict) }}
+        - {{ printf "--etcdutl-repository=%s" . | quote }}
+        {{- end }}
         {{- with (.Values.cache).limitMiB }}
         - --cache-limit-mib={{ int . }}
         {{- end }}

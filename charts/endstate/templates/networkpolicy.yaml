@@ -36,4 +36,26 @@ spec:
       podSelector:
         matchLabels: {endstate.dev/component: apiserver}
   {{- end }}
+---
+# The Jobs of backups call a bucket, the API server and etcd. Only the Jobs of a restore call one of them.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: endstate-backup
+  namespace: {{ include "endstate.namespace" . }}
+  labels:
+    {{- include "endstate.labels" . | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: {endstate.dev/component: backup}
+  policyTypes: [Ingress, Egress]
+  ingress:
+  - from:
+    - namespaceSelector: {}
+      podSelector:
+        matchLabels: {endstate.dev/component: etcd-restore}
+    ports:
+    - {port: 8443, protocol: TCP}
+  egress:
+  - {}
 {{- end }}

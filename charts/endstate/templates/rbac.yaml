@@ -6,6 +6,8 @@
 {{ .Files.Get "files/rbac/operator-hosted.yaml" }}
 {{- end }}
 ---
+{{ .Files.Get "files/rbac/backup.yaml" }}
+---
 {{ .Files.Get "files/rbac/agent.yaml" }}
 ---
 {{ .Files.Get "files/rbac/autoscaler.yaml" }}

@@ -31,6 +31,7 @@ void report_snapshots(HostedPass& pass, const std::vector<api::EtcdSnapshot>& th
 }  // namespace
 
 void plan_backups(HostedPass& pass) {
+  if (pass.in.facts.restore) return;  // the next snapshot could replace the one that is being restored
   static const std::vector<api::EtcdSnapshot> none;
   const auto& there = pass.out.status.etcd ? pass.out.status.etcd->snapshots : none;
   const auto* package = pass.etcd_package();

@@ -23,23 +23,6 @@ constexpr std::chrono::seconds report_wait_after{60};  // a pod that waits for t
 std::string place(std::int64_t i) { return snapshot_place(i); }
 std::string job_name(const Site& site, std::int64_t i) { return site.child("etcd-" + place(i)); }
 
-// Reads the last object in the output of `etcdutl snapshot status -w json`. It is only informative: a snapshot also counts without it.
-void take_figures(std::string_view log, EtcdSnapshot& out) {
-  const auto begin = log.rfind("{\"hash\"");
-  if (begin == std::string_view::npos) return;
-  const auto found = nlohmann::json::parse(log.substr(begin, log.find('}', begin) - begin + 1), nullptr, false);
-  if (!found.is_object()) return;
-  const auto number = [&](const char* name) {
-    return found.contains(name) && found[name].is_number_unsigned() ? found[name].get<std::int64_t>() : std::int64_t{0};
-  };
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string hash;
-  for (int shift = 28; shift >= 0; shift -= 4) hash += digits[static_cast<std::size_t>(number("hash") >> shift) & 15];
-  out.hash = hash;
-  out.revision = number("revision");
-  out.bytes = number("totalSize");
-}
-
 EtcdSnapshot snapshot_of(const Job& job, std::int64_t i) {
   EtcdSnapshot out{.name = place(i), .time = job.metadata.creation_timestamp.value_or(WallTime{}), .hash = {}};
   out.package_version = job.metadata.annotations.get(api::annotation::package_version);
@@ -191,6 +174,22 @@ class SnapshotPlanner {
 };
 
 }  // namespace
+
+void take_figures(std::string_view log, EtcdSnapshot& out) {
+  const auto begin = log.rfind("{\"hash\"");
+  if (begin == std::string_view::npos) return;
+  const auto found = nlohmann::json::parse(log.substr(begin, log.find('}', begin) - begin + 1), nullptr, false);
+  if (!found.is_object()) return;
+  const auto number = [&](const char* name) {
+    return found.contains(name) && found[name].is_number_unsigned() ? found[name].get<std::int64_t>() : std::int64_t{0};
+  };
+  constexpr std::string_view digits = "0123456789abcdef";
+  std::string hash;
+  for (int shift = 28; shift >= 0; shift -= 4) hash += digits[static_cast<std::size_t>(number("hash") >> shift) & 15];
+  out.hash = hash;
+  out.revision = number("revision");
+  out.bytes = number("totalSize");
+}
 
 std::vector<EtcdSnapshot> snapshots_now(const Site& site, const HostedFacts& facts, const std::vector<EtcdSnapshot>& before,
                                         std::vector<reconcile::Query>& queries) {

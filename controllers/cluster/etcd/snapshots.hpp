@@ -25,6 +25,9 @@ std::vector<v1alpha1::EtcdSnapshot> snapshots_now(const Site& site, const Hosted
                                                   const std::vector<v1alpha1::EtcdSnapshot>& before,
                                                   std::vector<reconcile::Query>& queries);
 
+// Reads the last object in the output of `etcdutl snapshot status -w json`. It changes nothing if there is none.
+void take_figures(std::string_view log, v1alpha1::EtcdSnapshot& out);
+
 SnapshotPlan plan_snapshots(const SnapshotInput& input);
 
 }  // namespace endstate::cluster

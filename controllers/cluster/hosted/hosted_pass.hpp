@@ -66,6 +66,9 @@ void plan_paused_writes(HostedPass& pass);
 std::string plan_server_settings(HostedPass& pass);
 std::optional<HostedLine> encryption_line(const HostedInput& input);
 
+// restoring.cpp, in place of both halves: adds the writes that stop and start the parts. Only stopping needs a permit.
+void follow_restore(const HostedInput& input, HostedPlan& out);
+
 void record_release(HostedPass& pass);  // release/history.cpp, for the first half
 void plan_backups(HostedPass& pass);    // controllers/cluster/etcd/backups.cpp, for the second
 

@@ -67,6 +67,29 @@ void add_warnings(HostedPass& pass) {
   pass.out.safeguards_off = safeguards_off(pass);
 }
 
+// Returns true if the release must wait for a snapshot. If it changes etcd or the API server, it needs one that was started for it, and
+// another one for each further minor version. It also waits for its backups, unless they fail: a snapshot is enough to go back.
+bool awaits_snapshot(HostedPass& pass, std::string_view hop) {
+  const auto& in = pass.in;
+  const auto& release = pass.release;
+  if (!pass.site.snapshots.enabled || in.cluster.metadata.annotations.get(api::annotation::skip_snapshot) == release.wanted) return false;
+  const auto from = in.facts.packages.find(release.current), to = in.facts.packages.find(hop);
+  if (from == in.facts.packages.end() || to == in.facts.packages.end()) return false;
+  const auto &a = from->second->spec.components, &b = to->second->spec.components;
+  if (a.etcd == b.etcd && a.kube_api_server == b.kube_api_server) return false;
+  const auto& history = in.cluster.status.history;
+  const bool open =
+      !history.empty() && history.back().result == api::ReleaseResult::none && history.back().package_version == release.wanted;
+  pass.snapshot_since = open ? history.back().start_time : in.now;
+  for (const auto& step : release.steps)
+    if (step.state == api::PlanStepState::done) pass.snapshot_since = std::max(pass.snapshot_since, step.start_time);
+  const auto& etcd = pass.out.status.etcd;
+  if (etcd && std::any_of(etcd->snapshots.begin(), etcd->snapshots.end(), [&](const auto& s) { return s.time >= pass.snapshot_since; }))
+    return !in.facts.backups.lacking.empty() && !in.facts.backups.is_failing;
+  pass.snapshot_before = hop;
+  return true;
+}
+
 class HostedPlanner {
  public:
   explicit HostedPlanner(const HostedInput& in) : in_(in), site_(site_of(in.cluster)) {
@@ -83,7 +106,7 @@ class HostedPlanner {
     if (site_.snapshots.enabled) out_.backed_up = stored(api::condition::etcd_backed_up);
   }
 
-  // The pass that stores what was recalled. If that has a problem, the status stays as it is, so that the next pass tries again.
+  // The pass that stores what was recalled, or follows a restore. With a problem the status stays, so that the next pass tries again.
   HostedPlan only_report(std::optional<HostedProblem> problem) {
     observe();
     stop_release();
@@ -199,29 +222,12 @@ class HostedPlanner {
     if (!out_.status.etcd) out_.status.etcd.emplace();
     out_.status.etcd->snapshots = std::move(now);
   }
-  // Returns true if the release must wait for a snapshot. If it changes etcd or the API server, it needs one that was started for it, and
-  // another one for each further minor version.
   bool hold(std::string_view hop) {
     if (out_.status.tunnel && !no_tunnel_server_) {  // a version in between must not take the tunnel away
       no_tunnel_server_ = missing_tunnel_server(in_, hop);
       if (no_tunnel_server_) return true;
     }
-    if (!site_.snapshots.enabled || in_.cluster.metadata.annotations.get(api::annotation::skip_snapshot) == release_.wanted) return false;
-    const auto from = in_.facts.packages.find(release_.current), to = in_.facts.packages.find(hop);
-    if (from == in_.facts.packages.end() || to == in_.facts.packages.end()) return false;
-    const auto &a = from->second->spec.components, &b = to->second->spec.components;
-    if (a.etcd == b.etcd && a.kube_api_server == b.kube_api_server) return false;
-    const auto& history = in_.cluster.status.history;
-    const bool open =
-        !history.empty() && history.back().result == api::ReleaseResult::none && history.back().package_version == release_.wanted;
-    pass_.snapshot_since = open ? history.back().start_time : in_.now;
-    for (const auto& step : release_.steps)
-      if (step.state == api::PlanStepState::done) pass_.snapshot_since = std::max(pass_.snapshot_since, step.start_time);
-    const auto& etcd = out_.status.etcd;
-    if (etcd && std::any_of(etcd->snapshots.begin(), etcd->snapshots.end(), [&](const auto& s) { return s.time >= pass_.snapshot_since; }))
-      return false;
-    pass_.snapshot_before = hop;
-    return true;
+    return awaits_snapshot(pass_, hop);
   }
   void look_at_parts() {
     const auto& plane = in_.cluster.status.control_plane;
@@ -396,6 +402,11 @@ HostedPlan plan_hosted(const HostedInput& in) {
     cluster.status.control_plane = std::move(past->status);
     const HostedInput recalled{.cluster = cluster, .facts = in.facts, .paused = in.paused, .connection = in.connection, .now = in.now};
     return HostedPlanner(recalled).only_report(std::move(past->problem));
+  }
+  if (is_held_by_restore(in.facts)) {
+    auto held = HostedPlanner(in).only_report(std::nullopt);
+    follow_restore(in, held);
+    return held;
   }
   auto out = HostedPlanner(in).run();
   if (!in.paused) return out;

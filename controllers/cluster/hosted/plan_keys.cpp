@@ -123,10 +123,12 @@ class KeysPlanner {
     if (!site_.has_addresses() || rotation_.leaves.size() < rotation_.wanted.size() || !is_recorded()) return;
     std::string text;
     const auto add = [&](const std::string& one) { text += (text.empty() ? "" : "; ") + one; };
+    const auto& lacking = in_.facts.backups.lacking;
+    const auto awaited = lacking.empty() ? "the control plane is being updated" : "it waits for a backup to BackupTarget " + lacking;
     for (const auto& hold : plan_.holds) add(hold.message);
     if (text.empty())
       for (const auto& r : plan_.rotations)
-        add(r.name.str() + " is being replaced (" + std::string(reconcile::name_of(r.stage)) + "): the control plane is being updated");
+        add(r.name.str() + " is being replaced (" + std::string(reconcile::name_of(r.stage)) + "): " + awaited);
     if (text.empty() && plan_.next) text = "the next renewal is due " + reconcile::format_rfc3339(*plan_.next);
     const bool quiet = plan_.holds.empty() && plan_.rotations.empty();
     const auto why = !plan_.holds.empty() ? plan_.holds.front().reason : quiet ? reason::ready : reason::certificates_rotating;

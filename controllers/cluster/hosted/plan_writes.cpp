@@ -14,6 +14,7 @@
 #include "controllers/cluster/etcd/members.hpp"
 #include "controllers/cluster/etcd/space.hpp"
 #include "controllers/cluster/etcd/steps.hpp"
+#include "controllers/cluster/hosted/children/child_backups.hpp"
 #include "controllers/cluster/hosted/children/child_fit.hpp"
 #include "controllers/cluster/hosted/children/child_jobs.hpp"
 #include "controllers/cluster/hosted/children/children.hpp"
@@ -80,6 +81,7 @@ class HostedWriter {
     for (const auto& c : services(site_)) ensure(c);
     if (pass_.exposure.service) ensure(*pass_.exposure.service);
     for (const auto& c : guards(site_)) ensure(c);
+    for (const auto& c : backup_policies(site_, in_.facts)) ensure(c);
     if (site_.snapshots.enabled) ensure(snapshot_claim(site_));
     const bool keys_done = keys();
     if (!keys_done) out_.differs = true;
@@ -164,9 +166,10 @@ class HostedWriter {
 
   // Returns true if all keys and certificates exist and are valid, so that pods may be created with them.
   bool keys() {
-    const bool settled = std::all_of(std::begin(all_parts), std::end(all_parts), [&](ControlPlanePart p) {
-      return pass_.rolled_out(p, Readiness::available) && trust_of(*pass_.found(p)) == wanted_trust(in_.facts, p);
-    });
+    // Without a backup of each stage, hosts could trust a CA that no backup has.
+    const bool settled = in_.facts.backups.lacking.empty() && std::ranges::all_of(all_parts, [&](ControlPlanePart p) {
+                           return pass_.rolled_out(p, Readiness::available) && trust_of(*pass_.found(p)) == wanted_trust(in_.facts, p);
+                         });
     auto plan = plan_keys(in_, site_, settled);
     for (auto& a : plan.actions) out_.actions.push_back(std::move(a));
     for (auto& e : plan.events) out_.events.push_back(std::move(e));

@@ -342,8 +342,9 @@ struct MetaCluster : MetaObjects {
     if (a.kind == &kind_of<reconcile::Pod>) return annotate_pod(a);
     ++writes;
     const bool workload = a.kind == &kind_of<reconcile::Deployment> || a.kind == &kind_of<reconcile::StatefulSet>;
+    const bool starts_again = a.mark.starts_with(restart_mark) && json::parse(encode_body(a))["spec"]["replicas"] > 0;
     if ((a.verb() == Verb::remove && a.mark != unused_settings_mark) ||
-        (workload && a.verb() != Verb::create && !a.mark.starts_with(endstate::standstill_mark)))
+        (workload && a.verb() != Verb::create && !a.mark.starts_with(endstate::standstill_mark) && !starts_again))
       REQUIRE(a.guarded);  // as guard::disruptive requires
     if (a.kind == &kind_of<api::Cluster>) {
       if (a.verb() == Verb::json_patch) gone = true;

@@ -7,6 +7,7 @@
 #include "controllers/common/fresh.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/restores.hpp"
 #include "controllers/model/turn.hpp"
 #include "controllers/model/verdict.hpp"
 
@@ -45,6 +46,22 @@ void channel_changed(const View& view, std::string_view, const api::ReleaseChann
     if (channel::follows(*cluster)) enqueue(cluster->metadata.key());
 }
 
+void target_changed(const View& view, std::string_view, const api::BackupTarget*, const api::BackupTarget*, const Enqueue& enqueue) {
+  for (const auto& cluster : view.list<api::Cluster>("")) enqueue(cluster->metadata.key());
+}
+void restore_changed(const View&, std::string_view, const api::ClusterRestore* before, const api::ClusterRestore* after,
+                     const Enqueue& enqueue) {
+  const auto& restore = *(after ? after : before);
+  enqueue({restore.metadata.name_space, restore.spec.cluster_name});
+}
+
+// If a restore could be missed, its control plane would be started too early. If a target could, keys would go that its backups need.
+void read_backups(const View& view, ClusterSnapshot& s) {
+  s.hosted.synced = s.hosted.synced && is_fresh<api::ClusterRestore, api::BackupTarget>(view);
+  s.hosted.backups = backup::cover_of(view.list<api::BackupTarget>(""), *s.cluster, s.now);
+  s.hosted.restore = restore::running_restore(view.list<api::ClusterRestore>("", s.cluster->metadata.name_space), *s.cluster);
+}
+
 // The plans see a control plane that says fromChannel as one that names its version.
 void name_version(const View& view, ClusterSnapshot& s) {
   auto cluster = std::make_shared<api::Cluster>(*s.cluster);
@@ -80,6 +97,7 @@ std::function<reconcile::Plan()> ClusterLoop::observe(const reconcile::Snapshot&
     if (!follows || is_fresh<api::ReleaseChannel, api::MachineSet>(view)) s.hosted = observe_hosted(given, *s.cluster);
     s.hosted.network = options_.network;
   }
+  if (options_.backups) read_backups(view, s);
   // An answer that was given to earlier credentials doesn't apply to the current ones.
   const auto rights = given.memory.facts.find(rights_question);
   if (rights != given.memory.facts.end() && rights->second.at >= s.connection.credentials) s.rights = rights->second;
@@ -95,6 +113,10 @@ std::vector<reconcile::Source> ClusterLoop::sources() const {
   std::vector<reconcile::Source> all{reconcile::own_kind<api::Cluster>(), reconcile::source<api::Machine>(machine_changed),
                                      reconcile::source<api::MachineSet>(set_changed),
                                      reconcile::source<api::ReleaseChannel>(channel_changed)};
+  if (options_.backups) {
+    all.push_back(reconcile::source<api::BackupTarget>(target_changed));
+    all.push_back(reconcile::source<api::ClusterRestore>(restore_changed));
+  }
   if (options_.hosted)
     for (auto& source : hosted_sources()) all.push_back(std::move(source));
   return all;

@@ -8,6 +8,7 @@ namespace endstate::cluster {
 struct ClusterLoopOptions {
   bool hosted = false;  // whether to run Hosted control planes, and so to watch and write their objects, including Secrets
   HostedNetwork network;
+  bool backups = false;  // whether the loops of BackupTargets and ClusterRestores run
 };
 
 class ClusterLoop final : public reconcile::Loop {

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "apis/v1alpha1/enrolment.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "controllers/cluster_info/cluster_info.hpp"
 #include "controllers/common/cluster_sight.hpp"
 #include "controllers/common/indexes.hpp"
@@ -134,7 +135,7 @@ void read_node(const reconcile::Snapshot& s, const api::Machine& machine, const 
 }
 
 void read_roles(const reconcile::Snapshot& s, EnrolmentInput& in) {
-  const auto name = names::role(in.host->metadata.uid);
+  const auto name = names::role(api::identity_of(in.host->metadata));
   in.sees_roles = s.view.synced<reconcile::ClusterRole>(in.connection) && s.view.synced<reconcile::ClusterRoleBinding>(in.connection);
   if (!in.sees_roles) return;
   in.cluster_role = s.view.get<reconcile::ClusterRole>(in.connection, {}, name);
@@ -154,15 +155,15 @@ void read_claim(const reconcile::Snapshot& s, EnrolmentInput& in) {
   if (!consumer) return;
   in.unseen = true;
   const auto machine = s.view.get<api::Machine>("", consumer->name_space, consumer->name);
-  if (!machine || !(machine->metadata.uid == consumer->uid)) return;
+  if (!machine || !(api::identity_of(machine->metadata) == consumer->uid)) return;
   const auto cluster = s.view.get<api::Cluster>("", consumer->name_space, machine->spec.cluster_name);
   if (!cluster) return;
   in.connection = connection_of(*cluster);
   if (!s.view.synced<api::HostAssignment>(in.connection) || !s.view.synced<CertificateSigningRequest>(in.connection)) return;
   in.unseen = false;
-  in.machine_uid = machine->metadata.uid;
+  in.machine_uid = api::identity_of(machine->metadata);
   in.cluster = cluster->metadata.key().str();
-  in.assignment = s.view.get<api::HostAssignment>(in.connection, {}, in.host->metadata.uid);
+  in.assignment = s.view.get<api::HostAssignment>(in.connection, {}, api::identity_of(in.host->metadata));
   if (in.assignment && !(in.assignment->spec.machine_uid == in.machine_uid)) in.assignment = nullptr;
   if (in.assignment) {
     read_node(s, *machine, *cluster, in);
@@ -265,7 +266,7 @@ template <class T>
 std::vector<reconcile::Ref<T>> left_of(const View& view, const Key& key, const api::Host* host) {
   std::vector<reconcile::Ref<T>> out;
   for (auto& object : view.by_index<T>("", by_host<T>, key.str())) {
-    const bool own = host && object->metadata.name.view().ends_with(host->metadata.uid.view());
+    const bool own = host && object->metadata.name.view().ends_with(api::identity_of(host->metadata).view());
     if (!own && object->metadata.name_space == api::system_namespace) out.push_back(std::move(object));
   }
   return out;
@@ -290,7 +291,7 @@ std::function<reconcile::Plan()> EnrolmentLoop::observe(const reconcile::Snapsho
   if (!s.view.synced<Secret>("") || !s.view.synced<CertificateSigningRequest>("")) return nullptr;
   if (auto remains = observe_remains(s, key, in.host.get())) return remains;
   if (!in.host) return nullptr;
-  const auto& uid = in.host->metadata.uid;
+  const auto& uid = api::identity_of(in.host->metadata);
   in.token = s.view.get<Secret>("", api::system_namespace, names::token_secret(uid));
   in.hand_over = s.view.get<Secret>("", api::system_namespace, names::hand_over_secret(uid));
   in.sees_meta_roles = s.view.synced<reconcile::Role>("") && s.view.synced<reconcile::RoleBinding>("");

@@ -17,7 +17,8 @@ namespace write = reconcile::write;
 namespace {
 
 // Desired states, records, and objects that only their own loop uses.
-constexpr std::array<std::string_view, 13> harmless{"machines",
+constexpr std::array<std::string_view, 14> harmless{"machines",
+                                                    "clusterrestores",
                                                     "approvals",
                                                     "machinesets",
                                                     "controllerrevisions",
@@ -102,6 +103,11 @@ bool stands_still(const Action& a) {
            (path.size() == 3 && path[0] == "metadata" && path[1] == "annotations");
   });
 }
+bool starts_again(const Action& a) {
+  if (!a.mark.starts_with(restart_mark) || !changes_only(a, {"spec", "replicas"})) return false;
+  const auto* replicas = a.get<write::Patch>()->changes.changes().back().value.as<std::int64_t>();
+  return replicas && *replicas > 0;
+}
 // The identity with which the agent may report. It doesn't change what the host does.
 bool identifies(const Action& a) { return changes_only(a, {"spec", "identity"}); }
 
@@ -121,7 +127,7 @@ bool disruptive(const Action& a) {
   if (const auto* patch = a.get<write::Patch>(); patch && a.mark.starts_with(rewrite_mark)) return !patch->changes.empty();
   if (kind == "secrets" && a.mark == unused_settings_mark) return a.name.view().find("-settings-") == std::string_view::npos;
   // Children of a Hosted control plane. Their creation disrupts nothing. Their deletion does, and so do changes that restart pods.
-  if (kind == "deployments" || kind == "statefulsets") return !a.get<write::Create>() && !stands_still(a);
+  if (kind == "deployments" || kind == "statefulsets") return !a.get<write::Create>() && !stands_still(a) && !starts_again(a);
   // An apply can't remove the ports and annotations that a Service was created with, so these patches count as one.
   if (kind == "services" && changes_only(a, {"spec", "ports"})) return false;
   if ((kind == "services" || kind == "persistentvolumeclaims") && annotates(a)) return false;

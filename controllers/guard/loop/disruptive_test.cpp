@@ -46,6 +46,18 @@ TEST_CASE("a patch that only stops or resumes the replacement of a control plane
   CHECK(disruptive(of<reconcile::Deployment>(Verb::merge_patch, R"({"spec":{"paused":true}})")));
 }
 
+TEST_CASE("a restore needs a permit to stop a control plane, and none to start it again", "[guard][disruptive]") {
+  const auto scaled = [](std::int64_t replicas, const char* mark) {
+    auto action = reconcile::write::patch(reconcile::kind_of<reconcile::StatefulSet>, {},
+                                          reconcile::MergePatch().set({"spec", "replicas"}, replicas), "");
+    action.mark = mark;
+    return disruptive(action);
+  };
+  CHECK_FALSE(scaled(3, "restart/x"));
+  CHECK(scaled(0, "restart/x"));
+  CHECK(scaled(3, ""));
+}
+
 TEST_CASE("an object is encrypted again without a permit only by a patch that changes nothing", "[guard][disruptive]") {
   const auto marked = [](const char* body) {
     auto action = of<reconcile::Secret>(Verb::merge_patch, body);

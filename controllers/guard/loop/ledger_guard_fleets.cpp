@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 
@@ -99,7 +100,7 @@ void Fleets::changed(std::string_view connection, const Kind& kind, const Ref<vo
 
 void Fleets::changed_machine(const Ref<api::Machine>& before, const Ref<api::Machine>& after) {
   if (before && (!after || !(cluster_of(*before) == cluster_of(*after)))) {
-    fleets_[cluster_of(*before)].remove_machine(before->metadata.uid);
+    fleets_[cluster_of(*before)].remove_machine(api::identity_of(before->metadata));
     touched(cluster_of(*before));
   }
   if (!after) return;
@@ -117,7 +118,7 @@ void Fleets::changed_set(const api::MachineSet* before, const api::MachineSet* a
 void Fleets::changed_host(const api::Host* before, const api::Host* after) {
   const auto from = before ? cluster_of(*before) : Key(), to = after ? cluster_of(*after) : Key();
   if (!from.name.empty() && !(from == to)) {
-    fleets_[from].remove_host(before->metadata.uid);
+    fleets_[from].remove_host(api::identity_of(before->metadata));
     touched(from);
   }
   if (to.name.empty()) return;

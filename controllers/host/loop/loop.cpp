@@ -1,5 +1,6 @@
 #include "controllers/host/loop/loop.hpp"
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/host.hpp"
 #include "controllers/common/cluster_sight.hpp"
 #include "controllers/common/fresh.hpp"
@@ -32,7 +33,7 @@ void read_cluster_of_host(const reconcile::Snapshot& given, HostSnapshot& s) {
   const auto connection = connection_of(*s.cluster);
   s.seen = cluster_sight(given, connection).seen && is_fresh<api::HostAssignment, reconcile::Node>(given.view, connection);
   if (!s.seen) return;
-  s.assignment = given.view.get<api::HostAssignment>(connection, {}, meta.uid);
+  s.assignment = given.view.get<api::HostAssignment>(connection, {}, api::identity_of(meta));
   s.node = given.view.get<reconcile::Node>(connection, {}, meta.name);
 }
 
@@ -53,7 +54,8 @@ void consumer_changed(const View& view, std::string_view, const api::Machine* be
   if (before && after && before->metadata.uid == after->metadata.uid) return;
   for (const auto* machine : {before, after}) {
     if (!machine) continue;
-    for (const auto& h : hosts_claimed_by(view, machine->metadata.name_space, machine->metadata.uid)) enqueue(h->metadata.key());
+    for (const auto& h : hosts_claimed_by(view, machine->metadata.name_space, api::identity_of(machine->metadata)))
+      enqueue(h->metadata.key());
   }
 }
 
@@ -77,7 +79,7 @@ std::function<reconcile::Plan()> HostLoop::observe(const reconcile::Snapshot& gi
   s.missing = last_consumer(s);
   if (!s.missing && !s.host->spec.consumer_ref && s.cluster && !s.seen) return later;  // it may have an assignment
   const auto machine = s.missing ? view.get<api::Machine>("", key.name_space, s.missing->name) : nullptr;
-  if (machine && machine->metadata.uid == s.missing->uid) {
+  if (machine && api::identity_of(machine->metadata) == s.missing->uid) {
     if (!s.host->spec.consumer_ref) return later;  // the machine loop puts its claim back
     s.missing.reset();
   }

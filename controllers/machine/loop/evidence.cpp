@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "apis/v1alpha1/agent_lease.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "controllers/machine/loop/loop.hpp"
 #include "reconcile/cache/store.hpp"
 #include "reconcile/parse/decode.hpp"
@@ -75,8 +76,8 @@ void read_evidence(const reconcile::Snapshot& s, MachineInput& in) {
   if (!in.host) return;
   const auto& host = in.host->metadata;
   reader.read<Node>(in.connection, {}, host.name.str());
-  reader.read<reconcile::Lease>(in.connection, std::string(api::system_namespace), api::agent_lease_name(host.uid));
-  reader.read<api::HostAssignment>(in.connection, {}, host.uid.str());
+  reader.read<reconcile::Lease>(in.connection, std::string(api::system_namespace), api::agent_lease_name(api::identity_of(host)));
+  reader.read<api::HostAssignment>(in.connection, {}, api::identity_of(host).str());
 }
 
 }  // namespace endstate::machine

@@ -2,6 +2,7 @@
 #include "controllers/machine/repair/installer.hpp"
 
 #include "apis/v1alpha1/enrolment.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "controllers/enrolment/objects.hpp"
 #include "controllers/machine/loop/loop.hpp"
 #include "reconcile/parse/decode.hpp"
@@ -20,7 +21,8 @@ void read_installer(const reconcile::Snapshot& s, MachineInput& in) {
   if (const auto job = answer_to(installer_job_query(*in.host, *op)))
     in.installer.job = *job ? reconcile::decode<reconcile::Job>(**job, pool) : Result<reconcile::Job>(reconcile::fail(job->error()));
   if (in.host->spec.installer_ref) in.installer.cron_job = answer_to(installer_template_query(*in.host));
-  const auto token = s.view.get<reconcile::Secret>("", api::system_namespace, api::enrolment::token_secret(in.host->metadata.uid));
+  const auto token =
+      s.view.get<reconcile::Secret>("", api::system_namespace, api::enrolment::token_secret(api::identity_of(in.host->metadata)));
   if (token && enrolment::is_published(*token)) in.installer.token_request = token->metadata.annotations.get(api::enrolment::wanted);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/agent_lease.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/common/cluster_sight.hpp"
 #include "controllers/common/cut.hpp"
@@ -94,20 +95,20 @@ void read_sight(const Snapshot& s, MachineInput& in) {
 }
 
 void read_host(const Snapshot& s, MachineInput& in) {
-  const auto& uid = in.machine->metadata.uid;
+  const auto& uid = api::identity_of(in.machine->metadata);
   const auto& name_space = in.machine->metadata.name_space;
   auto hosts = hosts_claimed_by(s.view, name_space, uid);
   auto mine = s.view.by_index<api::HostAssignment>(in.connection, assignments_by_machine, uid);
   if (!in.cluster) mine.clear();
   // If two Hosts are claimed, the machine keeps the one that is assigned to it, or else the first by name.
   const auto assigned = std::find_if(hosts.begin(), hosts.end(), [&](const auto& h) {
-    return std::any_of(mine.begin(), mine.end(), [&](const auto& a) { return a->metadata.name == h->metadata.uid; });
+    return std::any_of(mine.begin(), mine.end(), [&](const auto& a) { return a->metadata.name == api::identity_of(h->metadata); });
   });
   if (!hosts.empty()) {
     in.host = assigned != hosts.end() ? *assigned : hosts.front();
     for (const auto& h : hosts)
       if (h != in.host) in.more_hosts.push_back(h);
-    if (in.cluster) in.assignment = s.view.get<api::HostAssignment>(in.connection, {}, in.host->metadata.uid);
+    if (in.cluster) in.assignment = s.view.get<api::HostAssignment>(in.connection, {}, api::identity_of(in.host->metadata));
     return;
   }
   if (!mine.empty()) in.assignment = mine.front();
@@ -157,7 +158,7 @@ void read_node(const Snapshot& s, MachineInput& in) {
     auto owned = decode<api::OwnedNodeParts>(in.node->metadata.annotations.get(api::annotation::owned), pool);
     if (owned) in.owned_before = std::move(*owned);
   }
-  const Text host_uid = in.host ? in.host->metadata.uid : in.assignment ? in.assignment->metadata.name : Text();
+  const Text host_uid = in.host ? api::identity_of(in.host->metadata) : in.assignment ? in.assignment->metadata.name : Text();
   if (host_uid.empty()) return;
   if (const auto lease = s.view.get<Lease>(in.connection, api::system_namespace, api::agent_lease_name(host_uid)))
     read_lease(s, *lease, in);
@@ -212,7 +213,7 @@ void read_drain(const Snapshot& s, MachineInput& in) {
 void read_replaced(const Snapshot& s, const api::HostAssignment& a, Package& package) {
   using Spec = api::MachinePackageVersionSpec;
   const auto& wanted = package.version->metadata;
-  const bool is_new = std::ranges::none_of(a.spec.packages, [&](const auto& p) { return p.version.uid == wanted.uid; });
+  const bool is_new = std::ranges::none_of(a.spec.packages, [&](const auto& p) { return p.version.uid == api::identity_of(wanted); });
   for (const auto& assigned : a.spec.packages) {
     if (!is_new) break;
     reconcile::Pool pool;
@@ -244,7 +245,7 @@ void read_installed(const Snapshot& s, MachineInput& in) {
   const auto& a = in.assignment;
   const auto& status = in.machine->status;
   if (a && reports_kept(*a, *in.machine)) {
-    if (a->status.kept->machine_uid == in.machine->metadata.uid) add(a->status.packages);
+    if (a->status.kept->machine_uid == api::identity_of(in.machine->metadata)) add(a->status.packages);
   } else if (!a || a->spec.sequence.value_or(0) < status.assignment_sequence.value_or(0)) {
     add(status.packages);
   }
@@ -263,7 +264,7 @@ std::string group_of(const api::Machine& m) {
 }
 
 bool left_behind(const Snapshot& s, const MachineInput& in, const api::Host& host) {
-  return s.view.get<api::HostAssignment>(in.connection, {}, host.metadata.uid) != nullptr;
+  return s.view.get<api::HostAssignment>(in.connection, {}, api::identity_of(host.metadata)) != nullptr;
 }
 
 // Parses "<namespace>/<name>" of an annotation. The name is empty if the text has another form.
@@ -334,7 +335,7 @@ HostPool::Used used_by(const api::Host& h) {
 void look_at_hosts(const Snapshot& s, const Text& name_space, HostPool& pool) {
   std::vector<HostPool::Free> free;
   for (const auto& h : s.view.by_index<api::Host>("", hosts_free, name_space))
-    free.push_back({h->metadata.uid, h->metadata.name, api::failure_domain(h->spec.hardware)});
+    free.push_back({api::identity_of(h->metadata), h->metadata.name, api::failure_domain(h->spec.hardware)});
   // With 10,000 hosts it takes milliseconds to count the used ones. Thousands of waiting machines must not cause that while no host is
   // free.
   std::vector<HostPool::Used> used;
@@ -346,7 +347,7 @@ void look_at_hosts(const Snapshot& s, const Text& name_space, HostPool& pool) {
 std::string why_left_behind(const api::Host& host) {
   return "Host " + host.metadata.name.str() +
          " still carries the assignment of a machine that is gone: wait for its wipe, or delete the HostAssignment " +
-         host.metadata.uid.str();
+         api::identity_of(host.metadata).str();
 }
 
 // A Host may look free to a user, but have an assignment, such as one that a restore has brought back.
@@ -421,7 +422,7 @@ void MachineLoop::choose_host(const Snapshot& s, MachineInput& in) const {
   // One look at all Hosts costs less than a search of the pool that finds nothing, and more than one that finds a host.
   const auto* claimed = find_condition(in.machine->status.conditions, api::condition::host_claimed);
   const bool has_waited = claimed && claimed->status == ConditionStatus::false_;
-  if (selector && has_waited && selects_none(s, in)) return pool.release(in.machine->metadata.uid);
+  if (selector && has_waited && selects_none(s, in)) return pool.release(api::identity_of(in.machine->metadata));
   if (pool.free_count() == 0 || pool.older_than(HostPool::max_age, s.now.mono)) look_at_hosts(s, name_space, pool);
   const auto taken = [&](const Text& name) {
     const auto host = s.view.get<api::Host>("", name_space, name);
@@ -434,7 +435,7 @@ void MachineLoop::choose_host(const Snapshot& s, MachineInput& in) const {
     return node && !(in.machine->metadata.annotations.get(api::annotation::adopt_node) == node->metadata.uid.view());
   };
   const auto pick = [&](const std::function<bool(const Text&)>& refuse) {
-    return pool.pick(in.machine->metadata.uid, group_of(*in.machine), s.now.mono, refuse);
+    return pool.pick(api::identity_of(in.machine->metadata), group_of(*in.machine), s.now.mono, refuse);
   };
   const auto choose = [&] {
     const Text name = pick([&](const Text& host) { return taken(host) || has_node(host); });
@@ -612,7 +613,8 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   }
   if (!in.node && in.candidate) in.node = s.view.get<Node>(in.connection, {}, in.candidate->metadata.name);  // an older Node
   if (waits)
-    if (const auto pool = pools_.find(key.name_space.view()); pool != pools_.end()) pool->second.release(in.machine->metadata.uid);
+    if (const auto pool = pools_.find(key.name_space.view()); pool != pools_.end())
+      pool->second.release(api::identity_of(in.machine->metadata));
   // The other machines matter only if this one may have to be closed.
   if (was_in_service(*in.machine) && !verdict_of(*in.machine).is_ready()) in.health = health_of(s, *in.machine);
   read_info(s, in);
@@ -621,7 +623,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   read_evidence(s, in);
   read_installer(s, in);
   in.policies = s.view.list<api::RepairPolicy>("", key.name_space);
-  if (in.cluster) read_remains(s, key, *in.cluster, in.machine->metadata.uid, in.remains);
+  if (in.cluster) read_remains(s, key, *in.cluster, api::identity_of(in.machine->metadata), in.remains);
   in.failures = s.memory.failures;
   read_refusals(s, in);
   return [in = std::move(in)] { return plan(in); };

@@ -3,6 +3,7 @@
 // for something else, an ordinary update follows, with its own permit and its drain.
 #include <algorithm>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/model/verdict.hpp"
 
@@ -16,7 +17,7 @@ reconcile::PermitRequest restore_request(const Pass& p) {
 
 bool is_installed_version(const Installed& package) {
   if (!package.version) return false;
-  return package.version->metadata.uid == package.identity.uid ||
+  return api::identity_of(package.version->metadata) == package.identity.uid ||
          package.identity.digest == reconcile::hash_of(reconcile::encode(package.version->spec));
 }
 

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "apis/v1alpha1/enrolment.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "controllers/enrolment/token_life.hpp"
 #include "controllers/machine/pass.hpp"
 #include "reconcile/json/untrusted.hpp"
@@ -28,7 +29,7 @@ std::string literal_variable(std::string_view value) {
 void tell_installer(nlohmann::json& container, const api::Host& host, std::chrono::seconds limit) {
   auto variables = nlohmann::json::array();
   for (const auto& [name, value] : {std::pair{"ENDSTATE_HOST", host.metadata.name},
-                                    {"ENDSTATE_HOST_UID", host.metadata.uid},
+                                    {"ENDSTATE_HOST_UID", api::identity_of(host.metadata)},
                                     {"ENDSTATE_NAMESPACE", host.metadata.name_space},
                                     {"ENDSTATE_ADDRESS", host.spec.address},
                                     {"ENDSTATE_SERIAL_NUMBER", host.spec.hardware.serial_number},
@@ -92,7 +93,8 @@ Result<std::string> installer_job(std::string_view cron_job, const api::Host& ho
   spec.emplace("ttlSecondsAfterFinished", installer_logs_kept.count());
   spec["activeDeadlineSeconds"] = std::min(spec.value("activeDeadlineSeconds", limit.count()), limit.count());
   auto& pod = spec["template"]["spec"];
-  pod["volumes"].push_back({{"name", "endstate-token"}, {"secret", {{"secretName", api::enrolment::token_secret(host.metadata.uid)}}}});
+  pod["volumes"].push_back(
+      {{"name", "endstate-token"}, {"secret", {{"secretName", api::enrolment::token_secret(api::identity_of(host.metadata))}}}});
   for (const char* list : {"initContainers", "containers"})
     if (pod.contains(list))
       for (auto& container : pod[list]) tell_installer(container, host, limit);

@@ -4,6 +4,7 @@
 #include <array>
 #include <unordered_set>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
@@ -178,7 +179,7 @@ class Checker {
       out.push_back({.cluster = {s_.set->metadata.name_space, s_.set->spec.cluster_name},
                      .operation = api::operation::machine_update,
                      .subject = m->metadata.key(),
-                     .subject_uid = m->metadata.uid,
+                     .subject_uid = api::identity_of(m->metadata),
                      .revision = to_.hash,
                      .domain = m->status.failure_domain});
     }

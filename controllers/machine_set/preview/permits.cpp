@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "apis/v1alpha1/guard_ledger.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/common/host_selector.hpp"
@@ -48,7 +49,7 @@ reconcile::PermitRequest request_of(const PreviewWorld& w, const PreviewMachine&
   reconcile::PermitRequest out{.cluster = {m.metadata.name_space, m.spec.cluster_name},
                                .operation = operation_name(machine.type),
                                .subject = m.metadata.key(),
-                               .subject_uid = m.metadata.uid,
+                               .subject_uid = api::identity_of(m.metadata),
                                .revision = revision,
                                .attempt = again ? last->attempt + 1 : 0,
                                .domain = m.status.failure_domain,

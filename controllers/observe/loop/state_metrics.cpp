@@ -27,6 +27,8 @@ std::vector<std::uint64_t> StateExporter::versions() const {
     if (!caches_.synced("", *kind)) return {};  // the counts would be too low
     out.push_back(caches_.version("", *kind->resource));
   }
+  if (const auto& optional = reconcile::kind_of<api::BackupTarget>; caches_.synced("", optional))
+    out.push_back(caches_.version("", *optional.resource));
   return out;
 }
 
@@ -51,7 +53,8 @@ void StateExporter::count() {
                                                    .sources = caches_.list<api::MetricSource>(""),
                                                    .repairs = caches_.list<api::Repair>(""),
                                                    .policies = caches_.list<api::RepairPolicy>(""),
-                                                   .channels = caches_.list<api::ReleaseChannel>("")});
+                                                   .channels = caches_.list<api::ReleaseChannel>(""),
+                                                   .targets = caches_.list<api::BackupTarget>("")});
   counting_ = env_.compute([this, records]() -> std::function<void()> {
     auto families = std::make_shared<std::vector<reconcile::GaugeFamily>>(state_metrics(*records));
     return [this, families] { show(*families); };

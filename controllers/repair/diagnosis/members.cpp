@@ -6,6 +6,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/rules.hpp"
@@ -96,8 +97,8 @@ std::vector<DiagnosisMember> read_members(const RepairSnapshot& s, const Hosts& 
     const auto& m = *s.machines[i];
     if (!was_in_service(m) || m.metadata.deleting()) continue;
     const auto faults = faults_of(m, s.policies);
-    if (!faults.empty() && explained.by_person(m, s.host_of(m.metadata.uid), faults)) continue;
-    const auto host = hosts.empty() ? hosts.end() : hosts.find(m.metadata.uid);
+    if (!faults.empty() && explained.by_person(m, s.host_of(api::identity_of(m.metadata)), faults)) continue;
+    const auto host = hosts.empty() ? hosts.end() : hosts.find(api::identity_of(m.metadata));
     reader.add(m, host == hosts.end() ? nullptr : host->second, faults);
   }
   return reader.take();
@@ -110,7 +111,7 @@ std::vector<DiagnosisMember> members_with_versions(const RepairSnapshot& s) { re
 
 DiagnosisMember member_of(const RepairSnapshot& s, const api::Machine& machine) {
   MemberReader reader;
-  reader.add(machine, s.host_of(machine.metadata.uid), faults_of(machine, s.policies));
+  reader.add(machine, s.host_of(api::identity_of(machine.metadata)), faults_of(machine, s.policies));
   return reader.take().front();
 }
 

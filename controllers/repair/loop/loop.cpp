@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/cluster_sight.hpp"
 #include "controllers/common/fresh.hpp"
@@ -25,7 +26,7 @@ using reconcile::Enqueue, reconcile::Key, reconcile::View;
 bool is_case(const View& view, const api::Machine& m) {
   return !m.status.signs.empty() || (m.status.operation && is_repair(*m.status.operation)) ||
          m.metadata.annotations.has(api::annotation::remediate_machine) ||
-         view.count<api::Repair>("", open_repairs, path(m.metadata.name_space, m.metadata.uid)) > 0;
+         view.count<api::Repair>("", open_repairs, path(m.metadata.name_space, api::identity_of(m.metadata))) > 0;
 }
 
 // Conditions and packages of a Machine change often, and its repair depends on few of them.
@@ -129,7 +130,7 @@ void add_hosts(const View& view, RepairSnapshot& s) {
   for (const auto& m : s.machines) {
     const bool has_fault = !faults_of(*m, s.policies).empty();
     ill += has_fault;
-    if (has_fault || m->metadata.annotations.has(api::annotation::remediate_machine)) add(m->metadata.uid);
+    if (has_fault || m->metadata.annotations.has(api::annotation::remediate_machine)) add(api::identity_of(m->metadata));
   }
   for (const auto& r : s.repairs)
     if (!is_final(r->status.phase)) add(r->spec.subject.uid);

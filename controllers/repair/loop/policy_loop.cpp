@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/repair/policy.hpp"
@@ -105,7 +106,8 @@ std::function<reconcile::Plan()> RepairPolicyLoop::observe(const reconcile::Snap
   s.clusters = view.list<api::Cluster>("", key.name_space);
   for (const auto& m : s.machines) {
     if (m->status.signs.empty()) continue;
-    for (auto& host : hosts_claimed_by(view, key.name_space, m->metadata.uid)) s.hosts.emplace(m->metadata.uid, std::move(host));
+    for (auto& host : hosts_claimed_by(view, key.name_space, api::identity_of(m->metadata)))
+      s.hosts.emplace(api::identity_of(m->metadata), std::move(host));
   }
   read_answers(given, *s.policy, s.machines, book_);
   for (const auto& alerts : s.policy->spec.alerts)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/repairs.hpp"
@@ -61,7 +62,7 @@ std::optional<CreationDoubt> CreationEvidence::doubt(const api::Machine& machine
   if (attempts.failed >= fewest_ill && attempts.last_in_service + together < attempts.first_failed)
     return because(std::to_string(attempts.failed) + " new Machines have failed with it, and none has come into service",
                    attempts.pending > 0);
-  if (!replaces || attempts.replacing == machine.metadata.uid) return std::nullopt;
+  if (!replaces || attempts.replacing == api::identity_of(machine.metadata)) return std::nullopt;
   if (!attempts.replacing.empty()) return because("another new Machine has failed with it, and is being replaced", true);
   if (attempts.replaced_until == WallTime{} || attempts.last_in_service >= attempts.replaced_from) return std::nullopt;
   const bool is_successor = created_at(machine) >= attempts.replaced_from;
@@ -74,7 +75,7 @@ bool CreationEvidence::works_elsewhere(const api::Machine& machine) const {
 }
 
 void CreationEvidence::add_replacement(const api::Machine& machine) {
-  by_revision_[desired_revision(machine)].replacing = machine.metadata.uid;
+  by_revision_[desired_revision(machine)].replacing = api::identity_of(machine.metadata);
 }
 
 }  // namespace endstate::repair

@@ -2,6 +2,7 @@
 
 #include <variant>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "controllers/common/broken_glass.hpp"
 #include "controllers/common/machine_permit.hpp"
 #include "controllers/common/repairs.hpp"
@@ -18,7 +19,7 @@ DeletionPermits::DeletionPermits(const RepairSnapshot& s) : s_(s), fleet_(guard:
 
 std::optional<api::BlockedBy> DeletionPermits::refusal(const api::Machine& machine) const {
   const auto request_for = [&](const api::Machine& m) {
-    return machine_permit(m, s_.host_of(m.metadata.uid), api::operation::machine_delete, {}, 0, s_.now);
+    return machine_permit(m, s_.host_of(api::identity_of(m.metadata)), api::operation::machine_delete, {}, 0, s_.now);
   };
   std::vector<reconcile::PermitRequest> requests;
   for (const auto* other : ordered_) {

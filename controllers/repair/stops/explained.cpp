@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "controllers/repair/stops/consent.hpp"
 
 namespace endstate::repair {
@@ -18,7 +19,7 @@ ExplainedMachines::ExplainedMachines(const std::vector<Ref<api::Repair>>& repair
 
 bool ExplainedMachines::by_person(const api::Machine& machine, const api::Host* host,
                                   const std::vector<const api::MachineSign*>& faults) const {
-  return acknowledged_.contains(machine.metadata.uid) || stopped_by_user(machine, host, nullptr) ||
+  return acknowledged_.contains(api::identity_of(machine.metadata)) || stopped_by_user(machine, host, nullptr) ||
          std::all_of(faults.begin(), faults.end(), [&](const api::MachineSign* sign) { return is_planned(machine, sign->since, now_); });
 }
 

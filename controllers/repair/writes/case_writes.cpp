@@ -9,6 +9,7 @@
 #include <utility>
 #include <variant>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/model/rules.hpp"
@@ -59,7 +60,7 @@ void add_events(const Case& c, const std::vector<Note>& notes, std::vector<recon
     };
     about(reconcile::resource_of<api::Repair>, repair.name, repair.uid, note.text);
     if (c.machine)
-      about(reconcile::resource_of<api::Machine>, c.machine->metadata.name, c.machine->metadata.uid,
+      about(reconcile::resource_of<api::Machine>, c.machine->metadata.name, api::identity_of(c.machine->metadata),
             "Repair " + repair.name.str() + ": " + note.text);
   }
 }
@@ -118,7 +119,7 @@ void add_metrics(const RepairSnapshot& s, const api::Repair& repair, const api::
 // Returns the event with which the request ends, or nullopt if it is at work or can still get a Repair.
 std::optional<reconcile::EventNote> end_of_request(const RepairSnapshot& s, const api::Machine& machine, const Text& request) {
   const auto at = std::find_if(s.repairs.begin(), s.repairs.end(), [&](const auto& r) {
-    return r->spec.subject.uid == machine.metadata.uid && r->spec.requested_by == request;
+    return r->spec.subject.uid == api::identity_of(machine.metadata) && r->spec.requested_by == request;
   });
   const bool has_repair = at != s.repairs.end();
   if (has_repair ? is_final((*at)->status.phase) : has_carried_out(machine, request))

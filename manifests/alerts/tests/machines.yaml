@@ -194,3 +194,31 @@ tests:
   - {series: 'endstate_cluster_condition{namespace="prod",cluster="b",condition="EtcdBackedUp",status="False",reason="SnapshotFailed"}', values: '1x100 _x200'}
   promql_expr_test:
   - {expr: 'count(ALERTS{alertname="EndstateEtcdNotBackedUp",alertstate="firing"})', eval_time: 100m, exp_samples: []}
+- name: 'EndstateBackupOverdue fires with the age of the proof, without one, and while no operator runs'
+  interval: 1m
+  input_series:
+  - {series: 'endstate_backup_overdue_timestamp_seconds{target="a",subject="state"}', values: '600x5 stale'}
+  - {series: 'endstate_backup_proven_timestamp_seconds{target="a",subject="state"}', values: '0x5 stale'}
+  - {series: 'endstate_backup_overdue_timestamp_seconds{target="a",subject="prod/hz"}', values: '600x5 stale'}
+  alert_rule_test:
+  - eval_time: 30m
+    alertname: EndstateBackupOverdue
+    exp_alerts:
+    - exp_labels: {severity: warning, target: a, subject: state}
+      exp_annotations:
+        summary: BackupTarget a has a proven backup of state that is 30m 0s old.
+        description: Two backups or two drills were missed. The target's condition BackupProven has the cause.
+        runbook_url: docs/runbook/alerts/EndstateBackupOverdue.md
+    - exp_labels: {severity: warning, target: a, subject: prod/hz}
+      exp_annotations:
+        summary: BackupTarget a has no proven backup of prod/hz.
+        description: Two backups or two drills were missed. The target's condition BackupProven has the cause.
+        runbook_url: docs/runbook/alerts/EndstateBackupOverdue.md
+- name: 'EndstateBackupOverdue is silent: all is in time, or the subject is gone'
+  interval: 1m
+  input_series:
+  - {series: 'endstate_leader', values: '1x40'}
+  - {series: 'endstate_backup_overdue_timestamp_seconds{target="a",subject="state"}', values: '600+60x40'}
+  - {series: 'endstate_backup_overdue_timestamp_seconds{target="a",subject="prod/gone"}', values: '600x5 stale'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateBackupOverdue",alertstate="firing"})', eval_time: 30m, exp_samples: []}

@@ -1,6 +1,7 @@
 #include "src/agent/identity/enrolling.hpp"
 
 #include "apis/v1alpha1/enrolment.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "src/agent/identity/enrolment.hpp"
 
 namespace endstate::agent {
@@ -52,6 +53,14 @@ bool has_used(const Identity& identity, const EnrolmentFile& brought, WallTime n
   if (!file || !*file || (*file)->host_uid != brought.host_uid) return false;
   const auto& token = (*file)->token.empty() ? (*file)->used_token : (*file)->token;  // it is still there if the agent was killed just then
   return public_part(token) == public_part(brought.token) && is_certified(identity, **file, now);
+}
+
+std::optional<EnrolmentFile> new_home(const reconcile::ObjectMeta& assignment, const EnrolmentFile& present) {
+  const auto text = assignment.annotations.get(v1alpha1::annotation::home);
+  if (text.empty()) return std::nullopt;
+  auto brought = parse_enrolment(text);
+  if (!brought || brought->host_uid != present.host_uid || brought->identity <= present.identity) return std::nullopt;
+  return std::move(*brought);
 }
 
 Result<std::string> begin_enrolment(Identity& identity, const EnrolmentFile& brought, WallTime now) {
@@ -112,7 +121,7 @@ void NewEnrolment::look() {
 }
 
 void NewEnrolment::request() {
-  log_(reconcile::Level::info, "a new enrolment was begun by 'endstate-agent --enrol'", {{"host", file_->host}});
+  log_(reconcile::Level::info, "a new enrolment was begun", {{"host", file_->host}});
   connect_or_log(env_, log_, new_token_connection, token_kubeconfig(file_->server, file_->token));
   auto wanted = host_certificate_options(file_->host_uid, file_->identity, life_);
   wanted.name = "new";

@@ -18,6 +18,10 @@ namespace endstate::agent {
 // Returns whether this host has a valid certificate 1 that it got with the token in `brought`. That token can't become another one.
 bool has_used(const Identity& identity, const EnrolmentFile& brought, WallTime now);
 
+// Returns the enrolment that a HostAssignment brings after the meta cluster was restored elsewhere (annotation::home), if it is a later
+// one of the same Host. Whoever may write the assignment decides what runs on this host anyway.
+std::optional<EnrolmentFile> new_home(const reconcile::ObjectMeta& assignment, const EnrolmentFile& present);
+
 // Returns the name for the files of the new certificate (CertificateOptions::name): "new" if the host keeps the one that it has, or "host".
 Result<std::string> begin_enrolment(Identity& identity, const EnrolmentFile& brought, WallTime now);
 // If there is a certificate by that name, it replaces the old one. Returns whether the host has enrolled. The command and the service may

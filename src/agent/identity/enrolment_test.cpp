@@ -509,6 +509,22 @@ TEST_CASE("an agent and an operator that are killed at any moment, on a network 
   });
 }
 
+TEST_CASE("a HostAssignment brings a new meta cluster only with a later enrolment of the same Host", "[enrolment]") {
+  const auto takes = [](const char* uid, int number) {
+    reconcile::ObjectMeta assignment;
+    const json home{{"hostUID", uid},
+                    {"namespace", "default"},
+                    {"identity", number},
+                    {"token", "abcdef.0123456789abcdef"},
+                    {"server", {{"address", "https://new:6443"}}}};
+    assignment.annotations.set("endstate.dev/home", home.dump());
+    return new_home(assignment, {.host_uid = "0a-1b", .identity = 2}).has_value();
+  };
+  CHECK(takes("0a-1b", 3));
+  CHECK_FALSE(takes("0a-1b", 2));
+  CHECK_FALSE(takes("0a-1c", 3));
+}
+
 TEST_CASE("the input of endstate-agent --enrol is checked", "[enrolment]") {
   const json good{
       {"hostUID", "0a-1b"}, {"namespace", "default"}, {"token", "abcdef.0123456789abcdef"}, {"server", {{"address", "https://meta:6443"}}}};

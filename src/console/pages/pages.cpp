@@ -1,5 +1,6 @@
 #include "src/console/pages/pages.hpp"
 
+#include "apis/v1alpha1/identity.hpp"
 #include "controllers/channel/subscribers.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
@@ -212,7 +213,7 @@ json repairs_json(Refs<api::Repair> repairs, std::size_t most) {
 json machine_page(const FleetPicture& p, const Ref<api::Machine>& m) {
   const auto host = m->status.host_ref ? p.find<api::Host>(m->metadata.name_space, m->status.host_ref->name) : nullptr;
   auto repairs = p.of_cluster<api::Repair>({m->metadata.name_space, m->spec.cluster_name});
-  std::erase_if(repairs, [&](const auto& r) { return !(r->spec.subject.uid == m->metadata.uid); });
+  std::erase_if(repairs, [&](const auto& r) { return !(r->spec.subject.uid == api::identity_of(m->metadata)); });
   return {{"machine", object_json(*m)},
           {"health", reconcile::name_of(health_of(*m))},
           {"host", host ? object_json(*host) : json()},

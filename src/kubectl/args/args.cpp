@@ -192,6 +192,7 @@ class Builder {
     add_console_command(app, tools);
     add_cluster_commands(app, tools);
     add_settings_commands(app, tools);
+    add_backup_commands(app, tools);
     version_command();
     add_globals(app);
   }

@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "src/kubectl/args/backup_args.hpp"
 #include "src/kubectl/args/cluster_args.hpp"
 #include "src/kubectl/args/global_flags.hpp"
 #include "src/kubectl/args/hosts_args.hpp"
@@ -130,7 +131,7 @@ struct Args {
   Common common;
   std::variant<RolloutArgs, DiffArgs, DescribeArgs, KubeconfigArgs, TopArgs, EnrolArgs, RepairArgs, RightsArgs, DoctorArgs, LeaderArgs,
                CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs, ConsoleArgs,
-               SettingsArgs>
+               SettingsArgs, BackupArgs, BackupStepArgs, RestoreClusterArgs, RestoreMetaArgs>
       command;
 };
 

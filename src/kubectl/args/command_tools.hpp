@@ -34,6 +34,7 @@ struct CommandTools {
   std::optional<std::chrono::seconds> (*seconds)(const std::string& text);
 };
 
+void add_backup_commands(CLI::App& root, const CommandTools& tools);
 void add_cluster_commands(CLI::App& root, const CommandTools& tools);
 void add_console_command(CLI::App& root, const CommandTools& tools);
 void add_release_commands(CLI::App& root, const CommandTools& tools);

@@ -82,8 +82,8 @@ int export_catalog(const CatalogArgs& args, const CatalogOptions& options, std::
   } else {
     for (const auto& file : lock->files) err << "Would save " << (folder / mirror_path(file.url)).string() << "\n";
   }
-  err << "note: a restore of etcd needs etcdutl, which Kubernetes' image lacks: also copy gcr.io/etcd-development/etcd, in etcd's minor "
-         "version (docs/restore-etcd.md)\n";
+  err << "note: drills and restores of etcd need etcdutl, which Kubernetes' image lacks: also copy gcr.io/etcd-development/etcd, in etcd's "
+         "version (docs/backups.md)\n";
   out << skopeo_commands(*lock, options.registry, args.folder);
   return exit_code::good;
 }

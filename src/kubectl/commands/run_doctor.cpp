@@ -2,6 +2,7 @@
 #include <set>
 
 #include "apis/v1alpha1/enrolment.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "reconcile/kube/workloads.hpp"
 #include "src/kubectl/commands/doctor.hpp"
 #include "src/kubectl/commands/policies.hpp"
@@ -89,7 +90,7 @@ class FactReader {
       note("RoleBindings of " + name, each(s_, role_bindings, name, [&](const json& o) { add_holders(o, f_.holders); }));
       for (const auto& h : f_.hosts) {
         if (!(h->metadata.name_space == name) || name == v1alpha1::system_namespace) continue;
-        const auto secret = v1alpha1::enrolment::hand_over_secret(h->metadata.uid);
+        const auto secret = v1alpha1::enrolment::hand_over_secret(v1alpha1::identity_of(h->metadata));
         if (s_.client.send(
                 {.verb = reconcile::Verb::get, .resource = &reconcile::resource_of<reconcile::Secret>, .name_space = name, .name = secret}))
           f_.old_hand_overs.push_back(std::string(name).append("/").append(secret));

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "apis/v1alpha1/change_budget.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "reconcile/cache/caches.hpp"
 #include "reconcile/transport/curl_env.hpp"
@@ -113,7 +114,7 @@ class Top {
     if (!top_.scope.selector.empty()) {
       keep_selected(f, selector_);
       std::set<reconcile::Text> shown;
-      for (const auto& m : f.machines) shown.insert(m->metadata.uid);
+      for (const auto& m : f.machines) shown.insert(api::identity_of(m->metadata));
       std::erase_if(repairs, [&](const auto& r) { return !shown.contains(r->spec.subject.uid); });
     }
     f.repairs = repair_summary(repairs);

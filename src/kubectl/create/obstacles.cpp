@@ -92,7 +92,7 @@ void check_hosts(const ClusterRequest& request, const MetaFacts& facts, const st
   for (const auto& host : hosts) {
     const auto& user = host->spec.consumer_ref;
     const bool is_own = user && std::any_of(facts.machines.begin(), facts.machines.end(),
-                                            [&](const Json& machine) { return user->uid == dig_text(machine, "metadata.uid"); });
+                                            [&](const Json& machine) { return user->uid == identity_in(machine); });
     if (is_own || (selects(selector, *host) && claimable(*host)))
       ++usable;
     else

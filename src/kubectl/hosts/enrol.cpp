@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "apis/v1alpha1/enrolment.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "reconcile/json/patch.hpp"
 #include "reconcile/tls/base64.hpp"
 
@@ -51,7 +52,7 @@ Result<std::string> enrolment_text(const v1alpha1::Host& host, const Token& toke
   if (!ca_pem.empty()) server["ca"] = ca_pem;
   const auto name = args.tls_server_name.empty() ? credentials.tls_server_name : args.tls_server_name;
   if (!name.empty()) server["tlsServerName"] = name;
-  nlohmann::ordered_json text{{"hostUID", host.metadata.uid.view()},
+  nlohmann::ordered_json text{{"hostUID", v1alpha1::identity_of(host.metadata).view()},
                               {"namespace", host.metadata.name_space.view()},
                               {"host", host.metadata.name.view()},
                               {"token", token.text},

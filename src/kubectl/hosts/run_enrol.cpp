@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "apis/v1alpha1/enrolment.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "controllers/enrolment/token_life.hpp"
 #include "reconcile/json/bounds.hpp"
 #include "reconcile/transport/url.hpp"
@@ -96,7 +97,8 @@ class Enroller {
     return (std::filesystem::path(setup_.output_dir) / (job.name() + (setup_.form == EnrolForm::script ? ".sh" : ".yaml"))).string();
   }
   Result<Ref<reconcile::SecretData>> secret_of(const EnrolJob& job) {
-    return s_.client.get<reconcile::SecretData>(s_.name_space, v1alpha1::enrolment::token_secret(job.host->metadata.uid));
+    return s_.client.get<reconcile::SecretData>(s_.name_space,
+                                                v1alpha1::enrolment::token_secret(v1alpha1::identity_of(job.host->metadata)));
   }
   // Returns the token of the file that an earlier run has written, if it is still valid: a machine may be starting with it.
   std::optional<Token> token_in_file(const EnrolJob& job) {
@@ -156,7 +158,8 @@ class Enroller {
       s_.err << "warning: the token of " << job.name() << " is only " << until << ": is the operator older than this plugin?\n";
     auto text = enrolment_text(*job.host, token, args_, credentials_, ca_pem_).value();
     if (setup_.form != EnrolForm::token)
-      text = setup_script({job.name(), job.host->metadata.uid.str(), text, now, expires, job.host->spec.address.str()}, setup_, bundle_);
+      text = setup_script({job.name(), v1alpha1::identity_of(job.host->metadata).str(), text, now, expires, job.host->spec.address.str()},
+                          setup_, bundle_);
     if (setup_.form == EnrolForm::ssh) return start_ssh(job, text);
     if (setup_.form == EnrolForm::cloud_init) {
       text = cloud_config(text);

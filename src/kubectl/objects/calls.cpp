@@ -54,6 +54,22 @@ Result<Json> create_json(Client& client, const reconcile::Resource& resource, co
        .body = object.dump()}));
 }
 
+Result<Json> patch_json(Client& client, const reconcile::Resource& resource, const std::string& name_space, const std::string& name,
+                        const Json& merge_patch) {
+  return object_of_answer(client.send({.verb = reconcile::Verb::merge_patch,
+                                       .resource = &resource,
+                                       .name_space = name_space,
+                                       .name = name,
+                                       .query = reconcile::encode_query({{"fieldManager", field_manager}}),
+                                       .body = merge_patch.dump()}));
+}
+
+Json annotating(std::string_view key, const Json& value) {
+  Json out;
+  out["metadata"]["annotations"][std::string(key)] = value;
+  return out;
+}
+
 const reconcile::Resource& resource_of_manifest(const Json& object) {
   if (dig_text(object, "kind") == core_resource::config_map.kind) return core_resource::config_map;
   const auto* kind = kind_named(dig_text(object, "apiVersion"), dig_text(object, "kind"));

@@ -14,6 +14,11 @@ Result<std::vector<Json>> list_json(Client& client, const reconcile::Resource& r
                                     const std::string& label_selector = {});
 Result<Json> create_json(Client& client, const reconcile::Resource& resource, const Json& object, bool dry_run = false);
 
+Result<Json> patch_json(Client& client, const reconcile::Resource& resource, const std::string& name_space, const std::string& name,
+                        const Json& merge_patch);
+// A null value removes the annotation.
+Json annotating(std::string_view key, const Json& value);
+
 // Returns the resource of a manifest of one of endstate's kinds.
 const reconcile::Resource& resource_of_manifest(const Json& object);
 // Creates an object of one of endstate's kinds unless it exists, and prints a line as kubectl does. It never changes an object.

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "reconcile/json/encode.hpp"
+#include "reconcile/json/untrusted.hpp"
 #include "reconcile/parse/yaml.hpp"
 
 namespace endstate::kubectl {
@@ -62,6 +64,13 @@ const Json& dig_items(const Json& object, std::string_view path) {
 std::string dig_text(const Json& object, std::string_view path) {
   const auto& found = dig(object, path);
   return found.is_string() ? found.get<std::string>() : std::string();
+}
+
+std::string annotation_in(const Json& object, std::string_view key) { return reconcile::text_at(dig(object, "metadata.annotations"), key); }
+
+std::string identity_in(const Json& object) {
+  const auto former = annotation_in(object, v1alpha1::annotation::identity_uid);
+  return former.empty() ? dig_text(object, "metadata.uid") : former;
 }
 
 const Json& dig_condition(const Json& object, std::string_view type) {

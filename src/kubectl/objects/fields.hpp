@@ -16,6 +16,9 @@ std::string dig_text(const Json& object, std::string_view path);
 // Returns the element of status.conditions with this type, or null.
 const Json& dig_condition(const Json& object, std::string_view type);
 
+std::string annotation_in(const Json& object, std::string_view key);
+std::string identity_in(const Json& object);  // as v1alpha1::identity_of()
+
 // Returns the objects as YAML documents, with texts of several lines as literal blocks.
 std::string yaml_stream(const std::vector<Json>& objects);
 

@@ -1,5 +1,6 @@
 #include "src/kubectl/repair/effects.hpp"
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/rules.hpp"
@@ -26,7 +27,8 @@ std::string forbids_repairs(const api::Cluster& cluster) {
 RequestEffect effect_of_start(const api::Machine& machine, const std::vector<Ref<api::Repair>>& repairs) {
   const auto request = repair::request_of(machine);
   for (const auto& r : repairs)
-    if (r->spec.subject.uid == machine.metadata.uid && r->spec.requested_by == request && r->status.start_time != reconcile::WallTime{})
+    if (r->spec.subject.uid == api::identity_of(machine.metadata) && r->spec.requested_by == request &&
+        r->status.start_time != reconcile::WallTime{})
       return taken_by_repair(*r, "repair/" + r->metadata.name.str());
   return {};
 }

@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
@@ -87,7 +88,7 @@ std::string refuse_order(const repair::RepairDecision& decision, repair::RepairS
   if (!decision.ordered || decision.is_new || !decision.status.order) return {};
   const auto& order = *decision.status.order;
   const auto at = std::find_if(s.machines.begin(), s.machines.end(), [&](const auto& m) { return m->metadata.name == decision.machine; });
-  const auto* host = at == s.machines.end() ? nullptr : s.host_of((*at)->metadata.uid);
+  const auto* host = at == s.machines.end() ? nullptr : s.host_of(api::identity_of((*at)->metadata));
   if (host == nullptr) return {};
   const auto no = machine::refusal_of(order, contact_with(**at), *host);
   if (!no) return {};
@@ -163,7 +164,7 @@ api::OperationType operation_for(api::RepairStepType step) {
 // Returns the permit for which the machine loop asks before it carries out the order (controllers/machine/repair).
 reconcile::PermitRequest permit_for(const repair::RepairSnapshot& s, const api::Machine& m, const api::RepairOrder& order) {
   const auto revision = order.step == api::RepairStepType::replace ? Text() : order.id;
-  return machine_permit(m, s.host_of(m.metadata.uid), operation_name(operation_for(order.step)), revision, 0, s.now);
+  return machine_permit(m, s.host_of(api::identity_of(m.metadata)), operation_name(operation_for(order.step)), revision, 0, s.now);
 }
 
 // Asks the guard for all orders that were given, and notes what it refuses.
@@ -191,7 +192,7 @@ void ask_for_isolations(const RepairWorld& world, const Settled& settled, std::m
   std::vector<reconcile::PermitRequest> requests;
   for (const auto& name : settled.isolated)
     if (const auto m = find_machine(s, name); m && was_in_service(*m) && out.contains(name.str()))
-      requests.push_back(machine_permit(*m, s.host_of(m->metadata.uid), api::operation::close_scheduling, {}, 0, s.now));
+      requests.push_back(machine_permit(*m, s.host_of(api::identity_of(m->metadata)), api::operation::close_scheduling, {}, 0, s.now));
   if (requests.empty()) return;
   const auto decided = guard::decide(world.permits, requests);
   for (std::size_t i = 0; i < requests.size(); ++i) {

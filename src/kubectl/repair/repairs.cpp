@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "src/kubectl/text/describe.hpp"
 
 namespace endstate::kubectl {
@@ -120,7 +121,8 @@ void sort_repairs(std::vector<Ref<api::Repair>>& repairs) {
 const api::Repair* open_repair_in(const std::vector<Ref<api::Repair>>& repairs, const api::Machine& machine) {
   const api::Repair* found = nullptr;
   for (const auto& r : repairs) {
-    const bool is_its = r->spec.subject.kind == api::RepairSubjectKind::machine && r->spec.subject.uid == machine.metadata.uid;
+    const bool is_its =
+        r->spec.subject.kind == api::RepairSubjectKind::machine && r->spec.subject.uid == api::identity_of(machine.metadata);
     if (!is_its || is_final(r->status.phase)) continue;
     if (found == nullptr || r->metadata.name < found->metadata.name) found = r.get();
   }

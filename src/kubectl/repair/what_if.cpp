@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "controllers/common/broken_glass.hpp"
 #include "controllers/guard/unreadable.hpp"
@@ -50,7 +51,7 @@ guard::GuardSnapshot read_permits(World& world, const repair::RepairSnapshot& s)
                            .gaps = s.gaps,
                            .now = s.now};
   for (const auto& m : s.machines)
-    if (const auto host = s.hosts.find(m->metadata.uid); host != s.hosts.end()) out.hosts.push_back(host->second);
+    if (const auto host = s.hosts.find(api::identity_of(m->metadata)); host != s.hosts.end()) out.hosts.push_back(host->second);
   const auto ledger = world.ledger(cluster, !out.budgets.empty(), s.now);
   if (ledger.status) out.ledger = *ledger.status;
   if (!ledger.trusted) out.distrust = guard::Distrust{api::reason::ledger_missing, "it was missing"};

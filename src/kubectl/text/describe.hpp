@@ -13,6 +13,7 @@
 #include "apis/v1alpha1/packages.hpp"
 #include "apis/v1alpha1/release_channel.hpp"
 #include "apis/v1alpha1/repair.hpp"
+#include "apis/v1alpha1/restore.hpp"
 #include "reconcile/cache/view.hpp"
 #include "src/kubectl/text/describe_hosted.hpp"
 #include "src/kubectl/text/text.hpp"
@@ -37,6 +38,8 @@ TextTree tree_of(const v1alpha1::ChangeBudget& budget, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::RepairPolicy& policy, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::ReleaseChannel& channel, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::Approval& approval, reconcile::WallTime now);
+TextTree tree_of(const v1alpha1::BackupTarget& target, reconcile::WallTime now);
+TextTree tree_of(const v1alpha1::ClusterRestore& restore, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::MetricSource& source, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::MachinePackageVersion& package, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::ClusterPackageVersion& package, reconcile::WallTime now);

@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "apis/v1alpha1/reasons/backup.hpp"
 #include "reconcile/json/encode.hpp"
 #include "src/kubectl/text/describe.hpp"
 
@@ -124,6 +125,28 @@ TextTree tree_of(const api::Approval& approval, WallTime now) {
                 approval.spec.approved_by.str() + ", " + age(approval.metadata.creation_timestamp.value_or(WallTime{}), now) + " ago"};
   add_encoded("spec", approval.spec, root);
   return root;
+}
+
+TextTree tree_of(const api::BackupTarget& target, WallTime now) {
+  TextTree root{"s3://" + target.spec.s3.bucket.str() + "/" + target.spec.s3.prefix.str()};
+  const auto old = [&](const std::optional<api::StoredBackup>& b) {
+    return b ? b->name.str() + " (" + age(b->time, now) + " old)" : "none";
+  };
+  for (const auto& subject : target.status.subjects) {
+    auto& line = root.add(subject.name.str() + ": newest " + old(subject.latest) + ", proven " + old(subject.proven));
+    for (const auto* failure : {&subject.backup_failure, &subject.drill_failure})
+      if (*failure) line.add((*failure)->message.str());
+    if (!subject.note.empty()) line.add(subject.note.str());
+  }
+  const auto verified = reconcile::parse_rfc3339(target.metadata.annotations.get(api::annotation::key_verified));
+  root.add(verified ? "a private key has opened its backups " + age(*verified, now) + " ago"
+                    : "no private key was tried yet: kubectl endstate backup verify --key FILE");
+  return with_spec_and_conditions(target, std::move(root), now);
+}
+
+TextTree tree_of(const api::ClusterRestore& restore, WallTime now) {
+  return with_spec_and_conditions(restore, {std::string(name_of(restore.status.phase)) + " for " + age(restore.status.phase_time, now)},
+                                  now);
 }
 
 TextTree tree_of(const api::MetricSource& source, WallTime now) {

@@ -11,8 +11,10 @@
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/packages.hpp"
+#include "apis/v1alpha1/restore.hpp"
 #include "controllers/cluster/hosted/children/child.hpp"
 #include "controllers/cluster/hosted/children/hosted_network.hpp"
+#include "controllers/model/backups.hpp"
 #include "controllers/pki/encryption.hpp"
 #include "controllers/pki/rotation.hpp"
 #include "controllers/pki/rotation_audience.hpp"
@@ -73,7 +75,14 @@ struct HostedFacts {
   std::map<std::string, SettingsSource, std::less<>> settings{};  // by the id of their query; absent: there is no answer yet
   std::optional<EncryptionState> encryption{};                    // absent: its Secret is missing, or can't be read
   RewriteFacts rewrite{};
+  backup::BackupCover backups{};            // also of an External Cluster
+  Ref<v1alpha1::ClusterRestore> restore{};  // the one that runs; null: none
 };
+
+// Returns whether a restore decides which parts run. Nothing else is changed in the meantime.
+inline bool is_held_by_restore(const HostedFacts& facts) {
+  return facts.restore && facts.restore->status.phase > v1alpha1::RestorePhase::filling;
+}
 
 struct HostedInput {
   const v1alpha1::Cluster& cluster;

@@ -216,3 +216,24 @@ TEST_CASE("an old key stays while a snapshot may need it, and the one before the
   CHECK(kept({t + 30min, t + 4h}) == "dca");
   CHECK(kept({t + 90min}) == "dcb");
 }
+
+TEST_CASE("a new key isn't used before a backup has it, and old keys stay for the backups that need them", "[hosted][encryption]") {
+  auto v = encrypted();
+  const auto first = v.newest();
+  const bool has_backups = GENERATE(true, false);
+  if (has_backups) v.m.facts.backups.oldest = v.m.now;
+  v.m.cluster.spec.control_plane.etcd->snapshots = api::EtcdSnapshots{.enabled = false};
+  v.m.cluster.status.control_plane.etcd.reset();
+  v.rotate();
+  v.step();
+  REQUIRE(v.stage() == EncryptionStage::trust);
+  v.m.facts.backups.lacking = "default";
+  v.settle(20);
+  CHECK(v.stage() == EncryptionStage::trust);
+  CHECK(v.keys_of("secrets") == first);
+  v.m.facts.backups.lacking.clear();
+  v.settle();
+  v.rotate();
+  v.settle();
+  CHECK(v.m.facts.encryption->keys.size() == (has_backups ? 3 : 2));
+}

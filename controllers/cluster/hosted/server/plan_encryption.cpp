@@ -47,7 +47,8 @@ class EncryptionPlanner {
                           .asked = notes.get(v1alpha1::annotation::rotate_ca) == encryption_suffix,
                           .has_data = pass_.site.created || !in_.facts.workloads.empty() || !in_.facts.volumes.empty(),
                           .settled = settled && is_recorded && !has_leaving_server(in_),
-                          .now = in_.now};
+                          .now = in_.now,
+                          .oldest_backup = in_.facts.backups.oldest};
     if (state_) follow(*state_, input);
     const auto step = next_encryption(input);
     if (step) take(*step);
@@ -142,7 +143,8 @@ std::optional<HostedLine> encryption_line(const HostedInput& in) {
   const auto state = in.facts.encryption.value_or(EncryptionState{});
   const bool rests = state.stage == v1alpha1::EncryptionStage::none;
   if (wanted.empty() && state.resources.empty() && rests) return std::nullopt;
-  const auto doing = rests ? std::string("a change waits") : "stage " + std::string(reconcile::name_of(state.stage));
+  auto doing = rests ? std::string("a change waits") : "stage " + std::string(reconcile::name_of(state.stage));
+  if (!in.facts.backups.lacking.empty()) doing += "; the next stage needs a backup to BackupTarget " + in.facts.backups.lacking;
   if (wanted.empty() || wanted != state.resources || state.had_plain_text) return is_false(v1alpha1::reason::progressing, doing);
   return rests ? is_true(v1alpha1::reason::ready) : is_true(v1alpha1::reason::progressing, doing);
 }

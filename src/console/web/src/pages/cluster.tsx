@@ -9,7 +9,7 @@ import {Machines, type MapReply} from '../map/machines';
 import {Empty, Facts, Head, Live, Section} from '../parts/layout';
 import {LinkTo} from '../parts/links';
 import {Callout, State} from '../parts/state';
-import {Conditions, Held, OutOfSight, Stalled, Versions, Why} from '../parts/status';
+import {conditionOf, Conditions, Held, OutOfSight, Stalled, Versions, Why} from '../parts/status';
 import {Table} from '../parts/table';
 import {Age} from '../parts/times';
 import {SetChange} from './overview';
@@ -20,6 +20,7 @@ function ControlPlane({cluster}: {cluster: Api['Cluster']}): JSX.Element {
   const [firstToEnd] = (plane.certificates ?? []).filter((c) => c.notAfter).sort((a, b) => byName(a.notAfter ?? '', b.notAfter ?? ''));
   const snapshots = (plane.etcd?.snapshots ?? []).map((s) => s.time ?? '').sort();
   const addons = cluster.status?.addons ?? [];
+  const proof = conditionOf(cluster.status?.conditions, 'BackupProven');
   return (
     <Section title="Control plane">
       <Facts
@@ -36,6 +37,7 @@ function ControlPlane({cluster}: {cluster: Api['Cluster']}): JSX.Element {
               .join(', '),
           ],
           ['Last snapshot', snapshots.length > 0 && <Age of={snapshots.at(-1)} />],
+          ['Backup', proof && (proof.status === 'True' ? proof.message : <Why reason={proof.reason} message={proof.message} />)],
           [
             'Certificates',
             firstToEnd && (

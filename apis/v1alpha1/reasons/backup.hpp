@@ -1,0 +1,35 @@
+// Conditions, reasons and annotations of backups and restores.
+#pragma once
+#include <string_view>
+
+namespace endstate::v1alpha1::condition {
+
+inline constexpr std::string_view backup_proven = "BackupProven";  // backups are taken and restored in drills as often as they should
+
+}  // namespace endstate::v1alpha1::condition
+
+namespace endstate::v1alpha1::reason {
+
+inline constexpr std::string_view backup_pending = "BackupPending";
+inline constexpr std::string_view backup_overdue = "BackupOverdue";
+inline constexpr std::string_view backup_failed = "BackupFailed";
+inline constexpr std::string_view drill_failed = "DrillFailed";
+inline constexpr std::string_view bucket_taken_over = "BucketTakenOver";
+inline constexpr std::string_view restoring = "Restoring";
+inline constexpr std::string_view restore_failed = "RestoreFailed";
+inline constexpr std::string_view restore_stuck = "RestoreStuck";
+
+}  // namespace endstate::v1alpha1::reason
+
+namespace endstate::v1alpha1::annotation {
+
+// BackupTarget, Cluster: each new value asks for a backup of the state, and of that Cluster. BackupTarget: for a drill of each subject.
+inline constexpr std::string_view backup_now = "endstate.dev/backup-now", drill_now = "endstate.dev/drill-now";
+// BackupTarget: the address of the meta cluster's API server for its users, the uid of the meta cluster from which the target was
+// restored, and when a private key last opened its backups.
+inline constexpr std::string_view meta_server = "endstate.dev/meta-server", restored_from = "endstate.dev/restored-from",
+                                  key_verified = "endstate.dev/key-verified";
+// ClusterRestore: the controller manager and the scheduler start, however few nodes are back.
+inline constexpr std::string_view confirm_nodes = "endstate.dev/confirm-nodes";
+
+}  // namespace endstate::v1alpha1::annotation

@@ -1,0 +1,12 @@
+// BackupTargets as Prometheus sees them. docs/metrics.md lists the gauges. Pure.
+#pragma once
+#include <vector>
+
+#include "controllers/observe/records.hpp"
+#include "reconcile/telemetry/metrics.hpp"
+
+namespace endstate::observe {
+
+std::vector<reconcile::GaugeFamily> backup_metrics(const Records& records);
+
+}  // namespace endstate::observe

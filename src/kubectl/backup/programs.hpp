@@ -1,0 +1,65 @@
+// Runs tar, age and rclone, and joins them by pipes.
+#pragma once
+#include <sys/types.h>
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "reconcile/base/result.hpp"
+
+namespace endstate::kubectl {
+
+using reconcile::Result;
+
+class OpenFile {
+ public:
+  explicit OpenFile(int descriptor = -1) : descriptor_(descriptor) {}
+  OpenFile(OpenFile&& other) noexcept : descriptor_(std::exchange(other.descriptor_, -1)) {}
+  OpenFile& operator=(OpenFile&&) = delete;
+  ~OpenFile() { close(); }
+
+  // It is on no disk, so it may hold a key. Throws std::system_error if this process may open no more.
+  static OpenFile in_memory(std::string_view content = {});
+  int descriptor() const { return descriptor_; }
+  std::string path() const;  // by which a child process opens it
+  std::string content() const;
+  void close();
+
+ private:
+  int descriptor_;
+};
+struct PipeEnds {
+  OpenFile from, into;
+};
+PipeEnds make_pipe();
+
+struct ProgramCall {
+  std::vector<std::string> words;
+  // Added to this process's, which loses the variables AWS_* and RCLONE_*. Unlike words, other users can't read them.
+  std::vector<std::string> environment{};
+};
+
+// The destructor kills it.
+class RunningProgram {
+ public:
+  // If it can't be started, wait() says why.
+  RunningProgram(ProgramCall call, const OpenFile& input, const OpenFile& output);
+  RunningProgram(const RunningProgram&) = delete;
+  RunningProgram& operator=(const RunningProgram&) = delete;
+  ~RunningProgram();
+
+  // Fails with what it has printed as errors, or with Code::not_found if there is no such program. To be called once.
+  Result<void> wait();
+
+ private:
+  std::string name_;
+  OpenFile errors_ = OpenFile::in_memory();
+  pid_t pid_ = -1;
+  int start_error_ = 0;
+};
+
+Result<std::string> output_of(ProgramCall call, std::string_view input = {});
+
+}  // namespace endstate::kubectl

@@ -1,0 +1,89 @@
+
+#include <fstream>
+#include <thread>
+
+#include "controllers/cluster/hosted/children/child_parts.hpp"
+#include "src/kubectl/backup/meta.hpp"
+#include "src/kubectl/backup/run.hpp"
+#include "src/kubectl/backup/steps.hpp"
+#include "src/kubectl/backup/volume.hpp"
+#include "src/kubectl/client/kubeconfig.hpp"
+#include "src/kubectl/client/plain.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+using reconcile::Code, reconcile::fail;
+
+// A new pod's first connections are refused until its node has applied the NetworkPolicies.
+Result<void> download_snapshot(const MemberVolume& volume, const std::string& url) {
+  const auto slash = url.rfind('/') + 1;
+  const auto rclone = [&](std::vector<std::string> words) {
+    words.insert(words.begin(), {"rclone", "--config=", "--log-format=", "--contimeout=10s", "--http-url=" + url.substr(0, slash),
+                                 "--ca-cert=" + cluster::key_path("etcd-ca.crt"), "--client-cert=" + cluster::key_path("etcd-client.crt"),
+                                 "--client-key=" + cluster::key_path("etcd-client.key")});
+    return output_of({std::move(words)});
+  };
+  auto size = rclone({"size", "--json", ":http:"});
+  for (int tries = 1; !size && tries < 10; ++tries) {
+    std::this_thread::sleep_for(std::chrono::seconds(2));
+    size = rclone({"size", "--json", ":http:"});
+  }
+  if (!size) return fail(Code::unavailable, "the pod that offers the file can't be reached: " + plain(size.error().message));
+  const auto counted = parse_object(*size);
+  if (!dig(counted, "bytes").is_number_integer() || dig(counted, "count") != 1) return fail(Code::invalid, url + " isn't offered");
+  if (auto room = volume.make_room(dig(counted, "bytes").get<std::int64_t>()); !room) return room;
+  const auto copied = rclone({"copyto", "--multi-thread-streams=0", ":http:" + url.substr(slash), volume.download().string()});
+  if (!copied) return fail(Code::unavailable, plain(copied.error().message));
+  return {};
+}
+
+Result<void> volume_step(const BackupStepArgs& args) {
+  const MemberVolume volume(backup::member_folder, args.id);
+  if (args.step == "download") return download_snapshot(volume, args.url);
+  if (args.step == "fill") return volume.end_filling();
+  if (args.step == "swap") return volume.swap();
+  if (args.step == "swap-back") return volume.swap_back();
+  if (args.step == "clean") return volume.clean();
+  return fail(Code::invalid, "there is no step '" + args.step + "'");
+}
+
+Result<backup::StepReport> bucket_step(const BackupStepArgs& args, const Common& flags) {
+  const auto credentials = user_credentials(flags, [](const char* name) { return std::getenv(name); });
+  if (!credentials) return fail(credentials.error());
+  Client client(*credentials, {.timeout = std::chrono::minutes(5)});
+  const auto target = client.get<v1alpha1::BackupTarget>("", args.target);
+  if (!target) return fail(target.error());
+  auto access = access_of(client, **target);
+  if (!access) return fail(access.error());
+  const auto key = read_secret_key(client, std::string(v1alpha1::system_namespace), (*target)->spec.drill_key_ref.name.str(), "key");
+  if (!key) return fail(key.error());
+  const auto key_file = OpenFile::in_memory(*key);
+  const BackupBucket bucket(std::move(*access));
+  const StepContext step{client, args, **target, bucket, key_file.path()};
+  if (args.step == "keys") return prepare_snapshot(step);
+  if (args.step == "upload") return upload_backup(step);
+  if (args.step == "drill") return prepare_drill(step);
+  if (args.step == "fetch") return fetch_for_restore(step);
+  return fail(Code::invalid, "there is no step '" + args.step + "'");
+}
+
+Result<backup::StepReport> any_step(const BackupStepArgs& args, const Common& flags) {
+  if (args.step == "read-secrets") return read_drill_secrets();
+  if (!args.target.empty()) return bucket_step(args, flags);
+  if (args.id.empty()) return fail(Code::invalid, "only endstate's own Jobs run steps");
+  if (const auto done = volume_step(args); !done) return fail(done.error());
+  return backup::StepReport{};
+}
+
+}  // namespace
+
+int run_backup_step(const BackupStepArgs& args, const Common& flags, std::ostream& err) {
+  const auto result = any_step(args, flags);
+  const auto text = report_text(result ? *result : backup::StepReport{.error = result.error().message, .reason = result.error().reason});
+  err << text << "\n";
+  std::ofstream("/dev/termination-log", std::ios::in | std::ios::out) << text;  // only the kubelet creates it
+  return result ? exit_code::good : exit_code::no;
+}
+
+}  // namespace endstate::kubectl

@@ -1,0 +1,104 @@
+// The steps that make a backup.
+#include <algorithm>
+#include <fstream>
+
+#include "apis/v1alpha1/reasons/backup.hpp"
+#include "controllers/cluster/hosted/children/child_parts.hpp"
+#include "src/kubectl/backup/meta.hpp"
+#include "src/kubectl/backup/steps.hpp"
+#include "src/kubectl/client/secret.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+using reconcile::Code, reconcile::fail;
+
+Result<void> claim_bucket(const StepContext& step) {
+  const auto meta = meta_uid(step.client);
+  if (!meta) return fail(meta.error());
+  return step.bucket.claim(*meta, std::string(step.target.metadata.annotations.get(v1alpha1::annotation::restored_from)));
+}
+
+// It comes before the upload, which makes room in a full bucket. The index goes first, so that no backup is listed without its archive.
+Result<backup::StepReport> apply_retention(const StepContext& step, const BackupIndex& next) {
+  auto all = list_backups(step.bucket, next.subject);
+  if (!all) return fail(all.error());
+  const auto files = step.bucket.names(folder_of(next.subject));
+  if (!files) return fail(files.error());
+  std::erase_if(*all, [&](const BackupIndex& one) { return one.identity != next.identity; });
+  const auto expired = expired_backups(*all, step.target.spec.keep.value_or(v1alpha1::BackupRetention{}), step.args.proven);
+  backup::StepReport out{.oldest = next.name};
+  const auto remove = [&](const std::string& name, std::string_view suffix) {
+    const auto gone = out.note.empty() ? step.bucket.remove(path_of({next.subject, name}, suffix)) : Result<void>();
+    if (!gone) out.note = "old backups stay: " + gone.error().message;
+    return out.note.empty();
+  };
+  for (const auto& one : *all) {
+    if (std::ranges::count(expired, one.name) > 0 && remove(one.name, index_suffix))
+      remove(one.name, archive_suffix);
+    else
+      out.oldest = std::min(out.oldest, one.name);
+  }
+  for (const auto& file : *files) {  // what failed uploads have left
+    const auto name = file.substr(0, file.find('.'));
+    const bool is_archive = backup::backup_time(name) && file == name + std::string(archive_suffix);
+    if (is_archive && name < step.args.proven && std::ranges::count(*files, name + std::string(index_suffix)) == 0)
+      remove(name, archive_suffix);
+  }
+  return out;
+}
+
+// The keys are read after the snapshot, so they open all that is in it.
+Result<void> write_objects(const StepContext& step, BackupIndex& index) {
+  const std::string folder(backup::work_folder);
+  std::ofstream objects(folder + "/" + objects_file);
+  const auto cluster =
+      step.is_state() ? Result<Json>(tl::in_place) : existing_object(step.client, {"Cluster", step.name_space(), step.cluster()});
+  if (!cluster) return fail(cluster.error());
+  index.identity = identity_in(*cluster);
+  index.kubernetes_version = dig_text(*cluster, "status.controlPlane.version");
+  auto manifest = step.is_state() ? export_state(step.client, objects) : export_keys(step.client, *cluster, objects);
+  if (!manifest) return fail(manifest.error());
+  if (!objects.flush()) return fail(Code::unavailable, "the Job's node has no room for the objects");
+  manifest->update({{"format", archive_format}, {"subject", index.subject}, {"name", index.name}, {"identity", index.identity}});
+  return write_private(folder + "/" + manifest_file, manifest->dump() + "\n");
+}
+
+}  // namespace
+
+Result<void> write_etcd_keys(const StepContext& step, const std::string& suffix, const std::string& as) {
+  const std::array<std::array<std::string, 3>, 3> files{
+      {{"etcd", "ca.crt", "etcd-ca.crt"}, {suffix, "tls.crt", as + ".crt"}, {suffix, "tls.key", as + ".key"}}};
+  for (const auto& [secret, key, file] : files) {
+    const auto text = read_secret_key(step.client, step.name_space(), step.cluster() + "-" + secret, key);
+    if (!text) return fail(text.error());
+    if (auto written = write_private(cluster::key_path(file), *text); !written) return written;
+  }
+  return {};
+}
+
+// etcd isn't asked for a snapshot that can't be stored.
+Result<backup::StepReport> prepare_snapshot(const StepContext& step) {
+  if (const auto claimed = claim_bucket(step); !claimed) return fail(claimed.error());
+  if (const auto written = write_etcd_keys(step, "apiserver-etcd-client", "etcd-client"); !written) return fail(written.error());
+  return backup::StepReport{};
+}
+
+Result<backup::StepReport> upload_backup(const StepContext& step) {
+  const auto for_drills = public_key_of(step.drill_key);
+  if (!for_drills) return fail(Code::invalid, "drillKeyRef: " + for_drills.error().message);
+  if (const auto claimed = claim_bucket(step); !claimed) return fail(claimed.error());
+  BackupIndex index{.subject = step.args.subject, .name = step.args.backup};
+  if (const auto written = write_objects(step, index); !written) return fail(written.error());
+  auto out = apply_retention(step, index);
+  if (!out) return out;
+  std::vector<std::string> files{manifest_file, objects_file}, recipients{*for_drills};
+  if (!step.is_state()) files.emplace_back(backup::snapshot_file);
+  for (const auto& recipient : step.target.spec.recipients) recipients.push_back(recipient.str());
+  const auto stored = store_archive(step.bucket, index, std::string(backup::work_folder), files, recipients);
+  if (!stored) return fail(stored.error());
+  out->bytes = stored->bytes;
+  return out;
+}
+
+}  // namespace endstate::kubectl

@@ -1,0 +1,104 @@
+#include "src/kubectl/backup/setup.hpp"
+
+#include <filesystem>
+
+#include "apis/v1alpha1/cluster.hpp"
+#include "apis/v1alpha1/reasons/backup.hpp"
+#include "reconcile/json/encode.hpp"
+#include "reconcile/tls/base64.hpp"
+#include "src/kubectl/backup/archive.hpp"
+#include "src/kubectl/backup/meta.hpp"
+#include "src/kubectl/client/secret.hpp"
+#include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/resources.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+using reconcile::Code, reconcile::fail;
+
+Result<void> apply_json(Client& client, const Json& object, bool dry_run = false) {
+  const auto own = reference_to(object);
+  const auto applied = client.send({.verb = reconcile::Verb::apply,
+                                    .resource = state_resource(own.kind),
+                                    .name_space = own.name_space,
+                                    .name = own.name,
+                                    .query = std::string("fieldManager=kubectl-endstate&force=true") + (dry_run ? "&dryRun=All" : ""),
+                                    .body = object.dump()});
+  if (!applied) return fail(applied.error());
+  return {};
+}
+
+Json in_system(const char* kind, const std::string& name, const Json& data) {
+  return {{"apiVersion", "v1"}, {"kind", kind}, {"metadata", {{"name", name}, {"namespace", v1alpha1::system_namespace}}}, {"data", data}};
+}
+
+// A key that exists is never replaced: backups may depend on it.
+Result<std::string> recipient_in(const Session& s, const std::string& file) {
+  if (std::error_code ignored; !std::filesystem::exists(file, ignored)) {
+    const auto key = output_of({{"age-keygen"}});
+    if (!key) return fail(key.error());
+    if (const auto written = write_private(file, *key); !written) return fail(written.error());
+    s.out << "wrote the private key to " << file
+          << ". Keep it safe, outside of the meta cluster: no restore after its loss works without it\n";
+  }
+  return public_key_of(file);
+}
+Result<void> make_drill_key(Client& client, const std::string& name) {
+  const auto key = output_of({{"age-keygen"}});
+  if (!key) return fail(key.error());
+  const auto made = create_json(client, core_resource::secret, in_system("Secret", name, {{"key", reconcile::to_base64(*key)}}));
+  if (!made && made.error().code != Code::exists) return fail(made.error());
+  return {};
+}
+
+void warn_of_chosen_addresses(const Session& s) {
+  for (const auto& c : s.client.list<v1alpha1::Cluster>("").value_or(std::vector<Ref<v1alpha1::Cluster>>()))
+    if (const auto& plane = c->spec.control_plane; plane.type == v1alpha1::ControlPlaneType::hosted && !plane.endpoint)
+      s.err << "warning: the meta cluster has chosen the address of Cluster " << c->metadata.key().str()
+            << ". A new one must give it the same, or its hosts won't find it: set controlPlane.endpoint to a DNS name\n";
+}
+
+}  // namespace
+
+Result<void> set_up_target(const Session& s, const BackupArgs& args, const std::string& server) {
+  const auto access = access_from(args.bucket);
+  if (!access) return fail(access.error());
+  if (!access->session_token.empty()) return fail(Code::invalid, "credentials with AWS_SESSION_TOKEN expire: backups need lasting ones");
+  const auto recipient = recipient_in(s, args.key_file);
+  if (!recipient) return fail(recipient.error());
+  const auto name = "endstate-backup-" + args.target;
+  v1alpha1::BackupTargetSpec spec{
+      .s3 = access->place, .recipients = {*recipient}, .drill_key_ref = {name + "-drill"}, .interval = args.interval};
+  spec.s3.secret_ref = {name};
+  if (!access->ca.empty()) spec.s3.ca_ref = {name};
+  // Other people's keys stay.
+  if (const auto before = s.client.get<v1alpha1::BackupTarget>("", args.target)) {
+    if (std::ranges::count((*before)->spec.recipients, spec.recipients.front()) > 0) spec.recipients.clear();
+    spec.recipients.insert(spec.recipients.begin(), (*before)->spec.recipients.begin(), (*before)->spec.recipients.end());
+    if (!spec.interval) spec.interval = (*before)->spec.interval;
+  }
+  const Json target{{"apiVersion", "endstate.dev/v1alpha1"},
+                    {"kind", "BackupTarget"},
+                    {"metadata", {{"name", args.target}, {"annotations", {{std::string(v1alpha1::annotation::meta_server), server}}}}},
+                    {"spec", Json::parse(reconcile::encode(spec))}};
+  if (auto valid = apply_json(s.client, target, true); !valid) return valid;
+  const auto meta = meta_uid(s.client);
+  if (!meta) return fail(meta.error());
+  const BackupBucket bucket(*access);
+  if (auto claimed = bucket.claim(*meta, {}); !claimed) return claimed;
+  if (auto made = make_drill_key(s.client, spec.drill_key_ref.name.str()); !made) return made;
+  std::vector<Json> objects;
+  objects.push_back(in_system(
+      "Secret", name,
+      {{access_key_name, reconcile::to_base64(access->access_key)}, {secret_key_name, reconcile::to_base64(access->secret_key)}}));
+  if (spec.s3.ca_ref) objects.push_back(in_system("ConfigMap", name, {{"ca.crt", access->ca}}));
+  objects.push_back(target);
+  for (const auto& object : objects)
+    if (auto applied = apply_json(s.client, object); !applied) return applied;
+  s.out << kubectl_name(target) << " backs up to " << bucket.url() << std::endl;
+  warn_of_chosen_addresses(s);
+  return {};
+}
+
+}  // namespace endstate::kubectl

@@ -1,0 +1,122 @@
+#include "src/kubectl/backup/state.hpp"
+
+#include "apis/v1alpha1/all/kinds.hpp"
+#include "controllers/cluster/hosted/children/server_files.hpp"
+#include "controllers/pki/encryption.hpp"
+#include "reconcile/json/untrusted.hpp"
+#include "reconcile/kube/core.hpp"
+#include "reconcile/tls/base64.hpp"
+#include "src/kubectl/objects/resources.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+using reconcile::resource_of;
+
+constexpr int deepest_state_object = 200;
+constexpr reconcile::Resource cron_job_resource{"batch", "v1", "cronjobs", "CronJob"};
+
+// HostAssignments live in the business clusters. Ledgers, the Fence, Approvals and restores are valid in one meta cluster only.
+constexpr std::array all_state_resources{&core_resource::name_space,
+                                         &core_resource::secret,
+                                         &core_resource::config_map,
+                                         &cron_job_resource,
+                                         &resource_of<v1alpha1::ClusterPackageVersion>,
+                                         &resource_of<v1alpha1::MachinePackageVersion>,
+                                         &resource_of<v1alpha1::ChangeBudget>,
+                                         &resource_of<v1alpha1::MetricSource>,
+                                         &resource_of<v1alpha1::RepairPolicy>,
+                                         &resource_of<v1alpha1::ReleaseChannel>,
+                                         &resource_of<v1alpha1::Cluster>,
+                                         &resource_of<v1alpha1::MachineSet>,
+                                         &resource_of<reconcile::ControllerRevision>,
+                                         &resource_of<v1alpha1::Machine>,
+                                         &resource_of<v1alpha1::Host>,
+                                         &resource_of<v1alpha1::Repair>,
+                                         &resource_of<v1alpha1::BackupTarget>};
+
+const char* kind_in_field(std::string_view field) {
+  for (const auto* name : {"secretRef", "basicAuthRef", "webhookSecretRef", "kubeconfigSecret", "imagePullSecrets", "drillKeyRef"})
+    if (field == name) return "Secret";
+  if (field == "caRef" || field == "configRef" || field == "policyRef") return "ConfigMap";
+  return field == "installerRef" ? "CronJob" : nullptr;
+}
+
+// The Jobs of probes run in the business cluster.
+void collect_references(const Json& value, const char* kind, const std::string& name_space, std::set<StateReference>& out) {
+  if (const auto name = kind ? dig_text(value, "name") : ""; !name.empty()) out.insert({kind, name_space, name});
+  if (value.is_array())
+    for (const auto& item : value) collect_references(item, kind, name_space, out);
+  if (value.is_object())
+    for (const auto& field : value.items())
+      if (field.key() != "probes") collect_references(field.value(), kind_in_field(field.key()), name_space, out);
+}
+
+}  // namespace
+
+std::span<const reconcile::Resource* const> state_resources() { return all_state_resources; }
+
+const reconcile::Resource* state_resource(std::string_view kind) {
+  for (const auto* resource : all_state_resources)
+    if (resource->kind == kind) return resource;
+  return nullptr;
+}
+
+StateReference reference_to(const Json& object) {
+  return {dig_text(object, "kind"), dig_text(object, "metadata.namespace"), dig_text(object, "metadata.name")};
+}
+
+std::vector<StateReference> key_secrets(const Json& object) {
+  const auto& plane = dig(object, "status.controlPlane");
+  if (dig_text(object, "spec.controlPlane.type") != "Hosted" || dig_items(plane, "certificates").empty()) return {};
+  std::vector<StateReference> out;
+  const auto add = [&](std::string_view suffix) {
+    out.push_back({"Secret", dig_text(object, "metadata.namespace"), (dig_text(object, "metadata.name") + "-").append(suffix)});
+  };
+  for (const auto ca : cluster::all_cas) add(secret_suffix(ca));
+  add(cluster::service_account_suffix);
+  if (!dig(plane, "encryption").is_null()) add(cluster::encryption_suffix);
+  if (const auto id = dig_text(plane, "settings.current"); !id.empty()) add(std::string(cluster::settings_prefix) + id);
+  return out;
+}
+
+std::set<StateReference> references_of(const Json& object) {
+  const auto own = reference_to(object);
+  if (!dig_text(object, "apiVersion").starts_with(v1alpha1::group)) return {};
+  std::set<StateReference> out;
+  if (!own.name_space.empty()) out.insert({"Namespace", "", own.name_space});
+  if (own.kind == "Cluster")
+    for (auto& secret : key_secrets(object)) out.insert(std::move(secret));
+  const bool is_in_system = own.name_space.empty() && own.kind != "MachinePackageVersion";
+  collect_references(dig(object, "spec"), nullptr, is_in_system ? std::string(v1alpha1::system_namespace) : own.name_space, out);
+  return out;
+}
+
+std::string check_state(const std::vector<std::string>& objects, const Json& manifest) {
+  if (dig(manifest, "objects") != objects.size()) return "it has another number of objects than its manifest says";
+  std::set<StateReference> present, named, keys;
+  for (const auto& text : objects) {
+    const auto object = parse_object(text);
+    const auto own = reference_to(object);
+    if (!state_resource(own.kind) || own.name.empty()) return "one of its objects can't be read";
+    present.insert(own);
+    named.merge(references_of(object));
+    if (own.kind == "Cluster")
+      for (auto& secret : key_secrets(object)) keys.insert(std::move(secret));
+  }
+  const auto& missing = dig_items(manifest, "missing");
+  for (const auto& one : named) {
+    const bool is_optional = one.kind == "Secret" && one.name_space.empty();
+    const bool was_missing = !keys.contains(one) && std::find(missing.begin(), missing.end(), one.str()) != missing.end();
+    if (!present.contains(one) && !is_optional && !was_missing) return "it lacks the " + one.str();
+  }
+  return {};
+}
+
+Json parse_object(std::string_view text) { return reconcile::parse_untrusted(text, deepest_state_object); }
+
+std::string secret_value(const Json& secret, std::string_view key) {
+  return reconcile::from_base64_lines(reconcile::text_at(dig(secret, "data"), key)).value_or("");
+}
+
+}  // namespace endstate::kubectl

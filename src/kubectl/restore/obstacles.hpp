@@ -1,0 +1,17 @@
+// What must hold before a meta cluster is rebuilt. Nothing is changed here.
+#pragma once
+#include "src/kubectl/client/client.hpp"
+#include "src/kubectl/restore/saved_state.hpp"
+
+namespace endstate::kubectl {
+
+inline constexpr const char* operator_deployment = "endstate-operator";
+
+// Fails unless this cluster has an operator that can restore the state, and none of the state's objects. Returns the operator's replicas.
+Result<std::int64_t> check_new_meta(Client& client, const SavedState& state);
+// Fails if the old meta cluster, or one of its Hosted clusters, answers with its own CA. `own_ca` is that of the new one.
+Result<void> check_old_meta(const SavedState& state, const std::string& own_ca);
+
+std::string endpoint_url(const Json& cluster);  // that its hosts know; empty: none
+
+}  // namespace endstate::kubectl

@@ -1,0 +1,58 @@
+#include <unistd.h>
+
+#include "apis/v1alpha1/cluster.hpp"
+#include "controllers/backup/report.hpp"
+#include "controllers/model/restores.hpp"
+#include "src/kubectl/restore/follow.hpp"
+#include "src/kubectl/restore/run.hpp"
+#include "src/kubectl/text/text.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+std::optional<reconcile::WallTime> time_of_source(const v1alpha1::Cluster& cluster, const RestoreClusterArgs& args) {
+  if (!args.backup.empty()) return backup::backup_time(args.backup);
+  for (const auto& snapshot : cluster.status.control_plane.etcd.value_or(v1alpha1::EtcdStatus{}).snapshots)
+    if (snapshot.name == args.snapshot) return snapshot.time;
+  return std::nullopt;
+}
+
+bool is_confirmed(const Session& s, const RestoreClusterArgs& args, std::istream& answers) {
+  if (args.confirmed || ::isatty(STDIN_FILENO) != 1) return args.confirmed;
+  s.err << "Type the cluster's name to go on: " << std::flush;
+  std::string answer;
+  return std::getline(answers, answer) && answer == args.cluster;
+}
+
+int await_restore(const Session& s, const RestoreClusterArgs& args, const std::string& name) {
+  const int code = follow_restores(s, {{s.name_space, name}}, s.client.mono() + args.timeout).begin()->second;
+  if (code != exit_code::pending) return code;
+  return s.fail("not over yet. To take it back: kubectl delete -n " + s.name_space + " clusterrestore " + name, code);
+}
+
+}  // namespace
+
+int run_restore_cluster(const Session& s, const RestoreClusterArgs& args, std::istream& answers) {
+  const auto cluster = s.client.get<v1alpha1::Cluster>(s.name_space, args.cluster);
+  if (!cluster) return s.fail(cluster.error());
+  const auto others = s.client.list<v1alpha1::ClusterRestore>(s.name_space);
+  if (!others) return s.fail(others.error());
+  if (const auto running = restore::running_restore(*others, **cluster)) {
+    const auto name = running->metadata.name.str();
+    if (running->spec.backup == args.backup && running->spec.snapshot == args.snapshot) return await_restore(s, args, name);
+    return s.fail("ClusterRestore " + name + " is restoring this Cluster already", exit_code::no);
+  }
+  const auto time = time_of_source(**cluster, args);
+  if (!time && args.backup.empty())
+    return s.fail("the Cluster has no " + args.snapshot + ": `kubectl endstate describe cluster/" + args.cluster + "` lists its snapshots",
+                  exit_code::no);
+  if (!time) return s.fail("--backup: give a name like 20260131-235900, as `kubectl endstate backup list` shows it", exit_code::usage);
+  s.err << "Cluster " << args.cluster << " returns to " << reconcile::format_rfc3339(*time) << ", " << age(*time, s.client.now())
+        << " ago. All that was written since is lost, and kubelets stop the pods that are newer.\n";
+  if (!is_confirmed(s, args, answers)) return s.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
+  const auto name = create_restore(
+      s.client, s.name_space, {.cluster_name = args.cluster, .backup = args.backup, .target_name = args.target, .snapshot = args.snapshot});
+  return name ? await_restore(s, args, *name) : s.fail(name.error());
+}
+
+}  // namespace endstate::kubectl

@@ -1,0 +1,239 @@
+// `restore --from`: rebuilds a meta cluster. A ConfigMap records how far it has come, so that a second run continues.
+#include "apis/v1alpha1/reasons/backup.hpp"
+#include "controllers/backup/report.hpp"
+#include "reconcile/json/untrusted.hpp"
+#include "src/kubectl/backup/meta.hpp"
+#include "src/kubectl/backup/run.hpp"
+#include "src/kubectl/client/plain.hpp"
+#include "src/kubectl/hosts/enrol.hpp"
+#include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/resources.hpp"
+#include "src/kubectl/restore/follow.hpp"
+#include "src/kubectl/restore/hosts.hpp"
+#include "src/kubectl/restore/objects.hpp"
+#include "src/kubectl/restore/obstacles.hpp"
+#include "src/kubectl/restore/run.hpp"
+#include "src/kubectl/text/text.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+using reconcile::Code, reconcile::fail;
+
+constexpr const char* record_name = "endstate-restore";
+constexpr std::chrono::minutes longest_operator_stop{2};
+
+class MetaRestore {
+ public:
+  MetaRestore(const Session& s, const RestoreMetaArgs& args, const BackupBucket& bucket, const NewHome& home)
+      : s_(s), args_(args), bucket_(bucket), home_(home), end_(s.client.mono() + args.timeout) {}
+
+  int run() {
+    for (const auto step : {&MetaRestore::open, &MetaRestore::begin, &MetaRestore::create})
+      if (const auto done = (this->*step)(); !done) return fail_backup_work(s_, done.error());
+    await_clusters();
+    for (const auto& cluster : state_->all("Cluster"))
+      if (!unusable_.contains(reference_to(cluster))) finish(cluster);
+    list_rest();
+    for (const auto& line : left_) s_.out << "left to you: " << plain(line) << "\n";
+    if (code_ != exit_code::good) return s_.fail("not all is restored. Remove the causes and run the command again; it goes on", code_);
+    s_.out << "restored\n";
+    return code_;
+  }
+
+ private:
+  std::string recorded(const std::string& key) const { return reconcile::text_at(dig(record_, "data"), key); }
+  Result<void> record(const std::string& key, const std::string& value) {
+    auto patched = patch_json(s_.client, core_resource::config_map, system_, record_name, {{"data", {{key, value}}}});
+    if (!patched) return fail(patched.error());
+    record_ = std::move(*patched);
+    return {};
+  }
+
+  Result<void> open() {
+    auto found = get_json(s_.client, core_resource::config_map, system_, record_name);
+    if (!found) return fail(found.error());
+    record_ = std::move(*found);
+    auto name = record_.is_null() ? args_.state : recorded("state");
+    if (!record_.is_null() && (recorded("from") != bucket_.url() || (!args_.state.empty() && args_.state != name)))
+      return fail(Code::invalid, "this meta cluster was restored from the state " + name + " in " + recorded("from") + ": use a new one");
+    if (name.empty()) {
+      const auto all = list_backups(bucket_, std::string(v1alpha1::state_subject));
+      if (!all) return fail(all.error());
+      if (all->empty()) return fail(Code::invalid, bucket_.url() + " has no backup of endstate's state: is the prefix right?");
+      name = all->back().name;
+      if (all->size() > 1) other_state_ = ". The one before is --state " + (*all)[all->size() - 2].name;
+    }
+    const auto index = find_backup(bucket_, std::string(v1alpha1::state_subject), name);
+    if (!index) return fail(index.error());
+    auto archive = open_archive(bucket_, *index, args_.key_file);
+    if (!archive)
+      return fail(Code::invalid, archive.error().message + (archive.error().message.starts_with("wrong key") ? "" : other_state_));
+    if (const auto problem = check_state(archive->objects, archive->manifest); !problem.empty())
+      return fail(Code::invalid, "the state " + name + " isn't whole: " + problem + other_state_);
+    state_.emplace(std::move(*archive));
+    s_.out << "opened the state " << name << ", which is " << age(backup::backup_time(name).value(), s_.client.now()) << " old"
+           << std::endl;
+    return {};
+  }
+
+  // From here on, an old operator that comes back pauses its Clusters at its next backup.
+  Result<void> begin() {
+    const auto meta = meta_uid(s_.client);
+    if (!meta) return fail(meta.error());
+    if (record_.is_null()) {
+      if (*meta == dig_text(state_->manifest(), "meta.uid"))
+        return fail(Code::conflict, "the old meta cluster is alive: it is this one. For one cluster, use `restore cluster`");
+      const auto replicas = check_new_meta(s_.client, *state_);
+      if (!replicas) return fail(replicas.error());
+      if (auto off = check_old_meta(*state_, home_.ca); !off) return off;
+      if (!args_.old_meta_is_off)
+        return fail(Code::invalid,
+                    "the old meta cluster doesn't answer here. Make sure that it can't come back, and add --old-meta-is-off");
+      auto made = create_json(
+          s_.client, core_resource::config_map,
+          {{"metadata", {{"name", record_name}, {"namespace", system_}}},
+           {"data", {{"from", bucket_.url()}, {"state", dig_text(state_->manifest(), "name")}, {"replicas", std::to_string(*replicas)}}}});
+      if (!made) return fail(made.error());
+      record_ = std::move(*made);
+    }
+    if (!recorded("objects").empty()) return {};
+    const auto owner = bucket_.owner();
+    if (!owner) return fail(owner.error());
+    return bucket_.claim(*meta, owner->value_or(BucketOwner{}).meta);
+  }
+
+  Result<void> scale_operator(std::int64_t replicas) {
+    const auto scaled =
+        patch_json(s_.client, core_resource::deployment, system_, operator_deployment, {{"spec", {{"replicas", replicas}}}});
+    if (!scaled) return fail(scaled.error());
+    std::vector<std::string> selector;
+    for (const auto& label : dig(*scaled, "spec.selector.matchLabels").items())
+      selector.push_back(label.key() + "=" + label.value().get<std::string>());
+    for (const auto end = s_.client.mono() + longest_operator_stop; replicas == 0; s_.client.sleep(std::chrono::milliseconds(500))) {
+      const auto pods = list_json(s_.client, core_resource::pod, system_, join_with(selector, ","));
+      if (!pods) return fail(pods.error());
+      if (pods->empty()) break;
+      if (s_.client.mono() >= end) return fail(Code::unavailable, "the operator's pods don't stop: does a GitOps tool scale it up again?");
+    }
+    return {};
+  }
+
+  // The operator must see no object before all are there.
+  Result<void> create() {
+    if (recorded("objects").empty()) {
+      if (auto stopped = scale_operator(0); !stopped) return stopped;
+      s_.out << "the operator is stopped until all objects are there; if this is interrupted, run it again" << std::endl;
+      if (auto made = create_saved_objects(s_, *state_, home_.credentials.server); !made) return made;
+      if (auto noted = record("objects", "created"); !noted) return noted;
+    }
+    for (const auto& cluster : state_->all("Cluster"))
+      if (auto begun = restore_etcd(cluster); !begun) return begun;
+    if (!recorded("operator").empty()) return {};
+    if (auto started = scale_operator(std::stoll(recorded("replicas"))); !started) return started;
+    return record("operator", "started");
+  }
+
+  std::string target_of_bucket() const {
+    for (const auto& target : state_->all("BackupTarget"))
+      if (const auto prefix = dig_text(target, "spec.s3.prefix");
+          bucket_.url() == "s3://" + dig_text(target, "spec.s3.bucket") + (prefix.empty() ? "" : "/") + prefix)
+        return dig_text(target, "metadata.name");
+    return {};
+  }
+  // A cluster that has data again is never taken back a second time, also if its ClusterRestore was deleted since.
+  Result<void> restore_etcd(const Json& cluster) {
+    const auto own = reference_to(cluster);
+    if (dig_text(cluster, "spec.controlPlane.type") != "Hosted" || !recorded(own.name_space + "." + own.name).empty()) return {};
+    if (dig_text(cluster, "status.controlPlane.packageVersion").empty()) return {};  // it is created as a new one
+    const auto others = s_.client.list<v1alpha1::ClusterRestore>(own.name_space);
+    if (!others) return fail(others.error());
+    for (const auto& one : *others)
+      if (one->spec.cluster_name == own.name && (!is_over(*one) || one->status.phase == v1alpha1::RestorePhase::succeeded)) {
+        restores_[one->metadata.key()] = own;
+        return {};
+      }
+    const auto live = existing_object(s_.client, own);
+    if (!live) return fail(live.error());
+    if (!recorded("operator").empty() && dig_text(dig_condition(*live, v1alpha1::condition::connected), "status") == "True") return {};
+    auto backups = list_backups(bucket_, own.name_space + "/" + own.name);
+    if (!backups) return fail(backups.error());
+    std::erase_if(*backups, [&](const BackupIndex& one) { return one.identity != identity_in(cluster); });
+    if (backups->empty()) return give_up(own, "this bucket has no backup of its etcd", exit_code::no), Result<void>();
+    const auto name = create_restore(s_.client, own.name_space,
+                                     {.cluster_name = own.name, .backup = backups->back().name, .target_name = target_of_bucket()});
+    if (!name) return fail(name.error());
+    restores_[{own.name_space, *name}] = own;
+    s_.out << own.str() << " gets the backup " << backups->back().name << ". Its hosts call " << endpoint_url(cluster)
+           << ": that must lead to its API servers here" << std::endl;
+    return {};
+  }
+
+  void give_up(const StateReference& cluster, const std::string& why, int code) {
+    unusable_.insert(cluster);
+    left_.push_back(cluster.str() + ": " + why);
+    if (code_ != exit_code::no) code_ = code;
+  }
+  void await_clusters() {
+    std::vector<reconcile::Key> keys;
+    keys.reserve(restores_.size());
+    for (const auto& entry : restores_) keys.push_back(entry.first);
+    for (const auto& [key, code] : follow_restores(s_, keys, end_)) {
+      const auto& cluster = restores_[key];
+      if (code == exit_code::pending) give_up(cluster, "its restore isn't over yet", code);
+      if (code == exit_code::no) give_up(cluster, "its restore has failed. `kubectl endstate restore cluster` takes an older backup", code);
+      if (code != exit_code::good) continue;
+      if (const auto noted = record(cluster.name_space + "." + cluster.name, "restored"); !noted)
+        give_up(cluster, noted.error().message, exit_code::no);
+    }
+  }
+  void finish(const Json& cluster) {
+    const auto left = take_back_hosts(s_, *state_, cluster, home_);
+    if (!left) return give_up(reference_to(cluster), "its hosts can't be looked after: " + left.error().message, exit_code::no);
+    left_.insert(left_.end(), left->begin(), left->end());
+  }
+
+  void list_rest() {
+    for (const auto& what : state_->left_out())
+      left_.push_back(what + " isn't restored: it is the old meta cluster itself, or a repair that was running");
+    for (const auto& channel : list_json(s_.client, *state_resource("ReleaseChannel"), "").value_or(std::vector<Json>()))
+      if (annotation_in(channel, v1alpha1::annotation::paused) == paused_for_person)
+        left_.push_back(reference_to(channel).str() + " stays paused: a release was running, and its gates need their approvals again");
+    const auto hosts = s_.client.list<v1alpha1::Host>("").value_or(std::vector<Ref<v1alpha1::Host>>());
+    if (const auto free = std::ranges::count_if(hosts, [](const auto& host) { return waits_for_enrolment(*host); }); free > 0)
+      left_.push_back(counted(free, "free host") + " can't be reached from here: kubectl endstate enrol --all --ssh");
+  }
+
+  const Session& s_;
+  const RestoreMetaArgs& args_;
+  const BackupBucket& bucket_;
+  const NewHome& home_;
+  const reconcile::MonoTime end_;
+  const std::string system_{v1alpha1::system_namespace};
+  Json record_;              // null: nothing was changed yet
+  std::string other_state_;  // a hint for errors
+  std::optional<SavedState> state_;
+  std::map<reconcile::Key, StateReference> restores_;  // with their Clusters
+  std::set<StateReference> unusable_;
+  std::vector<std::string> left_;
+  int code_ = exit_code::good;
+};
+
+}  // namespace
+
+int run_restore_meta(const Session& s, const RestoreMetaArgs& args, const reconcile::Credentials& credentials) {
+  auto access = access_from(args.bucket);
+  if (!access) return s.fail(access.error().message, exit_code::usage);
+  const auto loaded = reconcile::load_secrets(credentials);
+  if (!loaded) return s.fail(loaded.error().message, exit_code::usage);
+  const NewHome home{{.server = args.host_server, .tls_server_name = args.host_tls_server_name}, credentials, loaded->ca_pem};
+  if (const auto usable = enrolment_text({}, {.text = "-"}, home.address, credentials, home.ca); !usable) {
+    auto why = usable.error().message;
+    if (const auto flag = why.find("--server"); flag != std::string::npos) why.insert(flag + 2, "host-");
+    return s.fail(why, exit_code::usage);
+  }
+  const BackupBucket bucket(std::move(*access));
+  return MetaRestore(s, args, bucket, home).run();
+}
+
+}  // namespace endstate::kubectl

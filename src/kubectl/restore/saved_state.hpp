@@ -1,0 +1,43 @@
+// The objects of a state's archive, and what becomes of each in a new meta cluster. Pure.
+#pragma once
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "src/kubectl/backup/archive.hpp"
+#include "src/kubectl/backup/state.hpp"
+
+namespace endstate::kubectl {
+
+// Values of annotation::paused: until its hosts have reported what the backup expects, and until a person has looked at it.
+inline constexpr std::string_view paused_for_hosts = "restore", paused_for_person = "restored-while-changing";
+// The object still lacks its status, or the owners of its fields.
+inline constexpr std::string_view restoring_note = "endstate.dev/restoring";
+
+using NewUids = std::map<std::string, std::string>;  // by the old ones
+
+class SavedState {
+ public:
+  explicit SavedState(OpenedArchive archive);
+
+  const Json& manifest() const { return manifest_; }
+  // Calls `take` with each object of the kind that is restored, until it fails. They are kept as text, which needs a tenth of the memory.
+  Result<void> each(std::string_view kind, const std::function<Result<void>(const Json&)>& take) const;
+  std::vector<Json> all(std::string_view kind) const;
+  // What belongs to the old meta cluster itself, and Repairs that were running.
+  const std::vector<std::string>& left_out() const { return left_out_; }
+
+  // Returns the object as it is created, with the status that it gets afterwards.
+  Json restored(Json object, const NewUids& uids) const;
+
+ private:
+  Json manifest_;
+  std::map<std::string, std::vector<std::string>, std::less<>> by_kind_;
+  std::vector<std::string> left_out_;
+};
+
+// Returns the text in which Go writes it. The data of a ControllerRevision can't change, not even its spelling by a later patch.
+std::string as_go_writes(const Json& object);
+
+}  // namespace endstate::kubectl
