@@ -12,6 +12,7 @@
 #include "src/kubectl/backup/setup.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/text/progress_lines.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
@@ -35,7 +36,11 @@ Result<std::string> annotate_with_now(const Session& s, const reconcile::Resourc
 class BackupRequest {
  public:
   BackupRequest(const Session& s, const BackupArgs& args, Ref<BackupTarget> target)
-      : s_(s), args_(args), target_(std::move(target)), end_(s.client.mono() + args.timeout) {}
+      : s_(s),
+        args_(args),
+        target_(std::move(target)),
+        end_(s.client.mono() + args.timeout),
+        shown_(s.out, terminal_of(s.out), s.client.mono()) {}
 
   int run(bool drill) {
     if (target_->metadata.annotations.has(v1alpha1::annotation::paused)) return s_.fail("the BackupTarget is paused", exit_code::no);
@@ -81,7 +86,8 @@ class BackupRequest {
     return {};
   }
 
-  Outcome tell(const BackupSubject& subject, const std::string& text, Outcome outcome) const {
+  Outcome tell(const BackupSubject& subject, const std::string& text, Outcome outcome) {
+    shown_.erase();
     s_.out << subject.name.view() << ": " << plain(text) << std::endl;
     return outcome;
   }
@@ -118,6 +124,7 @@ class BackupRequest {
         return outcome != Outcome::open;
       });
       if (open.empty()) return code;
+      shown_.show_meanwhile({{"waiting for", join_with({open.begin(), open.end()}, ", ")}}, s_.client.mono());
       if (s_.client.mono() < end_) continue;
       return s_.fail("not over yet: " + join_with({open.begin(), open.end()}, ", ") +
                          (target_->status.subjects.empty() ? ". Does the operator run, and with --job-image?" : ""),
@@ -132,6 +139,7 @@ class BackupRequest {
   std::map<std::string, std::string> backups_, marks_;  // by subject
   std::map<std::string, reconcile::WallTime> seen_;     // the same: when the operator saw the request
   std::string drill_request_;
+  ProgressLines shown_;
 };
 
 bool is_proven(const BackupTarget& target, const BackupIndex& index) {

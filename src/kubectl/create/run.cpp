@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <filesystem>
-#include <iomanip>
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
@@ -14,6 +13,7 @@
 #include "src/kubectl/create/creation_progress.hpp"
 #include "src/kubectl/create/obstacles.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/text/progress_lines.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
@@ -121,7 +121,12 @@ int print_creation_plan(const ClusterRequest& request, const MetaFacts& facts, s
 class CreationWatch {
  public:
   CreationWatch(const Session& s, const ClusterRequest& request, bool with_workers)
-      : s_(s), args_(request.args), with_workers_(with_workers), start_(s.client.mono()), unstalled_(start_) {}
+      : s_(s),
+        args_(request.args),
+        with_workers_(with_workers),
+        start_(s.client.mono()),
+        unstalled_(start_),
+        shown_(s.out, terminal_of(s.out), start_, line_pause) {}
 
   int run() {
     for (;; s_.client.sleep(creation_poll)) {
@@ -130,10 +135,15 @@ class CreationWatch {
       const auto now = s_.client.mono();
       if (looked) progress_ = *looked;
       const bool done = looked && progress_.control_plane_ready && (progress_.workers_ready || !with_workers_);
-      if (!looked) show("meta cluster", looked.error().message, false);
-      for (const auto& [what, state] : progress_.lines) show(what, state, done);
-      if (done) return exit_code::good;
-      if (progress_.waits_for_balancer && now - start_ >= balancer_patience) show("load balancer", balancer_advice(), false);
+      ProgressLines::Lines lines(progress_.lines.begin(), progress_.lines.end());
+      std::ranges::stable_partition(lines, [](const auto& line) { return !line.first.starts_with("machine "); });
+      if (done) {
+        shown_.show_last(lines, now);
+        return exit_code::good;
+      }
+      if (!looked) lines.emplace_back("meta cluster", looked.error().message);
+      if (progress_.waits_for_balancer && now - start_ >= balancer_patience) lines.emplace_back("load balancer", balancer_advice());
+      shown_.show(lines, now);
       if (progress_.stalled.empty()) unstalled_ = now;
       if (now - unstalled_ >= stalled_patience) return give_up("the cluster needs your help", exit_code::no);
       if (args_.timeout.count() > 0 && now - start_ >= args_.timeout)
@@ -155,15 +165,6 @@ class CreationWatch {
         list_json(s_.client, resource_of<v1alpha1::Machine>, s_.name_space, std::string(v1alpha1::label::set_name) + "=" + set_name);
     if (!machines) return reconcile::fail(machines.error());
     return creation_progress(*cluster, *set, *machines);
-  }
-
-  void show(const std::string& what, const std::string& state, bool at_once) {
-    const auto now = s_.client.mono();
-    auto& [last, when] = shown_[what];
-    if (last == state || (!at_once && !last.empty() && now - when < line_pause)) return;
-    last = state;
-    when = now;
-    s_.out << std::setw(4) << (now - start_) / 1s << "s  " << plain(what) << ": " << plain(state) << "\n" << std::flush;
   }
 
   std::string balancer_advice() const {
@@ -188,7 +189,7 @@ class CreationWatch {
   const bool with_workers_;
   reconcile::MonoTime start_, unstalled_;
   CreationProgress progress_;
-  std::map<std::string, std::pair<std::string, reconcile::MonoTime>> shown_;
+  ProgressLines shown_;
 };
 
 int finish_creation(const Session& s, const ClusterRequest& request, Interruption& interruption) {

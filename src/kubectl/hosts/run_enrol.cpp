@@ -18,6 +18,7 @@
 #include "src/kubectl/hosts/run.hpp"
 #include "src/kubectl/hosts/ssh.hpp"
 #include "src/kubectl/hosts/ssh_login.hpp"
+#include "src/kubectl/text/progress_lines.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
@@ -43,7 +44,13 @@ struct EnrolJob {
 class Enroller {
  public:
   Enroller(const Session& session, const EnrolArgs& args, const reconcile::Credentials& credentials, std::string ca_pem, AgentBundle bundle)
-      : s_(session), args_(args), setup_(args.setup), credentials_(credentials), ca_pem_(std::move(ca_pem)), bundle_(std::move(bundle)) {}
+      : s_(session),
+        args_(args),
+        setup_(args.setup),
+        credentials_(credentials),
+        ca_pem_(std::move(ca_pem)),
+        bundle_(std::move(bundle)),
+        shown_(s_.out, terminal_of(s_.out), s_.client.mono()) {}
 
   int run(const std::vector<Ref<v1alpha1::Host>>& hosts) {
     std::list<EnrolJob> jobs;
@@ -52,7 +59,9 @@ class Enroller {
       for (; next != hosts.end() && !gives_up_ && std::ssize(jobs) < setup_.parallel; ++next) jobs.push_back({.host = *next});
       if (jobs.empty()) break;
       for (auto& job : jobs) advance(job);
-      if (jobs.remove_if([](const EnrolJob& job) { return job.stage == EnrolJob::ended; }) == 0) s_.client.sleep(enrol_poll_interval);
+      if (jobs.remove_if([](const EnrolJob& job) { return job.stage == EnrolJob::ended; }) > 0) continue;
+      if (setup_.form == EnrolForm::ssh) show_jobs(jobs, hosts.size());
+      s_.client.sleep(enrol_poll_interval);
     }
     if (code_ == exit_code::good || !setup_.all) return code_;
     return s_.fail("not done: " + std::to_string(hosts.size() - done_) + " of " + counted(std::ssize(hosts), "Host") +
@@ -68,16 +77,25 @@ class Enroller {
     if (job.stage == EnrolJob::awaits_condition) look_at_host(job);
   }
 
+  void show_jobs(const std::list<EnrolJob>& jobs, std::size_t all) {
+    ProgressLines::Lines lines{{"enrolled", std::to_string(done_) + " of " + std::to_string(all)}};
+    for (const auto& job : jobs)
+      lines.emplace_back(job.name(), job.stage == EnrolJob::runs_ssh ? "is checked and set up over ssh" : "waits for the operator");
+    shown_.show_meanwhile(lines, s_.client.mono());
+  }
+
   // If the standard output isn't a token or a script, it has a line for each Host.
   bool lists_results() const { return setup_.form == EnrolForm::ssh || !setup_.output_dir.empty(); }
   void succeed(EnrolJob& job, const std::string& what) {
     job.stage = EnrolJob::ended;
     ++done_;
+    shown_.erase();
     if (lists_results()) s_.out << job.name() << ": " << what << std::endl;
   }
   void refuse(EnrolJob& job, const std::string& why, int code = exit_code::no) {
     job.stage = EnrolJob::ended;
     code_ = std::max(code_, code);
+    shown_.erase();
     if (lists_results())
       s_.out << job.name() << ": failed: " << why << std::endl;
     else
@@ -150,6 +168,7 @@ class Enroller {
 
   void deliver(EnrolJob& job, const Token& token) {
     has_got_token_ = true;
+    shown_.erase();
     job.identity = token.identity;
     const auto now = s_.client.now();
     const auto expires = token.expires.value_or(now + v1alpha1::enrolment::token_life);
@@ -190,6 +209,7 @@ class Enroller {
   void look_at_ssh(EnrolJob& job) {
     const auto failure = job.ssh->ended();
     if (!failure && !is_late(job)) return;
+    shown_.erase();
     std::istringstream said(job.ssh->output());
     for (std::string line; std::getline(said, line);)
       if (line.starts_with("warning: ") || line.starts_with("note: ")) s_.err << job.name() << ": " << clip(plain(line), 300) << "\n";
@@ -211,6 +231,7 @@ class Enroller {
   const reconcile::Credentials& credentials_;
   const std::string ca_pem_;
   const AgentBundle bundle_;
+  ProgressLines shown_;
   std::size_t done_ = 0;
   int code_ = exit_code::good;
   bool has_got_token_ = false;

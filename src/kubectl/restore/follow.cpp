@@ -1,8 +1,8 @@
 #include "src/kubectl/restore/follow.hpp"
 
 #include "reconcile/json/encode.hpp"
-#include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/text/progress_lines.hpp"
 
 namespace endstate::kubectl {
 
@@ -19,9 +19,10 @@ Result<std::string> create_restore(Client& client, const std::string& name_space
 // It outlasts an API server that is away for a while.
 std::map<reconcile::Key, int> follow_restores(const Session& s, const std::vector<reconcile::Key>& restores, reconcile::MonoTime end) {
   std::map<reconcile::Key, int> out;
-  std::map<reconcile::Key, std::string> shown;
+  std::map<std::string, std::string> states;
+  ProgressLines shown(s.out, terminal_of(s.out), s.client.mono());
   for (const auto& key : restores) out[key] = exit_code::pending;
-  for (const auto began = s.client.mono();; s.client.sleep(std::chrono::seconds(1))) {
+  for (;; s.client.sleep(std::chrono::seconds(1))) {
     for (auto& [key, code] : out) {
       if (code != exit_code::pending) continue;
       const auto found = s.client.get<v1alpha1::ClusterRestore>(key.name_space.view(), key.name.view());
@@ -30,11 +31,14 @@ std::map<reconcile::Key, int> follow_restores(const Session& s, const std::vecto
       if (found && !(*found)->status.message.empty()) line += ": " + (*found)->status.message.str();
       if (found ? is_over(**found) : found.error().code == reconcile::Code::not_found)
         code = found && (*found)->status.phase == v1alpha1::RestorePhase::succeeded ? exit_code::good : exit_code::no;
-      const auto seconds = std::chrono::floor<std::chrono::seconds>(s.client.mono() - began).count();
-      if (std::exchange(shown[key], line) != line)
-        s.out << seconds << "s  clusterrestore/" << key.name.view() << "  " << plain(line) << std::endl;
+      states["clusterrestore/" + key.name.str()] = std::move(line);
     }
-    if (s.client.mono() >= end || std::ranges::none_of(out, [](const auto& one) { return one.second == exit_code::pending; })) return out;
+    const auto now = s.client.mono();
+    if (now >= end || std::ranges::none_of(out, [](const auto& one) { return one.second == exit_code::pending; })) {
+      shown.show_last({states.begin(), states.end()}, now);
+      return out;
+    }
+    shown.show({states.begin(), states.end()}, now);
   }
 }
 

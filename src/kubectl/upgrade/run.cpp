@@ -1,7 +1,5 @@
 #include "src/kubectl/upgrade/run.hpp"
 
-#include <map>
-
 #include "reconcile/transport/url.hpp"
 #include "src/kubectl/catalog/publishers.hpp"
 #include "src/kubectl/catalog/run.hpp"
@@ -10,6 +8,7 @@
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/text/progress.hpp"
+#include "src/kubectl/text/progress_lines.hpp"
 #include "src/kubectl/upgrade/edits.hpp"
 
 namespace endstate::kubectl {
@@ -102,27 +101,32 @@ Progress progress_of_control_plane(const api::Cluster& c) {
 int follow_upgrade(const Session& s, const UpgradeArgs& args) {
   const auto began = s.client.mono();
   auto well = began;
-  std::map<std::string, std::string> shown;
+  ProgressLines shown(s.out, terminal_of(s.out), began);
   for (;; s.client.sleep(upgrade_poll)) {
     const auto in = read_upgraded(s, args.cluster);
     const auto now = s.client.mono();
     if (!in && (in.error().code == Code::not_found || now - well >= upgrade_patience)) return s.fail(in.error());
     if (!in) continue;
     bool is_complete = true, has_failed = false;
+    ProgressLines::Lines lines;
     const auto show = [&](const std::string& what, const Progress& p) {
-      if (std::exchange(shown[what], p.line) != p.line) s.out << what << " " << plain(p.line) << std::endl;
+      lines.emplace_back(what, p.line);
       is_complete = is_complete && p.verdict == Progress::Verdict::complete;
       has_failed = has_failed || p.verdict == Progress::Verdict::failed;
     };
     show("cluster/" + args.cluster, progress_of_control_plane(*in->cluster));
     if (is_complete)
       for (const auto& set : in->sets) show("machineset/" + set->metadata.name.str(), progress_of(*set));
-    if (is_complete) return exit_code::good;
     if (!has_failed) well = now;
-    if (now - well >= upgrade_patience)
-      return s.fail("the upgrade needs your help: kubectl endstate describe cluster/" + args.cluster, exit_code::no);
-    if (args.timeout > 0s && now - began >= args.timeout)
-      return s.fail("not over after " + reconcile::format_duration(args.timeout) + " (--timeout); the upgrade goes on", exit_code::pending);
+    const bool needs_help = now - well >= upgrade_patience;
+    if (!is_complete && !needs_help && (args.timeout == 0s || now - began < args.timeout)) {
+      shown.show(lines, now);
+      continue;
+    }
+    shown.show_last(lines, now);
+    if (is_complete) return exit_code::good;
+    if (needs_help) return s.fail("the upgrade needs your help: kubectl endstate describe cluster/" + args.cluster, exit_code::no);
+    return s.fail("not over after " + reconcile::format_duration(args.timeout) + " (--timeout); the upgrade goes on", exit_code::pending);
   }
 }
 
