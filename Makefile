@@ -1,6 +1,6 @@
 # Every target calls a script, whose header describes its environment variables. `make help` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts e2e-restore e2e-vm e2e-console screenshots bench bench-scale bench-console bench-build bench-load image release hooks sim sim-trace fuzz lint format generate
+.PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts e2e-restore e2e-vm e2e-console screenshots bench bench-scale bench-console bench-build bench-load image release hooks sim sim-trace fuzz docs lint format generate
 export SIM_SEED SIM_SEEDS SIM_STORIES SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
 
 help: ## show this list
@@ -67,7 +67,7 @@ e2e-hosts: build ## test the agent on E2E_REAL_HOSTS=2 systemd-nspawn machines w
 
 e2e-restore: ## back a real cluster up to an S3 server, restore it, then destroy its meta cluster and rebuild that (needs root)
 	@hack/setup.sh
-	@E2E_STORIES="backups rewind snapshot meta_lost" CLUSTER_ETCD_MEMBERS=3 e2e/cluster/run.sh
+	@E2E_STORIES="backups rewind snapshot meta_lost lost_again" CLUSTER_ETCD_MEMBERS=3 e2e/cluster/run.sh
 
 e2e-vm: ## add a virtual machine with Debian 13 to a real cluster: behind a proxy, with a new kernel, used again, reinstalled (needs root)
 	@hack/setup.sh
@@ -121,6 +121,9 @@ fuzz: ## run libFuzzer on the parsers, each for FUZZ_SECONDS=600; FUZZ_TARGETS="
 sim-trace: ## hash all API calls of the simulations with SIM_SEEDS=1000 random seeds, to check that a refactoring changes none
 	@hack/setup.sh --packages
 	@hack/sim_trace.sh
+
+docs: ## make a site with search from the manual, in build/site
+	@hack/docs.sh
 
 lint: ## check the format, the scripts, the documents, the chart and the generated files, and run clang-tidy
 	@hack/setup.sh

@@ -34,6 +34,7 @@ lint_web() {
 lint_docs() {
   hack/checks/runbook.sh
   hack/checks/docs.sh
+  hack/docs.sh
 }
 
 lint_seams() {

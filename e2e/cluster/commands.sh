@@ -33,14 +33,19 @@ kubectl() {
         jq 'if .kind == "Cluster" then .spec.controlPlane.placement.etcdAntiAffinity = "Preferred" else . end' | kubectl_admin apply -f -
       ;;
     'endstate catalog '*) more=("${from_this_site[@]}") ;;
+    'endstate upgrade cluster '*)
+      set -- "${@/#v1.*/$upgrade_version}"
+      more=("${from_this_site[@]}" --timeout 900s)
+      ;;
   esac
   shown kubectl "$@" "${more[@]}"
 }
 
-# run_commands PAGE: its code blocks that follow a line "<!-- run -->", in the folder with hosts.csv.
+# run_commands PAGE [HEADING]: the code blocks of the page or section that follow a line "<!-- run -->", in the folder with hosts.csv.
 run_commands() {
   local commands
-  commands=$(awk '/^```/ { inside = marked && !inside; marked = 0; next } inside; /^<!-- run -->$/ { marked = 1 }' "$1")
+  commands=$(awk -v wanted="${2:-}" '/^```/ { inside = marked && !inside; marked = 0; next } inside; /^## / { heading = substr($0, 4) }
+    /^<!-- run -->$/ { marked = wanted == "" || heading == wanted }' "$1")
   [[ -n $commands ]] || fail "$1 has no commands to run"
   ln -sfn "$ROOT/charts" "$RUN_DIR/charts"
   (

@@ -51,8 +51,7 @@ upgrade_by_channel() { # VERSION RELEASE
 }
 
 upgrade_by_command() { # VERSION
-  check "kubectl endstate upgrade cluster completes" \
-    plugin upgrade cluster prod --kubernetes "$1" "${from_this_site[@]}" --timeout 900s
+  upgrade_version=$1 check "the commands of the page 'Upgrade Kubernetes' work" run_commands docs/tasks/upgrade-kubernetes.md
 }
 
 story_upgrade() {
