@@ -107,6 +107,19 @@ TEST_CASE("a new key, a release and a request each get a backup of the cluster a
   CHECK(site.cover().lacking.empty());
 }
 
+TEST_CASE("a release doesn't wait for a paused target, nor for ever for a Job", "[backup]") {
+  auto site = proven();
+  site.clusters[0].status.history.push_back({.start_time = site.s.now});
+  site.pass();
+  CHECK_FALSE(site.cover().is_failing);
+  if (GENERATE(true, false))
+    site.target.metadata.annotations.set(api::annotation::paused, "yes");
+  else
+    site.s.now = site.cover().ends.value();
+  CHECK(site.cover().is_failing);
+  CHECK(site.cover().lacking == "default");
+}
+
 TEST_CASE("a failure is reported with its cause, is tried again later, and leaves the proof", "[backup]") {
   auto site = proven();
   const auto before = site.subject().proven;

@@ -45,7 +45,11 @@ void add_etcd(const BackupTarget& target, const v1alpha1::Cluster& cluster, Wall
   const auto has_it = [&](const BackupSubject* s) { return s && s->latest && s->latest->time >= own->change_time; };
   if (own && own->mark.view() == mark_of_cluster(target, cluster) && has_it(own) && has_it(state)) return;
   out.lacking = target.metadata.name.str();
-  out.is_failing = out.is_failing || (own && own->backup_failure) || (state && state->backup_failure);
+  const auto late = own ? own->change_time + time_for_a_job : now + time_for_a_job;
+  const bool is_late = late <= now && own->mark.view() == mark_of_cluster(target, cluster);
+  if (late > now) out.ends = std::min(late, out.ends.value_or(late));
+  out.is_failing = out.is_failing || (own && own->backup_failure) || (state && state->backup_failure) || is_late ||
+                   target.metadata.annotations.has(v1alpha1::annotation::paused);
 }
 
 }  // namespace

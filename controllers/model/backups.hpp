@@ -35,7 +35,7 @@ struct BackupCover {
   std::optional<reconcile::WallTime> ends{};    // when that changes by itself
   bool takes_etcd = false;                      // a target selects it
   std::string lacking{};                        // a target that has no backup of its present keys and release; empty: none
-  bool is_failing = false;                      // and whose last attempt has failed
+  bool is_failing = false;                      // and that is paused, has failed or takes too long
   std::optional<reconcile::WallTime> oldest{};  // of its backups
 };
 BackupCover cover_of(const std::vector<reconcile::Ref<v1alpha1::BackupTarget>>& targets, const v1alpha1::Cluster& cluster,

@@ -17,7 +17,8 @@ minio_binary() {
 }
 # As a user without endstate would call it. Paths begin with ":s3:".
 s3() {
-  env -u AWS_CA_BUNDLE rclone -q --config= --s3-provider Minio --s3-env-auth --s3-endpoint "$bucket_server" --ca-cert "$site/trust/ca.crt" "$@"
+  env -u AWS_CA_BUNDLE rclone -q --config= --s3-provider Minio --s3-env-auth --s3-endpoint "$bucket_server" \
+    --ca-cert "$site/trust/ca.crt" "$@"
 }
 start_bucket() {
   ! is_running bucket || return 0

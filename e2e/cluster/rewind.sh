@@ -18,7 +18,8 @@ shop_is_gone() { answers '' kubectl_prod get namespace shop --ignore-not-found -
 close_shop() { kubectl_prod delete namespace shop --timeout 120s; }
 restore_has() { kubectl_admin get clusterrestores.endstate.dev "$1" -o json | jq -er "$2"; }
 begin_restore() { # NAME SOURCE-YAML
-  kubectl_admin create -f - <<<"{apiVersion: endstate.dev/v1alpha1, kind: ClusterRestore, metadata: {name: $1}, spec: {clusterName: prod, $2}}"
+  kubectl_admin create -f - <<<"{apiVersion: endstate.dev/v1alpha1, kind: ClusterRestore, metadata: {name: $1},
+    spec: {clusterName: prod, $2}}"
 }
 prod_revision() { kubectl_prod get --raw '/api/v1/namespaces?limit=1' | jq -r .metadata.resourceVersion; }
 
@@ -27,7 +28,8 @@ restore_under_kills() {
   local phase seen='' end=$((SECONDS + 600))
   while ((SECONDS < end)); do
     phase=$(restore_has "$1" '.status.phase // ""')
-    kubectl_admin get pods -A -o json | jq -e 'all(.items[]; [.spec.volumes[]? | .persistentVolumeClaim // empty] | length < 2)' >/dev/null ||
+    kubectl_admin get pods -A -o json |
+      jq -e 'all(.items[]; [.spec.volumes[]? | .persistentVolumeClaim // empty] | length < 2)' >/dev/null ||
       return 1
     [[ $phase != Succeeded && $phase != Failed ]] || break
     if [[ -n $phase && $seen != *" $phase"* ]]; then

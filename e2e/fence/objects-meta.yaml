@@ -5,6 +5,19 @@ metadata: {name: fence, namespace: default, labels: {e2e: fence}}
 spec: {prometheus: {address: "http://127.0.0.1:9"}}
 ---
 apiVersion: endstate.dev/v1alpha1
+kind: BackupTarget
+metadata: {name: fence, labels: {e2e: fence}}
+spec:
+  s3: {bucket: none, secretRef: {name: none}}
+  drillKeyRef: {name: none}
+  recipients: [age18g5clvtz0akeyzc4gcrnxjqupfex993e2832ra6jhg969qj85dyqmhwcyy]
+---
+apiVersion: endstate.dev/v1alpha1
+kind: ClusterRestore
+metadata: {name: fence, namespace: default, labels: {e2e: fence}}
+spec: {clusterName: none, snapshot: snapshot-0}
+---
+apiVersion: endstate.dev/v1alpha1
 kind: RepairPolicy
 metadata: {name: fence, namespace: default, labels: {e2e: fence}}
 spec: {mode: Observe, rules: [{name: none, when: [{type: E2eNever}], workflow: [{step: Reboot}]}]}

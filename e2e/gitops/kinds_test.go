@@ -121,6 +121,18 @@ func TestEveryKind(t *testing.T) {
 		must(t, differs(t, &list(t, "releasechannels", "")[0], current))
 		releases.prune(t)
 	})
+	// This operator has no image for Jobs, so they stay new.
+	step(t, "a BackupTarget and a ClusterRestore are applied twice", func(t *testing.T) {
+		backups := newKustomization(t, "backups")
+		files := []string{
+			document("BackupTarget", "kinds", "{s3: {bucket: none, secretRef: {name: none}}, drillKeyRef: {name: none}, "+
+				"recipients: [age1"+strings.Repeat("q", 58)+"]}"),
+			document("ClusterRestore", "kinds", "{clusterName: none, snapshot: snapshot-0}"),
+		}
+		backups.apply(t, files...)
+		backups.applyUnchanged(t, files...)
+		backups.prune(t)
+	})
 	for kind := range plurals {
 		t.Run("a new "+kind, func(t *testing.T) {
 			wanted := progressing

@@ -314,6 +314,23 @@ refuses "nor is it said later" "verb adopt-node" as_editor annotate machine.ends
 check "who has the right says it" kubectl_admin annotate machine.endstate.dev lone -n default endstate.dev/adopt-node=some-uid
 check "and what stands can be edited" as_editor annotate machine.endstate.dev lone -n default example.com/note=x
 check "and taken back" as_editor annotate machine.endstate.dev lone -n default endstate.dev/adopt-node-
+may_not wide-admin create backuptargets.endstate.dev
+may_not wide-admin create clusterrestores.endstate.dev -n default
+may_not system:serviceaccount:endstate-system:endstate-backup list secrets -A
+host_as() { # USER ANNOTATION
+  kubectl_admin --as="$1" create -f - <<<"{apiVersion: endstate.dev/v1alpha1, kind: Host,
+    metadata: {name: twin, namespace: default, annotations: {$2}}, spec: {address: 192.0.2.9}}"
+}
+restore_as() {
+  kubectl_admin --as="$1" create --dry-run=server -f - <<<"{apiVersion: endstate.dev/v1alpha1, kind: ClusterRestore,
+    metadata: {name: back, namespace: default}, spec: {clusterName: none, snapshot: snapshot-0}}"
+}
+kubectl_admin create rolebinding restorer -n default --clusterrole=endstate-restorer --user=admin-user >/dev/null
+check "a restorer creates a ClusterRestore" within 10 restore_as admin-user
+refuses "but in one namespace gives no Host another's identity" "only a restore sets" host_as admin-user "endstate.dev/identity-uid: other"
+check "without that it is made" host_as admin-user ""
+refuses "and gets none later" "can't change" kubectl_admin annotate host twin -n default endstate.dev/identity-uid=other
+kubectl_admin delete -n default host/twin rolebinding/restorer >/dev/null
 may_not admin-user patch guardledgers.endstate.dev -n default
 may_not admin-user patch machines.endstate.dev --subresource=status -n default
 

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "reconcile/json/encode.hpp"
+#include "reconcile/json/pointer.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/parse/yaml.hpp"
 #include "reconcile/tls/base64.hpp"
@@ -22,12 +23,7 @@ using KeysByName = std::map<std::string, std::string>;  // in base64
 
 constexpr int deepest_file = 32;
 
-const json& member_of(const json& object, const char* key) {
-  static const json nothing;
-  return object.is_object() && object.contains(key) ? object[key] : nothing;
-}
-
-json data_of_secret(std::string_view secret) { return member_of(reconcile::parse_untrusted(secret, deepest_file), "data"); }
+json data_of_secret(std::string_view secret) { return reconcile::value_at(reconcile::parse_untrusted(secret, deepest_file), "/data"); }
 std::string file_in(const json& data, std::string_view key) { return reconcile::from_base64_lines(text_at(data, key)).value_or(""); }
 
 json new_secret(const reconcile::ObjectMeta& metadata) {
@@ -39,9 +35,10 @@ json new_secret(const reconcile::ObjectMeta& metadata) {
 KeysByName keys_in(const std::string& config) {
   KeysByName out;
   const auto parsed = reconcile::parse_untrusted(config, deepest_file);
-  for (const auto& resource : member_of(parsed, "resources"))
-    for (const auto& provider : member_of(resource, "providers"))
-      for (const auto& key : member_of(member_of(provider, "secretbox"), "keys")) out[text_at(key, "name")] = text_at(key, "secret");
+  for (const auto& resource : reconcile::value_at(parsed, "/resources"))
+    for (const auto& provider : reconcile::value_at(resource, "/providers"))
+      for (const auto& key : reconcile::value_at(reconcile::value_at(provider, "/secretbox"), "/keys"))
+        out[text_at(key, "name")] = text_at(key, "secret");
   return out;
 }
 
@@ -84,9 +81,9 @@ std::string unlisted_key(const json& object, std::initializer_list<std::string_v
 std::string forbidden_field(const json& config) {
   auto found = unlisted_key(config, {"apiVersion", "kind", "clusters", "users", "contexts", "current-context", "preferences"});
   const auto look = [&](const char* list, const char* part, std::initializer_list<std::string_view> allowed) {
-    for (const auto& entry : member_of(config, list)) {
+    for (const auto& entry : reconcile::value_at(config, std::string("/") + list)) {
       if (found.empty()) found = unlisted_key(entry, {"name", part});
-      if (found.empty()) found = unlisted_key(member_of(entry, part), allowed);
+      if (found.empty()) found = unlisted_key(reconcile::value_at(entry, std::string("/") + part), allowed);
     }
   };
   look("clusters", "cluster", {"server", "certificate-authority-data", "tls-server-name", "insecure-skip-tls-verify"});
@@ -126,7 +123,8 @@ Result<WebhookKubeconfig> read_webhook(std::string_view secret) {
                 "remove `" +
                     field.substr(0, 40) + "`");
   WebhookKubeconfig out{.json = config.dump(), .servers = {}};
-  for (const auto& entry : member_of(config, "clusters")) out.servers.push_back(text_at(member_of(entry, "cluster"), "server"));
+  for (const auto& entry : reconcile::value_at(config, "/clusters"))
+    out.servers.push_back(text_at(reconcile::value_at(entry, "/cluster"), "server"));
   if (out.servers.empty()) return fail(Code::invalid, "its kubeconfig names no server");
   return out;
 }

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "apis/v1alpha1/api_server.hpp"
+#include "reconcile/json/pointer.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/parse/yaml.hpp"
 #include "reconcile/tls/base64.hpp"
@@ -11,11 +12,6 @@ namespace endstate::kubectl {
 namespace {
 
 constexpr int deepest_config = 32;
-
-nlohmann::json config_part(const nlohmann::json& object, const char* path) {
-  const nlohmann::json::json_pointer where(path);
-  return object.is_object() && object.contains(where) ? object[where] : nlohmann::json();
-}
 
 }  // namespace
 
@@ -32,12 +28,12 @@ std::string authentication_config(const OidcIssuer& issuer) {
 }
 
 reconcile::Result<OidcIssuer> first_issuer(std::string_view config_map) {
-  const auto data = config_part(reconcile::parse_untrusted(config_map, deepest_config), "/data");
+  const auto data = reconcile::value_at(reconcile::parse_untrusted(config_map, deepest_config), "/data");
   const auto text = reconcile::text_at(data, data.is_object() && data.size() == 1 ? data.begin().key() : v1alpha1::authentication_key);
   const auto converted = reconcile::yaml_to_json(text);
   if (!converted) return reconcile::fail(converted.error());
-  const auto issuer = config_part(reconcile::parse_untrusted(*converted, deepest_config), "/jwt/0/issuer");
-  const auto audience = config_part(issuer, "/audiences/0");
+  const auto issuer = reconcile::value_at(reconcile::parse_untrusted(*converted, deepest_config), "/jwt/0/issuer");
+  const auto audience = reconcile::value_at(issuer, "/audiences/0");
   if (reconcile::text_at(issuer, "url").empty() || !audience.is_string())
     return reconcile::fail(reconcile::Code::invalid, "it has no issuer with a url and an audience");
   return OidcIssuer{reconcile::text_at(issuer, "url"), audience.get<std::string>(), reconcile::text_at(issuer, "certificateAuthority")};
@@ -45,8 +41,8 @@ reconcile::Result<OidcIssuer> first_issuer(std::string_view config_map) {
 
 reconcile::Result<std::string> oidc_kubeconfig(std::string_view administrators, const OidcIssuer& issuer) {
   using nlohmann::json;
-  const auto cluster =
-      config_part(reconcile::parse_untrusted(reconcile::yaml_config_to_json(administrators).value_or(""), deepest_config), "/clusters/0");
+  const auto cluster = reconcile::value_at(
+      reconcile::parse_untrusted(reconcile::yaml_config_to_json(administrators).value_or(""), deepest_config), "/clusters/0");
   const auto name = reconcile::text_at(cluster, "name"), user = name + "-oidc";
   if (name.empty()) return reconcile::fail(reconcile::Code::invalid, "the administrator's kubeconfig names no cluster");
   auto args = json::array({"oidc-login", "get-token", "--oidc-issuer-url=" + issuer.url, "--oidc-client-id=" + issuer.client_id});

@@ -6,6 +6,7 @@
 #include "controllers/cluster/hosted/children/covers.hpp"
 #include "controllers/common/quantity.hpp"
 #include "reconcile/json/encode.hpp"
+#include "reconcile/json/pointer.hpp"
 
 namespace endstate::cluster {
 namespace {
@@ -50,13 +51,9 @@ std::string fit_balancer(Object& spec, const Object& there) {
          "address";
 }
 
-Object list_at(const Object& object, const char* path) {
-  const Object::json_pointer where(path);
-  return object.is_object() && object.contains(where) && object[where].is_array() ? object[where] : Object::array();
-}
 // Returns whether the stored list has an entry whose key isn't wanted.
 bool has_surplus(const Object& there, const Object& wanted, const char* path, const char* key, std::string_view prefix = {}) {
-  const auto had = list_at(there, path), asked = list_at(wanted, path);
+  const auto had = reconcile::list_at(there, path), asked = reconcile::list_at(wanted, path);
   return std::any_of(had.begin(), had.end(), [&](const Object& entry) {
     if (!entry.contains(key) || (!prefix.empty() && !entry.value(key, "").starts_with(prefix))) return false;
     return std::none_of(asked.begin(), asked.end(), [&](const Object& one) { return one.contains(key) && one[key] == entry[key]; });

@@ -2,17 +2,12 @@
 
 #include "controllers/cluster/hosted/children/child_parts.hpp"
 #include "reconcile/json/encode.hpp"
+#include "reconcile/json/pointer.hpp"
 
 namespace endstate::cluster {
 namespace {
 
 constexpr std::string_view with_authentication = "authn-", with_audit = "audit-", with_webhook = "webhook-";
-
-const Object& list_below(const Object& object, const char* path) {
-  static const auto none = Object::array();
-  const Object::json_pointer where(path);
-  return object.is_object() && object.contains(where) && object[where].is_array() ? object[where] : none;
-}
 
 }  // namespace
 
@@ -46,11 +41,11 @@ MountedFiles mounted_files(const Site& site, const reconcile::Json& spec) {
   const auto text = spec.raw.view();
   if (text.find(settings) == std::string_view::npos && text.find(encryption) == std::string_view::npos) return out;
   const auto parsed = Object::parse(text, nullptr, false);
-  for (const auto& volume : list_below(parsed, "/template/spec/volumes"))
-    for (const auto& source : list_below(volume, "/projected/sources")) {
+  for (const auto& volume : reconcile::list_at(parsed, "/template/spec/volumes"))
+    for (const auto& source : reconcile::list_at(volume, "/projected/sources")) {
       const auto name = source.value(Object::json_pointer("/secret/name"), "");
       if (name.starts_with(settings)) out.settings = name.substr(settings.size());
-      for (const auto& item : list_below(source, "/secret/items"))
+      for (const auto& item : reconcile::list_at(source, "/secret/items"))
         if (name == encryption) out.encryption_file = item.value("key", "");
     }
   return out;

@@ -5,6 +5,7 @@
 
 #include "apis/v1alpha1/reasons/api_server.hpp"
 #include "controllers/common/cut.hpp"
+#include "reconcile/json/pointer.hpp"
 #include "reconcile/json/untrusted.hpp"
 
 namespace endstate::cluster {
@@ -16,11 +17,6 @@ constexpr std::string_view usual_audit_policy =
     R"({"level":"None","nonResourceURLs":["/healthz*","/livez*","/readyz*"]},)"
     R"({"level":"None","verbs":["get","update","patch"],"resources":[{"group":"coordination.k8s.io","resources":["leases"]}]},)"
     R"({"level":"Metadata"}]})";
-
-const nlohmann::json& setting_at(const nlohmann::json& object, const char* key) {
-  static const nlohmann::json nothing;
-  return object.is_object() && object.contains(key) ? object[key] : nothing;
-}
 
 std::string host_of_url(std::string_view url) {
   if (const auto scheme = url.find("://"); scheme != std::string_view::npos) url.remove_prefix(scheme + 3);
@@ -46,19 +42,19 @@ std::string why_blocked(const Site& site, std::string_view url) {
 // The kubelet's probes have no credentials.
 bool closes_probes(const nlohmann::json& anonymous) {
   if (anonymous.is_null()) return false;
-  const auto& conditions = setting_at(anonymous, "conditions");
+  const auto& conditions = reconcile::value_at(anonymous, "/conditions");
   const auto opens = [&](std::string_view path) {
     return std::any_of(conditions.begin(), conditions.end(), [&](const auto& c) { return reconcile::text_at(c, "path") == path; });
   };
-  return setting_at(anonymous, "enabled") != true || (!conditions.empty() && !(opens("/livez") && opens("/readyz")));
+  return reconcile::value_at(anonymous, "/enabled") != true || (!conditions.empty() && !(opens("/livez") && opens("/readyz")));
 }
 
 std::string authentication_fault(const Site& site, const nlohmann::json& config) {
   if (reconcile::text_at(config, "kind") != "AuthenticationConfiguration") return "its kind must be AuthenticationConfiguration";
-  if (closes_probes(setting_at(config, "anonymous")))
+  if (closes_probes(reconcile::value_at(config, "/anonymous")))
     return "anonymous must be enabled for the paths /livez and /readyz, or no API server would become ready";
-  for (const auto& jwt : setting_at(config, "jwt")) {
-    const auto& issuer = setting_at(jwt, "issuer");
+  for (const auto& jwt : reconcile::value_at(config, "/jwt")) {
+    const auto& issuer = reconcile::value_at(jwt, "/issuer");
     auto url = reconcile::text_at(issuer, "discoveryURL");
     if (url.empty()) url = reconcile::text_at(issuer, "url");
     if (!url.starts_with("https://")) return "the url of each issuer must begin with https://";
@@ -70,7 +66,7 @@ std::string authentication_fault(const Site& site, const nlohmann::json& config)
 
 std::string audit_policy_fault(const nlohmann::json& policy) {
   if (reconcile::text_at(policy, "kind") != "Policy") return "its kind must be Policy, of audit.k8s.io/v1";
-  return setting_at(policy, "rules").empty() ? "the Policy has no rules" : "";
+  return reconcile::value_at(policy, "/rules").empty() ? "the Policy has no rules" : "";
 }
 
 class SourceReader {
