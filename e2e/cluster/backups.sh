@@ -71,7 +71,7 @@ story_backups() {
   check "the Cluster says that its backup is proven" within 20 condition_is BackupProven True
   check "and a metric says when" within 30 has_metric 'endstate_backup_proven_timestamp_seconds.*default/prod'
   check "rclone, age and tar open it" opens_with_standard_tools "$name"
-  check "its etcd lacks the Secret's text" bash -c '! grep -aq the-text-of-a-secret "$0"' "$site/unpacked/etcd.db"
+  check "its etcd lacks the Secret's text" test "$(grep -ac the-text-of-a-secret "$site/unpacked/etcd.db")" = 0
   check "the bucket has no text and no key" bucket_lacks_texts 'the-text-of|tls\.key|/registry/'
   check "the offline key opens all backups" plugin backup verify --key "$backup_key"
   [[ -f $site/other.key ]] || age-keygen -o "$site/other.key" 2>/dev/null
@@ -106,8 +106,14 @@ fill_etcd() { # FROM TO, in MiB
       --cert "$pki/crt" --key "$pki/key" put "/ballast/$i" >/dev/null
   done
 }
+story_bucket() {
+  ! target_has .spec >/dev/null 2>&1 || return 0
+  start_bucket
+  check "backups are set up" set_up_backups
+}
 story_large() {
   local small large
+  story_bucket
   fill_etcd 0 128
   read -ra small <<<"$(measure_backup)"
   fill_etcd 128 1024

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The site's S3 server: MinIO, with a disk of its own that can be full. To be sourced after lib.sh.
-# shellcheck disable=SC2154 # variables of lib.sh
+# shellcheck disable=SC2034,SC2154 # variables of lib.sh, and for the stories
 
 bucket=s3://backups/site
 bucket_server=https://$net.1:$((PORT_BASE + 9))

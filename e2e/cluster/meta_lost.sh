@@ -85,7 +85,8 @@ add_other_kinds() {
 YAML
 }
 what_users_wrote() {
-  kubectl_admin get endstate --all-namespaces -o json |
+  # Not by their category: kubectl may remember the time when the new meta cluster had none of these kinds.
+  kubectl_admin get "$(kubectl_admin api-resources --api-group endstate.dev -o name | paste -sd,)" --all-namespaces -o json |
     jq -c '.items[] | select(.kind | IN("Fence", "GuardLedger", "ClusterRestore") | not) | [.kind, .metadata.name, .spec]'
 }
 lose_meta_cluster() {

@@ -4,7 +4,7 @@
 #
 #   E2E_STORIES     of "works again upgrade rotation reuse settings encryption sign_on" (the default), and "tasks". `make e2e-vm` plays
 #                   "vm_joins vm_kernel vm_reuse vm_power vm_reinstall", and `make e2e-restore` "backups rewind snapshot meta_lost
-#                   lost_again". "large", after "backups", measures a backup of 1 GiB
+#                   lost_again". "bucket" only sets backups up, and "large" measures one of 1 GiB
 #   E2E_NEWEST      not empty: from the minor version before the newest to the newest, with three API servers behind a NodePort
 #   E2E_UPGRADE_BY  channel (default): the upgrade is one edit of a ReleaseChannel; command: it is `kubectl endstate upgrade cluster`
 #   E2E_NO_BUILD    not empty: uses the existing programs without building them

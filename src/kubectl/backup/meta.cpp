@@ -147,7 +147,7 @@ Result<Json> export_keys(Client& client, const Json& cluster, std::ostream& out)
   out << cluster.dump() << "\n";
   const auto keys = key_secrets(cluster);
   for (const auto& key : keys) {
-    const auto secret = existing_object(client, key);
+    auto secret = existing_object(client, key);
     if (!secret) return secret;
     out << secret->dump() << "\n";
   }

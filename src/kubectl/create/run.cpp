@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 
 #include "apis/v1alpha1/cluster.hpp"
@@ -136,7 +137,7 @@ class CreationWatch {
       if (looked) progress_ = *looked;
       const bool done = looked && progress_.control_plane_ready && (progress_.workers_ready || !with_workers_);
       ProgressLines::Lines lines(progress_.lines.begin(), progress_.lines.end());
-      std::ranges::stable_partition(lines, [](const auto& line) { return !line.first.starts_with("machine "); });
+      std::stable_partition(lines.begin(), lines.end(), [](const auto& line) { return !line.first.starts_with("machine "); });
       if (done) {
         shown_.show_last(lines, now);
         return exit_code::good;

@@ -56,7 +56,7 @@ class HostReturn {
   }
   Result<void> read_saved() {
     std::set<std::string> own;
-    const auto done = state_.each("Machine", [&](const Json& object) -> Result<void> {
+    auto done = state_.each("Machine", [&](const Json& object) -> Result<void> {
       known_machines_.insert(identity_in(object));
       if (!is_here(object)) return {};
       auto machine = s_.client.read<v1alpha1::Machine>(object.dump());

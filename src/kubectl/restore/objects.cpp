@@ -16,7 +16,7 @@ class ObjectRestorer {
   Result<void> run() {
     for (const auto* resource : state_resources()) {
       std::int64_t count = 0;
-      const auto done = state_.each(resource->kind, [&](const Json& saved) -> Result<void> {
+      auto done = state_.each(resource->kind, [&](const Json& saved) -> Result<void> {
         auto made = restore(*resource, saved);
         if (!made) made.error().message = reference_to(saved).str() + ": " + made.error().message;
         if (++count % 1000 == 0) s_.out << "restored " << count << " of kind " << resource->kind << " so far" << std::endl;
