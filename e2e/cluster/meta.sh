@@ -8,7 +8,7 @@ make_volumes() {
   local i
   for i in {0..7}; do
     mkdir -p "$RUN_DIR/volumes/$i"
-    mount -t tmpfs -o size=2g,uid=65532,gid=65532,mode=700 endstate "$RUN_DIR/volumes/$i"
+    mount -t tmpfs -o size=4g,uid=65532,gid=65532,mode=700 endstate "$RUN_DIR/volumes/$i"
     cat <<YAML
 apiVersion: v1
 kind: PersistentVolume
