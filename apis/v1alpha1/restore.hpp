@@ -103,6 +103,7 @@ inline constexpr Column cluster_restore_columns[] = {
     {"Data", "date", ".status.dataTime", "The age of the data that it brings back."},
     {"Age", "date", ".metadata.creationTimestamp", "The time since the ClusterRestore was created."},
     {"Message", "string", ".status.message", "What it waits for, or why it has failed."},
+    {"Reason", "string", ".status.conditions[?(@.type==\"Ready\")].reason", "The reason of the Ready condition.", 1},
 };
 constexpr Crd crd(const ClusterRestore*) {
   return {.singular = "clusterrestore", .short_name = "ecr", .category = category, .columns = cluster_restore_columns};

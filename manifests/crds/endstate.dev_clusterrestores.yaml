@@ -40,6 +40,11 @@ spec:
           type: string
           jsonPath: ".status.message"
           description: What it waits for, or why it has failed.
+        - name: Reason
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
+          description: The reason of the Ready condition.
+          priority: 1
       subresources:
         status: {}
       schema:

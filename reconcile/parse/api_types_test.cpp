@@ -152,6 +152,8 @@ TEST_CASE("nothing has a default but the status that a loop will write", "[apis]
     "Cluster.status": {"observedGeneration": -1, "phase": "Pending"},
     "Machine.status": {"observedGeneration": -1, "phase": "Pending"},
     "Repair.status": {"observedGeneration": -1, "phase": "Held"},
+    "BackupTarget.status": {"observedGeneration": -1},
+    "ClusterRestore.status": {"observedGeneration": -1},
     "MachineSet.status": {"observedGeneration": -1},
     "ReleaseChannel.status": {"observedGeneration": -1},
     "ClusterPackageVersion.status": {"observedGeneration": -1},
@@ -211,8 +213,8 @@ TEST_CASE("every kind has names and columns, and if it has a status, conditions"
       CHECK(status["conditions"]["x-kubernetes-list-map-keys"] == json{"type"});
     }
   }
-  CHECK(short_names ==
-        std::set<std::string>{"ecl", "ema", "ems", "eha", "ecpv", "empv", "eho", "ecb", "egl", "emt", "erp", "ere", "efe", "erc", "eap"});
+  CHECK(short_names == std::set<std::string>{"ecl", "ema", "ems", "eha", "ecpv", "empv", "eho", "ecb", "egl", "emt", "erp", "ere", "efe",
+                                             "erc", "eap", "ebt", "ecr"});
 }
 
 // The paths of columns and of the scale subresource are strings, so only this test detects that a field was renamed.
