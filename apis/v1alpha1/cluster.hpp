@@ -46,12 +46,12 @@ consteval auto describe(const ClusterNetwork*) {
                                              {.max_length = 253, .pattern = dns_subdomain}));
 }
 
-enum class ControlPlaneType : std::uint8_t { hosted, external };
+enum class ControlPlaneType : std::uint8_t { hosted, external, machines };
 consteval auto describe(const ControlPlaneType*) {
   return names(
       "ControlPlaneType says who runs the control plane. Hosted means that endstate runs it as pods in the meta cluster, External that it "
-      "is run outside of endstate.",
-      "Hosted", "External");
+      "is run outside of endstate, and Machines that kubeadm runs it on the Machines of a set.",
+      "Hosted", "External", "Machines");
 }
 
 enum class DeletionPolicy : std::uint8_t { delete_, retain };
@@ -234,6 +234,7 @@ struct ControlPlane {
   std::optional<Authentication> authentication{};
   std::optional<AuditLog> audit{};
   std::optional<Encryption> encryption{};
+  std::optional<NameRef> machine_set_ref{};
   friend bool operator==(const ControlPlane&, const ControlPlane&) = default;
 };
 consteval auto describe(const ControlPlane*) {
@@ -242,8 +243,14 @@ consteval auto describe(const ControlPlane*) {
              "ControlPlane describes the control plane of a cluster.",
              field<&S::type>("type",
                              "type says who runs the control plane. Hosted means that endstate runs it as pods in the meta cluster, "
-                             "External that it is run outside of endstate. It can't be changed.",
-                             {.required = true, .cel = {{{"self == oldSelf", "type can't change: create another Cluster"}}}}),
+                             "External that it is run outside of endstate, and Machines that kubeadm runs it on the Machines of a set. It "
+                             "can be changed only from External to Machines, and back.",
+                             {.required = true,
+                              .cel = {{{"(self == 'Hosted') == (oldSelf == 'Hosted')",
+                                        "type can't change from or to Hosted: create another Cluster"}}}}),
+             field<&S::machine_set_ref>("machineSetRef",
+                                        "machineSetRef refers to the MachineSet in the Cluster's namespace whose Machines run the control "
+                                        "plane and etcd. It is required for type Machines, and not allowed for the others."),
              field<&S::replicas>(
                  "replicas",
                  "replicas is the number of pods of each component except etcd. It is allowed for type Hosted only. Defaults to 3, "
@@ -260,7 +267,7 @@ consteval auto describe(const ControlPlane*) {
              field<&S::kubeconfig_secret>(
                  "kubeconfigSecret",
                  "kubeconfigSecret refers to the Secret in the Cluster's namespace that holds the cluster's kubeconfig under the key "
-                 "`value`. It is allowed for type External only. When it is left out, the cluster is the meta cluster itself."),
+                 "`value`. It is not allowed for type Hosted. When it is left out, the cluster is the meta cluster itself."),
              field<&S::rollout>(
                  "rollout", "rollout describes how a release updates the pods of the control plane. It is allowed for type Hosted only."),
              field<&S::key_algorithm>(
@@ -313,13 +320,16 @@ consteval auto describe(const ControlPlane*) {
           "self.endpoint.port : 6443)",
           "the tunnel needs a port of its own: choose one that isn't the endpoint's")
       .check("has(self.etcd) == has(oldSelf.etcd)", "etcd can't be added or removed: create another Cluster")
-      .check("self.type == 'External' || !has(self.kubeconfigSecret)",
-             "kubeconfigSecret is for type External only: endstate makes the kubeconfig of a Hosted control plane itself")
+      .check("has(self.machineSetRef) == (self.type == 'Machines')", "machineSetRef is for type Machines only, and Machines needs it")
+      .check("self.type != 'Hosted' || !has(self.kubeconfigSecret)",
+             "kubeconfigSecret is for the types External and Machines only: endstate makes the kubeconfig of a Hosted control plane itself")
       .check("self.type == 'Hosted' || (!has(self.replicas) && !has(self.etcd) && !has(self.rollout) && !has(self.keyAlgorithm))",
              "replicas, etcd, rollout and keyAlgorithm are for type Hosted only: leave them out for External")
       .check("self.type == 'Hosted' || (!has(self.placement) && !has(self.trustSeconds))",
              "placement and trustSeconds are for type Hosted only: leave them out for External");
 }
+// Returns the name of the set whose Machines run the control plane, or "" if there is none.
+inline Text member_set_of(const ControlPlane& c) { return c.machine_set_ref ? c.machine_set_ref->name : Text(); }
 inline std::int64_t replicas(const ControlPlane& c) { return c.replicas.value_or(3); }
 inline std::chrono::seconds trust(const ControlPlane& c) { return c.trust.value_or(std::chrono::hours(24)); }
 
@@ -399,7 +409,7 @@ consteval auto describe(const ClusterSpec*) {
              "addons are for a Hosted control plane only: leave them out for External")
       .check("self.controlPlane.type != 'Hosted' || has(self.packageVersion)",
              "a Hosted control plane needs packageVersion: name a ClusterPackageVersion")
-      .check("self.controlPlane.type != 'External' || !has(self.packageVersion)",
+      .check("self.controlPlane.type == 'Hosted' || !has(self.packageVersion)",
              "packageVersion is for a Hosted control plane only: endstate does not release an External one")
       .check("!has(oldSelf.clusterNetwork) || has(self.clusterNetwork)", "clusterNetwork can't be removed");
 }
@@ -907,7 +917,7 @@ inline constexpr Column cluster_columns[] = {
     {"Machines", "integer", ".status.machines.replicas", "Number of Machines in the cluster."},
     {"Machines ready", "integer", ".status.machines.readyReplicas", "Number of Machines that are ready."},
     {"Age", "date", ".metadata.creationTimestamp", "Time since the Cluster was created."},
-    {"Type", "string", ".spec.controlPlane.type", "Who runs the control plane: Hosted or External.", 1},
+    {"Type", "string", ".spec.controlPlane.type", "Who runs the control plane: Hosted, External or Machines.", 1},
     {"Package version", "string", ".spec.packageVersion.name", "ClusterPackageVersion that the control plane should run.", 1},
     {"Channel", "string", ".spec.channelRef.name", "ReleaseChannel that the Cluster subscribes to.", 1},
     {"Release", "string", ".status.channel.release.id", "Release that the channel has given it last.", 1},

@@ -518,6 +518,7 @@ inline constexpr Column machine_columns[] = {
     {"Revision", "string", ".metadata.labels.endstate\\.dev/revision", "The revision that the Machine should have."},
     {"Operation", "string", ".status.operation.type", "The operation that is in progress on the Machine."},
     {"Age", "date", ".metadata.creationTimestamp", "The time since the Machine was created."},
+    {"Waiting", "string", ".status.blockedBy.reason", "Why the Machine waits, for example for its turn in a budget."},
     {"Reason", "string", ".status.conditions[?(@.type==\"Ready\")].reason", "The reason of the Ready condition.", 1},
     {"Blocked by", "string", ".status.blockedBy.message", "What the Machine is waiting for.", 1},
     {"Domain", "string", ".status.failureDomain", "The failure domain of the Host.", 1},
@@ -617,34 +618,45 @@ struct HostSpec {
   Boxed<Maintenance> maintenance;
   Boxed<Bmc> bmc;
   Boxed<NameRef> installer_ref{};
+  Text node_name{};
   friend bool operator==(const HostSpec&, const HostSpec&) = default;
 };
 consteval auto describe(const HostSpec*) {
   using S = HostSpec;
   return object(
-      "HostSpec describes a Host and refers to the Machine that uses it.",
-      field<&S::address>("address",
-                         "address is the IP address or DNS name of the Host. An IP address is also allowed in the serving "
-                         "certificate of the Host's kubelet.",
-                         {.required = true,
-                          .min_length = 1,
-                          .max_length = 253,
-                          .pattern = "^([0-9A-Fa-f:.]+|[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)$"}),
-      field<&S::hardware>("hardware", "hardware describes the hardware of the Host and its location."),
-      field<&S::driver>("driver", "driver names the driver of the Host. No controller uses it; bmc says how its power is switched.",
-                        {.max_length = 63, .pattern = dns_label}),
-      field<&S::consumer_ref>(
-          "consumerRef",
-          "consumerRef refers to the Machine that uses the Host. It is not set if the Host is free. It is written by endstate."),
-      field<&S::maintenance>("maintenance",
-                             "maintenance marks the Host as in maintenance, so that no Machine claims it. A Machine that already "
-                             "uses the Host goes on, but is not repaired. It is not set if there is no maintenance."),
-      field<&S::bmc>("bmc",
-                     "bmc describes how the power of the Host is switched. If it is not set, repairs that need this ask a person "
-                     "to do it."),
-      field<&S::installer_ref>("installerRef",
-                               "installerRef names a suspended CronJob in the Host's namespace. The repair step Reinstall runs one Job of "
-                               "its template. If it is not set, the BMC starts the Host from the network instead."));
+             "HostSpec describes a Host and refers to the Machine that uses it.",
+             field<&S::address>("address",
+                                "address is the IP address or DNS name of the Host. An IP address is also allowed in the serving "
+                                "certificate of the Host's kubelet.",
+                                {.required = true,
+                                 .min_length = 1,
+                                 .max_length = 253,
+                                 .pattern = "^([0-9A-Fa-f:.]+|[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)$"}),
+             field<&S::node_name>(
+                 "nodeName",
+                 "nodeName is the name of the Host's Node, for example a name with dots that an adopted Node has. It can't be "
+                 "changed while a Machine uses the Host. Defaults to the name of the Host.",
+                 object_name),
+             field<&S::hardware>("hardware", "hardware describes the hardware of the Host and its location."),
+             field<&S::driver>("driver", "driver names the driver of the Host. No controller uses it; bmc says how its power is switched.",
+                               {.max_length = 63, .pattern = dns_label}),
+             field<&S::consumer_ref>(
+                 "consumerRef",
+                 "consumerRef refers to the Machine that uses the Host. It is not set if the Host is free. It is written by endstate."),
+             field<&S::maintenance>("maintenance",
+                                    "maintenance marks the Host as in maintenance, so that no Machine claims it. A Machine that already "
+                                    "uses the Host goes on, but is not repaired. It is not set if there is no maintenance."),
+             field<&S::bmc>("bmc",
+                            "bmc describes how the power of the Host is switched. If it is not set, repairs that need this ask a person "
+                            "to do it."),
+             field<&S::installer_ref>(
+                 "installerRef",
+                 "installerRef names a suspended CronJob in the Host's namespace. The repair step Reinstall runs one Job of "
+                 "its template. If it is not set, the BMC starts the Host from the network instead."))
+      .check(
+          "!has(oldSelf.consumerRef) || (has(self.nodeName) ? has(oldSelf.nodeName) && self.nodeName == oldSelf.nodeName : "
+          "!has(oldSelf.nodeName))",
+          "nodeName can't change while a Machine uses the Host");
 }
 
 enum class HostPhase : std::uint8_t { registered, ready, maintenance, failed };
@@ -829,6 +841,8 @@ inline constexpr Column host_columns[] = {
 };
 constexpr Crd crd(const Host*) { return {.singular = "host", .short_name = "eho", .category = category, .columns = host_columns}; }
 
+inline const Text& node_name_of(const Host& h) { return h.spec.node_name.empty() ? h.metadata.name : h.spec.node_name; }
+
 // Returns "<idc>/<rack>". Without a rack it returns "<idc>", which is empty if the data center is not known either.
 inline std::string failure_domain(const Hardware& h) {
   if (h.rack.empty()) return h.idc.str();
@@ -837,11 +851,14 @@ inline std::string failure_domain(const Hardware& h) {
 
 // ---- HostAssignment ----
 
-enum class AssignmentState : std::uint8_t { active, released };
+enum class AssignmentState : std::uint8_t { active, released, orphaned };
 consteval auto describe(const AssignmentState*) {
-  return names("AssignmentState says whether a host runs a Machine (Active) or removes everything that was installed for it (Released).",
-               "Active", "Released");
+  return names(
+      "AssignmentState says whether a host runs a Machine (Active), removes everything that was installed for it (Released), or keeps "
+      "it and stops managing it (Orphaned).",
+      "Active", "Released", "Orphaned");
 }
+inline bool has_ended(AssignmentState s) { return s == AssignmentState::released || s == AssignmentState::orphaned; }
 enum class RequestType : std::uint8_t { reboot, restart, wipe, restart_service, recover_package };
 consteval auto describe(const RequestType*) {
   return names("RequestType is the kind of an action that a host does once.", "Reboot", "Restart", "Wipe", "RestartService",
@@ -904,12 +921,11 @@ consteval auto describe(const HostAssignmentSpec*) {
       "HostAssignmentSpec says what a host may run. It is written by endstate.",
       field<&S::state>("state",
                        "state says what the host does. Active: it runs the Machine with these packages. Released: it removes everything "
-                       "that was installed for the Machine.",
+                       "that was installed for the Machine. Orphaned: all that goes on running, and the agent forgets it.",
                        {.required = true}),
       field<&S::machine_uid>("machineUID", "machineUID is the UID of the Machine that the host runs.",
                              {.required = true, .min_length = 1, .max_length = 64}),
-      field<&S::node_name>("nodeName", "nodeName is the name of the Machine's Node. It is the name of the Host.",
-                           {.max_length = 63, .pattern = dns_label}),
+      field<&S::node_name>("nodeName", "nodeName is the name of the Machine's Node. It is the Host's name, or its nodeName.", object_name),
       field<&S::revision>("revision", "revision is the revision of the Machine that the packages belong to.", text(63)),
       field<&S::grant_id>("grantID", "grantID is the ID of the grant by which the change budgets have permitted this assignment.",
                           text(64)),

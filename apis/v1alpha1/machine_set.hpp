@@ -791,6 +791,7 @@ inline constexpr Column machine_set_columns[] = {
     {"Rollout", "string", ".status.rollout.phase", "The phase of the rollout."},
     {"Step", "string", ".status.rollout.step", "The current step of the rollout."},
     {"Age", "date", ".metadata.creationTimestamp", "The time since the MachineSet was created."},
+    {"Message", "string", ".status.conditions[?(@.type==\"Reconciling\")].message", "What the set is working on, or waiting for."},
     {"Revision", "string", ".status.updateRevision", "The revision of the current template.", 1},
     {"Old revision", "string", ".status.currentRevision", "The revision of the last complete rollout.", 1},
     {"Rejected", "string", ".status.rejectedRevisions[*].revision", "The revisions that were rejected.", 1},

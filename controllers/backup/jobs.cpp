@@ -17,7 +17,7 @@ reconcile::ObjectMeta metadata_for(const JobOrder& o, const std::string& name) {
   out.annotations.set(subject_note, o.subject.name);
   out.annotations.set(identity_note, o.subject.identity);
   out.annotations.set(backup_note, o.backup);
-  if (o.package) out.annotations.set(v1alpha1::annotation::package_version, o.package->metadata.name);
+  if (o.package && !o.package->metadata.name.empty()) out.annotations.set(v1alpha1::annotation::package_version, o.package->metadata.name);
   out.owner_references = {{.api_version = "endstate.dev/v1alpha1",
                            .kind = "BackupTarget",
                            .name = o.target.metadata.name,
@@ -63,13 +63,14 @@ cluster::ChildObject backup_job(const JobOrder& o, const ReadyMember& member) {
   auto pod = system_pod(o.options, Object::array(), reading_step(o.options, "upload", words));
   if (o.cluster) {
     const auto site = cluster::site_of(*o.cluster);
+    const bool is_hosted = o.cluster->spec.control_plane.type == v1alpha1::ControlPlaneType::hosted;
     // A new pod's first connections are refused until its node has applied the NetworkPolicies.
     const auto save =
-        cluster::etcdctl(site, {member.ordinal},
-                         {"--dial-timeout=30s", "--command-timeout=1800s", "snapshot", "save", in_folder(work_folder, snapshot_file)});
+        cluster::etcdctl_at(is_hosted ? site.client_url(member.ordinal) : https_url(member.address, 2379),
+                            {"--dial-timeout=30s", "--command-timeout=1800s", "snapshot", "save", in_folder(work_folder, snapshot_file)});
     pod["initContainers"] = Object::array(
         {reading_step(o.options, "keys", words_for(o)), program_step("snapshot", o.package->spec.components.etcd.image.str(), save)});
-    pod["hostAliases"] = Object::array({{{"ip", member.address}, {"hostnames", {site.member_host(member.ordinal)}}}});
+    if (is_hosted) pod["hostAliases"] = Object::array({{{"ip", member.address}, {"hostnames", {site.member_host(member.ordinal)}}}});
   }
   return job_with(metadata_for(o, backup_job_name(o.target, o.subject.name.view())), pod);
 }

@@ -155,7 +155,7 @@ class BackupPlanner {
     if (!drills.empty() && !cluster::find_job(s_.facts, drill_job_name(target_))) begin_drill(*drills.begin()->second);
   }
 
-  // Returns nullopt, and records that as a failure, if the Cluster's package is gone.
+  // Returns nullopt while the Cluster's images are unknown. If they can't be known, that is recorded as a failure.
   std::optional<JobOrder> order_for(BackupSubject& subject, bool is_drill) {
     JobOrder order{.options = s_.options,
                    .target = target_,
@@ -164,6 +164,11 @@ class BackupPlanner {
     const auto found = clusters_.find(subject.name.str());
     if (found == clusters_.end()) return order;
     order.cluster = found->second;
+    if (order.cluster->spec.control_plane.type == api::ControlPlaneType::machines) {
+      const auto* pods = static_pods_of(*order.cluster, subject, is_drill);
+      order.package = pods ? &pods->package : nullptr;
+      return pods ? std::optional(order) : std::nullopt;
+    }
     const auto& present = order.cluster->status.control_plane.package_version;
     for (const auto& name : {present, is_drill ? subject.latest->package_version : present})
       if (const auto package = s_.facts.packages.find(name.view()); package != s_.facts.packages.end())
@@ -172,14 +177,32 @@ class BackupPlanner {
     fail(subject, is_drill, {.error = "there is no ClusterPackageVersion " + present.str()}, s_.now);
     return std::nullopt;
   }
+  const StaticPods* static_pods_of(const api::Cluster& cluster, BackupSubject& subject, bool is_drill) {
+    auto& queries = out_.plan.queries;
+    const auto answer = s_.static_pods.find(subject.name.str());
+    if (answer == s_.static_pods.end()) {
+      const bool is_asked = std::ranges::count(queries, subject.name.str(), &reconcile::Query::id) > 0;
+      if (!is_asked && (is_drill || queries.size() < backups_at_once)) queries.push_back(static_pods_query(cluster));
+      wake_at(s_.now + 1s);
+      return nullptr;
+    }
+    if (!answer->second) fail(subject, is_drill, {.error = answer->second.error().message}, s_.now);
+    return answer->second ? &*answer->second : nullptr;
+  }
+  const ReadyMember* member_of(const BackupSubject& subject) const {
+    if (const auto pods = s_.static_pods.find(subject.name.str()); pods != s_.static_pods.end() && pods->second)
+      return &pods->second->member;
+    const auto member = s_.members.find(subject.name.str());
+    return member == s_.members.end() ? nullptr : &member->second;
+  }
   void begin_backup(BackupSubject& subject) {
     const auto order = order_for(subject, false);
     if (!order) return;
-    const auto member = s_.members.find(subject.name.str());
-    if (order->cluster && member == s_.members.end()) return fail(subject, false, {.error = "no member of etcd is ready"}, s_.now);
+    const auto* member = member_of(subject);
+    if (order->cluster && !member) return fail(subject, false, {.error = "no member of etcd is ready"}, s_.now);
     ++running_;
-    out_.plan.actions.push_back(cluster::create_job(backup_job(*order, order->cluster ? member->second : ReadyMember{}),
-                                                    "a backup of " + subject.name.str() + " is due"));
+    out_.plan.actions.push_back(
+        cluster::create_job(backup_job(*order, member ? *member : ReadyMember{}), "a backup of " + subject.name.str() + " is due"));
   }
   void begin_drill(BackupSubject& subject) {
     if (const auto order = order_for(subject, true))

@@ -5,7 +5,7 @@
 #include <map>
 #include <set>
 
-#include "controllers/backup/jobs.hpp"
+#include "controllers/backup/static_pods.hpp"
 #include "controllers/cluster/hosted/children/found.hpp"
 
 namespace endstate::backup {
@@ -16,11 +16,12 @@ inline constexpr std::chrono::seconds backup_retry{120}, drill_retry{600};
 struct BackupSnapshot {
   reconcile::Ref<v1alpha1::BackupTarget> target;
   JobOptions options{};
-  std::vector<reconcile::Ref<v1alpha1::Cluster>> clusters{};  // all
-  std::map<std::string, ReadyMember> members{};               // by subject; absent: none is ready
-  std::set<std::string> restoring{};                          // subjects; nothing of them is backed up or deleted meanwhile
-  cluster::HostedFacts facts{};                               // the packages, and the Jobs and pods in endstate-system
-  std::string refused{};                                      // why the API server didn't create a Job in the last pass
+  std::vector<reconcile::Ref<v1alpha1::Cluster>> clusters{};           // all
+  std::map<std::string, ReadyMember> members{};                        // by subject; absent: none is ready
+  std::set<std::string> restoring{};                                   // subjects; nothing of them is backed up or deleted meanwhile
+  cluster::HostedFacts facts{};                                        // the packages, and the Jobs and pods in endstate-system
+  std::string refused{};                                               // why the API server didn't create a Job in the last pass
+  std::map<std::string, reconcile::Result<StaticPods>> static_pods{};  // by subject: the answers to the last pass's queries
   reconcile::WallTime now{};
 };
 

@@ -206,3 +206,35 @@ TEST_CASE("etcdutl comes from the package, else in etcd's version, else from etc
   }));
   CHECK(etcdutl_image({.etcdutl = repository}, {.etcd = {.image = etcd}, .etcdutl_image = own}) == expected);
 }
+
+TEST_CASE("a control plane on machines is backed up from a ready member, with the images of its static pods", "[backup]") {
+  const auto pod = [](const std::string& component, const std::string& address, const char* ready, bool is_mirror = true) {
+    return nlohmann::json{
+        {"metadata", {{"labels", {{"component", component}}}, {"annotations", {{is_mirror ? "kubernetes.io/config.mirror" : "x", "1"}}}}},
+        {"spec", {{"containers", {{{"name", component}, {"image", component + (is_mirror ? ":real" : ":planted")}}}}}},
+        {"status", {{"phase", "Running"}, {"podIP", address}, {"conditions", {{{"type", "Ready"}, {"status", ready}}}}}}};
+  };
+  Site site;
+  site.clusters[0].spec.control_plane.type = api::ControlPlaneType::machines;
+  site.clusters[0].status.control_plane = {.version = "v1.34.3"};
+  site.s.members.clear();
+  site.run_for(20s);
+  CHECK(site.begun["backup prod/c0"] == 0);
+  CHECK(plan_in_full(site.s).plan.queries.size() == 1);
+
+  auto pods = nlohmann::json::array({pod("kube-apiserver", "10.0.0.1", "True"), pod("etcd", "10.0.0.1", "False")});
+  const auto answer = [&] { site.s.static_pods.insert_or_assign("prod/c0", read_static_pods(nlohmann::json{{"items", pods}}.dump())); };
+  answer();
+  site.run_for(10s);
+  CHECK_THAT(site.proof().message.str(), Catch::Contains("no member of its control plane is ready"));
+
+  pods.insert(pods.end(), {pod("etcd", "10.0.0.2", "True"), pod("etcd", "10.0.0.9", "True", false)});
+  answer();
+  site.s.now += backup_retry;
+  site.pass();
+  REQUIRE(site.played.named("backup-c0").size() == 1);
+  CHECK_THAT(site.played.specs[site.played.named("backup-c0")[0]].dump(),
+             Catch::Contains("--endpoints=https://10.0.0.2:2379") && Catch::Contains("etcd:real") && !Catch::Contains("planted"));
+  site.run_for(1min);
+  CHECK(site.subject().proven);
+}

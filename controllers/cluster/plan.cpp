@@ -40,7 +40,19 @@ struct ConditionLine {  // the changing part of a condition
 ConditionLine yes(std::string_view reason, std::string message = {}) { return {ConditionStatus::true_, reason, std::move(message)}; }
 ConditionLine no(std::string_view reason, std::string message = {}) { return {ConditionStatus::false_, reason, std::move(message)}; }
 
-bool is_external(const api::Cluster& c) { return c.spec.control_plane.type == api::ControlPlaneType::external; }
+// This loop treats a control plane on machines like an External one: its set's loops run it.
+bool is_external(const api::Cluster& c) {
+  return c.spec.control_plane.type == api::ControlPlaneType::external || c.spec.control_plane.type == api::ControlPlaneType::machines;
+}
+
+// The API servers may have different versions then.
+bool are_members_changing(const ClusterSnapshot& s) {
+  return std::ranges::any_of(s.sets, [&](const auto& set) {
+    const auto& rollout = set->status.rollout;
+    return set->metadata.name == member_set_of(s.cluster->spec.control_plane) && rollout && rollout->phase != api::RolloutPhase::complete &&
+           rollout->phase != api::RolloutPhase::rolled_back;
+  });
+}
 
 api::ClusterMachines count(const ClusterSnapshot& s) {
   api::ClusterMachines out;
@@ -78,6 +90,7 @@ bool was_connected(const api::Cluster& c) { return !c.status.control_plane.versi
 api::ClusterPhase phase(const ClusterSnapshot& s, const ConditionLine& link, const HostedPlan* hosted) {
   if (s.cluster->metadata.deleting()) return api::ClusterPhase::deleting;
   if (hosted) return hosted->phase;
+  if (are_members_changing(s)) return api::ClusterPhase::updating;
   if (link.status == ConditionStatus::true_) return api::ClusterPhase::running;
   if (!was_connected(*s.cluster)) return api::ClusterPhase::provisioning;
   return link.status == ConditionStatus::false_ ? api::ClusterPhase::failed : api::ClusterPhase::running;

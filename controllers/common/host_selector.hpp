@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/machine.hpp"
 #include "apis/v1alpha1/names.hpp"
 
@@ -18,8 +19,11 @@ inline reconcile::Labels selectable_labels(const v1alpha1::Host& host) {
   return labels;
 }
 
-// Without a selector, and with an empty one, every Host is selected.
+inline bool is_reserved(const v1alpha1::Host& host) { return host.metadata.labels.has(v1alpha1::kubeadm::reserved); }
+
+// Without a selector, and with an empty one, every Host is selected that isn't reserved.
 inline bool selects(const std::optional<v1alpha1::LabelSelector>& selector, const v1alpha1::Host& host) {
+  if (is_reserved(host) && !(selector && selector->match_labels.has(v1alpha1::kubeadm::reserved))) return false;
   if (!selector) return true;
   // The labels are copied only if that matters: a waiting machine looks at every Host.
   const auto is_hardware = [](const reconcile::Text& key) { return key == v1alpha1::label::idc || key == v1alpha1::label::rack; };

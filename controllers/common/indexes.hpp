@@ -91,9 +91,11 @@ std::vector<reconcile::Ref<v1alpha1::Host>> hosts_claimed_by(const reconcile::Vi
 // Returns the Host with that uid if the connection may select it; a namespace stands for the connections of its Clusters. The host's
 // HostAssignment and its agent's Lease are named after the uid.
 std::vector<reconcile::Ref<v1alpha1::Host>> hosts_named(const reconcile::View& view, std::string_view connection, std::string_view uid);
-// Value: the host's name, which is also that of its Node. Finds hosts in all namespaces: check may_speak_of() if a business cluster asks.
-inline constexpr reconcile::Index hosts_by_name =
-    reconcile::index<v1alpha1::Host>("name", [](const v1alpha1::Host& h, auto& emit) { emit(h.metadata.name.view()); });
+// Values: the host's name, and that of its Node. Finds hosts in all namespaces: check may_speak_of() if a business cluster asks.
+inline constexpr reconcile::Index hosts_by_name = reconcile::index<v1alpha1::Host>("name", [](const v1alpha1::Host& h, auto& emit) {
+  emit(h.metadata.name.view());
+  if (!(node_name_of(h) == h.metadata.name)) emit(h.spec.node_name.view());
+});
 // Returns whether the host's agent can connect. A host with the condition Enrolled needs an enrolment first. Without the condition, its
 // credentials were installed by hand (docs/agent.md).
 inline bool has_agent(const v1alpha1::Host& h) {

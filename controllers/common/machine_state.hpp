@@ -14,7 +14,7 @@ namespace endstate {
 // itself. A Hosted cluster is never the meta cluster.
 inline std::string connection_of(const v1alpha1::Cluster& c) {
   const auto& plane = c.spec.control_plane;
-  if (plane.type == v1alpha1::ControlPlaneType::external && !plane.kubeconfig_secret) return {};
+  if (plane.type != v1alpha1::ControlPlaneType::hosted && reconcile::is_known(plane.type) && !plane.kubeconfig_secret) return {};
   return c.metadata.name_space.str() + "/" + c.metadata.name.str();
 }
 
@@ -60,9 +60,9 @@ inline bool is_observed(const v1alpha1::HostAssignment& a) {
   return !a.status.observed_generation || !a.metadata.generation || *a.status.observed_generation >= *a.metadata.generation;
 }
 
-// Returns whether a released host has removed everything of the machine: it has observed the state Released, and has no packages.
+// Returns whether the agent manages nothing of the machine any more: it has observed the state Released or Orphaned, and has no packages.
 inline bool is_wiped(const v1alpha1::HostAssignment& a) {
-  return a.spec.state == v1alpha1::AssignmentState::released && a.status.observed_generation && a.metadata.generation &&
+  return has_ended(a.spec.state) && a.status.observed_generation && a.metadata.generation &&
          *a.status.observed_generation >= *a.metadata.generation && a.status.packages.empty();
 }
 

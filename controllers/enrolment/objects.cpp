@@ -196,6 +196,7 @@ RbacLocation in_system(const api::Host& host, std::int64_t identity) {
           .identity = identity,
           .host = host.metadata.key().str()};
 }
+PolicyRule reads_host(const api::Host& host) { return rule("endstate.dev", "hosts", host.metadata.name, {"get"}); }
 PolicyRule reads_hand_over(std::string_view uid) { return rule("", "secrets", names::hand_over_secret(uid), {"get", "list", "watch"}); }
 
 // `keys`: the annotations that are copied, too.
@@ -214,7 +215,7 @@ Action copy(const api::Host& host, const Secret& from, const std::string& name, 
 }  // namespace
 
 Action host_role(const api::Host& host, std::int64_t identity, std::uint8_t stage) {
-  std::vector<PolicyRule> rules{rule("endstate.dev", "hosts", host.metadata.name, {"get"})};
+  std::vector<PolicyRule> rules{reads_host(host)};
   if (identity == 0) rules.push_back(reads_hand_over(api::identity_of(host.metadata)));
   return role(kind_of<reconcile::Role>, beside(host, identity), std::move(rules), stage);
 }
@@ -239,7 +240,9 @@ Action remove_copy(const api::Host& host, const std::string& name, std::uint8_t 
 // ---- in endstate-system ----
 
 Action system_role(const api::Host& host, std::int64_t identity, std::uint8_t stage) {
-  return role(kind_of<reconcile::Role>, in_system(host, identity), {reads_hand_over(api::identity_of(host.metadata))}, stage);
+  std::vector<PolicyRule> rules{reads_hand_over(api::identity_of(host.metadata))};
+  if (host.metadata.name_space == api::system_namespace) rules.push_back(reads_host(host));
+  return role(kind_of<reconcile::Role>, in_system(host, identity), std::move(rules), stage);
 }
 Action system_binding(const api::Host& host, std::int64_t identity, std::uint8_t stage) {
   return binding(kind_of<reconcile::RoleBinding>, "Role", in_system(host, identity), stage);

@@ -57,6 +57,11 @@ class EnrolmentPlanner {
                              now_);
   }
 
+  // For a Host in endstate-system, an object beside it would be the one of the same name that every Host has there.
+  void beside_host(reconcile::Action action) {
+    if (host_.metadata.name_space != api::system_namespace) out_.act(std::move(action));
+  }
+
   // Returns whether a certificate was issued for the token of that Secret. The host still needs the token to fetch the certificate, and may
   // be slow or down for a while, so the token is removed some time later. Meanwhile it is useless for others, because another key is
   // refused. `first` is called with the request when the certificate is noticed for the first time.
@@ -134,7 +139,7 @@ class EnrolmentPlanner {
     std::int64_t number = 0;
     if (r.facts)
       for (const auto& o : r.facts->organizations) number = std::max(number, names::identity_in(o, uid_).value_or(0));
-    if (number > 0 && identity_ == 0) out_.act(remove_copy(host_, names::hand_over_secret(uid_), 1));  // a newer agent doesn't read it
+    if (number > 0 && identity_ == 0) beside_host(remove_copy(host_, names::hand_over_secret(uid_), 1));  // a newer agent doesn't read it
     identity_ = std::max(identity_, number);
     drop_condition(api::condition::enrolled);
     condition(api::condition::enrolled, ConditionStatus::true_, api::reason::enrolled, "");
@@ -147,7 +152,7 @@ class EnrolmentPlanner {
   }
   void close(std::string why) {
     out_.act(withdraw_token(*in_.token, {}, 1));
-    out_.act(remove_copy(host_, names::token_secret(uid_), 1));
+    beside_host(remove_copy(host_, names::token_secret(uid_), 1));
     out_.act(remove_secret(*in_.token, 2, std::move(why)));
   }
   void open(const std::string& request_id, const reconcile::Secret* secret) {
@@ -155,8 +160,8 @@ class EnrolmentPlanner {
     if (!secret) return out_.act(enrolment_secret(host_, request_id, now_, 1));
     out_.act(publish_token(host_, *secret, {}, nullptr, 0));
     if (!is_published(*secret)) {
-      out_.act(remove_copy(host_, names::token_secret(uid_), 0));
-      out_.act(copy_token(host_, *secret, 1));
+      beside_host(remove_copy(host_, names::token_secret(uid_), 0));
+      beside_host(copy_token(host_, *secret, 1));
       out_.act(mark_published(*secret, 2));
     }
     auto done = reconcile::write::annotate(kind_of<api::Host>, host_.metadata, names::wanted, {}, "the token is there");
@@ -199,7 +204,7 @@ class EnrolmentPlanner {
   // An older agent reads a copy in the namespace of its Host.
   bool needs_copy() const { return identity_ == 0; }
   void take_back(const reconcile::Secret* secret, std::string why) {
-    if (needs_copy()) out_.act(remove_copy(host_, names::hand_over_secret(uid_), 1));
+    if (needs_copy()) beside_host(remove_copy(host_, names::hand_over_secret(uid_), 1));
     if (secret) out_.act(remove_secret(*secret, 2, std::move(why)));
   }
   // Also deletes its token in the cluster, because not every cluster deletes tokens that have expired.
@@ -249,8 +254,8 @@ class EnrolmentPlanner {
   void publish(const reconcile::Secret& secret, bool own) {
     if (!own) out_.act(publish_token(host_, secret, in_.connection, in_.assignment.get(), 0));
     if (needs_copy()) {
-      out_.act(remove_copy(host_, names::hand_over_secret(uid_), 0));
-      out_.act(copy_hand_over(host_, secret, 1));
+      beside_host(remove_copy(host_, names::hand_over_secret(uid_), 0));
+      beside_host(copy_hand_over(host_, secret, 1));
     }
     out_.act(mark_published(secret, 2));
   }
@@ -280,10 +285,10 @@ class EnrolmentPlanner {
     if (is_right(in_.role ? &in_.role->metadata : nullptr, identity_, {}) &&
         is_right(in_.binding ? &in_.binding->metadata : nullptr, identity_, {}))
       return;
-    out_.act(host_role(host_, identity_, 3));
+    beside_host(host_role(host_, identity_, 3));
     out_.act(system_role(host_, identity_, 3));
-    out_.act(host_binding(host_, identity_, 4));    // the API server checks the role, so that must exist
-    out_.act(system_binding(host_, identity_, 5));  // the next pass checks this one, so it comes last
+    beside_host(host_binding(host_, identity_, 4));  // the API server checks the role, so that must exist
+    out_.act(system_binding(host_, identity_, 5));   // the next pass checks this one, so it comes last
   }
   void business_roles() {
     if (in_.unseen || !in_.assignment || in_.machine_uid.empty() || enrolled_since().empty()) return;

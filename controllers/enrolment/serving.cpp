@@ -44,11 +44,11 @@ bool leads_to(const EndpointSlice& slice, const std::string& address) {
 
 }  // namespace
 
-// A Node has the name of its Host, which has no dots. So nobody can request "kubernetes.default", or the name of another Service.
 std::string owner_of_name(std::string_view name, const std::vector<std::string>& api_server) {
   if (name == "localhost") return "every machine's name for itself";
   const bool reached = std::any_of(api_server.begin(), api_server.end(), [&](const auto& host) { return reconcile::lower(host) == name; });
-  return reached || name == "kubernetes" ? "the name of the API server" : "";
+  if (reached || name == "kubernetes" || name == "kubernetes.default") return "the name of the API server";
+  return name.ends_with(".svc") || name.find(".svc.") != std::string_view::npos ? "the name of a Service" : "";
 }
 
 std::string owner_of_address(std::string_view text, const v1alpha1::Cluster& cluster, const std::vector<std::string>& api_server) {

@@ -45,6 +45,7 @@ class Account {
   const v1alpha1::Machine* machine(const reconcile::Text& uid) const;  // null: there is none
   const GuardedFleet& fleet() const { return fleet_; }
   std::size_t pending() const { return ledger_.grants.size(); }
+  bool has_permit(const reconcile::Text& machine_uid) const { return subjects_.contains({machine_uid, {}}); }
   bool is_full(bool way_back) const;  // there is no room for another permit
   void add(v1alpha1::LedgerGrant grant);
   void withdraw(v1alpha1::LedgerGrant grant);  // nothing has begun by this grant, so it is no longer counted anywhere

@@ -176,6 +176,8 @@ void GuardedFleet::remove_host(const Text& uid) {
 
 void GuardedFleet::put(const api::Cluster& cluster) {
   cluster_uid_ = cluster.metadata.uid;
+  member_set_ = member_set_of(cluster.spec.control_plane);
+  is_cluster_deleted_ = cluster.metadata.deleting();
   for (const auto& lock : plane_) count(lock, -1);
   plane_.clear();
   for (const auto& op : cluster.status.operations) {

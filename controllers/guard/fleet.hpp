@@ -83,6 +83,8 @@ class GuardedFleet {
 
   // ---- counts ----
   const reconcile::Text& cluster_uid() const { return cluster_uid_; }
+  const reconcile::Text& member_set() const { return member_set_; }  // whose machines run the control plane; empty: none
+  bool is_cluster_deleted() const { return is_cluster_deleted_; }
   const Member* find(const reconcile::Text& uid) const;
   const Lock* lock_of(const reconcile::Text& subject_uid, const reconcile::Text& component) const;  // null: nothing is under way there
   bool under_way(std::string_view id) const;
@@ -123,7 +125,8 @@ class GuardedFleet {
   void count(const Lock& lock, std::int64_t sign);
   void name(const Member& member, bool is);
 
-  reconcile::Text cluster_uid_;
+  reconcile::Text cluster_uid_, member_set_;
+  bool is_cluster_deleted_ = false;
   std::unordered_map<reconcile::Text, Member> members_;  // by uid
   std::unordered_map<std::uint64_t, reconcile::Text> named_;
   std::unordered_map<reconcile::Text, Claim> claims_;                   // by the Host's uid

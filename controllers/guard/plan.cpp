@@ -8,6 +8,7 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "controllers/guard/account.hpp"
+#include "controllers/guard/quorum.hpp"
 #include "controllers/guard/windows/buckets.hpp"
 
 namespace endstate::guard {
@@ -289,8 +290,9 @@ JudgedRequest judge(const GuardSnapshot& snapshot, Account& account, Schedules& 
   if (const auto* grant = account.find(id)) {
     const auto allows = [&](const auto& budget) { return judge.still_allows(*budget, *grant); };
     if (!is_stale(*grant, account.machine(request.subject_uid), begins) &&
-        (may_have_begun(*grant, account.fleet()) || (!unreadable(snapshot, request) && !beyond_set(account, request) &&
-                                                     std::all_of(snapshot.budgets.begin(), snapshot.budgets.end(), allows))))
+        (may_have_begun(*grant, account.fleet()) ||
+         (!unreadable(snapshot, request) && !beyond_set(account, request) && !against_quorum(account, request) &&
+          std::all_of(snapshot.budgets.begin(), snapshot.budgets.end(), allows))))
       return {Granted{id}};
     account.withdraw(*grant);
   }
@@ -302,6 +304,7 @@ JudgedRequest judge(const GuardSnapshot& snapshot, Account& account, Schedules& 
                     .message = std::to_string(account.pending()) + " operations are about to begin in this cluster, and " +
                                std::to_string(account.fleet().locks()) + " are under way",
                     .retry_after = soon}};
+  if (auto no = against_quorum(account, request)) return {std::move(*no)};
   std::vector<Refused> refusals;
   if (auto no = unreadable(snapshot, request)) refusals.push_back(std::move(*no));
   for (const auto& budget : snapshot.budgets)

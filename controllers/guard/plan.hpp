@@ -13,6 +13,7 @@
 //   with a grant under way. A machine that is being deleted counts as long as its set needs its place (fleet.hpp). To disturb a machine
 //   that is out, or was never in service, costs no availability, but it counts for rates and concurrency.
 // - An update or rollback in place must also keep to the rollout.maxUnavailable of the machine's set, with or without a budget.
+// - An operation on a member of a control plane must also keep to the quorum rule (quorum.hpp).
 // - While the cluster is out of sight, every operation on a machine is refused, including rollbacks. Only what is forced
 //   (PermitRequest::forced) goes on: by a user, or because it ends an interruption. Operations on a control plane are permitted, because
 //   they may bring the cluster back into sight.

@@ -75,7 +75,7 @@ class OrphanPlanner {
     if (!s_.cluster)
       return report(reason::machine_gone, "Its Cluster is gone, too. Restore both, or free the Host without a wipe: " + word(false));
     if (!s_.seen) return report(reason::machine_gone, "Its cluster can't be seen. Wait, or free the Host without a wipe: " + word(true));
-    if (assigned && s_.assignment->spec.state == api::AssignmentState::released)
+    if (assigned && has_ended(s_.assignment->spec.state))
       return report(reason::releasing_host, "The host undoes what was installed. If its agent doesn't come back: " + word(true));
     if (assigned && told) return release();
     if (assigned) return report(reason::machine_gone, "The host may still run pods. To drain, wipe and free it: " + word(false));

@@ -10,6 +10,7 @@
 #include "controllers/common/network.hpp"
 #include "controllers/common/package_change.hpp"
 #include "controllers/machine/pass.hpp"
+#include "controllers/model/members.hpp"
 #include "controllers/model/verdict.hpp"
 
 namespace endstate::machine {
@@ -24,7 +25,7 @@ NodeIs owner_of_node(const Pass& p) {
   const auto& known = p.machine.status.node_ref;
   if (known && known->uid == meta.uid) return NodeIs::ours;
   if (!p.machine.spec.provider_id.empty() && !(node->spec.provider_id == p.machine.spec.provider_id)) return NodeIs::foreign;
-  if (p.machine.metadata.annotations.get(api::annotation::adopt_node) == meta.uid.view()) return NodeIs::ours;
+  if (adopted_node(p.machine, (p.in.host ? p.in.host : p.in.candidate).get()) == meta.uid.view()) return NodeIs::ours;
   const auto& annotations = meta.annotations;
   if (annotations.has(api::annotation::machine_uid))
     return annotations.get(api::annotation::machine_uid) == api::identity_of(p.machine.metadata).view() ? NodeIs::ours : NodeIs::foreign;
@@ -122,6 +123,14 @@ void add_minor_changes(Pass& p) {
   }
 }
 
+// A kubeadm node whose adoption didn't end was never endstate's to wipe.
+bool gives_node_back(const Pass& p) {
+  if (p.assignment && has_ended(p.assignment->spec.state)) return p.assignment->spec.state == api::AssignmentState::orphaned;
+  const auto* cluster = p.in.cluster.get();
+  return is_given_back(p.machine, cluster ? member_set_of(cluster->spec.control_plane) : Text(), cluster && cluster->metadata.deleting()) ||
+         (!p.in_service && is_adopted(p) && has_kubeadm(p.machine));
+}
+
 void leave_unresolved(Pass& p, std::string_view why, std::string message) {
   if (!std::exchange(p.resolved, false)) return;
   p.unresolved_reason = why;
@@ -198,6 +207,12 @@ Result<reconcile::Labels> package_values(const MachineInput& in) {
   return values;
 }
 
+bool has_kubeadm(const api::Machine& m) {
+  return std::ranges::any_of(m.spec.packages, [](const api::PackageSlot& slot) { return slot.name == api::kubeadm::package; });
+}
+
+bool is_adopted(const Pass& p) { return p.in.node && adopted_node(p.machine, p.in.host.get()) == p.in.node->metadata.uid.view(); }
+
 void assess(Pass& p) {
   p.revision = desired_revision(p.machine);
   const auto* a = p.in.assignment.get();
@@ -207,6 +222,7 @@ void assess(Pass& p) {
   const bool marked =
       p.in.node && p.in.node->metadata.annotations.get(api::annotation::machine_uid) == api::identity_of(p.machine.metadata).view();
   p.in_service = was_in_service(p.machine) || (p.node_is == NodeIs::ours && marked);
+  p.orphans = p.machine.metadata.deleting() && gives_node_back(p);
   for (const Package& package : p.in.packages)
     if (!package.version)
       leave_unresolved(p, reason::package_not_found,

@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "apis/v1alpha1/identity.hpp"
+#include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/prefetch.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
@@ -147,7 +148,7 @@ void Pass::assign(std::uint8_t stage, std::string_view grant, std::optional<std:
   if (outdated) a.spec.requests.clear();
   std::erase_if(a.spec.requests.edit(), [&](const auto& r) { return r.id == a.spec.grant_id; });  // the reboot for the former packages
   a.spec.state = api::AssignmentState::active;
-  a.spec.node_name = host.metadata.name;
+  a.spec.node_name = node_name_of(host);
   a.spec.revision = revision;
   a.spec.grant_id = grant;
   a.spec.packages.clear();
@@ -168,16 +169,17 @@ Text host_uid_of(const MachineInput& in) {
 void Pass::release(std::uint8_t stage) {
   api::HostAssignment a;
   if (assignment) a = *assignment;
-  a.spec.state = api::AssignmentState::released;
+  a.spec.state = orphans ? api::AssignmentState::orphaned : api::AssignmentState::released;
   a.spec.packages.clear();
   a.spec.files.clear();
   a.spec.values = {};
   a.spec.requests.clear();
   if (!assignment) {
-    a.spec.node_name = in.host ? in.host->metadata.name : status.host_ref->name;
+    a.spec.node_name = in.host ? node_name_of(*in.host) : status.host_ref->name;
     a.spec.revision = revision;
   }
-  const std::string why = "undo what was installed on " + (in.host ? in.host->metadata.name.str() : a.spec.node_name.str());
+  const std::string why =
+      (orphans ? "stop managing " : "undo what was installed on ") + (in.host ? in.host->metadata.name.str() : a.spec.node_name.str());
   put_assignment(std::move(a), stage, why, next_sequence());
 }
 
@@ -222,6 +224,8 @@ void Pass::free_host(const api::Host& host, std::uint8_t stage) {
       .remove({"metadata", "annotations", std::string(api::annotation::grant)})
       .set({"metadata", "finalizers"}, std::move(finalizers))
       .remove({"spec", "consumerRef"});
+  if (orphans && !host.spec.maintenance)
+    changes.set({"spec", "maintenance"}, api::Maintenance{.reason = api::kubeadm::given_back, .owner = "endstate"});
   Action action = write::patch(kind_of<api::Host>, host.metadata, std::move(changes), "free host " + host.metadata.name.str());
   action.stage = stage;
   out.actions.push_back(std::move(action));

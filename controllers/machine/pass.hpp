@@ -67,6 +67,7 @@ struct Pass : MachineDraft {
   bool outdated = false;                            // a restore has brought it back, and the host has had a later one
   NodeIs node_is = NodeIs::absent;
   bool in_service = false;  // the Node has been open for pods at least once
+  bool orphans = false;     // its deletion gives the node back
   bool resolved = true;     // every package of the spec exists, and has the values of its variables
   std::string_view unresolved_reason;
   std::string unresolved_message;
@@ -88,7 +89,7 @@ struct Pass : MachineDraft {
   void lock();  // writes the draft as the first, guarded action; the actions that the grant permits follow at stage 1
   // Guarded: creates or updates the assignment as the spec asks for.
   void assign(std::uint8_t stage, std::string_view grant, std::optional<std::int64_t> sequence = std::nullopt);
-  void release(std::uint8_t stage);  // guarded: sets the assignment's state to Released; creates it in that state if it is missing
+  void release(std::uint8_t stage);  // guarded: ends the assignment, as Released or Orphaned; creates it in that state if it is missing
   void put_assignment(api::HostAssignment a, std::uint8_t stage, std::string why, std::int64_t sequence);
   // Returns a spec.sequence above all known ones. It is the time at least, because nothing else outlives the assignments of a host.
   std::int64_t next_sequence() const;
@@ -142,6 +143,9 @@ void assess(Pass& p);       // facts.cpp
 void judge_gates(Pass& p);  // plan_gates.cpp: judges the gates, and sets the conditions that other components report
 void judge_signs(Pass& p);  // repair/signs.cpp: what is wrong with a machine in service, for its repair
 bool same_signs(const std::vector<api::MachineSign>& a, const std::vector<api::MachineSign>& b);
+
+bool has_kubeadm(const api::Machine& m);  // facts.cpp: kubeadm has made its node
+bool is_adopted(const Pass& p);           // its Node was there before it
 
 // facts.cpp: returns HostAssignment.spec.values for the desired packages. Fails if the Cluster doesn't say a value that they use.
 Result<reconcile::Labels> package_values(const MachineInput& in);
@@ -199,6 +203,7 @@ void plan_delete(Pass& p);
 void report_deleting(Pass& p, std::string_view waits_for = {});  // sets the phase and the condition of a machine that is being deleted
 
 // plan_drain.cpp, plan_volumes.cpp
+bool carries_operator_alone(const Pass& p);     // it is the only member of the meta cluster, so an evicted operator might not come back
 bool is_drain_skipped(const Pass& p);           // an annotation asks for that
 bool drain(Pass& p, const api::Operation& op);  // returns whether the drain is over
 // Returns the beginning of Action::mark for evictions of pods that came back to the node during that operation.
@@ -206,6 +211,7 @@ std::string comeback_mark(std::string_view operation, std::string_view controlle
 bool volumes_detached(Pass& p);  // after the drain: returns whether there are no more volumes to wait for
 
 // plan_node.cpp
+bool unmark_node(Pass& p);  // takes all that is endstate's off a Node that is given back; returns whether there was anything
 // Guarded: gives the Node what it lacks of our taint and our cordon.
 void close_for_drain(Pass& p, std::uint8_t stage);
 void isolate(Pass& p, std::uint8_t stage);                                                    // guarded

@@ -5,10 +5,14 @@
 // deletion (annotation endstate.dev/force-delete), the steps are the same, but nothing is waited for. If the cluster can't be seen and the
 // machine is abandoned (Pass::is_abandoned), nothing there is touched: the host is only freed and marked. What is left in the cluster is
 // removed when it comes back (plan_remains).
+//
+// A node that is given back (Pass::orphans) takes the same steps, but isn't drained, keeps what was installed, and its Node stays.
 #include <algorithm>
 
 #include "apis/v1alpha1/identity.hpp"
+#include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/bmc/fenced_host.hpp"
@@ -25,6 +29,13 @@ using reconcile::Action, reconcile::kind_of, reconcile::MergePatch, reconcile::V
 namespace write = reconcile::write;
 
 namespace {
+
+constexpr std::string_view giving_back = "give-back";  // in the place of a revision, so that such a deletion has a grant of its own
+
+reconcile::PermitRequest deletion_request(const Pass& p) {
+  const auto* op = p.operation(api::OperationType::delete_);
+  return p.request(api::operation::machine_delete, op ? op->revision.view() : p.orphans ? giving_back : "", 0);
+}
 
 // Hooks work as in Cluster API: while the Machine has an annotation with this prefix, the deletion waits at that point until the owner of
 // the annotation removes it.
@@ -85,6 +96,10 @@ std::chrono::microseconds left_for_node(const Pass& p) {
 // again until the deadline. After that, the machine is deleted without its Node.
 bool remove_node(Pass& p) {
   if (p.node_is != NodeIs::ours || !p.seen()) return true;
+  if (p.orphans) {
+    unmark_node(p);
+    return true;
+  }
   const auto refused = std::find_if(p.in.failures.begin(), p.in.failures.end(), [](const auto& f) {
     return f.resource && f.resource->plural == "nodes" && f.verb == Verb::remove && is_refusal(f.error);
   });
@@ -114,7 +129,7 @@ void finish(Pass& p, bool wiped) {
   // If the agent comes back later, it must still find that its host is released, even if the Host object is gone.
   const bool keep_assignment = !wiped;
   const bool disturbs = p.seen() && (p.node_is == NodeIs::ours || (p.assignment && !keep_assignment));
-  if (disturbs && !p.ask(p.request(api::operation::machine_delete, {}, 0))) return;
+  if (disturbs && !p.ask(deletion_request(p))) return;
   if (!remove_node(p)) return;
   if (p.assignment && !keep_assignment && p.seen()) {  // after the Node, because the assignment shows whose Node that is
     p.remove(kind_of<api::HostAssignment>, p.in.connection, p.assignment->metadata, 1, "the host has nothing of the machine left");
@@ -148,8 +163,9 @@ void wait_for_wipe(Pass& p) {
   if (op.node_deletion_start_time == WallTime{}) op.node_deletion_start_time = p.now;
   const auto left = p.forced().empty() ? p.left_of_settling(p.left(op.node_deletion_start_time, node_deletion_timeout(p.limits())))
                                        : std::chrono::microseconds(0);
-  if (!p.assignment || p.assignment->spec.state != api::AssignmentState::released || is_release_ignored(p)) {
-    p.condition(api::condition::wiped, ConditionStatus::false_, reason::wiping, "the host is told to undo what was installed");
+  if (!p.assignment || !has_ended(p.assignment->spec.state) || is_release_ignored(p)) {
+    p.condition(api::condition::wiped, ConditionStatus::false_, reason::wiping,
+                p.orphans ? "the host is told to keep what was installed" : "the host is told to undo what was installed");
     p.keep_claim(0, {});
     p.release(0);
     p.again(left);
@@ -158,7 +174,9 @@ void wait_for_wipe(Pass& p) {
   const bool wiped = is_wiped(*p.assignment);
   if (!wiped && left > left.zero()) {  // also if the Host object is gone, since what is installed still runs
     p.condition(api::condition::wiped, ConditionStatus::false_, reason::wiping,
-                p.silent() ? "the agent is silent; waiting for it until the deadline" : "the host undoes what was installed");
+                p.silent()  ? "the agent is silent; waiting for it until the deadline"
+                : p.orphans ? "the agent gives the node back"
+                            : "the host undoes what was installed");
     p.again(left);
     return;
   }
@@ -215,21 +233,32 @@ void end_earlier_work(Pass& p) {
   if (p.hold(*op)) withdraw_requests(p, *op, 0);
 }
 
+// The kubelet of endstate's own layout can't do without the agent's files.
+bool cannot_give_back(Pass& p) {
+  if (!p.orphans || has_kubeadm(p.machine)) return false;
+  const std::string message =
+      "only a node with the package kubeadm can be given back: take the annotation endstate.dev/orphan off to wipe it";
+  p.block("Annotation", api::kubeadm::orphan, reason::not_kubeadm_node, message);
+  p.condition(api::condition::deleting, ConditionStatus::true_, reason::not_kubeadm_node, message);
+  return true;
+}
+
 void begin_deletion(Pass& p) {
-  if (held_by_hook(p, api::annotation::pre_drain_hook_prefix) || waits_for_power(p) || waits_for_installer(p) ||
+  if (cannot_give_back(p) || held_by_hook(p, api::annotation::pre_drain_hook_prefix) || waits_for_power(p) || waits_for_installer(p) ||
       is_withheld(p, api::OperationType::delete_))
     return end_earlier_work(p);
-  auto request = p.request(api::operation::machine_delete, {}, 0);
+  auto request = deletion_request(p);
+  const Text revision = request.revision;
   const std::string id = request.id();
   if (!p.ask(std::move(request))) return end_earlier_work(p);
   const auto before = p.machine.status.operation;
   if (before) end_operation(p, *before, api::OperationResult::superseded, reason::superseded, "the machine is being deleted");
-  api::Operation op{.id = id, .type = api::OperationType::delete_, .owner = "user", .revision = {}, .start_time = p.now};
+  api::Operation op{.id = id, .type = api::OperationType::delete_, .owner = "user", .revision = revision, .start_time = p.now};
   op.drain_start_time = p.now;
   set_deadline(p, op);
   p.status.operation = std::move(op);
   p.lock();
-  p.note(reason::deleting, "Delete", "taking its pods off, then releasing its host");
+  p.note(reason::deleting, "Delete", p.orphans ? "giving its node back" : "taking its pods off, then releasing its host");
   const bool drains = p.in_service && p.node_is == NodeIs::ours && !is_drain_skipped(p);
   if (drains) p.status.phase = api::MachinePhase::draining;
   if (drains) close_for_drain(p, 1);
@@ -270,7 +299,10 @@ std::string waits_for(const Pass& p) {
 void undo(Pass& p) {
   const auto* op = p.operation(api::OperationType::delete_);
   if (!op) return begin_deletion(p);
-  if (!p.assignment || p.assignment->spec.state != api::AssignmentState::released) {
+  // The guard has granted a deletion that disturbs nothing, and now the host would be wiped.
+  if (!p.orphans && op->revision == giving_back)
+    return end_operation(p, *op, api::OperationResult::superseded, reason::superseded, "the node isn't given back after all");
+  if (!p.assignment || !has_ended(p.assignment->spec.state)) {
     if (!p.hold(*op)) return;
     if (!drain(p, *op)) {
       p.status.phase = api::MachinePhase::draining;
@@ -305,6 +337,11 @@ bool was_given_up(const MachineRemains& r) {
   return r.assignment->spec.state == api::AssignmentState::active && r.host && !r.host->spec.consumer_ref && is_marked(*r.host);
 }
 
+bool was_given_back(const MachineRemains& r) {
+  const bool is_kept = r.host && r.host->spec.maintenance && r.host->spec.maintenance->reason == api::kubeadm::given_back;
+  return r.assignment->spec.state == api::AssignmentState::orphaned || is_kept;
+}
+
 // Returns whether another Machine has had a later assignment for this host. That is known even if the host is down.
 bool was_succeeded(const MachineRemains& r) {
   if (!r.successor || !belongs_to(*r.host, *r.successor) || !(r.successor->spec.cluster_name == r.cluster.name)) return false;
@@ -323,7 +360,7 @@ bool is_long_gone(const MachineRemains& r) {
 Action release_remains(const MachineRemains& r) {
   const auto& meta = r.assignment->metadata;
   MergePatch changes;
-  changes.set({"spec", "state"}, api::AssignmentState::released)
+  changes.set({"spec", "state"}, was_given_back(r) ? api::AssignmentState::orphaned : api::AssignmentState::released)
       .set({"spec", "sequence"}, highest_sequence(*r.assignment) + 1)
       .remove({"spec", "packages"})
       .remove({"spec", "files"})
@@ -361,7 +398,8 @@ reconcile::Plan plan_remains(const std::vector<MachineRemains>& remains, WallTim
       a.guarded = true;
       out.actions.push_back(std::move(a));
     };
-    if (r.node && r.node->metadata.annotations.get(api::annotation::machine_uid) == r.assignment->spec.machine_uid.view())
+    if (r.node && !was_given_back(r) &&
+        r.node->metadata.annotations.get(api::annotation::machine_uid) == r.assignment->spec.machine_uid.view())
       remove(kind_of<Node>, r.node->metadata);
     remove(kind_of<api::HostAssignment>, r.assignment->metadata);
     const auto& kept = r.assignment->status.kept;

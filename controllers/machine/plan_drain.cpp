@@ -9,6 +9,7 @@
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/refusals.hpp"
+#include "controllers/model/members.hpp"
 
 namespace endstate::machine {
 
@@ -248,12 +249,16 @@ std::string comeback_mark(std::string_view operation, std::string_view controlle
   return "came-back/" + std::string(operation) + "/" + std::string(controller) + "/";
 }
 
+bool carries_operator_alone(const Pass& p) {
+  return is_member(p.machine, p.in.cluster.get()) && p.in.connection.empty() && p.in.set && api::replicas(*p.in.set) == 1;
+}
+
 bool is_drain_skipped(const Pass& p) {
-  return p.machine.metadata.annotations.has(api::annotation::exclude_node_draining) || !p.forced().empty();
+  return p.orphans || p.machine.metadata.annotations.has(api::annotation::exclude_node_draining) || !p.forced().empty();
 }
 
 bool drain(Pass& p, const api::Operation& op) {
-  const bool excluded = op.type == api::OperationType::delete_ && is_drain_skipped(p);
+  const bool excluded = op.type == api::OperationType::delete_ ? is_drain_skipped(p) : carries_operator_alone(p);
   if (p.node_is != NodeIs::ours || !p.in_service || excluded) {
     p.condition(api::condition::drained, ConditionStatus::true_, excluded ? reason::drain_skipped : reason::drain_not_needed);
     return true;

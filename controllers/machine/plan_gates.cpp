@@ -14,6 +14,7 @@
 #include "controllers/common/cut.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/repair/signs.hpp"
+#include "controllers/model/members.hpp"
 #include "controllers/model/verdict.hpp"
 
 namespace endstate::machine {
@@ -70,6 +71,7 @@ std::vector<Text> required_types(const Pass& p) {
         types.push_back(g.condition_type);
   };
   add(p.machine.spec.readiness_gates);
+  if (is_member(p.machine, p.in.cluster.get())) add({{.condition_type = api::kubeadm::member_healthy}});
   for (const Package& package : p.in.packages)
     if (package.version) add(package.version->spec.readiness_gates);
   return types;

@@ -145,6 +145,7 @@ void put_provider_id(const Pass& p, JsonPatch& patch) {
   const Node& node = *p.in.node;
   if (!node.spec.provider_id.empty() || !p.machine.spec.provider_id.empty()) return;
   if (has_taint(node, "node.cloudprovider.kubernetes.io/uninitialized")) return;
+  if (is_adopted(p) && has_kubeadm(p.machine)) return;  // it may be given back
   const auto& meta = p.machine.metadata;
   patch.add("/spec/providerID",
             "endstate://" + meta.name_space.str() + "/" + node.metadata.name.str() + "/" + api::identity_of(meta).str());
@@ -346,7 +347,7 @@ bool node_follows_spec(const Pass& p) {
 
 void keep_node_spec(Pass& p) {
   if (p.node_is != NodeIs::ours || p.lock_written || p.is_last || writes_node(p) || !is_worth_a_patch(p)) return;
-  if (p.machine.metadata.deleting() && (!p.assignment || p.assignment->spec.state == api::AssignmentState::released)) return;
+  if (p.machine.metadata.deleting() && (!p.assignment || has_ended(p.assignment->spec.state))) return;
   if (!p.node_kept) put_spec(p);
   if (writes_node(p) || !p.in_service || p.in.node_refused.value_or(node_retry) < node_retry) return;
   JsonPatch patch;
@@ -356,6 +357,20 @@ void keep_node_spec(Pass& p) {
   // After somebody has uncordoned the Node, the next cordon is theirs.
   if (!p.cordons && !cordoned_by_us(*p.in.node)) put_uncordon(*p.in.node, patch);
   put(p, patch, false, "keep endstate's marks on the node");
+}
+
+bool unmark_node(Pass& p) {
+  const Node& node = *p.in.node;
+  const auto& meta = node.metadata;
+  JsonPatch patch;
+  for (std::size_t i = node.spec.taints.size(); i-- > 0;)
+    if (is_ours(node.spec.taints[i])) take_off(patch, i, node.spec.taints[i]);
+  put_uncordon(node, patch);
+  MapPatch{patch, "/metadata/labels", meta.labels, meta.resource_version}.drop(api::label::cluster_name);
+  MapPatch annotations{patch, "/metadata/annotations", meta.annotations, meta.resource_version};
+  for (const auto key : {api::annotation::machine, api::annotation::machine_uid, api::annotation::owned}) annotations.drop(key);
+  put(p, patch, false, "the node is given back");
+  return !patch.empty();
 }
 
 void add_taint(Pass& p, const Taint& taint, std::uint8_t stage, std::string why) {

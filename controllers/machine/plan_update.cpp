@@ -29,7 +29,9 @@ std::int64_t next_attempt(const Pass& p, api::OperationType type) {
   return last && last->type == type && last->revision == p.revision ? last->attempt + 1 : 0;
 }
 
-bool needs_drain(const Pass& p) { return p.disruption >= api::Disruption::drain && p.node_is == NodeIs::ours; }
+bool needs_drain(const Pass& p) {
+  return p.disruption >= api::Disruption::drain && p.node_is == NodeIs::ours && !carries_operator_alone(p);
+}
 
 std::string_view owner(const Pass& p) { return p.machine.metadata.controller() ? "machineset" : "user"; }
 

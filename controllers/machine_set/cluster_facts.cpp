@@ -48,7 +48,8 @@ ClusterFacts facts_of(const api::Cluster& cluster, const reconcile::Sight& sight
                    .version = cluster.status.control_plane.version,
                    .break_glass = is_glass_broken(cluster, now),
                    .suspects = cluster.status.suspects,
-                   .is_upgrading = is_upgrading(cluster, sight, now)};
+                   .is_upgrading = is_upgrading(cluster, sight, now),
+                   .member_set = member_set_of(cluster.spec.control_plane)};
   if (const auto* ready = reconcile::find_condition(cluster.status.conditions, api::condition::ready)) {
     out.ready = ready->status;
     if (ready->status != api::ConditionStatus::true_) out.why_not_ready = ready->message;

@@ -54,6 +54,7 @@ struct ClusterFacts {
   bool break_glass = false;              // a user has lifted some limits of its budgets
   std::vector<api::Suspect> suspects{};  // groups of machines that broke together
   bool is_upgrading = false;             // a release of its control plane is under way, and new kubelets wait for its end
+  Text member_set{};                     // the set whose machines run its control plane, if there is one
 };
 
 // What the Cluster's ReleaseChannel means for a set with packages that say fromChannel (channel/channel.hpp).

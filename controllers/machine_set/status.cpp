@@ -158,7 +158,7 @@ class MachineSetStatusWriter {
     if (scaling_down) return {api::reason::scaling_down, scale_text(true), {}, {}};
     if (const auto behind = findings_.in_place.behind; behind > 0)
       return {api::reason::not_up_to_date, std::to_string(behind) + " machines are getting the template's settings in place", {}, {}};
-    return {api::reason::not_available, count_text(), {}, {}};
+    return {api::reason::not_available, count_text() + turn_text(), {}, {}};
   }
 
   void rolling_out(RolloutPhase phase) {
@@ -178,6 +178,14 @@ class MachineSetStatusWriter {
 
   std::string count_text() const {
     return std::to_string(facts_.available) + " of " + std::to_string(replicas_) + " machines are available";
+  }
+  // A Machine that waits only briefly has no status that could say so.
+  std::string turn_text() const {
+    const auto waiting = std::ranges::count_if(facts_.live, [](const MachineFact& f) {
+      const auto& status = f.machine->status;
+      return status.phase == api::MachinePhase::pending && (!status.blocked_by || status.blocked_by->kind != "Host");
+    });
+    return waiting == 0 ? "" : "; " + std::to_string(waiting) + (waiting == 1 ? " waits for its turn" : " wait for their turn");
   }
   std::string scale_text(bool scaling) const {
     if (!scaling) return {};

@@ -23,7 +23,7 @@ std::string what_calls_for_backup(const v1alpha1::Cluster& cluster) {
     for (const auto& fingerprint : certificate.fingerprints) add(fingerprint.view());
   for (const auto& rotation : plane.rotations) add(rotation.name.str().append(reconcile::name_of(rotation.stage)));
   if (plane.encryption) add(plane.encryption->key.view());
-  add(plane.package_version.view());
+  add(cluster.spec.control_plane.type == v1alpha1::ControlPlaneType::machines ? plane.version.view() : plane.package_version.view());
   if (!cluster.status.history.empty()) add(reconcile::format_rfc3339(cluster.status.history.back().start_time));
   return out;
 }
@@ -55,8 +55,11 @@ void add_etcd(const BackupTarget& target, const v1alpha1::Cluster& cluster, Wall
 }  // namespace
 
 bool takes_etcd(const BackupTarget& target, const v1alpha1::Cluster& cluster) {
-  return cluster.spec.control_plane.type == v1alpha1::ControlPlaneType::hosted && !cluster.metadata.deleting() &&
-         !cluster.status.control_plane.package_version.empty() &&
+  const auto type = cluster.spec.control_plane.type;
+  const auto& plane = cluster.status.control_plane;
+  const bool has_run = (type == v1alpha1::ControlPlaneType::hosted && !plane.package_version.empty()) ||
+                       (type == v1alpha1::ControlPlaneType::machines && !plane.version.empty());
+  return has_run && !cluster.metadata.deleting() &&
          (!target.spec.cluster_selector || matches(*target.spec.cluster_selector, cluster.metadata.labels));
 }
 

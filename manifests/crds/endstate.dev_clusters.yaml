@@ -47,7 +47,7 @@ spec:
         - name: Type
           type: string
           jsonPath: ".spec.controlPlane.type"
-          description: "Who runs the control plane: Hosted or External."
+          description: "Who runs the control plane: Hosted, External or Machines."
           priority: 1
         - name: Package version
           type: string
@@ -172,14 +172,27 @@ spec:
                   type: object
                   properties:
                     type:
-                      description: "type says who runs the control plane. Hosted means that endstate runs it as pods in the meta cluster, External that it is run outside of endstate. It can't be changed."
+                      description: type says who runs the control plane. Hosted means that endstate runs it as pods in the meta cluster, External that it is run outside of endstate, and Machines that kubeadm runs it on the Machines of a set. It can be changed only from External to Machines, and back.
                       type: string
                       enum:
                         - Hosted
                         - External
+                        - Machines
                       x-kubernetes-validations:
-                        - rule: self == oldSelf
-                          message: "type can't change: create another Cluster"
+                        - rule: "(self == 'Hosted') == (oldSelf == 'Hosted')"
+                          message: "type can't change from or to Hosted: create another Cluster"
+                    machineSetRef:
+                      description: "machineSetRef refers to the MachineSet in the Cluster's namespace whose Machines run the control plane and etcd. It is required for type Machines, and not allowed for the others."
+                      type: object
+                      properties:
+                        name:
+                          description: name is the name of the object that is referred to.
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                      required:
+                        - name
                     replicas:
                       description: replicas is the number of pods of each component except etcd. It is allowed for type Hosted only. Defaults to 3, but a control plane that has more keeps them.
                       type: integer
@@ -286,7 +299,7 @@ spec:
                       required:
                         - host
                     kubeconfigSecret:
-                      description: "kubeconfigSecret refers to the Secret in the Cluster's namespace that holds the cluster's kubeconfig under the key `value`. It is allowed for type External only. When it is left out, the cluster is the meta cluster itself."
+                      description: "kubeconfigSecret refers to the Secret in the Cluster's namespace that holds the cluster's kubeconfig under the key `value`. It is not allowed for type Hosted. When it is left out, the cluster is the meta cluster itself."
                       type: object
                       properties:
                         name:
@@ -544,8 +557,10 @@ spec:
                       message: "the tunnel needs a port of its own: choose one that isn't the endpoint's"
                     - rule: has(self.etcd) == has(oldSelf.etcd)
                       message: "etcd can't be added or removed: create another Cluster"
-                    - rule: "self.type == 'External' || !has(self.kubeconfigSecret)"
-                      message: "kubeconfigSecret is for type External only: endstate makes the kubeconfig of a Hosted control plane itself"
+                    - rule: "has(self.machineSetRef) == (self.type == 'Machines')"
+                      message: machineSetRef is for type Machines only, and Machines needs it
+                    - rule: "self.type != 'Hosted' || !has(self.kubeconfigSecret)"
+                      message: "kubeconfigSecret is for the types External and Machines only: endstate makes the kubeconfig of a Hosted control plane itself"
                     - rule: "self.type == 'Hosted' || (!has(self.replicas) && !has(self.etcd) && !has(self.rollout) && !has(self.keyAlgorithm))"
                       message: "replicas, etcd, rollout and keyAlgorithm are for type Hosted only: leave them out for External"
                     - rule: "self.type == 'Hosted' || (!has(self.placement) && !has(self.trustSeconds))"
@@ -592,7 +607,7 @@ spec:
                   message: "addons are for a Hosted control plane only: leave them out for External"
                 - rule: "self.controlPlane.type != 'Hosted' || has(self.packageVersion)"
                   message: "a Hosted control plane needs packageVersion: name a ClusterPackageVersion"
-                - rule: "self.controlPlane.type != 'External' || !has(self.packageVersion)"
+                - rule: "self.controlPlane.type == 'Hosted' || !has(self.packageVersion)"
                   message: "packageVersion is for a Hosted control plane only: endstate does not release an External one"
                 - rule: "!has(oldSelf.clusterNetwork) || has(self.clusterNetwork)"
                   message: "clusterNetwork can't be removed"

@@ -48,6 +48,10 @@ spec:
           type: date
           jsonPath: ".metadata.creationTimestamp"
           description: The time since the Machine was created.
+        - name: Waiting
+          type: string
+          jsonPath: ".status.blockedBy.reason"
+          description: Why the Machine waits, for example for its turn in a budget.
         - name: Reason
           type: string
           jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"

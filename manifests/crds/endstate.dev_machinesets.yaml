@@ -56,6 +56,10 @@ spec:
           type: date
           jsonPath: ".metadata.creationTimestamp"
           description: The time since the MachineSet was created.
+        - name: Message
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Reconciling\")].message"
+          description: What the set is working on, or waiting for.
         - name: Revision
           type: string
           jsonPath: ".status.updateRevision"

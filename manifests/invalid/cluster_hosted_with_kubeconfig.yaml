@@ -1,4 +1,4 @@
-# expect: kubeconfigSecret is for type External only
+# expect: kubeconfigSecret is for the types External and Machines only
 apiVersion: endstate.dev/v1alpha1
 kind: Cluster
 metadata: {name: bad, namespace: default}

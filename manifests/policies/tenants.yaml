@@ -1,7 +1,7 @@
 # These policies protect users of one namespace from those of another (docs/security.md). They check only what changes: objects that are
 # older than a policy stay valid, and their other fields can be edited.
 #
-# A Cluster of type External without a kubeconfigSecret is the meta cluster itself. Its machines become nodes of the meta cluster, and their
+# A Cluster that isn't Hosted and has no kubeconfigSecret is the meta cluster itself. Its machines become nodes of the meta cluster, and their
 # owner can read the Secrets of the pods there. So a user who creates such a Cluster needs the verb `join-meta` on clusters, in all
 # namespaces.
 apiVersion: admissionregistration.k8s.io/v1
@@ -18,11 +18,11 @@ spec:
       resources: [clusters]
   validations:
   - expression: >-
-      object.spec.controlPlane.type != 'External' || has(object.spec.controlPlane.kubeconfigSecret) ||
-      (oldObject != null && oldObject.spec.controlPlane.type == 'External' && !has(oldObject.spec.controlPlane.kubeconfigSecret)) ||
+      object.spec.controlPlane.type == 'Hosted' || has(object.spec.controlPlane.kubeconfigSecret) ||
+      (oldObject != null && oldObject.spec.controlPlane.type != 'Hosted' && !has(oldObject.spec.controlPlane.kubeconfigSecret)) ||
       authorizer.group('endstate.dev').resource('clusters').check('join-meta').allowed()
     message: >-
-      a Cluster of type External without controlPlane.kubeconfigSecret is the meta cluster itself, so its machines become nodes there. Set
+      a Cluster of type External or Machines without controlPlane.kubeconfigSecret is the meta cluster itself, so its machines become nodes there. Set
       kubeconfigSecret, or ask an administrator for the verb join-meta on clusters.endstate.dev in all namespaces (ClusterRole
       endstate-meta-joiner)
     reason: Forbidden

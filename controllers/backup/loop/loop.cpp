@@ -64,8 +64,10 @@ std::function<reconcile::Plan()> BackupLoop::observe(const reconcile::Snapshot& 
   const auto restores = view.list<v1alpha1::ClusterRestore>("");
   for (const auto& c : s.clusters) {
     if (restore::running_restore(restores, *c)) s.restoring.insert(c->metadata.key().str());
-    if (takes_etcd(*s.target, *c)) read_member(view, *c, s);
+    if (takes_etcd(*s.target, *c) && c->spec.control_plane.type == v1alpha1::ControlPlaneType::hosted) read_member(view, *c, s);
   }
+  for (const auto& [subject, fact] : given.memory.facts)
+    if (given.now.mono - fact.at < std::chrono::seconds(30)) s.static_pods.emplace(subject, read_static_pods(fact.body));
   for (const auto& package : view.list<v1alpha1::ClusterPackageVersion>("")) s.facts.packages[package->metadata.name.str()] = package;
   s.facts.jobs = view.list<reconcile::Job>("", v1alpha1::system_namespace);
   s.facts.pods = view.list<reconcile::Pod>("", v1alpha1::system_namespace);

@@ -88,7 +88,7 @@ class MembersPlanner {
       replace(*subject);
     else if (subject && subject->empty)
       data_lost(*subject);
-    else
+    else if (!majority || !drop_lost_volume())
       plan_space(in_, queryable(), out_);
     return std::move(out_);
   }
@@ -175,6 +175,21 @@ class MembersPlanner {
   }
 
   // ---- a member without data ----
+
+  // Its pod can't be scheduled any more. With a new volume, it reports that it has no data.
+  bool drop_lost_volume() {
+    for (const auto& volume : in_.facts.lost_volumes)
+      for (const auto& m : members_) {
+        const auto name = in_.site.member(m.i);
+        if (!m.pod || !m.pod->spec.node_name.empty() || !volume->metadata.name.view().ends_with("-" + name)) continue;
+        out_.actions.push_back(reconcile::write::remove(reconcile::kind_of<reconcile::PersistentVolumeClaim>, volume->metadata,
+                                                        "it was on the disk of a Node that is gone"));
+        out_.actions.back().guarded = true;
+        out_.permit = name;
+        return true;
+      }
+    return false;
+  }
 
   void data_lost(const ObservedMember& m) {
     out_.problem = HostedProblem{api::reason::etcd_data_lost, "Pod", in_.site.name_space + "/" + in_.site.member(m.i),

@@ -7,6 +7,7 @@
 // Replacement   A member that reports lost data is removed, added as a learner, allowed to start, and promoted when it has caught up. Each
 //               step is a Job with etcdctl, based on a recent `member list`. This happens only if more than half of all members are ready,
 //               and only after that report: a member that is missing, slow or broken in another way isn't touched.
+//               A local volume whose Node was deleted is deleted, too, which leads to that report.
 // Size          see space.hpp.
 #pragma once
 #include <chrono>

@@ -124,6 +124,14 @@ void read_nodes(const View& view, const api::Cluster& cluster, HostedFacts& out)
   if (out.nodes_known) out.nodes = view.list<reconcile::Node>(connection);
 }
 
+// Only of this provisioner it is known that its volumes end with their Node.
+bool is_lost(const View& view, const reconcile::PersistentVolumeClaim& claim) {
+  const auto& notes = claim.metadata.annotations;
+  const auto node = notes.get("volume.kubernetes.io/selected-node");
+  return notes.get("volume.kubernetes.io/storage-provisioner") == "rancher.io/local-path" && !node.empty() && !claim.metadata.deleting() &&
+         is_fresh<reconcile::Node>(view) && !view.get<reconcile::Node>("", {}, node);
+}
+
 void read_memory(const reconcile::Memory& memory, HostedFacts& out) {
   for (const auto& [id, fact] : memory.facts) {
     if (fact.body && id.starts_with("log/")) out.logs[id] = *fact.body;
@@ -184,6 +192,8 @@ HostedFacts observe_hosted(const reconcile::Snapshot& given, const api::Cluster&
       out.children.push_back({&kind_of<reconcile::PersistentVolumeClaim>, o->metadata, o->spec});
     else
       out.volumes.push_back(o);
+  for (const auto& volume : out.volumes)
+    if (is_lost(view, *volume)) out.lost_volumes.push_back(volume);
   if (cluster.spec.control_plane.endpoint) out.endpoint_holder = endpoint_holder(cluster, view.list<api::Cluster>(""));
   out.jobs = view.by_index<reconcile::Job>("", children_by_cluster<reconcile::Job>, key);
   out.pods = view.by_index<reconcile::Pod>("", children_by_cluster<reconcile::Pod>, key);

@@ -32,9 +32,12 @@ void machine_changed(const View&, std::string_view, const api::Machine* before, 
   enqueue({m.metadata.name_space, m.spec.cluster_name});
 }
 
-// A Cluster needs to know only whether a MachineSet exists, whether it is being deleted, and whether it has its channel's packages.
+// A Cluster needs to know only whether a MachineSet exists, whether it is being deleted, whether it has its channel's packages, and the
+// phase of its rollout.
 void set_changed(const View&, std::string_view, const api::MachineSet* before, const api::MachineSet* after, const Enqueue& enqueue) {
-  if (before && after && before->metadata.deleting() == after->metadata.deleting() && before->status.channel == after->status.channel)
+  const auto phase = [](const api::MachineSet& s) { return s.status.rollout ? std::optional(s.status.rollout->phase) : std::nullopt; };
+  if (before && after && before->metadata.deleting() == after->metadata.deleting() && before->status.channel == after->status.channel &&
+      phase(*before) == phase(*after))
     return;
   const auto& set = *(after ? after : before);
   enqueue({set.metadata.name_space, set.spec.cluster_name});
@@ -46,8 +49,16 @@ void channel_changed(const View& view, std::string_view, const api::ReleaseChann
     if (channel::follows(*cluster)) enqueue(cluster->metadata.key());
 }
 
-void target_changed(const View& view, std::string_view, const api::BackupTarget*, const api::BackupTarget*, const Enqueue& enqueue) {
-  for (const auto& cluster : view.list<api::Cluster>("")) enqueue(cluster->metadata.key());
+void target_changed(const View& view, std::string_view, const api::BackupTarget* before, const api::BackupTarget* after,
+                    const Enqueue& enqueue) {
+  const auto is_same = [&](std::string_view subject) {
+    const auto *was = backup::find_subject(*before, subject), *is = backup::find_subject(*after, subject);
+    return was && is ? *was == *is : was == is;
+  };
+  const bool concerns_all = !before || !after || before->metadata.generation != after->metadata.generation ||
+                            !(before->metadata.annotations == after->metadata.annotations) || !is_same(api::state_subject);
+  for (const auto& cluster : view.list<api::Cluster>(""))
+    if (concerns_all || !is_same(cluster->metadata.key().str())) enqueue(cluster->metadata.key());
 }
 void restore_changed(const View&, std::string_view, const api::ClusterRestore* before, const api::ClusterRestore* after,
                      const Enqueue& enqueue) {

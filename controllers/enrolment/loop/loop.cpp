@@ -13,6 +13,7 @@
 #include "controllers/common/network.hpp"
 #include "controllers/enrolment/loop/request.hpp"
 #include "controllers/enrolment/plan.hpp"
+#include "controllers/model/members.hpp"
 #include "controllers/model/verdict.hpp"
 #include "reconcile/parse/decode.hpp"
 #include "reconcile/tls/credentials.hpp"
@@ -126,7 +127,7 @@ void read_node(const reconcile::Snapshot& s, const api::Machine& machine, const 
   in.seen = cluster_sight(s, in.connection).seen && s.view.synced<reconcile::Node>(in.connection);
   if (machine.status.host_ref) in.host_ref = machine.status.host_ref->uid;
   if (machine.status.node_ref) in.node_ref = machine.status.node_ref->uid;
-  in.adopted = machine.metadata.annotations.get(api::annotation::adopt_node);
+  in.adopted = adopted_node(machine, in.host.get());
   in.node = s.view.get<reconcile::Node>(in.connection, {}, name);
   in.name_shared = s.view.by_index<api::HostAssignment>(in.connection, assignments_by_node, name).size() > 1;
   const auto api_server = hosts_of_api_server(s, in.connection, cluster);

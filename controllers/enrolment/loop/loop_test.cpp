@@ -215,6 +215,20 @@ TEST_CASE("a host enrols with a one-time token, and can be claimed", "[enrolment
   }
 }
 
+TEST_CASE("a host in endstate-system enrols with one token, and gets one role", "[enrolment]") {
+  Rig r;
+  const std::string system = "endstate-system";
+  r.create<api::Host>(r.meta, system,
+                      {{"metadata", {{"name", "m1"}, {"annotations", {{names::wanted, "w1"}}}}}, {"spec", {{"address", "10.0.0.2"}}}});
+  r.uid = r.object<api::Host>(r.meta, system, "m1")["metadata"]["uid"];
+  r.world.run_for(1min);
+  REQUIRE(r.meta.list(resource_of<reconcile::Secret>, "kube-system").size() == 1);
+  r.number = 1;
+  r.ask(r.meta, "first", r.token_user(r.meta), "endstate:hosts");
+  REQUIRE(r.until([&] { return r.exists<reconcile::RoleBinding>(r.meta, system, names::role(r.uid)); }));
+  CHECK(r.object<reconcile::Role>(r.meta, system, names::role(r.uid))["rules"].size() == 2);
+}
+
 TEST_CASE("simulations with the same seed get the same token, so that a failure can be replayed", "[enrolment]") {
   const auto token_with = [](std::uint64_t seed) {
     Rig r(seed);

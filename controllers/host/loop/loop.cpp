@@ -34,7 +34,7 @@ void read_cluster_of_host(const reconcile::Snapshot& given, HostSnapshot& s) {
   s.seen = cluster_sight(given, connection).seen && is_fresh<api::HostAssignment, reconcile::Node>(given.view, connection);
   if (!s.seen) return;
   s.assignment = given.view.get<api::HostAssignment>(connection, {}, api::identity_of(meta));
-  s.node = given.view.get<reconcile::Node>(connection, {}, meta.name);
+  s.node = given.view.get<reconcile::Node>(connection, {}, node_name_of(*s.host));
 }
 
 std::optional<api::ConsumerRef> last_consumer(const HostSnapshot& s) {

@@ -14,6 +14,7 @@
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/refusals.hpp"
 #include "controllers/model/consent.hpp"
+#include "controllers/model/members.hpp"
 #include "controllers/model/turn.hpp"
 #include "controllers/model/verdict.hpp"
 #include "controllers/repair/loop/alert_book.hpp"
@@ -123,7 +124,7 @@ void read_host(const Snapshot& s, MachineInput& in) {
 }
 
 Text node_name(const MachineInput& in) {
-  if (in.host) return in.host->metadata.name;
+  if (in.host) return node_name_of(*in.host);
   if (in.assignment) return in.assignment->spec.node_name;
   return in.machine->status.host_ref ? in.machine->status.host_ref->name : Text();
 }
@@ -365,6 +366,8 @@ void choose_named_host(const Snapshot& s, MachineInput& in) {
   const auto host = s.view.get<api::Host>("", in.machine->metadata.name_space, pinned);
   if (!host)
     in.no_candidate = "Host " + pinned.str() + " does not exist: create it";
+  else if (!selects(selector, *host) && is_reserved(*host))
+    in.no_candidate = "Host " + pinned.str() + " is reserved: name its label endstate.dev/reserved in the hostSelector, or take it off";
   else if (!selects(selector, *host))
     in.no_candidate = "Host " + pinned.str() + " doesn't match the hostSelector " + std::string(cut(host_selector_text(*selector), 400)) +
                       ": label the Host, or edit the selector";
@@ -431,8 +434,9 @@ void MachineLoop::choose_host(const Snapshot& s, MachineInput& in) const {
   // If a Node with the host's name exists, another host is better. If there is no other, the plan reports why this one can't be used
   // (NodeNameTaken).
   const auto has_node = [&](const Text& name) {
-    const auto node = s.view.get<Node>(in.connection, {}, name);
-    return node && !(in.machine->metadata.annotations.get(api::annotation::adopt_node) == node->metadata.uid.view());
+    const auto host = s.view.get<api::Host>("", name_space, name);
+    const auto node = s.view.get<Node>(in.connection, {}, node_name_of(*host));
+    return node && adopted_node(*in.machine, host.get()) != node->metadata.uid.view();
   };
   const auto pick = [&](const std::function<bool(const Text&)>& refuse) {
     return pool.pick(api::identity_of(in.machine->metadata), group_of(*in.machine), s.now.mono, refuse);
@@ -611,7 +615,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
     choose_host(s, in);
     look_for_namesake(s, in);
   }
-  if (!in.node && in.candidate) in.node = s.view.get<Node>(in.connection, {}, in.candidate->metadata.name);  // an older Node
+  if (!in.node && in.candidate) in.node = s.view.get<Node>(in.connection, {}, node_name_of(*in.candidate));  // an older Node
   if (waits)
     if (const auto pool = pools_.find(key.name_space.view()); pool != pools_.end())
       pool->second.release(api::identity_of(in.machine->metadata));
@@ -653,7 +657,6 @@ void enqueue_consumer(const api::Host* host, const Enqueue& enqueue) {
   if (const auto* claim = claim_of(*host)) enqueue({claim->name_space, claim->name});
 }
 
-// A Node is named like its Host.
 void enqueue_machine_on(const View& view, std::string_view connection, const Text& node, const Enqueue& enqueue) {
   for (const auto& host : view.by_index<api::Host>("", hosts_by_name, node))
     if (may_speak_of(connection, host->metadata.name_space)) enqueue_consumer(host.get(), enqueue);
@@ -764,7 +767,8 @@ bool is_connected(const api::Cluster& c) { return is_true(c.status.conditions, a
 void cluster_changed(const View& view, std::string_view, const api::Cluster* before, const api::Cluster* after, const Enqueue& enqueue) {
   if (before && after && is_paused(*before) == is_paused(*after) && is_connected(*before) == is_connected(*after) &&
       connection_of(*before) == connection_of(*after) && before->spec.cluster_network == after->spec.cluster_network &&
-      before->status.control_plane.addons == after->status.control_plane.addons)
+      before->status.control_plane.addons == after->status.control_plane.addons &&
+      before->spec.control_plane.machine_set_ref == after->spec.control_plane.machine_set_ref)
     return;
   const auto& meta = (after ? after : before)->metadata;
   for (const auto& m : view.by_index<api::Machine>("", machines_by_cluster, meta.key().str())) enqueue(m->metadata.key());

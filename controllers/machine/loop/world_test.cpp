@@ -215,7 +215,7 @@ void TestWorld::agent(const api::Host& host, TestHost& state) {
 }
 
 void TestWorld::kubelet(const api::Host& host, const api::HostAssignment& assignment, TestHost& state) {
-  const std::string name = host.metadata.name.str();
+  const std::string name = node_name_of(host).str();
   const bool installed = assignment.spec.state == api::AssignmentState::active && !assignment.status.packages.empty();
   const auto node = view.get<Node>("", {}, name);
   if (!installed || !state.alive) return;

@@ -52,7 +52,7 @@ void assign_installed(Pass& p, api::HostAssignmentSpec installed, const std::str
   const bool has_that_info =
       reported && a.spec.cluster_info && a.status.cluster_info && a.spec.cluster_info->hash == a.status.cluster_info->hash;
   installed.cluster_info = p.in.cluster_info && !has_that_info ? *p.in.cluster_info : a.spec.cluster_info;
-  installed.node_name = p.in.host->metadata.name;
+  installed.node_name = node_name_of(*p.in.host);
   installed.revision = reported ? a.status.observed_revision : p.machine.status.revision;
   installed.grant_id = grant;
   a.spec = std::move(installed);

@@ -27,7 +27,7 @@ bool is_reboot_done(const api::HostAssignment& a) {
 
 // A Node that is adopted has pods, and its creation doesn't drain it. So its packages wait for the next update.
 bool waits_with_pods(const Pass& p) {
-  return p.machine.metadata.annotations.has(api::annotation::adopt_node) && !p.updating() && !has_failed(p);
+  return (p.machine.metadata.annotations.has(api::annotation::adopt_node) || is_adopted(p)) && !p.updating() && !has_failed(p);
 }
 
 bool package_needs_boot(const api::HostAssignment& a) {

@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include "apis/v1alpha1/identity.hpp"
+#include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
@@ -101,6 +102,7 @@ class Checker {
   // ---- versions ----
 
   Found version_skew() const {
+    if (s_.cluster.member_set == s_.set->metadata.name) return skew_of_members();
     std::size_t checked = 0;
     for (const auto* p : new_) {
       if (!has_skew_policy(*p)) continue;
@@ -108,6 +110,26 @@ class Checker {
       if (auto no = skew(*p)) return *no;
     }
     return {.message = checked == 0 ? "no new kubelet or kube-proxy" : "fits the API server's version " + s_.cluster.version.str()};
+  }
+  // On a member, kubeadm upgrades the API server that its kubelet talks to before the kubelet changes.
+  Found skew_of_members() const {
+    const auto kubeadm = std::ranges::find_if(
+        in_.packages, [&](const auto& p) { return p->spec.package_name == api::kubeadm::package && names(to_, p->metadata.name); });
+    if (kubeadm == in_.packages.end())
+      return failed("the set of a control plane needs the package kubeadm", "MachineSet", s_.set->metadata.name);
+    const auto no = [](const api::MachinePackageVersion& p, const std::string& why) {
+      return failed(named_package(p) + " " + why, "MachinePackageVersion", p.metadata.name);
+    };
+    const auto& version = (*kubeadm)->spec.version;
+    const auto next = parse_version(version), now = parse_version(s_.cluster.version);
+    if (!next) return no(**kubeadm, "has a version that doesn't begin with two numbers: give it Kubernetes' own");
+    if (now && (next->major != now->major || next->minor < now->minor || next->minor > now->minor + 1))
+      return no(**kubeadm, "doesn't follow the control plane's " + s_.cluster.version.str() +
+                               ": it goes up one minor version at a time, and never down");
+    for (const auto* p : new_)
+      if (const auto ours = has_skew_policy(*p) ? parse_version(p->spec.version) : std::nullopt)
+        if (const auto why = skew_text(*ours, *next, version); !why.empty()) return no(*p, why);
+    return {.message = "fits the control plane's version " + s_.cluster.version.str()};
   }
   std::optional<Found> skew(const api::MachinePackageVersion& p) const {
     const auto no = [&](const std::string& why) { return failed(named_package(p) + " " + why, "MachinePackageVersion", p.metadata.name); };

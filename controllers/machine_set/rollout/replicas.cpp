@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "apis/v1alpha1/reasons/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/machine_set/checks/preflight.hpp"
 #include "controllers/machine_set/rollout/delete_order.hpp"
@@ -100,6 +101,12 @@ ReplicasPlan plan_replicas(const MachineSetSnapshot& s, const Revisions& revisio
                            const std::optional<Problem>& blocked, std::int64_t kept, std::size_t room) {
   ReplicasPlan out;
   const auto replicas = api::replicas(s.set->spec);
+  if (s.cluster.member_set == s.set->metadata.name && (replicas % 2 == 0 || replicas > 5 || recreates(s))) {
+    out.problem = Problem{api::reason::quorum_at_risk,
+                          "no machine is created or deleted: the set of a control plane needs 1, 3 or 5 replicas, and a rollout in place",
+                          "MachineSet", s.set->metadata.name};
+    return out;
+  }
   const auto limit = replicas + surge(s, revisions, facts, rollout);
   const auto may_be_made = limit - kept;
   out.missing = std::max<std::int64_t>(0, replicas - facts.live_count());

@@ -74,21 +74,22 @@ spec:
               type: object
               properties:
                 state:
-                  description: "state says what the host does. Active: it runs the Machine with these packages. Released: it removes everything that was installed for the Machine."
+                  description: "state says what the host does. Active: it runs the Machine with these packages. Released: it removes everything that was installed for the Machine. Orphaned: all that goes on running, and the agent forgets it."
                   type: string
                   enum:
                     - Active
                     - Released
+                    - Orphaned
                 machineUID:
                   description: machineUID is the UID of the Machine that the host runs.
                   type: string
                   minLength: 1
                   maxLength: 64
                 nodeName:
-                  description: "nodeName is the name of the Machine's Node. It is the name of the Host."
+                  description: "nodeName is the name of the Machine's Node. It is the Host's name, or its nodeName."
                   type: string
-                  maxLength: 63
-                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                  maxLength: 253
+                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                 revision:
                   description: revision is the revision of the Machine that the packages belong to.
                   type: string

@@ -103,6 +103,11 @@ spec:
                   minLength: 1
                   maxLength: 253
                   pattern: "^([0-9A-Fa-f:.]+|[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)$"
+                nodeName:
+                  description: "nodeName is the name of the Host's Node, for example a name with dots that an adopted Node has. It can't be changed while a Machine uses the Host. Defaults to the name of the Host."
+                  type: string
+                  maxLength: 253
+                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                 hardware:
                   description: hardware describes the hardware of the Host and its location.
                   type: object
@@ -243,6 +248,9 @@ spec:
                     - name
               required:
                 - address
+              x-kubernetes-validations:
+                - rule: "!has(oldSelf.consumerRef) || (has(self.nodeName) ? has(oldSelf.nodeName) && self.nodeName == oldSelf.nodeName : !has(oldSelf.nodeName))"
+                  message: "nodeName can't change while a Machine uses the Host"
             status:
               description: status is the observed state of the Host. It is written by endstate.
               type: object

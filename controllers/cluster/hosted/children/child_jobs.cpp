@@ -78,6 +78,9 @@ ChildObject job_policy(const Site& s) {
 std::vector<std::string> etcdctl(const Site& s, const std::vector<std::int64_t>& members, std::vector<std::string> words) {
   std::string endpoints;
   for (const auto i : members) endpoints += (endpoints.empty() ? "" : ",") + s.client_url(i);
+  return etcdctl_at(endpoints, std::move(words));
+}
+std::vector<std::string> etcdctl_at(const std::string& endpoints, std::vector<std::string> words) {
   std::vector<std::string> out{"etcdctl", "--endpoints=" + endpoints, "--cacert=" + key_path("etcd-ca.crt"),
                                "--cert=" + key_path("etcd-client.crt"), "--key=" + key_path("etcd-client.key")};
   for (auto& w : words) out.push_back(std::move(w));

@@ -31,5 +31,6 @@ ChildObject job_policy(const Site& site);  // NetworkPolicy: the Jobs reach etcd
 
 // The command line of etcdctl as a client of these members, given by their ordinals.
 std::vector<std::string> etcdctl(const Site& site, const std::vector<std::int64_t>& members, std::vector<std::string> words);
+std::vector<std::string> etcdctl_at(const std::string& endpoints, std::vector<std::string> words);
 
 }  // namespace endstate::cluster

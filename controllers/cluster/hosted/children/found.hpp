@@ -75,8 +75,9 @@ struct HostedFacts {
   std::map<std::string, SettingsSource, std::less<>> settings{};  // by the id of their query; absent: there is no answer yet
   std::optional<EncryptionState> encryption{};                    // absent: its Secret is missing, or can't be read
   RewriteFacts rewrite{};
-  backup::BackupCover backups{};            // also of an External Cluster
-  Ref<v1alpha1::ClusterRestore> restore{};  // the one that runs; null: none
+  std::vector<Ref<reconcile::PersistentVolumeClaim>> lost_volumes{};  // those on the disk of a Node that was deleted
+  backup::BackupCover backups{};                                      // also of an External Cluster
+  Ref<v1alpha1::ClusterRestore> restore{};                            // the one that runs; null: none
 };
 
 // Returns whether a restore decides which parts run. Nothing else is changed in the meantime.

@@ -1,0 +1,86 @@
+#include "controllers/guard/quorum.hpp"
+
+#include <algorithm>
+
+#include "apis/v1alpha1/identity.hpp"
+#include "apis/v1alpha1/reasons/kubeadm.hpp"
+#include "controllers/model/members.hpp"
+#include "controllers/model/verdict.hpp"
+
+namespace endstate::guard {
+namespace {
+
+using Voter = GuardedFleet::Member;
+
+bool is_healthy_voter(const v1alpha1::Machine& m) {
+  const auto causes = verdict_of(m).causes;
+  return reconcile::is_true(m.status.conditions, v1alpha1::kubeadm::member_healthy) && !causes.has(MachineCause::unreachable) &&
+         !causes.has(MachineCause::out_of_sight) && !causes.has(MachineCause::finishes_late);
+}
+
+// A silent agent alone proves nothing, and neither does a silent kubelet: etcd runs without both.
+bool is_broken_voter(const v1alpha1::Machine& m) {
+  const auto causes = verdict_of(m).causes;
+  return reconcile::is_false(m.status.conditions, v1alpha1::kubeadm::member_healthy) ||
+         (causes.has(MachineCause::unreachable) && causes.has(MachineCause::agent_silent));
+}
+
+bool is_worked_on(const Account& account, const Voter& voter) {
+  return account.has_permit(v1alpha1::identity_of(voter.machine->metadata)) ||
+         (voter.lock && voter.lock->operation != v1alpha1::BudgetOperation::close_scheduling);
+}
+
+// A Machine that has a Host may have joined etcd, also if its creation has failed.
+std::vector<const Voter*> other_voters(const Account& account, const Voter& subject) {
+  std::vector<const Voter*> out;
+  account.fleet().each([&](const Voter& v) {
+    if (&v != &subject && is_member(*v.machine, account.fleet().member_set()) && (v.machine->status.host_ref || is_worked_on(account, v)))
+      out.push_back(&v);
+  });
+  std::ranges::sort(out, {}, [](const Voter* v) { return v->machine->metadata.name.view(); });
+  return out;
+}
+
+std::string quorum_problem(const Account& account, const Voter& subject, std::string_view operation) {
+  namespace op = v1alpha1::operation;
+  const auto others = other_voters(account, subject);
+  const auto named = [](const Voter* v) { return "member " + v->machine->metadata.name.str(); };
+  for (const auto* v : others)
+    if (is_worked_on(account, *v)) return named(v) + " is being changed, and only one may be at a time";
+  const bool is_broken = is_broken_voter(*subject.machine);
+  if (operation == op::machine_delete || operation == op::machine_reinstall) {
+    const auto stays = [&](const Voter* v) { return v->in_service && (v->wanted || is_broken); };
+    if (subject.in_service && std::ranges::none_of(others, stays))
+      return "no other member would be left with etcd's data; to stop managing the control plane, run kubectl endstate adopt --undo";
+  }
+  if (is_broken) return {};
+  for (const auto* v : others)
+    if (!is_healthy_voter(*v->machine)) return named(v) + " isn't known to be healthy: repair or delete it first";
+  if (others.size() == 1 && subject.in_service && operation != op::machine_delete)
+    return "the control plane has two members, and etcd needs both: add a third first";
+  return {};
+}
+
+}  // namespace
+
+std::optional<reconcile::Refused> against_quorum(const Account& account, const reconcile::PermitRequest& request) {
+  namespace op = v1alpha1::operation;
+  const auto& fleet = account.fleet();
+  const auto* subject = fleet.member_set().empty() ? nullptr : fleet.find(request.subject_uid);
+  if (subject == nullptr || !is_member(*subject->machine, fleet.member_set()) || !request.operation.view().starts_with("Machine"))
+    return std::nullopt;
+  const auto& machine = *subject->machine;
+  const bool is_assigned_again = request.operation == op::machine_create && subject->in_service;
+  if (is_assigned_again ||
+      (request.operation == op::machine_delete && is_given_back(machine, fleet.member_set(), fleet.is_cluster_deleted())))
+    return std::nullopt;
+  auto problem = quorum_problem(account, *subject, request.operation.view());
+  if (problem.empty()) return std::nullopt;
+  return reconcile::Refused{.kind = "Cluster",
+                            .name = request.cluster.name,
+                            .reason = v1alpha1::reason::quorum_at_risk,
+                            .message = std::move(problem),
+                            .retry_after = soon};
+}
+
+}  // namespace endstate::guard
