@@ -11,6 +11,7 @@
 #include "src/agent/identity/enrolment.hpp"
 #include "src/agent/linux_host.hpp"
 #include "src/agent/options.hpp"
+#include "src/agent/seed_command.hpp"
 #include "src/agent/services/process_services.hpp"
 #include "src/agent/services/systemd.hpp"
 #include "src/agent/services/watchdog.hpp"
@@ -176,6 +177,7 @@ int run(const AgentCommandLine& options, bool& begins_again) {
     log(reconcile::Level::warning, "an option in the file of --config is not known to this version of the agent, and is ignored",
         {{"option", name}});
   if (!options.enrol.empty()) return enrol_command(options, log);
+  if (!options.seed.empty()) return seed_command(options, log);
   std::optional<reconcile::Credentials> credentials;
   if (!options.kubeconfig.empty()) {
     auto read = reconcile::default_credentials(options.kubeconfig, options.context);

@@ -58,6 +58,8 @@ std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* con
   utsname machine{};
   if (::uname(&machine) == 0) c.engine.arch = goarch(machine.machine);
   CLI::App app("Installs on this host what its HostAssignment says, repairs drift, and reports.", "endstate-agent");
+  app.add_option("--seed", c.seed, "Installs the packages of the HostAssignment's spec in this file, for a new cluster, and exits")
+      ->check(CLI::ExistingFile);
   app.set_version_flag("--version", std::string(version));
   app.set_config("--config", "", "A file with these options, one a line: host-uid = \"...\"");
   app.config_formatter(std::make_shared<OptionsFile>(app, c.unknown_options));

@@ -80,6 +80,7 @@ class Changing {
     for (const auto* manifest : all_) {
       auto spec = spec_of(*manifest);
       if (!spec || !spec->service || (to_ != nullptr && spec_.service && spec_.service->unit == spec->service->unit)) continue;
+      if (record_.attempt->work == Work::revert && names_only(*spec)) continue;
       auto unit = host_.unit(spec->service->unit.str());
       if (!unit) return fail(unit.error());
       const bool runs = unit->state == UnitState::active || unit->state == UnitState::starting || unit->state == UnitState::stopping;

@@ -4,6 +4,7 @@
 
 #include "src/agent/converge/attempt.hpp"
 #include "src/agent/converge/attempt_runner.hpp"
+#include "src/agent/converge/give_back.hpp"
 #include "src/agent/converge/plan.hpp"
 #include "src/agent/converge/report.hpp"
 #include "src/agent/types/reasons.hpp"
@@ -144,6 +145,9 @@ Round Engine::round(const std::optional<Order>& order, Now now, const SecretCont
   out.plan = plan({.now = now, .journal = state_.journal, .target = target, .seen = *seen, .memory = state_.memory});
   const auto& host_conditions = health_.look(package_units(*seen, target), now);
   out.plan.conditions.insert(out.plan.conditions.end(), host_conditions.begin(), host_conditions.end());
+  if (const auto& member = member_.look(now.mono, has_worked_ && !out.plan.step); member && !target.wipe)
+    out.plan.conditions.push_back(*member);
+  has_worked_ = out.plan.step.has_value();
   if (auto rules = downloads_report(settings_.sources); rules && !target.wipe) out.plan.conditions.push_back(std::move(*rules));
   if (!out.not_understood.empty()) {
     reconcile::Condition c;
@@ -192,6 +196,7 @@ Result<void> Engine::perform(const ConvergeStep& step, const HostTarget& target,
     case Do::sweep: return sweep(step);
     case Do::reserve: return state_.host.write(state_path("reserve"), std::string(settings_.reserve, '\0'), 0600);
     case Do::request: return request(step, seen, now);
+    case Do::leave: return leave(step, seen);
     case Do::forget: return forget();
     case Do::check_boot: return AttemptRunner(state_, seen, now, out).check_after_boot(*target.find(step.slot));
   }
@@ -237,6 +242,13 @@ Result<void> Engine::sweep(const ConvergeStep& step) {
   for (const auto& path : step.paths)
     if (auto gone = state_.host.remove_tree(state_path(path)); !gone) return gone;
   return {};
+}
+
+Result<void> Engine::leave(const ConvergeStep& step, const Seen& seen) {
+  auto next = state_.journal;
+  if (auto left = leave_installed(state_.host, *find_slot(next, step.slot), seen); !left) return left;
+  std::erase_if(next.slots, [&](const SlotRecord& r) { return r.slot == step.slot; });
+  return state_.save(next);
 }
 
 // When nothing of the machine is left on the disk, the agent forgets which machine owns the disk and marks a running wipe request as done.

@@ -12,6 +12,7 @@
 #include "src/agent/converge/round.hpp"
 #include "src/agent/converge/stage.hpp"
 #include "src/agent/health/health.hpp"
+#include "src/agent/health/member.hpp"
 
 namespace endstate::agent {
 
@@ -42,6 +43,7 @@ class Engine {
   Result<void> prepare(const ConvergeStep& step, const HostTarget& target, const Seen& seen);
   Result<void> abandon(const ConvergeStep& step, Round& out);
   Result<void> sweep(const ConvergeStep& step);
+  Result<void> leave(const ConvergeStep& step, const Seen& seen);
   Result<void> forget();
   void remember(const std::string& who, const Error& error, Now now);
 
@@ -60,7 +62,8 @@ class Engine {
   EngineSettings settings_;
   Observer observer_;
   HealthMonitor health_;
-  bool loaded_ = false;
+  MemberWatch member_{state_.host};
+  bool loaded_ = false, has_worked_ = false;
   static constexpr std::int64_t not_measured = INT64_MIN;
   std::atomic<std::int64_t> clock_ahead_{not_measured};  // milliseconds
 };

@@ -43,7 +43,7 @@ struct SlotMemory {
 };
 using Memory = std::map<std::string, SlotMemory, std::less<>>;
 
-enum class Do : std::uint8_t { fetch, prefetch, stage, begin, drop, phase, sweep, reserve, request, forget, abandon, check_boot };
+enum class Do : std::uint8_t { fetch, prefetch, stage, begin, drop, phase, sweep, reserve, request, forget, abandon, check_boot, leave };
 struct ConvergeStep {
   Do what{};
   Text slot{};

@@ -65,7 +65,9 @@ class Planning {
     const auto& a = *record.attempt;
     const bool forward = a.work == Work::install || a.work == Work::update;
     const auto* t = is_wiping(in_) ? nullptr : in_.target.find(record.slot);
-    if (t == nullptr && a.work != Work::remove) return begin(record.slot, Work::remove, {}, {}, true, "it is not wanted any more");
+    if (in_.target.keeps && forward && a.phase == InstallPhase::prepare) return drop(record, "the node is given back");
+    if (t == nullptr && a.work != Work::remove && !in_.target.keeps)
+      return begin(record.slot, Work::remove, {}, {}, true, "it is not wanted any more");
     const bool superseded = t != nullptr && manifest_key(in_, a.to) != t->key;
     if (superseded && forward && a.phase == InstallPhase::prepare) return drop(record, "another version is wanted");
     if (superseded && forward) return begin(record.slot, Work::revert, record.good, {}, true, "another version is wanted");
@@ -126,7 +128,7 @@ class Planning {
   // ---- removing ----
 
   std::optional<ConvergeStep> wipe() {
-    if (!in_.journal.slots.empty()) return remove(in_.journal.slots.back());
+    if (!in_.journal.slots.empty()) return in_.target.keeps ? leave(in_.journal.slots.back()) : remove(in_.journal.slots.back());
     const bool owned = !in_.journal.machine_uid.empty();
     const bool asked = std::any_of(in_.journal.requests.begin(), in_.journal.requests.end(), is_running_wipe);
     if (owned || asked) return ConvergeStep{.what = Do::forget, .why = "nothing is left"};
@@ -142,6 +144,11 @@ class Planning {
   std::optional<ConvergeStep> remove(const SlotRecord& record) {
     if (waits(record.slot)) return std::nullopt;
     return begin(record.slot, Work::remove, {}, {}, true, "it is not wanted any more");
+  }
+
+  std::optional<ConvergeStep> leave(const SlotRecord& record) {
+    if (waits(record.slot)) return std::nullopt;
+    return ConvergeStep{.what = Do::leave, .slot = record.slot, .why = "the node is given back"};
   }
 
   // ---- installing ----
@@ -212,8 +219,8 @@ class Planning {
       if (to.empty() || !unmet_requirement(in_, t).empty() || waits(t.slot)) continue;
       const auto* record = find_slot(in_.journal, t.slot);
       const bool fresh = record == nullptr || record->good.empty();
-      return begin(t.slot, fresh ? Work::install : Work::update, to, t.order, fresh || generations_differ(in_.seen, record->good, to),
-                   t.version.name.str());
+      const bool restart = fresh ? !names_only(t.spec) : generations_differ(in_.seen, record->good, to);
+      return begin(t.slot, fresh ? Work::install : Work::update, to, t.order, restart, t.version.name.str());
     }
     return std::nullopt;
   }

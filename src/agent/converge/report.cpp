@@ -165,8 +165,8 @@ void prefetch_condition(const ConvergeInput& in, ConvergePlan& out) {
 // The simulator's hosts report the same. If there is no slot for the runtime, it is ready when all packages run. If there is none for the
 // network, it is ready with the runtime.
 void conditions(const ConvergeInput& in, ConvergePlan& out) {
-  if (in.journal.order->spec.state == api::AssignmentState::released) {
-    if (in.journal.slots.empty() && in.journal.machine_uid.empty())
+  if (has_ended(in.journal.order->spec.state)) {
+    if (in.journal.slots.empty() && in.journal.machine_uid.empty() && !in.target.keeps)
       out.conditions.push_back(condition("Wiped", true, "Released", "nothing of the machine is left on the host"));
     return;
   }

@@ -114,7 +114,13 @@ std::vector<Validity> Kubelet::validities() const {
   std::vector<Validity> all;
   for (const auto name : certificates)
     if (const auto valid = validity_of(read(pki_path(name)).value_or(""))) all.push_back(*valid);
+  if (const auto valid = validity_of(read("/etc/kubernetes/pki/apiserver.crt").value_or(""))) all.push_back(*valid);
   return all;
+}
+
+bool Kubelet::is_kubeadms() const {
+  const auto has = [&](const std::string& path) { return host_.look(path).value_or(std::nullopt).has_value(); };
+  return has("/etc/kubernetes/kubelet.conf") && !has(std::string(kubeconfig));
 }
 
 Result<std::vector<std::string>> Kubelet::of_others(const std::string& wanted, const std::string& ca) const {
@@ -153,6 +159,7 @@ Result<void> Kubelet::put_back(const std::vector<std::string>& names) {
 }
 
 Result<void> Kubelet::forget() {
+  if (is_kubeadms()) return {};
   for (const auto name : certificates)
     for (const auto& path : {pki_path(name), pki_path(name).append(before_suffix)})
       if (auto gone = host_.remove(path); !gone) return gone;
@@ -171,6 +178,7 @@ Result<bool> Kubelet::is_of(const Server& server) const {
 // util/certificate/certificate_store.go). A file with a key and no certificate belongs to a request. It must be deleted, too, because the
 // certificate that was signed for it is no secret.
 Result<void> Kubelet::forget(const Server& server) {
+  if (is_kubeadms()) return {};
   const std::string folder(pki.substr(0, pki.size() - 1));
   const auto leads = is_of(server);
   if (!leads) return fail(leads.error());
@@ -192,6 +200,7 @@ Result<void> Kubelet::forget(const Server& server) {
 }
 
 Result<void> restart_kubelet(HostSystem& host, const Journal& journal) {
+  if (Kubelet(host).is_kubeadms()) return {};
   std::string unit = "kubelet.service";
   if (journal.order)
     for (const auto& package : journal.order->spec.packages) {

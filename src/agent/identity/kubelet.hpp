@@ -2,6 +2,8 @@
 // (identity.hpp) and then writes its own kubeconfig. It never writes that again while its certificate is valid (k8s.io/kubernetes
 // pkg/kubelet/certificate/bootstrap/bootstrap.go), so the agent must change it when the server changes.
 //
+// A kubelet that kubeadm has set up has another kubeconfig. Its credentials are never deleted, and it isn't restarted for a new server.
+//
 // If a call was interrupted at any point, it can be repeated.
 #pragma once
 #include <string>
@@ -25,7 +27,8 @@ class Kubelet {
   // Returns the SHA-256 of each CA that signed one of its certificates. "unknown": the CA is not in `ca`, or a certificate was put aside
   // and there is no new one yet. Empty: the kubelet never had a certificate.
   Result<std::vector<std::string>> issuers(const std::string& ca) const;
-  std::vector<Validity> validities() const;  // of those of its certificates that can be read
+  std::vector<Validity> validities() const;  // of those of its certificates that can be read, and of kubeadm's API server on this host
+  bool is_kubeadms() const;
   // Returns its certificates that were not signed by `issuer`.
   Result<std::vector<std::string>> of_others(const std::string& issuer, const std::string& ca) const;
   Result<void> put_aside(const std::vector<std::string>& names);  // renames them, so that the kubelet requests new ones when it starts

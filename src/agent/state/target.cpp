@@ -246,7 +246,8 @@ std::optional<TargetSlot> target_again(const PackageManifest& manifest, const Or
 HostTarget target_of(const Order& order, std::string_view machine_uid, std::string_view arch, std::string_view resolv_conf) {
   HostTarget target{.arch = std::string(arch)};
   const bool other = !machine_uid.empty() && order.spec.machine_uid != machine_uid;
-  target.wipe = order.spec.state == api::AssignmentState::released || other;
+  target.wipe = has_ended(order.spec.state) || other;
+  target.keeps = order.spec.state == api::AssignmentState::orphaned;
   if (target.wipe) return target;
   const auto variables = variables_of(order.spec, arch, resolv_conf);
   if (!order.spec.files.empty()) target.slots.push_back(machine_files(order, variables));

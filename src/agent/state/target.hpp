@@ -33,8 +33,9 @@ api::Artifact patches_as_artifact(const Text& uid);
 using SecretContents = std::map<std::string, std::string, std::less<>>;  // by the keys of apis/v1alpha1/secret_files.hpp
 
 struct HostTarget {
-  std::string arch;   // GOARCH of this machine
-  bool wipe = false;  // remove everything: the host was released, or its disk belongs to another Machine
+  std::string arch;    // GOARCH of this machine
+  bool wipe = false;   // remove everything: the host was released, or its disk belongs to another Machine
+  bool keeps = false;  // with `wipe`: the node is given back, so the packages are only forgotten
   std::vector<TargetSlot> slots;
   std::vector<api::Artifact> prefetch;      // artifacts for this machine's architecture that will be needed later
   const SecretContents* secrets = nullptr;  // for staging only

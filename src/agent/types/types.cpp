@@ -11,6 +11,11 @@ bool precedes(const Order& order, const Order& other) {
   return is_earlier(age_of(order), age_of(other));
 }
 
+bool names_only(const api::MachinePackageVersionSpec& spec) {
+  return spec.service && spec.service->content.empty() && !spec.install && spec.files.empty() && spec.sysctls.empty() &&
+         spec.kernel_modules.empty() && spec.restarts.empty();
+}
+
 SlotRecord* find_slot(Journal& journal, std::string_view slot) {
   const auto at = std::find_if(journal.slots.begin(), journal.slots.end(), [&](const SlotRecord& r) { return r.slot == slot; });
   return at == journal.slots.end() ? nullptr : &*at;

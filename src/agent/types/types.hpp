@@ -115,6 +115,9 @@ consteval auto describe(const PackageManifest*) {
                 field<&S::patches>("patches", "patches is set for the method Distribution."));
 }
 
+// Returns whether a package only names a service that the host has. Neither its installation nor the failure of that touches the service.
+bool names_only(const api::MachinePackageVersionSpec& spec);
+
 // ---- journal ----
 
 // The last HostAssignment that the agent accepted: the desired state of the host, also while no API server answers.
