@@ -208,11 +208,14 @@ TEST_CASE("etcdutl comes from the package, else in etcd's version, else from etc
 }
 
 TEST_CASE("a control plane on machines is backed up from a ready member, with the images of its static pods", "[backup]") {
-  const auto pod = [](const std::string& component, const std::string& address, const char* ready, bool is_mirror = true) {
-    return nlohmann::json{
-        {"metadata", {{"labels", {{"component", component}}}, {"annotations", {{is_mirror ? "kubernetes.io/config.mirror" : "x", "1"}}}}},
-        {"spec", {{"containers", {{{"name", component}, {"image", component + (is_mirror ? ":real" : ":planted")}}}}}},
-        {"status", {{"phase", "Running"}, {"podIP", address}, {"conditions", {{{"type", "Ready"}, {"status", ready}}}}}}};
+  const auto pod = [](const std::string& component, const char* address, bool is_ready, bool is_mirror = true) {
+    reconcile::Pod out;
+    out.metadata.labels.set("component", component);
+    if (is_mirror) out.metadata.annotations.set("kubernetes.io/config.mirror", "1");
+    out.spec.containers = {{.image = reconcile::Text(component + (is_mirror ? ":real" : ":planted"))}};
+    out.status.pod_ip = address;
+    if (is_ready) out.status.conditions = {{.type = "Ready", .status = reconcile::ConditionStatus::true_}};
+    return out;
   };
   Site site;
   site.clusters[0].spec.control_plane.type = api::ControlPlaneType::machines;
@@ -222,13 +225,13 @@ TEST_CASE("a control plane on machines is backed up from a ready member, with th
   CHECK(site.begun["backup prod/c0"] == 0);
   CHECK(plan_in_full(site.s).plan.queries.size() == 1);
 
-  auto pods = nlohmann::json::array({pod("kube-apiserver", "10.0.0.1", "True"), pod("etcd", "10.0.0.1", "False")});
-  const auto answer = [&] { site.s.static_pods.insert_or_assign("prod/c0", read_static_pods(nlohmann::json{{"items", pods}}.dump())); };
+  std::vector pods{pod("kube-apiserver", "10.0.0.1", true), pod("etcd", "10.0.0.1", false)};
+  const auto answer = [&] { site.s.static_pods.insert_or_assign("prod/c0", read_static_pods(reconcile::PodList{.items = pods})); };
   answer();
   site.run_for(10s);
   CHECK_THAT(site.proof().message.str(), Catch::Contains("no member of its control plane is ready"));
 
-  pods.insert(pods.end(), {pod("etcd", "10.0.0.2", "True"), pod("etcd", "10.0.0.9", "True", false)});
+  pods.insert(pods.end(), {pod("etcd", "10.0.0.2", true), pod("etcd", "10.0.0.9", true, false)});
   answer();
   site.s.now += backup_retry;
   site.pass();

@@ -2,7 +2,6 @@
 
 #include "controllers/cluster/etcd/members.hpp"
 #include "controllers/common/machine_state.hpp"
-#include "reconcile/parse/decode.hpp"
 
 namespace endstate::backup {
 
@@ -14,10 +13,8 @@ reconcile::Query static_pods_query(const v1alpha1::Cluster& cluster) {
           .query = "labelSelector=tier%3Dcontrol-plane"};
 }
 
-reconcile::Result<StaticPods> read_static_pods(const reconcile::Result<std::string>& answer) {
+reconcile::Result<StaticPods> read_static_pods(const reconcile::Result<reconcile::PodList>& pods) {
   using reconcile::Code, reconcile::fail;
-  reconcile::Pool pool;
-  const auto pods = answer ? reconcile::decode<reconcile::PodList>(*answer, pool) : fail(answer.error());
   if (!pods) return fail(Code::unavailable, "the pods of its control plane can't be listed: " + pods.error().message);
   StaticPods out;
   auto& components = out.package.spec.components;

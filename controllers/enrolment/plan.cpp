@@ -23,6 +23,13 @@ bool has_other_secret_files(const EnrolmentInput& in) {
   return in.cluster_role && in.cluster_role->metadata.annotations.get(api::secret_files::copied) != secret_files_hash(in);
 }
 
+bool has_certificate(const EnrolmentInput& in) {
+  return std::any_of(in.requests.begin(), in.requests.end(), [&](const EnrolmentRequest& r) {
+    return r.connection == in.connection && is_issued(*r.object) && r.facts &&
+           std::find(r.facts->organizations.begin(), r.facts->organizations.end(), names::agents_group) != r.facts->organizations.end();
+  });
+}
+
 class EnrolmentPlanner {
  public:
   explicit EnrolmentPlanner(const EnrolmentInput& in)
@@ -236,7 +243,7 @@ class EnrolmentPlanner {
     }
     if (!own && is_outdated(*secret)) return replace(*secret, "the host may need the present address of its cluster, and a valid token");
     if (!own && in_.silent_since && now_ < long_silence()) out_.again(long_silence() - now_);
-    const bool issued = own ? has_certificate() : is_used(secret, in_.connection);
+    const bool issued = own ? has_certificate(in_) : is_used(secret, in_.connection);
     if (issued && !own) {
       if (is_spent(*secret) && is_published(*secret)) {
         out_.act(withdraw_token(*secret, in_.connection, 1));
@@ -258,12 +265,6 @@ class EnrolmentPlanner {
       beside_host(copy_hand_over(host_, secret, 1));
     }
     out_.act(mark_published(secret, 2));
-  }
-  bool has_certificate() const {
-    return std::any_of(in_.requests.begin(), in_.requests.end(), [&](const EnrolmentRequest& r) {
-      return r.connection == in_.connection && is_issued(*r.object) && r.facts &&
-             std::find(r.facts->organizations.begin(), r.facts->organizations.end(), names::agents_group) != r.facts->organizations.end();
-    });
   }
   void show_joined(bool issued) {
     if (issued || has_reported(in_))

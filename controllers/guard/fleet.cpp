@@ -148,8 +148,7 @@ void GuardedFleet::remove_machine(const Text& uid) {
 }
 
 void GuardedFleet::refresh(const Text& uid) {
-  const auto at = members_.find(uid);
-  if (at != members_.end()) put(Ref<api::Machine>(at->second.machine));
+  if (const auto* member = find(uid)) put(Ref<api::Machine>(member->machine));
 }
 
 void GuardedFleet::put(const api::Host& host) {

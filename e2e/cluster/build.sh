@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# build.sh [conformance | vet]: what `make cluster` is made of, into .cache/cluster. A second call does nothing.
+# build.sh [conformance | kubeadm | vet]: what `make cluster` is made of, into .cache/cluster. A second call does nothing.
 #
 #   bin/      programs that no package registry has, from programs/go.mod; Kubernetes and etcd are those of e2e/kubernetes/build.sh.
 #             conformance: also Kubernetes' e2e.test, ginkgo, and the programs of the suite's images. vet: `go vet` on our own
 #   server/   a bare Debian with systemd and sshd: the disk of a new server
+#   member/   kubeadm: the same with curl and keepalived, for e2e/kubeadm
 #   tools/    a Debian with the registry, the file server, and what images take from Debian's packages; so none of it is installed here
 set -euo pipefail
 # shellcheck source=hack/lib.sh
@@ -60,12 +61,19 @@ build_conformance() {
   compile sample-apiserver k8s.io/sample-apiserver "$(kubernetes_flags)"
 }
 
+build_kubeadm() {
+  "$ROOT/e2e/kubernetes/build.sh" kubeadm
+  debian_tree "$ROOT/.cache/cluster/member" "$bare,curl,keepalived"
+  module=$ROOT/e2e/cluster/local-path unoptimized=k8s.io compile local-path-provisioner github.com/rancher/local-path-provisioner
+}
+
+bare=systemd,systemd-sysv,dbus,iproute2,iptables,kmod,procps,openssh-server,ca-certificates
 exec 9>"$bin/.lock"
 flock -w 3600 9 || fail "another build of the cluster's programs doesn't end"
 for list in hosted hosts cluster; do "$ROOT/hack/setup.sh" --packages "$ROOT/hack/packages-$list.txt"; done
 "$ROOT/e2e/hosted/build.sh"
 "$ROOT/e2e/kubernetes/build.sh" previous-node
-debian_tree "$ROOT/.cache/cluster/server" systemd,systemd-sysv,dbus,iproute2,iptables,kmod,procps,openssh-server,ca-certificates
+debian_tree "$ROOT/.cache/cluster/server" "$bare"
 debian_tree "$ROOT/.cache/cluster/tools" \
   docker-registry,nginx-light,apache2-bin,bind9-dnsutils,curl,netcat-openbsd,iproute2,iptables,nftables,ipset,conntrack,busybox-static
 go=(env CGO_ENABLED=0 GOTOOLCHAIN=local GOWORK=off GOGC=800 "$("$ROOT/e2e/kubernetes/go.sh")")
@@ -73,6 +81,7 @@ build_cluster
 case ${1:-} in
   '') ;;
   conformance) build_conformance ;;
+  kubeadm) build_kubeadm ;;
   vet) "${go[@]}" -C "$module" vet -trimpath '-gcflags=k8s.io/...=-l' ./... ;;
-  *) fail "build.sh [conformance | vet], not '$1'" ;;
+  *) fail "build.sh [conformance | kubeadm | vet], not '$1'" ;;
 esac

@@ -22,7 +22,7 @@ install_system() {
 }
 install_server() {
   local disk=$hosts/$1
-  install_system "$1" "$cache/server" bookworm root
+  install_system "$1" "${server_tree:-$cache/server}" bookworm root
   # The drop-ins are for what a machine within a machine lacks: the capability CAP_SYS_RESOURCE, a disk of its own, and perhaps cgroup v2.
   install -D /dev/stdin "$disk/etc/containerd/conf.d/nested.toml" <<'TOML'
 version = 3
@@ -72,7 +72,7 @@ start_servers() {
 }
 stop_servers() {
   local name
-  for name in "${servers[@]}"; do host_off "$name"; done
+  for name in h{2..8}; do host_off "$name"; done # those of e2e/kubeadm, too
   vm_off
   rm -rf "${hosts:?}"
 }

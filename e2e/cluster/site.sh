@@ -86,7 +86,7 @@ publish_file() {
   [[ ! -f $sums || $sums -ot $4/kubelet || $sums -ot $cache/bin/containerd || $sums -ot $cache/bin/portmap ]] || return 0
   mkdir -p "${file%/*}" "${sums%/*}"
   case $key in
-    kubelet) cp "$4/kubelet" "$file" ;;
+    kubelet | kubeadm) cp "$4/$key" "$file" ;;
     runc) cp /usr/sbin/runc "$file" ;;
     containerd) tar -C "$cache" --mtime=@0 -I 'gzip -1n' -cf "$file" --no-recursion bin bin/{containerd,containerd-shim-runc-v2,ctr} ;;
     cni-plugins) tar --sort=name -I 'gzip -1n' -cf "$file" -C "$cache/bin" portmap --exclude ./portmap -C /usr/lib/cni . ;;
@@ -94,7 +94,7 @@ publish_file() {
   esac
   sum=$(digest <"$file")
   case $key in
-    kubelet) printf '%s' "$sum" ;;
+    kubelet | kubeadm) printf '%s' "$sum" ;;
     runc) printf -- '-----BEGIN PGP SIGNED MESSAGE-----\nHash: SHA256\n\n%s  %s\n-----BEGIN PGP SIGNATURE-----\n' "$sum" "${file##*/}" ;;
     *) printf '%s  %s\n' "$sum" "${file##*/}" ;;
   esac >"$sums"

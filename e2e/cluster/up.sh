@@ -33,7 +33,8 @@ start_meta_cluster
 start_servers
 say "the servers ${servers[*]} are up, with nothing but systemd and sshd"
 
-run_commands README.md || fail "a command has failed. All is left running: the logs are in $RUN_DIR, and 'make down' stops it"
+run_commands README.md "With a cluster that you have" ||
+  fail "a command has failed. All is left running: the logs are in $RUN_DIR, and 'make down' stops it"
 "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" kubeconfig cluster/prod --output "$RUN_DIR/prod.kubeconfig"
 cat <<TEXT
 

@@ -8,6 +8,7 @@
 #   node            kubelet and kube-proxy, for tests with real pods
 #   previous        the programs of the control plane in the minor version before, in .cache/kubernetes/bin/previous
 #   previous-node   kubelet and kube-proxy of that version
+#   kubeadm         of both versions
 #   newest          all five programs of the newest minor version and of the one before it, in bin/newest and bin/before-newest
 #   policy          kube-router, which enforces NetworkPolicies
 #
@@ -124,6 +125,10 @@ build_target() {
     node) build_kubernetes "$here" kubelet kube-proxy ;;
     previous) bin=$bin/previous build_kubernetes "$here/previous" kube-apiserver kube-controller-manager kube-scheduler ;;
     previous-node) bin=$bin/previous build_kubernetes "$here/previous" kubelet kube-proxy ;;
+    kubeadm)
+      build_kubernetes "$here" kubeadm
+      bin=$bin/previous build_kubernetes "$here/previous" kubeadm
+      ;;
     newest)
       for minor in newest before-newest; do
         mkdir -p "$bin/$minor"
@@ -132,7 +137,7 @@ build_target() {
       ;;
     policy) build kube-router "$here/kube-router" github.com/cloudnativelabs/kube-router/v2/cmd/kube-router '' ;;
     helm) build helm "$here/helm" helm.sh/helm/v3/cmd/helm "$(helm_flags)" ;;
-    *) fail "build.sh knows etcd, kubernetes, helm, node, previous, previous-node, newest and policy, not '$1'" ;;
+    *) fail "build.sh knows etcd, kubernetes, helm, node, previous, previous-node, kubeadm, newest and policy, not '$1'" ;;
   esac
 }
 
@@ -148,6 +153,7 @@ given_ready() {
     node) set -- kubelet kube-proxy ;;
     previous) set -- previous/{kube-apiserver,kube-controller-manager,kube-scheduler} ;;
     previous-node) set -- previous/{kubelet,kube-proxy} ;;
+    kubeadm) set -- kubeadm previous/kubeadm ;;
     newest) set -- {before-,}newest/{kube-apiserver,kube-controller-manager,kube-scheduler,kube-proxy,kubelet} ;;
     policy) set -- kube-router ;;
   esac

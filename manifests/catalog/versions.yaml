@@ -43,6 +43,16 @@ files:
   version: ${catalog.version.kubernetes}
   url: https://dl.k8s.io/release/v${catalog.version.kubernetes}/bin/linux/${catalog.arch}/kubelet
   checksumSuffix: .sha256
+# With --layout kubeadm.
+kubeadmFiles:
+- key: kubeadm
+  version: ${catalog.version.kubernetes}
+  url: https://dl.k8s.io/release/v${catalog.version.kubernetes}/bin/linux/${catalog.arch}/kubeadm
+  checksumSuffix: .sha256
+- key: kubelet
+  version: ${catalog.version.kubernetes}
+  url: https://dl.k8s.io/release/v${catalog.version.kubernetes}/bin/linux/${catalog.arch}/kubelet
+  checksumSuffix: .sha256
 images:
 - {key: kube-apiserver, reference: "registry.k8s.io/kube-apiserver:v${catalog.version.kubernetes}"}
 - {key: kube-controller-manager, reference: "registry.k8s.io/kube-controller-manager:v${catalog.version.kubernetes}"}

@@ -16,7 +16,11 @@ embed(catalog_versions.cpp ${embedded} endstate::kubectl::catalog_versions_yaml 
 embed(catalog_machines.cpp ${embedded} endstate::kubectl::catalog_machine_packages_yaml ${catalog}/machine_packages.yaml)
 embed(catalog_plane.cpp ${embedded} endstate::kubectl::catalog_control_plane_yaml ${catalog}/control_plane.yaml ${catalog_addons})
 embed(catalog_cluster.cpp ${embedded} endstate::kubectl::catalog_cluster_yaml ${catalog}/cluster.yaml)
-add_library(endstate_kubectl_catalog STATIC ${catalog_versions.cpp} ${catalog_machines.cpp} ${catalog_plane.cpp} ${catalog_cluster.cpp})
+set(manifests ${CMAKE_SOURCE_DIR}/manifests)
+embed(kubeadm_packages.cpp ${embedded} endstate::kubectl::kubeadm_packages_yaml ${manifests}/kubeadm/packages.yaml)
+embed(kubeadm_steps.cpp ${embedded} endstate::kubectl::kubeadm_steps_source ${manifests}/kubeadm/steps.sh)
+add_library(endstate_kubectl_catalog STATIC ${catalog_versions.cpp} ${catalog_machines.cpp} ${catalog_plane.cpp} ${catalog_cluster.cpp}
+  ${kubeadm_packages.cpp} ${kubeadm_steps.cpp})
 set(cluster_folders objects catalog verify create upgrade settings)
 folder_sources(files ${cluster_folders})
 add_library(endstate_kubectl_clusters STATIC ${files})
@@ -28,9 +32,31 @@ folder_sources(files ${backup_folders})
 add_library(endstate_kubectl_backups STATIC ${files})
 target_link_libraries(endstate_kubectl_backups PUBLIC endstate_kubectl_clusters PRIVATE OpenSSL::Crypto)
 
-program(kubectl-endstate endstate_kubectl_backups endstate_console)
+# The commands for clusters that kubeadm makes.
+set(business rbac/namespace.yaml crds/endstate.dev_hostassignments.yaml rbac/agent.yaml policies/agents.yaml policies/nodes.yaml
+  policies/operator.yaml rbac/operator.yaml)
+list(TRANSFORM business PREPEND ${manifests}/)
+embed(business.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::business_manifest ${business})
+embed(inspect.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::inspect_source ${CMAKE_CURRENT_SOURCE_DIR}/kubeadm/inspect.sh)
+embed(restore_member.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::restore_source ${CMAKE_CURRENT_SOURCE_DIR}/kubeadm/restore.sh)
+set(embedded src/kubectl/bootstrap/embedded.hpp)
+file(GLOB crds CONFIGURE_DEPENDS ${manifests}/crds/*.yaml)
+embed(seed.cpp ${embedded} endstate::kubectl::seed_source ${CMAKE_CURRENT_SOURCE_DIR}/bootstrap/seed.sh)
+embed(bootstrap_packages.cpp ${embedded} endstate::kubectl::bootstrap_packages_yaml ${manifests}/bootstrap/packages.yaml)
+embed(bootstrap_kubeadm.cpp ${embedded} endstate::kubectl::bootstrap_kubeadm_yaml ${manifests}/bootstrap/kubeadm.yaml)
+embed(bootstrap_objects.cpp ${embedded} endstate::kubectl::bootstrap_objects_yaml ${manifests}/bootstrap/storage.yaml
+  ${manifests}/rbac/namespace.yaml ${crds} ${manifests}/bootstrap/operator.yaml)
+add_library(endstate_kubectl_ground_texts STATIC ${business.cpp} ${inspect.cpp} ${restore_member.cpp} ${seed.cpp} ${bootstrap_packages.cpp}
+  ${bootstrap_kubeadm.cpp} ${bootstrap_objects.cpp})
+set(ground_folders kubeadm bootstrap)
+folder_sources(files ${ground_folders})
+add_library(endstate_kubectl_ground STATIC ${files})
+target_link_libraries(endstate_kubectl_ground PUBLIC endstate_kubectl_backups endstate_kubectl_ground_texts)
+
+program(kubectl-endstate endstate_kubectl_ground endstate_kubectl_backups endstate_console)
 configure_file(kubectl_complete-endstate ${ENDSTATE_BIN_DIR}/kubectl_complete-endstate COPYONLY)
 
-unit_test(kubectl_tests FOLDERS ${folders} ${cluster_folders} ${backup_folders} LINK endstate_kubectl_backups endstate_loops PkgConfig::HTTPLIB)  # previews must agree with the loops
+unit_test(kubectl_tests FOLDERS ${folders} ${cluster_folders} ${backup_folders} ${ground_folders}
+  LINK endstate_kubectl_ground endstate_kubectl_backups endstate_loops PkgConfig::HTTPLIB)  # previews must agree with the loops
 
-optimize(-Og endstate_kubectl_parts endstate_kubectl_clusters endstate_kubectl_backups kubectl-endstate)
+optimize(-Og endstate_kubectl_parts endstate_kubectl_clusters endstate_kubectl_backups endstate_kubectl_ground kubectl-endstate)

@@ -6,6 +6,7 @@
 #include "src/console/run.hpp"
 #include "src/kubectl/args/args.hpp"
 #include "src/kubectl/backup/run.hpp"
+#include "src/kubectl/bootstrap/run.hpp"
 #include "src/kubectl/catalog/run.hpp"
 #include "src/kubectl/client/kubeconfig.hpp"
 #include "src/kubectl/commands/run.hpp"
@@ -13,6 +14,7 @@
 #include "src/kubectl/complete.hpp"
 #include "src/kubectl/create/run.hpp"
 #include "src/kubectl/hosts/run.hpp"
+#include "src/kubectl/kubeadm/run.hpp"
 #include "src/kubectl/release/run.hpp"
 #include "src/kubectl/repair/run.hpp"
 #include "src/kubectl/restore/run.hpp"
@@ -27,6 +29,7 @@ int main(int argc, char** argv) {
   if (const auto* code = std::get_if<int>(&parsed)) return *code;
   const auto& args = std::get<Args>(parsed);
   if (const auto* step = std::get_if<BackupStepArgs>(&args.command)) return run_backup_step(*step, args.common, std::cerr);
+  if (const auto* first = std::get_if<BootstrapArgs>(&args.command)) return run_bootstrap(*first, args.common, std::cout, std::cerr);
   const auto* catalog = std::get_if<CatalogArgs>(&args.command);
   if (catalog != nullptr && !needs_cluster(*catalog)) return run_catalog(nullptr, *catalog, std::cout, std::cerr);
   const auto* create = std::get_if<CreateClusterArgs>(&args.command);
@@ -76,13 +79,16 @@ int main(int argc, char** argv) {
   if (const auto* kubeconfig = std::get_if<KubeconfigArgs>(&args.command)) return run_kubeconfig(session, *kubeconfig);
   if (inventory != nullptr) return run_import(session, *inventory, std::cin);
   if (const auto* enrol = std::get_if<EnrolArgs>(&args.command)) return run_enrol(session, *enrol, *credentials);
+  if (const auto* adopt = std::get_if<AdoptArgs>(&args.command))
+    return adopt->undo ? run_give_back(session, *adopt) : run_adopt(session, *adopt, *credentials);
   if (const auto* repair = std::get_if<RepairArgs>(&args.command)) return run_repair(session, *repair);
   if (const auto* rights = std::get_if<RightsArgs>(&args.command)) return run_rights(session, *rights);
   if (std::holds_alternative<DoctorArgs>(args.command)) return run_doctor(session);
   if (const auto* leader = std::get_if<LeaderArgs>(&args.command)) return run_leader(session, *leader);
   if (const auto* settings = std::get_if<SettingsArgs>(&args.command)) return run_settings(session, *settings, std::cin);
   if (const auto* backup = std::get_if<BackupArgs>(&args.command)) return run_backup(session, *backup, *credentials);
-  if (const auto* restore = std::get_if<RestoreClusterArgs>(&args.command)) return run_restore_cluster(session, *restore, std::cin);
+  if (const auto* restore = std::get_if<RestoreClusterArgs>(&args.command))
+    return (restore->by_ssh ? run_restore_members : run_restore_cluster)(session, *restore, std::cin);
   if (const auto* restore = std::get_if<RestoreMetaArgs>(&args.command)) return run_restore_meta(session, *restore, *credentials);
   if (versions != nullptr) return run_version(&client, *versions, std::cout, std::cerr);
   if (catalog != nullptr) return run_catalog(&client, *catalog, std::cout, std::cerr);

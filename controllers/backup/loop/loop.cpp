@@ -4,6 +4,7 @@
 #include "controllers/cluster/etcd/members.hpp"
 #include "controllers/common/fresh.hpp"
 #include "controllers/model/restores.hpp"
+#include "reconcile/parse/decode.hpp"
 
 namespace endstate::backup {
 namespace {
@@ -66,8 +67,11 @@ std::function<reconcile::Plan()> BackupLoop::observe(const reconcile::Snapshot& 
     if (restore::running_restore(restores, *c)) s.restoring.insert(c->metadata.key().str());
     if (takes_etcd(*s.target, *c) && c->spec.control_plane.type == v1alpha1::ControlPlaneType::hosted) read_member(view, *c, s);
   }
+  reconcile::Pool pool;
   for (const auto& [subject, fact] : given.memory.facts)
-    if (given.now.mono - fact.at < std::chrono::seconds(30)) s.static_pods.emplace(subject, read_static_pods(fact.body));
+    if (given.now.mono - fact.at < std::chrono::seconds(30))
+      s.static_pods.emplace(subject, read_static_pods(fact.body ? reconcile::decode<reconcile::PodList>(*fact.body, pool)
+                                                                : reconcile::fail(fact.body.error())));
   for (const auto& package : view.list<v1alpha1::ClusterPackageVersion>("")) s.facts.packages[package->metadata.name.str()] = package;
   s.facts.jobs = view.list<reconcile::Job>("", v1alpha1::system_namespace);
   s.facts.pods = view.list<reconcile::Pod>("", v1alpha1::system_namespace);

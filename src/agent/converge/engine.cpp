@@ -12,6 +12,19 @@
 namespace endstate::agent {
 namespace {
 
+Result<void> sweep_paths(HostSystem& host, const ConvergeStep& step) {
+  for (const auto& path : step.paths)
+    if (auto gone = host.remove_tree(state_path(path)); !gone) return gone;
+  return {};
+}
+
+Result<void> leave_slot(EngineState& state, const ConvergeStep& step, const Seen& seen) {
+  auto next = state.journal;
+  if (auto left = leave_installed(state.host, *find_slot(next, step.slot), seen); !left) return left;
+  std::erase_if(next.slots, [&](const SlotRecord& r) { return r.slot == step.slot; });
+  return state.save(next);
+}
+
 // The units that are reported with their packages.
 std::vector<std::string> package_units(const Seen& seen, const HostTarget& target) {
   std::vector<std::string> units;
@@ -193,10 +206,10 @@ Result<void> Engine::perform(const ConvergeStep& step, const HostTarget& target,
       return state_.save(next);
     }
     case Do::phase: return AttemptRunner(state_, seen, now, out).run_phase(step);
-    case Do::sweep: return sweep(step);
+    case Do::sweep: return sweep_paths(state_.host, step);
     case Do::reserve: return state_.host.write(state_path("reserve"), std::string(settings_.reserve, '\0'), 0600);
     case Do::request: return request(step, seen, now);
-    case Do::leave: return leave(step, seen);
+    case Do::leave: return leave_slot(state_, step, seen);
     case Do::forget: return forget();
     case Do::check_boot: return AttemptRunner(state_, seen, now, out).check_after_boot(*target.find(step.slot));
   }
@@ -237,19 +250,6 @@ Result<void> Engine::abandon(const ConvergeStep& step, Round& out) {
 }
 
 // ---- the rest ----
-
-Result<void> Engine::sweep(const ConvergeStep& step) {
-  for (const auto& path : step.paths)
-    if (auto gone = state_.host.remove_tree(state_path(path)); !gone) return gone;
-  return {};
-}
-
-Result<void> Engine::leave(const ConvergeStep& step, const Seen& seen) {
-  auto next = state_.journal;
-  if (auto left = leave_installed(state_.host, *find_slot(next, step.slot), seen); !left) return left;
-  std::erase_if(next.slots, [&](const SlotRecord& r) { return r.slot == step.slot; });
-  return state_.save(next);
-}
 
 // When nothing of the machine is left on the disk, the agent forgets which machine owns the disk and marks a running wipe request as done.
 Result<void> Engine::forget() {

@@ -42,8 +42,6 @@ class Engine {
   Result<void> perform(const ConvergeStep& step, const HostTarget& target, const Seen& seen, Now now, Round& out);
   Result<void> prepare(const ConvergeStep& step, const HostTarget& target, const Seen& seen);
   Result<void> abandon(const ConvergeStep& step, Round& out);
-  Result<void> sweep(const ConvergeStep& step);
-  Result<void> leave(const ConvergeStep& step, const Seen& seen);
   Result<void> forget();
   void remember(const std::string& who, const Error& error, Now now);
 

@@ -28,6 +28,24 @@ bool generations_differ(const Seen& seen, const Text& a, const Text& b) {
   return !same_package || !std::equal(p.begin(), p.end(), q.begin(), q.end(), alike);
 }
 
+bool has_later_patches(const ConvergeInput& in, const TargetSlot& t) {
+  const auto slot = in.seen.slots.find(t.slot.view());
+  return slot != in.seen.slots.end() && returns_to_earlier_patches(slot->second.spec, t.spec);
+}
+
+std::int64_t starts_of(const ConvergeInput& in, const Text& what) {
+  for (const auto& p : in.journal.preparations)
+    if (p.what == what) return p.starts;
+  return 0;
+}
+
+Text free_id(const ConvergeInput& in, const TargetSlot& t) {
+  for (std::size_t n = 1;; ++n) {  // tries at most one more than there are generations
+    auto id = t.key.str() + "-" + std::to_string(n);
+    if (!in.seen.generations.contains(id) && !in.seen.leftovers.contains("generations/" + id)) return Text(id);
+  }
+}
+
 class Planning {
  public:
   explicit Planning(const ConvergeInput& in) : in_(in), again_(in.now.mono + look_period) {}
@@ -172,7 +190,7 @@ class Planning {
     if (!staged_generation(in_, t).empty() || waits(t.slot)) return std::nullopt;
     ConvergeStep step{.what = Do::stage, .slot = t.slot, .why = t.version.name.str()};
     step.preparing = again ? Text("again " + t.key.str()) : t.order;
-    if (starts_of(step.preparing) >= max_starts) {
+    if (starts_of(in_, step.preparing) >= max_starts) {
       if (again) return std::nullopt;
       step.what = Do::abandon;
       step.failure = PackageFailure{.order = t.order,
@@ -186,30 +204,12 @@ class Planning {
     if (t.artifact && !in_.seen.blobs.contains(t.artifact->sha256.view())) {
       step.what = Do::fetch;
       step.artifact = t.artifact;
-      if (is_from_distribution(t.spec)) step.patches = has_later_patches(t) ? api::Install{} : *t.spec.install;
+      if (is_from_distribution(t.spec)) step.patches = has_later_patches(in_, t) ? api::Install{} : *t.spec.install;
       step.why = t.artifact->url.str();
     } else {
-      step.generation = free_id(t);
+      step.generation = free_id(in_, t);
     }
     return step;
-  }
-
-  bool has_later_patches(const TargetSlot& t) const {
-    const auto slot = in_.seen.slots.find(t.slot.view());
-    return slot != in_.seen.slots.end() && returns_to_earlier_patches(slot->second.spec, t.spec);
-  }
-
-  std::int64_t starts_of(const Text& what) const {
-    for (const auto& p : in_.journal.preparations)
-      if (p.what == what) return p.starts;
-    return 0;
-  }
-
-  Text free_id(const TargetSlot& t) const {
-    for (std::size_t n = 1;; ++n) {  // tries at most one more than there are generations
-      auto id = t.key.str() + "-" + std::to_string(n);
-      if (!in_.seen.generations.contains(id) && !in_.seen.leftovers.contains("generations/" + id)) return Text(id);
-    }
   }
 
   std::optional<ConvergeStep> bring_in() {
@@ -286,7 +286,7 @@ class Planning {
   std::optional<ConvergeStep> prefetch() {
     for (const auto& a : in_.target.prefetch) {
       const Text key(prefetch_key(a));
-      if (in_.seen.blobs.contains(a.sha256.view()) || waits(key.view()) || starts_of(key) >= max_starts) continue;
+      if (in_.seen.blobs.contains(a.sha256.view()) || waits(key.view()) || starts_of(in_, key) >= max_starts) continue;
       ConvergeStep step{.what = Do::prefetch, .artifact = a, .preparing = key, .why = a.url.str()};
       for (const auto& patches : in_.journal.order->prefetch->patches)
         if (a == patches_as_artifact(patches.uid)) step.patches = patches.install;

@@ -191,6 +191,7 @@ class Builder {
     add_release_commands(app, tools);
     add_console_command(app, tools);
     add_cluster_commands(app, tools);
+    add_ground_commands(app, tools);
     add_settings_commands(app, tools);
     add_backup_commands(app, tools);
     version_command();

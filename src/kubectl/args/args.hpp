@@ -9,6 +9,7 @@
 #include "src/kubectl/args/backup_args.hpp"
 #include "src/kubectl/args/cluster_args.hpp"
 #include "src/kubectl/args/global_flags.hpp"
+#include "src/kubectl/args/ground_args.hpp"
 #include "src/kubectl/args/hosts_args.hpp"
 #include "src/kubectl/args/settings_args.hpp"
 #include "src/kubectl/args/targets.hpp"
@@ -131,7 +132,7 @@ struct Args {
   Common common;
   std::variant<RolloutArgs, DiffArgs, DescribeArgs, KubeconfigArgs, TopArgs, EnrolArgs, RepairArgs, RightsArgs, DoctorArgs, LeaderArgs,
                CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs, ConsoleArgs,
-               SettingsArgs, BackupArgs, BackupStepArgs, RestoreClusterArgs, RestoreMetaArgs>
+               SettingsArgs, BackupArgs, BackupStepArgs, RestoreClusterArgs, RestoreMetaArgs, AdoptArgs, BootstrapArgs>
       command;
 };
 

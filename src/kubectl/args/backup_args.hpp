@@ -5,6 +5,8 @@
 #include <optional>
 #include <string>
 
+#include "src/kubectl/args/hosts_args.hpp"
+
 namespace endstate::kubectl {
 
 struct BucketArgs {
@@ -33,6 +35,8 @@ struct RestoreClusterArgs {
   std::string cluster, backup, snapshot, target;
   bool confirmed = false;
   std::chrono::seconds timeout{0};
+  bool by_ssh = false;
+  SetupArgs ssh{};
 };
 
 struct RestoreMetaArgs {

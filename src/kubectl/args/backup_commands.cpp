@@ -88,12 +88,18 @@ void add_backup_step(CLI::App& parent, const CommandTools& tools) {
 
 void add_restore_cluster(CLI::App& parent, const CommandTools& tools) {
   const auto flags = std::make_shared<TimedFlags<RestoreClusterArgs>>();
-  auto* app = tools.command(parent, "cluster", "Takes a Hosted cluster's etcd back to a backup or a snapshot", codes_of_backups);
+  auto* app = tools.command(parent, "cluster", "Takes a cluster's etcd back to a backup or a snapshot", codes_of_backups);
   app->add_option("name", flags->args.cluster, "The Cluster");
   app->add_option("--backup", flags->args.backup, "A name that `backup list` shows");
   app->add_option("--snapshot", flags->args.snapshot, "Or one of the Cluster's own snapshots, like snapshot-0");
   app->add_option("--target", flags->args.target, "The BackupTarget; absent: the only one");
   app->add_flag("-y,--yes", flags->args.confirmed, "Doesn't ask first; without a terminal it is required");
+  auto* ssh = app->add_flag("--ssh", flags->args.by_ssh, "For a control plane on machines, whose members are reached with your own ssh");
+  ssh->excludes("--snapshot");
+  app->add_option("--ssh-user", flags->args.ssh.ssh_user, "Who logs in, with sudo that asks for no password")->needs(ssh);
+  app->add_option("--ssh-option", flags->args.ssh.ssh_options, "NAME=VALUE, as for ssh -o; may be repeated")
+      ->allow_extra_args(false)
+      ->needs(ssh);
   finish_command(app, flags, tools, true, [](const RestoreClusterArgs& args) {
     return args.cluster.empty() || args.backup.empty() == args.snapshot.empty()
                ? "name a cluster and one source: restore cluster NAME --backup NAME, or --snapshot NAME"

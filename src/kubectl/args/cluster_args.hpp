@@ -8,6 +8,9 @@
 
 namespace endstate::kubectl {
 
+// For which nodes: those that endstate sets up, with a Hosted control plane, or those that kubeadm has made.
+enum class Layout : std::uint8_t { endstate, kubeadm };
+
 // Where the files and images of a Kubernetes release come from.
 struct CatalogOptions {
   std::string version;              // as it was typed; "": that of the lock
@@ -17,6 +20,7 @@ struct CatalogOptions {
   std::vector<std::string> archs;   // none: those of the lock, else amd64
   bool check = true;                // whether the mirror and the registry are compared with the lock
   std::vector<std::string> uses{};  // NAME=VERSION, in the place of the catalog's versions
+  Layout layout = Layout::endstate;
 };
 
 // What a command that creates objects does with them.
@@ -36,7 +40,7 @@ struct CreateClusterArgs {
   std::string name;
   CatalogOptions source;
   std::int64_t workers = 0;
-  std::string expose;  // LoadBalancer, NodePort
+  std::string expose;  // LoadBalancer, NodePort; "": node ports on the address of a meta cluster that `bootstrap` has made
   std::string endpoint, host_selector, pod_cidr, service_cidr, storage_class, kubeconfig_out;
   std::optional<std::int64_t> tunnel_port, control_plane_replicas, etcd_replicas;
   std::vector<std::string> addons, values;  // NAME=off; ADDON.VALUE=TEXT

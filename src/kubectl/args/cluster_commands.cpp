@@ -89,6 +89,11 @@ void add_catalog_verb(CLI::App& parent, const CommandTools& tools, CatalogVerb v
     app->add_option("folder", flags->words, "The folder, and the version of Kubernetes unless --lock is given")->expected(0, 2);
   else if (verb != CatalogVerb::list)
     app->add_option("version", flags->words, "Of Kubernetes, like v1.34.3")->expected(0, 1);
+  if (verb != CatalogVerb::list)
+    app->add_option_function<std::string>(
+           "--layout", [&source](const std::string& name) { source.layout = name == "kubeadm" ? Layout::kubeadm : Layout::endstate; },
+           "kubeadm: only kubeadm and the kubelet, for adopted nodes; absent: endstate")
+        ->check(CLI::IsMember({"endstate", "kubeadm"}));
   switch (verb) {
     case CatalogVerb::sources: add_address_flags(*app, source); break;
     case CatalogVerb::lock: add_download_flags(*app, source, "The file to write; absent: the standard output"); break;
@@ -115,7 +120,7 @@ MadeArgs made_create_args(const TypedFlags<CreateClusterArgs>& flags, const CLI:
   std::string missing;
   if (args.source.version.empty() && args.source.lock.empty()) missing += " --kubernetes VERSION";
   if (app.count("--workers") == 0) missing += " --workers N";
-  if (args.expose.empty()) missing += " --expose LoadBalancer|NodePort";
+  if (args.expose.empty() && !missing.empty()) missing += " --expose LoadBalancer|NodePort";
   if (!missing.empty()) return tools.wrong("add" + missing);
   const auto timeout = tools.seconds(flags.timeout);
   if (!timeout) return tools.wrong("--timeout: give a time like 90s, 10m or 1h");
@@ -134,7 +139,8 @@ void add_create_cluster(CLI::App& parent, const CommandTools& tools) {
   app->add_option("name", flags->words, "The cluster's name")->expected(0, 1);
   app->add_option("--kubernetes", args.source.version, "The version, like v1.34.3");
   app->add_option("--workers", args.workers, "The number of Hosts that become nodes")->check(CLI::Range(std::int64_t{0}, most_new_workers));
-  app->add_option("--expose", args.expose, "The type of Service by which hosts and users reach the control plane")
+  app->add_option("--expose", args.expose,
+                  "The type of Service that leads to the control plane; after `bootstrap`, absent: free node ports")
       ->transform(CLI::IsMember({"LoadBalancer", "NodePort"}, CLI::ignore_case));
   app->add_option("--endpoint", args.endpoint, "HOST[:PORT] of the control plane, best a DNS name; absent: the load balancer's address");
   app->add_option("--tunnel-port", args.tunnel_port, "The endpoint's port for the tunnel; absent: 8132, with NodePort the next port")

@@ -79,6 +79,10 @@ void add_setup_options(CLI::App& command, SetupArgs& args) {
   command.add_option("-l,--selector", args.selector, "Only those of them with these labels, as in kubectl");
   command.add_option("--output-dir", args.output_dir, "With --cloud-init or --script: a folder that gets one file for each Host");
   command.add_option("--token-file", args.token_file, "Uses the token that a Host's installer has got, which --ttl says the life of");
+  add_ssh_options(command, args);
+}
+
+void add_ssh_options(CLI::App& command, SetupArgs& args) {
   command.add_option("--agent", args.agent, "The agent's bundle; absent: the one that is installed with this plugin");
   command.add_option("--agent-url", args.agent_url, "Hosts download the bundle from there");
   command.add_option("--agent-sha256", args.agent_sha256, "The checksum of --agent-url; absent: that of --agent");
@@ -119,6 +123,10 @@ std::string finish_setup_options(const CLI::App& command, SetupArgs& args) {
   if (command.count("--selector") > 0 && args.selector.empty()) return "--selector is empty: give labels like rack=r1, or --all";
   args.all = args.all || !args.selector.empty();
   if (auto problem = setup_form_problem(command, args); !problem.empty()) return problem;
+  return finish_ssh_options(command, args);
+}
+
+std::string finish_ssh_options(const CLI::App& command, SetupArgs& args) {
   args.agent_sha256 = reconcile::lower(args.agent_sha256);
   if (!args.agent_sha256.empty()) {
     if (args.agent_url.empty()) return "--agent-sha256 needs --agent-url";

@@ -28,16 +28,19 @@ enum class EnrolForm : std::uint8_t { token, script, ssh, cloud_init };
 struct SetupArgs {
   EnrolForm form = EnrolForm::token;
   bool all = false;
-  std::string selector, output_dir, token_file;
-  std::string agent, agent_url, agent_sha256;
-  std::string mirror;
-  std::vector<std::string> allow_urls, skip_checks;
-  std::string proxy, no_proxy;
-  std::string ssh_user;  // "": that of ssh's configuration, else root
-  std::vector<std::string> ssh_options;
+  std::string selector{}, output_dir{}, token_file{};
+  std::string agent{}, agent_url{}, agent_sha256{};
+  std::string mirror{};
+  std::vector<std::string> allow_urls{}, skip_checks{};
+  std::string proxy{}, no_proxy{};
+  std::string ssh_user{};  // "": that of ssh's configuration, else root
+  std::vector<std::string> ssh_options{};
   int parallel = 10;
 };
 void add_setup_options(CLI::App& command, SetupArgs& args);
+// Those of them that every command has which sets up hosts over ssh. The second returns what is wrong with them, or "".
+void add_ssh_options(CLI::App& command, SetupArgs& args);
+std::string finish_ssh_options(const CLI::App& command, SetupArgs& args);
 // Returns what is wrong with a proxy's URL, which the flag has given, or with the list of --no-proxy; else "".
 std::string proxy_problem(const std::string& flag, const std::string& url, const std::string& no_proxy);
 // Sets the form by the parsed flags. Returns what is wrong with the options, or "".

@@ -1,9 +1,11 @@
 #include "src/kubectl/backup/meta.hpp"
 
+#include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "apis/v1alpha1/secret_files.hpp"
 #include "controllers/common/network.hpp"
 #include "reconcile/json/untrusted.hpp"
+#include "src/kubectl/backup/member_keys.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/resources.hpp"
 
@@ -100,6 +102,21 @@ Result<Json> existing_object(Client& client, const StateReference& which) {
   return object;
 }
 
+Result<Json> member_keys_secret(Client& client, const Json& cluster) {
+  const auto name_space = dig_text(cluster, "metadata.namespace"), name = dig_text(cluster, "spec.controlPlane.machineSetRef.name");
+  auto set = existing_object(client, {"MachineSet", name_space, name});
+  if (!set) return set;
+  for (const auto& slot : dig_items(*set, "spec.template.spec.packages")) {
+    if (dig_text(slot, "name") != std::string(v1alpha1::kubeadm::package) + "-settings") continue;
+    auto package = existing_object(client, {"MachinePackageVersion", "", dig_text(slot, "versionRef.name")});
+    if (!package) return package;
+    for (const auto& file : dig_items(*package, "spec.files"))
+      if (dig_text(file, "secretRef.key") == "keys")
+        return existing_object(client, {"Secret", name_space, dig_text(file, "secretRef.name")});
+  }
+  return fail(Code::invalid, "MachineSet " + name + " has no package kubeadm-settings with the control plane's keys");
+}
+
 Result<std::string> meta_uid(Client& client) {
   const auto system = existing_object(client, {"Namespace", "", "kube-system"});
   if (!system) return fail(system.error());
@@ -145,6 +162,12 @@ Result<Json> export_state(Client& client, std::ostream& out) { return StateExpor
 
 Result<Json> export_keys(Client& client, const Json& cluster, std::ostream& out) {
   out << cluster.dump() << "\n";
+  if (is_on_machines(cluster)) {
+    auto secret = member_keys_secret(client, cluster);
+    if (!secret) return secret;
+    out << secret->dump() << "\n";
+    return Json{{"objects", 2}};
+  }
   const auto keys = key_secrets(cluster);
   for (const auto& key : keys) {
     auto secret = existing_object(client, key);

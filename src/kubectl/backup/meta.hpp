@@ -15,6 +15,7 @@ Result<BucketAccess> access_of(Client& client, const v1alpha1::BackupTarget& tar
 // Fails if the Secret or its key is missing.
 Result<std::string> read_secret_key(Client& client, const std::string& name_space, const std::string& name, const std::string& key);
 Result<Json> existing_object(Client& client, const StateReference& which);  // fails if there is none
+Result<Json> member_keys_secret(Client& client, const Json& cluster);       // of a control plane on machines
 
 // Both write one line for each object, and return the fields for the manifest.
 Result<Json> export_state(Client& client, std::ostream& out);

@@ -5,6 +5,7 @@
 
 #include "controllers/cluster/hosted/children/child_parts.hpp"
 #include "controllers/pki/encryption.hpp"
+#include "src/kubectl/backup/member_keys.hpp"
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/steps.hpp"
 #include "src/kubectl/client/secret.hpp"
@@ -100,10 +101,12 @@ Result<backup::StepReport> prepare_drill(const StepContext& step) {
   }
   const auto objects = objects_of(fetched->archive);
   const auto signing = secret_among(objects, step.cluster(), cluster::service_account_suffix);
+  const auto members = MemberKeys::among(objects);
+  const auto encryption = secret_among(objects, step.cluster(), cluster::encryption_suffix);
   const std::array<std::pair<const char*, std::string>, 5> files{
-      {{"encryption.json", encryption_for_drill(secret_among(objects, step.cluster(), cluster::encryption_suffix))},
-       {"sa.key", secret_value(signing, "tls.key")},
-       {"sa.pub", secret_value(signing, "tls.crt")},
+      {{"encryption.json", members.encryption().empty() ? encryption_for_drill(encryption) : members.encryption()},
+       {"sa.key", signing.is_null() ? members.pki("sa.key") : secret_value(signing, "tls.key")},
+       {"sa.pub", signing.is_null() ? members.pki("sa.pub") : secret_value(signing, "tls.crt")},
        {"egress.json", egress_to_nowhere()},
        {"tokens.csv", token_for_drill()}}};
   for (const auto& [name, text] : files) {

@@ -63,8 +63,8 @@ class BackupRequest {
       if ((args_.cluster.empty() || c->metadata.name == args_.cluster) && backup::takes_etcd(*target_, *c))
         asked.emplace_back(&reconcile::resource_of<v1alpha1::Cluster>, &c->metadata);
     if (!args_.cluster.empty() && asked.empty())
-      return reconcile::fail(reconcile::Code::invalid, "namespace " + s_.name_space + " has no running Hosted Cluster " + args_.cluster +
-                                                           " that BackupTarget " + target_->metadata.name.str() + " selects");
+      return reconcile::fail(reconcile::Code::invalid, "namespace " + s_.name_space + " has no running Cluster " + args_.cluster +
+                                                           " whose etcd BackupTarget " + target_->metadata.name.str() + " takes");
     if (args_.cluster.empty()) asked.emplace_back(&reconcile::resource_of<BackupTarget>, &target_->metadata);
     for (const auto& [resource, meta] : asked) {
       if (const auto done = annotate_with_now(s_, *resource, *meta, v1alpha1::annotation::backup_now); !done)

@@ -25,7 +25,7 @@ Result<void> download_snapshot(const MemberVolume& volume, const std::string& ur
     return output_of({std::move(words)});
   };
   auto size = rclone({"size", "--json", ":http:"});
-  for (int tries = 1; !size && tries < 10; ++tries) {
+  for (const auto end = std::chrono::steady_clock::now() + std::chrono::minutes(3); !size && std::chrono::steady_clock::now() < end;) {
     std::this_thread::sleep_for(std::chrono::seconds(2));
     size = rclone({"size", "--json", ":http:"});
   }

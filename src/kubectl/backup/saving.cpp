@@ -4,6 +4,8 @@
 
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "controllers/cluster/hosted/children/child_parts.hpp"
+#include "controllers/pki/keys/pki.hpp"
+#include "src/kubectl/backup/member_keys.hpp"
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/steps.hpp"
 #include "src/kubectl/client/secret.hpp"
@@ -64,6 +66,22 @@ Result<void> write_objects(const StepContext& step, BackupIndex& index) {
   return write_private(folder + "/" + manifest_file, manifest->dump() + "\n");
 }
 
+// The certificate outlives the Job by little.
+Result<void> write_member_client(Client& client, const Json& on_machines) {
+  const auto secret = member_keys_secret(client, on_machines);
+  if (!secret) return fail(secret.error());
+  const auto keys = MemberKeys::among({*secret});
+  const cluster::KeyPair ca{keys.pki("etcd/ca.crt"), keys.pki("etcd/ca.key")};
+  const auto leaf = cluster::make_leaf(
+      ca, {.name = {}, .common_name = "endstate-backup", .organization = {}, .dns_names = {}, .addresses = {}, .client = true},
+      cluster::KeyType::ecdsa, client.now(), std::chrono::hours(2));
+  if (!leaf) return fail(Code::invalid, "etcd's CA in the " + reference_to(*secret).str() + ": " + leaf.error().message);
+  for (const auto& [file, text] :
+       {std::pair{"etcd-ca.crt", ca.certificate}, {"etcd-client.crt", leaf->certificate}, {"etcd-client.key", leaf->key}})
+    if (auto written = write_private(cluster::key_path(file), text); !written) return written;
+  return {};
+}
+
 }  // namespace
 
 Result<void> write_etcd_keys(const StepContext& step, const std::string& suffix, const std::string& as) {
@@ -80,7 +98,11 @@ Result<void> write_etcd_keys(const StepContext& step, const std::string& suffix,
 // etcd isn't asked for a snapshot that can't be stored.
 Result<backup::StepReport> prepare_snapshot(const StepContext& step) {
   if (const auto claimed = claim_bucket(step); !claimed) return fail(claimed.error());
-  if (const auto written = write_etcd_keys(step, "apiserver-etcd-client", "etcd-client"); !written) return fail(written.error());
+  const auto cluster = existing_object(step.client, {"Cluster", step.name_space(), step.cluster()});
+  if (!cluster) return fail(cluster.error());
+  const auto written =
+      is_on_machines(*cluster) ? write_member_client(step.client, *cluster) : write_etcd_keys(step, "apiserver-etcd-client", "etcd-client");
+  if (!written) return fail(written.error());
   return backup::StepReport{};
 }
 

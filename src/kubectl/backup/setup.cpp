@@ -17,18 +17,6 @@ namespace {
 
 using reconcile::Code, reconcile::fail;
 
-Result<void> apply_json(Client& client, const Json& object, bool dry_run = false) {
-  const auto own = reference_to(object);
-  const auto applied = client.send({.verb = reconcile::Verb::apply,
-                                    .resource = state_resource(own.kind),
-                                    .name_space = own.name_space,
-                                    .name = own.name,
-                                    .query = std::string("fieldManager=kubectl-endstate&force=true") + (dry_run ? "&dryRun=All" : ""),
-                                    .body = object.dump()});
-  if (!applied) return fail(applied.error());
-  return {};
-}
-
 Json in_system(const char* kind, const std::string& name, const Json& data) {
   return {{"apiVersion", "v1"}, {"kind", kind}, {"metadata", {{"name", name}, {"namespace", v1alpha1::system_namespace}}}, {"data", data}};
 }
@@ -72,11 +60,12 @@ Result<void> set_up_target(const Session& s, const BackupArgs& args, const std::
       .s3 = access->place, .recipients = {*recipient}, .drill_key_ref = {name + "-drill"}, .interval = args.interval};
   spec.s3.secret_ref = {name};
   if (!access->ca.empty()) spec.s3.ca_ref = {name};
-  // Other people's keys stay.
+  // Other people's keys stay, and so does the key of the drills, for which the backups are encrypted.
   if (const auto before = s.client.get<v1alpha1::BackupTarget>("", args.target)) {
     if (std::ranges::count((*before)->spec.recipients, spec.recipients.front()) > 0) spec.recipients.clear();
     spec.recipients.insert(spec.recipients.begin(), (*before)->spec.recipients.begin(), (*before)->spec.recipients.end());
     if (!spec.interval) spec.interval = (*before)->spec.interval;
+    spec.drill_key_ref = (*before)->spec.drill_key_ref;
   }
   const Json target{{"apiVersion", "endstate.dev/v1alpha1"},
                     {"kind", "BackupTarget"},

@@ -56,7 +56,7 @@ Result<void> check_lock_entries(const CatalogRelease& lock) {
     for (const auto& image : release.images) out.insert("the image " + image.key);
     return out;
   };
-  const auto has = entries(lock), needs = entries(catalog_sources(lock.kubernetes, archs_of(lock)));
+  const auto has = entries(lock), needs = entries(catalog_sources(lock.kubernetes, archs_of(lock), {}, layout_of(lock)));
   for (const auto& entry : has) {
     if (has.count(entry) > 1) return fail(Code::invalid, "it has " + entry + " twice");
     if (!needs.contains(entry)) return fail(Code::invalid, "it has " + entry + ", which this plugin doesn't know");
@@ -65,7 +65,7 @@ Result<void> check_lock_entries(const CatalogRelease& lock) {
     if (!has.contains(entry)) return fail(Code::invalid, "it lacks " + entry);
   for (const auto& file : lock.files) {
     const auto& first = *std::find_if(lock.files.begin(), lock.files.end(), [&](const CatalogFile& f) { return f.key == file.key; });
-    const auto expected = file.key == "kubelet" ? lock.kubernetes.substr(1) : first.version;
+    const auto expected = file.key == "kubelet" || file.key == "kubeadm" ? lock.kubernetes.substr(1) : first.version;
     if (file.version != expected)
       return fail(Code::invalid, "its " + file.key + " for " + file.arch + " has the version " + file.version + ", not " + expected);
   }

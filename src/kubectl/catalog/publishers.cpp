@@ -133,7 +133,7 @@ std::string token_url(std::string_view challenge) {
 
 Result<CatalogRelease> make_lock(const CatalogOptions& options, std::ostream& log) {
   const Web web(options.ca_file);
-  auto lock = catalog_sources(options.version, options.archs, options.uses);
+  auto lock = catalog_sources(options.version, options.archs, options.uses, options.layout);
   log << catalog_warning(options.version) << "Reading the checksums and digests of Kubernetes " << options.version << "\n" << std::flush;
   // The kubelet is the last file, and the one that shows a wrong version.
   for (auto file = lock.files.rbegin(); file != lock.files.rend(); ++file) {

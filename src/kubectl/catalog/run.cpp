@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "src/kubectl/catalog/kubeadm_packages.hpp"
 #include "src/kubectl/catalog/lock.hpp"
 #include "src/kubectl/catalog/publishers.hpp"
 #include "src/kubectl/catalog/stored.hpp"
@@ -25,6 +26,8 @@ Result<CatalogRelease> read_lock_file(const CatalogOptions& options) {
   if (lock) lock = narrowed(std::move(*lock), options.archs);
   if (lock && !options.version.empty() && lock->kubernetes != options.version)
     lock = fail(Code::invalid, "it is for " + lock->kubernetes + ", not for " + options.version);
+  if (lock && layout_of(*lock) != options.layout)
+    lock = fail(Code::invalid, options.layout == Layout::kubeadm ? "it wasn't made with --layout kubeadm" : "it is for --layout kubeadm");
   if (!lock)
     lock.error().message = "the lock " + options.lock + ": " + lock.error().message + "; `kubectl endstate catalog lock` makes a new one";
   return lock;
@@ -46,7 +49,7 @@ std::string catalog_shell_word(const std::string& text) {
 }
 
 int print_catalog_sources(const CatalogOptions& options, std::ostream& out) {
-  const auto release = catalog_sources(options.version, options.archs, options.uses);
+  const auto release = catalog_sources(options.version, options.archs, options.uses, options.layout);
   for (const auto& f : release.files)
     out << "file " << f.key << " " << f.arch << " " << mirrored(f.url, options.mirror) << " " << mirrored(f.checksum_url, options.mirror)
         << "\n";
@@ -71,16 +74,21 @@ int export_catalog(const CatalogArgs& args, const CatalogOptions& options, std::
   const auto lock = obtain_lock(options, err);
   if (!lock) return report_catalog_error(lock.error(), err);
   const std::filesystem::path folder(args.folder);
-  const auto lock_file = (folder / (lock->kubernetes + ".lock.yaml")).string();
+  const bool is_kubeadm = options.layout == Layout::kubeadm;
+  const auto lock_file = (folder / (lock->kubernetes + (is_kubeadm ? ".kubeadm" : "") + ".lock.yaml")).string();
   if (args.delivery == Delivery::create) {
     auto saved = save_files(*lock, options, folder, err);
     if (saved) saved = write_lock_file(*lock, lock_file);
     if (!saved) return report_catalog_error(saved.error(), err);
     err << "Serve " << args.folder
         << " as the mirror, copy the images with the commands below, and then run:\n  kubectl endstate catalog add --lock "
-        << catalog_shell_word(lock_file) << " --mirror URL --registry HOST\n";
+        << catalog_shell_word(lock_file) << (is_kubeadm ? " --layout kubeadm --mirror URL\n" : " --mirror URL --registry HOST\n");
   } else {
     for (const auto& file : lock->files) err << "Would save " << (folder / mirror_path(file.url)).string() << "\n";
+  }
+  if (is_kubeadm) {
+    err << "note: `kubeadm config images list` names the images\n";
+    return exit_code::good;
   }
   err << "note: drills and restores of etcd need etcdutl, which Kubernetes' image lacks: also copy gcr.io/etcd-development/etcd, in etcd's "
          "version (docs/backups.md)\n";
@@ -115,18 +123,22 @@ int add_catalog(Client* client, const CatalogArgs& args, const CatalogOptions& o
   if (!lock) return report_catalog_error(lock.error(), err);
   if (options.check)
     if (const auto good = check_copies(*lock, options, err); !good) return report_catalog_error(good.error(), err);
-  const auto packages = catalog_packages(*lock, options);
+  const bool is_kubeadm = options.layout == Layout::kubeadm;
+  const auto packages = is_kubeadm ? CatalogPackages() : catalog_packages(*lock, options);
+  auto objects = is_kubeadm ? std::vector<Json>() : packages.objects();
+  if (is_kubeadm)
+    for (const std::string name : {"kubeadm", "kubelet"}) objects.push_back(kubeadm_program({name, "/usr/bin/" + name}, *lock, options));
   if (args.delivery == Delivery::yaml) {
-    out << yaml_stream(packages.objects());
+    out << yaml_stream(objects);
     return exit_code::good;
   }
-  for (const auto& object : packages.objects()) {
+  for (const auto& object : objects) {
     if (client == nullptr)
       out << kubectl_name(object) << " created (dry run)\n";
     else if (const auto made = create_missing(*client, object, args.delivery, out); !made)
       return report_api_error(made.error(), err);
   }
-  if (args.delivery == Delivery::create) out << catalog_usage_text(packages);
+  if (args.delivery == Delivery::create && !is_kubeadm) out << catalog_usage_text(packages);
   return exit_code::good;
 }
 

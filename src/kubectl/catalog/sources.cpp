@@ -111,7 +111,8 @@ Result<CatalogOptions> checked_options(CatalogOptions options) {
   return options;
 }
 
-CatalogRelease catalog_sources(const std::string& version, const std::vector<std::string>& archs, const std::vector<std::string>& uses) {
+CatalogRelease catalog_sources(const std::string& version, const std::vector<std::string>& archs, const std::vector<std::string>& uses,
+                               Layout layout) {
   const auto data = catalog_data();
   TemplateValues values{{"version.kubernetes", version.substr(1)}};
   const auto minor = is_newer_than_catalog(data, version) ? newest_known_minor(data) : minor_of_release(version);
@@ -120,7 +121,7 @@ CatalogRelease catalog_sources(const std::string& version, const std::vector<std
 
   for (const auto& use : uses) values["version." + use.substr(0, use.find('='))] = use.substr(use.find('=') + 1);
   CatalogRelease out{.kubernetes = version, .files = {}, .images = {}};
-  for (const auto& entry : data.at("files"))
+  for (const auto& entry : data.at(layout == Layout::kubeadm ? "kubeadmFiles" : "files"))
     for (const auto& arch : archs.empty() ? std::vector<std::string>{"amd64"} : archs) {
       values["arch"] = arch;
       const auto file = filled(entry, values);
@@ -128,8 +129,13 @@ CatalogRelease catalog_sources(const std::string& version, const std::vector<std
       out.files.push_back({dig_text(file, "key"), dig_text(file, "version"), arch, url,
                            file.contains("checksumURL") ? dig_text(file, "checksumURL") : url + dig_text(file, "checksumSuffix")});
     }
+  if (layout == Layout::kubeadm) return out;  // kubeadm names its images itself
   for (const auto& image : filled(data.at("images"), values)) out.images.push_back({dig_text(image, "key"), dig_text(image, "reference")});
   return out;
+}
+
+Layout layout_of(const CatalogRelease& release) {
+  return std::ranges::count(release.files, "kubeadm", &CatalogFile::key) > 0 ? Layout::kubeadm : Layout::endstate;
 }
 
 std::vector<std::string> archs_of(const CatalogRelease& release) {

@@ -33,8 +33,9 @@ reconcile::Result<std::string> catalog_version(std::string_view text);
 // Returns the options in one spelling (version, sorted architectures, no slash at the end of an address), or says which one is wrong.
 reconcile::Result<CatalogOptions> checked_options(CatalogOptions options);
 // `version` and `archs` must be as checked_options() returns them. No architecture means amd64.
-CatalogRelease catalog_sources(const std::string& version, const std::vector<std::string>& archs,
-                               const std::vector<std::string>& uses = {});
+CatalogRelease catalog_sources(const std::string& version, const std::vector<std::string>& archs, const std::vector<std::string>& uses = {},
+                               Layout layout = Layout::endstate);
+Layout layout_of(const CatalogRelease& release);
 // Returns a line if the minor version is newer than the catalog, or gets no patches any more, and else "".
 std::string catalog_warning(const std::string& version);
 // Returns whether the options say anything about the packages, apart from the version of Kubernetes.

@@ -110,14 +110,17 @@ std::vector<Json> ClusterObjects::all() const {
   return out;
 }
 
-ClusterObjects cluster_objects(const ClusterRequest& request, const ClusterChoices& choices, const CatalogPackages& packages) {
-  const auto& args = request.args;
-  const TemplateValues values{{"name", args.name},
-                              {"namespace", request.name_space},
-                              {"budget", args.name + "-" + reconcile::hash_of(request.name_space + "/" + args.name)}};
+ClusterObjects cluster_templates(const std::string& name, const std::string& name_space) {
+  const TemplateValues values{
+      {"name", name}, {"namespace", name_space}, {"budget", name + "-" + reconcile::hash_of(name_space + "/" + name)}};
   auto documents = template_documents(catalog_cluster_yaml());
   for (auto& document : documents) document = filled(document, values);
-  ClusterObjects out{documents.at(0), documents.at(1), documents.at(2), documents.at(3)};
+  return {documents.at(0), documents.at(1), documents.at(2), documents.at(3)};
+}
+
+ClusterObjects cluster_objects(const ClusterRequest& request, const ClusterChoices& choices, const CatalogPackages& packages) {
+  const auto& args = request.args;
+  auto out = cluster_templates(args.name, request.name_space);
 
   auto& spec = out.cluster["spec"];
   spec["packageVersion"]["name"] = dig_text(packages.cluster, "metadata.name");

@@ -27,6 +27,7 @@ struct ClusterObjects {
   Json authentication{};          // a ConfigMap, or null
   std::vector<Json> all() const;  // in the order of creation: the Cluster never exists without its budget
 };
+ClusterObjects cluster_templates(const std::string& name, const std::string& name_space);  // manifests/catalog/cluster.yaml
 ClusterObjects cluster_objects(const ClusterRequest& request, const ClusterChoices& choices, const CatalogPackages& packages);
 
 }  // namespace endstate::kubectl

@@ -12,6 +12,7 @@
 #include "src/kubectl/catalog/run.hpp"
 #include "src/kubectl/commands/run.hpp"
 #include "src/kubectl/create/creation_progress.hpp"
+#include "src/kubectl/create/node_ports.hpp"
 #include "src/kubectl/create/obstacles.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/text/progress_lines.hpp"
@@ -221,6 +222,7 @@ int finish_creation(const Session& s, const ClusterRequest& request, Interruptio
 }  // namespace
 
 int print_cluster_unchecked(const CreateClusterArgs& args, const std::string& name_space, std::ostream& out, std::ostream& err) {
+  if (args.expose.empty()) return report_catalog_error({Code::invalid, add_expose}, err);
   const auto request = checked_cluster_request(args, name_space);
   if (!request) return report_catalog_error(request.error(), err);
   err << "Warning: there is no kubeconfig, so nothing was checked against a meta cluster, not even the ranges of pods and Services.\n";
@@ -228,7 +230,8 @@ int print_cluster_unchecked(const CreateClusterArgs& args, const std::string& na
 }
 
 int run_create_cluster(const Session& s, const CreateClusterArgs& args, Interruption& interruption) {
-  const auto request = checked_cluster_request(args, s.name_space);
+  const auto exposed = with_node_ports(s.client, s.name_space, args);
+  const auto request = exposed ? checked_cluster_request(*exposed, s.name_space) : reconcile::fail(exposed.error());
   if (!request) return report_catalog_error(request.error(), s.err);
   const auto facts = read_meta_facts(s.client, *request);
   if (!facts) return s.fail(facts.error());
@@ -241,7 +244,7 @@ int run_create_cluster(const Session& s, const CreateClusterArgs& args, Interrup
     if (!refusals) return s.fail(refusals.error());
     plan.obstacles.insert(plan.obstacles.end(), refusals->begin(), refusals->end());
   }
-  if (args.expose == "NodePort" && facts->cluster.is_null())
+  if (exposed->expose == "NodePort" && facts->cluster.is_null())
     for (auto& line : node_port_refusals(s.client, *request)) plan.obstacles.push_back(std::move(line));
   if (!plan.obstacles.empty())
     return report_catalog_error({Code::conflict, "nothing was created:\n- " + join_with(plan.obstacles, "\n- ")}, s.err);

@@ -8,18 +8,17 @@
 namespace endstate::kubectl {
 namespace {
 
-#ifdef __aarch64__
-constexpr const char* own_architecture = "arm64";
-#else
-constexpr const char* own_architecture = "amd64";
-#endif
+std::filesystem::path plugin_folder() {
+  std::error_code ignored;
+  return std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path();
+}
 
 // Beside the program, as the build and a release name it, or where the plugin's Debian package has it.
 reconcile::Result<std::string> installed_bundle() {
   std::error_code ignored;
-  const auto folder = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path();
-  const auto name = std::string("endstate-agent-linux-") + own_architecture + ".tar.gz";
-  const auto released = "endstate-agent-" + std::string(version) + "-" + own_architecture + ".tar.gz";
+  const auto folder = plugin_folder();
+  const auto ending = std::string(own_architecture()) + ".tar.gz";
+  const auto name = "endstate-agent-linux-" + ending, released = "endstate-agent-" + std::string(version) + "-" + ending;
   for (const auto& path : {folder / name, folder / released, folder.parent_path() / "share/endstate" / name})
     if (std::filesystem::exists(path, ignored)) return path.string();
   return reconcile::fail(reconcile::Code::not_found, "the agent's bundle " + name + " isn't in " + folder.string() +
@@ -28,6 +27,25 @@ reconcile::Result<std::string> installed_bundle() {
 }
 
 }  // namespace
+
+std::string_view own_architecture() {
+#ifdef __aarch64__
+  return "arm64";
+#else
+  return "amd64";
+#endif
+}
+
+reconcile::Result<std::string> find_image_archive(const std::string& given) {
+  if (!given.empty()) return given;
+  const auto folder = plugin_folder();
+  const std::string name = "endstate-operator.tar";
+  const auto released = "endstate-operator-" + std::string(version) + "-" + std::string(own_architecture()) + ".oci.tar";
+  for (const auto& path : {folder / name, folder / released, folder.parent_path() / name})
+    if (std::error_code ignored; std::filesystem::exists(path, ignored)) return path.string();
+  return reconcile::fail(reconcile::Code::not_found, "endstate's image isn't in " + folder.string() +
+                                                         ": run `make image`, or give --image " + released + " of a release");
+}
 
 reconcile::Result<AgentBundle> load_agent_bundle(const SetupArgs& args) {
   using reconcile::Code, reconcile::fail;

@@ -12,12 +12,6 @@
 namespace endstate::kubectl {
 namespace {
 
-std::string sh_assignment(std::string_view name, std::string_view value) {
-  std::string out = std::string(name) + "='";
-  for (const char c : value) out.append(c == '\'' ? "'\\''" : std::string(1, c));
-  return out + "'\n";
-}
-
 std::string allowed_urls(const SetupArgs& args) {
   std::vector<std::string> urls{args.mirror};
   if (args.mirror.empty())
@@ -31,8 +25,7 @@ std::string allowed_urls(const SetupArgs& args) {
 
 // Without comments, indentation and empty lines, to fit into user data.
 std::string compact_setup_source() {
-  const auto source = setup_source();
-  std::istringstream lines{std::string(source.substr(source.find("#!")))};
+  std::istringstream lines{std::string(script_body(setup_source()))};
   std::string out;
   for (std::string line; std::getline(lines, line);)
     if (const auto first = line.find_first_not_of(' '); first != std::string::npos && line[first] != '#') out.append(line, first) += '\n';
@@ -45,6 +38,14 @@ std::string epoch_seconds(reconcile::WallTime time) {
 
 }  // namespace
 
+std::string sh_assignment(std::string_view name, std::string_view value) {
+  std::string out = std::string(name) + "='";
+  for (const char c : value) out.append(c == '\'' ? "'\\''" : std::string(1, c));
+  return out + "'\n";
+}
+
+std::string_view script_body(std::string_view embedded) { return embedded.substr(embedded.find("#!")); }
+
 AgentBundle embedded_bundle(std::string_view bytes) {
   AgentBundle out;
   std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
@@ -56,7 +57,7 @@ AgentBundle embedded_bundle(std::string_view bytes) {
   return out;
 }
 
-std::string setup_script(const SetupTarget& target, const SetupArgs& args, const AgentBundle& bundle) {
+std::string setup_script(const SetupTarget& target, const SetupArgs& args, const AgentBundle& bundle, std::string_view work) {
   std::string skipped;
   for (const auto& name : args.skip_checks) skipped.append(name) += ' ';
   std::string out = "#!/bin/sh\n# Installs endstate-agent and enrols this machine as Host " + target.host + ". Run it as root before " +
@@ -71,8 +72,7 @@ std::string setup_script(const SetupTarget& target, const SetupArgs& args, const
   out += sh_assignment("proxy", args.proxy.empty() ? "" : v1alpha1::proxy_file_text(args.proxy, args.no_proxy));
   out += compact_setup_source();
   if (args.agent_url.empty()) out.append("bundle() {\ncat <<'END_OF_BUNDLE'\n").append(bundle.base64).append("END_OF_BUNDLE\n}\n");
-  out += "main </dev/null\n}\n";
-  return out;
+  return out.append(work).append(" </dev/null\n}\n");
 }
 
 std::string cloud_config(std::string_view script) {

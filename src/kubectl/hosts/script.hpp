@@ -20,7 +20,10 @@ struct SetupTarget {
   reconcile::WallTime made, expires;
   std::string address{};
 };
-std::string setup_script(const SetupTarget& target, const SetupArgs& args, const AgentBundle& bundle);
+std::string setup_script(const SetupTarget& target, const SetupArgs& args, const AgentBundle& bundle,
+                         std::string_view work = "main");  // it may use the functions of setup.sh
+std::string sh_assignment(std::string_view name, std::string_view value);
+std::string_view script_body(std::string_view embedded);  // from "#!" on
 
 std::string cloud_config(std::string_view script);
 inline constexpr std::size_t usual_user_data_bytes = 16'384;  // the limit of EC2, which is the lowest of the large clouds

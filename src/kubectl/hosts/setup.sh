@@ -220,6 +220,10 @@ configure() {
   } >"$conf.new" && mv -f "$conf.new" "$conf"
 }
 
+write_proxy() (
+  [ -z "$proxy" ] || { mkdir -p "${conf%/*}" && umask 077 && rm -f "${conf%/*}/proxy.env" && say "$proxy" >"${conf%/*}/proxy.env"; }
+)
+
 install_agent() {
   agent=$root/usr/bin/endstate-agent
   if [ -x "$agent" ] && [ ! -e "$root/usr/local/bin/endstate-agent" ]; then
@@ -248,7 +252,7 @@ main() {
 
   settle_nftables || die "nftables: host ports need it, and it can't be installed; the token wasn't used"
   settle_swap || die "swap: it can't be turned off; the token wasn't used"
-  [ -z "$proxy" ] || (mkdir -p "${conf%/*}" && umask 077 && rm -f "${conf%/*}/proxy.env" && say "$proxy" >"${conf%/*}/proxy.env") || die "can't write proxy.env"
+  write_proxy || die "can't write proxy.env"
   install_agent || die "can't install the agent into /usr/local"
   configure || die "can't write $conf"
   sync "$agent" "$conf" "${agent%/bin/*}"/lib/endstate/*

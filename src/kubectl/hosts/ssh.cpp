@@ -1,5 +1,6 @@
 #include "src/kubectl/hosts/ssh.hpp"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
 #include <sys/mman.h>
@@ -21,8 +22,7 @@ constexpr int ssh_own_failure = 255;
 constexpr off_t most_ssh_output = off_t{1} << 20U;
 
 // For the login shell, whichever it is. The script is read by cat, because bash would read it byte by byte.
-constexpr const char* run_input_as_root =
-    R"sh(sh -c 'if [ "$(id -u)" = 0 ]; then exec sh -c "$0"; else exec sudo -n sh -c "$0"; fi' 'eval "$(cat)"')sh";
+constexpr const char* run_as_root = R"sh(sh -c 'if [ "$(id -u)" = 0 ]; then exec sh -c "$0"; else exec sudo -n sh -c "$0"; fi' ')sh";
 
 std::string ssh_advice(int exit_code, const std::string& output) {
   const auto says = [&](const char* text) { return output.find(text) != std::string::npos; };
@@ -36,13 +36,13 @@ std::string ssh_advice(int exit_code, const std::string& output) {
 
 }  // namespace
 
-std::vector<std::string> ssh_command(const SshLogin& login, const SetupArgs& args) {
+std::vector<std::string> ssh_command(const SshLogin& login, const SetupArgs& args, const std::string& as_root) {
   std::vector<std::string> words{"ssh", "-T"};
   auto options = args.ssh_options;  // ssh takes the first value of an option
   options.insert(options.end(), login.options.begin(), login.options.end());
   options.insert(options.end(), {"BatchMode=yes", "ConnectTimeout=20", "ServerAliveInterval=15"});
   for (const auto& option : options) words.insert(words.end(), {"-o", option});
-  words.insert(words.end(), {"--", login.destination, run_input_as_root});
+  words.insert(words.end(), {"--", login.destination, run_as_root + as_root + "'"});
   return words;
 }
 
@@ -52,9 +52,9 @@ std::string ssh_failure(int exit_code, const std::string& output) {
   std::istringstream lines(output);
   for (std::string line; std::getline(lines, line);) {
     line.erase(line.find_last_not_of("\r .") + 1);
-    enrolled = enrolled || line.starts_with("enrolled as Host ");
+    enrolled = enrolled || line.starts_with("enrolled as Host ") || line == "endstate: done";
     if (line.starts_with("error: ")) errors.append(errors.empty() ? "" : "; ").append(line.substr(7));
-    if (!line.empty()) last = line;
+    if (!line.empty() && !line.starts_with("fact ")) last = line;  // a fact may be a key (kubeadm/remote.hpp)
   }
   if (exit_code == 0 && enrolled) return {};
   if (!errors.empty()) return clip(plain(errors), 4'000);
@@ -65,12 +65,14 @@ std::string ssh_failure(int exit_code, const std::string& output) {
   return clip(plain(last), 300) + (advice.empty() ? "" : "; " + advice);
 }
 
-reconcile::Result<std::unique_ptr<SshRun>> SshRun::start(std::vector<std::string> command, std::string_view script) {
+reconcile::Result<std::unique_ptr<SshRun>> SshRun::start(std::vector<std::string> command, std::string_view script,
+                                                         const std::string& file) {
   using reconcile::Code, reconcile::fail;
   auto run = std::make_unique<SshRun>();
-  run->input_ = ::memfd_create("script", MFD_CLOEXEC);
+  run->input_ = file.empty() ? ::memfd_create("script", MFD_CLOEXEC) : ::open(file.c_str(), O_RDONLY | O_CLOEXEC);
+  if (run->input_ < 0 && !file.empty()) return fail(Code::unavailable, file + ": " + std::generic_category().message(errno));
   run->output_ = ::memfd_create("output", MFD_CLOEXEC);
-  if (run->input_ < 0 || run->output_ < 0 || ::pwrite(run->input_, script.data(), script.size(), 0) != std::ssize(script))
+  if (run->input_ < 0 || run->output_ < 0 || (file.empty() && ::pwrite(run->input_, script.data(), script.size(), 0) != std::ssize(script)))
     return fail(Code::unavailable, "can't hold the script in memory: " + std::generic_category().message(errno));
   std::vector<char*> argv;
   argv.reserve(command.size() + 1);

@@ -18,15 +18,17 @@ struct SshLogin {
   std::vector<std::string> options{};  // for ssh -o, after the user's own
 };
 
-std::vector<std::string> ssh_command(const SshLogin& login, const SetupArgs& args);
-// Returns in one line why a host wasn't enrolled, from ssh's exit code and output, or "" if it was.
+// `as_root` is a command for sh without single quotes. By default it runs the standard input.
+std::vector<std::string> ssh_command(const SshLogin& login, const SetupArgs& args, const std::string& as_root = R"sh(eval "$(cat)")sh");
+// Returns in one line why a script hasn't come to its end, from ssh's exit code and output, or "" if it has.
 std::string ssh_failure(int exit_code, const std::string& output);
 
 // A running ssh. The destructor kills it.
 class SshRun {
  public:
-  // Fails with Code::not_found if there is no such program.
-  static reconcile::Result<std::unique_ptr<SshRun>> start(std::vector<std::string> command, std::string_view script);
+  // Its input is the script, or the file if one is named. Fails with Code::not_found if there is no such program.
+  static reconcile::Result<std::unique_ptr<SshRun>> start(std::vector<std::string> command, std::string_view script,
+                                                          const std::string& file = {});
   SshRun() = default;
   SshRun(const SshRun&) = delete;
   SshRun& operator=(const SshRun&) = delete;

@@ -2,6 +2,7 @@
 
 #include <stdexcept>
 
+#include "controllers/cluster/addons/kinds.hpp"
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/transport/url.hpp"
@@ -54,6 +55,23 @@ Result<Json> create_json(Client& client, const reconcile::Resource& resource, co
        .body = object.dump()}));
 }
 
+Result<void> apply_json(Client& client, const Json& object, bool dry_run) {
+  const auto api = split_at(dig_text(object, "apiVersion"), '/');
+  const auto kind = dig_text(object, "kind"), group = api.size() > 1 ? api.front() : "";
+  const auto place = addons::builtin_place(group, kind);
+  const auto resource =
+      place ? reconcile::Resource{group, api.back(), place->plural, kind, place->namespaced} : resource_of_manifest(object);
+  const auto applied =
+      client.send({.verb = reconcile::Verb::apply,
+                   .resource = &resource,
+                   .name_space = dig_text(object, "metadata.namespace"),
+                   .name = dig_text(object, "metadata.name"),
+                   .query = reconcile::encode_query({{"fieldManager", field_manager}, {"force", "true"}, {"dryRun", dry_run ? "All" : ""}}),
+                   .body = object.dump()});
+  if (!applied) return reconcile::fail(applied.error());
+  return {};
+}
+
 Result<Json> patch_json(Client& client, const reconcile::Resource& resource, const std::string& name_space, const std::string& name,
                         const Json& merge_patch) {
   return object_of_answer(client.send({.verb = reconcile::Verb::merge_patch,
@@ -72,6 +90,7 @@ Json annotating(std::string_view key, const Json& value) {
 
 const reconcile::Resource& resource_of_manifest(const Json& object) {
   if (dig_text(object, "kind") == core_resource::config_map.kind) return core_resource::config_map;
+  if (dig_text(object, "kind") == core_resource::secret.kind) return core_resource::secret;
   const auto* kind = kind_named(dig_text(object, "apiVersion"), dig_text(object, "kind"));
   if (kind == nullptr) throw std::logic_error("not a kind of endstate: " + dig_text(object, "kind"));
   return *kind->resource;

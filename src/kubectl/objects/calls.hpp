@@ -14,6 +14,9 @@ Result<std::vector<Json>> list_json(Client& client, const reconcile::Resource& r
                                     const std::string& label_selector = {});
 Result<Json> create_json(Client& client, const reconcile::Resource& resource, const Json& object, bool dry_run = false);
 
+// Applies an object of one of Kubernetes' or endstate's own kinds on the server, and takes over the fields that it has.
+Result<void> apply_json(Client& client, const Json& object, bool dry_run = false);
+
 Result<Json> patch_json(Client& client, const reconcile::Resource& resource, const std::string& name_space, const std::string& name,
                         const Json& merge_patch);
 // A null value removes the annotation.

@@ -43,10 +43,11 @@ Result<std::int64_t> check_new_meta(Client& client, const SavedState& state) {
   for (const auto& cluster : state.all("Cluster"))
     if (dig_text(cluster, "spec.controlPlane.type") == "Hosted" && !has_operator_flag(*deployment, "--hosted-control-planes"))
       return fail(Code::invalid, "the backup has Hosted Clusters: install the chart with hostedControlPlanes.enabled=true");
-  // These would have other keys and identities than the hosts know.
+  // These would have other keys and identities than the hosts know. What `bootstrap` has made for this cluster itself may stay.
   for (const char* kind : {"Cluster", "MachineSet", "Machine", "Host", "MachinePackageVersion"}) {
-    const auto there = list_json(client, *state_resource(kind), "");
+    auto there = list_json(client, *state_resource(kind), "");
     if (!there) return fail(there.error());
+    std::erase_if(*there, is_of_bootstrap);
     if (!there->empty())
       return fail(Code::invalid, "this meta cluster isn't empty: it has the " + reference_to(there->front()).str() +
                                      ". Use a new one, and keep GitOps tools away from it until the restore is over");

@@ -6,6 +6,8 @@
 
 namespace endstate::kubectl {
 
+// Says what a return to that time loses, and asks.
+bool is_restore_confirmed(const Session& session, const RestoreClusterArgs& args, reconcile::WallTime time, std::istream& answers);
 int run_restore_cluster(const Session& session, const RestoreClusterArgs& args, std::istream& answers);
 int run_restore_meta(const Session& session, const RestoreMetaArgs& args, const reconcile::Credentials& credentials);
 

@@ -17,13 +17,6 @@ std::optional<reconcile::WallTime> time_of_source(const v1alpha1::Cluster& clust
   return std::nullopt;
 }
 
-bool is_confirmed(const Session& s, const RestoreClusterArgs& args, std::istream& answers) {
-  if (args.confirmed || ::isatty(STDIN_FILENO) != 1) return args.confirmed;
-  s.err << "Type the cluster's name to go on: " << std::flush;
-  std::string answer;
-  return std::getline(answers, answer) && answer == args.cluster;
-}
-
 int await_restore(const Session& s, const RestoreClusterArgs& args, const std::string& name) {
   const int code = follow_restores(s, {{s.name_space, name}}, s.client.mono() + args.timeout).begin()->second;
   if (code != exit_code::pending) return code;
@@ -32,9 +25,20 @@ int await_restore(const Session& s, const RestoreClusterArgs& args, const std::s
 
 }  // namespace
 
+bool is_restore_confirmed(const Session& s, const RestoreClusterArgs& args, reconcile::WallTime time, std::istream& answers) {
+  s.err << "Cluster " << args.cluster << " returns to " << reconcile::format_rfc3339(time) << ", " << age(time, s.client.now())
+        << " ago. All that was written since is lost, and kubelets stop the pods that are newer.\n";
+  if (args.confirmed || ::isatty(STDIN_FILENO) != 1) return args.confirmed;
+  s.err << "Type the cluster's name to go on: " << std::flush;
+  std::string answer;
+  return std::getline(answers, answer) && answer == args.cluster;
+}
+
 int run_restore_cluster(const Session& s, const RestoreClusterArgs& args, std::istream& answers) {
   const auto cluster = s.client.get<v1alpha1::Cluster>(s.name_space, args.cluster);
   if (!cluster) return s.fail(cluster.error());
+  if ((*cluster)->spec.control_plane.type == v1alpha1::ControlPlaneType::machines)
+    return s.fail("its control plane is on machines: add --ssh", exit_code::usage);
   const auto others = s.client.list<v1alpha1::ClusterRestore>(s.name_space);
   if (!others) return s.fail(others.error());
   if (const auto running = restore::running_restore(*others, **cluster)) {
@@ -47,9 +51,7 @@ int run_restore_cluster(const Session& s, const RestoreClusterArgs& args, std::i
     return s.fail("the Cluster has no " + args.snapshot + ": `kubectl endstate describe cluster/" + args.cluster + "` lists its snapshots",
                   exit_code::no);
   if (!time) return s.fail("--backup: give a name like 20260131-235900, as `kubectl endstate backup list` shows it", exit_code::usage);
-  s.err << "Cluster " << args.cluster << " returns to " << reconcile::format_rfc3339(*time) << ", " << age(*time, s.client.now())
-        << " ago. All that was written since is lost, and kubelets stop the pods that are newer.\n";
-  if (!is_confirmed(s, args, answers)) return s.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
+  if (!is_restore_confirmed(s, args, *time, answers)) return s.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
   const auto name = create_restore(
       s.client, s.name_space, {.cluster_name = args.cluster, .backup = args.backup, .target_name = args.target, .snapshot = args.snapshot});
   return name ? await_restore(s, args, *name) : s.fail(name.error());

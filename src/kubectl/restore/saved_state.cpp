@@ -2,6 +2,7 @@
 
 #include "apis/v1alpha1/enrolment.hpp"
 #include "apis/v1alpha1/identity.hpp"
+#include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "reconcile/json/untrusted.hpp"
@@ -26,7 +27,7 @@ std::string cluster_of_object(const Json& object) {
   return dig_text(object, "metadata.namespace") + "/" + name;
 }
 bool is_the_meta_cluster(const Json& cluster) {
-  return dig_text(cluster, "spec.controlPlane.type") == "External" && dig(cluster, "spec.controlPlane.kubeconfigSecret").is_null();
+  return dig_text(cluster, "spec.controlPlane.type") != "Hosted" && dig(cluster, "spec.controlPlane.kubeconfigSecret").is_null();
 }
 // The ids of its orders follow from its uid, so they would be carried out again.
 bool is_open_repair(const std::string& text) {
@@ -82,13 +83,23 @@ void adapt_to_new_meta(Json& object, const std::string& old_meta) {
 
 }  // namespace
 
+bool is_of_bootstrap(const Json& object) {
+  const auto own = reference_to(object);
+  if (own.kind == "MachinePackageVersion") return own.name.starts_with("meta-");
+  if (own.name_space != v1alpha1::system_namespace) return false;
+  if (own.kind == "Host") return dig(object, "metadata.labels").contains(v1alpha1::kubeadm::reserved);
+  return (own.kind == "Cluster" ? own.name : dig_text(object, "spec.clusterName")) == "meta";
+}
+
 SavedState::SavedState(OpenedArchive archive) : manifest_(std::move(archive.manifest)) {
   std::set<std::string> own_clusters, gone;  // `gone`: uids
   for (auto& text : archive.objects) {       // Clusters come before what belongs to them
     const auto object = parse_object(text);
     const auto kind = dig_text(object, "kind");
     if (kind == "Cluster" && is_the_meta_cluster(object)) own_clusters.insert(cluster_of_object(object));
-    const bool is_own = own_clusters.contains(cluster_of_object(object)) || gone.contains(dig_text(object, "spec.consumerRef.uid")) ||
+    const bool is_spare = kind == "Host" && is_of_bootstrap(object) && dig(object, "spec.consumerRef").is_null();
+    const bool is_own = is_spare || own_clusters.contains(cluster_of_object(object)) ||
+                        gone.contains(dig_text(object, "spec.consumerRef.uid")) ||
                         gone.contains(reconcile::text_at(dig(object, "metadata.labels"), v1alpha1::label::set_uid));
     if (!is_own && !(kind == "Repair" && is_open_repair(text))) {
       by_kind_[kind].push_back(std::move(text));

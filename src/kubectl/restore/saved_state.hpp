@@ -15,6 +15,9 @@ inline constexpr std::string_view paused_for_hosts = "restore", paused_for_perso
 // The object still lacks its status, or the owners of its fields.
 inline constexpr std::string_view restoring_note = "endstate.dev/restoring";
 
+// Returns whether it is one of the objects by which a meta cluster that `bootstrap` has made manages itself.
+bool is_of_bootstrap(const Json& object);
+
 using NewUids = std::map<std::string, std::string>;  // by the old ones
 
 class SavedState {

@@ -56,6 +56,26 @@ TEST_CASE("a state isn't whole without a cluster's keys, but is without what a u
   CHECK(check({"Secret ns/a"}).empty());
 }
 
+TEST_CASE("the members and spares of a meta cluster that bootstrap has made aren't restored", "[kubectl][backup]") {
+  const auto own = [](const std::string& kind, const std::string& name, const char* spec) {
+    auto out = saved(kind, name, spec);
+    out.merge_patch({{"metadata", {{"namespace", "endstate-system"}, {"labels", {{"endstate.dev/reserved", "meta-control-plane"}}}}}});
+    return out;
+  };
+  const std::vector made{own("Cluster", "meta", R"({"spec":{"controlPlane":{"type":"Machines"}}})"),
+                         own("Machine", "m", R"({"spec":{"clusterName":"meta"}})"),
+                         own("Host", "member", R"({"spec":{"consumerRef":{"uid":"uid-m"}}})"), own("Host", "spare", "{}")};
+  CHECK(std::ranges::all_of(made, is_of_bootstrap));
+  auto all = made;
+  all.insert(all.end(), {saved("Cluster", "meta", hosted), saved("Host", "free")});
+  const SavedState state(archive_of(all));
+  CHECK(state.all("Machine").empty());
+  for (const char* kind : {"Cluster", "Host"}) {
+    REQUIRE(state.all(kind).size() == 1);
+    CHECK_FALSE(is_of_bootstrap(state.all(kind).front()));
+  }
+}
+
 TEST_CASE("a cluster takes only its own backups, and only with their keys", "[kubectl][backup]") {
   const auto ca = [](const std::string& text) { return saved("Secret", "c-ca", R"({"data":{"tls.crt":")" + text + "\"}}"); };
   const auto keys = [](const char* name) {

@@ -4,6 +4,7 @@
 
 #include "controllers/cluster/hosted/release/kubelets.hpp"
 #include "reconcile/json/patch.hpp"
+#include "src/kubectl/catalog/kubeadm_packages.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -42,12 +43,21 @@ std::string why_not_control_plane(const UpgradeInput& in) {
          " first, or add it with `kubectl endstate catalog add`";
 }
 
+std::string why_not_members(const cluster::Minor& from, const cluster::Minor& to) {
+  if (to < from) return "a control plane can't go down from Kubernetes " + text(from) + " to " + text(to);
+  auto next = from;
+  ++next.minor;
+  return next < to ? "Kubernetes goes up one minor version at a time: upgrade to " + text(next) + " first" : "";
+}
+
 std::string why_no_upgrade(const UpgradeInput& in) {
   const auto& c = *in.cluster;
   if (channel::follows(c) || std::ranges::any_of(in.sets, [](const auto& set) { return channel::follows(*set); }))
     return "it says fromChannel: edit the release of its ReleaseChannel instead";
   if (c.spec.control_plane.type == api::ControlPlaneType::hosted) return why_not_control_plane(in);
-  const auto server = cluster::minor_of(c.status.control_plane.version), wanted = cluster::minor_of(in.target->spec.kubernetes_version);
+  const auto server = cluster::minor_of(c.status.control_plane.version),
+             wanted = cluster::minor_of(in.target ? in.target->spec.kubernetes_version.view() : in.version);
+  if (c.spec.control_plane.machine_set_ref && server && wanted) return why_not_members(*server, *wanted);
   if (server && wanted && *wanted > *server)
     return "endstate doesn't run its control plane, which is still " + text(*server) + ": upgrade that first";
   return {};
@@ -57,9 +67,18 @@ void add_set_edit(const UpgradeInput& in, const api::MachineSet& set, UpgradeEdi
   UpgradeEdit edit{.is_set = true, .name = set.metadata.name.str()};
   reconcile::JsonPatch patch;
   const auto& slots = set.spec.template_.spec.packages;
+  const auto replace = [&](std::size_t i, const std::string& to) {
+    const auto path = "/spec/template/spec/packages/" + std::to_string(i) + "/versionRef/name";
+    patch.test(path, slots[i].version_ref.name).replace(path, to);
+    edit.change.append(edit.change.empty() ? "" : ", ").append(slots[i].version_ref.name.str() + " -> " + to);
+  };
   for (std::size_t i = 0; i < slots.size(); ++i) {
     const auto& from = slots[i].version_ref.name;
     const auto* has = version_named(in.packages, from);
+    if (has != nullptr && has->metadata.labels.has(layout_label)) {
+      if (const auto next = in.successors.find(from.str()); next != in.successors.end()) replace(i, next->second);
+      continue;
+    }
     const auto to = std::ranges::find_if(in.target_packages,
                                          [&](const auto& p) { return has != nullptr && p->spec.package_name == has->spec.package_name; });
     if (to == in.target_packages.end() || (*to)->metadata.name == from) continue;
@@ -68,9 +87,7 @@ void add_set_edit(const UpgradeInput& in, const api::MachineSet& set, UpgradeEdi
       out.leaves_kubelets = out.leaves_kubelets || (has->spec.package_name == "kubelet" && !(has->spec.version == (*to)->spec.version));
       continue;
     }
-    const auto path = "/spec/template/spec/packages/" + std::to_string(i) + "/versionRef/name";
-    patch.test(path, from).replace(path, (*to)->metadata.name);
-    edit.change.append(edit.change.empty() ? "" : ", ").append(from.str() + " -> " + (*to)->metadata.name.str());
+    replace(i, (*to)->metadata.name.str());
   }
   edit.patch = patch.json();
   if (!edit.change.empty()) out.edits.push_back(std::move(edit));
@@ -83,15 +100,18 @@ Result<UpgradeEdits> upgrade_edits(const UpgradeInput& in) {
   if (const auto why = why_no_upgrade(in); !why.empty())
     return fail(Code::invalid, "cluster/" + c.metadata.name.str() + " isn't upgraded: " + why);
   UpgradeEdits out;
-  const auto& to = in.target->metadata.name;
+  const auto members = member_set_of(c.spec.control_plane);
+  const auto to = in.target ? in.target->metadata.name : reconcile::Text();
   if (!c.spec.package_version) {
-    out.notes.emplace_back("endstate doesn't run the control plane, so only the workers change");
+    if (members.empty()) out.notes.emplace_back("endstate doesn't run the control plane, so only the workers change");
   } else if (const auto& from = c.spec.package_version->name; !(from == to)) {
     const std::string path = "/spec/packageVersion/name";
     out.edits.push_back(
         {false, c.metadata.name.str(), from.str() + " -> " + to.str(), reconcile::JsonPatch().test(path, from).replace(path, to).json()});
   }
-  for (const auto& set : in.sets) add_set_edit(in, *set, out);
+  for (const bool first : {true, false})
+    for (const auto& set : in.sets)
+      if ((set->metadata.name == members) == first) add_set_edit(in, *set, out);
   return out;
 }
 

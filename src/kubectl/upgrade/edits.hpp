@@ -1,5 +1,6 @@
 // The edits that take one Cluster and its sets to a release of the catalog. Pure.
 #pragma once
+#include <map>
 #include <string>
 #include <vector>
 
@@ -14,8 +15,10 @@ struct UpgradeInput {
   std::vector<reconcile::Ref<v1alpha1::MachineSet>> sets;                         // of that Cluster
   std::vector<reconcile::Ref<v1alpha1::MachinePackageVersion>> packages{};        // that exist
   std::vector<reconcile::Ref<v1alpha1::ClusterPackageVersion>> control_planes{};  // the same
-  reconcile::Ref<v1alpha1::ClusterPackageVersion> target{};
+  reconcile::Ref<v1alpha1::ClusterPackageVersion> target{};                       // null: only kubeadm's nodes change
   std::vector<reconcile::Ref<v1alpha1::MachinePackageVersion>> target_packages{};
+  std::string version{};                            // the one of Kubernetes, if there is no target
+  std::map<std::string, std::string> successors{};  // of the packages kubeadm and kubelet of adopted nodes, by their names
 };
 
 struct UpgradeEdit {
@@ -24,7 +27,7 @@ struct UpgradeEdit {
   std::string patch;         // a JSON patch that holds only for the versions that were read
 };
 struct UpgradeEdits {
-  std::vector<UpgradeEdit> edits;  // that of the Cluster first
+  std::vector<UpgradeEdit> edits;  // that of the control plane first
   std::vector<std::string> notes;
   bool leaves_kubelets = false;  // a set keeps a kubelet of another version
 };

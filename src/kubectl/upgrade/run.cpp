@@ -1,6 +1,7 @@
 #include "src/kubectl/upgrade/run.hpp"
 
 #include "reconcile/transport/url.hpp"
+#include "src/kubectl/catalog/kubeadm_packages.hpp"
 #include "src/kubectl/catalog/publishers.hpp"
 #include "src/kubectl/catalog/run.hpp"
 #include "src/kubectl/catalog/stored.hpp"
@@ -19,7 +20,8 @@ using namespace std::chrono_literals;
 using reconcile::Code, reconcile::resource_of;
 
 constexpr auto upgrade_poll = 1s;
-constexpr auto upgrade_patience = 60s;  // with a cause that may go away by itself, and with an operator that hasn't seen an edit
+constexpr auto upgrade_patience = 60s;   // with a cause that may go away by itself, and with an operator that hasn't seen an edit
+constexpr auto absence_patience = 600s;  // with a meta cluster of one member that upgrades itself
 
 Result<UpgradeInput> read_upgraded(const Session& s, const std::string& name) {
   auto cluster = s.client.get<api::Cluster>(s.name_space, name);
@@ -42,6 +44,13 @@ CatalogOptions with_present_source(CatalogOptions options, const std::string& pr
   return options;
 }
 
+Result<CatalogRelease> checked_lock(const CatalogOptions& options, std::ostream& log) {
+  auto lock = obtain_lock(options, log);
+  if (const auto good = lock && options.check ? check_copies(*lock, options, log) : Result<void>(); !good)
+    return reconcile::fail(good.error());
+  return lock;
+}
+
 Result<CatalogPackages> packages_for_upgrade(CatalogOptions options, const api::Cluster& cluster, const std::vector<StoredRelease>& stored,
                                              std::ostream& log) {
   for (const auto& release : stored)
@@ -52,26 +61,85 @@ Result<CatalogPackages> packages_for_upgrade(CatalogOptions options, const api::
     if (options.lock.empty() && release.complete && release.version == options.version &&
         (!says_source(options) || release.source == source))
       return release.packages;
-  const auto lock = obtain_lock(options, log);
+  const auto lock = checked_lock(options, log);
   if (!lock) return reconcile::fail(lock.error());
-  if (const auto good = options.check ? check_copies(*lock, options, log) : Result<void>(); !good) return reconcile::fail(good.error());
   return catalog_packages(*lock, options);
 }
 
-Result<void> read_versions(Client& client, const CatalogPackages& target, UpgradeInput& in) {
+Result<void> read_versions(Client& client, UpgradeInput& in) {
   auto packages = client.list<api::MachinePackageVersion>("");
   if (!packages) return reconcile::fail(std::move(packages.error()));
   auto control_planes = client.list<api::ClusterPackageVersion>("");
   if (!control_planes) return reconcile::fail(std::move(control_planes.error()));
   in.packages = std::move(*packages);
   in.control_planes = std::move(*control_planes);
-  in.target = client.read<api::ClusterPackageVersion>(target.cluster.dump()).value();
-  for (const auto& package : target.machine) in.target_packages.push_back(client.read<api::MachinePackageVersion>(package.dump()).value());
   return {};
 }
 
+// Returns the versions that the Cluster's sets name, and that have the label.
+std::vector<const api::MachinePackageVersion*> used_with(const UpgradeInput& in, std::string_view label) {
+  std::vector<const api::MachinePackageVersion*> out;
+  for (const auto& package : in.packages) {
+    const auto names_it = [&](const auto& set) {
+      return std::ranges::any_of(set->spec.template_.spec.packages,
+                                 [&](const auto& slot) { return slot.version_ref.name == package->metadata.name; });
+    };
+    if (package->metadata.labels.has(label) && std::ranges::any_of(in.sets, names_it)) out.push_back(package.get());
+  }
+  return out;
+}
+
+// The new programs go where the present ones are. A lock is for the catalog's own packages if the cluster has any.
+Result<void> add_kubeadm_targets(CatalogOptions options, UpgradeInput& in, std::vector<Json>& objects, std::ostream& log) {
+  options.layout = Layout::kubeadm;
+  if (in.target) {
+    options.lock.clear();
+    options.version = in.target->spec.kubernetes_version.str();
+  }
+  std::map<std::string, CatalogRelease> locks;  // by their source
+  for (const auto* present : used_with(in, layout_label)) {
+    const auto& notes = present->metadata.annotations;
+    if (!notes.has(program_annotation)) continue;
+    const std::string source(notes.get(catalog_source_annotation));
+    auto own = with_present_source(options, source);
+    if (own.archs.empty() && own.lock.empty()) own.archs = with_present_source({}, source).archs;
+    if (!locks.contains(source)) {
+      auto lock = checked_lock(own, log);
+      if (!lock) return reconcile::fail(lock.error());
+      locks.emplace(source, std::move(*lock));
+    }
+    const auto& spec = present->spec;
+    in.version = locks.at(source).kubernetes;
+    if ("v" + spec.version.str() == in.version) continue;
+    objects.push_back(kubeadm_program(
+        {spec.package_name.str(), std::string(notes.get(program_annotation)), spec.service ? spec.service->content.str() : ""},
+        locks.at(source), own));
+    in.successors[present->metadata.name.str()] = dig_text(objects.back(), "metadata.name");
+  }
+  return {};
+}
+
+// Returns the package versions that the edits may name.
+Result<std::vector<Json>> add_targets(const Session& s, CatalogOptions options, const std::vector<StoredRelease>& stored,
+                                      UpgradeInput& in) {
+  std::vector<Json> objects;
+  const auto of_kubeadm = used_with(in, layout_label);
+  if (of_kubeadm.empty() || in.cluster->spec.package_version || !used_with(in, api::label::catalog).empty()) {
+    for (const auto* package : of_kubeadm)
+      options = with_present_source(std::move(options), std::string(package->metadata.annotations.get(catalog_source_annotation)));
+    const auto target = packages_for_upgrade(options, *in.cluster, stored, s.err);
+    if (!target) return reconcile::fail(target.error());
+    in.target = s.client.read<api::ClusterPackageVersion>(target->cluster.dump()).value();
+    for (const auto& package : target->machine)
+      in.target_packages.push_back(s.client.read<api::MachinePackageVersion>(package.dump()).value());
+    objects = target->objects();
+  }
+  if (const auto added = add_kubeadm_targets(options, in, objects, s.err); !added) return reconcile::fail(added.error());
+  return objects;
+}
+
 // The sets are edited when the Cluster's status shows the release, because that is what holds their new kubelets.
-Result<void> write_edit(const Session& s, const UpgradeEdit& edit) {
+Result<void> write_edit(const Session& s, const UpgradeEdit& edit, const api::Cluster& cluster) {
   const auto reply = s.client.send({.verb = reconcile::Verb::json_patch,
                                     .resource = edit.is_set ? &resource_of<api::MachineSet> : &resource_of<api::Cluster>,
                                     .name_space = s.name_space,
@@ -79,9 +147,12 @@ Result<void> write_edit(const Session& s, const UpgradeEdit& edit) {
                                     .query = reconcile::encode_query({{"fieldManager", field_manager}}),
                                     .body = edit.patch});
   if (!reply) return reconcile::fail(reply.error());
-  for (const auto began = s.client.mono(); !edit.is_set && s.client.mono() - began < upgrade_patience; s.client.sleep(250ms))
-    if (const auto now = s.client.get<api::Cluster>(s.name_space, edit.name);
-        now && (*now)->status.observed_generation == (*now)->metadata.generation)
+  const bool of_members = edit.is_set && member_set_of(cluster.spec.control_plane) == edit.name;
+  for (const auto began = s.client.mono(); (!edit.is_set || of_members) && s.client.mono() - began < upgrade_patience;
+       s.client.sleep(250ms))
+    if (const auto now = s.client.get<api::Cluster>(s.name_space, cluster.metadata.name.str());
+        now && (of_members ? (*now)->status.phase == api::ClusterPhase::updating
+                           : (*now)->status.observed_generation == (*now)->metadata.generation))
       break;
   return {};
 }
@@ -105,7 +176,7 @@ int follow_upgrade(const Session& s, const UpgradeArgs& args) {
   for (;; s.client.sleep(upgrade_poll)) {
     const auto in = read_upgraded(s, args.cluster);
     const auto now = s.client.mono();
-    if (!in && (in.error().code == Code::not_found || now - well >= upgrade_patience)) return s.fail(in.error());
+    if (!in && (in.error().code == Code::not_found || now - well >= absence_patience)) return s.fail(in.error());
     if (!in) continue;
     bool is_complete = true, has_failed = false;
     ProgressLines::Lines lines;
@@ -114,9 +185,12 @@ int follow_upgrade(const Session& s, const UpgradeArgs& args) {
       is_complete = is_complete && p.verdict == Progress::Verdict::complete;
       has_failed = has_failed || p.verdict == Progress::Verdict::failed;
     };
-    show("cluster/" + args.cluster, progress_of_control_plane(*in->cluster));
-    if (is_complete)
-      for (const auto& set : in->sets) show("machineset/" + set->metadata.name.str(), progress_of(*set));
+    const auto members = member_set_of(in->cluster->spec.control_plane);
+    if (members.empty()) show("cluster/" + args.cluster, progress_of_control_plane(*in->cluster));
+    for (const bool first : {true, false})
+      if (is_complete)
+        for (const auto& set : in->sets)
+          if ((set->metadata.name == members) == first) show("machineset/" + set->metadata.name.str(), progress_of(*set));
     if (!has_failed) well = now;
     const bool needs_help = now - well >= upgrade_patience;
     if (!is_complete && !needs_help && (args.timeout == 0s || now - began < args.timeout)) {
@@ -139,17 +213,17 @@ int run_upgrade_cluster(const Session& s, const UpgradeArgs& args) {
   if (!in) return s.fail(in.error());
   const auto stored = stored_releases(s.client);
   if (!stored) return s.fail(stored.error());
-  const auto target = packages_for_upgrade(*options, *in->cluster, *stored, s.err);
-  if (!target) return report_catalog_error(target.error(), s.err);
-  if (const auto read = read_versions(s.client, *target, *in); !read) return s.fail(read.error());
+  if (const auto read = read_versions(s.client, *in); !read) return s.fail(read.error());
+  const auto targets = add_targets(s, *options, *stored, *in);
+  if (!targets) return report_catalog_error(targets.error(), s.err);
   const auto plan = upgrade_edits(*in);
   if (!plan) return s.fail(plain(plan.error().message), exit_code::no);
   for (const auto& note : plan->notes) s.err << "note: " << plain(note) << "\n";
   const bool writes = args.delivery == Delivery::create;
-  for (const auto& object : plan->edits.empty() ? std::vector<Json>() : target->objects())
+  for (const auto& object : plan->edits.empty() ? std::vector<Json>() : *targets)
     if (const auto made = create_missing(s.client, object, args.delivery, s.out); !made) return s.fail(made.error());
   for (const auto& edit : plan->edits) {
-    if (const auto written = writes ? write_edit(s, edit) : Result<void>(); !written) return s.fail(written.error());
+    if (const auto written = writes ? write_edit(s, edit, *in->cluster) : Result<void>(); !written) return s.fail(written.error());
     s.out << (edit.is_set ? "machineset/" : "cluster/") << edit.name << ": " << edit.change << (writes ? "" : " (dry run)") << std::endl;
   }
   if (plan->edits.empty() && !plan->leaves_kubelets) s.out << "cluster/" << args.cluster << " names these versions already" << std::endl;

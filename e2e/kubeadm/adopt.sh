@@ -1,0 +1,159 @@
+#!/usr/bin/env bash
+# adopt.sh (`make e2e-adopt`, as root): a cluster of the real kubeadm is taken over by the commands of the manual, upgraded by a minor
+# version, and given back.
+set -euo pipefail
+# shellcheck source=e2e/kubeadm/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+# shellcheck source=e2e/kubeadm/theirs.sh
+source e2e/kubeadm/theirs.sh
+servers=(h2 h3 h4)
+
+# The operator runs beside the meta cluster, because that one's pods reach no host.
+set_up() {
+  start_world
+  publish_programs "$newer"
+  publish_images "$older"
+  catalog_image agnhost e2e-test-images/agnhost:2.56 ''
+  SERVING_NAMES=IP:$net.1 WITHOUT_FLEET=1 hack/up.sh
+  start_process api-forward socat "TCP-LISTEN:$((PORT_BASE + 443)),bind=$net.1,fork,reuseaddr" "TCP:127.0.0.1:$((PORT_BASE + 443))"
+  start_servers
+  make_their_cluster
+}
+explain() {
+  kubectl_admin get clusters.endstate.dev,machinesets.endstate.dev,machines.endstate.dev -o wide
+  kubectl_prod get nodes,pods --all-namespaces -o wide --request-timeout 10s || true
+}
+
+on_this_site=(--meta-server "https://$net.1:$((PORT_BASE + 443))" --mirror "$mirror" "${by_ssh[@]}" "${nested[@]}")
+adopt=(adopt prod --from-kubeconfig "$their_config" "${on_this_site[@]}")
+kubectl() {
+  case "$* " in
+    'endstate adopt '*--undo*) shown kubectl "${@/#worker-7/h4}" ;;
+    'endstate adopt '*) shown kubectl "${@/#admin.conf/$their_config}" "${on_this_site[@]}" ;;
+    'endstate upgrade '*) shown kubectl "${@/#v1.*/$(version_in "$newer")}" --ca-file "$site/trust/ca.crt" --timeout 900s ;;
+  esac
+}
+manual() { run_commands docs/tasks/adopt.md "$1"; }
+
+# processes HOST...: the containers, their shims, the runtime and the kubelet, each with its PID and the time of its start.
+processes() {
+  local name
+  for name in "$@"; do
+    in_host "$name" ps -eo pid,lstart,comm | grep -E 'agnhost|pause|coredns|etcd|kube|containerd' | sed "s/^/$name /"
+  done
+}
+files() {
+  local name
+  for name in "${servers[@]}"; do
+    (cd "$hosts/$name" && find etc usr/local usr/bin opt var/lib -maxdepth 3 \( -path var/lib/kubelet -o -path var/lib/containerd \
+      -o -path var/lib/etcd -o -path var/lib/cni -o -path var/lib/systemd \) -prune -o -printf "$name %p %T@\n" | sort)
+  done
+}
+objects() { kubectl_admin get endstate --all-namespaces -o name && kubectl_prod get namespaces,clusterroles,crds -o name; }
+node_has() { kubectl_prod get node "$1" -o json | jq -e "$2"; }
+node_runs() { node_has "$1" ".status.nodeInfo.kubeletVersion == \"$(version_in "$2")\" and (.status.conditions | any(.type == \"Ready\"
+  and .status == \"True\")) and (.spec.unschedulable | not)"; }
+is_unmarked() { ! kubectl_prod get node "$1" -o json | grep endstate; }
+server_is() { [[ $(kubectl_prod get --raw /version | jq -r .gitVersion) == "$(version_in "$1")" ]]; }
+
+story_refusals() {
+  local manifest=$hosts/h2/etc/kubernetes/manifests/kube-scheduler.yaml
+  { files && objects; } >"$RUN_DIR/before"
+  check "a dry run shows the sets, and a node's own setting" grep -F '"maxPods":77' <(manual "Look first")
+  check "and has changed nothing, in the clusters or on a node" diff "$RUN_DIR/before" <(files && objects)
+  cp "$manifest" "$RUN_DIR/scheduler.yaml"
+  sed 's/^    - kube-scheduler$/&\n    - --v=3/' "$RUN_DIR/scheduler.yaml" >"$manifest"
+  refuses "a manifest that was edited by hand" "kube-scheduler.yaml > - --v=3" plugin "${adopt[@]}" --control-plane
+  cat "$RUN_DIR/scheduler.yaml" >"$manifest"
+  in_host h4 mv /usr/bin/kubeadm /root/
+  refuses "a node without kubeadm" "node h4: there is no program kubeadm" plugin "${adopt[@]}"
+  in_host h4 mv /root/kubeadm /usr/bin/
+  check "neither has made an object" diff <(grep -v '^h[0-9] ' "$RUN_DIR/before") <(objects)
+}
+
+story_workers() {
+  processes h3 h4 >"$RUN_DIR/processes"
+  check "adopt is killed while it enrols" killed_at ": enrolled" \
+    "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" "${adopt[@]}"
+  timed "run again, it adopts the workers" manual "Adopt the workers"
+  check "each of their containers, the runtime and the kubelet has the same PID" diff "$RUN_DIR/processes" <(processes h3 h4)
+  check "the Node with dots in its name is its Machine's" node_has "$dotted" '.metadata.annotations["endstate.dev/machine"]'
+  check "the control plane has got no agent" test ! -e "$hosts/h2/var/lib/endstate"
+}
+
+story_control_plane() {
+  processes "${servers[@]}" >"$RUN_DIR/processes"
+  timed "the control plane is adopted" manual "Adopt the control plane"
+  check "every PID is the same" diff "$RUN_DIR/processes" <(processes "${servers[@]}")
+  kubectl_admin get machines.endstate.dev,hosts.endstate.dev,machinesets.endstate.dev -o json | jq -c '.items[].spec' >"$RUN_DIR/specs"
+  check "another run" plugin "${adopt[@]}" --control-plane
+  check "changes nothing" diff "$RUN_DIR/specs" \
+    <(kubectl_admin get machines.endstate.dev,hosts.endstate.dev,machinesets.endstate.dev -o json | jq -c '.items[].spec')
+}
+
+story_one_back() {
+  processes h4 >"$RUN_DIR/processes"
+  timed "a node is given back" manual "Give nodes back"
+  check "with the same PIDs" diff "$RUN_DIR/processes" <(processes h4)
+  check "and without endstate's marks" is_unmarked h4
+}
+
+story_upgrade() {
+  local image
+  image=$published/registry/docker/registry/v2/repositories/kube-apiserver/_manifests/tags/$(version_in "$newer")
+  publish_images "$newer"
+  mv "$image" "$RUN_DIR/hidden-image"
+  refuses "an upgrade whose image is missing fails" "kube-apiserver:$(version_in "$newer")" manual Upgrade
+  mv "$RUN_DIR/hidden-image" "$image"
+  check "the API server has its version" server_is "$older"
+  check "and so have the member's kubelet" patiently 120 node_runs h2 "$older"
+  check "and the worker's" node_runs "$dotted" "$older"
+  plugin rollout retry machineset/prod-control-plane
+  timed "with the image, the cluster is upgraded" manual Upgrade
+  check "its API server" server_is "$newer"
+  check "the member's kubelet" node_runs h2 "$newer"
+  check "and the worker's, which keeps its own setting" node_has "$dotted" \
+    ".status.nodeInfo.kubeletVersion == \"$(version_in "$newer")\" and .status.capacity.pods == \"77\""
+  check "whose packages are held" grep -x kubelet <(in_host h3 apt-mark showhold)
+  check "the node that was given back has kept its version" node_runs h4 "$older"
+  debs_of "$newer" && install_deb h4 kubeadm
+  check "kubeadm upgrade node works on it" in_host h4 kubeadm upgrade node "${nested[@]}"
+  install_deb h4 kubelet && in_host h4 sh -c 'systemctl daemon-reload && systemctl restart kubelet'
+  check "and it runs the new kubelet" patiently 90 node_runs h4 "$newer"
+  check "kubectl endstate verify passes" plugin verify prod --image "$registry/e2e-test-images/agnhost:2.56"
+}
+
+served_serial() { openssl s_client -connect "$(host_address h2):$1" </dev/null 2>/dev/null | openssl x509 -noout -serial; }
+serves_file() { [[ $(served_serial "$1") == "$(openssl x509 -noout -serial -in "$hosts/h2/etc/kubernetes/pki/$2")" ]]; } # PORT FILE
+story_certificates() {
+  local before
+  before=$(served_serial 6443)
+  in_host h2 sh /etc/endstate/kubeadm/steps.sh renew
+  check "certificates that are young are left alone" \
+    test "$before" = "$(openssl x509 -noout -serial -in "$hosts/h2/etc/kubernetes/pki/apiserver.crt")"
+  processes h2 | grep -E 'etcd|kube-apiserver' >"$RUN_DIR/processes"
+  check "those that are due are renewed" in_host h2 sh /etc/endstate/kubeadm/steps.sh renew 400
+  check "the API server serves the new one" patiently 90 serves_file 6443 apiserver.crt
+  check "which is another" test "$before" != "$(served_serial 6443)"
+  check "so does etcd" serves_file 2379 etcd/server.crt
+  check "neither was restarted" diff "$RUN_DIR/processes" <(processes h2 | grep -E 'etcd|kube-apiserver')
+  kubectl_prod scale deployment/web --replicas 5
+  check "the controller manager and the scheduler work again" kubectl_prod rollout status deployment/web --timeout 180s
+}
+
+member_waits() {
+  kubectl_admin get machines.endstate.dev -l endstate.dev/set-name=prod-control-plane -o json | jq -e ".items[0].status | $1"
+}
+story_all_back() {
+  processes "${servers[@]}" >"$RUN_DIR/processes"
+  kubectl_admin delete machines.endstate.dev -l endstate.dev/set-name=prod-control-plane --wait=false
+  check "the only member isn't deleted" within 60 member_waits '.blockedBy.reason == "QuorumAtRisk"'
+  timed "all nodes are given back" plugin adopt prod --undo
+  check "with the same PIDs" diff "$RUN_DIR/processes" <(processes "${servers[@]}")
+  sleep 40 # then an agent forgets its cluster
+  in_host h3 sh -c 'systemctl disable --now endstate-agent && rm -r /var/lib/endstate /etc/endstate && systemctl restart kubelet'
+  check "the upgraded kubelet starts without the agent and its files" patiently 60 in_host h3 curl -fsS http://127.0.0.1:10248/healthz
+  check "and runs its node" node_runs "$dotted" "$newer"
+}
+
+play set_up refusals workers control_plane one_back upgrade certificates all_back

@@ -1,0 +1,216 @@
+#!/usr/bin/env bash
+# bootstrap.sh (`make e2e-bootstrap`, as root): from bare servers to a verified cluster by the README's two commands. Then the meta cluster
+# upgrades itself, loses a member, and loses all power, while its Hosted cluster is called.
+#
+#   META_MEMBERS  3 (default) or 1; with one, it has no spare and loses none
+set -euo pipefail
+# shellcheck source=e2e/kubeadm/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+# shellcheck source=e2e/cluster/bucket.sh
+source e2e/cluster/bucket.sh
+members=(h2 h3 h4) spare=h5 worker=h6
+[[ ${META_MEMBERS:-3} == 3 ]] || members=(h2) spare=
+servers=("${members[@]}" ${spare:+"$spare"} "$worker")
+shared_address=$net.201
+
+set_up() {
+  local name
+  start_world
+  publish "$older"
+  for name in "$older" "$newer"; do publish_programs "$name" && publish_images "$name"; done
+  publish "$newer"
+  push_image rancher/local-path-provisioner:v0.0.37 '{}' "$(layer distroless)" \
+    "$(layer program "$cache/bin/local-path-provisioner" /usr/bin/local-path-provisioner)"
+  push_image library/busybox:1.37.0 '{Cmd: ["sh"]}' "$(layer distroless)" "$(layer busybox_shell)"
+  hack/image.sh endstate/endstate-operator:e2e "$BUILD_BIN"/{endstate-operator,kubectl-endstate} >"$RUN_DIR/endstate-operator.tar"
+  nested_kubeadm_config >"$RUN_DIR/kubeadm.yaml"
+  rm -f "$RUN_DIR"/{,prod.}kubeconfig
+  start_servers
+}
+explain() {
+  kubectl_admin get clusters.endstate.dev,machinesets.endstate.dev,machines.endstate.dev,nodes,pods -A -o wide --request-timeout 10s || true
+}
+
+joined() { local IFS=, && echo "$*"; }
+on_this_site=("${from_this_site[@]}" "${by_ssh[@]}" "${nested[@]}" --image "$RUN_DIR/endstate-operator.tar"
+  --kubeadm-config "$RUN_DIR/kubeadm.yaml" ${spare:+--spare "$spare"})
+bootstrap=(bootstrap "$RUN_DIR/hosts.csv" --kubernetes "$(version_in "$older")" "${on_this_site[@]}")
+as_here=(--meta "$(joined "${members[@]}")" --address "$shared_address")
+kubectl() {
+  set -- "${@/#v1.*/$(version_in "$older")}"
+  case "$* " in
+    'endstate bootstrap '*)
+      set -- "${@/#m1,m2,m3/$(joined "${members[@]}")}"
+      shown kubectl "${@/#10.0.0.10/$shared_address}" "${on_this_site[@]}"
+      ;;
+    'endstate create cluster '*)
+      shown kubectl "${@/#2/1}" "${from_this_site[@]}" --set kube-proxy.conntrackMaxPerCore=0 --set coredns.replicas=1
+      ;;
+  esac
+}
+
+is_untouched() { ! ls -d "$hosts"/h?/var/lib/endstate* 2>/dev/null; }
+story_refusals() {
+  refuses "two hosts for the control plane" "one host or three" plugin "${bootstrap[@]}" --meta h2,h6 --address "$shared_address"
+  refuses "an address that is taken" "$net.1 is taken" plugin "${bootstrap[@]}" "${as_here[@]::2}" --address "$net.1"
+  refuses "an address in another subnet" "isn't in this host's subnet" plugin "${bootstrap[@]}" "${as_here[@]::2}" --address 10.231.78.9
+  in_host "$worker" systemd-run -q --unit docker sleep 600
+  refuses "a host that runs something" "$worker: ports: docker.service runs here" plugin "${bootstrap[@]}" "${as_here[@]}"
+  in_host "$worker" systemctl stop docker
+  check "none of them has changed a host" is_untouched
+}
+
+story_interrupted() {
+  local at
+  for at in ": gets Kubernetes" "endstate: " "h2: enrolled" "1 of ${#members[@]} ready"; do
+    check "bootstrap is killed at '$at'" killed_at "$at" "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" \
+      "${bootstrap[@]}" "${as_here[@]}"
+  done
+}
+
+# Prints the names of etcd's voters, by the first host that answers.
+voters() {
+  local name pki=/etc/kubernetes/pki/etcd
+  for name in "${servers[@]}"; do
+    in_host "$name" curl -sf --max-time 5 --cacert "$pki/ca.crt" --cert "$pki/healthcheck-client.crt" \
+      --key "$pki/healthcheck-client.key" https://127.0.0.1:2379/v3/cluster/member/list -d '{}' 2>/dev/null |
+      jq -er '[.members[] | select(.isLearner | not) | .name] | sort | join(",")' && return
+  done
+}
+voters_are() { [[ $(voters) == "$1" ]]; }
+meta_set_is_ready() {
+  kubectl_admin -n endstate-system get machinesets.endstate.dev meta-control-plane -o json --request-timeout 10s |
+    jq -e '.status.conditions | any(.type == "Ready" and .status == "True")'
+}
+hosted_is_whole() {
+  kubectl_admin get pods -l 'endstate.dev/component in (etcd,apiserver)' -o json --request-timeout 10s |
+    jq -e --argjson wanted "$((${#members[@]} * 2))" \
+      '[.items[].status.conditions // [] | select(any(.type == "Ready" and .status == "True"))] | length == $wanted'
+}
+all_specs() { kubectl_admin get endstate -A -o json | jq -c '.items[] | select(.kind != "GuardLedger") | .spec'; }
+story_commands() {
+  timed "the README's two commands give a cluster that passes kubectl endstate verify" run_commands README.md "On real servers"
+  check "etcd has the named members" voters_are "$(joined "${members[@]}")"
+  check "its files have no Secret in clear" test "$(grep -rlaF -e 'k8s:enc:secretbox' "$hosts/h2/var/lib/etcd")" -a \
+    -z "$(grep -rlaF -e 'PRIVATE KEY' "$hosts/h2/var/lib/etcd")"
+  plugin kubeconfig cluster/prod --output "$RUN_DIR/prod.kubeconfig"
+  all_specs >"$RUN_DIR/specs"
+  check "another bootstrap" plugin "${bootstrap[@]}" "${as_here[@]}"
+  check "changes nothing" diff "$RUN_DIR/specs" <(all_specs)
+}
+
+# The Hosted cluster's API server must read from its etcd for each call.
+start_calls() {
+  local part
+  for part in client-certificate client-key; do
+    kubectl_prod config view --raw -o "jsonpath={.users[0].user.$part-data}" | base64 -d
+  done >"$site/prod.pem"
+  # shellcheck disable=SC2016 # the inner shell expands them
+  start_process prober bash -c 'while sleep 0.25; do curl -fsk --max-time 3 -o /dev/null "$@" && echo "$EPOCHREALTIME"; done' prober \
+    --cert "$site/prod.pem" "$(kubectl_prod config view -o 'jsonpath={.clusters[0].cluster.server}')/api/v1/namespaces/default"
+}
+# gap_is_below SECONDS: ends the calls, and says the longest time without an answer.
+gap_is_below() {
+  stop_processes 10 prober
+  echo "$EPOCHREALTIME" >>"$RUN_DIR/prober.log"
+  awk -v most="$1" 'NR > 1 && $1 - last > gap { gap = $1 - last } { last = $1 }
+    END { printf "the longest gap between %d answers: %.1f s\n", NR - 1, gap; exit NR < 10 || gap >= most }' "$RUN_DIR/prober.log" |
+    tee "$RUN_DIR/gap"
+}
+all_run() {
+  kubectl_admin get nodes,pods -A -o json | jq -e --arg version "$(version_in "$1")" '[.items[] | .status.nodeInfo.kubeletVersion //
+    (select(.metadata.labels.component == "kube-apiserver") | .spec.containers[0].image | sub(".*:"; ""))] |
+    length > 1 and all(. == $version)'
+}
+story_upgrade() {
+  start_calls
+  timed "the meta cluster upgrades itself" plugin upgrade cluster meta -n endstate-system --kubernetes "$(version_in "$newer")" \
+    --ca-file "$site/trust/ca.crt" --timeout 1500s
+  check "each API server and kubelet has the new version" all_run "$newer"
+  check "the Hosted cluster has answered meanwhile" gap_is_below 60
+  say "$(<"$RUN_DIR/gap")"
+  check "and has all its replicas" patiently 300 hosted_is_whole
+}
+
+holder() {
+  local name
+  for name in "${servers[@]}"; do ! grep -q . <(in_host "$name" ip address show to "$shared_address") || echo "$name"; done
+}
+story_member_lost() {
+  local lost machine left began=$SECONDS
+  [[ -n $spare ]] || return 0
+  lost=$(holder)
+  machine=$(kubectl_admin -n endstate-system get hosts.endstate.dev "$lost" -o 'jsonpath={.spec.consumerRef.name}')
+  left=$(voters | tr , '\n' | sed "s/^$lost$/$spare/" | sort | paste -sd ,)
+  start_calls
+  host_off "$lost" && rm -rf "${hosts:?}/$lost"
+  check "the address moves to another member" patiently 60 kubectl_admin get --raw /readyz --request-timeout 5s
+  # As docs/kubeadm.md says.
+  kubectl_admin -n endstate-system annotate machines.endstate.dev "$machine" endstate.dev/force-delete="the server is gone"
+  kubectl_admin -n endstate-system delete machines.endstate.dev "$machine" --wait=false
+  check "the spare takes its place in etcd" patiently 900 voters_are "$left"
+  check "and in the set" patiently 300 meta_set_is_ready
+  check "the Hosted cluster gets its third etcd member back" patiently 600 hosted_is_whole
+  say "that took $((SECONDS - began)) s"
+  check "and has answered meanwhile" gap_is_below 120
+  say "$(<"$RUN_DIR/gap")"
+}
+
+story_power() {
+  local name began off=()
+  for name in "${members[@]}" ${spare:+"$spare"}; do ! is_running "$name" || off+=("$name"); done
+  for name in "${off[@]}"; do kill -KILL "$(leader "$name")"; done
+  for name in "${off[@]}"; do host_off "$name"; done
+  began=$SECONDS
+  for name in "${off[@]}"; do boot_server "$name"; done
+  check "after all members were off at once, the Hosted cluster answers again" patiently 600 kubectl_prod get nodes --request-timeout 5s
+  say "that took $((SECONDS - began)) s"
+  check "with all its replicas" patiently 600 hosted_is_whole
+  check "the members are Ready" patiently 600 meta_set_is_ready
+  check "the operator works" plugin rollout pause machineset/prod-workers
+  plugin rollout resume machineset/prod-workers
+  check "kubectl endstate verify passes" patiently 300 plugin verify prod
+}
+
+has_maps() { [[ $(kubectl_admin get configmaps -l story=restore -o 'jsonpath={.items[*].metadata.name}') == "$1" ]]; }
+add_map() { kubectl_admin create configmap "$1" && kubectl_admin label configmap "$1" story=restore; }
+story_restore() {
+  local backup
+  start_bucket
+  add_map before
+  timed "all is backed up and proven, also the control plane on machines" plugin backup setup "$bucket" "${at_bucket[@]}" \
+    --key "$site/backup.key" --timeout 15m
+  backup=$(plugin backup list meta -n endstate-system -o json | jq -er '.items[-1].name')
+  add_map after && kubectl_admin delete configmap before
+  refuses "a restore that can't reach the members changes nothing" "nothing was changed" \
+    plugin restore cluster meta -n endstate-system --backup "$backup" --yes --ssh "${by_ssh[@]}" --ssh-option Port=2
+  check "as it says" has_maps after
+  timed "the control plane is restored" plugin restore cluster meta -n endstate-system --backup "$backup" --yes --ssh "${by_ssh[@]}"
+  check "to the time of the backup" patiently 60 has_maps before
+  check "its members are Ready" patiently 300 meta_set_is_ready
+  check "the Hosted cluster has all its replicas" patiently 300 hosted_is_whole
+  check "backups go on, after the Jobs that the snapshot has have failed" patiently 300 plugin backup now
+}
+
+workload_processes() { in_host "$worker" ps -eo pid,lstart,comm | grep -E 'pause|coredns|kube-(proxy|router)'; }
+# Not among the usual stories: it takes as long as the commands did.
+story_all_lost() {
+  local name began
+  workload_processes >"$RUN_DIR/processes"
+  for name in "${members[@]}" ${spare:+"$spare"}; do
+    host_off "$name" && rm -rf "${hosts:?}/$name"
+    ssh-keygen -q -f "$site/known-hosts" -R "$(host_address "$name")" >/dev/null
+    install_server "$name" && boot_server "$name"
+  done
+  grep -v "^$worker," "$RUN_DIR/hosts.csv" >"$RUN_DIR/meta-hosts.csv"
+  rm "$RUN_DIR/kubeconfig"
+  began=$SECONDS
+  check "all meta hosts are reinstalled, and get a new meta cluster" plugin "${bootstrap[@]/%hosts.csv/meta-hosts.csv}" "${as_here[@]}"
+  check "which takes the backups" plugin restore --from "$bucket" "${at_bucket[@]}" --key "$site/backup.key" --old-meta-is-off
+  check "kubectl endstate verify passes" patiently 300 plugin verify prod
+  say "that took $((SECONDS - began)) s"
+  check "no container of the workload cluster was restarted" \
+    test -z "$(grep -vxFf <(workload_processes) <(grep pause "$RUN_DIR/processes"))"
+}
+
+play set_up refusals interrupted commands upgrade member_lost power restore

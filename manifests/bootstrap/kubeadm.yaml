@@ -1,0 +1,30 @@
+# What `kubeadm init` is given on the first host. The plugin replaces ${catalog.X}, and merges --kubeadm-config into it.
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: InitConfiguration
+localAPIEndpoint: {advertiseAddress: "${catalog.address}", bindPort: 6443}
+nodeRegistration:
+  name: ${catalog.name}
+  criSocket: unix:///run/containerd/containerd.sock
+  taints: []
+  kubeletExtraArgs: [{name: node-ip, value: "${catalog.address}"}]
+bootstrapTokens: [{ttl: 10m}]
+---
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: ClusterConfiguration
+clusterName: meta
+kubernetesVersion: ${catalog.version}
+controlPlaneEndpoint: ${catalog.endpoint}
+networking: {podSubnet: "${catalog.pods}", serviceSubnet: "${catalog.services}"}
+apiServer:
+  extraArgs: [{name: encryption-provider-config, value: /etc/kubernetes/encryption/config.yaml}]
+  extraVolumes: [{name: encryption, hostPath: /etc/kubernetes/encryption, mountPath: /etc/kubernetes/encryption, readOnly: true}]
+---
+apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+failSwapOn: false
+serializeImagePulls: false
+---
+apiVersion: kubeproxy.config.k8s.io/v1alpha1
+kind: KubeProxyConfiguration
+# In this mode, node ports answer on each address of a host, also on the shared one.
+mode: iptables

@@ -1,0 +1,70 @@
+# The specs of the packages that a host of the meta cluster has besides the runtime and those of ../kubeadm. The plugin replaces
+# ${catalog.X}.
+packageName: member-tools
+version: "1"
+install: {method: Distribution, packages: [{name: curl}, {name: keepalived}]}
+disruption: None
+---
+# The plugin has copied the archive to the host. A pinned image is never collected as garbage.
+packageName: endstate-image
+version: ${catalog.tag}
+requires: [{packageName: containerd}]
+disruption: None
+files:
+- path: /etc/endstate/kubeadm/import.sh
+  content: |
+    [ -f "$1" ] || { echo "$1 is missing: kubectl endstate bootstrap copies it again" >&2; exit 1; }
+    folder=$1.unpacked
+    trap 'rm -rf "$folder"' EXIT
+    mkdir -p "$folder" && tar -xf "$1" -C "$folder" || exit
+    # If the archive's own name has no registry, containerd would create no container of the image.
+    sed -i -E 's#("(io.containerd.image|org.opencontainers.image.ref).name": *")[^"]*#\1'"$2"'#g' "$folder/index.json"
+    tar -c -C "$folder" . |
+      /usr/local/bin/ctr --namespace k8s.io images import --local --index-name "$2" --label io.cri-containerd.pinned=pinned -
+hooks:
+- name: import
+  point: PostInstall
+  timeoutSeconds: 300
+  command: [/bin/sh, /etc/endstate/kubeadm/import.sh, "${catalog.archive}", "${catalog.image}"]
+- name: import-again
+  point: PostUpdate
+  timeoutSeconds: 300
+  command: [/bin/sh, /etc/endstate/kubeadm/import.sh, "${catalog.archive}", "${catalog.image}"]
+---
+packageName: shared-address
+version: "1"
+requires: [{packageName: member-tools}, {packageName: kubeadm}]
+disruption: RestartService
+service:
+  unit: endstate-address.service
+  content: |
+    [Unit]
+    Description=Holds the address of the meta cluster in turn with the other members
+    Wants=network-online.target
+    After=network-online.target
+    StartLimitIntervalSec=0
+
+    [Service]
+    ExecStart=/bin/sh /etc/endstate/kubeadm/steps.sh address
+    Restart=always
+    RestartSec=2
+
+    [Install]
+    WantedBy=multi-user.target
+---
+# No package, but the unit of the package kubelet.
+unit: |
+  [Unit]
+  Description=kubelet, the node agent of Kubernetes
+  Wants=network-online.target
+  After=network-online.target containerd.service
+  StartLimitIntervalSec=0
+
+  [Service]
+  EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env
+  ExecStart=/usr/local/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf --config=/var/lib/kubelet/config.yaml $KUBELET_KUBEADM_ARGS
+  Restart=always
+  RestartSec=5
+
+  [Install]
+  WantedBy=multi-user.target

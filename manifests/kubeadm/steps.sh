@@ -1,0 +1,280 @@
+#!/bin/sh
+# steps.sh STEP [VERSION]: what the hooks and services of packages.yaml do on a node. Each step can be repeated after an interruption.
+#
+# The file `settings` sets PATH and `ignored` (kubeadm's preflight checks), and on a member of a control plane also: endpoint, port, name,
+# address, taints, and `shared` (the address that the members hold in turn).
+# shellcheck disable=SC2154,SC2015 # the settings; what follows || ends the work
+set -eu
+umask 022
+export LC_ALL=C HOME=/root
+given=/etc/endstate/kubeadm state=/var/lib/endstate-kubeadm kube=/etc/kubernetes
+ignored='' endpoint=''
+# shellcheck source=/dev/null
+[ ! -f $given/settings ] || . $given/settings
+(umask 077 && mkdir -p $state $given/patches)
+work=$(mktemp -d /run/endstate-kubeadm.XXXXXX)
+trap 'rm -rf "$work"' EXIT
+
+die() {
+  printf '%s\n' "$*" >&2
+  exit 1
+}
+is_member() { [ -f $kube/manifests/kube-apiserver.yaml ]; }
+minor_of() { printf '%s\n' "$1" | cut -d . -f 2; }
+# The agent reports only the end of the output, and kubeadm's is advice and a stack.
+run_kubeadm() {
+  kubeadm "$@" >$state/kubeadm.log 2>&1 && return
+  die "kubeadm $1 has failed (all of it: $state/kubeadm.log):" \
+    "$(grep -iE 'error|fatal' $state/kubeadm.log | grep -v 'stack trace\|non-fatal' | tail -n 2 | cut -c 1-300)"
+}
+
+# ---- the API server and etcd ----
+
+# use_credentials KUBECONFIG
+use_credentials() {
+  sed -n 's/.*client-\(certificate\|key\)-data: //p' "$1" | while read -r part; do printf %s "$part" | base64 -d; done >"$work/admin.pem"
+  server=$(sed -n 's/^ *server: //p' "$1")
+}
+# api PATH [OPTION...]
+api() {
+  path=$1
+  shift
+  curl -sS --noproxy '*' --max-time 15 --retry 4 --retry-connrefused --cacert $kube/pki/ca.crt --cert "$work/admin.pem" "$@" "$server$path"
+}
+node_is_gone() { [ "$(api "/api/v1/nodes/$1" -o /dev/null -w '%{http_code}')" = 404 ]; }
+# etcd URL [OPTION...]
+etcd() {
+  curl -sSf --noproxy '*' --max-time 10 --cacert $kube/pki/etcd/ca.crt --cert $kube/pki/etcd/healthcheck-client.crt \
+    --key $kube/pki/etcd/healthcheck-client.key "$@"
+}
+healthy_etcd() {
+  for url in $(api '/api/v1/namespaces/kube-system/pods?labelSelector=component%3Detcd&pretty=true' -f |
+    sed -n 's/.*"kubeadm.kubernetes.io\/etcd.advertise-client-urls": "\(https[^",]*\).*/\1/p'); do
+    ! etcd "$url/health" >/dev/null 2>&1 || { echo "$url" && return; }
+  done
+  die "no member of etcd is healthy"
+}
+# remove_lost_members [NAME]: those that are silent and have no Node, those that never started, and the one of that name. A new member would
+# raise the quorum beside them.
+remove_lost_members() {
+  healthy=$(healthy_etcd)
+  etcd "$healthy/v3/cluster/member/list" -d '{}' >"$work/list"
+  sed 's/{"ID"/\n&/g' "$work/list" | grep '^{"ID"' >"$work/members"
+  while read -r member; do
+    id=$(printf %s "$member" | sed 's/^{"ID": *"\([0-9]*\)".*/\1/')
+    its_name=$(printf %s "$member" | sed -n 's/.*"name": *"\([^"]*\)".*/\1/p')
+    its_url=$(printf %s "$member" | sed -n 's/.*"clientURLs": *\["\([^"]*\)".*/\1/p')
+    if [ -n "$its_name" ] && [ "$its_name" != "${1:-}" ]; then
+      if etcd "$its_url/version" >/dev/null 2>&1 || ! node_is_gone "$its_name"; then continue; fi
+    fi
+    etcd "$healthy/v3/cluster/member/remove" -d "{\"ID\":\"$id\"}" >/dev/null
+  done <"$work/members"
+}
+
+# ---- versions ----
+
+# The copy of the manifests is what hand edits are told by.
+step_accept() {
+  rm -rf $state/manifests
+  mkdir $state/manifests
+  for component in etcd kube-apiserver kube-controller-manager kube-scheduler; do
+    [ ! -f $kube/manifests/$component.yaml ] || cp $kube/manifests/$component.yaml $state/manifests/
+  done
+}
+step_note() {
+  echo "$1" >$state/version
+  step_accept
+}
+
+# An upgrade by the distribution would replace the programs that the agent installs.
+step_hold() {
+  command -v apt-mark >/dev/null || return 0
+  for program in kubeadm kubelet; do
+    ! dpkg-query -W $program >/dev/null 2>&1 || apt-mark hold $program >/dev/null
+  done
+}
+
+step_check() {
+  present=$(cat $state/version 2>/dev/null || true)
+  is_member && [ "$present" != "$1" ] || return 0
+  [ -n "$endpoint" ] || die "this node runs a control plane, which wasn't adopted: run kubectl endstate adopt --control-plane"
+  [ "$(minor_of "$1")" -ge "$(minor_of "$present")" ] ||
+    die "a control plane can't go down from $present to $1: go on with the upgrade (kubectl endstate rollout retry)"
+  for copy in "$state"/manifests/*.yaml; do
+    diff "$copy" "$kube/manifests/${copy##*/}" >"$work/edit" || die "${copy##*/} was edited by hand, and an upgrade would lose that:" \
+      "$(grep '^[<>]' "$work/edit" | head -n 4 | tr -s ' \n' ' ')" \
+      "Put it into the ConfigMap kubeadm-config or a patch, and run: sh $0 accept"
+  done
+  data=$(sed -n 's/.*- --data-dir=//p' $kube/manifests/etcd.yaml)
+  [ "$(df -Pk $kube | awk 'NR == 2 { print $4 }')" -gt "$(($(du -sk "$data" | cut -f 1) * 3))" ] ||
+    die "kubeadm copies etcd's data into $kube/tmp, and that disk needs three times their size free"
+}
+
+prune_copies() {
+  for kind in etcd manifests; do
+    find $kube/tmp -maxdepth 1 -name "kubeadm-backup-$kind-*" 2>/dev/null | sort | head -n -1 | xargs -r rm -rf
+  done
+}
+upgrade_member() {
+  use_credentials $kube/admin.conf
+  api /api/v1/namespaces/kube-system/configmaps/kubeadm-config -f >"$work/config"
+  # kubeadm puts the manifests back after a failure, but not if it is killed.
+  trap 'step_accept; prune_copies; restore_kubelet_config; rm -rf "$work"' EXIT
+  if grep -qF "kubernetesVersion: v$1\\n" "$work/config"; then set -- node; else set -- apply "v$1" --yes; fi
+  run_kubeadm upgrade "$@" --patches $given/patches --ignore-preflight-errors "$ignored"
+}
+
+# Unless the upgrade has ended, the kubelet that runs must find its own configuration at its next start.
+restore_kubelet_config() { cp -p "$state/kubelet-$(cat $state/version)"/* /var/lib/kubelet/ 2>/dev/null || true; }
+step_upgrade() {
+  present=$(cat $state/version 2>/dev/null || true)
+  [ -f $kube/kubelet.conf ] && [ -n "$present" ] || { step_note "$1" && return; }
+  [ "$present" != "$1" ] || return 0
+  if [ ! -f $state/upgrading ]; then
+    rm -rf "$state/kubelet-$present" && mkdir "$state/kubelet-$present"
+    for file in config.yaml kubeadm-flags.env; do cp -p /var/lib/kubelet/$file "$state/kubelet-$present/"; done
+    : >$state/upgrading
+  fi
+  if is_member; then
+    upgrade_member "$1"
+  elif [ "$(minor_of "$1")" -ge "$(minor_of "$present")" ] || [ ! -d "$state/kubelet-$1" ]; then
+    trap 'restore_kubelet_config; rm -rf "$work"' EXIT
+    run_kubeadm upgrade node --patches $given/patches --ignore-preflight-errors "$ignored"
+  else # the cluster's configuration may have fields that the older kubelet doesn't know
+    cp -p "$state/kubelet-$1"/* /var/lib/kubelet/
+  fi
+  trap 'prune_copies; rm -rf "$work"' EXIT
+  step_note "$1"
+  rm $state/upgrading
+}
+
+# ---- joining and leaving ----
+
+# Each line of the file `keys` is MODE PATH BASE64.
+unpack_keys() {
+  while read -r mode file content; do
+    mkdir -p "${file%/*}"
+    (umask 077 && printf %s "$content" | base64 -d >"$file")
+    chmod "$mode" "$file"
+  done <$given/keys
+}
+join_member() {
+  unpack_keys
+  known="--kubernetes-version v$(cat $state/version)"
+  # shellcheck disable=SC2086 # two words
+  run_kubeadm init phase kubeconfig admin --control-plane-endpoint "$endpoint" --apiserver-advertise-address "$address" \
+    --kubeconfig-dir "$work" $known
+  # shellcheck disable=SC2086
+  run_kubeadm init phase certs etcd-healthcheck-client $known
+  use_credentials "$work/admin.conf"
+  [ -z "$again" ] || api "/api/v1/nodes/$name" -X DELETE >/dev/null
+  remove_lost_members "$name"
+  token=$(kubeadm token create --ttl 20m --kubeconfig "$work/admin.conf")
+  cat >"$work/join.yaml" <<YAML
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: JoinConfiguration
+discovery: {file: {kubeConfigPath: "$work/admin.conf"}, tlsBootstrapToken: "$token"}
+controlPlane: {localAPIEndpoint: {advertiseAddress: "$address", bindPort: $port}}
+nodeRegistration:
+  name: "$name"
+  taints: $taints
+  kubeletExtraArgs: [{name: node-ip, value: "$address"}]
+patches: {directory: $given/patches}
+YAML
+  run_kubeadm join --config "$work/join.yaml" --ignore-preflight-errors "$ignored"
+  kubeadm token delete "$token" --kubeconfig $kube/admin.conf >/dev/null || true
+}
+try_joining() {
+  again=$(ls $state/joining 2>/dev/null || true)
+  [ -z "$again" ] || kubeadm reset --force >/dev/null 2>&1 || true
+  : >$state/joining
+  sync
+  if [ -f $state/init.yaml ]; then
+    run_kubeadm init --config $state/init.yaml --skip-token-print --ignore-preflight-errors "$ignored"
+  else
+    join_member
+  fi
+}
+step_attempt() { try_joining; }
+step_join() {
+  [ ! -f $kube/kubelet.conf ] || [ -f $state/joining ] || return 0
+  [ -n "$endpoint" ] || die "this host is no node, and an adopted set takes no new ones: give it to a set with the catalog's packages"
+  [ ! -d /var/lib/etcd/member ] || [ -f $state/joining ] || die "this host has etcd's data, but no $kube/kubelet.conf: put that back"
+  sh "$0" attempt 2>"$work/first" || { sleep 15 && sh "$0" attempt; }
+  step_accept
+  rm -f $state/init.yaml $state/joining
+  sync
+}
+
+step_leave() {
+  if is_member && [ -f $kube/admin.conf ]; then
+    use_credentials $kube/admin.conf
+    (remove_lost_members) || true # if that fails, so does the API, and no deletion gets here
+  fi
+  kubeadm reset --force >/dev/null
+  [ ! -f $given/keys ] || cut -d ' ' -f 2 $given/keys | xargs rm -f
+  rm -rf $state $kube/tmp
+}
+
+# ---- services of a member ----
+
+# etcd and the API server read their certificates again by themselves. The two others have theirs in kubeconfigs, and are restarted; the
+# other members stand in for them.
+step_renew() {
+  is_member || return 0
+  if kubeadm certs check-expiration -o json >"$work/expiry" 2>/dev/null; then
+    least=$(sed '/"certificateAuthorities"/,$d' "$work/expiry" |
+      sed -n 's/.*"residualTime": *\(-\?[1-9][0-9]*\).*/\1/p' | sort -n | head -n 1)
+  fi
+  if [ "${least:-0}" -lt $((${1:-90} * 86400)) ]; then
+    run_kubeadm certs renew all
+    : >$state/renewed
+  fi
+  [ -f $state/renewed ] || return 0
+  for process in /proc/[0-9]*; do
+    [ "$(readlink "$process/ns/net")" = "$(readlink /proc/1/ns/net)" ] || continue
+    ! grep -qsxz -e "--kubeconfig=$kube/controller-manager.conf" -e "--kubeconfig=$kube/scheduler.conf" "$process/cmdline" ||
+      kill "${process##*/}"
+  done
+  rm $state/renewed
+}
+
+# The check only lowers a host's priority, so that one still holds the address when all API servers are down.
+step_address() {
+  interface=$(ip -o -4 address show to "$address" | awk '{ print $2; exit }')
+  [ -n "$interface" ] || die "no interface has $address"
+  cat >/run/endstate-address.conf <<CONF
+global_defs {
+  script_user root
+  enable_script_security
+  vrrp_version 3
+}
+vrrp_script api_server {
+  script "$(command -v curl) -skf --noproxy * --max-time 3 -o /dev/null https://127.0.0.1:$port/readyz"
+  interval 1
+  timeout 4
+  fall 2
+  rise 2
+  weight 50
+}
+vrrp_instance endstate {
+  interface $interface
+  virtual_router_id $((${shared##*.} % 255 + 1))
+  priority 100
+  advert_int 0.5
+  virtual_ipaddress {
+    $shared/32
+  }
+  track_script {
+    api_server
+  }
+}
+CONF
+  rm -rf "$work"
+  exec keepalived --dont-fork --log-console --vrrp --use-file /run/endstate-address.conf --pid /run/endstate-address.pid \
+    --vrrp_pid /run/endstate-address-vrrp.pid
+}
+
+step=$1
+shift
+"step_$step" "$@"

@@ -1,0 +1,30 @@
+#include "src/kubectl/backup/member_keys.hpp"
+
+#include "reconcile/tls/base64.hpp"
+#include "src/kubectl/backup/state.hpp"
+
+namespace endstate::kubectl {
+
+MemberKeys::MemberKeys(std::string_view lines) {
+  for (const auto& line : split_at(lines, '\n'))
+    if (const auto words = split_at(line, ' '); words.size() == 3) files_[words[1]] = reconcile::from_base64(words[2]).value_or("");
+}
+
+MemberKeys MemberKeys::among(const std::vector<Json>& objects) {
+  for (const auto& object : objects)
+    if (dig_text(object, "kind") == "Secret" && dig(object, "data").contains("keys")) return MemberKeys(secret_value(object, "keys"));
+  return MemberKeys("");
+}
+
+std::string MemberKeys::pki(std::string_view name) const {
+  const auto found = files_.find(std::string("/etc/kubernetes/pki/").append(name));
+  return found == files_.end() ? "" : found->second;
+}
+
+std::string MemberKeys::encryption() const {
+  for (const auto& [path, text] : files_)
+    if (text.find("EncryptionConfiguration") != std::string::npos) return text;
+  return {};
+}
+
+}  // namespace endstate::kubectl

@@ -1,0 +1,24 @@
+// The keys of a control plane on machines. Its members get them from one Secret, whose key `keys` has lines "MODE PATH BASE64". Pure.
+#pragma once
+#include <map>
+#include <string>
+
+#include "src/kubectl/objects/fields.hpp"
+
+namespace endstate::kubectl {
+
+inline bool is_on_machines(const Json& cluster) { return dig_text(cluster, "spec.controlPlane.type") == "Machines"; }
+
+class MemberKeys {
+ public:
+  explicit MemberKeys(std::string_view lines);
+  static MemberKeys among(const std::vector<Json>& objects);  // of the first Secret that has them
+
+  std::string pki(std::string_view name) const;  // like "etcd/ca.key"; empty: there is none
+  std::string encryption() const;                // the API server's EncryptionConfiguration; the same
+
+ private:
+  std::map<std::string, std::string> files_;
+};
+
+}  // namespace endstate::kubectl

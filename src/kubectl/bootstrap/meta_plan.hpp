@@ -1,0 +1,49 @@
+// What a meta cluster of bare servers consists of. Pure.
+#pragma once
+#include "src/kubectl/args/ground_args.hpp"
+#include "src/kubectl/catalog/packages.hpp"
+#include "src/kubectl/create/ranges.hpp"
+#include "src/kubectl/hosts/inventory.hpp"
+
+namespace endstate::kubectl {
+
+inline constexpr const char *meta_cluster_name = "meta", *meta_set_name = "meta-control-plane";
+
+struct MetaRequest {
+  BootstrapArgs args;
+  std::vector<InventoryHost> members{}, spares{}, others{};
+  std::string address{};  // of all control planes
+  ClusterRanges ranges{};
+  std::vector<Json> own_config{};  // the documents of --kubeadm-config
+
+  std::string endpoint() const { return address + ":6443"; }
+};
+// The error has a line for each thing that is wrong.
+reconcile::Result<MetaRequest> read_meta_request(const BootstrapArgs& args, const std::vector<InventoryHost>& hosts,
+                                                 std::string_view kubeadm_config);
+
+// Returns the documents for kubeadm init on that host; the second is the ClusterConfiguration.
+std::vector<Json> init_configuration(const MetaRequest& request, const InventoryHost& first);
+
+// endstate's image, which is named by the checksum of its archive.
+struct OwnImage {
+  std::string tag;
+  std::string name() const { return "localhost/endstate-operator:" + tag; }
+  std::string archive() const { return "/var/lib/endstate-images/" + tag + ".tar"; }
+};
+Json image_package(const OwnImage& image);
+
+struct MetaSources {
+  CatalogPackages catalog;
+  CatalogRelease programs;  // with the layout kubeadm
+  OwnImage image;
+};
+// In the order of installation. The first host gets them without the name of the keys' Secret.
+std::vector<Json> member_packages(const MetaRequest& request, const MetaSources& sources, const std::string& keys_secret);
+// Returns the spec of a HostAssignment for `endstate-agent --seed`. A version that has failed is tried again with another `attempt`.
+Json seed_assignment(const std::vector<Json>& packages, const InventoryHost& first, const std::string& attempt);
+
+// The network, the storage and endstate itself, for a cluster with this ClusterConfiguration.
+std::vector<Json> meta_objects(const MetaRequest& request, const MetaSources& sources, const Json& config);
+
+}  // namespace endstate::kubectl

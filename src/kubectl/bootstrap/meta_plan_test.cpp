@@ -1,0 +1,65 @@
+#include "src/kubectl/bootstrap/meta_plan.hpp"
+
+#include <catch2/catch.hpp>
+
+#include "src/kubectl/catalog/testing.hpp"
+#include "src/kubectl/restore/saved_state.hpp"
+
+using namespace endstate::kubectl;
+
+namespace {
+
+struct Servers {
+  std::vector<InventoryHost> hosts{{1, "m1", "10.244.0.1"}, {2, "m2", "10.244.0.2"}, {3, "m3", "10.244.0.3"}, {4, "w1", "w1.example.com"}};
+  BootstrapArgs args{.inventory = "hosts.csv", .members = {"m1", "m2", "m3"}, .address = "10.244.0.10", .source = {.version = "v1.34.3"}};
+  std::string config;
+
+  reconcile::Result<MetaRequest> read() const { return read_meta_request(args, hosts, config); }
+  std::string refusal() const { return read() ? "" : read().error().message; }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(Servers, "bootstrap: a request that can't work is refused with its cause", "[kubectl]") {
+  std::string text;
+  SECTION("a host that isn't in the file") { args.members[2] = "m9", text = "hosts.csv has no host m9"; }
+  SECTION("a member that is a spare, too") { args.spares = {"m1"}, text = "name m1 twice"; }
+  SECTION("a member without an address") { args.members[2] = "w1", text = "needs an IPv4 address"; }
+  SECTION("the address of a host") { args.address = "10.244.0.2", text = "host m2 has 10.244.0.2"; }
+  SECTION("an address with a port") { args.address += ":6443", text = "without a port"; }
+  SECTION("a range with the hosts in it") { args.pod_cidr = "10.244.0.0/16", text = "the address of host m1"; }
+  SECTION("a document of another kind") { config = "apiVersion: v1\nkind: Pod\n", text = "'v1 Pod' is no"; }
+  SECTION("another endpoint") {
+    config = "{apiVersion: kubeadm.k8s.io/v1beta4, kind: ClusterConfiguration, controlPlaneEndpoint: x}";
+    text = "leave out controlPlaneEndpoint";
+  }
+  CHECK_THAT(refusal(), Catch::Contains(text));
+}
+
+TEST_CASE_METHOD(Servers, "bootstrap: a user's flags for the API server are added to the encryption", "[kubectl]") {
+  config = "{apiVersion: kubeadm.k8s.io/v1beta4, kind: ClusterConfiguration, apiServer: {extraArgs: [{name: v, value: '3'}]}}";
+  args.source.registry = "registry.example.com/k8s";
+  const auto request = read();
+  REQUIRE(request);
+  CHECK(request->others.size() == 1);
+  const auto made = init_configuration(*request, hosts[0]).at(1);
+  CHECK(dig_items(made, "apiServer.extraArgs").size() == 2);
+  CHECK(dig_text(made, "controlPlaneEndpoint") == "10.244.0.10:6443");
+  CHECK(dig_text(made, "imageRepository") == "registry.example.com/k8s");
+  CHECK_THAT(dig_text(made, "networking.podSubnet"), !Catch::StartsWith("10.244."));
+}
+
+TEST_CASE_METHOD(Servers, "bootstrap: all templates are filled, and no other cluster shares the members' packages", "[kubectl]") {
+  args.source.archs = {"amd64"};
+  args.source.registry = "registry.example.com";
+  const auto request = read();
+  REQUIRE(request);
+  auto programs = catalog_sources("v1.34.3", {"amd64"}, {}, Layout::kubeadm);
+  for (auto& file : programs.files) file.sha256 = sha256_of_text(file.url);
+  const MetaSources sources{catalog_packages(made_up_lock("v1.34.3", {"amd64"}), args.source), programs, {"0123456789abcdef"}};
+  const auto packages = member_packages(*request, sources, "meta-keys");
+  CHECK(std::ranges::all_of(packages, is_of_bootstrap));
+  CHECK(std::ranges::count(packages, image_package(sources.image)) == 1);
+  const auto all = Json(packages).dump() + Json(meta_objects(*request, sources, init_configuration(*request, hosts[0]).at(1))).dump();
+  CHECK_THAT(all, !Catch::Contains("${catalog.") && Catch::Contains("--etcdutl-repository=registry.example.com/etcd-development/etcd"));
+}

@@ -1,0 +1,268 @@
+#include <filesystem>
+
+#include "apis/v1alpha1/cluster.hpp"
+#include "apis/v1alpha1/kubeadm.hpp"
+#include "apis/v1alpha1/machine_set.hpp"
+#include "reconcile/json/untrusted.hpp"
+#include "reconcile/tls/base64.hpp"
+#include "src/kubectl/catalog/run.hpp"
+#include "src/kubectl/client/kubeconfig.hpp"
+#include "src/kubectl/hosts/bundle.hpp"
+#include "src/kubectl/hosts/input.hpp"
+#include "src/kubectl/hosts/run.hpp"
+#include "src/kubectl/kubeadm/access.hpp"
+#include "src/kubectl/kubeadm/adoption.hpp"
+#include "src/kubectl/kubeadm/embedded.hpp"
+#include "src/kubectl/kubeadm/run.hpp"
+#include "src/kubectl/kubeadm/watch.hpp"
+#include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/resources.hpp"
+#include "src/kubectl/text/text.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+namespace api = v1alpha1;
+using reconcile::Code, reconcile::fail, reconcile::resource_of;
+
+constexpr std::string_view adopted_cluster = "endstate.dev/adopted-cluster";  // annotation of a Cluster: the uid of its kube-system
+Result<std::map<std::string, std::string>> read_patches(const std::string& folder) {
+  std::map<std::string, std::string> out;
+  std::error_code error;
+  if (folder.empty()) return out;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
+    const auto name = entry.path().filename().string();
+    if (!name.ends_with(".yaml") && !name.ends_with(".json")) continue;  // as kubeadm
+    auto text = read_whole_file(entry.path().string());
+    if (!text || name.find_first_of(" \n") != std::string::npos)
+      return fail(Code::invalid, "--patches: " + name + ": " + (text ? "rename it without blanks" : text.error().message));
+    out[name] = std::move(*text);
+  }
+  if (error) return fail(Code::invalid, "--patches: " + error.message());
+  return out;
+}
+
+std::string uid_of_cluster(Client& client) {
+  return dig_text(get_json(client, core_resource::name_space, "", "kube-system").value_or(Json()), "metadata.uid");
+}
+
+class Adopter {
+ public:
+  Adopter(const Session& s, const AdoptArgs& args, const reconcile::Credentials& meta, const reconcile::Credentials& theirs)
+      : s_(s), in_{args, s.name_space}, args_(in_.args), meta_(meta), theirs_(theirs), there_(theirs, {}), watch_(s, args.timeout) {
+    // The node runs with what it has: its kubelet's ports, its swap and its packet filter.
+    args_.setup.skip_checks.insert(args_.setup.skip_checks.end(), {"ports", "swap", "nftables", "firewall", "cgroups"});
+  }
+
+  int run() {
+    if (const auto read = read_all(); !read)
+      return read.error().code == Code::conflict || read.error().code == Code::invalid ? report_catalog_error(read.error(), s_.err)
+                                                                                       : s_.fail(read.error());
+    inspect();
+    auto plan = plan_adoption(in_);
+    refusals_.insert(refusals_.end(), plan.refusals.begin(), plan.refusals.end());
+    s_.out << adoption_text(plan) << std::flush;
+    if (!refusals_.empty())
+      return report_catalog_error(
+          {Code::conflict, "nothing was changed; --selector leaves workers out:\n- " + join_with(refusals_, "\n- ")}, s_.err);
+    if (args_.dry_run) {
+      s_.out << "Without --dry-run, the cluster gets an account for the operator and the agents' rules, and each node an agent.\n";
+      return exit_code::good;
+    }
+    if (const auto made = connect(plan.objects); !made) return again(made.error());
+    if (const int code = watch_.until_connected(args_.cluster); code != exit_code::good) return code;
+    return adopt(plan);
+  }
+
+ private:
+  int again(const reconcile::Error& error) const {
+    return s_.fail(error.message + "; run the same command again to go on", exit_code::server);
+  }
+
+  Result<void> read_all() {
+    if (const auto bundle = load_agent_bundle(args_.setup); !bundle) return fail(Code::invalid, bundle.error().message);
+    auto patches = read_patches(args_.patches);
+    if (!patches) return fail(patches.error());
+    in_.patches = std::move(*patches);
+    auto cluster = read_kubeadm(there_);
+    if (!cluster) return fail(cluster.error());
+    in_.cluster = std::move(*cluster);
+    for (auto [resource, into] : {std::pair{&resource_of<api::Host>, &in_.hosts}, {&resource_of<api::MachineSet>, &in_.sets}}) {
+      auto listed = list_json(s_.client, *resource, s_.name_space);
+      if (!listed) return fail(listed.error());
+      *into = std::move(*listed);
+    }
+    if (auto checked = check_ends(); !checked) return checked;
+    return choose_nodes();
+  }
+
+  Result<void> check_ends() {
+    uid_ = uid_of_cluster(there_);
+    is_meta_ = uid_ == uid_of_cluster(s_.client);
+    const auto existing = get_json(s_.client, resource_of<api::Cluster>, s_.name_space, args_.cluster);
+    if (!existing) return fail(existing.error());
+    if (!existing->is_null() && annotation_in(*existing, adopted_cluster) != uid_)
+      refusals_.push_back("Cluster " + args_.cluster + " exists, and wasn't adopted from this cluster: choose another name");
+    const auto is_loopback = [](const std::string& server) {
+      return reconcile::parse_server(server).value_or(reconcile::ServerEndpoint{}).loopback;
+    };
+    if (!is_meta_ && (is_loopback(theirs_.server) || theirs_.insecure))
+      refusals_.push_back("--from-kubeconfig needs the cluster's CA, and an address that the operator and the nodes reach, not " +
+                          theirs_.server);
+    if (args_.meta_server.empty() && is_loopback(meta_.server))
+      refusals_.push_back("nodes can't reach the meta cluster at " + meta_.server + ": give --meta-server https://...");
+    return {};
+  }
+
+  Result<void> choose_nodes() {
+    const auto all = list_json(there_, core_resource::node, "");
+    const auto selected = all && !args_.node_selector.empty() ? list_json(there_, core_resource::node, "", args_.node_selector) : all;
+    if (!selected) return fail(selected.error());
+    const auto members = static_cast<std::size_t>(std::ranges::count_if(*all, is_control_plane_node));
+    if (args_.control_plane)
+      for (auto& line : control_plane_refusals(in_.cluster, members)) refusals_.push_back(std::move(line));
+    for (const auto& node : *all)
+      if (args_.control_plane && is_control_plane_node(node)) choose(node);
+    for (const auto& node : *selected)
+      if (!is_control_plane_node(node)) choose(node);
+    if (chosen_.empty() && sets_.empty() && refusals_.empty())
+      refusals_.emplace_back("there is no worker to adopt; --control-plane adopts the nodes of the control plane");
+    return {};
+  }
+
+  void choose(const Json& node) {
+    const auto name = "node " + dig_text(node, "metadata.name");
+    const auto* host = host_at(in_.hosts, node);
+    const auto label = [&](std::string_view key) { return reconcile::text_at(dig(*host, "metadata.labels"), key); };
+    if (host != nullptr && label(api::label::cluster_name) == args_.cluster) {  // an earlier run has come that far
+      if (const auto set = label(api::kubeadm::reserved); !set.empty()) note_set(set, is_control_plane_node(node));
+    } else if (const auto machine = annotation_in(node, api::annotation::machine); !machine.empty()) {
+      refusals_.push_back(name + " belongs to Machine " + machine);
+    } else if (address_of_node(node).empty()) {
+      refusals_.push_back(name + " has no internal IPv4 address");
+    } else {
+      chosen_.push_back(node);
+    }
+  }
+
+  void note_set(const std::string& name, bool of_members) {
+    if (of_members) member_set_ = name;
+    if (std::ranges::count(sets_, name) == 0) sets_.push_back(name);
+  }
+
+  std::string script_for(const Json& node) const {
+    const auto* host = host_at(in_.hosts, node);
+    const bool is_member = is_control_plane_node(node);
+    std::string patches;
+    for (const auto& [name, text] : in_.patches) patches += name + " " + reconcile::to_base64(text) + "\n";
+    const auto name = dig_text(node, "metadata.name");
+    const auto work = sh_assignment("node", name) + sh_assignment("cluster_config", is_member ? in_.cluster.config_text : "") +
+                      sh_assignment("volumes", join_with(extra_volumes(in_.cluster.config), "\n")) + sh_assignment("patches", patches) +
+                      std::string(script_body(inspect_source())) + "inspect";
+    return setup_script({name, host != nullptr ? identity_in(*host) : "none", "", {}, {}, address_of_node(node)}, args_.setup, {}, work);
+  }
+
+  void inspect() {
+    std::vector<RemoteJob> jobs;
+    jobs.reserve(chosen_.size());
+    for (const auto& node : chosen_) jobs.push_back({dig_text(node, "metadata.name"), address_of_node(node), script_for(node)});
+    run_remotely(jobs, args_.setup, "is inspected", s_.out);
+    for (std::size_t i = 0; i < jobs.size(); ++i)
+      in_.nodes.push_back(jobs[i].failure.empty() ? judge_node(chosen_[i], jobs[i].facts, in_.cluster)
+                                                  : FoundNode{.node = chosen_[i], .refusals = {jobs[i].failure}});
+  }
+
+  Result<void> create(const Json& object) const {
+    std::ostream nowhere(nullptr);
+    return create_missing(s_.client, object, Delivery::create, nowhere);
+  }
+
+  Result<void> connect(GroundObjects& objects) {
+    objects.cluster.merge_patch(annotating(adopted_cluster, uid_));
+    if (!is_meta_) {
+      const auto kubeconfig = open_cluster(there_, theirs_);
+      if (!kubeconfig) return fail(kubeconfig.error());
+      const auto name = args_.cluster + "-kubeconfig";
+      objects.cluster["spec"]["controlPlane"]["kubeconfigSecret"]["name"] = name;
+      const Json secret{{"apiVersion", "v1"},
+                        {"kind", "Secret"},
+                        {"metadata", {{"name", name}, {"namespace", s_.name_space}}},
+                        {"data", {{"value", reconcile::to_base64(*kubeconfig)}}}};
+      if (auto applied = apply_json(s_.client, secret); !applied) return applied;
+    }
+    for (const auto* object : {&objects.budget, &objects.cluster, &objects.policy})
+      if (auto made = create(*object); !made) return made;
+    return {};
+  }
+
+  Result<void> prepare(const AdoptedSet& set) {
+    note_set(dig_text(set.set, "metadata.name"), !set.keys.is_null());
+    if (auto made = set.keys.is_null() ? Result<void>() : create(set.keys); !made) return made;
+    for (const auto& package : set.packages)
+      if (auto made = create(package); !made) return made;
+    for (const auto& host : set.hosts) {
+      const auto made = host.exists ? patch_json(s_.client, resource_of<api::Host>, s_.name_space, host.name, host.object)
+                                    : create_json(s_.client, resource_of<api::Host>, host.object);
+      if (!made) return fail(made.error());
+    }
+    return {};
+  }
+
+  // A set that an earlier run has made is never made smaller.
+  Result<void> widen(const std::string& name) const {
+    const auto hosts = list_json(s_.client, resource_of<api::Host>, s_.name_space);
+    const auto set = hosts ? s_.client.get<api::MachineSet>(s_.name_space, name) : fail(hosts.error());
+    if (!set) return fail(set.error());
+    const auto wanted = adopted_replicas(*hosts, name);
+    if (wanted <= api::replicas(**set)) return {};
+    const auto patched = patch_json(s_.client, resource_of<api::MachineSet>, s_.name_space, name, {{"spec", {{"replicas", wanted}}}});
+    return patched ? Result<void>() : fail(patched.error());
+  }
+
+  int adopt(const AdoptedSets& plan) {
+    for (const auto& set : plan.sets)
+      if (const auto prepared = prepare(set); !prepared) return again(prepared.error());
+    EnrolArgs enrol{.host = {}, .server = args_.meta_server, .tls_server_name = {}, .setup = args_.setup};
+    enrol.setup.selector = std::string(api::kubeadm::reserved) + " in (" + join_with(sets_, ",") + ")";
+    if (const int code = run_enrol(s_, enrol, meta_); code != exit_code::good) return code;
+    // Each set begins with one node, and the next begins when that is well.
+    for (const auto& set : plan.sets) {
+      if (const auto made = create(set.set); !made) return again(made.error());
+      if (const int code = watch_.until_ready({dig_text(set.set, "metadata.name")}); code != exit_code::good) return code;
+    }
+    for (const auto& name : sets_)
+      if (const auto widened = widen(name); !widened) return again(widened.error());
+    if (const int code = watch_.until_ready(sets_); code != exit_code::good) return code;
+    if (!member_set_.empty())
+      if (const auto named = patch_json(s_.client, resource_of<api::Cluster>, s_.name_space, args_.cluster, naming_members(member_set_));
+          !named)
+        return again(named.error());
+    s_.out << "Cluster " << args_.cluster << " is adopted" << (member_set_.empty() ? ", without its control plane" : "")
+           << ". `kubectl endstate adopt " << args_.cluster << " --undo` gives its nodes back.\n";
+    return exit_code::good;
+  }
+
+  const Session& s_;
+  AdoptionInput in_;
+  AdoptArgs& args_;
+  const reconcile::Credentials &meta_, &theirs_;
+  Client there_;
+  const GroundWatch watch_;
+  std::string uid_;
+  bool is_meta_ = false;
+  std::vector<Json> chosen_;       // the Nodes to inspect
+  std::vector<std::string> sets_;  // of these, and of those that an earlier run has begun with
+  std::string member_set_;
+  std::vector<std::string> refusals_;
+};
+
+}  // namespace
+
+int run_adopt(const Session& s, const AdoptArgs& args, const reconcile::Credentials& meta) {
+  const auto theirs = user_credentials({.kubeconfig = args.from_kubeconfig, .context = args.from_context},
+                                       [](const char* name) { return std::getenv(name); });
+  if (!theirs) return s.fail("--from-kubeconfig: " + theirs.error().message, exit_code::usage);
+  return Adopter(s, args, meta, *theirs).run();
+}
+
+}  // namespace endstate::kubectl
