@@ -40,7 +40,7 @@ HostedLine rights_line(const reconcile::Fact& answer) {
 
 RightsPlan plan_rights(const api::Cluster& cluster, bool connected, const reconcile::Fact* answer, reconcile::WallTime now) {
   const auto& plane = cluster.spec.control_plane;
-  if (!plane.kubeconfig_secret || cluster.metadata.deleting() || !connected) return {};
+  if (plane.type == api::ControlPlaneType::hosted || !plane.kubeconfig_secret || cluster.metadata.deleting() || !connected) return {};
   RightsPlan out;
   if (answer) out.line = rights_line(*answer);
   const auto age = !answer ? 0ms : out.line->status == ConditionStatus::true_ ? while_complete : while_not;

@@ -120,7 +120,7 @@ story_upgrade() {
   check "kubeadm upgrade node works on it" in_host h4 kubeadm upgrade node "${nested[@]}"
   install_deb h4 kubelet && in_host h4 sh -c 'systemctl daemon-reload && systemctl restart kubelet'
   check "and it runs the new kubelet" patiently 90 node_runs h4 "$newer"
-  check "kubectl endstate verify passes" plugin verify prod --image "$registry/e2e-test-images/agnhost:2.56"
+  check "the workload has all its pods" kubectl_prod rollout status deployment/web --timeout 180s
 }
 
 served_serial() { openssl s_client -connect "$(host_address h2):$1" </dev/null 2>/dev/null | openssl x509 -noout -serial; }

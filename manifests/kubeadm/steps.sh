@@ -25,7 +25,7 @@ minor_of() { printf '%s\n' "$1" | cut -d . -f 2; }
 run_kubeadm() {
   kubeadm "$@" >$state/kubeadm.log 2>&1 && return
   die "kubeadm $1 has failed (all of it: $state/kubeadm.log):" \
-    "$(grep -iE 'error|fatal' $state/kubeadm.log | grep -v 'stack trace\|non-fatal' | tail -n 2 | cut -c 1-300)"
+    "$({ grep -m 1 '\[ERROR' $state/kubeadm.log || grep -i error $state/kubeadm.log | grep -v 'stack trace' | tail -n 1; } | cut -c 1-360)"
 }
 
 # ---- the API server and etcd ----

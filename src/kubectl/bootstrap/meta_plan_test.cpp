@@ -27,7 +27,7 @@ TEST_CASE_METHOD(Servers, "bootstrap: a request that can't work is refused with 
   SECTION("a member without an address") { args.members[2] = "w1", text = "needs an IPv4 address"; }
   SECTION("the address of a host") { args.address = "10.244.0.2", text = "host m2 has 10.244.0.2"; }
   SECTION("an address with a port") { args.address += ":6443", text = "without a port"; }
-  SECTION("a range with the hosts in it") { args.pod_cidr = "10.244.0.0/16", text = "the address of host m1"; }
+  SECTION("a range with the hosts in it") { args.pod_cidr = "10.244.0.0/16", text = "--pod-cidr 10.244.0.0/16 overlaps"; }
   SECTION("a document of another kind") { config = "apiVersion: v1\nkind: Pod\n", text = "'v1 Pod' is no"; }
   SECTION("another endpoint") {
     config = "{apiVersion: kubeadm.k8s.io/v1beta4, kind: ClusterConfiguration, controlPlaneEndpoint: x}";
