@@ -193,7 +193,7 @@ story_restore() {
 }
 
 workload_processes() { in_host "$worker" ps -eo pid,lstart,comm | grep -E 'pause|coredns|kube-(proxy|router)'; }
-# Not among the usual stories: it takes as long as the commands did.
+# Not among the usual stories, because it takes as long as the commands.
 story_all_lost() {
   local name began
   workload_processes >"$RUN_DIR/processes"
