@@ -10,6 +10,7 @@
 #include "src/kubectl/bootstrap/embedded.hpp"
 #include "src/kubectl/catalog/kubeadm_packages.hpp"
 #include "src/kubectl/catalog/templates.hpp"
+#include "src/kubectl/objects/installation.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -92,7 +93,7 @@ std::string image_from(const char* reference, const CatalogOptions& source) {
 
 // No other cluster shares the package, so a restore of those finds none of its packages with another identity.
 Json only_for_meta(Json package) {
-  package["metadata"]["name"] = "meta-" + dig_text(package, "metadata.name");
+  package["metadata"]["name"] = meta_package_prefix + dig_text(package, "metadata.name");
   return package;
 }
 

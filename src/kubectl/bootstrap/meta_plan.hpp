@@ -7,7 +7,7 @@
 
 namespace endstate::kubectl {
 
-inline constexpr const char *meta_cluster_name = "meta", *meta_set_name = "meta-control-plane";
+inline constexpr const char* meta_set_name = "meta-control-plane";
 
 struct MetaRequest {
   BootstrapArgs args;

@@ -22,6 +22,7 @@
 #include "src/kubectl/kubeadm/members.hpp"
 #include "src/kubectl/kubeadm/watch.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/objects/resources.hpp"
 #include "src/kubectl/text/text.hpp"
 
@@ -118,9 +119,8 @@ class Settler {
     return s_.fail(error.message + "; run the same command again to go on", exit_code::server);
   }
   static bool is_operator(const Json& object) {
-    return dig_text(object, "kind") == "Deployment" && dig_text(object, "metadata.name") == "endstate-operator";
+    return dig_text(object, "kind") == "Deployment" && dig_text(object, "metadata.name") == operator_deployment;
   }
-  Result<Json> read_operator() const { return get_json(s_.client, core_resource::deployment, system_.name_space, "endstate-operator"); }
   Result<void> patch(const reconcile::Resource& resource, const std::string& name, const Json& change,
                      const std::string& name_space = {}) const {
     const auto patched = patch_json(s_.client, resource, name_space.empty() ? system_.name_space : name_space, name, change);
@@ -136,7 +136,7 @@ class Settler {
   // A running operator gets a new image only when all members have it.
   Result<void> install() {
     auto kubeadm = read_kubeadm(s_.client);
-    const auto running = kubeadm ? read_operator() : fail(kubeadm.error());
+    const auto running = kubeadm ? get_operator(s_.client) : fail(kubeadm.error());
     if (!running) return fail(running.error());
     config_ = std::move(kubeadm->config);
     auto objects = meta_objects(request_, sources_, config_);
@@ -148,7 +148,7 @@ class Settler {
 
   int until_operator_runs() const {
     return watch_.until([&]() -> Result<Awaited> {
-      const auto found = read_operator();
+      const auto found = get_operator(s_.client);
       if (!found) return fail(found.error());
       const auto& wanted = dig(*found, "spec.replicas");
       const bool runs = dig(*found, "status.observedGeneration") == dig(*found, "metadata.generation") &&
@@ -236,7 +236,7 @@ class Settler {
     Json spread;
     spread["spec"]["template"] = annotating("endstate.dev/spread", "true");
     if (auto done = patch(core_resource::deployment, "coredns", spread, "kube-system"); !done) return done;
-    return patch(core_resource::deployment, "endstate-operator", spread);
+    return patch(core_resource::deployment, operator_deployment, spread);
   }
 
   const Session &s_, system_;

@@ -4,6 +4,7 @@
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/objects/resources.hpp"
 
 namespace endstate::kubectl {
@@ -58,7 +59,7 @@ class MetaFactReader {
 
   // The chart's value gives the operator a flag and a role. An operator that runs outside of the cluster shows only the role.
   void installation() {
-    const auto deployment = get_json(client_, core_resource::deployment, std::string(v1alpha1::system_namespace), "endstate-operator");
+    const auto deployment = get_operator(client_);
     f_.operator_deployment = known("the operator's Deployment", deployment);
     if (deployment && !deployment->is_null()) {
       const auto containers = dig(*deployment, "spec.template.spec.containers").dump();

@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/objects/resources.hpp"
 
 namespace endstate::kubectl {
@@ -32,7 +33,7 @@ Result<int> free_pair_of_ports(Client& client) {
 
 Result<CreateClusterArgs> with_node_ports(Client& client, const std::string& name_space, CreateClusterArgs args) {
   if (!args.expose.empty()) return args;
-  const auto meta = get_json(client, resource_of<v1alpha1::Cluster>, std::string(v1alpha1::system_namespace), "meta");
+  const auto meta = get_json(client, resource_of<v1alpha1::Cluster>, std::string(v1alpha1::system_namespace), meta_cluster_name);
   const auto address = annotation_in(meta.value_or(Json()), node_port_address);
   if (address.empty()) return fail(Code::invalid, add_expose);
   args.expose = "NodePort";

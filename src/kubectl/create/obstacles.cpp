@@ -6,6 +6,7 @@
 #include "controllers/common/host_selector.hpp"
 #include "controllers/common/indexes.hpp"
 #include "reconcile/json/untrusted.hpp"
+#include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
@@ -27,12 +28,10 @@ void check_installation(const ClusterRequest& request, const MetaFacts& facts, O
   if (facts.has_namespace == false)
     out.push_back("the namespace " + request.name_space + " doesn't exist, or is being deleted: select that of your Hosts with -n");
   if (!facts.operator_deployment) return;
-  for (const auto& container : dig_items(*facts.operator_deployment, "spec.template.spec.containers"))
-    for (const auto& flag : dig_items(container, "args"))
-      if (const auto text = dig_text(flag, "");
-          text.starts_with("--control-plane-exposure-types=") && text.find(request.args.expose) == std::string::npos)
-        out.push_back("this installation doesn't allow --expose " + request.args.expose +
-                      ": choose the other type, or add it to the chart's value hostedControlPlanes.exposure.types");
+  const auto allowed = operator_argument(*facts.operator_deployment, "--control-plane-exposure-types=");
+  if (allowed && allowed->find(request.args.expose) == std::string::npos)
+    out.push_back("this installation doesn't allow --expose " + request.args.expose +
+                  ": choose the other type, or add it to the chart's value hostedControlPlanes.exposure.types");
 }
 
 void check_storage(const std::string& wanted, const std::vector<Json>& classes, Obstacles& out) {

@@ -16,6 +16,7 @@
 #include "src/kubectl/kubeadm/remote.hpp"
 #include "src/kubectl/kubeadm/run.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/objects/resources.hpp"
 #include "src/kubectl/restore/run.hpp"
 
@@ -44,14 +45,10 @@ Result<std::vector<RemoteJob>> members_to_restore(const Session& s, const api::C
   return out;
 }
 
-// As for the drills.
+// As for the drills. Without an API, etcd's own image is tried, before any member is stopped.
 backup::JobOptions options_of_operator(Client& client) {
-  constexpr std::string_view flag = "--etcdutl-repository=";
   backup::JobOptions out;
-  const auto found = get_json(client, core_resource::deployment, std::string(api::system_namespace), "endstate-operator").value_or(Json());
-  for (const auto& container : dig_items(found, "spec.template.spec.containers"))
-    for (const auto& arg : dig_items(container, "args"))
-      if (arg.is_string() && arg.get<std::string>().starts_with(flag)) out.etcdutl = arg.get<std::string>().substr(flag.size());
+  if (const auto given = operator_argument(get_operator(client).value_or(Json()), "--etcdutl-repository=")) out.etcdutl = *given;
   return out;
 }
 

@@ -2,6 +2,7 @@
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/transport/url.hpp"
 #include "src/kubectl/client/plain.hpp"
 
@@ -19,9 +20,9 @@ void add_machines(const api::MachineSet& set, const std::vector<Ref<api::Machine
   std::string next;
   for (const auto& m : machines) {
     const auto& status = m->status;
-    const auto* ready = reconcile::find_condition(status.conditions, api::condition::ready);
-    if (ready != nullptr && ready->status == api::ConditionStatus::true_ && !status.operation &&
-        status.revision == set.status.update_revision) {
+    const auto verdict = verdict_of(*m);
+    const auto* ready = verdict.ready;
+    if (verdict.is_ready() && !status.operation && status.revision == set.status.update_revision) {
       ++done;
       continue;
     }

@@ -5,19 +5,13 @@
 #include "apis/v1alpha1/cluster_info.hpp"
 #include "controllers/common/network.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/objects/resources.hpp"
 
 namespace endstate::kubectl {
 namespace {
 
 using reconcile::Code, reconcile::fail;
-
-bool has_operator_flag(const Json& deployment, std::string_view flag) {
-  for (const auto& container : dig_items(deployment, "spec.template.spec.containers"))
-    for (const auto& arg : dig_items(container, "args"))
-      if (arg.is_string() && arg.get<std::string>().starts_with(flag)) return true;
-  return false;
-}
 
 // It sends no credentials, so a refusal is an answer, too.
 bool answers_with_ca(const std::string& server, const std::string& ca) {
@@ -37,11 +31,11 @@ std::string endpoint_url(const Json& cluster) {
 }
 
 Result<std::int64_t> check_new_meta(Client& client, const SavedState& state) {
-  const auto deployment = get_json(client, core_resource::deployment, std::string(v1alpha1::system_namespace), operator_deployment);
+  const auto deployment = get_operator(client);
   if (!deployment) return fail(deployment.error());
-  if (!has_operator_flag(*deployment, "--job-image")) return fail(Code::invalid, "install endstate's chart in this cluster first");
+  if (!operator_argument(*deployment, "--job-image")) return fail(Code::invalid, "install endstate's chart in this cluster first");
   for (const auto& cluster : state.all("Cluster"))
-    if (dig_text(cluster, "spec.controlPlane.type") == "Hosted" && !has_operator_flag(*deployment, "--hosted-control-planes"))
+    if (dig_text(cluster, "spec.controlPlane.type") == "Hosted" && !operator_argument(*deployment, "--hosted-control-planes"))
       return fail(Code::invalid, "the backup has Hosted Clusters: install the chart with hostedControlPlanes.enabled=true");
   // These would have other keys and identities than the hosts know. What `bootstrap` has made for this cluster itself may stay.
   for (const char* kind : {"Cluster", "MachineSet", "Machine", "Host", "MachinePackageVersion"}) {

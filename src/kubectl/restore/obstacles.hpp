@@ -5,8 +5,6 @@
 
 namespace endstate::kubectl {
 
-inline constexpr const char* operator_deployment = "endstate-operator";
-
 // Fails unless this cluster has an operator that can restore the state, and none of the state's objects. Returns the operator's replicas.
 Result<std::int64_t> check_new_meta(Client& client, const SavedState& state);
 // Fails if the old meta cluster, or one of its Hosted clusters, answers with its own CA. `own_ca` is that of the new one.

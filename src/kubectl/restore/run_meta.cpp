@@ -7,6 +7,7 @@
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/hosts/enrol.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/objects/resources.hpp"
 #include "src/kubectl/restore/follow.hpp"
 #include "src/kubectl/restore/hosts.hpp"
