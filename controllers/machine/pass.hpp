@@ -165,6 +165,7 @@ bool wants_rollback(const Pass& p);  // the host has another revision than is wa
 bool change_needs_reboot(const Pass& p);  // a package that needs one goes, or the host still owes one
 // The host has installed its packages only after their operation had ended. So the reboot needs another one.
 bool resumes_reboot(const Pass& p);
+bool package_needs_boot(const api::HostAssignment& a);
 bool includes_reboot(const Pass& p);  // the work on the present assignment
 void assess_reboot(Pass& p);          // a reboot that the agent has given up counts as a package that has failed
 void judge_reboot(const Pass& p, Gate& packages);

@@ -113,7 +113,8 @@ void show_revision(Pass& p) {
   const bool is_there = p.packages.ready && !resumes_reboot(p);
   if (p.in_service && p.status.revision.empty() && !p.machine.status.node_ref && is_there)
     p.status.revision = assigned_revision;  // the status was lost
-  if (p.differs || p.status.operation) return;
+  const bool ends_order = p.machine.status.operation && p.machine.status.operation->step;
+  if (p.differs || p.status.operation || (ends_order && package_needs_boot(*p.assignment))) return;
   if (bad && last->revision == assigned_revision)
     p.status.revision = {};
   else if (p.packages.observed && p.packages.failed.empty() && (is_there || !p.status.revision.empty()) &&

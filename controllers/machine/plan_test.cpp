@@ -289,6 +289,15 @@ TEST_CASE("a machine hasn't reached a revision for which its host must still reb
     in.set = std::make_shared<api::MachineSet>();
     in.set = changed<api::MachineSet>(in.set, [](auto& set) { set.metadata.annotations.set(api::annotation::paused, "true"); });
   }
+  SECTION("it is installed, and the order of a Repair ends") {
+    in.assignment = changed<api::HostAssignment>(in.assignment, [](auto& a) { a.status.packages[0].reason = "RebootRequired"; });
+    in.machine = changed<api::Machine>(in_service().machine, [](auto& m) {
+      m.status.revision = {};
+      m.status.operation = api::Operation{.id = "order", .type = api::OperationType::repair, .revision = "gone"};
+      m.status.operation->step = api::RepairStepType::reboot;
+    });
+    REQUIRE_FALSE(status_after(in).operation);
+  }
   CHECK(status_after(in).revision == reached);
   CHECK_FALSE(plan(in).permit);
 }

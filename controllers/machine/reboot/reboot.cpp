@@ -30,10 +30,6 @@ bool waits_with_pods(const Pass& p) {
   return (p.machine.metadata.annotations.has(api::annotation::adopt_node) || is_adopted(p)) && !p.updating() && !has_failed(p);
 }
 
-bool package_needs_boot(const api::HostAssignment& a) {
-  return std::ranges::any_of(a.status.packages, [](const auto& r) { return r.reason == reason::reboot_required; });
-}
-
 // The operation remembers it, because an older agent doesn't report RebootRequired, and nor does any for a package that was removed.
 bool operation_needs_boot(const Pass& p) {
   const auto& op = p.machine.status.operation;
@@ -52,6 +48,10 @@ bool is_reboot_package(const api::ResolvedPackage& package) {
 }
 
 }  // namespace
+
+bool package_needs_boot(const api::HostAssignment& a) {
+  return std::ranges::any_of(a.status.packages, [](const auto& r) { return r.reason == reason::reboot_required; });
+}
 
 bool change_needs_reboot(const Pass& p) {
   if (!p.assignment) return false;
