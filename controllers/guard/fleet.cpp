@@ -128,12 +128,14 @@ void GuardedFleet::put(Ref<api::Machine> machine) {
   remove_machine(uid);
   Member member{.machine = machine, .lock = find_lock(m)};
   member.wanted = !m.metadata.deleting();
-  const auto verdict = verdict_of(m);
+  const auto verdict = verdict_of(m, lacks_status(m) && claimed_.contains(uid) && !assignment_of_.contains(uid));
   member.in_service = verdict.state != MachineState::never_opened;
   member.out = member.in_service && (member.lock || verdict.is_unavailable());
   // A change that has left it in doubt must be free to be taken back.
   const bool has_failed = m.status.last_operation && m.status.last_operation->result != api::OperationResult::succeeded;
-  member.unknown = verdict.state == MachineState::unknown && !member.lock && !has_failed;
+  // Without a status, its claim looks like a creation that is under way.
+  const bool is_busy = member.lock && member.lock->operation != api::BudgetOperation::machine_create;
+  member.unknown = verdict.state == MachineState::unknown && !is_busy && !has_failed;
   name(member, true);
   count(member, 1);
   members_.emplace(uid, std::move(member));

@@ -36,11 +36,11 @@ std::optional<SetPlaces::Limit> Outage::set_limit_after(const reconcile::PermitR
   if (!(request.operation == v1alpha1::operation::machine_update) && !(request.operation == v1alpha1::operation::machine_rollback))
     return std::nullopt;
   const auto* m = fleet_->find(request.subject_uid);
-  const auto* set = m != nullptr && m->in_service && m->wanted && !m->out ? m->machine->metadata.controller() : nullptr;
+  const auto* set = m != nullptr && m->in_service && m->wanted && (!m->out || m->unknown) ? m->machine->metadata.controller() : nullptr;
   auto limit = set != nullptr ? fleet_->places().limit_of(set->uid) : std::nullopt;
   if (!limit) return limit;
   const auto others = staying_.find(set->uid);
-  limit->unavailable += (others == staying_.end() ? 0 : others->second) + (disturbed_.contains(request.subject_uid) ? 0 : 1);
+  limit->unavailable += (others == staying_.end() ? 0 : others->second) + (m->out || disturbed_.contains(request.subject_uid) ? 0 : 1);
   return limit;
 }
 

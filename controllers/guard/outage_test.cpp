@@ -47,11 +47,17 @@ TEST_CASE("a machine whose state is unknown counts as unavailable, and isn't fre
   World w;
   w.fleet(3);
   w.budget().spec.max_unavailable = IntOrPercent{1};
+  const bool was_edited = GENERATE(true, false), has_claim = GENERATE_COPY(true, !was_edited);
+  const bool by_set = GENERATE(false, true);
+  if (by_set) {
+    w.budgets.clear();
+    w.own(3).rollout.max_unavailable = IntOrPercent{1};
+  }
   for (const std::size_t i : {0U, 1U}) {
     w.machines[i]->status = {};
-    w.machines[i]->metadata.generation = 2;
+    w.machines[i]->metadata.generation = was_edited ? 2 : 1;
+    if (has_claim) w.claim(*w.machines[i], "creation-" + std::to_string(i));
   }
-  CHECK(w.one(w.ask(*w.machines[0])) == "b MaxUnavailable");
-  CHECK(w.one(w.ask(*w.machines[2])) == "b MaxUnavailable");
+  for (const std::size_t i : {0U, 2U}) CHECK(w.one(w.ask(*w.machines[i])) == (by_set ? "web MaxUnavailable" : "b MaxUnavailable"));
   CHECK(w.one(w.ask(*w.machines[1], api::operation::machine_create)) == "granted");  // its assignment is written again
 }

@@ -108,7 +108,7 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
       f.paused = m->metadata.annotations.has(api::annotation::paused);
     }
     f.paused = f.paused || m->spec.paused.value_or(false);
-    const auto& verdict = f.verdict = verdict_of(*m);
+    const auto& verdict = f.verdict = verdict_of(*m, !s.installed.empty() && s.installed.contains(m->metadata.uid));
     f.replace = reconcile::is_true(status.conditions, api::condition::replacement_wanted);
     f.delete_first = f.delete_first || f.replace;
     const auto* ready = verdict.ready;

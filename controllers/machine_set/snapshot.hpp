@@ -3,6 +3,7 @@
 #include <chrono>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -138,10 +139,11 @@ std::vector<Ref<api::MachineSet>> chain_after(const api::MachineSet& set, const 
 struct MachineSetSnapshot {
   Ref<api::MachineSet> set;
   ClusterFacts cluster;
-  std::optional<ChannelFacts> channel;                               // nullopt: no package says fromChannel
-  std::vector<Ref<api::Machine>> machines;                           // whose controller is this set (by uid); by key
-  std::vector<Revision> revisions;                                   // labelled with the set's uid
-  std::vector<Ref<api::Machine>> orphans;                            // without an owner, and the set may adopt them (adoption.hpp)
+  std::optional<ChannelFacts> channel;      // nullopt: no package says fromChannel
+  std::vector<Ref<api::Machine>> machines;  // whose controller is this set (by uid); by key
+  std::set<Text> installed;                 // the uids of those that lack a status, although their Host has done its work
+  std::vector<Revision> revisions;          // labelled with the set's uid
+  std::vector<Ref<api::Machine>> orphans;   // without an owner, and the set may adopt them (adoption.hpp)
   std::vector<Ref<reconcile::ControllerRevision>> orphan_revisions;  // left behind by a deleted set of this name, and readable
   bool may_adopt = false;                                 // since then the API server has confirmed that the set exists and stays
   Ref<api::MachineSet> after;                             // the set that spec.rollout.after names; null: none, or it doesn't exist

@@ -77,10 +77,9 @@ void add_why_not_ready(const v1alpha1::MachineStatus& status, const VerdictCondi
 
 }  // namespace
 
-MachineVerdict verdict_of(const v1alpha1::Machine& machine) {
+MachineVerdict verdict_of(const v1alpha1::Machine& machine, bool has_installed_host) {
   const auto& status = machine.status;
-  // A new Machine has no status either, but nobody has edited its spec.
-  if (status.conditions.empty() && !status.operation && machine.metadata.generation > 1)
+  if (lacks_status(machine) && (has_installed_host || machine.metadata.generation > 1))
     return {.state = MachineState::unknown, .causes = {MachineCause::no_status}};
 
   const VerdictConditions has(status);

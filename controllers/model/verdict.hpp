@@ -62,8 +62,11 @@ struct MachineVerdict {
   reconcile::WallTime since() const { return ready != nullptr ? ready->last_transition_time : reconcile::WallTime{}; }
 };
 
-// The verdict points into the Machine.
-MachineVerdict verdict_of(const v1alpha1::Machine& machine);
+// The verdict points into the Machine. A new Machine has no status, like one that has lost it. So whoever counts availability also says
+// whether the Machine has a Host that has done its work.
+MachineVerdict verdict_of(const v1alpha1::Machine& machine, bool has_installed_host = false);
+
+inline bool lacks_status(const v1alpha1::Machine& m) { return m.status.conditions.empty() && !m.status.operation; }
 
 // Says whether the machine was open for pods at least once.
 inline bool was_in_service(const v1alpha1::Machine& m) { return m.status.node_ref.has_value(); }

@@ -59,6 +59,7 @@ TEST_CASE("a machine whose status is lost may serve, and a new one doesn't", "[m
   v1alpha1::Machine machine;
   machine.metadata.generation = 1;
   CHECK(verdict_of(machine).state == MachineState::never_opened);
+  CHECK(verdict_of(machine, true).state == MachineState::unknown);
   machine.metadata.generation = 2;
   CHECK(verdict_of(machine).state == MachineState::unknown);
 }

@@ -24,6 +24,7 @@
 #include "controllers/machine_set/settings/settings.hpp"
 #include "controllers/machine_set/settings/size.hpp"
 #include "controllers/model/turn.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/parse/decode.hpp"
 
@@ -83,6 +84,16 @@ void read_cluster(const reconcile::Snapshot& given, MachineSetSnapshot& s) {
   const auto connection = connection_of(*cluster);
   s.cluster = facts_of(*cluster, cluster_sight(given, connection), s.now);
   if (s.cluster.version.empty() && given.connection) s.cluster.version = given.connection(connection).version;  // a new Cluster
+}
+
+void read_installed(const View& view, MachineSetSnapshot& s) {
+  for (const auto& m : s.machines) {
+    if (!lacks_status(*m)) continue;
+    for (const auto& host : hosts_claimed_by(view, m->metadata.name_space, api::identity_of(m->metadata))) {
+      const auto assignment = view.get<api::HostAssignment>(s.cluster.connection, {}, api::identity_of(host->metadata));
+      if (assignment && is_observed(*assignment)) s.installed.insert(m->metadata.uid);
+    }
+  }
 }
 
 void read_channel(const View& view, MachineSetSnapshot& s) {
@@ -310,6 +321,7 @@ std::function<reconcile::Plan()> MachineSetLoop::observe(const reconcile::Snapsh
   }
   read_orphans(view, s);
   read_cluster(given, s);
+  if (s.cluster.found) read_installed(view, s);
   read_channel(view, s);
   read_packages(view, s);
   choose_names(view, s);

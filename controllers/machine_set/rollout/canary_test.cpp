@@ -138,6 +138,16 @@ TEST_CASE("a canary whose status is lost is still the canary", "[machine_set]") 
   CHECK(run_on(scene) == 1);
 }
 
+TEST_CASE("a machine that was never edited and has lost its status may serve, if its host is installed", "[machine_set]") {
+  auto scene = under_way({waiting_step("canary", {1, false})});
+  scene.machines[0].metadata.generation = 1;
+  scene.machines[0].status = {};
+  auto s = scene.snapshot();
+  CHECK_FALSE(judge(s, {}).live[0].unseen);
+  s.installed.insert(scene.machines[0].metadata.uid);
+  CHECK(judge(s, {}).live[0].unseen);
+}
+
 TEST_CASE("the time for which the only canary is down doesn't count for its pause", "[machine_set]") {
   auto step = step_of("canary", {1, false});
   step.pause = api::Pause{};
