@@ -52,9 +52,7 @@ void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
     repair_reboots_.erase(name);
   }
   availability_.saw(*after);
-  if (!after->status.host_ref && repair_reboots_.contains(name) &&
-      stage_.excuses(Excuse::no_record, truth_.repair_deleted.contains(after->metadata.uid.view())))
-    repair_reboots_.erase(name);
+  if (!after->status.host_ref && repair_reboots_.contains(name)) repair_reboots_[name].is_status_lost = true;
   if (stage_.is_verbose && (before == nullptr || health_of(*before) != health_of(*after)))
     stage_.tell("        " + name + " has" + health_of(*after));
   if (before != nullptr && before->spec.packages != after->spec.packages) {
@@ -70,7 +68,10 @@ void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
     revision.hosts.insert(after->status.host_ref->name.str());
   if (before != nullptr && after->metadata.deleting() && !before->metadata.deleting() && awaits_hardware_repair(stage_, *after))
     condemned_.insert(after->metadata.uid.str());
-  if (!is_by_operator()) return;
+  if (!is_by_operator()) {
+    if (before != nullptr && before->status.operation && !after->status.operation) lost_locks_[name] = before->status.operation->id.str();
+    return;
+  }
   if (before == nullptr) {
     check_pauses(name + " is created", replaces_for_abort());
     const auto live = std::ranges::count_if(records_.machines.all, [](const auto& m) { return !m.second.metadata.deleting(); });
@@ -80,7 +81,8 @@ void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
   }
   if (after->metadata.deleting() && !before->metadata.deleting()) saw_deletion(*after);
   const auto& op = after->status.operation;
-  if (op && !before->status.operation) locked_[name] = stage_.now() - (stage_.site.world.wall() - op->start_time);
+  if (op && !before->status.operation && !(op->id == std::exchange(lost_locks_[name], {})))
+    locked_[name] = stage_.now() - (stage_.site.world.wall() - op->start_time);
   const bool begins = op && op->type != OperationType::create && !(before->status.operation && before->status.operation->id == op->id);
   if (begins) saw_operation(*before, *after, *op);
   check_ready(*before, *after);
@@ -132,7 +134,8 @@ void Judge::check_interval(const api::Machine& machine) {
   const Reboot now{machine.status.operation->revision.str().substr(0, 8), stage_.now()};
   const auto before = std::exchange(repair_reboots_.try_emplace(machine.metadata.name.str(), now).first->second, now);
   if (before.repair != now.repair && now.at - before.at < std::chrono::minutes(55) &&
-      !truth_.repair_asked.contains(machine.metadata.uid.view()))
+      !truth_.repair_asked.contains(machine.metadata.uid.view()) &&
+      !stage_.excuses(Excuse::no_record, before.is_status_lost && truth_.repair_deleted.contains(machine.metadata.uid.view())))
     fail("limits", named(machine) + " is rebooted by a second Repair within an hour");
 }
 

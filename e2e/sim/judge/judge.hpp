@@ -85,12 +85,14 @@ class Judge {
     std::set<std::string> hosts;  // whose Machines have had it, unless they were out of service before and since
   };
   std::map<std::string, Revision, std::less<>> revisions_;
-  std::map<std::string, std::uint64_t, std::less<>> boots_;  // of each Machine's host when its update began
-  std::map<std::string, MonoTime, std::less<>> locked_;      // since when a Machine has had operations without a break
-  std::map<std::string, MonoTime, std::less<>> tainted_;     // until when a Node had a taint
+  std::map<std::string, std::uint64_t, std::less<>> boots_;     // of each Machine's host when its update began
+  std::map<std::string, MonoTime, std::less<>> locked_;         // since when a Machine has had operations without a break
+  std::map<std::string, std::string, std::less<>> lost_locks_;  // the id of the operation that a Machine had when its status was lost
+  std::map<std::string, MonoTime, std::less<>> tainted_;        // until when a Node had a taint
   struct Reboot {
     std::string repair;  // the beginning of its uid
     MonoTime at{};
+    bool is_status_lost = false;  // since then
   };
   std::map<std::string, Reboot, std::less<>> repair_reboots_;  // the last one of each Machine
 };
