@@ -13,6 +13,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr std::size_t max_actions = 100;
+constexpr std::size_t few_actions = 4;
 constexpr std::size_t max_secrets = 16;  // limit for one body
 constexpr auto permit_life = 30s;        // half of the time that the guard waits for the lock (controllers/guard/account.cpp)
 
@@ -166,11 +167,18 @@ class Actor::Pass : public std::enable_shared_from_this<Pass> {
       todo_.resize(max_actions);
       result_.more = true;
     }
+    if (todo_.size() > few_actions) batch_ = actor_.batches_.try_emplace(todo_[0]->cluster, std::make_shared<int>()).first->second;
     stage();
+  }
+  // When dozens of sets change at once, their writes would fill the connection's queue, and each probe, permit and status would wait there
+  // for longer than its timeout.
+  int write_limit() const {
+    const int most = actor_.options_.writes_per_pass;
+    return batch_ ? std::min(most, std::max(2, 4 * most / static_cast<int>(batch_.use_count() - 1))) : most;
   }
   // Starts what may run now. The next stage begins when the last action of this one has landed.
   void stage() {
-    const int limit = actor_.options_.writes_per_pass;
+    const int limit = write_limit();
     while (at_ < todo_.size() && in_flight_ < limit && todo_[at_]->stage == stage_of_flight()) {
       const Action& a = *todo_[at_++];
       current_ = a.stage;
@@ -220,6 +228,7 @@ class Actor::Pass : public std::enable_shared_from_this<Pass> {
   // ---- status, end ----
 
   void status() {
+    batch_.reset();
     const bool lock_only = plan_.status && plan_.status->first;
     if (!status_wanted() || lock_only || sender_.is_own_unknown() || result_.fenced || rests(plan_.status->cluster)) return finish();
     sender_.write_status([this](bool) { finish(); });
@@ -256,6 +265,7 @@ class Actor::Pass : public std::enable_shared_from_this<Pass> {
   std::vector<const Action*> todo_;
   std::size_t at_ = 0;
   int in_flight_ = 0;
+  std::shared_ptr<int> batch_;  // of Actor::batches_
   std::optional<std::uint8_t> current_;
   Handle timer_;
 };

@@ -5,7 +5,7 @@
 //   1. The permit, if the plan needs one. If it is refused, the guarded actions, the lock and later stages are skipped; the rest is done.
 //   2. A status that is a lock (`first`). If it can't be written, nothing else is.
 //   3. The actions, stage by stage: at most `writes_per_pass` at a time and at most 100 in total. If one fails, the next stage isn't
-//      started.
+//      started. Passes with many writes for one connection share four times that number, down to 2 each.
 //   4. The status.
 // A write that the program calls disruptive (ActorOptions::disruptive) is sent only as a guarded action with a granted permit. Any other
 // one is a bug of its loop: it is not sent, is logged as an error, is counted (P_unguarded_total), and fails its stage.
@@ -70,6 +70,7 @@ class Actor {
   // Passes that have finished their writes, by their numbers: in the order of their addresses, no seed would replay a simulation.
   std::map<std::uint64_t, Pass*> reading_;
   std::uint64_t passes_ = 0;
+  std::map<std::string, std::shared_ptr<int>> batches_;  // by connection: each pass with many writes for it holds a copy
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 

@@ -145,18 +145,19 @@ TEST_CASE("manager: a key waits for writes that its cache will show, and not for
   CHECK(seen.old_ == 0);    // what its cache shows, it has seen before it makes more
 }
 
-TEST_CASE("manager: a pass has at most 16 concurrent writes", "[manager]") {
+TEST_CASE("manager: a pass has at most 16 concurrent writes, and fewer if many others have batches", "[manager]") {
+  const int widgets = GENERATE(1, 40);
   SimWorld world(3);
   SimApi api(world);
-  make_widget(api, "w", 60);
+  for (int i = 0; i < widgets; ++i) make_widget(api, "w" + std::to_string(i), 60);
   int now = 0, most = 0;
   Process p(world, api, {.fastest = 50ms, .slowest = 60ms});
   p.env.on_send = [&](const Call& c) {
     if (c.verb == Verb::create) most = std::max(most, ++now);
   };
   api.written = [&](const Call& c, std::string_view) { now -= c.verb == Verb::create ? 1 : 0; };
-  REQUIRE(world.run_until([&] { return complete(api, "w"); }, 1min));
-  CHECK(most <= 32);  // 16 on the way there, 16 replies on the way back
+  REQUIRE(world.run_until([&] { return std::cmp_equal(api.count(parts), widgets * 60); }, 1min));
+  CHECK(most <= (widgets == 1 ? 32 : 240));  // one: 16 on the way there, 16 replies on the way back
   CHECK(most >= 16);
 }
 
