@@ -10,12 +10,12 @@ made_up_lock() {
     images: [.[] | select(.[0] == "image") | {key: .[1], reference: .[2], digest: "sha256:\($sum)"}]}'
 }
 
-# catalog_packages VERSION: as a JSON list. Format 2 has neither minorChangeDisruption, the method File, nor variables of the cluster.
+# catalog_packages VERSION: as a JSON list, without what format 2 lacks: some fields, the method File, and variables of the cluster.
 catalog_packages() {
   made_up_lock "$1" >"$RUN_DIR/lock"
   "$ROOT/build/bin/kubectl-endstate" catalog add "v$1" --lock "$RUN_DIR/lock" --check=false -o yaml |
     kubectl_admin label --local -f - made-by=bench -o json | jq -s '{apiVersion: "v1", kind: "List", items: [
-      .[] | (.items // [.])[] | select(.kind == "MachinePackageVersion") | del(.spec.minorChangeDisruption)
+      .[] | (.items // [.])[] | select(.kind == "MachinePackageVersion") | del(.spec.minorChangeDisruption, (.. | objects | .keepEdits))
       | if .spec.install.method == "File" then .spec.install |= (.method = "Archive" | del(.path)) else . end
       | (.. | strings) |= gsub("\\$\\{endstate\\.(?<name>clusterDNS|clusterDomain|resolvConf|nodeIP)}"; .name)]}'
 }
