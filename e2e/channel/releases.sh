@@ -108,9 +108,14 @@ story_rejection() {
   check "release history names the decisions" gives 0 "carol" endstate_as bob release history stable
 }
 
+as_the_manual_says() (
+  # shellcheck disable=SC2317 # the page's commands call it
+  kubectl() { endstate_as alice "${@:2}"; }
+  run_from_page docs/tasks/take-back.md "In all clusters of a channel"
+)
 story_way_back() {
   refuses "an approver can't undo a release" "cannot patch" endstate_as bob release undo stable
-  check "a releaser undoes the rejected one" endstate_as alice release undo stable
+  check "a releaser undoes the rejected one, by the commands of 'Take a change back'" as_the_manual_says
   check "the channel names the last complete versions" has '.spec.release.packages | map(.versionRef.name) | sort ==
     ["containerd-1.7.20", "kubelet-1.34.4"]' releasechannel stable
   check "which is complete" ends Complete

@@ -2,6 +2,8 @@
 # Runs the commands of a page of the manual as they stand there. `helm` and `kubectl` add what differs on this site, and print the whole
 # command. To be sourced after lib.sh.
 # shellcheck disable=SC2154 # variables of lib.sh
+# shellcheck source=e2e/manual.sh
+source "$ROOT/e2e/manual.sh"
 
 kubernetes_folder() { printf '%s%s' "$(kube_bin_dir)" "${CLUSTER_KUBERNETES:+/$CLUSTER_KUBERNETES}"; }
 from_this_site=(--mirror "$mirror" --registry "$registry" --ca-file "$site/trust/ca.crt")
@@ -41,15 +43,8 @@ kubectl() {
   shown kubectl "$@" "${more[@]}"
 }
 
-# run_commands PAGE [HEADING]: the code blocks of the page or section that follow a line "<!-- run -->", in the folder with hosts.csv.
+# run_commands PAGE [HEADING]: in the folder with hosts.csv.
 run_commands() {
-  local commands
-  commands=$(awk -v wanted="${2:-}" '/^```/ { inside = marked && !inside; marked = 0; next } inside; /^## / { heading = substr($0, 4) }
-    /^<!-- run -->$/ { marked = wanted == "" || heading == wanted }' "$1")
-  [[ -n $commands ]] || fail "$1 has no commands to run"
   ln -sfn "$ROOT/charts" "$RUN_DIR/charts"
-  (
-    cd "$RUN_DIR" && export KUBECONFIG=$RUN_DIR/kubeconfig
-    while IFS= read -r -u 3 line; do eval "$line" || exit; done 3< <(sed -e :a -e '/\\$/N; s/\\\n//; ta' <<<"$commands")
-  )
+  (cd "$RUN_DIR" && export KUBECONFIG=$RUN_DIR/kubeconfig && run_from_page "$@")
 }

@@ -18,8 +18,14 @@ story_tasks() {
   shorten_canary_pause
   roll_out_file mistake
   check "a change reaches all hosts" plugin rollout status machineset/prod-workers --timeout 300s
-  check "the commands of 'Take a change back' work" run_commands docs/tasks/take-back.md
+  check "the commands of 'Take a change back' work" run_commands docs/tasks/take-back.md "In one MachineSet"
   check "no host has the change" on_each_host sh -c '! grep -s mistake /etc/motd.endstate'
+
+  publish_deb bookworm site-tool 1 dpkg
+  check "the hosts get a package" rolls_out patches --install site-tool
+  publish_deb bookworm site-tool 2 dpkg
+  timed "the commands of 'Patch kernels' work" run_commands docs/tasks/patch-kernels.md
+  check "each host has the patch" has_package site-tool 2
 
   host_off h3
   timed "the commands of 'A server is dead' work" run_commands docs/tasks/dead-server.md

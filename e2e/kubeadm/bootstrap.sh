@@ -37,8 +37,9 @@ on_this_site=("${from_this_site[@]}" "${by_ssh[@]}" "${nested[@]}" --image "$RUN
 bootstrap=(bootstrap "$RUN_DIR/hosts.csv" --kubernetes "$(version_in "$older")" "${on_this_site[@]}")
 as_here=(--meta "$(joined "${members[@]}")" --address "$shared_address")
 kubectl() {
-  set -- "${@/#v1.*/$(version_in "$older")}"
+  set -- "${@/#v1.*/${upgrade_version:-$(version_in "$older")}}"
   case "$* " in
+    'endstate upgrade cluster '*) shown kubectl "$@" --ca-file "$site/trust/ca.crt" --timeout 1500s ;;
     'endstate bootstrap '*)
       set -- "${@/#m1,m2,m3/$(joined "${members[@]}")}"
       shown kubectl "${@/#10.0.0.10/$shared_address}" "${on_this_site[@]}"
@@ -89,6 +90,8 @@ hosted_is_whole() {
 }
 all_specs() { kubectl_admin get endstate -A -o json | jq -c '.items[] | select(.kind != "GuardLedger") | .spec'; }
 story_commands() {
+  check "the page 'Start from bare servers' has the README's commands" \
+    diff <(commands_on README.md "On real servers") <(commands_on docs/tasks/bootstrap.md "Start from bare servers")
   timed "the README's two commands give a cluster that passes kubectl endstate verify" run_commands README.md "On real servers"
   check "etcd has the named members" voters_are "$(joined "${members[@]}")"
   check "its files have no Secret in clear" test "$(grep -rlaF -e 'k8s:enc:secretbox' "$hosts/h2/var/lib/etcd")" -a \
@@ -124,8 +127,8 @@ all_run() {
 }
 story_upgrade() {
   start_calls
-  timed "the meta cluster upgrades itself" plugin upgrade cluster meta -n endstate-system --kubernetes "$(version_in "$newer")" \
-    --ca-file "$site/trust/ca.crt" --timeout 1500s
+  upgrade_version=$(version_in "$newer") \
+    timed "the meta cluster upgrades itself" run_commands docs/tasks/bootstrap.md "Upgrade the meta cluster"
   check "each API server and kubelet has the new version" all_run "$newer"
   check "the Hosted cluster has answered meanwhile" gap_is_below 60
   say "$(<"$RUN_DIR/gap")"

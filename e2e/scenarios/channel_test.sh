@@ -10,6 +10,8 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
 source "$ROOT/e2e/scenarios/cases.sh"
 # shellcheck source=e2e/kubernetes/pki.sh
 source "$ROOT/e2e/kubernetes/pki.sh"
+# shellcheck source=e2e/manual.sh
+source "$ROOT/e2e/manual.sh"
 # shellcheck source=e2e/channel/lib.sh
 source "$ROOT/e2e/channel/lib.sh"
 # shellcheck source=e2e/channel/rights.sh
