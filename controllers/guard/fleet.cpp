@@ -24,6 +24,14 @@ api::BudgetOperation operation_of(const api::Operation& lock) {
 
 bool has_ended(const api::Machine& m, const Text& id) { return m.status.last_operation && m.status.last_operation->id == id; }
 
+// A change that has left a machine in doubt must be free to be taken back. A creation doesn't count: without a status, any claim looks like
+// one that is under way.
+bool is_free_to_change(const GuardedFleet::Member& member) {
+  const auto& last = member.machine->status.last_operation;
+  return (member.lock && member.lock->operation != api::BudgetOperation::machine_create) ||
+         (last && last->result != api::OperationResult::succeeded);
+}
+
 }  // namespace
 
 std::optional<api::BudgetOperation> operation_of(std::string_view name) {
@@ -131,11 +139,7 @@ void GuardedFleet::put(Ref<api::Machine> machine) {
   const auto verdict = verdict_of(m, lacks_status(m) && claimed_.contains(uid) && !assignment_of_.contains(uid));
   member.in_service = verdict.state != MachineState::never_opened;
   member.out = member.in_service && (member.lock || verdict.is_unavailable());
-  // A change that has left it in doubt must be free to be taken back.
-  const bool has_failed = m.status.last_operation && m.status.last_operation->result != api::OperationResult::succeeded;
-  // Without a status, its claim looks like a creation that is under way.
-  const bool is_busy = member.lock && member.lock->operation != api::BudgetOperation::machine_create;
-  member.unknown = verdict.state == MachineState::unknown && !is_busy && !has_failed;
+  member.unknown = verdict.state == MachineState::unknown && !is_free_to_change(member);
   name(member, true);
   count(member, 1);
   members_.emplace(uid, std::move(member));

@@ -78,7 +78,8 @@ availability_faults() {
   breach limits recreate-costs-no-availability $guard/outage.cpp "emptied_by(*m->machine, 1) > 0" false
   breach limits lost-assignment-costs-no-availability controllers/model/verdict.cpp "ready.reason == why::packages_pending" false
   breach permit old-report-is-assigned-again controllers/machine/outside/restore.cpp "|| @may_have_gone_on(p)@" false
-  breach limits lost-status-counts-as-available controllers/model/verdict.cpp "(has_installed_host || machine.metadata.generation > 1)" false
+  breach limits lost-status-counts-as-available controllers/model/verdict.cpp \
+    "(has_installed_host || machine.metadata.generation > 1)" false
 }
 # Those of stories of releases.
 release_faults() {
