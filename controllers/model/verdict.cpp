@@ -1,6 +1,7 @@
 #include "controllers/model/verdict.hpp"
 
 #include "apis/v1alpha1/reasons/cluster.hpp"
+#include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 
 namespace endstate {

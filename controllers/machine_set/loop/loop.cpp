@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
+#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
 #include "apis/v1alpha1/packages.hpp"
 #include "controllers/common/cluster_sight.hpp"
