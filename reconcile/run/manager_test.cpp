@@ -156,7 +156,8 @@ TEST_CASE("manager: a pass has at most 16 concurrent writes, and fewer if many o
     if (c.verb == Verb::create) most = std::max(most, ++now);
   };
   api.written = [&](const Call& c, std::string_view) { now -= c.verb == Verb::create ? 1 : 0; };
-  REQUIRE(world.run_until([&] { return std::cmp_equal(api.count(parts), widgets * 60); }, 1min));
+  world.run_for(1min);  // complete() reads all parts, which is too slow for each step
+  for (int i = 0; i < widgets; ++i) REQUIRE(complete(api, "w" + std::to_string(i)));
   CHECK(most <= (widgets == 1 ? 32 : 240));  // one: 16 on the way there, 16 replies on the way back
   CHECK(most >= 16);
 }
