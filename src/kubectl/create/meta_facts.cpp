@@ -62,8 +62,7 @@ class MetaFactReader {
     const auto deployment = get_operator(client_);
     f_.operator_deployment = known("the operator's Deployment", deployment);
     if (deployment && !deployment->is_null()) {
-      const auto containers = dig(*deployment, "spec.template.spec.containers").dump();
-      f_.hosts_control_planes = containers.find("\"--hosted-control-planes") != std::string::npos;
+      f_.hosts_control_planes = operator_argument(*deployment, "--hosted-control-planes").has_value();
     } else if (const auto role = get_json(client_, core_resource::cluster_role, "", "endstate-operator-hosted")) {
       f_.hosts_control_planes = !role->is_null();
     }
