@@ -4,7 +4,7 @@
 # commands_on PAGE [HEADING]: the code blocks of the page or section that follow a line "<!-- run -->". The page's title names the text
 # before its first section.
 commands_on() {
-  awk -v wanted="${2:-}" '/^```/ { inside = marked && !inside; marked = 0; next } inside
+  awk -v wanted="${2:-}" '/^```/ { in_code = !in_code; runs = marked; marked = 0; next } in_code { if (runs) print; next }
     /^##? / { heading = substr($0, index($0, " ") + 1) } /^<!-- run -->$/ { marked = wanted == "" || heading == wanted }' "$ROOT/$1"
 }
 run_from_page() { # PAGE [HEADING]
