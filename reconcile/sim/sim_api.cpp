@@ -74,13 +74,13 @@ Result<std::string> SimApi::request(Call call) {
 std::optional<std::string> SimApi::get(const Resource& resource, std::string_view name_space, std::string_view name) const {
   const auto& s = impl_->storage.shelf(resource);
   const auto it = s.objects.find({resource.namespaced ? std::string(name_space) : "", std::string(name)});
-  return it == s.objects.end() ? std::nullopt : std::optional(it->second->text);
+  return it == s.objects.end() ? std::nullopt : std::optional(*it->second->text);
 }
 
 std::vector<std::string> SimApi::list(const Resource& resource, std::string_view name_space) const {
   std::vector<std::string> out;
   for (const auto& [key, object] : impl_->storage.shelf(resource).objects)
-    if (name_space.empty() || key.first == name_space) out.push_back(object->text);
+    if (name_space.empty() || key.first == name_space) out.push_back(*object->text);
   return out;
 }
 

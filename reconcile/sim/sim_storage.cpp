@@ -99,20 +99,25 @@ SimStorage::Shelf& SimStorage::shelf(const Resource& r) {
 std::optional<std::string> SimStorage::event_for(const Watcher& w, const Happened& h) {
   const bool was = h.before && w.filter.matches(h.before->value), is = !h.gone && w.filter.matches(h.after->value);
   if (!was && !is) return std::nullopt;
-  if (is || h.gone) return event_text(!was ? "ADDED" : is ? "MODIFIED" : "DELETED", h.after->text);
+  if (is || h.gone) return event_text(!was ? "ADDED" : is ? "MODIFIED" : "DELETED", *h.after->text);
   json object = h.before->value;  // it doesn't match any more: send the last matching state with the new version
   object["metadata"]["resourceVersion"] = h.after->value["metadata"]["resourceVersion"];
   return event_text("DELETED", object.dump());
 }
 
-void SimStorage::publish(Happened h) {
+SimStorage::Happened SimStorage::Remembered::parsed() const {
+  const auto object = [](const SharedText& text) { return text ? std::make_shared<const Version>(json::parse(*text)) : nullptr; };
+  return {version, shelf, object(before), object(after), gone};
+}
+
+void SimStorage::publish(const Happened& h) {
   std::vector<std::weak_ptr<Watcher>> concerned;  // a push may open or end a watch
   for (const auto& weak : watchers_)
     if (const auto w = weak.lock(); w && w->shelf == h.shelf) concerned.push_back(weak);
   for (const auto& weak : concerned)
     if (const auto w = weak.lock())
       if (auto e = event_for(*w, h)) w->push(std::move(*e));
-  history_.push_back(std::move(h));
+  history_.push_back({h.version, h.shelf, h.before ? h.before->text : nullptr, h.after->text, h.gone});
   while (history_.size() > options_.history) {
     forgotten_ = history_.front().version;
     history_.pop_front();
@@ -254,12 +259,12 @@ Result<Handle> SimStorage::watch(const Call& c, SimServer::Push push, SimServer:
       Watcher{&shelf(*c.resource), c.resource, filter_of(c, query), is("allowWatchBookmarks", "true"), std::move(push), std::move(end)});
   if (initial || from == 0) {
     for (const auto& [key, object] : shelf(*c.resource).objects)
-      if (w->filter.matches(object->value)) w->push(event_text("ADDED", object->text));
+      if (w->filter.matches(object->value)) w->push(event_text("ADDED", *object->text));
     if (initial && w->bookmarks) w->push(bookmark(*c.resource, true));
   } else {
     for (const auto& h : history_)
       if (h.version > from && h.shelf == w->shelf)
-        if (auto e = event_for(*w, h)) w->push(std::move(*e));
+        if (auto e = event_for(*w, h.parsed())) w->push(std::move(*e));
   }
   std::erase_if(watchers_, [](const auto& weak) { return weak.expired(); });
   watchers_.push_back(w);

@@ -30,11 +30,12 @@ inline Error unprocessable(std::string message) { return {Code::invalid, std::mo
 class SimStorage {
  public:
   using ObjectKey = std::pair<std::string, std::string>;  // namespace, name
-  // One version of an object. It is shared by the shelf, the history and snapshots, and its text is made once for all who read it.
+  using SharedText = std::shared_ptr<const std::string>;
+  // One version of an object. It is shared by the shelf and snapshots, and its text is made once for all who read it.
   struct Version {
-    explicit Version(nlohmann::json object) : value(std::move(object)), text(value.dump()) {}
+    explicit Version(nlohmann::json object) : value(std::move(object)), text(std::make_shared<const std::string>(value.dump())) {}
     nlohmann::json value;
-    std::string text;
+    SharedText text;
   };
   using Object = std::shared_ptr<const Version>;
   struct Shelf {  // all objects of one resource
@@ -75,9 +76,17 @@ class SimStorage {
     Object before, after;  // `before` is null if it was added; if it was deleted, `after` is its last state, with the new version
     bool gone = false;
   };
+  // The history keeps only texts: thousands of trees would push all else out of the processor's cache.
+  struct Remembered {
+    std::uint64_t version;
+    const Shelf* shelf;
+    SharedText before, after;
+    bool gone;
+    Happened parsed() const;
+  };
   void later(std::chrono::nanoseconds delay, std::function<void()> task);
   static std::optional<std::string> event_for(const Watcher& watcher, const Happened& happened);
-  void publish(Happened happened);
+  void publish(const Happened& happened);
   Object erase(Shelf& shelf, const ObjectKey& key, nlohmann::json last);
   void collect(Shelf& shelf, const ObjectKey& key);
   std::optional<Error> too_large(std::uint64_t wanted) const;
@@ -89,7 +98,7 @@ class SimStorage {
   std::uint64_t version_ = 100, forgotten_ = 0;
   std::map<std::string, Shelf> shelves_;
   std::set<std::string> uids_;  // of all objects
-  std::deque<Happened> history_;
+  std::deque<Remembered> history_;
   std::list<std::weak_ptr<Watcher>> watchers_;
   // A timer can't be cancelled in the world, so each one first checks whether this object still exists.
   std::shared_ptr<int> life_ = std::make_shared<int>(0);

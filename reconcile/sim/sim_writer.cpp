@@ -180,7 +180,7 @@ Result<std::string> SimWriter::create(const Call& c) {
   object["kind"] = c.resource->kind;
   if (auto refused = admitted(c, object)) return fail(std::move(*refused));
   if (is_dry_run(c)) return object.dump();
-  return storage_.commit(s, key, std::move(object))->text;
+  return *storage_.commit(s, key, std::move(object))->text;
 }
 
 std::optional<Error> SimWriter::admitted(const Call& c, const json& object) const {
@@ -197,7 +197,7 @@ Result<std::string> SimWriter::evict(const Call& c) {
   const auto preconditions = body->value("/deleteOptions/preconditions"_json_pointer, json::object());
   if (auto refused = check_preconditions(preconditions, it->second->value, c)) return fail(std::move(*refused));
   if (evict_)
-    if (auto refused = evict_(it->second->text)) {
+    if (auto refused = evict_(*it->second->text)) {
       if (refused->code == Code::throttled) refused->cause = Cause::disruption_budget;
       return fail(std::move(*refused));
     }
@@ -242,7 +242,7 @@ Result<std::string> SimWriter::change(const Call& c) {
 Result<std::string> SimWriter::store_change(const Call& c, Shelf& s, const ObjectKey& key, json after) {
   if (auto wrong = settle(c, s.objects.at(key)->value, after)) return fail(std::move(*wrong));
   if (auto refused = admitted(c, after)) return fail(std::move(*refused));
-  return storage_.commit(s, key, std::move(after))->text;
+  return *storage_.commit(s, key, std::move(after))->text;
 }
 
 Result<std::string> SimWriter::apply(const Call& c, Shelf& s, const ObjectKey& key, json wanted) {
@@ -303,7 +303,7 @@ Result<std::string> SimWriter::destroy(const Call& c) {
   }
   if (auto refused = admitted(c, it->second->value)) return fail(std::move(*refused));
   const auto last = storage_.remove(s, key);
-  if (s.objects.contains(key)) return last->text;  // it still has finalizers
+  if (s.objects.contains(key)) return *last->text;  // it still has finalizers
   return json{{"kind", "Status"},
               {"apiVersion", "v1"},
               {"metadata", json::object()},
