@@ -8,6 +8,7 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/operation_name.hpp"
+#include "controllers/model/host_work.hpp"
 #include "controllers/model/verdict.hpp"
 
 namespace endstate::guard {
@@ -199,7 +200,7 @@ void GuardedFleet::put(const api::Cluster& cluster) {
 
 void GuardedFleet::put(const api::HostAssignment& a) {
   remove_assignment(a.metadata.name);
-  if (a.spec.state != api::AssignmentState::active || a.spec.grant_id.empty() || is_observed(a)) return;
+  if (!has_unreported_work(a)) return;
   unreported_[a.metadata.name] = {a.spec.machine_uid, a.spec.grant_id};
   assignment_of_[a.spec.machine_uid] = a.metadata.name;
   refresh(a.spec.machine_uid);

@@ -24,6 +24,7 @@
 #include "controllers/machine_set/settings/record.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
 #include "controllers/machine_set/settings/size.hpp"
+#include "controllers/model/host_work.hpp"
 #include "controllers/model/turn.hpp"
 #include "controllers/model/verdict.hpp"
 #include "reconcile/kube/core.hpp"
@@ -92,7 +93,7 @@ void read_installed(const View& view, MachineSetSnapshot& s) {
     if (!lacks_status(*m)) continue;
     for (const auto& host : hosts_claimed_by(view, m->metadata.name_space, api::identity_of(m->metadata))) {
       const auto assignment = view.get<api::HostAssignment>(s.cluster.connection, {}, api::identity_of(host->metadata));
-      if (assignment && is_observed(*assignment)) s.installed.insert(m->metadata.uid);
+      if (!assignment || !has_unreported_work(*assignment)) s.installed.insert(m->metadata.uid);
     }
   }
 }
