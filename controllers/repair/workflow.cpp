@@ -442,8 +442,10 @@ class CaseWalk {
       order.end_time = last->end_time == WallTime{} ? c_.now : last->end_time;
     }
     if (order.end_time != WallTime{}) return await_recovery(order);
-    if (order.start_time != WallTime{}) return end_try(StepResult::failed, "the Machine doesn't say how the order ended");
-    await_turn(order);
+    if (order.start_time == WallTime{}) return await_turn(order);
+    // The BMC hasn't heard of the order that the Machine has forgotten, and no later step would switch the host on.
+    if (order.step != RepairStepType::evict && is_left_off(c_, st_)) return st_.order.reset();
+    end_try(StepResult::failed, "the Machine doesn't say how the order ended");
   }
 
   // The Machine hasn't begun. What may be ordered can change until then: plan.cpp asks again in each pass, and hold() takes the order back.

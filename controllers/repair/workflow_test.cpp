@@ -873,6 +873,19 @@ TEST_CASE("who cancels a Repair is warned if its host stays off", "[repair]") {
   CHECK(p.notes.back().warning == is_off);
 }
 
+TEST_CASE("a Reboot that its Machine has forgotten is ordered again while the host is still off", "[repair]") {
+  Patient p({step_of(Step::reboot), step_of(Step::escalate)});
+  p.pass();
+  const bool is_off = GENERATE(true, false);
+  if (is_off) p.host.status.bmc = api::BmcStatus{.power = api::PowerState::off, .off_again_time = p.now};
+  p.take();
+  p.pass();
+  p.machine.status.operation.reset();
+  p.pass_after(5s);
+  CHECK(p.order() == (is_off ? "12345678-2" : ""));
+  CHECK(p.status().phase == (is_off ? RepairPhase::held : RepairPhase::needs_human));
+}
+
 TEST_CASE("an acknowledgement is recorded with the time at which it was first read", "[repair]") {
   Patient p({step_of(Step::escalate)});
   p.pass();

@@ -7,6 +7,8 @@
 // If a host is off, its pods stay on the Node for ever, and their volumes attached to it, because its kubelet can't confirm that they have
 // ended. With the taint node.kubernetes.io/out-of-service, Kubernetes deletes them all the same (KEP-2268). That would corrupt data if they
 // still ran. So the taint is set only when the BMC has read twice that the power is off, and goes before the power is switched on.
+#include <algorithm>
+
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/bmc/fenced_host.hpp"
 #include "controllers/common/repairs.hpp"
@@ -24,6 +26,15 @@ bool is_switched_off(const Pass& p) { return p.in.host && p.silent() && is_fence
 bool is_switched_on_next(const Pass& p) {
   const auto* order = due_order(p);
   return order && (order->step == api::RepairStepType::reboot || order->step == api::RepairStepType::reinstall);
+}
+
+// The taint has the time at which the host was proved to be off. That tells it from a person's, if the Machine has lost its record.
+WallTime proved_off_at(const Pass& p) { return std::chrono::floor<std::chrono::seconds>(p.in.host->status.bmc->off_again_time); }
+
+bool has_unrecorded_fence(const Pass& p) {
+  const auto is_ours = [&](const reconcile::Taint& t) { return t.key == out_of_service && t.time_added == proved_off_at(p); };
+  return p.in.host && is_fenced(*p.in.host) && !owns_taint(p, out_of_service, "NoExecute") &&
+         std::ranges::any_of(p.in.node->spec.taints, is_ours);
 }
 
 }  // namespace
@@ -78,13 +89,17 @@ bool enter_out_of_service(Pass& p, const api::Operation& op) {
   if (!is_switched_off(p) || !(p.in.host->status.bmc->operation_id == op.id)) return false;  // a change of the Host wakes the machine
   // The record must be stored first, as for the taints of the spec.
   if (!record_taint(p, out_of_service, api::TaintEffect::no_execute)) return false;
-  add_taint(p, {.key = out_of_service, .value = "nodeshutdown", .effect = "NoExecute", .time_added = {}}, 0,
+  add_taint(p, {.key = out_of_service, .value = "nodeshutdown", .effect = "NoExecute", .time_added = proved_off_at(p)}, 0,
             "the host is off: Kubernetes may delete its pods and detach their volumes");
   return false;
 }
 
 bool leave_out_of_service(Pass& p) {
   if (p.node_is != NodeIs::ours || !has_taint(*p.in.node, out_of_service)) return false;
+  if (has_unrecorded_fence(p)) {
+    record_taint(p, out_of_service, api::TaintEffect::no_execute);
+    return true;
+  }
   if (is_switched_off(p) && !is_switched_on_next(p)) return false;
   return remove_taint(p, out_of_service, "the host comes back: pods may run there again");
 }

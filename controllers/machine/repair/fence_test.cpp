@@ -206,6 +206,7 @@ TEST_CASE("Kubernetes may delete the pods of a host only while it is proved to b
   }
   CHECK(w.node_writes == node_writes);
   SECTION("the next step switches it on") {
+    if (GENERATE(false, true)) w.machine.status.owned.reset();  // as when the status was lost
     w.order(Step::reboot);
     live(10);
     CHECK(w.ended().result == api::OperationResult::succeeded);
