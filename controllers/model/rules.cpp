@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/machine_state.hpp"
@@ -64,10 +65,14 @@ const api::RepairRule* find_rule(const api::RepairPolicy& policy, std::string_vi
   return nullptr;
 }
 
-// The sign of the request itself comes a moment after its annotation.
+// The sign of the request itself comes a moment after its annotation. Signs that nobody has looked at lately choose no rule: that for a
+// dead host would reboot one that has recovered, without a drain.
 bool fits_request(const api::RepairRule& rule, const api::Machine& machine) {
+  const auto* node = reconcile::find_condition(machine.status.conditions, api::condition::node_ready);
+  const bool are_signs_old =
+      reconcile::is_true(machine.status.conditions, api::condition::paused) || (node && node->reason == api::reason::connection_lost);
   return !rule.when.empty() && std::all_of(rule.when.begin(), rule.when.end(), [&](const api::RepairTrigger& trigger) {
-    return trigger.type == api::sign::repair_requested || find_sign(machine, trigger);
+    return trigger.type == api::sign::repair_requested || (!are_signs_old && find_sign(machine, trigger));
   });
 }
 

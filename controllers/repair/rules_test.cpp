@@ -210,6 +210,8 @@ TEST_CASE("a request that names no rule gets the one that fits the signs, or the
   CHECK(rule() == "p/asked");
   m.status.signs = {sign_of("KernelDeadlock", now)};
   CHECK(rule() == "p/kernel");
+  m.status.conditions.push_back({.type = api::condition::paused, .status = api::ConditionStatus::true_});
+  CHECK(rule() == "p/asked");
 }
 
 TEST_CASE("a machine still has a sign if it has another one of the same type", "[repair]") {
