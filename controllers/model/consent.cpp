@@ -9,6 +9,7 @@
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/model/history.hpp"
 #include "controllers/model/turn.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/base/strings.hpp"
 
 namespace endstate {
@@ -54,6 +55,10 @@ const v1alpha1::BlockedBy* hold_by_channel(const MachineSet& set) {
   return rollout && rollout->blocked_by && rollout->blocked_by->kind == "ReleaseChannel" ? &*rollout->blocked_by : nullptr;
 }
 
+bool is_rolled_out_to(const MachineSet& set, const Machine& m) {
+  return was_in_service(m) && !(set.status.current_revision == m.metadata.labels.get(v1alpha1::label::revision));
+}
+
 }  // namespace
 
 bool has_unseen_word(const MachineSet& set) {
@@ -92,16 +97,19 @@ std::optional<v1alpha1::BlockedBy> withheld_by_set(const MachineSet& set, const 
 std::optional<v1alpha1::BlockedBy> withheld_by_channel(const v1alpha1::Cluster& cluster, const v1alpha1::ReleaseChannel* channel,
                                                        const MachineSet& set, const Machine& machine) {
   const auto* turn = channel::turn_of(cluster);
-  if (turn == nullptr || channel == nullptr) return std::nullopt;
-  const bool is_undone = channel::is_undone(*channel, turn->release);
-  if (!is_undone && !channel::goes_back(cluster)) return std::nullopt;
+  if (turn == nullptr) return std::nullopt;
+  const bool is_undone = channel != nullptr && channel::is_undone(*channel, turn->release);
+  const auto held = is_undone || is_rolled_out_to(set, machine) ? channel::why_held(cluster, channel) : std::nullopt;
+  if (!held && (channel == nullptr || !channel::goes_back(cluster))) return std::nullopt;
   for (const auto& slot : set.spec.template_.spec.packages) {
     const auto given = v1alpha1::version_in(turn->release.packages, slot.name),
                wanted = v1alpha1::version_in(machine.spec.packages, slot.name);
-    if (!is_from_channel(slot) || given.empty() || wanted.empty() || (wanted == given) != is_undone) continue;
-    if (is_undone && wanted == v1alpha1::version_in(turn->previous.packages, slot.name)) continue;  // that release didn't bring it
+    if (!is_from_channel(slot) || given.empty() || wanted.empty() || (wanted == given) != held.has_value()) continue;
+    if (held && wanted == v1alpha1::version_in(turn->previous.packages, slot.name)) continue;  // that release didn't bring it
     const auto has = std::ranges::find(machine.status.packages, slot.name, &v1alpha1::MachinePackageStatus::name);
     if (has != machine.status.packages.end() && has->actual && has->actual->name == wanted) continue;
+    if (held && !is_undone)
+      return v1alpha1::BlockedBy{.kind = "ReleaseChannel", .name = turn->name, .reason = held->reason, .message = held->message};
     return v1alpha1::BlockedBy{.kind = "ReleaseChannel",
                                .name = turn->name,
                                .reason = v1alpha1::reason::release_undone,

@@ -14,8 +14,8 @@ namespace endstate {
 std::optional<v1alpha1::BlockedBy> withheld_by_set(const v1alpha1::MachineSet& set, const v1alpha1::Machine& machine,
                                                    v1alpha1::OperationType operation);
 
-// Returns why the machine may not begin to get its packages: the Cluster's channel has taken them back. It holds before the channel's loop
-// and the set's have seen that. `channel` may be null.
+// Returns why the machine may not begin to get its packages: the Cluster's channel holds their rollout, or has taken them back. That
+// applies before the channel's loop and the set's have seen it. `channel` may be null.
 std::optional<v1alpha1::BlockedBy> withheld_by_channel(const v1alpha1::Cluster& cluster, const v1alpha1::ReleaseChannel* channel,
                                                        const v1alpha1::MachineSet& set, const v1alpha1::Machine& machine);
 

@@ -81,6 +81,21 @@ TEST_CASE("no further machine begins while the channel holds the set", "[machine
   CHECK(withheld_by_set(f.scene.set, edited, api::OperationType::update));
 }
 
+TEST_CASE("a hold of the channel reaches a machine before its set has seen it", "[machine_set][channel]") {
+  Follower f(settled(3, "v1"));
+  f.pass();
+  auto& turn = f.give("v2");
+  f.pass();
+  auto edited = machine_of(f.scene.set, "edited", "v2");
+  edited.status.packages.clear();
+  REQUIRE_FALSE(withheld_by_channel(f.cluster, &f.channel, f.scene.set, edited));
+  SECTION("it is paused") { f.channel.spec.paused = true; }
+  SECTION("the cluster was skipped") { turn.result = api::TurnResult::skipped; }
+  CHECK(withheld_by_channel(f.cluster, &f.channel, f.scene.set, edited));
+  edited.status.node_ref.reset();
+  CHECK_FALSE(withheld_by_channel(f.cluster, &f.channel, f.scene.set, edited));
+}
+
 TEST_CASE("machines wait for a control plane that goes first, also the first ones of a set", "[machine_set][channel]") {
   Follower f(GENERATE(settled(3, "v1"), unborn(3, "v2")));
   f.cluster.spec.package_version = api::PackageVersionRef{.from_channel = true};
