@@ -36,7 +36,7 @@ class MachineSetStatusWriter {
     st.up_to_date_replicas = std::count_if(facts_.live.begin(), facts_.live.end(),
                                            [&](const MachineFact& f) { return f.settled && f.revision == revisions_.update; });
     // A set that stands still keeps what it knew, and fixes no guess: its machines may still be being restored.
-    const bool stands = findings_.paused || !s_.cluster.sight.seen;
+    const bool stands = (findings_.paused && !rollout_.status.aborted_in_pause.value_or(false)) || !s_.cluster.sight.seen;
     if (!stands || !s_.set->status.current_revision.empty()) st.current_revision = rollout_.current;
     st.desired_replicas = findings_.paused ? s_.set->status.desired_replicas : replicas_;
     st.timeouts_hash = findings_.in_place.timeouts_hash;

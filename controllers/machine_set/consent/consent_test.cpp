@@ -134,6 +134,12 @@ TEST_CASE("an abort takes a paused rollout back, and the pause holds for all els
     CHECK_FALSE(scene.set.status.rollout->aborted_in_pause);
     CHECK(reconcile::is_true(scene.set.status.conditions, api::condition::paused));
   }
+  SECTION("also if its status was lost") {
+    scene.set.status = {};
+    run_set(scene);
+    CHECK(given(scene, "v2") == 0);
+    CHECK(may_begin(scene, OperationType::rollback) == 1);
+  }
   SECTION("by Recreate") {
     scene.set.spec.rollout.type = api::RolloutType::recreate;
     run_set(scene);
