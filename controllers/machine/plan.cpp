@@ -1,5 +1,6 @@
 #include "controllers/machine/plan.hpp"
 
+#include <algorithm>
 #include <functional>
 
 #include "apis/v1alpha1/reasons/cluster.hpp"
@@ -14,9 +15,12 @@ using reconcile::Action, reconcile::kind_of;
 
 namespace {
 
+// The guard judges by the stored status. If that says for too long that a machine is out of service, it is changed beyond the budget.
 bool has_news(const Pass& p) {
   const auto& stored = p.machine.status;
-  return stored.observed_generation != p.machine.metadata.generation || !same_signs(stored.signs, p.status.signs);
+  const auto has_turned = [&](std::string_view type) { return is_true(stored.conditions, type) != is_true(p.status.conditions, type); };
+  return stored.observed_generation != p.machine.metadata.generation || !same_signs(stored.signs, p.status.signs) ||
+         has_turned(api::condition::scheduling_open) || std::ranges::any_of(p.gates, [&](const Gate& g) { return has_turned(g.type); });
 }
 
 reconcile::Plan finished(Pass& p, std::chrono::milliseconds settle) {

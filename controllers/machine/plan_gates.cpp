@@ -136,9 +136,17 @@ void read_gate_pods(const Pass& p, const std::vector<Text>& required, Reports& r
   }
 }
 
+// The Lease goes with a lost assignment, and a dead host makes no new one. Returns how long the agent may still take.
+std::optional<std::chrono::microseconds> left_for_new_lease(const Pass& p) {
+  if (p.in.agent_silence || !p.in_service) return std::nullopt;
+  const auto* shown = find_condition(p.machine.status.conditions, api::condition::agent_alive);
+  const bool is_missed = shown && shown->status == ConditionStatus::unknown;
+  return p.left(is_missed ? shown->last_transition_time : p.now, std::chrono::ceil<std::chrono::microseconds>(p.in.agent_lasts));
+}
+
 Gate agent_gate(const Pass& p) {
   Gate g{.type = api::condition::agent_alive, .status = ConditionStatus::unknown, .reason = reason::waiting_for_agent, .message = {}};
-  if (!p.in.agent_silence) {
+  if (const auto left = left_for_new_lease(p); !p.in.agent_silence && (!left || left->count() > 0)) {
     g.message = "the agent has not renewed its Lease yet";
   } else if (p.silent()) {
     g.reason = reason::agent_silent;
@@ -281,6 +289,7 @@ void judge_gates(Pass& p) {
     }
   }
   if (p.in.agent_silence && !p.silent()) p.again(p.in.agent_lasts - *p.in.agent_silence + std::chrono::seconds(1));
+  if (const auto left = left_for_new_lease(p); left && left->count() > 0) p.again(*left);
 }
 
 }  // namespace endstate::machine

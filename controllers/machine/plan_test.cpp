@@ -494,6 +494,41 @@ TEST_CASE("clocks stand still while the cluster can't be seen", "[machine]") {
   }
 }
 
+TEST_CASE("an agent whose Lease is gone becomes silent like any other", "[machine]") {
+  auto in = in_service();
+  in.agent_silence.reset();
+  const auto reason_after = [&](std::chrono::seconds time) {
+    in.now.wall += time;
+    Pass p(in);
+    assess(p);
+    judge_gates(p);
+    in.machine = changed<api::Machine>(in.machine, [&](auto& m) { m.status.conditions = p.status.conditions; });
+    return p.worst().reason.str();
+  };
+  CHECK(reason_after(0s) == "WaitingForAgent");
+  CHECK(reason_after(170s) == "WaitingForAgent");
+  CHECK(reason_after(20s) == "AgentSilent");
+}
+
+TEST_CASE("a machine that has failed and serves again is Ready while its next update waits", "[machine]") {
+  auto in = in_service();
+  in.packages = {{"kubelet", "k-2", version("k-2", api::Disruption::none)}};
+  in.machine = changed<api::Machine>(in.machine, [](auto& m) {
+    m.metadata.labels.set("endstate.dev/revision", "rev2");
+    m.spec.packages = {{"kubelet", {"k-2"}}};
+    m.status.phase = api::MachinePhase::failed;
+  });
+  in.refused = reconcile::Refused{.kind = "ChangeBudget", .name = "b", .reason = "WindowFull", .message = "full", .retry_after = 1h};
+  in.refused_at = in.now.mono;
+  Pass p(in);
+  assess(p);
+  judge_gates(p);
+  plan_update(p);
+  finish_status(p);
+  REQUIRE(p.status.blocked_by);
+  CHECK(reconcile::is_true(p.status.conditions, api::condition::ready));
+}
+
 TEST_CASE("how long an agent counts as alive depends on its Lease", "[machine]") {
   auto in = in_service();
   const auto alive = [&](std::chrono::seconds silence, std::chrono::seconds lasts) {

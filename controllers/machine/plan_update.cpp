@@ -77,7 +77,7 @@ void begin_update(Pass& p) {
   const auto before = p.machine.status.operation;
   if (before)
     p.status.phase = api::MachinePhase::updating;
-  else if (p.status.phase != api::MachinePhase::failed)
+  else if (p.status.phase != api::MachinePhase::failed || (p.gates_status == ConditionStatus::true_ && is_open(p)))  // it serves again
     p.status.phase = api::MachinePhase::running;
   if (is_called_off(p, type)) return;
   if (!before && type == api::OperationType::update && needs_drain(p) && !prefetched(p)) return;

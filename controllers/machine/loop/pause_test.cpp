@@ -33,10 +33,10 @@ struct WordWorld : ProtectedWorld {
     if (kind == "Cluster") patch(resource_of<api::Cluster>, "default", "c", "", body);
     if (kind == "Machine") patch(resource_of<api::Machine>, "default", "m1", "", body);
   }
-  void refuse(std::string_view operation) {
-    guard = [operation](const reconcile::PermitRequest& r) -> reconcile::Verdict {
+  void refuse(std::string_view operation, std::chrono::seconds time = 1h) {
+    guard = [operation, time](const reconcile::PermitRequest& r) -> reconcile::Verdict {
       if (r.operation != operation) return reconcile::Granted{r.id()};
-      return reconcile::Refused{.kind = "ChangeBudget", .name = "b", .reason = "WindowFull", .message = "full", .retry_after = 1h};
+      return reconcile::Refused{.kind = "ChangeBudget", .name = "b", .reason = "WindowFull", .message = "full", .retry_after = time};
     };
   }
   void wait(std::chrono::seconds time) {
@@ -282,14 +282,17 @@ TEST_CASE_METHOD(WordWorld, "a retry drains the Node, and then gives the host a 
 }
 
 TEST_CASE_METHOD(WordWorld, "a machine that a budget refuses again gets a pass in which it can report what is new", "[machine]") {
-  refuse("MachineUpdate");
+  refuse("MachineUpdate", 20s);
   update("m1", "k-2", "rev2");
   steps(5);
   REQUIRE(blocked() == "ChangeBudget/WindowFull");
-  edit(R"({"deletion":{"nodeDrainTimeoutSeconds":77}})");
+  SECTION("an edit") { edit(R"({"deletion":{"nodeDrainTimeoutSeconds":77}})"); }
+  SECTION("that its Node is closed or opened") { patch(resource_of<Node>, "", "h1", "", R"({"spec":{"unschedulable":true}})"); }
+  const auto stored = m("m1")->status;
+  world.run_for(21s);
   pass("m1");
   REQUIRE(last_plan.permit);
-  REQUIRE(m("m1")->status.observed_generation != m("m1")->metadata.generation);
+  REQUIRE(m("m1")->status == stored);
   CHECK(last_plan.again == 200ms);
   pass("m1");
   CHECK_FALSE(last_plan.permit);

@@ -133,6 +133,20 @@ TEST_CASE_METHOD(RestoreWorld, "a deleted assignment whose versions are gone get
   CHECK(stored()->spec.sequence == 0);
 }
 
+TEST_CASE_METHOD(RestoreWorld, "a host that was at work when its status was lost is asked what it has", "[machine]") {
+  patch(resource_of<api::Machine>, "default", "m1", "", R"({"spec":{"paused":true}})");
+  steps(3);
+  delete_assignment();
+  auto packages = m("m1")->status.packages;
+  packages.at(0).state = api::PackageState::unknown;
+  patch(resource_of<api::Machine>, "default", "m1", "status",
+        R"({"status":{"revision":null,"lastOperation":null,"packages":[)" + reconcile::encode(packages[0]) + "]}}");
+  patch(resource_of<api::Machine>, "default", "m1", "", R"({"spec":{"paused":null}})");
+  for (int i = 0; i < 4 && !stored(); ++i) pass("m1");
+  REQUIRE(stored());
+  CHECK(stored()->spec.sequence == 0);
+}
+
 TEST_CASE_METHOD(RestoreWorld, "a restored assignment of a Machine that is gone is replaced, and wipes nothing", "[machine]") {
   auto earlier = *stored();
   earlier.spec.state = GENERATE(api::AssignmentState::active, api::AssignmentState::released);

@@ -21,12 +21,14 @@ bool is_installed_version(const Installed& package) {
          package.identity.digest == reconcile::hash_of(reconcile::encode(package.version->spec));
 }
 
-// A host may have finished an update that was given up, and the report of that may be gone with the assignment.
+// A host may have finished an update that was given up, or that was forgotten with the status. Its report may be gone with the assignment.
 bool may_have_gone_on(const Pass& p) {
   const auto& status = p.machine.status;
   const auto& last = status.last_operation;
-  return !status.operation && last && last->result != api::OperationResult::succeeded &&
-         !(p.assignment && reports_kept(*p.assignment, p.machine));
+  const auto is_open_work = [](const api::MachinePackageStatus& package) { return package.state != api::PackageState::ready; };
+  const bool is_in_doubt = (last && last->result != api::OperationResult::succeeded) ||
+                           (status.revision.empty() && std::ranges::any_of(status.packages, is_open_work));
+  return !status.operation && is_in_doubt && !(p.assignment && reports_kept(*p.assignment, p.machine));
 }
 
 // Returns the spec's packages and values for what the host has; nothing if that isn't known, or if one of its versions is gone.
