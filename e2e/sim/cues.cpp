@@ -7,16 +7,31 @@ bool is_at(const api::Machine& machine, api::RepairStepType step) {
   return machine.status.operation && machine.status.operation->step == step;
 }
 
+bool is_canary(const Records& records, const api::Machine& machine) {
+  const auto& set = records.sets.find(machine.metadata.controller()->name)->status;
+  return set.rollout && set.rollout->step == "canary" && set.update_revision != set.current_revision &&
+         set.update_revision == machine.metadata.labels.get(api::label::revision);
+}
+
+bool is_late_in_last_wave(const Truth& truth, const api::Machine& machine) {
+  const auto cluster = std::ranges::find(truth.clusters, machine.spec.cluster_name.view(), &ClusterTruth::name);
+  return cluster->wave == truth.clusters.back().wave && cluster != truth.clusters.begin() && std::prev(cluster)->wave == cluster->wave;
+}
+
+bool soaks(const Records& records, const api::Machine& machine) {
+  const auto is_its = [&](const api::SubscriberNote& note) {
+    return note.name == machine.spec.cluster_name && note.state == api::SubscriberState::soaking;
+  };
+  return std::ranges::any_of(records.channels.all, [&](const auto& c) { return std::ranges::any_of(c.second.status.clusters, is_its); });
+}
+
 bool has_cue(Stage& stage, const api::Machine& machine, Cue cue) {
   const auto& status = machine.status;
-  const auto& set = stage.records.set().status;
   const auto* repair = stage.records.open_repair_of(machine);
   const auto is_of_type = [&](api::OperationType type) { return status.operation && status.operation->type == type; };
   switch (cue) {
     case Cue::none: return false;
-    case Cue::is_canary:
-      return set.rollout && set.rollout->step == "canary" && set.update_revision != set.current_revision &&
-             set.update_revision == machine.metadata.labels.get(api::label::revision);
+    case Cue::is_canary: return is_canary(stage.records, machine);
     case Cue::waits_for_budget: return status.blocked_by && status.blocked_by->kind == "ChangeBudget";
     case Cue::is_updated: return is_of_type(api::OperationType::update) && status.phase == api::MachinePhase::updating;
     case Cue::is_drained: return status.phase == api::MachinePhase::draining;
@@ -33,6 +48,9 @@ bool has_cue(Stage& stage, const api::Machine& machine, Cue cue) {
     }
     case Cue::needs_person: return repair != nullptr && repair->status.phase == api::RepairPhase::needs_human;
     case Cue::is_suspected: return !stage.records.cluster().status.suspects.empty() && !status.signs.empty();
+    case Cue::waits_for_others: return status.blocked_by && status.blocked_by->reason == "MaxUnavailable" && status.signs.empty();
+    case Cue::is_late_canary: return is_canary(stage.records, machine) && is_late_in_last_wave(stage.truth, machine);
+    case Cue::soaks: return soaks(stage.records, machine);
   }
   return false;
 }

@@ -4,7 +4,7 @@
 #
 #   NAME         of the faults below; default: all of them
 #   --check      compiles nothing: verifies for all faults that each text is in its file exactly once
-#   MENDS_SEEDS  how many seeds are played at most (default 1000)
+#   MENDS_SEEDS  how many seeds are played at most, besides those of failed_seeds.txt (default 1000)
 #   MENDS_FIRST  the first one (default 1)
 #
 # The copy is in build/mends, and is compiled once: each text becomes a call that computes the value with and without the mend, and returns
@@ -87,10 +87,12 @@ release_faults() {
   breach way-back git-brings-undone-release-back controllers/model/history.cpp "is_condemned(*before)" "has_failed(*before)"
   breach way-back undo-does-not-stop-rollouts controllers/model/history.cpp "if (@record == nullptr@ ||" true \
     controllers/model/history.cpp "return @record != nullptr@;" false \
-    controllers/model/consent.cpp "!channel::goes_back(cluster)" true $turns "if (@rollback@) return true;" false
+    controllers/model/consent.cpp "!channel::goes_back(cluster)" true $turns "if (@rollback@) return true;" false \
+    $turns "|| @!is_condemned(*record)@ ||" "!has_failed(*record)" controllers/channel/waves.cpp "!all_ended && @p.is_on_trial()@" true \
+    controllers/model/turn.cpp "!same_versions(content_of(channel->spec.release), turn.release)" false
   breach way-back way-back-waits-for-places $turns "!is_rollback(p, *c, debt)" true $turns "&& @!c->is_on_way_back()@" true
   breach way-back lost-status-forgets-undo controllers/channel/record.cpp "history.empty() || is_older" false
-  fault recreate-ends-without-successors controllers/machine_set/rollout/forward.cpp "r.facts.live_count() < r.replicas" false
+  breach status recreate-ends-without-successors controllers/machine_set/rollout/forward.cpp "r.facts.live_count() < r.replicas" false
   breach gate soak-passes-with-unwell-nodes controllers/channel/endings.cpp "!c.run.unwell.empty()" false
 }
 # For the invariants that no blindfold breaks (blindfold.hpp).
@@ -188,6 +190,12 @@ try_seed() {
   done
 }
 
+# Prints "STORIES SEED". Those that once failed and those with a plot (plots.hpp) come first, since they find the rare faults.
+seeds_in_order() {
+  grep -v '^#' e2e/sim/failed_seeds.txt
+  seq "$first" $((first + count - 1)) | awk '{ print !/2$/, $0 }' | sort -sk1,1 | awk '{ print "machines", $2; print "releases", $2 }'
+}
+
 repair_faults
 people_faults
 availability_faults
@@ -211,9 +219,7 @@ copy_source
 write_switch
 each_edit make_switchable || fail "edit the list of faults in e2e/sim/mends.sh"
 build whole_sim || fail "the copy of the source doesn't compile"
-for ((seed = first; seed < first + count && ${#tries[@]} > 0; seed++)); do
-  for stories in machines releases; do try_seed "$seed"; done
-done
+while read -r stories seed; do try_seed "$seed"; done < <(seeds_in_order)
 for name in "${chosen[@]}"; do
   [[ -v tries[$name] ]] || continue
   echo "not ok - $name: not found in seeds $first to $((first + count - 1)); its mend changes a value in ${tries[$name]} of them"

@@ -30,9 +30,10 @@ void People::end_repair(const Step& step) {
   const auto* repair = choose_repair(step);
   if (repair == nullptr) return;
   const auto name = repair->metadata.name.str();
-  stage_.truth.words["cancel " + repair->metadata.uid.str().substr(0, 8)] = stage_.now();  // so begin the ids of its orders
+  const auto id = repair->metadata.uid.str().substr(0, 8);  // so begin the ids of its orders
+  stage_.truth.words["cancel " + id] = stage_.now();
   stage_.truth.left_alone.insert(repair->spec.subject.uid.str());
-  if (step.move == Move::delete_repair) stage_.truth.repair_deleted.insert(repair->spec.subject.uid.str());
+  if (step.move == Move::delete_repair) stage_.truth.deleted_repairs.insert(id);
   stage_.tell("a person " + std::string(step.move == Move::cancel_repair ? "cancels" : "deletes") + " Repair " + name);
   if (step.move == Move::cancel_repair)
     stage_.site.patch(resource_of<api::Repair>, name, annotation(api::annotation::cancel, "by a person"));

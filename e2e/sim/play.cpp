@@ -58,18 +58,28 @@ class Performance {
     quiet_ = std::max(quiet_, stage_.now() + step.lasts);
   }
 
+  void act_on(const Step& step, const std::string& machine) {
+    stage_.cued = machine;
+    act(step);
+    stage_.cued.clear();
+  }
+
+  void act_at_cue(const Step& step, const std::string& machine) {
+    if (step.delay == 0s) return act_on(step, machine);
+    quiet_ = std::max(quiet_, stage_.now() + step.delay);
+    stage_.after(step.delay, [this, step, machine] { act_on(step, machine); });
+  }
+
   void follow_cues() {
     std::map<Cue, std::string> found;  // before any of the steps changes that
     for (const auto& step : waiting_)
       if (!found.contains(step.cue)) found[step.cue] = find_cue(stage_, step.cue);
     for (const auto& step : std::exchange(waiting_, {})) {
-      stage_.cued = found[step.cue];
-      if (!stage_.cued.empty())
-        act(step);
+      if (!found[step.cue].empty())
+        act_at_cue(step, found[step.cue]);
       else if (stage_.time() < step.at + longest_cue)
         waiting_.push_back(step);
     }
-    stage_.cued.clear();
   }
 
   std::optional<Violation> begin() {

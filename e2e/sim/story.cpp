@@ -6,7 +6,8 @@
 #include <span>
 #include <utility>
 
-#include "src/fleet/host/random.hpp"
+#include "e2e/sim/dice.hpp"
+#include "e2e/sim/plots.hpp"
 
 namespace endstate::sim {
 namespace {
@@ -89,17 +90,6 @@ constexpr Odds release_odds[] = {
     {Move::recreate_channel, 1, 5s, 5min},
 };
 
-class Dice {
- public:
-  explicit Dice(std::uint64_t seed) : random_(seed * 7'919 + 17) {}
-  std::uint32_t below(std::uint64_t limit) { return static_cast<std::uint32_t>(random_.next() % limit); }
-  std::uint32_t from(std::uint32_t low, std::uint32_t high) { return low + below(high - low + 1); }
-  seconds between(seconds low, seconds high) { return low + seconds(below(static_cast<std::uint64_t>((high - low).count()) + 1)); }
-
- private:
-  fleet::Random random_;
-};
-
 Setup setup_of(Dice& dice) {
   Setup s;
   s.machines = std::min({dice.from(20, 50), dice.from(20, 50), dice.from(20, 50)});  // small ones find as much, and sooner
@@ -138,7 +128,7 @@ Story with_steps(Story story, Dice& dice, std::span<const Odds> all, seconds len
   while (true) {
     // Half of the steps come soon after another one: faults hide where two things meet.
     at += dice.below(2) == 0 ? dice.between(0s, 45s) : dice.between(1min, 12min);
-    if (at > length) return story;
+    if (at > (has_plot(story.seed) ? steps_beside_plot_end : length)) return story;
     story.steps.push_back(step_of(urn[dice.below(urn.size())], dice, at));
   }
 }
@@ -206,7 +196,7 @@ Story story_of(std::uint64_t seed) {
     const auto at = story.steps.begin() + dice.below(story.steps.size());
     story.steps.insert(at, {.at = at->at, .move = Move::lose_all_statuses});
   }
-  return story;
+  return has_plot(seed) ? with_plot(story, dice) : story;
 }
 
 Story release_story_of(std::uint64_t seed) {
@@ -220,7 +210,8 @@ Story release_story_of(std::uint64_t seed) {
                     .soak = dice.between(0s, 3min),
                     .on_failure = actions[dice.below(std::size(actions))],
                     .recreating = dice.below(2 * clusters)};
-  return with_steps({.seed = seed, .setup = setup}, dice, release_odds, 50min);
+  const auto story = with_steps({.seed = seed, .setup = setup}, dice, release_odds, 50min);
+  return has_plot(seed) ? with_plot(story, dice) : story;
 }
 
 std::string describe(const Setup& s) {

@@ -84,6 +84,10 @@ enum class Cue : std::uint8_t {
   step_times_out,
   needs_person,
   is_suspected,  // with others, such as those of its rack
+  // Only in plots (plots.hpp).
+  waits_for_others,  // too many machines are unavailable
+  is_late_canary,    // in a cluster that isn't the first of the last wave
+  soaks,             // its cluster
 };
 inline constexpr seconds longest_cue{1'500};  // then the step is left out
 
@@ -121,6 +125,7 @@ struct Step {
   std::uint32_t how = 0;
   seconds lasts{};
   Cue cue{};
+  seconds delay{};  // after its cue
 };
 
 struct Setup {

@@ -55,12 +55,12 @@ struct Truth {
 
   // Words by which people forbid something, and since when they hold: "pause", "freeze", "abort REVISION", "cordon HOST", ...
   std::map<std::string, MonoTime, std::less<>> words;
-  std::set<std::string, std::less<>> repair_asked;    // Machines, by uid
-  std::set<std::string, std::less<>> left_alone;      // the same: a person has cancelled or deleted its Repair
-  std::set<std::string, std::less<>> repair_deleted;  // the same: ... has deleted it
-  std::set<std::string, std::less<>> deleted;         // the same: a person has deleted it
-  std::set<std::string, std::less<>> orphaned;        // the same: ... and has removed its finalizer
-  std::set<std::string, std::less<>> ever_aborted;    // revisions
+  std::set<std::string, std::less<>> repair_asked;     // Machines, by uid
+  std::set<std::string, std::less<>> left_alone;       // the same: a person has cancelled or deleted its Repair
+  std::set<std::string, std::less<>> deleted;          // the same: a person has deleted it
+  std::set<std::string, std::less<>> orphaned;         // the same: ... and has removed its finalizer
+  std::set<std::string, std::less<>> ever_aborted;     // revisions
+  std::set<std::string, std::less<>> deleted_repairs;  // by the beginnings of their uids
   std::int64_t replicas = 0;
   MonoTime scaled = never, drains_raised = never, set_forgot = never, revisions_deleted = never;
   bool edit_unseen = false;  // drains got more time just when the set lost its status, by which it knows of such an edit

@@ -45,7 +45,10 @@ bool Availability::serves(const api::Machine& machine) const {
   const auto* host = host_of(machine);
   if (host == nullptr || machine.status.operation || stage_.now() - host->last_unwell < reported_within) return false;
   const auto& node = nodes_.at(host->name);
-  return node.is_open && node.is_known;
+  if (!node.is_open || !node.is_known || stage_.now() - truth_.last_restored <= backoff) return false;
+  const auto* stored = records_.nodes.find(host->name);
+  const bool is_of_earlier_machine = stored != nullptr && stored->metadata.creation_timestamp < machine.metadata.creation_timestamp;
+  return !stage_.excuses(Excuse::restore, truth_.last_restored != never && is_of_earlier_machine);
 }
 
 std::int64_t Availability::count(Counting counting, bool with_news, std::string& names) const {

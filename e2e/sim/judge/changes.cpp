@@ -135,7 +135,7 @@ void Judge::check_interval(const api::Machine& machine) {
   const auto before = std::exchange(repair_reboots_.try_emplace(machine.metadata.name.str(), now).first->second, now);
   if (before.repair != now.repair && now.at - before.at < std::chrono::minutes(55) &&
       !truth_.repair_asked.contains(machine.metadata.uid.view()) &&
-      !stage_.excuses(Excuse::no_record, before.is_status_lost && truth_.repair_deleted.contains(machine.metadata.uid.view())))
+      !stage_.excuses(Excuse::no_record, before.is_status_lost && truth_.deleted_repairs.contains(before.repair)))
     fail("limits", named(machine) + " is rebooted by a second Repair within an hour");
 }
 

@@ -84,6 +84,7 @@ void Judge::saw_set(const api::MachineSet* before, const api::MachineSet* after)
 // A fault that a host gets while it has a revision can't be told from one of the revision.
 void Judge::check_rejection(const api::RejectedRevision& rejected) {
   const auto text = "revision " + rejected.revision.str() + " is rejected: " + rejected.reason.str() + ", " + rejected.message.str();
+  if (!rejections_.insert(text).second) return;  // it is written again after the loss of a status
   stage_.tell("    " + text);
   const auto revision = revisions_.find(rejected.revision.view());
   if (revision == revisions_.end() || revision->second.bad || truth_.ever_aborted.contains(rejected.revision.view())) return;

@@ -22,6 +22,12 @@ bool has_evicted(const api::Repair& repair) {
   });
 }
 
+// No other rule takes over a Repair that a person has asked for, but its call names the Node.
+bool tells_who_asked(const api::Repair& repair) {
+  const auto& by = repair.status.blocked_by;
+  return !repair.spec.requested_by.empty() && by && by->message.view().find("NodeReady") != std::string_view::npos;
+}
+
 }  // namespace
 
 bool Deadlines::can_act() {
@@ -114,7 +120,7 @@ Deadlines::Problem Deadlines::look_at(const api::Machine& machine, bool calm) {
   const bool is_curable = host->reboot_heals && host->faults == 1 && host->fault_began < host->last_well + seconds(30);
   if (lasts(clocks.alone, is_curable && machine.status.node_ref && (!op || op->step) && is_only_trouble(machine), until_well))
     return "isn't well after 10 minutes, although a reboot heals it and nothing else is going on";
-  const bool is_idle = repair != nullptr && repair->spec.rule == "agent" && !op && !is_suspected(machine);
+  const bool is_idle = repair != nullptr && repair->spec.rule == "agent" && !op && !is_suspected(machine) && !tells_who_asked(*repair);
   const auto& model = stage_.host(host->name);
   const bool is_worse =
       !model.serves() && (machine.status.node_ref || model.has(fleet::FaultKind::node_not_ready) || model.has(fleet::FaultKind::host_down));

@@ -79,6 +79,7 @@ class Judge {
   std::map<std::string, MonoTime> updates_;         // when they began, by their ids
   std::set<std::string, std::less<>> out_already_;  // Machines that weren't Ready when they got their present revision
   std::set<std::string, std::less<>> condemned_;    // by uid: Machines that were deleted while their hardware awaited a person
+  std::set<std::string> rejections_;                // the texts of those that were judged
   struct Revision {
     MonoTime first_seen{};
     bool bad = false;

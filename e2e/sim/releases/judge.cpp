@@ -16,6 +16,7 @@ ReleaseJudge::ReleaseJudge(Stage& stage) : stage_(stage), truth_(stage.truth) {
   stage.records.assignments.changed = std::bind_front(&ReleaseJudge::saw_assignment, this);
   stage.records.channels.changed = std::bind_front(&ReleaseJudge::saw_channel, this);
   stage.records.clusters.changed = std::bind_front(&ReleaseJudge::saw_cluster, this);
+  stage.records.sets.changed = std::bind_front(&ReleaseJudge::saw_set, this);
 }
 
 void ReleaseJudge::fail(std::string_view invariant, std::string text) {
@@ -69,6 +70,7 @@ void ReleaseJudge::saw_assignment(const api::HostAssignment* before, const api::
   got_[host] = stage_.now();
   auto& run = runs_[{cluster.name, release}];
   check_undone(*machine, release, what);
+  if (had) had_[host] = *had;
   const bool is_way_back = decided_.completed.contains(release) || run.all != never;
   if (!is_way_back) check_trial(cluster, release, what);
   if (!is_way_back && had && machines_with(cluster, release) == 1) check_places(cluster, release, what);
@@ -100,6 +102,26 @@ void ReleaseJudge::saw_cluster(const api::Cluster* before, const api::Cluster* a
   if (!truth.is_rejected) fail("good-release", what + " has failed: " + turn.message.str());
 }
 
+// A machine that Recreate has deleted isn't replaced before another one has taken its place.
+void ReleaseJudge::saw_set(const api::MachineSet* before, const api::MachineSet* after) {
+  const auto is_complete = [](const api::MachineSet& s) {
+    return s.status.rollout && s.status.rollout->phase == api::RolloutPhase::complete;
+  };
+  if (before == nullptr || after == nullptr || !before->status.rollout || is_complete(*before) || !is_complete(*after)) return;
+  const auto live = std::ranges::count_if(stage_.records.machines.all, [&](const auto& entry) {
+    return entry.second.spec.cluster_name == after->spec.cluster_name && !entry.second.metadata.deleting();
+  });
+  if (live < 2) fail("status", "the rollout of " + after->metadata.name.str() + " is Complete, but a machine has no successor");
+}
+
+// A cluster that fails after its wave has ended waits for a person (docs/runbook/ClusterFailed.md). saw_cluster() has judged the failure.
+bool ReleaseJudge::has_failed_late(const ClusterTruth& cluster) const {
+  const auto& turn = stage_.records.clusters.find(cluster.name)->status.channel;
+  const auto& status = stage_.records.channels.find(the_channel)->status;
+  return turn && turn->result == api::TurnResult::failed && number_in(turn->release.id) == truth_.release &&
+         status.phase == api::ChannelPhase::complete && reconcile::is_true(status.conditions, api::condition::stalled);
+}
+
 std::optional<std::string> ReleaseJudge::unfinished_in(const ClusterTruth& cluster, bool has_failed) const {
   const auto release = truth_.release;
   const auto* subscribed =
@@ -110,6 +132,7 @@ std::optional<std::string> ReleaseJudge::unfinished_in(const ClusterTruth& clust
     const bool goes_back = stage_.setup.on_failure == "RollbackAll" || decided_.undone.contains(release);
     return goes_back && count > 0 && !decided_.completed.contains(release) ? std::optional(text + ", which has failed") : std::nullopt;
   }
+  if (stage_.excuses(Excuse::own_fault, has_failed_late(cluster))) return std::nullopt;
   const bool is_ahead = cluster.is_forgotten && subscribed != nullptr && subscribed->reason == "AheadOfRelease";
   return count == 2 || stage_.excuses(Excuse::newer_cluster, is_ahead) ? std::nullopt : std::optional(text);
 }
@@ -131,8 +154,9 @@ std::optional<Violation> ReleaseJudge::unfinished() const {
   if (ready->reason == "EmptyWave" &&
       stage_.excuses(Excuse::newer_cluster, std::ranges::count_if(status.clusters, is_ahead) == wave->clusters))
     return std::nullopt;
-  const bool has_ended_well =
-      ready->status == reconcile::ConditionStatus::true_ || (status.phase == api::ChannelPhase::complete && truth.flaw != Flaw::none);
+  const bool has_ended_well = ready->status == reconcile::ConditionStatus::true_ ||
+                              (status.phase == api::ChannelPhase::complete && truth.flaw != Flaw::none) ||
+                              std::ranges::any_of(truth_.clusters, [&](const ClusterTruth& c) { return has_failed_late(c); });
   if (has_failed ? truth.flaw == Flaw::none && !truth.is_rejected && !is_undone : !has_ended_well || is_undone)
     return ends("the channel says: " + ready->reason.str() + ": " + ready->message.str());
   for (const auto& cluster : truth_.clusters)

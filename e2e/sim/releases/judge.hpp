@@ -32,6 +32,8 @@ class ReleaseJudge {
   MonoTime last_hindered(const ClusterTruth& cluster) const;  // by a fault or a cordon of one of its hosts
   void saw_assignment(const api::HostAssignment* before, const api::HostAssignment* after);
   void saw_cluster(const api::Cluster* before, const api::Cluster* after);
+  void saw_set(const api::MachineSet* before, const api::MachineSet* after);
+  bool has_failed_late(const ClusterTruth& cluster) const;
   std::optional<std::string> unfinished_in(const ClusterTruth& cluster, bool has_failed) const;
 
   // forward.cpp
@@ -52,6 +54,7 @@ class ReleaseJudge {
   std::map<std::pair<std::string, std::size_t>, Run> runs_;
   std::map<std::string, std::set<std::string>> hosts_;  // that each cluster has ever had
   std::map<std::string, MonoTime> got_;                 // by host: when it got its present release
+  std::map<std::string, std::size_t> had_;              // by host: the release before that
   Decisions decided_, seen_;                            // seen_: without an edit that the channel hasn't observed yet
   std::map<std::string, MonoTime> free_since_;          // by cluster: since when nothing keeps it from going back
 };

@@ -185,7 +185,8 @@ void ReleaseTeam::say(const std::string& word, const Step& step, const std::stri
 
 void ReleaseTeam::disturb_cluster(const Step& step) {
   auto& all = stage_.truth.clusters;
-  const auto index = step.who % all.size();
+  const auto* cued = stage_.subject();
+  const auto index = cued != nullptr ? number_in(cued->spec.cluster_name) : step.who % all.size();
   auto& c = all[step.move == Move::cluster_out_of_sight && index % 2 == 0 ? (index == 0 ? 1 : index - 1) : index];
   const auto patch = [this, &c](const json& changes) { stage_.site.patch(resource_of<api::Cluster>, c.name, changes); };
   if (step.move == Move::pause_cluster)
@@ -207,7 +208,9 @@ void ReleaseTeam::disturb_cluster(const Step& step) {
 }
 
 void ReleaseTeam::disturb_node(const Step& step) {
-  const auto index = step.who % stage_.setup.hosts();
+  const auto* cued = stage_.subject();
+  const bool has_host = cued != nullptr && cued->status.host_ref;
+  const auto index = has_host ? stage_.index_of(cued->status.host_ref->name) : step.who % stage_.setup.hosts();
   const auto host = stage_.truth.hosts[index].name;
   if (step.move == Move::cordon)
     return say("cordon " + host, step, host + " is cordoned", [this, host](bool on) {

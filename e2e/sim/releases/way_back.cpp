@@ -40,7 +40,9 @@ void ReleaseJudge::check_undone(const api::Machine& machine, std::size_t release
   const auto undone = decided_.undone.find(release);
   if (undone == decided_.undone.end()) return;
   const auto& op = machine.status.operation;
-  if (op && op->type == api::OperationType::rollback && op->revision == machine.status.revision) return;  // it keeps what it had
+  const auto had = machine.status.host_ref ? had_.find(machine.status.host_ref->name.str()) : had_.end();
+  const bool returns_to_it = op && (op->revision == machine.status.revision || (had != had_.end() && had->second == release));
+  if (returns_to_it && op->type == api::OperationType::rollback) return;
   if (is_heard(undone->second.first)) fail("way-back", what + ", which was undone");
 }
 
