@@ -28,7 +28,7 @@ std::optional<std::int64_t> Outage::unavailable_after(const reconcile::PermitReq
   const auto* m = fleet_->find(request.subject_uid);
   if (m == nullptr || !m->in_service || disturbed_.contains(request.subject_uid) || disturbs_nothing(request.operation))
     return std::nullopt;
-  if (m->out) return m->unknown && m->wanted ? std::optional(unavailable()) : std::nullopt;
+  if (m->out) return m->unknown && (m->wanted || emptied_by(*m->machine, -1) < 0) ? std::optional(unavailable()) : std::nullopt;
   return m->wanted || emptied_by(*m->machine, 1) > 0 ? std::optional(unavailable() + 1) : std::nullopt;
 }
 

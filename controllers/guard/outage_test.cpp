@@ -43,6 +43,20 @@ TEST_CASE("a deletion costs availability if the set needs the place", "[guard]")
   }
 }
 
+TEST_CASE("a deleted machine whose state is unknown waits like one that serves", "[guard]") {
+  World w;
+  w.fleet(3);
+  w.machine(State::unavailable);
+  w.budget().spec.max_unavailable = IntOrPercent{1};
+  const bool is_needed = GENERATE(true, false);
+  w.own(is_needed ? 4 : 3).rollout.type = api::RolloutType::recreate;
+  auto& machine = *w.machines[0];
+  machine.metadata.deletion_timestamp = start;
+  reconcile::set_condition(machine.status.conditions,
+                           {.type = "Ready", .status = api::ConditionStatus::false_, .reason = "PackagesPending"}, start);
+  CHECK(w.one(w.ask(machine, api::operation::machine_delete)) == (is_needed ? "b MaxUnavailable" : "granted"));
+}
+
 TEST_CASE("a machine whose state is unknown counts as unavailable, and isn't free to change", "[guard]") {
   World w;
   w.fleet(3);

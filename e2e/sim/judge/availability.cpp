@@ -43,7 +43,8 @@ const HostTruth* Availability::host_of(const api::Machine& machine) const {
 bool Availability::serves(const api::Machine& machine) const {
   constexpr seconds reported_within{75};  // by its agent
   const auto* host = host_of(machine);
-  if (host == nullptr || machine.status.operation || stage_.now() - host->last_unwell < reported_within) return false;
+  if (host == nullptr || machine.status.operation || stage_.now() - std::max(host->last_unwell, host->fault_began) < reported_within)
+    return false;
   const auto& node = nodes_.at(host->name);
   if (!node.is_open || !node.is_known || stage_.now() - truth_.last_restored <= backoff) return false;
   const auto* stored = records_.nodes.find(host->name);
