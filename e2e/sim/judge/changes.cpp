@@ -97,7 +97,9 @@ void Judge::check_pauses(const std::string& what, bool is_asked_for) {
 // Returns whether a pause lets its operation be: for an abort, or because its host was being changed, and finishes by going back.
 bool Judge::goes_back(const api::Machine& machine) const {
   const auto& op = *machine.status.operation;
-  if (op.type == OperationType::rollback && op.revision == machine.status.revision) return true;
+  const auto& last = machine.status.last_operation;
+  const bool replaces_change = last && last->result == api::OperationResult::superseded && last->end_time == op.start_time;
+  if ((op.type == OperationType::rollback || replaces_change) && op.revision == machine.status.revision) return true;
   if (!aborted_in_pause_) return false;
   return op.type == OperationType::delete_ ? is_taken_back(machine) : op.revision == records_.set().status.current_revision;
 }
