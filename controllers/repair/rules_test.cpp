@@ -210,7 +210,9 @@ TEST_CASE("a request that names no rule gets the one that fits the signs, or the
   CHECK(rule() == "p/asked");
   m.status.signs = {sign_of("KernelDeadlock", now)};
   CHECK(rule() == "p/kernel");
-  m.status.conditions.push_back({.type = api::condition::paused, .status = api::ConditionStatus::true_});
+  m.status.conditions = {{.type = api::condition::paused, .status = api::ConditionStatus::true_}};
+  CHECK(rule() == "p/asked");
+  m.status.conditions = {{.type = api::condition::node_ready, .status = api::ConditionStatus::unknown, .reason = "ConnectionLost"}};
   CHECK(rule() == "p/asked");
 }
 

@@ -286,13 +286,17 @@ TEST_CASE_METHOD(WordWorld, "a machine that a budget refuses again gets a pass i
   update("m1", "k-2", "rev2");
   steps(5);
   REQUIRE(blocked() == "ChangeBudget/WindowFull");
-  SECTION("an edit") { edit(R"({"deletion":{"nodeDrainTimeoutSeconds":77}})"); }
-  SECTION("that its Node is closed or opened") { patch(resource_of<Node>, "", "h1", "", R"({"spec":{"unschedulable":true}})"); }
+  const bool is_edited = GENERATE(true, false);
+  if (is_edited)
+    edit(R"({"deletion":{"nodeDrainTimeoutSeconds":77}})");
+  else
+    patch(resource_of<Node>, "", "h1", "", R"({"spec":{"unschedulable":true}})");
   const auto stored = m("m1")->status;
   world.run_for(21s);
   pass("m1");
   REQUIRE(last_plan.permit);
   REQUIRE(m("m1")->status == stored);
+  REQUIRE((m("m1")->status.observed_generation != m("m1")->metadata.generation) == is_edited);
   CHECK(last_plan.again == 200ms);
   pass("m1");
   CHECK_FALSE(last_plan.permit);
