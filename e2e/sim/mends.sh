@@ -219,7 +219,7 @@ copy_source
 write_switch
 each_edit make_switchable || fail "edit the list of faults in e2e/sim/mends.sh"
 build whole_sim || fail "the copy of the source doesn't compile"
-while read -r stories seed; do try_seed "$seed"; done < <(seeds_in_order)
+while ((${#tries[@]} > 0)) && read -r stories seed; do try_seed "$seed"; done < <(seeds_in_order)
 for name in "${chosen[@]}"; do
   [[ -v tries[$name] ]] || continue
   echo "not ok - $name: not found in seeds $first to $((first + count - 1)); its mend changes a value in ${tries[$name]} of them"
