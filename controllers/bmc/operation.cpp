@@ -130,6 +130,7 @@ class PowerOperation {
     }
     if (p_.read_time < bmc_.off_time + off_again) return;
     bmc_.off_again_time = p_.read_time;
+    bmc_.on_due_time = {};
     succeed("the Host is off");
   }
 
@@ -225,7 +226,7 @@ class PowerOperation {
     auto action = reset(p_.host, system, type, std::string(type) + " for operation " + op_.id.str());
     if (!action) return give_up(reason::bmc_refused, "the BMC doesn't support ResetType " + std::string(type));
     if (installs) prepare_installation();
-    if (type == force_off) bmc_.on_due_time = op_.step == Step::evict ? WallTime{} : std::chrono::floor<std::chrono::seconds>(s_.now.wall);
+    if (type == force_off) bmc_.on_due_time = std::chrono::floor<std::chrono::seconds>(s_.now.wall);
     p_.send(std::move(*action), type);
     ask_guard(is_forced);
     if (bmc_.reason.empty()) p_.explain({}, std::string(type) + " is sent at " + reconcile::format_rfc3339(s_.now.wall));

@@ -8,8 +8,9 @@
 // The override can't come first, because iLO refuses it during the self-test. If it isn't set after a few tries, the Host is switched on as
 // it is, and the operation fails.
 //
-// No Host is left off, except by Evict. status.bmc.onDueTime is stored before the first ForceOff, and stays until On is read, however the
-// operation ends: with a failure, at its deadline, or with its Machine. Until then the Host is switched on, without the boot override.
+// No Host is left off, except by an Evict that succeeds. status.bmc.onDueTime is stored before the first ForceOff, and stays until On is
+// read, however the operation ends: with a failure, at its deadline, or with its Machine or its lock. Until then the Host is switched on,
+// without the boot override.
 //
 // Evict ends when Off is read twice after the BMC has accepted ForceOff, or has refused it while it reported Off. So ForceOff is sent at
 // least once, also if the first reading is Off already.

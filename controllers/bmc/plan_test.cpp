@@ -680,7 +680,7 @@ TEST_CASE("bmc: while its cluster can't be seen, a host is switched on, but neit
   CHECK(r.plan.permit->id() == r.machine->status.operation->id.view());
 }
 
-TEST_CASE("bmc: a host whose BMC always reports On is switched on when a reboot fails, because it may be off", "[bmc]") {
+TEST_CASE("bmc: a host whose BMC always reports On is switched on when a step fails, because it may be off", "[bmc]") {
   const auto step = GENERATE(Step::reboot, Step::reinstall, Step::evict);
   const auto lasts = GENERATE(600s, 100s);  // there isn't always the time for three requests
   Rig r(step);
@@ -697,10 +697,10 @@ TEST_CASE("bmc: a host whose BMC always reports On is switched on when a reboot 
     CHECK(r.plan.status->first);
   }
   std::vector<std::string> wanted(lasts == 600s ? 3U : 2U, "ForceOff");
-  if (step != Step::evict) wanted.emplace_back("On");
+  wanted.emplace_back("On");
   CHECK(sent == wanted);
   CHECK(r.failure() == reason::power_unchanged);
-  CHECK_THAT(r.status().message.str(), Catch::StartsWith(step == Step::evict ? "the Host may be off" : "the Host is on again"));
+  CHECK_THAT(r.status().message.str(), Catch::StartsWith("the Host is on again"));
   CHECK(r.status().on_due_time == WallTime{});
   CHECK(events == 1);
 }
@@ -748,9 +748,17 @@ TEST_CASE("bmc: a host whose operation has ended while it was off is switched on
     r.pass_time(25h);
     r.reads("Off");
   }
-  SECTION("it is fenced meanwhile") {
+  SECTION("an eviction follows") {
     r.begin(Step::evict, "r-2");
     CHECK(r.sends() == "ForceOff");
+    const int readings = GENERATE(0, 1, 3);
+    for (int i = 0; i < readings; ++i) {
+      r.pass_time(10s);
+      r.reads("Off");
+      r.run();
+    }
+    REQUIRE(r.is_done() == (readings == 3));
+    if (!r.is_done()) wanted = "On";  // nothing is gained by a host that may be off
     r.machine->status.operation.reset();
     r.pass_time(5min);
     r.reads("Off");

@@ -212,6 +212,14 @@ TEST_CASE("Kubernetes may delete the pods of a host only while it is proved to b
     CHECK(w.ended().result == api::OperationResult::succeeded);
     CHECK(w.alive);
   }
+  SECTION("a person's taint stands in its place") {
+    w.machine.status.owned.reset();
+    for (auto& taint : w.node.spec.taints) taint.time_added = {};
+    w.order(Step::reboot);
+    w.live(10);
+    CHECK(w.has_taint(out_of_service));
+    return;
+  }
   SECTION("a person switches it on") {
     w.alive = true;
     w.host.status.bmc->power = api::PowerState::on;
