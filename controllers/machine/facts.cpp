@@ -37,6 +37,15 @@ NodeIs owner_of_node(const Pass& p) {
   return assigned && meta.creation_timestamp && *meta.creation_timestamp >= *assigned ? NodeIs::ours : NodeIs::foreign;
 }
 
+// Without the status and the Node's mark, nothing says whether the machine was in service. If its host has long been installed, it counts
+// as such: else budgets would take it for a new one, and wouldn't count it as unavailable.
+bool seems_to_have_served(const Pass& p) {
+  constexpr std::chrono::minutes first_status_within{2};  // of a machine that is being created
+  if (!p.assignment || p.node_is == NodeIs::foreign) return false;
+  if (reconcile::find_condition(p.machine.status.conditions, api::condition::packages_ready) || p.machine.status.operation) return false;
+  return p.packages.ready && p.assignment->metadata.creation_timestamp.value_or(p.now) + first_status_within < p.now;
+}
+
 const api::PackageReport* report_of(const api::HostAssignment& a, const Text& slot) {
   for (const auto& r : a.status.packages)
     if (r.name == slot) return &r;
@@ -213,15 +222,18 @@ bool has_kubeadm(const api::Machine& m) {
 
 bool is_adopted(const Pass& p) { return p.in.node && adopted_node(p.machine, p.in.host.get()) == p.in.node->metadata.uid.view(); }
 
+bool has_opened_node(const Pass& p) {
+  return p.node_is == NodeIs::ours &&
+         p.in.node->metadata.annotations.get(api::annotation::machine_uid) == api::identity_of(p.machine.metadata).view();
+}
+
 void assess(Pass& p) {
   p.revision = desired_revision(p.machine);
   const auto* a = p.in.assignment.get();
   if (a && a->spec.machine_uid == api::identity_of(p.machine.metadata)) p.assignment = a;
   p.node_is = owner_of_node(p);
-  // The mark means that the Node was opened, even if the status doesn't say so yet.
-  const bool marked =
-      p.in.node && p.in.node->metadata.annotations.get(api::annotation::machine_uid) == api::identity_of(p.machine.metadata).view();
-  p.in_service = was_in_service(p.machine) || (p.node_is == NodeIs::ours && marked);
+  if (p.assignment) p.packages = package_facts(*p.assignment);
+  p.in_service = was_in_service(p.machine) || has_opened_node(p) || seems_to_have_served(p);
   p.orphans = p.machine.metadata.deleting() && gives_node_back(p);
   for (const Package& package : p.in.packages)
     if (!package.version)
@@ -232,7 +244,6 @@ void assess(Pass& p) {
       last && last->revision == p.revision && (last->result == api::OperationResult::failed || last->result == api::OperationResult::lost);
   p.retry = failed && !p.machine.status.operation && p.machine.metadata.annotations.get(api::annotation::retry) == p.revision;
   if (p.assignment) {
-    p.packages = package_facts(*p.assignment);
     assess_reboot(p);
     compare(p, *p.assignment);
     p.outdated = is_outdated(p);

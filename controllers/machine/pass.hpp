@@ -139,9 +139,10 @@ std::int64_t highest_sequence(const api::HostAssignment& a);  // that of its spe
 
 // ---- the parts, in the order in which plan() calls them ----
 
-void assess(Pass& p);       // facts.cpp
-void judge_gates(Pass& p);  // plan_gates.cpp: judges the gates, and sets the conditions that other components report
-void judge_signs(Pass& p);  // repair/signs.cpp: what is wrong with a machine in service, for its repair
+bool has_opened_node(const Pass& p);  // by the Node's mark, even if the status doesn't say so yet
+void assess(Pass& p);                 // facts.cpp
+void judge_gates(Pass& p);            // plan_gates.cpp: judges the gates, and sets the conditions that other components report
+void judge_signs(Pass& p);            // repair/signs.cpp: what is wrong with a machine in service, for its repair
 bool same_signs(const std::vector<api::MachineSign>& a, const std::vector<api::MachineSign>& b);
 
 bool has_kubeadm(const api::Machine& m);  // facts.cpp: kubeadm has made its node

@@ -32,7 +32,9 @@ std::string why_closed(const Pass& p) {
 }
 
 void show_node(Pass& p) {
-  if (p.in_service && !p.status.node_ref) p.status.node_ref = {p.in.node->metadata.name, p.in.node->metadata.uid};
+  if (p.in_service && !p.status.node_ref)  // the Node of that uid gets certificates, so it must be known to be this machine's
+    p.status.node_ref =
+        has_opened_node(p) ? api::UidRef{p.in.node->metadata.name, p.in.node->metadata.uid} : api::UidRef{p.assignment->spec.node_name, {}};
   if (p.node_is == NodeIs::ours && !p.in.node->status.addresses.empty()) {
     p.status.addresses.clear();
     for (const auto& a : p.in.node->status.addresses)

@@ -3,6 +3,7 @@
 
 #include "controllers/machine/loop/testing.hpp"
 #include "controllers/machine/pass.hpp"
+#include "controllers/model/verdict.hpp"
 
 using namespace endstate;
 using namespace endstate::machine;
@@ -131,6 +132,19 @@ TEST_CASE_METHOD(RestoreWorld, "a deleted assignment whose versions are gone get
   steps(3);
   REQUIRE(stored());
   CHECK(stored()->spec.sequence == 0);
+}
+
+TEST_CASE_METHOD(RestoreWorld, "a Machine that has lost its status and its Node still counts as unavailable", "[machine]") {
+  steps(200);
+  must({.verb = Verb::remove, .resource = &resource_of<reconcile::Node>, .name = "h1"});
+  patch(resource_of<api::Machine>, "default", "m1", "status", R"({"status":null})");
+  pass("m1");
+  CHECK(m("m1")->status.node_ref == api::UidRef{"h1", {}});
+  CHECK(verdict_of(*m("m1")).is_unavailable());
+  steps(10);
+  INFO(encode(m("m1")->status));
+  REQUIRE(running("m1", "rev1"));
+  CHECK(m("m1")->status.node_ref == api::UidRef{"h1", node()->metadata.uid});
 }
 
 TEST_CASE_METHOD(RestoreWorld, "a host that was at work when its status was lost is asked what it has", "[machine]") {
