@@ -67,9 +67,12 @@ void ReleaseJudge::saw_assignment(const api::HostAssignment* before, const api::
   const auto what = host + " of " + cluster.name + " gets r" + std::to_string(release);
   stage_.tell("    " + what);
   hosts_[cluster.name].insert(host);
+  const auto& releases = truth_.releases;
+  const bool may_have_failed =
+      had && (releases[*had].flaw != Flaw::none || releases[*had].is_rejected || last_hindered(cluster) + fault_lingers > got_[host]);
   got_[host] = stage_.now();
   auto& run = runs_[{cluster.name, release}];
-  check_undone(*machine, release, what);
+  check_undone(*machine, release, may_have_failed, what);
   if (had) had_[host] = *had;
   const bool is_way_back = decided_.completed.contains(release) || run.all != never;
   if (!is_way_back) check_trial(cluster, release, what);
@@ -88,9 +91,8 @@ void ReleaseJudge::saw_cluster(const api::Cluster* before, const api::Cluster* a
               (turn.message.empty() ? "" : ": " + turn.message.str()));
   const auto& cluster = cluster_named(after->metadata.name);
   const auto had_own_fault = [&] {
-    constexpr seconds lingers{60};
     return stage_.excuses(Excuse::own_fault,
-                          last_hindered(cluster) + lingers > stage_.now() - (stage_.site.world.wall() - turn.start_time));
+                          last_hindered(cluster) + fault_lingers > stage_.now() - (stage_.site.world.wall() - turn.start_time));
   };
   if (turn.result == api::TurnResult::complete && release > 0) {
     if (machines_with(cluster, release) < 2 && !had_own_fault()) fail("status", what + " is Complete, but not all of its machines have it");

@@ -15,6 +15,8 @@ class ReleaseJudge {
   std::optional<Violation> unfinished() const;
 
  private:
+  static constexpr std::chrono::seconds fault_lingers{60};  // in statuses, after a host has healed
+
   struct Run {                                          // of one release in one cluster
     MonoTime first = never, all = never, left = never;  // when its first machine got it, its last one, and when one lost it
   };
@@ -45,7 +47,7 @@ class ReleaseJudge {
   // way_back.cpp
   void saw_channel(const api::ReleaseChannel* before, const api::ReleaseChannel* after);
   void note_edit(const api::ReleaseChannel& channel);
-  void check_undone(const api::Machine& machine, std::size_t release, const std::string& what);
+  void check_undone(const api::Machine& machine, std::size_t release, bool may_have_failed, const std::string& what);
   bool is_free_to_go_back(const ClusterTruth& cluster) const;
 
   Stage& stage_;

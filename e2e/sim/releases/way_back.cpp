@@ -36,13 +36,14 @@ void ReleaseJudge::note_edit(const api::ReleaseChannel& channel) {
   asked.push_back(edit);
 }
 
-void ReleaseJudge::check_undone(const api::Machine& machine, std::size_t release, const std::string& what) {
+// `may_have_failed` is about the release that the machine leaves.
+void ReleaseJudge::check_undone(const api::Machine& machine, std::size_t release, bool may_have_failed, const std::string& what) {
   const auto undone = decided_.undone.find(release);
   if (undone == decided_.undone.end()) return;
   const auto& op = machine.status.operation;
   const auto had = machine.status.host_ref ? had_.find(machine.status.host_ref->name.str()) : had_.end();
   const bool returns_to_it = op && (op->revision == machine.status.revision || (had != had_.end() && had->second == release));
-  if (returns_to_it && op->type == api::OperationType::rollback) return;
+  if (may_have_failed && returns_to_it && op->type == api::OperationType::rollback) return;
   if (is_heard(undone->second.first)) fail("way-back", what + ", which was undone");
 }
 
