@@ -78,16 +78,21 @@ seconds Subscriber::since(WallTime start, WallTime now) const {
 }
 
 std::vector<Subscriber> subscribers_of(const ChannelSnapshot& s, std::optional<seconds>& again) {
-  std::vector<Subscriber> out;
-  out.reserve(s.clusters.size());
+  using Name = std::pair<std::string_view, std::string_view>;
+  using Named = std::pair<Name, const api::Cluster*>;
+  std::vector<Named> named;  // a Subscriber is too large to be sorted and searched
   for (const auto& cluster : s.clusters)
-    if (cluster->spec.channel_ref && !cluster->metadata.deleting()) out.push_back({.cluster = cluster.get()});
-  const auto key_of = [](const Subscriber& c) { return std::pair(c.cluster->metadata.name_space.view(), c.cluster->metadata.name.view()); };
-  std::ranges::sort(out, {}, key_of);
+    if (const auto& meta = cluster->metadata; cluster->spec.channel_ref && !meta.deleting())
+      named.emplace_back(Name(meta.name_space, meta.name), cluster.get());
+  std::ranges::sort(named, {}, &Named::first);
+  std::vector<Subscriber> out;
+  out.reserve(named.size());
+  for (const auto& [name, cluster] : named) out.push_back({.cluster = cluster});
   for (const auto& set : s.sets) {
-    const std::pair key(set->metadata.name_space.view(), set->spec.cluster_name.view());
-    const auto at = std::ranges::lower_bound(out, key, {}, key_of);
-    if (at != out.end() && key_of(*at) == key && !set->metadata.deleting()) at->sets.push_back(set.get());
+    const Name name(set->metadata.name_space, set->spec.cluster_name);
+    const auto at = std::ranges::lower_bound(named, name, {}, &Named::first);
+    if (at != named.end() && at->first == name && !set->metadata.deleting())
+      out[static_cast<std::size_t>(at - named.begin())].sets.push_back(set.get());
   }
   for (auto& c : out) {
     place(s, c);

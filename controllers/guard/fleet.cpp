@@ -8,6 +8,7 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/operation_name.hpp"
+#include "controllers/common/walk.hpp"
 #include "controllers/model/host_work.hpp"
 #include "controllers/model/verdict.hpp"
 
@@ -144,6 +145,12 @@ void GuardedFleet::put(Ref<api::Machine> machine) {
   name(member, true);
   count(member, 1);
   members_.emplace(uid, std::move(member));
+}
+
+void GuardedFleet::put_all(const std::vector<Ref<api::Machine>>& machines) {
+  members_.reserve(machines.size());
+  named_.reserve(machines.size());
+  walk<ReadParts::all>(machines, std::identity(), [&](const Ref<api::Machine>& m) { put(m); });
 }
 
 void GuardedFleet::remove_machine(const Text& uid) {
@@ -305,7 +312,7 @@ GuardedFleet count(const FleetObjects& objects) {
   for (const auto& set : objects.sets) out.places().put(*set);
   for (const auto& host : objects.hosts) out.put(*host);
   for (const auto& a : objects.assignments) out.put(*a);
-  for (const auto& m : objects.machines) out.put(m);
+  out.put_all(objects.machines);
   return out;
 }
 

@@ -73,6 +73,7 @@ class GuardedFleet {
 
   // ---- changes ----
   void put(reconcile::Ref<v1alpha1::Machine> machine);
+  void put_all(const std::vector<reconcile::Ref<v1alpha1::Machine>>& machines);
   void remove_machine(const reconcile::Text& uid);
   void put(const v1alpha1::Host& host);  // claimed or not
   void remove_host(const reconcile::Text& uid);

@@ -7,8 +7,8 @@
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/common/walk.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
-#include "controllers/machine_set/walk.hpp"
 #include "controllers/model/rules.hpp"
 #include "controllers/model/verdict.hpp"
 
@@ -76,14 +76,9 @@ bool is_only_closed(const MachineFact& f) {
 
 }  // namespace
 
-bool was_unavailable(const MachineFact& f) {
-  const auto& annotations = f.machine->metadata.annotations;
-  return !annotations.empty() && !f.revision.empty() && f.revision == annotations.get(api::annotation::was_unavailable);
-}
-
 bool was_never_well(const MachineFact& f) {
   const auto& status = f.machine->status;
-  if (!was_unavailable(f)) return false;
+  if (!f.was_unavailable) return false;
   const auto& last = status.last_operation;
   if (!last || f.verdict.since() <= last->end_time) return true;
   // Ready also gets a new time if it was only Unknown for a while, but a sign keeps its own.
@@ -106,6 +101,7 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
       f.delete_first = m->metadata.annotations.has(api::annotation::delete_machine);
       f.protected_ = m->metadata.annotations.has(api::annotation::delete_protection);
       f.paused = m->metadata.annotations.has(api::annotation::paused);
+      f.was_unavailable = revision && f.revision == m->metadata.annotations.get(api::annotation::was_unavailable);
     }
     f.paused = f.paused || m->spec.paused.value_or(false);
     const auto& verdict = f.verdict = verdict_of(*m, !s.installed.empty() && s.installed.contains(m->metadata.uid));
@@ -126,6 +122,7 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
     f.in_flight = status.operation.has_value();
     f.has_node = status.node_ref.has_value();
     f.settled = !f.in_flight && !status.revision.empty() && status.revision == desired;
+    if (f.settled) f.restarts = status.restarts;
     f.cordoned = verdict.causes.has(MachineCause::cordoned);
     if (!status.signs.empty()) judge_faults(s, revisions, f, out);
     f.steady = f.available && f.settled && !f.deleting && !f.ailing;
@@ -135,6 +132,7 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
     out.steady += f.steady;
     out.cordoned += f.steady && f.cordoned;
     out.unknown += unknown && f.has_node;
+    out.waiting += status.phase == api::MachinePhase::pending && (!status.blocked_by || status.blocked_by->kind != "Host");
     out.live.push_back(std::move(f));
   });
   return out;
@@ -142,7 +140,7 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
 
 Standing standing(const MachineFact& f, const Text& r, const Window& window) {
   const auto& status = f.machine->status;
-  if (f.steady && status.revision == r) return Standing::good;
+  if (f.steady && (f.revision == r || status.revision == r)) return Standing::good;  // mostly without a look at the Machine
   if (f.verdict.causes.has(MachineCause::no_status)) return Standing::pending;
   if (!f.has_host || (!f.has_node && !window.creations)) return window.creations ? Standing::pending : Standing::ignored;
   const bool ignored = f.machine->metadata.annotations.get(api::annotation::was_unavailable) == r.view();
@@ -175,8 +173,8 @@ RevisionTally tally_of(const Facts& facts, const Text& revision, const Window& w
   for (const auto& f : facts.live) {
     if (!(f.revision == revision)) continue;
     ++tally.at;
-    tally.were_unavailable += was_unavailable(f) ? 1 : 0;
-    if (f.settled) tally.restarts += f.machine->status.restarts;
+    tally.were_unavailable += f.was_unavailable ? 1 : 0;
+    tally.restarts += f.restarts;
     const auto x = standing(f, revision, window);
     ++tally.by_standing[static_cast<std::size_t>(x)];
     if (x == Standing::failed && !tally.failed) tally.failed = &f;

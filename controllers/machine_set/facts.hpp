@@ -19,21 +19,23 @@ struct MachineFact {
   const api::Machine* machine = nullptr;
   Text revision;  // whose packages and gates its spec has; empty: of no known revision (it was edited by hand)
   MachineVerdict verdict{};
+  std::int64_t restarts = 0;  // of its host, since it has reached that revision
   bool deleting = false, delete_first = false, protected_ = false, paused = false;
   bool replace = false;  // its Repair wants another machine on another host, and has quarantined this host
   bool has_host = false;
-  bool reachable = false;   // has a host, and its agent isn't silent
-  bool ready = false;       // condition Ready is True; Unknown is not
-  bool unseen = false;      // its verdict is Unknown: it may work or not
-  bool available = false;   // Ready for minReadySeconds
-  bool in_flight = false;   // an operation is under way
-  bool settled = false;     // no operation is under way, and it has reached the revision that its label names
-  bool steady = false;      // available, settled and not ailing; an update of it takes one of maxUnavailable, unless it is cordoned
-  bool has_node = false;    // it was in service once
-  bool cordoned = false;    // by somebody else: it takes no pods, so it uses up maxUnavailable
-  bool has_faults = false;  // by the rules of a RepairPolicy
-  bool ailing = false;      // it got such a fault with the revision that is being rolled out
-  bool ill = false;         // the fault has lasted as long as a rule asks for
+  bool reachable = false;        // has a host, and its agent isn't silent
+  bool ready = false;            // condition Ready is True; Unknown is not
+  bool unseen = false;           // its verdict is Unknown: it may work or not
+  bool available = false;        // Ready for minReadySeconds
+  bool in_flight = false;        // an operation is under way
+  bool settled = false;          // no operation is under way, and it has reached the revision that its label names
+  bool steady = false;           // available, settled and not ailing; an update of it takes one of maxUnavailable, unless it is cordoned
+  bool has_node = false;         // it was in service once
+  bool cordoned = false;         // by somebody else: it takes no pods, so it uses up maxUnavailable
+  bool was_unavailable = false;  // when it got the revision of its spec
+  bool has_faults = false;       // by the rules of a RepairPolicy
+  bool ailing = false;           // it got such a fault with the revision that is being rolled out
+  bool ill = false;              // the fault has lasted as long as a rule asks for
 };
 
 struct Facts {
@@ -41,6 +43,7 @@ struct Facts {
   std::int64_t ready = 0, available = 0, steady = 0;   // of the live ones
   std::int64_t cordoned = 0;                           // of the steady ones
   std::int64_t unknown = 0;                            // live ones that were in service, and whose Ready is Unknown for any reason
+  std::int64_t waiting = 0;                            // live ones that wait for their turn to be created
   std::optional<std::chrono::seconds> next_available;  // when the next one will have been Ready for minReadySeconds, or becomes ill
   std::int64_t total() const { return static_cast<std::int64_t>(live.size() + deleting.size()); }
   std::int64_t live_count() const { return static_cast<std::int64_t>(live.size()); }
@@ -48,8 +51,7 @@ struct Facts {
 
 Facts judge(const MachineSetSnapshot& s, const Revisions& revisions);
 
-// Says whether the machine was unavailable when it got the revision of its spec; and, whether it hasn't been available with it since.
-bool was_unavailable(const MachineFact& f);
+// Says whether the machine was unavailable when it got the revision of its spec, and hasn't been available with it since.
 bool was_never_well(const MachineFact& f);
 
 // How a machine is doing with the revision that it has or is to get.

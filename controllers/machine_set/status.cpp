@@ -181,10 +181,7 @@ class MachineSetStatusWriter {
   }
   // A Machine that waits only briefly has no status that could say so.
   std::string turn_text() const {
-    const auto waiting = std::ranges::count_if(facts_.live, [](const MachineFact& f) {
-      const auto& status = f.machine->status;
-      return status.phase == api::MachinePhase::pending && (!status.blocked_by || status.blocked_by->kind != "Host");
-    });
+    const auto waiting = facts_.waiting;
     return waiting == 0 ? "" : "; " + std::to_string(waiting) + (waiting == 1 ? " waits for its turn" : " wait for their turn");
   }
   std::string scale_text(bool scaling) const {

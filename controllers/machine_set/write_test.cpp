@@ -2,10 +2,10 @@
 
 #include <catch2/catch.hpp>
 
+#include "controllers/common/walk.hpp"
 #include "controllers/machine_set/names.hpp"
 #include "controllers/machine_set/rollout/delete_order.hpp"
 #include "controllers/machine_set/testing.hpp"
-#include "controllers/machine_set/walk.hpp"
 #include "reconcile/plan/testing.hpp"
 
 using namespace endstate::machine_set;
@@ -175,7 +175,7 @@ TEST_CASE("an edit of the hostSelector is no rollout, and reaches only machines 
 
 TEST_CASE("what follows from the same lists is computed once, and many different lists are no burden", "[machine_set]") {
   const std::vector<std::vector<int>> lists(20, std::vector{1});
-  OncePerLists<int, 2> once;
+  endstate::OncePerLists<int, 2> once;
   int computed = 0;
   const auto of = [&](std::size_t a, std::size_t b) { return once([&] { return ++computed; }, lists[a], lists[b]); };
   CHECK(of(0, 1) == 1);

@@ -180,9 +180,8 @@ Matching match_rule(const api::Machine& machine, const Ref<api::RepairPolicy>& p
 }
 
 Text request_of(const api::Machine& machine) {
-  const auto& annotations = machine.metadata.annotations;
-  if (!annotations.has(api::annotation::remediate_machine)) return {};
-  const auto text = cut(annotations.get(api::annotation::remediate_machine), max_request);
+  if (!has_request(machine)) return {};
+  const auto text = cut(machine.metadata.annotations.get(api::annotation::remediate_machine), max_request);
   return text.empty() ? Text("true") : Text(text);
 }
 

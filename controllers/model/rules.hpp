@@ -83,6 +83,10 @@ const api::RepairRule* present_rule(const std::vector<Ref<api::RepairPolicy>>& p
 
 // Returns the text of that annotation as RepairSpec.requestedBy has it, or "" without the annotation.
 Text request_of(const api::Machine& machine);
+inline bool has_request(const api::Machine& machine) {
+  const auto& annotations = machine.metadata.annotations;
+  return !annotations.empty() && annotations.has(api::annotation::remediate_machine);
+}
 
 // Returns whether the Machine still has a sign of one of these types. An open Repair ends when it has had none for long enough.
 bool has_any(const api::Machine& machine, const std::vector<api::MachineSign>& signs);

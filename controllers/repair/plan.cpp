@@ -352,7 +352,7 @@ class CasePlanner {
 
   void open_new() {
     for (const auto& m : s_.machines) {
-      if (m->status.signs.empty() && !m->metadata.annotations.has(api::annotation::remediate_machine)) continue;
+      if (m->status.signs.empty() && !has_request(*m)) continue;
       if (is_repairable(*m) && !m->metadata.deleting() && !with_repair_.contains(api::identity_of(m->metadata))) open_one(*m);
     }
     std::stable_sort(new_.begin(), new_.end(), [](const NewCase& a, const NewCase& b) { return a.since < b.since; });

@@ -5,8 +5,8 @@
 #include <string>
 #include <unordered_set>
 
+#include "controllers/common/walk.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
-#include "controllers/machine_set/walk.hpp"
 #include "controllers/machine_set/write.hpp"
 #include "reconcile/json/encode.hpp"
 

@@ -4,9 +4,9 @@
 #include <functional>
 
 #include "controllers/common/machine_state.hpp"
+#include "controllers/common/walk.hpp"
 #include "controllers/machine_set/names.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
-#include "controllers/machine_set/walk.hpp"
 
 namespace endstate::machine_set {
 namespace {

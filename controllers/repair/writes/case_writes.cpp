@@ -212,8 +212,9 @@ CaseWrites update_case(const RepairSnapshot& s, const Case& c, const RepairProgr
 std::vector<CaseWrites> answer_requests(const RepairSnapshot& s) {
   std::vector<CaseWrites> out;
   for (const auto& m : s.machines) {
+    if (!has_request(*m)) continue;
     const auto request = request_of(*m);
-    auto event = request.empty() ? std::nullopt : end_of_request(s, *m, request);
+    auto event = end_of_request(s, *m, request);
     if (!event) continue;
     const auto& meta = m->metadata;
     event->regarding = reference_to(reconcile::resource_of<api::Machine>, meta.name, meta.uid);

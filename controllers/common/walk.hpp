@@ -10,7 +10,7 @@
 
 #include "apis/v1alpha1/machine.hpp"
 
-namespace endstate::machine_set {
+namespace endstate {
 
 inline void prefetch(const void* begin, std::size_t bytes) {
   constexpr std::size_t cache_line = 64;
@@ -57,4 +57,4 @@ class OncePerLists {
   std::vector<Entry> known_;
 };
 
-}  // namespace endstate::machine_set
+}  // namespace endstate
