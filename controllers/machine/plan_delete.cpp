@@ -222,7 +222,7 @@ bool has_open_request(const api::HostAssignment& a) {
 // A deletion may wait for days. An earlier operation keeps its place in the budgets only while its host is at work, and until its deadline.
 void end_earlier_work(Pass& p) {
   const auto& op = p.machine.status.operation;
-  if (!op) return end_isolation(p);
+  if (!op) return open_while_waiting(p);
   const bool is_asked = p.assignment && has_open_request(*p.assignment);
   const bool is_assigned = p.assignment && p.assignment->spec.grant_id == op->id && op->step != api::RepairStepType::evict;
   const bool is_at_work =

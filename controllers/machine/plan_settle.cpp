@@ -156,13 +156,19 @@ void plan_settle(Pass& p) {
   serve(p);
 }
 
-// An update may wait for days, but the isolation must end with the repair, or with a drain that was called off. As
-// always, a Node is opened only if every gate is True, and a machine that has failed stays closed.
-void end_isolation(Pass& p) {
+// An update may wait for days. The Node mustn't stay closed for so long after a repair, a drain that was called off, a gate that has
+// recovered, or because it has registered again. As always, it is opened only if every gate is True, and the machine hasn't failed.
+void open_while_waiting(Pass& p) {
   if (!p.in_service || p.node_is != NodeIs::ours || is_isolated_for_repair(p)) return;
-  if (!isolated_by_us(*p.in.node) && !cordoned_by_us(*p.in.node)) return;
-  if (p.gates_status == ConditionStatus::true_ && !has_failed(p))
-    remove_taint(p, api::taint::isolated, "open the node for pods while the next update waits");
+  if (p.gates_status != ConditionStatus::true_ || has_failed(p)) return;
+  const Node& node = *p.in.node;
+  const std::string why = "open the node for pods while the next update waits";
+  if (isolated_by_us(node) || cordoned_by_us(node))
+    remove_taint(p, api::taint::isolated, why);
+  else if (is_open(p))
+    p.status.node_ref = {node.metadata.name, node.metadata.uid};
+  else if (has_opened_node(p))  // keep_node_spec marks it first
+    remove_taint(p, api::taint::not_ready, why);
 }
 
 }  // namespace endstate::machine

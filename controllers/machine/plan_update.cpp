@@ -52,7 +52,7 @@ void reassign_new(Pass& p) {
 }
 
 // Returns whether the set doesn't want the change now. An update in progress ends then, unless the host is still at work on it, and its
-// Node is opened again (end_isolation).
+// Node is opened again (open_while_waiting).
 bool is_called_off(Pass& p, api::OperationType type) {
   if (!is_withheld(p, type)) return false;
   const auto& op = p.machine.status.operation;

@@ -147,6 +147,22 @@ TEST_CASE_METHOD(RestoreWorld, "a Machine that has lost its status and its Node 
   CHECK(m("m1")->status.node_ref == api::UidRef{"h1", node()->metadata.uid});
 }
 
+TEST_CASE_METHOD(RestoreWorld, "a Node that is well again is opened although its update waits", "[machine]") {
+  const bool is_deleted = GENERATE(false, true);
+  hosts_state["h1"].node_ready = is_deleted;
+  steps(40);
+  REQUIRE(node()->spec.taints.empty() == is_deleted);
+  refuse_updates();
+  update("m1", "k-2", "rev2");
+  steps(3);
+  if (is_deleted) must({.verb = Verb::remove, .resource = &resource_of<reconcile::Node>, .name = "h1"});
+  hosts_state["h1"].node_ready = true;
+  steps(10);
+  CHECK(running("m1", "rev1"));
+  CHECK(node()->spec.taints.empty());
+  CHECK(m("m1")->status.node_ref == api::UidRef{"h1", node()->metadata.uid});
+}
+
 TEST_CASE_METHOD(RestoreWorld, "a host that was at work when its status was lost is asked what it has", "[machine]") {
   patch(resource_of<api::Machine>, "default", "m1", "", R"({"spec":{"paused":true}})");
   steps(3);
