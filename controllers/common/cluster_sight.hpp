@@ -20,4 +20,13 @@ inline reconcile::Sight cluster_sight(const reconcile::Snapshot& s, const std::s
   return sight;
 }
 
+// All Machines are stored in the meta cluster. While that is out of sight, nothing is granted in any cluster, so no deadline may run.
+inline reconcile::Sight with_meta(const reconcile::View& view, reconcile::Sight own) {
+  const auto meta = view.sight("");
+  if (!own.seen) return own;
+  if (!meta.seen) return {.seen = false, .since = meta.since, .why = "the meta cluster: " + meta.why};
+  own.since = std::max(own.since, meta.since);
+  return own;
+}
+
 }  // namespace endstate

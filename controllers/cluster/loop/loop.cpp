@@ -4,6 +4,7 @@
 #include "controllers/cluster/loop/hosted.hpp"
 #include "controllers/cluster/plan.hpp"
 #include "controllers/cluster/rights.hpp"
+#include "controllers/common/cluster_sight.hpp"
 #include "controllers/common/fresh.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
@@ -98,7 +99,7 @@ std::function<reconcile::Plan()> ClusterLoop::observe(const reconcile::Snapshot&
   s.now = std::chrono::floor<std::chrono::seconds>(given.now.wall);
   s.fresh = is_fresh<api::Machine, api::MachineSet>(view);
   s.connection = given.connection(connection_of(*s.cluster));
-  s.sight = view.sight(connection_of(*s.cluster));
+  s.sight = with_meta(view, view.sight(connection_of(*s.cluster)));
   s.sets = view.by_index<api::MachineSet>("", sets_by_cluster, key.str());
   s.machines = view.by_index<api::Machine>("", machines_by_cluster, key.str());
   s.hosted_on = options_.hosted;

@@ -10,6 +10,7 @@
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "controllers/common/broken_glass.hpp"
+#include "controllers/common/cluster_sight.hpp"
 #include "controllers/common/elapsed.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/guard/account.hpp"
@@ -82,13 +83,10 @@ bool LedgerCopy::is_stored(const PermitRequest& request, const Text& id, const G
   return !is_stale(*grant, member ? member->machine.get() : nullptr, begin_of(request, now));
 }
 
-// The machines are in sight if both the meta cluster, which has their objects, and their own cluster are.
 reconcile::Sight LedgerCopy::sight_of(const api::Cluster& cluster) const {
-  auto meta = context_.view.sight("");
   const auto connection = connection_of(cluster);
-  if (!meta.seen || connection.empty()) return meta;
-  if (!context_.view.synced<api::HostAssignment>(connection)) return {.why = "it has not been read yet"};
-  return context_.view.sight(connection);
+  if (!connection.empty() && !context_.view.synced<api::HostAssignment>(connection)) return {.why = "it has not been read yet"};
+  return with_meta(context_.view, context_.view.sight(connection));
 }
 
 GuardSnapshot LedgerCopy::snapshot(const api::Cluster& cluster) const {

@@ -84,7 +84,7 @@ void read_cluster(const reconcile::Snapshot& given, MachineSetSnapshot& s) {
   const auto cluster = given.view.get<api::Cluster>("", s.set->metadata.name_space, s.set->spec.cluster_name);
   if (!cluster) return;
   const auto connection = connection_of(*cluster);
-  s.cluster = facts_of(*cluster, cluster_sight(given, connection), s.now);
+  s.cluster = facts_of(*cluster, with_meta(given.view, cluster_sight(given, connection)), s.now);
   if (s.cluster.version.empty() && given.connection) s.cluster.version = given.connection(connection).version;  // a new Cluster
 }
 

@@ -105,15 +105,6 @@ void cluster_changed(const View&, std::string_view, const api::Cluster* before, 
 
 // ---- observe ----
 
-// All Machines are in the meta cluster, so that must be in sight, too. The later time counts.
-reconcile::Sight sight_of(const reconcile::Snapshot& given, const api::Cluster& cluster) {
-  auto meta = given.view.sight("");
-  if (!meta.seen) return meta;
-  auto sight = cluster_sight(given, connection_of(cluster));
-  if (sight.seen) sight.since = std::max(sight.since, meta.since);
-  return sight;
-}
-
 // Returns whether the Host has the annotation hardware-repair for this Repair. The Machine may have gone before that could be taken off.
 bool is_named_by_host(const api::Repair& r) {
   const auto& by = r.status.blocked_by;
@@ -182,7 +173,7 @@ std::function<reconcile::Plan()> RepairLoop::observe(const reconcile::Snapshot& 
   s.cluster = view.get<api::Cluster>("", key.name_space, key.name);
   if (!s.cluster) return nullptr;  // its Repairs go with it, because it owns them
   s.now = std::chrono::floor<std::chrono::seconds>(given.now.wall);
-  s.sight = sight_of(given, *s.cluster);
+  s.sight = with_meta(given.view, cluster_sight(given, connection_of(*s.cluster)));
   s.gaps = blind_gaps(*s.cluster, s.sight, s.now);
   s.machines = view.by_index<api::Machine>("", machines_by_cluster, key.str());
   s.sets = view.by_index<api::MachineSet>("", sets_by_cluster, key.str());
