@@ -197,7 +197,8 @@ api::Disruption disruption_for(const Pass& p, const Package& package);
 void plan_settle(Pass& p);  // plan_settle.cpp: no operation but perhaps the creation is in progress: opens and closes the Node
 // The same file: while an update waits, this opens a Node that was isolated for a repair.
 void open_while_waiting(Pass& p);
-bool has_failed(const Pass& p);  // the last operation has left the machine broken at the revision that its host has
+void follow_gates_while_waiting(Pass& p);  // opens or closes
+bool has_failed(const Pass& p);            // the last operation has left the machine broken at the revision that its host has
 std::optional<api::Operation> running_creation(const Pass& p);  // nothing if the host has no assignment yet, or the creation has ended
 
 // plan_delete.cpp

@@ -138,7 +138,7 @@ void work(Pass& p) {
   const bool isolates = isolate_for_repair(p);  // before an order, so that no pods come meanwhile; also while an update waits
   if (!isolates && (begin_info(p) || begin_repair(p))) return;
   if (updates)
-    open_while_waiting(p);
+    follow_gates_while_waiting(p);
   else if (!isolates)
     plan_settle(p);
   inform_idle(p);

@@ -77,6 +77,7 @@ void end_creation(Pass& p) {
 bool is_suspect(const ClusterHealth& h) { return h.ill >= 3 && h.ill * 3 > h.in_service; }
 
 void close_if_due(Pass& p) {
+  if (p.gates_status != ConditionStatus::false_ || !is_open(p)) return;
   const Gate& gate = p.worst();
   const auto* shown = find_condition(p.machine.status.conditions, gate.type);
   const bool stored = shown && shown->status == ConditionStatus::false_;
@@ -134,7 +135,7 @@ void serve(Pass& p) {
     return;
   }
   if (failed) p.status.phase = api::MachinePhase::failed;
-  if (p.gates_status == ConditionStatus::false_ && is_open(p)) close_if_due(p);
+  close_if_due(p);
 }
 
 }  // namespace
@@ -169,6 +170,11 @@ void open_while_waiting(Pass& p) {
     p.status.node_ref = {node.metadata.name, node.metadata.uid};
   else if (has_opened_node(p))  // keep_node_spec marks it first
     remove_taint(p, api::taint::not_ready, why);
+}
+
+void follow_gates_while_waiting(Pass& p) {
+  open_while_waiting(p);
+  if (p.in_service && !p.out.permit) close_if_due(p);
 }
 
 }  // namespace endstate::machine

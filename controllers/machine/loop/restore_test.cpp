@@ -147,14 +147,14 @@ TEST_CASE_METHOD(RestoreWorld, "a Machine that has lost its status and its Node 
   CHECK(m("m1")->status.node_ref == api::UidRef{"h1", node()->metadata.uid});
 }
 
-TEST_CASE_METHOD(RestoreWorld, "a Node that is well again is opened although its update waits", "[machine]") {
+TEST_CASE_METHOD(RestoreWorld, "a Node is closed and opened by its gates although its update waits", "[machine]") {
   const bool is_deleted = GENERATE(false, true);
-  hosts_state["h1"].node_ready = is_deleted;
-  steps(40);
-  REQUIRE(node()->spec.taints.empty() == is_deleted);
   refuse_updates();
   update("m1", "k-2", "rev2");
   steps(3);
+  hosts_state["h1"].node_ready = is_deleted;
+  steps(40);
+  REQUIRE(node()->spec.taints.empty() == is_deleted);
   if (is_deleted) must({.verb = Verb::remove, .resource = &resource_of<reconcile::Node>, .name = "h1"});
   hosts_state["h1"].node_ready = true;
   steps(10);
