@@ -31,8 +31,13 @@ bool is_case(const View& view, const api::Machine& m) {
 
 // Conditions and packages of a Machine change often, and its repair depends on few of them.
 bool reads_alike(const api::Machine& a, const api::Machine& b) {
-  for (const auto type : {api::condition::isolated, api::condition::cordoned})
+  for (const auto type : {api::condition::isolated, api::condition::cordoned, api::condition::paused})
     if (reconcile::is_true(a.status.conditions, type) != reconcile::is_true(b.status.conditions, type)) return false;
+  const auto node_reason = [](const api::Machine& m) {
+    const auto* node = reconcile::find_condition(m.status.conditions, api::condition::node_ready);
+    return node ? node->reason.view() : std::string_view();
+  };
+  if (node_reason(a) != node_reason(b)) return false;
   return a.status.last_order == b.status.last_order && a.status.signs == b.status.signs && a.status.operation == b.status.operation &&
          a.status.last_operation == b.status.last_operation && a.status.blocked_by == b.status.blocked_by &&
          a.metadata.annotations == b.metadata.annotations && a.metadata.labels == b.metadata.labels && a.spec.paused == b.spec.paused &&

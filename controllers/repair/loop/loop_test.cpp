@@ -52,6 +52,22 @@ TEST_CASE("a Machine is repaired from its first sign to the end", "[repair]") {
   CHECK(policy["status"]["unhealthy"] == 0);
 }
 
+TEST_CASE("a Repair ends as soon as its Machine doesn't show a pause any more", "[repair]") {
+  RepairWorld w(1);
+  w.add_policy(reboot);
+  Operator op(w.world, w.server, "a");
+  w.world.run_for(100s);
+  w.set_ill(3, true);
+  REQUIRE(w.until([&] { return !w.take_orders().empty(); }, 20s));
+  const json paused{{"type", "Paused"}, {"status", "True"}, {"reason", "Paused"}, {"lastTransitionTime", w.now()}};
+  w.patch<api::Machine>("m-103", {{"status", {{"conditions", json::array({paused})}}}}, "status");
+  w.end_order("m-103", true);
+  w.world.run_for(1h);
+  REQUIRE(w.count("Running") == 1);
+  w.patch<api::Machine>("m-103", {{"status", {{"conditions", json::array()}}}}, "status");
+  CHECK(w.until([&] { return w.count("Recovered") == 1; }, 5s));
+}
+
 TEST_CASE("nothing is ordered within 90 s after the cluster came into sight", "[repair]") {
   RepairWorld w(2);
   w.add_policy(reboot);
