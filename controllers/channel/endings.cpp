@@ -25,11 +25,19 @@ WallTime resumed_at(const ChannelPass& p, const Subscriber& c) {
   return std::max(attempt_began, paused != nullptr ? paused->last_transition_time : WallTime{});
 }
 
+// Short gaps in the sight aren't recorded, as when one leader follows another. So a Cluster gets a minute to show how it is after each.
+std::chrono::seconds left_of_deadline(const ChannelPass& p, const Subscriber& c, WallTime start) {
+  const auto deadline = api::progress_deadline(*c.wave);
+  const auto seen_for = std::chrono::floor<std::chrono::seconds>(p.s.now - p.s.seen_since);
+  const auto left = deadline - c.since(std::max(start, resumed_at(p, c)), p.s.now);
+  return std::max(left, std::min(deadline, std::chrono::seconds(60)) - seen_for);
+}
+
 void follow_change(ChannelPass& p, Subscriber& c) {
   if (const auto held = why_held(*c.cluster, &p.channel)) return c.say(SubscriberState::waiting, held->reason, held->message);
   auto progress = progress_in(c);
   const auto deadline = api::progress_deadline(*c.wave);
-  const auto left = deadline - c.since(std::max(progress.last, resumed_at(p, c)), p.s.now);
+  const auto left = left_of_deadline(p, c, progress.last);
   if (!progress.excused && left.count() <= 0) {
     const auto why =
         "no progress for " + reconcile::format_duration(deadline) + (progress.message.empty() ? "" : ": " + progress.message.str());
@@ -46,7 +54,7 @@ void follow_change(ChannelPass& p, Subscriber& c) {
 void await_health(ChannelPass& p, Subscriber& c) {
   if (is_paused(*c.cluster)) return c.say(SubscriberState::blocked, api::reason::paused, pause_in(c));  // its machines report nothing
   const auto deadline = api::progress_deadline(*c.wave);
-  const auto left = deadline - c.since(std::max(c.run.well_since, resumed_at(p, c)), p.s.now);
+  const auto left = left_of_deadline(p, c, c.run.well_since);
   if (left.count() <= 0)
     return c.end_turn(TurnResult::failed, "unwell for " + reconcile::format_duration(deadline) + ": " + c.run.unwell, p.s.now);
   reconcile::look_again(p.again, left);

@@ -193,6 +193,7 @@ TEST_CASE("a soak that another release has cut short is made up for", "[channel]
 }
 
 TEST_CASE("a cluster without progress fails at its deadline, and no planned wait counts", "[channel]") {
+  const bool has_new_leader = GENERATE(false, true);
   auto f = released();
   f.spec().waves[0].progress_deadline = 600s;
   f.release("1.33.2");
@@ -216,6 +217,11 @@ TEST_CASE("a cluster without progress fails at its deadline, and no planned wait
   }
   f.wait(599s);
   CHECK(f.turn("test-a").result == TurnResult::none);
+  if (has_new_leader) {
+    f.s.seen_since = f.s.now;
+    f.wait(59s);
+    CHECK(f.turn("test-a").result == TurnResult::none);
+  }
   f.wait(1s);
   CHECK_THAT(f.record().message.str(), Catch::Contains("no progress for 10m"));
 }

@@ -31,6 +31,7 @@ struct ChannelSnapshot {
   std::optional<ChannelRecord> record{};  // a preview has none
   bool fresh = true;                      // every cache is synced and its watch is live
   bool caught_up = true;                  // the cache has everything that the old leader wrote to the Clusters (common/marks.hpp)
+  WallTime seen_since{};                  // of the meta cluster, by this process; `now` while that is out of sight
   WallTime now{};                         // whole seconds
 };
 

@@ -92,6 +92,8 @@ std::function<reconcile::Plan()> ChannelLoop::observe(const reconcile::Snapshot&
                      api::ClusterPackageVersion, api::MetricSource, reconcile::ControllerRevision>(view);
   s.caught_up = given.memory.done.contains(caught_up);
   s.now = std::chrono::floor<std::chrono::seconds>(given.now.wall);
+  const auto sight = view.sight("");
+  s.seen_since = sight.seen ? std::min(s.now, reconcile::WallTime(std::chrono::floor<std::chrono::seconds>(sight.since))) : s.now;
   return [s = std::move(s)]() mutable {
     if (s.channel) s.release_hash = release_hash_of(s.channel->spec);
     read_record(*s.record);
