@@ -147,12 +147,6 @@ void GuardedFleet::put(Ref<api::Machine> machine) {
   members_.emplace(uid, std::move(member));
 }
 
-void GuardedFleet::put_all(const std::vector<Ref<api::Machine>>& machines) {
-  members_.reserve(machines.size());
-  named_.reserve(machines.size());
-  walk<ReadParts::all>(machines, std::identity(), [&](const Ref<api::Machine>& m) { put(m); });
-}
-
 void GuardedFleet::remove_machine(const Text& uid) {
   const auto at = members_.find(uid);
   if (at == members_.end()) return;
@@ -312,7 +306,8 @@ GuardedFleet count(const FleetObjects& objects) {
   for (const auto& set : objects.sets) out.places().put(*set);
   for (const auto& host : objects.hosts) out.put(*host);
   for (const auto& a : objects.assignments) out.put(*a);
-  out.put_all(objects.machines);
+  out.reserve(objects.machines.size());
+  walk<ReadParts::all>(objects.machines, std::identity(), [&](const Ref<api::Machine>& m) { out.put(m); });
   return out;
 }
 

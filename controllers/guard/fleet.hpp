@@ -73,7 +73,7 @@ class GuardedFleet {
 
   // ---- changes ----
   void put(reconcile::Ref<v1alpha1::Machine> machine);
-  void put_all(const std::vector<reconcile::Ref<v1alpha1::Machine>>& machines);
+  void reserve(std::size_t machines) { members_.reserve(machines), named_.reserve(machines); }
   void remove_machine(const reconcile::Text& uid);
   void put(const v1alpha1::Host& host);  // claimed or not
   void remove_host(const reconcile::Text& uid);
