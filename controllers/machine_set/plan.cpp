@@ -145,13 +145,15 @@ void add_settings(const MachineSetSnapshot& s, const Revisions& revisions, const
 }
 
 // Returns the rollout as the status has it, for passes that change no machine.
-RolloutPlan unchanged_rollout(const MachineSetSnapshot& s, const Revisions& revisions) {
+RolloutPlan unchanged_rollout(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts) {
   RolloutPlan rollout;
   if (s.set->status.rollout) {
     rollout.status = *s.set->status.rollout;
   } else {
     rollout.status.revision = revisions.current;
-    rollout.status.phase = api::RolloutPhase::complete;
+    const auto off = std::ranges::count_if(facts.live, [&](const MachineFact& f) { return !(f.revision == revisions.current); });
+    rollout.status.phase = off == 0 ? api::RolloutPhase::complete : api::RolloutPhase::paused;
+    if (off > 0) rollout.status.message = std::to_string(off) + " machines don't have revision " + revisions.current.str();
   }
   rollout.current = revisions.current;
   rollout.rejected = revisions.rejected;
@@ -165,7 +167,7 @@ MachineSetPlan stay_paused(const MachineSetSnapshot& s, const Revisions& revisio
   Findings findings;
   findings.paused = true;
   add_settings(s, revisions, facts, InPlaceScope::timeouts, findings, out.plan);
-  auto rollout = unchanged_rollout(s, revisions);
+  auto rollout = unchanged_rollout(s, revisions, facts);
   if (!(rollout.status.revision == revisions.update)) rollout.status.aborted_in_pause.reset();
   write_status(s, plan_status(s, revisions, facts, std::move(rollout), findings).status, out);
   return out;
@@ -184,7 +186,7 @@ MachineSetPlan wait_for_sight(const MachineSetSnapshot& s, const Revisions& revi
   MachineSetPlan out;
   Findings findings;
   findings.blocked = check_references(s);
-  auto rollout = unchanged_rollout(s, revisions);
+  auto rollout = unchanged_rollout(s, revisions, facts);
   skip_pause(s, rollout.status);
   rollout.status.aborted_in_pause.reset();
   add_settings(s, revisions, facts, InPlaceScope::timeouts, findings, out.plan);
@@ -233,7 +235,7 @@ MachineSetPlan tear_down(const MachineSetSnapshot& s, const Revisions& revisions
   findings.deleting = true;
   findings.paused = stands_still(s);
   const bool kept = meta.annotations.get(api::annotation::delete_protection) == api::protection::always;
-  auto rollout = unchanged_rollout(s, revisions);
+  auto rollout = unchanged_rollout(s, revisions, facts);
   if (kept)
     rollout.stalled = Problem{api::reason::delete_protected,
                               "the annotation endstate.dev/delete-protection: Always keeps its machines: take it off to let them go",

@@ -322,6 +322,15 @@ TEST_CASE("a set that is paused, or whose cluster is, only gets a new status", "
   CHECK(is(p, "Reconciling", false, "Paused"));
 }
 
+TEST_CASE("a paused set that has lost its status isn't Complete while a machine has another revision", "[machine_set]") {
+  auto scene = settled(5, "v1");
+  const bool is_mixed = GENERATE(false, true);
+  if (is_mixed) scene.machines[0].spec = machine_of(scene.set, "edited", "v2").spec;
+  scene.set.spec.paused = true;
+  scene.set.status = {};
+  CHECK(scene.plan().status->rollout->phase == (is_mixed ? api::RolloutPhase::paused : api::RolloutPhase::complete));
+}
+
 // ---- revisions ----
 
 TEST_CASE("an old template takes its old revision again, by content", "[machine_set]") {
