@@ -195,7 +195,7 @@ bool prefetched(Pass& p);  // plan_prefetch.cpp: returns whether the host has th
 // As its spec says, but less for patches that change nothing on this host.
 api::Disruption disruption_for(const Pass& p, const Package& package);
 void plan_settle(Pass& p);  // plan_settle.cpp: no operation but perhaps the creation is in progress: opens and closes the Node
-// The same file: while an update waits, this opens a Node that was isolated for a repair.
+// The same file: while an update or a deletion waits, this opens a Node whose gates are all True.
 void open_while_waiting(Pass& p);
 void follow_gates_while_waiting(Pass& p);  // opens or closes
 bool has_failed(const Pass& p);            // the last operation has left the machine broken at the revision that its host has

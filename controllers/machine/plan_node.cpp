@@ -306,10 +306,9 @@ bool isolated_by_other(const Node& node) {
 }
 
 bool is_open(const Pass& p) {
-  if (p.node_is != NodeIs::ours) return false;
+  if (!has_opened_node(p)) return false;
   const Node& node = *p.in.node;
-  return !has_taint(node, api::taint::not_ready) && !has_taint(node, api::taint::isolated) && !cordoned_by_us(node) &&
-         node.metadata.annotations.get(api::annotation::machine_uid) == api::identity_of(p.machine.metadata).view();
+  return !has_taint(node, api::taint::not_ready) && !has_taint(node, api::taint::isolated) && !cordoned_by_us(node);
 }
 
 bool node_waits(Pass& p) {

@@ -24,8 +24,7 @@ using reconcile::Enqueue, reconcile::Key, reconcile::View;
 // ---- which changes concern a Cluster's repairs ----
 
 bool is_case(const View& view, const api::Machine& m) {
-  return !m.status.signs.empty() || (m.status.operation && is_repair(*m.status.operation)) ||
-         m.metadata.annotations.has(api::annotation::remediate_machine) ||
+  return !m.status.signs.empty() || (m.status.operation && is_repair(*m.status.operation)) || has_request(m) ||
          view.count<api::Repair>("", open_repairs, path(m.metadata.name_space, api::identity_of(m.metadata))) > 0;
 }
 
@@ -126,7 +125,7 @@ void add_hosts(const View& view, RepairSnapshot& s) {
   for (const auto& m : s.machines) {
     const bool has_fault = !faults_of(*m, s.policies).empty();
     ill += has_fault;
-    if (has_fault || m->metadata.annotations.has(api::annotation::remediate_machine)) add(api::identity_of(m->metadata));
+    if (has_fault || has_request(*m)) add(api::identity_of(m->metadata));
   }
   for (const auto& r : s.repairs)
     if (!is_final(r->status.phase)) add(r->spec.subject.uid);
