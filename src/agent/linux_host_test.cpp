@@ -1,10 +1,13 @@
 #include "src/agent/linux_host.hpp"
 
+#include <fcntl.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 
 #include <catch2/catch.hpp>
 #include <cerrno>
 #include <csignal>
+#include <future>
 #include <thread>
 
 #include "src/agent/host/system_info.hpp"
@@ -57,6 +60,30 @@ TEST_CASE("files and links are replaced atomically, and no temporary files remai
   REQUIRE(p.host->remove("/etc"));
   CHECK(p.host->write("/none/file", "x", 0644).error().code == Code::not_found);
   CHECK_FALSE(p.host->write("relative", "x", 0644));
+}
+
+TEST_CASE("two writers of one file in a private folder both succeed, and it is always whole", "[agent][host]") {
+  Place p;
+  REQUIRE(p.host->make_folder("/identity", 0700));
+  const auto failures = [&](char letter) {
+    int failed = 0;
+    for (int i = 0; i < 200; ++i) {
+      const bool written = p.host->write("/identity/file", std::string(4096, letter), 0600).has_value();
+      if (!written || get(p.at("/identity/file")).size() != 4096) ++failed;
+    }
+    return failed;
+  };
+  auto other = std::async(std::launch::async, failures, 'a');
+  CHECK(failures('b') == 0);
+  CHECK(other.get() == 0);
+}
+
+TEST_CASE("another user can't hold up a write by locking a folder", "[agent][host]") {
+  Place p;
+  REQUIRE(p.host->make_folder("/etc", 0755));
+  const Fd folder(::open(p.at("/etc").c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  REQUIRE(::flock(folder.get(), LOCK_EX) == 0);
+  CHECK(p.host->write("/etc/file", "x", 0644));
 }
 
 TEST_CASE("a folder at which something is mounted can't be removed, like one that isn't empty", "[agent][host]") {

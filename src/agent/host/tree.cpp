@@ -3,14 +3,17 @@
 #include <dirent.h>
 #include <linux/openat2.h>
 #include <openssl/evp.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <chrono>
 #include <cstring>
 #include <memory>
+#include <thread>
 
 #include "src/agent/types/reasons.hpp"
 
@@ -38,8 +41,32 @@ Result<std::string> link_target(int folder, const std::string& name, const std::
   return std::string(target.data(), static_cast<std::size_t>(n));
 }
 
-// An interrupted change leaves a file with this name behind. The next try of the same change replaces it.
-std::string temporary_of(const std::string& name) { return ".endstate-new." + name; }
+// The service and `endstate-agent --enrol` write the same files, under the same temporary name. So they take turns: each locks the folder,
+// until it closes it. Only a private folder is locked, because whoever can open a folder can hold its lock.
+Result<void> take_turn(int folder, const std::string& path) {
+  using namespace std::chrono_literals;
+  struct stat s {};
+  if (::fstat(folder, &s) != 0) return fail(file_error(errno, "write", path));
+  if ((s.st_mode & (S_IRWXG | S_IRWXO)) != 0) return {};
+  const auto limit = std::chrono::steady_clock::now() + 20s;
+  while (::flock(folder, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {  // with another error, the file system has no locks
+    if (std::chrono::steady_clock::now() >= limit)
+      return fail(Error{Code::unavailable,
+                        "can't write " + path + ": another process has kept its folder locked for 20 seconds",
+                        {},
+                        std::string(reason::install_failed)});
+    std::this_thread::sleep_for(1ms);
+  }
+  return {};
+}
+
+// Returns the name under which the file `name` is prepared. An interrupted change leaves that behind, and the next try removes it here.
+Result<std::string> clear_temporary(int folder, const std::string& name, const std::string& path) {
+  if (auto turn = take_turn(folder, path); !turn) return fail(turn.error());
+  auto temporary = ".endstate-new." + name;
+  ::unlinkat(folder, temporary.c_str(), 0);
+  return temporary;
+}
 
 // A folder is safe if only root and we can put something else into it between a check and a write.
 Result<void> must_be_own(int folder, const std::string& path) {
@@ -249,18 +276,18 @@ Result<void> FileTree::settle(const Place& place, const std::string& temporary, 
 Result<void> FileTree::make_file(const std::string& path, std::uint32_t mode, const std::function<Result<void>(int)>& fill) const {
   auto place = place_of(path);
   if (!place) return fail(place.error());
-  const auto temporary = temporary_of(place->name);
-  ::unlinkat(place->folder.get(), temporary.c_str(), 0);
-  const Fd file(::openat(place->folder.get(), temporary.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600));
+  const auto temporary = clear_temporary(place->folder.get(), place->name, path);
+  if (!temporary) return fail(temporary.error());
+  const Fd file(::openat(place->folder.get(), temporary->c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600));
   if (!file) return fail(file_error(errno, "write", path));
   auto written = fill(file.get());
   if (written && ::fchmod(file.get(), mode) != 0) written = fail(file_error(errno, "write", path));
   if (written && durable_ && ::fsync(file.get()) != 0) written = fail(file_error(errno, "store", path));
   if (!written) {
-    ::unlinkat(place->folder.get(), temporary.c_str(), 0);
+    ::unlinkat(place->folder.get(), temporary->c_str(), 0);
     return written;
   }
-  return settle(*place, temporary, path);
+  return settle(*place, *temporary, path);
 }
 
 Result<void> FileTree::write(const std::string& path, std::string_view content, std::uint32_t mode) const {
@@ -270,10 +297,10 @@ Result<void> FileTree::write(const std::string& path, std::string_view content, 
 Result<void> FileTree::link(const std::string& path, const std::string& target) const {
   auto place = place_of(path);
   if (!place) return fail(place.error());
-  const auto temporary = temporary_of(place->name);
-  ::unlinkat(place->folder.get(), temporary.c_str(), 0);
-  if (::symlinkat(target.c_str(), place->folder.get(), temporary.c_str()) != 0) return fail(file_error(errno, "write", path));
-  return settle(*place, temporary, path);
+  const auto temporary = clear_temporary(place->folder.get(), place->name, path);
+  if (!temporary) return fail(temporary.error());
+  if (::symlinkat(target.c_str(), place->folder.get(), temporary->c_str()) != 0) return fail(file_error(errno, "write", path));
+  return settle(*place, *temporary, path);
 }
 
 Result<void> FileTree::copy(const std::string& from, const std::string& to) const {

@@ -52,10 +52,9 @@ std::string certificate_kubeconfig(const Server& server, const std::string& pem)
 }
 
 Result<std::string> Identity::read(const std::string& path) const {
-  const auto there = host_.look(path);
-  if (!there) return fail(there.error());
-  if (!*there) return std::string();
-  return host_.read(path, max_file);
+  auto text = host_.read(path, max_file);  // without a look first: the command and the service remove each other's files
+  if (!text && text.error().code == Code::not_found) return std::string();
+  return text;
 }
 
 Result<void> Identity::write(const std::string& name, const std::string& text) {
