@@ -89,7 +89,8 @@ int main(int argc, char** argv) {
   app.add_flag("--tell", options.tell, "Tells the story of a good seed, too");
   app.add_flag("--whole", options.whole, "Doesn't shrink");
   app.add_flag("--log", options.watching.log, "Adds the operators' log to the story");
-  app.add_option("--dump", options.watching.dump, "Ends the story with the objects that contain this text");
+  auto* dump = app.add_option("--dump", options.watching.dump, "Ends the story with the objects that contain this text");
+  app.add_option("--dump-at", options.watching.dump_at, "Also shows them at this second of the story")->needs(dump);
   app.add_flag("--check-itself", options.blind, "Shows that a seed replays, and that the judge can fail");
   app.add_option("--blindfold", options.blindfold, "With --check-itself: only this one");
   CLI11_PARSE(app, argc, argv);

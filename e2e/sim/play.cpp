@@ -45,7 +45,9 @@ class Performance {
   // Returns false if an invariant is broken meanwhile.
   bool run_until(MonoTime end) {
     while (!judge_.violation() && stage_.now() < end) {
+      const bool is_before_dump = stage_.time() < seconds(watching_.dump_at);
       stage_.site.world.run_for(std::min<std::chrono::nanoseconds>(tick, end - stage_.now()));
+      if (is_before_dump && stage_.time() >= seconds(watching_.dump_at)) dump();
       run_kubernetes(stage_);
       judge_.look();
       follow_cues();

@@ -16,6 +16,7 @@ struct Watching {
   const Blindfold* blindfold = nullptr;
   bool log = false;    // the operators' log becomes a part of the lines
   std::string dump{};  // the lines end with the objects whose text contains this
+  int dump_at = 0;     // the second of the story at which they are shown, too; 0: none
 };
 
 Outcome play(const Story& story, const Watching& watching = {});

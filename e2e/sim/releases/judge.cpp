@@ -67,9 +67,9 @@ void ReleaseJudge::saw_assignment(const api::HostAssignment* before, const api::
   const auto what = host + " of " + cluster.name + " gets r" + std::to_string(release);
   stage_.tell("    " + what);
   hosts_[cluster.name].insert(host);
-  const auto& releases = truth_.releases;
+  const auto& known = truth_.releases;
   const bool may_have_failed =
-      had && (releases[*had].flaw != Flaw::none || releases[*had].is_rejected || last_hindered(cluster) + fault_lingers > got_[host]);
+      had && (known[*had].flaw != Flaw::none || known[*had].is_rejected || last_hindered(cluster) + fault_lingers > got_[host]);
   got_[host] = stage_.now();
   auto& run = runs_[{cluster.name, release}];
   check_undone(*machine, release, may_have_failed, what);
