@@ -20,7 +20,7 @@ void read_machine(const reconcile::Snapshot& given, BmcSnapshot& s) {
   s.cluster = given.view.get<api::Cluster>("", s.machine->metadata.name_space, s.machine->spec.cluster_name);
   if (!s.cluster) return;
   s.sight = cluster_sight(given, connection_of(*s.cluster));
-  s.gaps = blind_gaps(*s.cluster, s.sight, given.now.wall);
+  s.gaps = blind_gaps(*s.cluster, with_meta(given.view, s.sight), given.now.wall);
 }
 
 std::string_view agent_state(const api::Machine* m) {

@@ -88,7 +88,7 @@ void read_sight(const Snapshot& s, MachineInput& in) {
   if (!in.cluster) return;
   in.connection = connection_of(*in.cluster);
   in.sight = cluster_sight(s, in.connection);
-  in.gaps = blind_gaps(*in.cluster, in.sight, s.now.wall);
+  in.gaps = blind_gaps(*in.cluster, with_meta(s.view, in.sight), s.now.wall);
   if (in.sight.seen) return;
   in.blind_message = "Cluster " + in.cluster->metadata.name.str() +
                      (in.sight.since == WallTime{} ? " is not connected yet" : " can't be seen") +
