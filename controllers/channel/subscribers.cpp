@@ -6,6 +6,7 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "controllers/common/elapsed.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/common/walk.hpp"
 #include "controllers/model/consent.hpp"
 
 namespace endstate::channel {
@@ -63,6 +64,30 @@ void look_at_turn(Subscriber& c) {
       c.is_in_turn() ? !c.run.reached && !is_given_up : turn->result == api::TurnResult::failed && std::ranges::any_of(c.sets, rolls_back);
 }
 
+template <class List>
+void prefetch_items(const List& list) {
+  prefetch(std::to_address(list.begin()), list.size() * sizeof *list.begin());
+}
+
+// A pass over 1,000 Clusters mostly waits for memory (walk.hpp). So it asks for their records early, and then for the lists in them.
+void prefetch_ahead(const std::vector<Subscriber>& all, std::size_t at) {
+  constexpr std::size_t ahead = 3;
+  if (at + 2 * ahead < all.size()) {
+    const auto& c = all[at + 2 * ahead];
+    prefetch(c.cluster, sizeof(api::Cluster));
+    for (const auto* set : c.sets) prefetch(set, sizeof *set);
+  }
+  if (at + ahead >= all.size()) return;
+  const auto& c = all[at + ahead];
+  prefetch_items(c.cluster->metadata.labels);
+  prefetch_items(c.cluster->status.conditions);
+  if (const auto& turn = c.cluster->status.channel) prefetch_items(turn->release.packages);
+  for (const auto* set : c.sets) {
+    prefetch_items(set->spec.template_.spec.packages);
+    if (set->status.channel) prefetch_items(set->status.channel->packages);
+  }
+}
+
 }  // namespace
 
 void Subscriber::end_turn(api::TurnResult result, const std::string& why, WallTime now) {
@@ -84,17 +109,22 @@ std::vector<Subscriber> subscribers_of(const ChannelSnapshot& s, std::optional<s
   for (const auto& cluster : s.clusters)
     if (const auto& meta = cluster->metadata; cluster->spec.channel_ref && !meta.deleting())
       named.emplace_back(Name(meta.name_space, meta.name), cluster.get());
-  std::ranges::sort(named, {}, &Named::first);
+  if (!std::ranges::is_sorted(named, {}, &Named::first)) std::ranges::sort(named, {}, &Named::first);
   std::vector<Subscriber> out;
   out.reserve(named.size());
   for (const auto& [name, cluster] : named) out.push_back({.cluster = cluster});
+  auto at = named.begin();
   for (const auto& set : s.sets) {
     const Name name(set->metadata.name_space, set->spec.cluster_name);
-    const auto at = std::ranges::lower_bound(named, name, {}, &Named::first);
+    // Sets are mostly named after their Clusters, and so come in the same order.
+    if (at != named.end() && at->first != name) ++at;
+    if (at == named.end() || at->first != name) at = std::ranges::lower_bound(named, name, {}, &Named::first);
     if (at != named.end() && at->first == name && !set->metadata.deleting())
       out[static_cast<std::size_t>(at - named.begin())].sets.push_back(set.get());
   }
-  for (auto& c : out) {
+  for (std::size_t i = 0; i < out.size(); ++i) {
+    prefetch_ahead(out, i);
+    auto& c = out[i];
     place(s, c);
     if (c.wave == nullptr) continue;
     look_at_sight(s, c, again);

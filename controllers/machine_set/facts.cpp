@@ -5,7 +5,6 @@
 
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
-#include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/walk.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
@@ -89,11 +88,16 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
   Facts out;
   out.live.reserve(s.machines.size());
   RevisionFinder find_revision(revisions);
+  OncePerLists<const api::Machine*, 6> first_with;
   const auto min_ready = api::min_ready(s.set->spec.rollout);
   walk<ReadParts::all>(s.machines, std::identity(), [&](const Ref<api::Machine>& m) {
     const auto& status = m->status;
     MachineFact f;
     f.machine = m.get();
+    const auto& spec = m->spec;
+    const auto* first = first_with([&] { return m.get(); }, m->metadata.labels, m->metadata.annotations, spec.labels, spec.packages,
+                                   spec.readiness_gates, spec.taints);
+    f.like = first->spec.deletion == spec.deletion ? first : m.get();
     f.deleting = m->metadata.deleting();
     const auto& [desired, revision] = find_revision(*m);
     if (revision) f.revision = revision->hash;
@@ -105,8 +109,7 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
     }
     f.paused = f.paused || m->spec.paused.value_or(false);
     const auto& verdict = f.verdict = verdict_of(*m, !s.installed.empty() && s.installed.contains(m->metadata.uid));
-    f.replace = reconcile::is_true(status.conditions, api::condition::replacement_wanted);
-    f.delete_first = f.delete_first || f.replace;
+    f.delete_first = f.delete_first || verdict.wants_replacement;
     const auto* ready = verdict.ready;
     f.has_host = status.host_ref.has_value();
     f.reachable = f.has_host && !verdict.causes.has(MachineCause::agent_silent);

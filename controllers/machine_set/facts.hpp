@@ -17,11 +17,11 @@ namespace endstate::machine_set {
 
 struct MachineFact {
   const api::Machine* machine = nullptr;
-  Text revision;  // whose packages and gates its spec has; empty: of no known revision (it was edited by hand)
+  const api::Machine* like = nullptr;  // one with the same labels, annotations, packages, gates, taints and limits; perhaps itself
+  Text revision;                       // whose packages and gates its spec has; empty: of no known revision (it was edited by hand)
   MachineVerdict verdict{};
   std::int64_t restarts = 0;  // of its host, since it has reached that revision
   bool deleting = false, delete_first = false, protected_ = false, paused = false;
-  bool replace = false;  // its Repair wants another machine on another host, and has quarantined this host
   bool has_host = false;
   bool reachable = false;        // has a host, and its agent isn't silent
   bool ready = false;            // condition Ready is True; Unknown is not

@@ -3,30 +3,39 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
+#include "apis/v1alpha1/reasons/repair.hpp"
 
 namespace endstate {
 namespace {
 
 using v1alpha1::Condition, v1alpha1::ConditionStatus;
 
+// Unlike ==, this always compiles to a few comparisons of words for a name that is a constant.
+[[gnu::always_inline]] inline bool is_named(std::string_view type, std::string_view name) {
+  return type.size() == name.size() && __builtin_memcmp(type.data(), name.data(), name.size()) == 0;
+}
+
 // Found in one pass, because a set judges 10,000 machines in each of its own.
 struct VerdictConditions {
-  const Condition *ready = nullptr, *node_ready = nullptr, *agent_alive = nullptr, *scheduling_open = nullptr, *cordoned = nullptr;
+  const Condition *ready = nullptr, *node_ready = nullptr, *agent_alive = nullptr, *scheduling_open = nullptr, *cordoned = nullptr,
+                  *replacement_wanted = nullptr;
 
   explicit VerdictConditions(const v1alpha1::MachineStatus& status) {
     namespace types = v1alpha1::condition;
     for (const auto& c : status.conditions) {
       const auto type = c.type.view();
-      if (type == types::ready)
+      if (is_named(type, types::ready))
         ready = &c;
-      else if (type == types::node_ready)
+      else if (is_named(type, types::node_ready))
         node_ready = &c;
-      else if (type == types::agent_alive)
+      else if (is_named(type, types::agent_alive))
         agent_alive = &c;
-      else if (type == types::scheduling_open)
+      else if (is_named(type, types::scheduling_open))
         scheduling_open = &c;
-      else if (type == types::cordoned)
+      else if (is_named(type, types::cordoned))
         cordoned = &c;
+      else if (is_named(type, types::replacement_wanted))
+        replacement_wanted = &c;
     }
   }
 };
@@ -84,7 +93,7 @@ MachineVerdict verdict_of(const v1alpha1::Machine& machine, bool has_installed_h
     return {.state = MachineState::unknown, .causes = {MachineCause::no_status}};
 
   const VerdictConditions has(status);
-  MachineVerdict out{.ready = has.ready};
+  MachineVerdict out{.wants_replacement = says(has.replacement_wanted, ConditionStatus::true_), .ready = has.ready};
   if (status.operation) out.causes.add(MachineCause::operation);
   if (says(has.cordoned, ConditionStatus::true_)) out.causes.add(MachineCause::cordoned);
   if (tells_of_silence(has.agent_alive)) out.causes.add(MachineCause::agent_silent);

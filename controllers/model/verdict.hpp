@@ -54,6 +54,7 @@ struct MachineVerdict {
   MachineCauses causes{};
   // Its own gates or work keep it from being Ready. Other causes, such as a cordon, say nothing about the host or its packages.
   bool fails = false;
+  bool wants_replacement = false;              // its Repair wants another machine on another host, and has quarantined this host
   const v1alpha1::Condition* ready = nullptr;  // as the Machine reports it, for its words and its time; null: it has none
 
   // A cordoned machine is Ready, and doesn't serve.

@@ -90,7 +90,7 @@ class Labels {
   // Returns whether every entry of `selector` is present here too (metav1.LabelSelector.matchLabels; an empty selector matches everything).
   bool contains(const Labels& selector) const {
     for (const auto& [k, v] : selector)
-      if (!has(k) || get(k) != v.view()) return false;
+      if (get(k) != v.view() || (v.empty() && !has(k))) return false;
     return true;
   }
   friend bool operator==(const Labels&, const Labels&) = default;

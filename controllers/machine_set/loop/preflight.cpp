@@ -9,6 +9,7 @@
 #include "controllers/guard/zones/zones.hpp"
 #include "controllers/machine_set/checks/preflight.hpp"
 #include "controllers/machine_set/settings/size.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -57,7 +58,7 @@ void read_hosts(const View& view, const MachineSetSnapshot& s, PreflightInput& i
 }  // namespace
 
 void read_deletion_budgets(const View& view, MachineSetSnapshot& s) {
-  const auto is_replaced = [](const auto& m) { return reconcile::is_true(m->status.conditions, api::condition::replacement_wanted); };
+  const auto is_replaced = [](const auto& m) { return verdict_of(*m).wants_replacement; };
   if (std::ssize(s.machines) > replicas_of(s) || api::type(s.set->spec.rollout) == api::RolloutType::recreate ||
       std::ranges::any_of(s.machines, is_replaced))
     read_budgets(view, s, s.budgets.emplace());

@@ -87,7 +87,7 @@ void replace(const Facts& facts, std::size_t room, ReplicasPlan& out) {
   auto left = std::min(std::max<std::int64_t>(0, max_deleting - in_flight), static_cast<std::int64_t>(room));
   for (const auto& f : facts.live) {
     if (left <= 0) return;
-    if (!f.replace || f.protected_ || f.paused) continue;
+    if (!f.verdict.wants_replacement || f.protected_ || f.paused) continue;
     --left;
     out.going.push_back(&f);
     out.actions.push_back(delete_machine(*f.machine, "its host is quarantined: a machine on another host takes its place"));
@@ -112,7 +112,8 @@ ReplicasPlan plan_replicas(const MachineSetSnapshot& s, const Revisions& revisio
   out.missing = std::max<std::int64_t>(0, replicas - facts.live_count());
   out.surplus = std::max<std::int64_t>(0, facts.live_count() - limit);
   // A surge keeps no machine that an autoscaler has emptied.
-  const auto marked = std::ranges::count_if(facts.live, [](const MachineFact& f) { return f.delete_first && !f.replace && !f.protected_; });
+  const auto marked = std::ranges::count_if(
+      facts.live, [](const MachineFact& f) { return f.delete_first && !f.verdict.wants_replacement && !f.protected_; });
   out.surplus = std::max(out.surplus, std::min<std::int64_t>(marked, facts.live_count() - replicas));
   if (out.surplus > 0)
     remove(s, revisions, facts, rollout, room, out);

@@ -48,14 +48,7 @@ class SettingsWriter {
     const auto& m = *f.machine;
     if (!last_ || !(last_->hash == f.revision)) last_ = revisions_.find(f.revision);
     if (!last_) return;  // it gets a whole revision
-    const auto is_settled = [&] {
-      MergePatch needed;
-      add_lists(f, needed);
-      return needed.empty();
-    };
-    // The labels and the packages also decide which revision it is.
-    if (f.deleting || !once_(is_settled, m.metadata.labels, m.metadata.annotations, m.spec.labels, m.spec.taints, m.spec.packages))
-      add_lists(f, patch);
+    add_lists(f, patch);
     if (!f.deleting && !lacks_timeouts(m)) add_deletion(m, patch);
   }
 
@@ -94,7 +87,6 @@ class SettingsWriter {
   const api::MachineSet& set_;
   const Revisions& revisions_;
   const Revision* last_ = nullptr;  // most machines have the same revision as the one before
-  OncePerLists<bool, 5> once_;
   std::string timeout_;
   Text timeouts_hash_, wrong_mark_;
   bool timeouts_edited_ = false;
@@ -109,13 +101,19 @@ InPlacePlan plan_in_place(const MachineSetSnapshot& s, const Revisions& revision
   if (!s.writes_settings) return out;
   std::unordered_set<std::string_view> written;
   for (const auto& a : others) written.insert(a.name.view());
+  std::unordered_set<const api::Machine*> settled;  // by MachineFact::like; most machines are then not read again
   const auto look_at = [&](const MachineFact& f) {
+    const bool is_usual = !f.deleting && f.has_host;
+    if (is_usual && settled.contains(f.like)) return;
     const auto& m = *f.machine;
     MergePatch patch;
     writer.add_settings(f, patch);
     const bool timeouts = writer.lacks_timeouts(m);
     const bool selector = !f.deleting && !m.status.host_ref && !(m.spec.host_selector == s.set->spec.template_.spec.host_selector);
-    if (patch.empty() && !timeouts && !selector) return;
+    if (patch.empty() && !timeouts && !selector) {
+      if (is_usual && f.like != f.machine) settled.insert(f.like);
+      return;
+    }
     ++out.behind;
     if (timeouts) out.timeouts_hash = s.set->status.timeouts_hash;
     if (scope == InPlaceScope::nothing || (scope == InPlaceScope::timeouts && !timeouts)) return;
@@ -128,7 +126,7 @@ InPlacePlan plan_in_place(const MachineSetSnapshot& s, const Revisions& revision
   for (const auto& f : facts.deleting) look_at(f);
   for (const auto& f : facts.live)
     if (f.in_flight) look_at(f);
-  walk<ReadParts::settings>(facts.live, std::mem_fn(&MachineFact::machine), [&](const MachineFact& f) {
+  walk<ReadParts::settings>(facts.live, std::mem_fn(&MachineFact::like), [&](const MachineFact& f) {
     if (!f.in_flight) look_at(f);
   });
   return out;
