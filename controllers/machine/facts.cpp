@@ -232,6 +232,8 @@ void assess(Pass& p) {
   const auto* a = p.in.assignment.get();
   if (a && a->spec.machine_uid == api::identity_of(p.machine.metadata)) p.assignment = a;
   p.node_is = owner_of_node(p);
+  // The host runs the pods of any Node with its name, so they are drained before its wipe.
+  if (p.machine.metadata.deleting() && p.in.host && has_restored_node(p)) p.node_is = NodeIs::ours;
   if (p.assignment) p.packages = package_facts(*p.assignment);
   p.in_service = was_in_service(p.machine) || has_opened_node(p) || seems_to_have_served(p);
   p.orphans = p.machine.metadata.deleting() && gives_node_back(p);

@@ -279,10 +279,11 @@ void follow_timeouts(Pass& p);                         // moves that deadline in
 
 // outside/restore.cpp
 bool is_outdated(const Pass& p);
-bool can_restore(const Pass& p);     // what the host has is known and can be assigned again, and no update is about to replace it
-void restore_assignment(Pass& p);    // guarded
-void remove_restored_node(Pass& p);  // guarded; only if the pass does nothing else, because it has one permit
-void number_patches(Pass& p);        // raises spec.sequence in the patches that this pass has planned for the assignment
+bool can_restore(const Pass& p);        // what the host has is known and can be assigned again, and no update is about to replace it
+void restore_assignment(Pass& p);       // guarded
+bool has_restored_node(const Pass& p);  // that of an earlier machine of its host
+void remove_restored_node(Pass& p);     // guarded; only if the pass does nothing else, because it has one permit
+void number_patches(Pass& p);           // raises spec.sequence in the patches that this pass has planned for the assignment
 
 // plan_status.cpp
 void finish_status(Pass& p);                          // sets Ready, Reconciling, Stalled and the packages

@@ -21,12 +21,12 @@
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/plan.hpp"
 #include "controllers/machine/refusals.hpp"
+#include "controllers/machine/remains.hpp"
 #include "controllers/machine/repair/installer.hpp"
 
 namespace endstate::machine {
 
-using reconcile::Action, reconcile::kind_of, reconcile::MergePatch, reconcile::Verb;
-namespace write = reconcile::write;
+using reconcile::Action, reconcile::kind_of, reconcile::Verb;
 
 namespace {
 
@@ -54,19 +54,6 @@ bool held_by_hook(Pass& p, std::string_view prefix) {
   return true;
 }
 
-// Writes into the Host's status whether its agent has reported the wipe. Everything that this loop writes there is a merge patch, because
-// an apply would remove the fields that an earlier apply with another purpose had set.
-Action host_phase(const api::Host& host, api::HostPhase phase, Condition wiped, std::uint8_t stage) {
-  auto conditions = host.status.conditions;
-  reconcile::set_condition(conditions, wiped, wiped.last_transition_time);
-  const auto& meta = host.metadata;
-  MergePatch changes;
-  changes.set({"status", "phase"}, phase).set({"status", "conditions"}, std::move(conditions));
-  Action a = write::on(kind_of<api::Host>, meta, write::Patch{std::move(changes), "status"}, {});
-  a.stage = stage;
-  return a;
-}
-
 void mark_unwiped(Pass& p, const api::Host& host, std::uint8_t stage) {
   Action a = host_phase(host, api::HostPhase::failed,
                         {.type = api::condition::wiped,
@@ -78,10 +65,6 @@ void mark_unwiped(Pass& p, const api::Host& host, std::uint8_t stage) {
                         stage);
   a.why = "host " + host.metadata.name.str() + " must be wiped before anything claims it";
   p.out.actions.push_back(std::move(a));
-}
-
-bool is_marked(const api::Host& host) {
-  return host.status.phase == api::HostPhase::failed && is_false(host.status.conditions, api::condition::wiped);
 }
 
 std::chrono::microseconds left_for_node(const Pass& p) {
@@ -282,11 +265,28 @@ void report_deleting(Pass& p, std::string_view waits_for) {
 
 namespace {
 
-// If a user has deleted the assignment of a machine in service, it is created again in the state Released, because what was installed on
+bool was_assigned(const Pass& p) { return p.in_service || p.machine.status.assignment_sequence; }
+
+// If a user or a restore has removed the machine's assignment, it is created again in the state Released, because what was installed on
 // the host must be undone. This isn't done if another machine has the Host by now.
 bool must_recreate_assignment(const Pass& p) {
-  if (p.assignment || p.in.assignment || !p.in_service || !p.seen()) return false;
+  if (p.assignment || p.in.assignment || !was_assigned(p) || !p.seen()) return false;
   return p.in.host || (p.status.host_ref && !p.in.former_host);
+}
+
+// Returns whether a restore has put the assignment of an earlier machine in the place of this one's. The host still has what this one
+// installed, and can be told to undo it only when plan_remains has removed the other.
+bool is_assignment_displaced(const Pass& p) {
+  if (p.assignment || !p.in.assignment || !p.in.host || !was_assigned(p) || !p.seen()) return false;
+  return is_long_gone(
+      {.cluster = p.in.cluster->metadata.key(), .assignment = p.in.assignment, .host = p.in.host, .successor = p.in.machine});
+}
+
+void wait_for_remains(Pass& p) {
+  if (!p.forced().empty()) return finish(p, false);
+  p.block("HostAssignment", p.in.assignment->metadata.name, reason::host_not_claimable,
+          "a restore has brought back the assignment of an earlier machine: the host is wiped when that is removed, which needs a permit");
+  p.again(reopen_wait);
 }
 
 std::string waits_for(const Pass& p) {
@@ -324,98 +324,12 @@ void plan_delete(Pass& p) {
   p.status.phase = api::MachinePhase::deleting;
   if (p.seen() && (p.assignment || must_recreate_assignment(p)))
     undo(p);
+  else if (is_assignment_displaced(p))
+    wait_for_remains(p);
   else
     finish(p, p.seen() || !p.status.host_ref);  // no host was ever assigned, or everything is undone, or it is given up
   const auto* shown = find_condition(p.status.conditions, api::condition::deleting);
   if (shown->reason == reason::deleting) p.condition(api::condition::deleting, ConditionStatus::true_, reason::deleting, waits_for(p));
-}
-
-namespace {
-
-// Returns whether the Host was freed without a wipe while the cluster couldn't be seen. Then its assignment must be released now.
-bool was_given_up(const MachineRemains& r) {
-  return r.assignment->spec.state == api::AssignmentState::active && r.host && !r.host->spec.consumer_ref && is_marked(*r.host);
-}
-
-bool was_given_back(const MachineRemains& r) {
-  const bool is_kept = r.host && r.host->spec.maintenance && r.host->spec.maintenance->reason == api::kubeadm::given_back;
-  return r.assignment->spec.state == api::AssignmentState::orphaned || is_kept;
-}
-
-// Returns whether another Machine has had a later assignment for this host. That is known even if the host is down.
-bool was_succeeded(const MachineRemains& r) {
-  if (!r.successor || !belongs_to(*r.host, *r.successor) || !(r.successor->spec.cluster_name == r.cluster.name)) return false;
-  const auto& status = r.successor->status;
-  return status.host_ref && status.host_ref->uid == api::identity_of(r.host->metadata) &&
-         r.successor->metadata.creation_timestamp > r.assignment->metadata.creation_timestamp &&
-         status.assignment_sequence.value_or(0) > r.assignment->spec.sequence.value_or(0);
-}
-
-// Returns whether a restore has brought the assignment back, and the host has been wiped of that machine since.
-bool is_long_gone(const MachineRemains& r) {
-  const auto& a = *r.assignment;
-  return is_ignored(a) ? !(a.status.kept->machine_uid == a.spec.machine_uid) : was_succeeded(r);
-}
-
-Action release_remains(const MachineRemains& r) {
-  const auto& meta = r.assignment->metadata;
-  MergePatch changes;
-  changes.set({"spec", "state"}, was_given_back(r) ? api::AssignmentState::orphaned : api::AssignmentState::released)
-      .set({"spec", "sequence"}, highest_sequence(*r.assignment) + 1)
-      .remove({"spec", "packages"})
-      .remove({"spec", "files"})
-      .remove({"spec", "requests"});
-  Action a = write::patch(kind_of<api::HostAssignment>, meta, std::move(changes),
-                          "its machine was given up while its cluster could not be seen: the host is told to undo it");
-  a.cluster = r.connection;
-  a.guarded = true;
-  return a;
-}
-
-}  // namespace
-
-reconcile::Plan plan_remains(const std::vector<MachineRemains>& remains, WallTime now) {
-  reconcile::Plan out;
-  for (const MachineRemains& r : remains) {
-    const bool long_gone = is_long_gone(r), given_up = !long_gone && was_given_up(r);
-    if (!given_up && !long_gone && !is_wiped(*r.assignment)) continue;
-    if (out.permit) {  // a pass has one permit, so the next pass continues with the next machine
-      out.again = std::chrono::milliseconds(1'000);
-      break;
-    }
-    out.permit = reconcile::PermitRequest{.cluster = r.cluster,
-                                          .operation = api::operation::machine_delete,
-                                          .subject = {r.cluster.name_space, r.assignment->spec.node_name},
-                                          .subject_uid = r.assignment->spec.machine_uid,
-                                          .lasts = std::chrono::seconds(60)};
-    if (given_up) {
-      out.actions.push_back(release_remains(r));
-      continue;
-    }
-    const auto remove = [&](const reconcile::Kind& kind, const reconcile::ObjectMeta& meta) {
-      Action a = write::remove(kind, meta, "left behind by a machine that is gone, wiped now");
-      a.cluster = r.connection;
-      a.guarded = true;
-      out.actions.push_back(std::move(a));
-    };
-    if (r.node && !was_given_back(r) &&
-        r.node->metadata.annotations.get(api::annotation::machine_uid) == r.assignment->spec.machine_uid.view())
-      remove(kind_of<Node>, r.node->metadata);
-    remove(kind_of<api::HostAssignment>, r.assignment->metadata);
-    const auto& kept = r.assignment->status.kept;
-    if (!r.host || !is_marked(*r.host) || (long_gone && (!kept || !kept->machine_uid.empty()))) continue;
-    Action a = host_phase(*r.host, api::HostPhase::ready,
-                          {.type = api::condition::wiped,
-                           .status = ConditionStatus::true_,
-                           .reason = reason::wiped,
-                           .message = "its agent has reported the wipe",
-                           .last_transition_time = now,
-                           .observed_generation = {}},
-                          1);
-    a.why = "host " + r.host->metadata.name.str() + " is wiped and may be claimed again";
-    out.actions.push_back(std::move(a));
-  }
-  return out;
 }
 
 }  // namespace endstate::machine

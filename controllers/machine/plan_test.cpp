@@ -106,6 +106,52 @@ TEST_CASE("a foreign Node is deleted only if a restore has put it in the place o
   CHECK((out.permit && out.permit->operation == "MachineDelete"));
 }
 
+namespace {
+
+MachineInput deleted_after_restore() {
+  auto in = in_service();
+  in.machine = changed<api::Machine>(in.machine, [](auto& m) {
+    m.metadata.creation_timestamp = start + 60s;
+    m.metadata.deletion_timestamp = start + 1h;
+    m.status.assignment_sequence = 7;
+  });
+  return in;
+}
+
+}  // namespace
+
+TEST_CASE("a deletion drains the Node of an earlier machine that a restore has brought back", "[machine]") {
+  auto in = deleted_after_restore();
+  in.node = changed<Node>(in.node, [](Node& n) {
+    n.metadata.uid = "other";
+    n.metadata.creation_timestamp = start;
+    n.metadata.annotations = {{"endstate.dev/machine-uid", "gone"}};
+  });
+  const auto out = plan(in);
+  const auto* action = find(out, "nodes");
+  REQUIRE(action != nullptr);
+  CHECK((action->verb() != Verb::remove && action->guarded));
+  CHECK(find(out, "hostassignments") == nullptr);
+}
+
+TEST_CASE("a deletion doesn't free a host as wiped because a restore has taken its assignment", "[machine]") {
+  auto in = deleted_after_restore();
+  SECTION("that of an earlier machine is in its place") {
+    in.assignment = changed<api::HostAssignment>(in.assignment, [](auto& a) { a.spec.machine_uid = "gone"; });
+    const auto out = plan(in);
+    CHECK(out.actions.empty());
+    CHECK(out.again.has_value());
+  }
+  SECTION("the machine was still being created") {
+    in.machine = changed<api::Machine>(in.machine, [](auto& m) { m.status.node_ref.reset(); });
+    in.assignment = nullptr;
+    in.node = nullptr;
+    const auto out = plan(in);
+    CHECK(find(out, "hosts") == nullptr);
+    CHECK((out.permit && out.permit->operation == "MachineDelete"));
+  }
+}
+
 TEST_CASE("opening a node removes only our taints, each at the place where it was seen", "[machine]") {
   const auto out = plan(with_taints(in_service(), {{.key = "node.kubernetes.io/unreachable", .value = {}, .effect = "NoExecute"},
                                                    {.key = "endstate.dev/not-ready", .value = {}, .effect = "NoSchedule"},

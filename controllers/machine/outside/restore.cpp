@@ -87,12 +87,17 @@ void restore_assignment(Pass& p) {
 
 // The name was free when the host was assigned, or this machine's own Node has had it. So a foreign Node that is older than the machine can
 // only be from a backup.
-void remove_restored_node(Pass& p) {
+bool has_restored_node(const Pass& p) {
   const bool had_name = was_in_service(p.machine) || p.machine.status.assignment_sequence;
-  if (p.node_is != NodeIs::foreign || !had_name || p.machine.metadata.deleting() || p.out.permit || !p.out.actions.empty()) return;
+  if (p.node_is != NodeIs::foreign || !had_name) return false;
   const auto& meta = p.in.node->metadata;
   const bool is_by_hand = !meta.annotations.has(api::annotation::machine_uid) && !has_taint(*p.in.node, api::taint::not_ready);
-  if (is_by_hand || !meta.creation_timestamp || meta.creation_timestamp >= p.machine.metadata.creation_timestamp) return;
+  return !is_by_hand && meta.creation_timestamp && meta.creation_timestamp < p.machine.metadata.creation_timestamp;
+}
+
+void remove_restored_node(Pass& p) {
+  if (!has_restored_node(p) || p.out.permit || !p.out.actions.empty()) return;
+  const auto& meta = p.in.node->metadata;
   p.out.permit = reconcile::PermitRequest{.cluster = p.in.cluster->metadata.key(),
                                           .operation = api::operation::machine_delete,
                                           .subject = {p.machine.metadata.name_space, meta.name},

@@ -333,6 +333,9 @@ void Judge::saw_node(const reconcile::Node* before, const reconcile::Node* after
     if (machine != nullptr && !machine->metadata.deleting() && machine->status.node_ref &&
         machine->status.node_ref->uid == before->metadata.uid)
       fail("permit", "the Node " + host + " is deleted, but its Machine isn't");
+    const auto owner = before->metadata.annotations.get(api::annotation::machine_uid);
+    const bool is_of_earlier = machine != nullptr && !owner.empty() && owner != machine->metadata.uid.view();
+    if (is_of_earlier && truth_.last_restored != never) stage_.truth.host(host)->node_deleted = stage_.now();
     stage_.truth.words.erase("cordon " + host);
     return;
   }

@@ -1,0 +1,117 @@
+#include "controllers/machine/remains.hpp"
+
+#include "apis/v1alpha1/identity.hpp"
+#include "apis/v1alpha1/kubeadm.hpp"
+#include "apis/v1alpha1/reasons/machine.hpp"
+#include "controllers/common/indexes.hpp"
+#include "controllers/machine/pass.hpp"
+#include "controllers/machine/plan.hpp"
+
+namespace endstate::machine {
+
+using reconcile::Action, reconcile::kind_of, reconcile::MergePatch;
+namespace write = reconcile::write;
+
+namespace {
+
+// Returns whether the Host was freed without a wipe while the cluster couldn't be seen. Then its assignment must be released now.
+bool was_given_up(const MachineRemains& r) {
+  return r.assignment->spec.state == api::AssignmentState::active && r.host && !r.host->spec.consumer_ref && is_marked(*r.host);
+}
+
+bool was_given_back(const MachineRemains& r) {
+  const bool is_kept = r.host && r.host->spec.maintenance && r.host->spec.maintenance->reason == api::kubeadm::given_back;
+  return r.assignment->spec.state == api::AssignmentState::orphaned || is_kept;
+}
+
+// Returns whether another Machine has had a later assignment for this host. That is known even if the host is down.
+bool was_succeeded(const MachineRemains& r) {
+  if (!r.successor || !belongs_to(*r.host, *r.successor) || !(r.successor->spec.cluster_name == r.cluster.name)) return false;
+  const auto& status = r.successor->status;
+  return status.host_ref && status.host_ref->uid == api::identity_of(r.host->metadata) &&
+         r.successor->metadata.creation_timestamp > r.assignment->metadata.creation_timestamp &&
+         status.assignment_sequence.value_or(0) > r.assignment->spec.sequence.value_or(0);
+}
+
+Action release_remains(const MachineRemains& r) {
+  const auto& meta = r.assignment->metadata;
+  MergePatch changes;
+  changes.set({"spec", "state"}, was_given_back(r) ? api::AssignmentState::orphaned : api::AssignmentState::released)
+      .set({"spec", "sequence"}, highest_sequence(*r.assignment) + 1)
+      .remove({"spec", "packages"})
+      .remove({"spec", "files"})
+      .remove({"spec", "requests"});
+  Action a = write::patch(kind_of<api::HostAssignment>, meta, std::move(changes),
+                          "its machine was given up while its cluster could not be seen: the host is told to undo it");
+  a.cluster = r.connection;
+  a.guarded = true;
+  return a;
+}
+
+}  // namespace
+
+Action host_phase(const api::Host& host, api::HostPhase phase, Condition wiped, std::uint8_t stage) {
+  auto conditions = host.status.conditions;
+  reconcile::set_condition(conditions, wiped, wiped.last_transition_time);
+  const auto& meta = host.metadata;
+  MergePatch changes;
+  changes.set({"status", "phase"}, phase).set({"status", "conditions"}, std::move(conditions));
+  Action a = write::on(kind_of<api::Host>, meta, write::Patch{std::move(changes), "status"}, {});
+  a.stage = stage;
+  return a;
+}
+
+bool is_marked(const api::Host& host) {
+  return host.status.phase == api::HostPhase::failed && is_false(host.status.conditions, api::condition::wiped);
+}
+
+bool is_long_gone(const MachineRemains& r) {
+  const auto& a = *r.assignment;
+  return is_ignored(a) ? !(a.status.kept->machine_uid == a.spec.machine_uid) : was_succeeded(r);
+}
+
+reconcile::Plan plan_remains(const std::vector<MachineRemains>& remains, WallTime now) {
+  reconcile::Plan out;
+  for (const MachineRemains& r : remains) {
+    const bool long_gone = is_long_gone(r), given_up = !long_gone && was_given_up(r);
+    if (!given_up && !long_gone && !is_wiped(*r.assignment)) continue;
+    if (out.permit) {  // a pass has one permit, so the next pass continues with the next machine
+      out.again = std::chrono::milliseconds(1'000);
+      break;
+    }
+    out.permit = reconcile::PermitRequest{.cluster = r.cluster,
+                                          .operation = api::operation::machine_delete,
+                                          .subject = {r.cluster.name_space, r.assignment->spec.node_name},
+                                          .subject_uid = r.assignment->spec.machine_uid,
+                                          .lasts = std::chrono::seconds(60)};
+    if (given_up) {
+      out.actions.push_back(release_remains(r));
+      continue;
+    }
+    const auto remove = [&](const reconcile::Kind& kind, const reconcile::ObjectMeta& meta) {
+      Action a = write::remove(kind, meta, "left behind by a machine that is gone, wiped now");
+      a.cluster = r.connection;
+      a.guarded = true;
+      out.actions.push_back(std::move(a));
+    };
+    if (r.node && !was_given_back(r) &&
+        r.node->metadata.annotations.get(api::annotation::machine_uid) == r.assignment->spec.machine_uid.view())
+      remove(kind_of<Node>, r.node->metadata);
+    remove(kind_of<api::HostAssignment>, r.assignment->metadata);
+    const auto& kept = r.assignment->status.kept;
+    if (!r.host || !is_marked(*r.host) || (long_gone && (!kept || !kept->machine_uid.empty()))) continue;
+    Action a = host_phase(*r.host, api::HostPhase::ready,
+                          {.type = api::condition::wiped,
+                           .status = ConditionStatus::true_,
+                           .reason = reason::wiped,
+                           .message = "its agent has reported the wipe",
+                           .last_transition_time = now,
+                           .observed_generation = {}},
+                          1);
+    a.why = "host " + r.host->metadata.name.str() + " is wiped and may be claimed again";
+    out.actions.push_back(std::move(a));
+  }
+  return out;
+}
+
+}  // namespace endstate::machine

@@ -1,0 +1,17 @@
+// Removes what a Machine that is gone has left in its cluster (MachineRemains), and marks a Host that still has to be wiped of it.
+#pragma once
+#include <cstdint>
+
+#include "controllers/machine/input.hpp"
+
+namespace endstate::machine {
+
+// Writes into the Host's status whether its agent has reported the wipe. Everything that this loop writes there is a merge patch, because
+// an apply would remove the fields that an earlier apply with another purpose had set.
+reconcile::Action host_phase(const api::Host& host, api::HostPhase phase, Condition wiped, std::uint8_t stage);
+bool is_marked(const api::Host& host);  // as not wiped
+
+// Returns whether a restore has brought the assignment back, and the host has been wiped of that machine since.
+bool is_long_gone(const MachineRemains& r);
+
+}  // namespace endstate::machine
