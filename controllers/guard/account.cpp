@@ -34,6 +34,12 @@ bool counts_failures(const GuardSnapshot& snapshot) {
                      [](const auto& b) { return b->spec.breaker && b->spec.breaker->failures; });
 }
 
+// An operation may have begun and lost its lock with the status of its Machine, before the guard saw it.
+bool may_have_lost_lock(const api::LedgerGrant& grant, const api::Machine* machine) {
+  if (machine == nullptr || grant.operation == api::operation::machine_create) return false;
+  return lacks_status(*machine) || verdict_of(*machine).since() > grant.grant_time;
+}
+
 }  // namespace
 
 // A creation counts from its grant, because it disturbs nothing that runs.
@@ -185,7 +191,7 @@ void Account::add(api::LedgerGrant grant) {
 }
 
 void Account::withdraw(api::LedgerGrant grant) {
-  windows_.forget(grant);
+  if (!may_have_lost_lock(grant, machine(grant.machine_uid))) windows_.forget(grant);
   breakers_.withdraw(grant.id);
   std::erase_if(ledger_.grants, [&](const api::LedgerGrant& g) { return g.id == grant.id; });
   place_grants();

@@ -48,7 +48,7 @@ class Account {
   bool has_permit(const reconcile::Text& machine_uid) const { return subjects_.contains({machine_uid, {}}); }
   bool is_full(bool way_back) const;  // there is no room for another permit
   void add(v1alpha1::LedgerGrant grant);
-  void withdraw(v1alpha1::LedgerGrant grant);  // nothing has begun by this grant, so it is no longer counted anywhere
+  void withdraw(v1alpha1::LedgerGrant grant);  // nothing is under way by this grant; its windows keep it only if it may have begun
   // Removes permits whose lock is seen, whose operation has ended, or by which nothing has begun in time. Counts failures for breakers.
   void settle();
   // Must be called if the ledger can't be trusted. Every window of every budget then counts as full, and breakers are open if the budgets'

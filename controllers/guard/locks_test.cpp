@@ -56,6 +56,20 @@ TEST_CASE("the operator died between a permit and its lock: after 60 s it counts
   CHECK(w.one(w.ask(*w.machines[2])) == "b0 WindowFull");
 }
 
+TEST_CASE("a permit stays in its window if its lock may have been lost with the status", "[guard][locks]") {
+  World w;
+  w.fleet(5);
+  at_once(w, 1).windows = {{3600s, 1}};
+  auto& machine = *w.machines[0];
+  CHECK(w.one(w.ask(machine)) == "granted");
+  SECTION("the status is gone") { machine.status = {}; }
+  SECTION("it was written again") {
+    for (auto& c : machine.status.conditions) c.last_transition_time = w.now + 2s;
+  }
+  w.now += 60s;
+  CHECK(w.one(w.ask(*w.machines[1])) == "b0 WindowFull");
+}
+
 TEST_CASE("a creation is under way by its claim, from the grant until the machine is in service or it has ended", "[guard][locks]") {
   World w;
   for (int i = 0; i < 4; ++i) w.machine(State::fresh);
