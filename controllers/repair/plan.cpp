@@ -146,10 +146,11 @@ std::optional<Match> new_request(const RepairSnapshot& s, const api::Machine& ma
   return requested(machine, policies_for(machine, s.policies));
 }
 
-// A user's request goes before a Repair that isn't at work: such as one that the mode Observe holds.
+// A user's request goes before a Repair that isn't at work: such as one that the mode Observe holds. But a Machine that is being
+// deleted gets no new Repair, and needs the present one for the quarantine of its Host.
 bool gives_way(const RepairSnapshot& s, const api::Repair& repair, const api::RepairStatus& status, const api::Machine& machine) {
   const bool is_idle = status.phase == RepairPhase::held || status.phase == RepairPhase::needs_human;
-  return is_idle && !(repair.spec.requested_by == request_of(machine)) && new_request(s, machine);
+  return is_idle && !machine.metadata.deleting() && !(repair.spec.requested_by == request_of(machine)) && new_request(s, machine);
 }
 
 // A bad revision of new Machines, or a sign that only AnySign finds, can concern all Machines without a suspicion.

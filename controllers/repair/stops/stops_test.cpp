@@ -188,9 +188,10 @@ TEST_CASE("a Host is suspected while its Repair needs a person and nothing else 
   Scene scene;
   scene.policies = {policy_of("p", {step_of(Step::hardware_repair)})};
   scene.break_machine(0);
-  bool is_suspected = false, loses_status = false;
+  bool is_suspected = false, loses_status = false, is_asked_for = false;
   SECTION("it needs a person") { is_suspected = true; }
   SECTION("its Machine's status is lost during the deletion") { is_suspected = loses_status = true; }
+  SECTION("a user asks for a repair during the deletion") { is_suspected = is_asked_for = true; }
   SECTION("the policy observes") { scene.policies[0].spec.mode.reset(); }
   SECTION("no Machine has come into service with its revision") {
     create_anew(scene, 0);
@@ -199,10 +200,11 @@ TEST_CASE("a Host is suspected while its Repair needs a person and nothing else 
   scene.run(20s);
   REQUIRE(waits_for(scene, 0) == reason::hardware_repair_wanted);
   CHECK(scene.repairs[0].status.suspects_host.value_or(false) == is_suspected);
-  if (is_suspected && loses_status) {
+  if (loses_status || is_asked_for) {
     scene.machine(0).metadata.deletion_timestamp = scene.now;
     scene.machine(0).status.operation = api::Operation{.id = "d", .type = api::OperationType::delete_};
-    scene.machine(0).status.signs.clear();
+    if (loses_status) scene.machine(0).status.signs.clear();
+    if (is_asked_for) scene.machine(0).metadata.annotations.set(api::annotation::remediate_machine, "");
     for (int i = 0; i < 3; ++i, scene.now += 60s) scene.pass();
     CHECK(scene.repairs[0].status.phase == RepairPhase::needs_human);
   }
