@@ -318,6 +318,20 @@ TEST_CASE("packages whose digests another version of endstate has computed haven
   CHECK(plan(in).actions.empty());
 }
 
+TEST_CASE("an update whose packages were assigned before it began drains before it reboots", "[machine]") {
+  const bool has_drained = GENERATE(true, false);
+  auto in = in_service();
+  in.machine = changed<api::Machine>(in.machine, [&](api::Machine& m) {
+    m.status.phase = has_drained ? api::MachinePhase::updating : api::MachinePhase::draining;
+    m.status.operation = api::Operation{.id = "g", .type = api::OperationType::update, .revision = "rev1", .start_time = start + 1h};
+    m.status.operation->drain_start_time = start + 1h;
+    m.status.operation->deadline = start + 2h;
+    m.status.operation->reboot = true;
+  });
+  CHECK((find(plan(in), "hostassignments") != nullptr) == has_drained);
+  if (!has_drained) CHECK(status_after(in).phase == api::MachinePhase::draining);
+}
+
 TEST_CASE("a machine hasn't reached a revision for which its host must still reboot", "[machine]") {
   auto in = in_service();
   const bool is_status_lost = GENERATE(false, true);

@@ -138,6 +138,13 @@ std::chrono::microseconds left_of(const Pass& p, const api::Operation& op) {
   return std::min(p.left(op), p.left_of_settling(p.timeout() - silent));
 }
 
+// After the loss of a status, an update may get the id of the one that has assigned its packages. Then only its own drain is left to do.
+bool is_drained_for_reboot(Pass& p, const api::Operation& op) {
+  if (p.machine.status.phase != api::MachinePhase::draining || drain(p, op)) return true;
+  p.status.phase = api::MachinePhase::draining;
+  return false;
+}
+
 void carry_on(Pass& p, const api::Operation& op) {
   p.status.phase = api::MachinePhase::updating;
   // This comes before the deadline: if the operator was away for a while, an update that has succeeded meanwhile must not fail.
@@ -145,7 +152,7 @@ void carry_on(Pass& p, const api::Operation& op) {
   const auto left = left_of(p, op);
   if (left <= left.zero()) return fail_if_late(p, op);
   p.again(left);
-  if (is_reboot_due(p) && p.hold(op)) ask_for_reboot(p);
+  if (is_reboot_due(p) && p.hold(op) && is_drained_for_reboot(p, op)) ask_for_reboot(p);
   if (!p.differs || !p.resolved) return;
   const bool drains = needs_drain(p);
   if (drains) p.status.phase = api::MachinePhase::draining;
