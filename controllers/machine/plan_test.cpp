@@ -332,6 +332,35 @@ TEST_CASE("an update whose packages were assigned before it began drains before 
   if (!has_drained) CHECK(status_after(in).phase == api::MachinePhase::draining);
 }
 
+TEST_CASE("an update ends at its deadline although the one that replaces it can't begin", "[machine]") {
+  const bool is_late = GENERATE(true, false);
+  auto in = in_service();
+  in.packages = {{"kubelet", "k-2", version("k-2", api::Disruption::none)}};
+  in.machine = changed<api::Machine>(in.machine, [&](api::Machine& m) {
+    m.metadata.labels = {{"endstate.dev/revision", "rev2"}};
+    m.spec.packages = {{"kubelet", {"k-2"}}};
+    m.status.operation = api::Operation{.id = "g", .type = api::OperationType::update, .revision = "rev1", .start_time = start};
+    m.status.operation->deadline = start + (is_late ? 30min : 90min);
+  });
+  SECTION("the guard refuses") {
+    in.refused = reconcile::Refused{.kind = "ChangeBudget", .name = "b", .reason = "ScheduleClosed", .retry_after = 60s};
+    in.refused_at = in.now.mono;
+  }
+  SECTION("its package is missing") { in.packages[0].version = nullptr; }
+  CHECK(status_after(in).operation.has_value() == !is_late);
+}
+
+TEST_CASE("the status that ends an update lacks the signs that it has cured", "[machine]") {
+  auto in = in_service();
+  in.machine = changed<api::Machine>(in.machine, [](api::Machine& m) {
+    m.status.operation = api::Operation{.id = "g", .type = api::OperationType::update, .revision = "rev1", .start_time = start};
+    m.status.signs = {{.type = "KernelDeadlock", .source = api::SignSource::node, .status = ConditionStatus::true_, .since = start}};
+  });
+  const auto status = status_after(in);
+  REQUIRE_FALSE(status.operation);
+  CHECK(status.signs.empty());
+}
+
 TEST_CASE("a machine hasn't reached a revision for which its host must still reboot", "[machine]") {
   auto in = in_service();
   const bool is_status_lost = GENERATE(false, true);

@@ -68,6 +68,21 @@ bool is_called_off(Pass& p, api::OperationType type) {
   return true;
 }
 
+// The update in progress is for a revision that isn't wanted any more, and the next one can't begin. Budgets count it only until its
+// deadline, so it ends then. Returns whether it has.
+bool end_if_overdue(Pass& p) {
+  if (!p.updating()) return false;
+  const auto& op = *p.machine.status.operation;
+  if (const auto left = p.left(op); left > left.zero()) {
+    p.again(left);
+    return false;
+  }
+  end_operation(p, op, api::OperationResult::superseded, reason::superseded,
+                "its deadline has passed, and the update to revision " + p.revision + " still waits");
+  p.status.phase = api::MachinePhase::running;
+  return true;
+}
+
 void begin_update(Pass& p) {
   const auto type = is_rollback(p) ? api::OperationType::rollback : api::OperationType::update;
   const std::int64_t attempt = next_attempt(p, type);
@@ -81,6 +96,7 @@ void begin_update(Pass& p) {
     p.status.phase = api::MachinePhase::running;
   if (is_called_off(p, type)) return;
   if (!before && type == api::OperationType::update && needs_drain(p) && !prefetched(p)) return;
+  if (p.in.refused && end_if_overdue(p)) return;  // before it asks again: a pass that is refused writes nothing
   if (!p.ask(std::move(request))) return;
   if (before) end_operation(p, *before, api::OperationResult::superseded, reason::superseded, "revision " + p.revision + " is wanted now");
   api::Operation op{.id = id, .type = type, .owner = owner(p), .revision = p.revision, .attempt = attempt, .start_time = p.now};
@@ -122,6 +138,7 @@ bool wait_for_gates(Pass& p, const api::Operation& op) {
   if (complete_node(p)) {
     end_operation(p, op, api::OperationResult::succeeded, reason::succeeded, {});
     p.status.node_ref = {p.in.node->metadata.name, p.in.node->metadata.uid};
+    judge_signs(p);  // the set judges the revision by this status, which must not have the signs that the update has cured
     p.status.phase = api::MachinePhase::running;
   } else if (is_late_for_node(p, op)) {
     fail_for_node(p, op);
@@ -213,7 +230,8 @@ bool plan_update(Pass& p) {
   }
   if (!p.resolved) {
     if (under_way) p.status.phase = api::MachinePhase::updating;
-    return under_way;  // the gate reports it, and an update in progress stays as it is
+    end_if_overdue(p);
+    return under_way;  // the gate reports it
   }
   if (!p.in_service)
     reassign_new(p);

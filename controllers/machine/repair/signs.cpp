@@ -217,7 +217,8 @@ void keep_signs(Signs seen, WallTime now, api::MachineStatus& status, const std:
 // helps. A new machine gets its first signs when its creation has failed.
 void judge_signs(Pass& p) {
   const auto& lock = p.machine.status.operation;
-  if (!repair::is_repairable(p.machine) || (lock && !is_repair(*lock))) return;
+  const bool disturbs = lock && !is_repair(*lock) && p.status.operation;  // the draft has none if it has just ended
+  if (!repair::is_repairable(p.machine) || disturbs) return;
   keep_signs(SignFinder(p).find(), p.now, p.status, p.in.gaps);
   const auto& signs = p.status.signs;
   if (p.status.recoveries.empty() || has_failure(signs) || std::none_of(signs.begin(), signs.end(), is_flapping)) return;
