@@ -53,14 +53,15 @@ void ReleaseJudge::check_places(const ClusterTruth& cluster, std::size_t release
 }
 
 // No turn on trial ends well while a Node isn't Ready that was well with the release.
-void ReleaseJudge::check_evidence(const ClusterTruth& cluster, std::size_t release, const std::string& what) {
+void ReleaseJudge::check_evidence(const ClusterTruth& cluster, std::size_t release, MonoTime began, const std::string& what) {
   constexpr seconds reported_within{30}, settled{45};
   if (decided_.completed.contains(release) || truth_.release != release || cluster.waves.size() > 1 || cluster.interrupted != never) return;
   for (const auto& name : hosts_[cluster.name]) {
     const auto& host = *truth_.host(name);
     const auto* machine = stage_.records.machine_on(name);
     if (machine != nullptr && machine->spec.cluster_name == cluster.name && !host.well && host.last_well > got_[name] + settled &&
-        stage_.now() - std::max(host.last_well, truth_.last_disturbed + settled) > reported_within && is_heard(host.last_well))
+        stage_.now() - std::max(host.last_well, truth_.last_disturbed + settled) > reported_within && is_heard(host.last_well) &&
+        !stage_.excuses(Excuse::out_before, host.last_well < began))
       fail("gate", what + " is Complete, but " + name + " has become unwell with it");
   }
 }

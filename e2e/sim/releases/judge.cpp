@@ -90,13 +90,11 @@ void ReleaseJudge::saw_cluster(const api::Cluster* before, const api::Cluster* a
   stage_.tell("    " + what + (turn.result == api::TurnResult::none ? " begins" : " is " + std::string(reconcile::name_of(turn.result))) +
               (turn.message.empty() ? "" : ": " + turn.message.str()));
   const auto& cluster = cluster_named(after->metadata.name);
-  const auto had_own_fault = [&] {
-    return stage_.excuses(Excuse::own_fault,
-                          last_hindered(cluster) + fault_lingers > stage_.now() - (stage_.site.world.wall() - turn.start_time));
-  };
+  const MonoTime began = stage_.now() - (stage_.site.world.wall() - turn.start_time);
+  const auto had_own_fault = [&] { return stage_.excuses(Excuse::own_fault, last_hindered(cluster) + fault_lingers > began); };
   if (turn.result == api::TurnResult::complete && release > 0) {
     if (machines_with(cluster, release) < 2 && !had_own_fault()) fail("status", what + " is Complete, but not all of its machines have it");
-    if (!turn.rollback) check_evidence(cluster, release, what);
+    if (!turn.rollback) check_evidence(cluster, release, began, what);
   }
   auto& truth = stage_.truth.releases[release];
   if (turn.result != api::TurnResult::failed || truth.flaw != Flaw::none || truth.is_rejected) return;

@@ -42,7 +42,7 @@ class ReleaseJudge {
   std::string unsoaked_in(std::size_t wave, std::size_t release) const;
   void check_trial(const ClusterTruth& cluster, std::size_t release, const std::string& what);
   void check_places(const ClusterTruth& cluster, std::size_t release, const std::string& what);
-  void check_evidence(const ClusterTruth& cluster, std::size_t release, const std::string& what);
+  void check_evidence(const ClusterTruth& cluster, std::size_t release, MonoTime began, const std::string& what);
 
   // way_back.cpp
   void saw_channel(const api::ReleaseChannel* before, const api::ReleaseChannel* after);
