@@ -21,6 +21,7 @@ reconcile::Result<reconcile::HttpAnswer> Bmcs::answer(const reconcile::HttpCall&
     return HttpAnswer{200, state.dump(), {}};
   }
   const std::string reset = json::parse(call.body).value("ResetType", "");
+  ++resets[index];
   world_.post(world_.now() + world_.between(std::chrono::seconds(1), std::chrono::seconds(5)),
               [this, index, on = reset == "On"] { hosts_.switch_power(index, on); });
   if (world_.with_probability(100)) return reconcile::fail(reconcile::Code::maybe_done, "the reply was lost");

@@ -1,6 +1,7 @@
 // The baseboard management controllers of the fleet's hosts: as much of Redfish as the power needs. Their quirks are played in
 // controllers/bmc/loop/simulation_test.cpp.
 #pragma once
+#include <map>
 #include <string>
 
 #include "reconcile/sim/sim_world.hpp"
@@ -17,7 +18,8 @@ class Bmcs {
 
   reconcile::Result<reconcile::HttpAnswer> answer(const reconcile::HttpCall& call);
 
-  int down = 0;  // counts the steps during which none of them answers
+  int down = 0;                         // counts the steps during which none of them answers
+  std::map<std::uint32_t, int> resets;  // by host: how often it was told to switch the power
 
  private:
   reconcile::SimWorld& world_;

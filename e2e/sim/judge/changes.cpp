@@ -133,8 +133,11 @@ void Judge::check_planned(const api::Machine& machine, const std::string& what) 
 
 // The policy's limits.intervalSeconds also holds if a person has deleted the earlier Repair.
 void Judge::check_interval(const api::Machine& machine) {
-  const Reboot now{machine.status.operation->revision.str().substr(0, 8), stage_.now()};
+  const auto& op = *machine.status.operation;
+  const int resets = stage_.site.bmcs().resets[stage_.index_of(machine.status.host_ref->name)];
+  const Reboot now{op.revision.str().substr(0, 8), stage_.now(), op.by_bmc.value_or(false) ? std::optional(resets) : std::nullopt};
   const auto before = std::exchange(repair_reboots_.try_emplace(machine.metadata.name.str(), now).first->second, now);
+  if (before.resets == resets) return;  // it was called off before the BMC was asked
   if (before.repair != now.repair && now.at - before.at < std::chrono::minutes(55) &&
       !truth_.repair_asked.contains(machine.metadata.uid.view()) &&
       !stage_.excuses(Excuse::no_record, before.is_status_lost && truth_.deleted_repairs.contains(before.repair)))

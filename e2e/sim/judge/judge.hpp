@@ -93,6 +93,7 @@ class Judge {
   struct Reboot {
     std::string repair;  // the beginning of its uid
     MonoTime at{};
+    std::optional<int> resets{};  // if it is by the BMC: how many that had had before
     bool is_status_lost = false;  // since then
   };
   std::map<std::string, Reboot, std::less<>> repair_reboots_;  // the last one of each Machine
