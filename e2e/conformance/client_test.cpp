@@ -31,6 +31,7 @@ struct Reply {
   std::vector<std::string> frames;
   std::optional<Result<void>> end;
   bool ok() const { return end && end->has_value(); }
+  std::string failure() const { return !end ? "no end" : ok() ? "" : end->error().message; }
   json body() const { return json::parse(frames.at(0)); }
   Error error() const { return end && !end->has_value() ? end->error() : Error{Code::cancelled, "no error", {}, {}}; }
 };
@@ -350,7 +351,7 @@ struct Follower {
   Call call;
   std::string query, version;
   std::set<std::string> names{};
-  bool failed = false;
+  std::string failure{};
   Handle handle{};
   void follow() {
     call.query = query + "&resourceVersion=" + version;
@@ -363,8 +364,8 @@ struct Follower {
           version = metadata["resourceVersion"];
         },
         [this](const Result<void>& result) {
-          failed = failed || !result;
-          if (result) follow();
+          if (result) return follow();
+          failure = result.error().message;
         });
   }
 };
@@ -393,13 +394,29 @@ TEST_CASE("hundreds of calls, a big list and watches share connections", "[integ
   };
   run_until(run.env, [&] {
     return ended(made) && ended(lists) &&
-           std::all_of(followers.begin(), followers.end(), [](const Follower& f) { return f.failed || f.names.size() == count; });
+           std::all_of(followers.begin(), followers.end(), [](const Follower& f) { return !f.failure.empty() || f.names.size() == count; });
   });
-  for (const auto& reply : made) CHECK(reply.ok());
-  for (const auto& reply : lists) CHECK(reply.ok());
-  for (const auto& follower : followers) CHECK_FALSE(follower.failed);
+  for (const auto& reply : made) CHECK(reply.failure() == "");
+  for (const auto& reply : lists) CHECK(reply.failure() == "");
+  for (const auto& follower : followers) CHECK(follower.failure == "");
   for (std::size_t i = 0; i < count; ++i) handles.push_back(begin(run.env, run.on(Verb::remove, "n" + std::to_string(i)), removed[i]));
-  run_until(run.env, [&] { return std::all_of(removed.begin(), removed.end(), [](const Reply& r) { return r.ok(); }); });
+  run_until(run.env, [&] { return ended(removed); });
+  for (const auto& reply : removed) CHECK(reply.failure() == "");
+}
+
+// In about one round of twelve, libcurl 7.88 misses the end of a list (look_for_end in reconcile/transport/curl/transfers.cpp).
+TEST_CASE("lists that share a connection all come to their end", "[integration][client]") {
+  Run run;
+  for (int i = 0; i < 20; ++i)
+    REQUIRE(ask(run.env, run.on(Verb::create, "", run.config_map("l" + std::to_string(i), std::string(3'000, 'x')))).ok());
+  for (int round = 0; round < 100; ++round) {
+    std::vector<Reply> lists(10);
+    std::vector<Handle> handles;
+    for (auto& reply : lists)
+      handles.push_back(begin(run.env, run.on(Verb::list, "", nullptr, run.selector() + "&resourceVersion=0"), reply));
+    run_until(run.env, [&] { return std::ranges::all_of(lists, [](const Reply& r) { return r.end.has_value(); }); });
+    for (const auto& reply : lists) REQUIRE(reply.failure() == "");
+  }
 }
 
 TEST_CASE("big request bodies are sent concurrently", "[integration][client]") {

@@ -34,6 +34,7 @@ class ListSplitter {
  public:
   explicit ListSplitter(std::size_t limit = max_frame) : limit_(limit) {}
   Result<void> feed(std::string_view chunk, const FrameSink& sink);
+  bool is_complete() const { return at_ == At::end; }  // the outermost object has ended
   // Emits the last frame. Returns an error if the text is truncated, if more text follows the list, or if the object has no items.
   Result<void> finish(const FrameSink& sink);
   // Returns the body if it is a metav1.Status instead of a list, otherwise "". To be called after the last feed().

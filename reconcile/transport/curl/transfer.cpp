@@ -88,6 +88,12 @@ Result<void> Transfer::take(std::string_view part) {
   return {};
 }
 
+bool Transfer::has_whole_object() const {
+  if (const auto* list = std::get_if<ListSplitter>(&splitter)) return list->is_complete();
+  ListSplitter object;
+  return object.feed(body, [](std::string_view) {}) && object.is_complete();
+}
+
 Result<void> Transfer::take_end() {
   const FrameSink sink = [this](std::string_view text) { hand_out(text); };
   if (auto* list = std::get_if<ListSplitter>(&splitter)) {

@@ -59,7 +59,7 @@ struct Transfer {
   // The progress of the call.
   Stage stage = Stage::waiting;
   MonoTime asked{}, started{}, heard{}, deadline{};
-  std::uint64_t timer = 0, pause = 0;
+  std::uint64_t timer = 0, pause = 0;  // pause: until the next try, or the next look for its end
   int tries = 0;
   bool resent = false, reauthorized = false, handed_out = false;
   std::optional<Result<void>> result;  // set when the stage is `over`, unless the call was cancelled
@@ -99,6 +99,7 @@ struct Transfer {
   void hand_out(std::string_view text);      // as a frame, unless the call is over
   Result<void> take(std::string_view part);  // of the reply's body
   Result<void> take_end();
+  bool has_whole_object() const;  // the reply so far is one JSON object, with its last brace
 };
 
 }  // namespace reconcile::curl

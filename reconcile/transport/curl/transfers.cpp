@@ -14,6 +14,8 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr int max_tries = 3;  // for a read, if the server answers with Retry-After
+constexpr auto end_look = 250ms;
+constexpr std::uint64_t least_overflow = CURL_MAX_WRITE_SIZE / 2;  // a stream's buffer also holds the reply's header
 
 }  // namespace
 
@@ -86,6 +88,20 @@ void Transfers::send(const std::shared_ptr<Transfer>& t) {
   t->begin_try(now);
   if (!t->secrets) return conclude(t, fail(Code::unavailable, t->label + ": " + t->connection->secrets_error.message));
   multi_.add(*t);
+  if (t->shape != Shape::watch) look_for_end(*t);
+}
+
+// If the last frame of an HTTP/2 stream overflows the stream's buffer, libcurl 7.88 passes on its data, but learns of the stream's end only
+// when the server sends something else (lib/http2.c, h2_process_pending_input). So a big reply that is complete and silent has ended.
+void Transfers::look_for_end(Transfer& t) {
+  t.pause = timers_.add(mono_now() + end_look, [this, id = t.id, before = t.bytes] {
+    const auto it = transfers_.find(id);
+    if (it == transfers_.end() || it->second->stage != Stage::on_wire) return;
+    const std::shared_ptr<Transfer> again = it->second;
+    const bool is_silent = again->bytes == before && before >= least_overflow;
+    if (is_silent && again->has_whole_object()) return completed(again, CURLE_OK);
+    look_for_end(*again);
+  });
 }
 
 void Transfers::collect() {
@@ -149,6 +165,7 @@ void Transfers::refused(const std::shared_ptr<Transfer>& t) {
 void Transfers::send_again(const std::shared_ptr<Transfer>& t, std::chrono::milliseconds pause) {
   multi_.remove(*t);
   t->stage = Stage::pausing;
+  timers_.cancel(t->pause);
   t->pause = timers_.add(mono_now() + pause, [this, id = t->id] {
     if (const auto it = transfers_.find(id); it != transfers_.end() && it->second->stage == Stage::pausing)
       send(std::shared_ptr<Transfer>(it->second));

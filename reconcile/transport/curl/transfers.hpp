@@ -42,6 +42,7 @@ class Transfers {
  private:
   void admit();
   void send(const std::shared_ptr<Transfer>& t);
+  void look_for_end(Transfer& t);
   void collect();
   void completed(const std::shared_ptr<Transfer>& t, CURLcode code);
   void failed(const std::shared_ptr<Transfer>& t, CURLcode code);
