@@ -5,6 +5,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <mutex>
 #include <new>
@@ -23,6 +24,8 @@ constexpr std::size_t spare_handles = 16;
 // The limit for idle connections. libcurl's default is four per running transfer, so a few calls to many servers would need a new TLS
 // connection each time. This is two for each of 500 servers; the connection that was unused for longest is closed first.
 constexpr long kept_connections = 1'000;
+// After a socket was last ready, and after that. The second is for a process so busy that the first came before libcurl's own timers.
+constexpr std::chrono::milliseconds first_nudge{20}, last_nudge{500};
 
 // curl_global_init must be called exactly once in a process.
 void init_curl() {
@@ -85,13 +88,39 @@ void Multi::resume() {
     if (const auto code = curl_easy_pause(t->easy.get(), CURLPAUSE_CONT); code != CURLE_OK) failed_.push_back({t->id, code});
 }
 
+// If one HTTP/2 stream overflows its buffer, libcurl 7.88 stops in the middle of what it has read from the socket, and sets no timer for
+// the rest (lib/http2.c, cf_h2_recv: pausedata). Unless the server sends more, the end of a list or an event of a watch would stay there.
+// So libcurl is called for a socket that has become silent, as if it were readable.
+void Multi::nudge() {
+  const auto now = mono_now();
+  int running = 0;
+  for (auto it = nudges_.begin(); it != nudges_.end();) {
+    auto& [socket, next] = *it;
+    const bool is_due = next.at <= now, ends = is_due && next.is_last;
+    if (is_due) {
+      curl_multi_socket_action(multi_.get(), socket, CURL_CSELECT_IN, &running);  // it ignores a socket that it doesn't use any more
+      next = {now + last_nudge, true};
+    }
+    it = ends ? nudges_.erase(it) : std::next(it);
+  }
+}
+
+std::optional<MonoTime> Multi::due() const {
+  if (!pace_.waiting.empty()) return MonoTime{};
+  auto first = due_;
+  for (const auto& [socket, next] : nudges_) first = std::min(first.value_or(next.at), next.at);
+  return first;
+}
+
 void Multi::drive() {
   resume();
   int running = 0;
   while (const auto ready = poller_.next()) {
     const int what = (ready->readable ? CURL_CSELECT_IN : 0) | (ready->writable ? CURL_CSELECT_OUT : 0);
     curl_multi_socket_action(multi_.get(), ready->socket, ready->broken ? 0 : what, &running);  // 0: libcurl checks the socket itself
+    nudges_[ready->socket] = {mono_now() + first_nudge};
   }
+  nudge();
   for (int round = 0; round < rounds_a_turn && due_ && *due_ <= mono_now(); ++round) {
     due_.reset();
     curl_multi_socket_action(multi_.get(), CURL_SOCKET_TIMEOUT, 0, &running);

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <unordered_map>
 #include <vector>
 
 #include "reconcile/base/free_by.hpp"
@@ -37,11 +38,16 @@ class Multi {
   void drive();              // calls libcurl for every ready socket, and when its timer has expired
   std::optional<Done> next_done();
   // Returns when drive() must be called even without socket events.
-  std::optional<MonoTime> due() const { return pace_.waiting.empty() ? due_ : MonoTime{}; }
+  std::optional<MonoTime> due() const;
   void shut_down(const Ends& ends);  // breaks that TCP connection
 
  private:
+  struct Nudge {
+    MonoTime at;
+    bool is_last = false;
+  };
   void resume();
+  void nudge();
   // Callbacks of libcurl. `self` is the Multi.
   static int on_socket(void* self, curl_socket_t socket, curlsocktype purpose);
   static int on_close(void* self, curl_socket_t socket);
@@ -51,6 +57,7 @@ class Multi {
   const CurlEnvOptions& options_;
   Poller& poller_;
   std::optional<MonoTime> due_;
+  std::unordered_map<curl_socket_t, Nudge> nudges_;  // of the sockets that were ready lately
   StreamPace pace_;
   std::vector<Done> failed_;  // while they were resumed; libcurl doesn't report that
   std::vector<curl_socket_t> sockets_;
