@@ -432,7 +432,7 @@ void MachineLoop::choose_host(const Snapshot& s, MachineInput& in) const {
     return !host || !selects(selector, *host) || !claimable(*host) || left_behind(s, in, *host);
   };
   // If a Node with the host's name exists, another host is better. If there is no other, the plan reports why this one can't be used
-  // (NodeNameTaken).
+  // (NodeNameTaken). It won't be claimed, so it isn't reserved: other machines must report the same, and not that no host is free.
   const auto has_node = [&](const Text& name) {
     const auto host = s.view.get<api::Host>("", name_space, name);
     const auto node = s.view.get<Node>(in.connection, {}, node_name_of(*host));
@@ -442,8 +442,11 @@ void MachineLoop::choose_host(const Snapshot& s, MachineInput& in) const {
     return pool.pick(api::identity_of(in.machine->metadata), group_of(*in.machine), s.now.mono, refuse);
   };
   const auto choose = [&] {
-    const Text name = pick([&](const Text& host) { return taken(host) || has_node(host); });
-    return name.empty() ? pick(taken) : name;
+    Text name = pick([&](const Text& host) { return taken(host) || has_node(host); });
+    if (!name.empty()) return name;
+    name = pick(taken);
+    pool.release(api::identity_of(in.machine->metadata));
+    return name;
   };
   Text name = choose();
   // A host may have become free since; selects_none() has just found one.

@@ -774,6 +774,16 @@ TEST_CASE("a Node that was joined by hand is taken over only if a user asks for 
   CHECK(w.running("m9", "rev1"));
 }
 
+TEST_CASE("if the only free Host has a Node of its name, every machine that waits says so", "[machine]") {
+  TestWorld w;
+  w.package("k-1");
+  w.host("h9");
+  w.must({.verb = Verb::create, .resource = &resource_of<Node>, .body = R"({"apiVersion":"v1","kind":"Node","metadata":{"name":"h9"}})"});
+  for (const auto* name : {"m7", "m8", "m9"}) w.machine(name, "k-1", "rev1");
+  for (int i = 0; i < 8; ++i) w.step();
+  for (const auto* name : {"m7", "m8", "m9"}) CHECK(w.condition(name, "NodeReady") == "False/NodeNameTaken");
+}
+
 TEST_CASE_METHOD(Ready, "a Node of another machine is left alone", "[machine]") {
   TestWorld w;
   w.package("k-1");
