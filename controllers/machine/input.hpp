@@ -132,6 +132,7 @@ struct MachineInput {
   Ref<api::Host> namesake;     // without a candidate: a Host that names this Machine by another uid, as after a restored backup
   // The assignment that is named by the Host's uid, whichever machine it is for. Without a Host it is found by the machine's uid.
   Ref<api::HostAssignment> assignment;
+  bool assignment_has_machine = false;              // the Machine for which it was made exists; read only for a deletion
   Ref<Node> node;                                   // has the name of the Host
   std::optional<api::OwnedNodeParts> owned_before;  // the annotation in which an older version kept the record, decoded
   // How long ago the agent renewed its Lease, or the cluster came into sight if that was later; nullopt if there is no Lease. After

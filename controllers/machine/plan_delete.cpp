@@ -282,10 +282,15 @@ bool is_assignment_displaced(const Pass& p) {
       {.cluster = p.in.cluster->metadata.key(), .assignment = p.in.assignment, .host = p.in.host, .successor = p.in.machine});
 }
 
+// If the earlier Machine is gone, only the guard delays the removal. If it still exists, it may stay, so the wipe's deadline applies.
 void wait_for_remains(Pass& p) {
-  if (!p.forced().empty()) return finish(p, false);
-  p.block("HostAssignment", p.in.assignment->metadata.name, reason::host_not_claimable,
-          "a restore has brought back the assignment of an earlier machine: the host is wiped when that is removed, which needs a permit");
+  const bool may_stay = p.in.assignment_has_machine;
+  if (!p.forced().empty() || (may_stay && left_for_node(p).count() <= 0)) return finish(p, false);
+  const auto& meta = p.in.assignment->metadata;
+  p.block("HostAssignment", meta.name, reason::host_not_claimable,
+          "a restore has brought back the assignment of an earlier machine: the host is wiped when that is removed, " +
+              (may_stay ? "so delete Machine " + std::string(meta.annotations.get(api::annotation::machine)) + " before the deadline"
+                        : "which needs a permit"));
   p.again(reopen_wait);
 }
 

@@ -142,6 +142,19 @@ TEST_CASE("a deletion doesn't free a host as wiped because a restore has taken i
     CHECK(out.actions.empty());
     CHECK(out.again.has_value());
   }
+  SECTION("that of an earlier machine is in its place, and the deadline has passed") {
+    in.assignment = changed<api::HostAssignment>(in.assignment, [](auto& a) { a.spec.machine_uid = "gone"; });
+    in.node = nullptr;
+    in.now.wall = start + 24h;
+    CHECK(plan(in).actions.empty());  // it waits for a permit, as any deletion does
+    in.assignment_has_machine = true;
+    const auto out = plan(in);
+    const auto* mark = find(out, "hosts", "status");
+    REQUIRE(mark != nullptr);
+    CHECK(mark->why.find("must be wiped") != std::string::npos);
+    in.now.wall = start + 1h + 1s;
+    CHECK(plan(in).actions.empty());
+  }
   SECTION("the machine was still being created") {
     in.machine = changed<api::Machine>(in.machine, [](auto& m) { m.status.node_ref.reset(); });
     in.assignment = nullptr;

@@ -275,6 +275,11 @@ Key key_of(std::string_view text) {
   return {text.substr(0, slash), text.substr(slash + 1)};
 }
 
+bool has_machine(const Snapshot& s, const Text& name_space, const api::HostAssignment& a) {
+  const auto machine = s.view.get<api::Machine>("", name_space, key_of(a.metadata.annotations.get(api::annotation::machine)).name);
+  return machine && api::identity_of(machine->metadata) == a.spec.machine_uid;
+}
+
 // Collects what machines of that name have left in the cluster, except the machine with `uid`. Returns false if something is left, but the
 // cluster can't be seen now, or is paused.
 bool read_remains(const Snapshot& s, const Key& key, const api::Cluster& cluster, std::string_view uid, std::vector<MachineRemains>& out) {
@@ -603,6 +608,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   read_owners(s, in);
   read_sight(s, in);
   read_host(s, in);
+  if (in.assignment && in.machine->metadata.deleting()) in.assignment_has_machine = has_machine(s, key.name_space, *in.assignment);
   read_node(s, in);
   read_kubelet_lease(s, in);
   read_packages(s, in);
