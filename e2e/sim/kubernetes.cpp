@@ -13,7 +13,8 @@ void note_host(HostTruth& truth, const fleet::HostModel& host, MonoTime now) {
   truth.well = host.state() == fleet::HostState::ready && !host.has(FaultKind::kernel_deadlock) && !awaits_boot;
   (truth.well ? truth.last_well : truth.last_unwell) = now;
   if (host.has(FaultKind::reboots)) truth.last_unwell = truth.last_panicked = now;
-  if (host.serves()) truth.last_served = now;
+  // An assignment that was made again from what the host has may name no revision, and serves() needs one.
+  if (host.serves() || host.state() == fleet::HostState::ready) truth.last_served = now;
   if (truth.faults > 0) truth.last_harmed = now;
   (host.runs_pods() ? truth.last_heard : truth.last_unheard) = now;
 }
