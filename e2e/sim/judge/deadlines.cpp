@@ -117,11 +117,13 @@ Deadlines::Problem Deadlines::look_at(const api::Machine& machine, bool calm) {
       ready && ready->reason == "RebootRequired" && by && (by->kind == "ChangeBudget" || by->kind == "MachineSet");  // its lock was lost
   const bool is_covered = repair != nullptr || op || awaits_reboot || is_suspected(machine) || names_restored_object(truth_, machine);
   if (lasts(clocks.unattended, !is_covered, until_repair)) return "is broken and has no Repair";
-  const bool is_curable = host->reboot_heals && host->faults == 1 && host->fault_began < host->last_well + seconds(30);
+  const auto& model = stage_.host(host->name);
+  const auto is_bad = [&](const auto& slot) { return slot.actual && truth_.is_bad(slot.actual->name); };
+  const bool cannot_boot = model.has(fleet::FaultKind::host_down) && std::ranges::any_of(model.packages().slots(), is_bad);
+  const bool is_curable = host->reboot_heals && host->faults == 1 && host->fault_began < host->last_well + seconds(30) && !cannot_boot;
   if (lasts(clocks.alone, is_curable && machine.status.node_ref && (!op || op->step) && is_only_trouble(machine), until_well))
     return "isn't well after 10 minutes, although a reboot heals it and nothing else is going on";
   const bool is_idle = repair != nullptr && repair->spec.rule == "agent" && !op && !is_suspected(machine) && !tells_who_asked(*repair);
-  const auto& model = stage_.host(host->name);
   const bool is_worse =
       !model.serves() && (machine.status.node_ref || model.has(fleet::FaultKind::node_not_ready) || model.has(fleet::FaultKind::host_down));
   if (lasts(clocks.hidden, is_idle && is_worse, until_repair))  // a new machine doesn't serve merely because its agent is silent
