@@ -30,13 +30,23 @@ bool lacks_release(const ChannelPass& p, const Subscriber& c) {
   return result != TurnResult::none && !p.has_completed(c) && !p.has_failed_now(c);
 }
 
+// A turn that a later release has replaced stands still. Its machines may have versions from before it that were undone.
+bool is_stuck_on_undone(const ChannelPass& p, const Subscriber& c, const api::ReleaseRecord& of_turn) {
+  if (of_turn.result != api::ChannelResult::superseded || c.is_on_way_back() || c.run.reached) return false;
+  const auto* running = last_record_of(p.status.history, running_in(c));
+  return running != nullptr && running->undone.value_or(false);
+}
+
 // Returns null if the Cluster keeps the versions of its turn.
 const ReleaseContent* versions_to_return_to(const ChannelPass& p, const Subscriber& c) {
   const auto* turn = c.turn();
   const auto& history = p.status.history;
   const auto* record = turn != nullptr ? last_record_of(history, turn->release) : nullptr;
-  if (record == nullptr || !is_condemned(*record) || !is_to_be_taken_back(*turn, *record)) return nullptr;
-  if (const auto* good = last_complete(history); good != nullptr && record->undone.value_or(false)) return &good->release;
+  if (record == nullptr) return nullptr;
+  const auto* good = last_complete(history);
+  if (good != nullptr && !c.has(good->release) && is_stuck_on_undone(p, c, *record)) return &good->release;
+  if (!is_condemned(*record) || !is_to_be_taken_back(*turn, *record)) return nullptr;
+  if (good != nullptr && record->undone.value_or(false)) return &good->release;
   return c.is_on_way_back() || is_empty(turn->previous) || same_versions(turn->previous, turn->release) ? nullptr : &turn->previous;
 }
 

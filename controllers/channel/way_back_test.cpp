@@ -67,6 +67,17 @@ TEST_CASE("what was undone stays undone until the attempt is raised", "[channel]
   CHECK_FALSE(f.turn("test-a").rollback);
 }
 
+TEST_CASE("a cluster doesn't keep undone versions because the release that was to replace them was itself replaced", "[channel]") {
+  auto f = undone();
+  f.wait(10s);
+  f.release("1.33.3");
+  f.wait(10s);
+  REQUIRE(f.turn("test-a").release.id == "1.33.3");
+  f.release("1.33.2");
+  f.wait(10s);
+  CHECK((f.turn("test-a").rollback == true && f.turn("test-a").release.id == "1.33.1"));
+}
+
 TEST_CASE("the record outlives its channel as long as a Cluster names that", "[channel]") {
   auto f = released();
   f.s.channel = nullptr;
