@@ -270,6 +270,30 @@ TEST_CASE("a machine that has a fault is no canary while there are others, becau
   CHECK(canary_of(scene).status.signs.empty() == (well < 4));
 }
 
+TEST_CASE("a canary that keeps a fault from before its update proves nothing, unless all machines have one", "[machine_set]") {
+  auto scene = settled(4, "v1");
+  auto policy = std::make_shared<api::RepairPolicy>();
+  policy->spec.rules.emplace_back().when = {{.type = "KernelDeadlock", .lasts = seconds(30)}};
+  scene.policies = {policy};
+  scene.set.spec.rollout.steps = {promoted_canary()};
+  scene.set.spec.rollout.steps[0].pause.reset();
+  edit_template(scene, "v2");
+  run_set(scene);
+  finish_updates(scene);
+  auto& canary = canary_of(scene);
+  const bool all_have_it = GENERATE(false, true);
+  for (auto& m : scene.machines)
+    if (all_have_it || &m == &canary) m.status.signs = {{.type = "KernelDeadlock", .status = api::ConditionStatus::true_, .since = epoch}};
+  scene.now += seconds(60);
+  run_set(scene);
+  CHECK((given(scene, "v2") > 1) == all_have_it);
+  if (all_have_it) return;
+  CHECK_THAT(scene.set.status.rollout->message.str(), Catch::Contains("could hide"));
+  canary_of(scene).status.signs.clear();
+  run_set(scene);
+  CHECK(given(scene, "v2") > 1);
+}
+
 TEST_CASE("if healthy machines are too few for the canary, those with a fault come before unavailable ones", "[machine_set]") {
   auto scene = settled(3, "v1");
   auto policy = std::make_shared<api::RepairPolicy>();

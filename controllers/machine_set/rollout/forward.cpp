@@ -126,6 +126,24 @@ bool has_candidates(const RolloutState& r) {
                      [&](const MachineFact& f) { return !(f.revision == r.update) && f.reachable && !f.paused; });
 }
 
+// Returns a canary that still has a fault from before its update, if only such ones serve. That fault could hide one of the revision, so
+// they prove nothing. In a set whose other machines have faults too, there is no better proof.
+const MachineFact* doubtful_canary(const RolloutState& r) {
+  if (!r.plan.first_step) return nullptr;
+  const MachineFact* doubtful = nullptr;
+  bool has_better = false;
+  for (const auto& f : r.facts.live) {
+    if (!f.steady) continue;
+    if (!(f.revision == r.update))
+      has_better = has_better || !f.has_faults;
+    else if (f.has_faults)
+      doubtful = &f;
+    else
+      return nullptr;
+  }
+  return has_better ? doubtful : nullptr;
+}
+
 bool is_step_reached(const RolloutState& r, const ResolvedStep& step, const RevisionTally& tally) {
   const auto& plan = r.plan;
   if (step.last && r.is_creation_refused()) return false;
@@ -236,6 +254,11 @@ bool take_step(RolloutState& r, std::size_t index) {
                   "step " + step.name.str() + ": no machine with a host that answers is there to try revision " + r.update.str() + " on",
                   {},
                   {}};
+    return false;
+  }
+  if (const auto* canary = doubtful_canary(r)) {
+    st.message = st.message.str() + "; machine " + canary->machine->metadata.name.str() +
+                 " has a fault that could hide one of the revision: repair or delete it";
     return false;
   }
   if (st.pause_start_time == WallTime{}) st.pause_start_time = r.s.now;
