@@ -31,7 +31,7 @@ struct Reply {
   std::vector<std::string> frames;
   std::optional<Result<void>> end;
   bool ok() const { return end && end->has_value(); }
-  std::string failure() const { return !end ? "no end" : ok() ? "" : end->error().message; }
+  std::string failure() const { return !end ? "no end" : ok() ? "" : "failed: " + end->error().message; }
   json body() const { return json::parse(frames.at(0)); }
   Error error() const { return end && !end->has_value() ? end->error() : Error{Code::cancelled, "no error", {}, {}}; }
 };
@@ -365,7 +365,7 @@ struct Follower {
         },
         [this](const Result<void>& result) {
           if (result) return follow();
-          failure = result.error().message;
+          failure = "failed: " + result.error().message;
         });
   }
 };
