@@ -88,7 +88,7 @@ release_faults() {
   breach way-back undo-does-not-stop-rollouts controllers/model/history.cpp "if (@record == nullptr@ ||" true \
     controllers/model/history.cpp "return @record != nullptr@;" false \
     controllers/model/consent.cpp "!channel::goes_back(cluster)" true $turns "if (@rollback@) return true;" false \
-    $turns "|| @!is_condemned(*record)@ ||" "!has_failed(*record)" controllers/channel/waves.cpp "!all_ended && @p.is_on_trial()@" true \
+    $turns "if (@!is_condemned(*record)@ ||" "!has_failed(*record)" controllers/channel/waves.cpp "!all_ended && @p.is_on_trial()@" true \
     controllers/model/turn.cpp "!same_versions(content_of(channel->spec.release), turn.release)" false
   breach way-back way-back-waits-for-places $turns "!is_rollback(p, *c, debt)" true $turns "&& @!c->is_on_way_back()@" true
   breach way-back lost-status-forgets-undo controllers/channel/record.cpp "history.empty() || is_older" false
