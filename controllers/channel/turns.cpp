@@ -126,6 +126,14 @@ bool is_ready_for(const ChannelPass& p, Subscriber& c, const Debt& debt) {
   return pause.empty() && c.sight == SubscriberSight::seen;
 }
 
+std::string why_taken_back(const ChannelPass& p, const Subscriber& c) {
+  const auto& turn = *c.turn();
+  const auto& record = *last_record_of(p.status.history, turn.release);
+  if (!is_condemned(record)) return release_text(turn.release) + " was replaced, and what ran before it was taken back";
+  return release_text(turn.release) + (record.failed_wave.empty() ? " was taken back" : " has failed") +
+         (turn.result == TurnResult::failed ? " here: " + turn.message.str() : "");
+}
+
 void begin_turn(ChannelPass& p, Subscriber& c, const Debt& debt) {
   const bool rollback = is_rollback(p, c, debt);
   api::ChannelTurn turn{.name = p.s.name,
@@ -136,10 +144,7 @@ void begin_turn(ChannelPass& p, Subscriber& c, const Debt& debt) {
                         .control_plane = p.versions.order_of(c, *debt.versions, rollback),
                         .start_time = p.s.now};
   if (c.has(turn.release)) turn.previous = c.turn()->previous;
-  if (debt.kind == Debt::Kind::taking_back)
-    turn.message = release_text(c.turn()->release) +
-                   (last_record_of(p.status.history, c.turn()->release)->failed_wave.empty() ? " was taken back" : " has failed") +
-                   (c.turn()->result == TurnResult::failed ? " here: " + c.turn()->message.str() : "");
+  if (debt.kind == Debt::Kind::taking_back) turn.message = why_taken_back(p, c);
   c.next = std::move(turn);
   c.run = {};
   c.busy = true;

@@ -76,6 +76,7 @@ TEST_CASE("a cluster doesn't keep undone versions because the release that was t
   f.release("1.33.2");
   f.wait(10s);
   CHECK((f.turn("test-a").rollback == true && f.turn("test-a").release.id == "1.33.1"));
+  CHECK_THAT(f.turn("test-a").message.str(), Catch::EndsWith("was replaced, and what ran before it was taken back"));
 }
 
 TEST_CASE("the record outlives its channel as long as a Cluster names that", "[channel]") {
