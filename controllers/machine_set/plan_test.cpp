@@ -424,6 +424,25 @@ TEST_CASE("a set whose status is lost reads its decisions from its revisions, an
   }
 }
 
+TEST_CASE("a set that doesn't know its current revision stores an abort, and goes back when it is told where", "[machine_set]") {
+  auto scene = settled(5, "v1");
+  edit_template(scene, "v2");
+  scene.pass();
+  scene.machines[0] = machine_of(scene.set, scene.machines[0].metadata.name.str(), "v2");
+  scene.set.status.current_revision = "gone";
+  scene.set.metadata.annotations.set(api::annotation::reject, revision_for("v2"));
+  for (int i = 0; i < 2; ++i) {
+    const auto p = scene.pass();
+    CHECK((is(p, "Stalled", true, "CurrentRevisionUnknown") && edited(p).empty()));
+    REQUIRE(p.status->rejected_revisions.size() == 1);
+    CHECK(p.status->rejected_revisions[0].revision == revision_for("v2"));
+  }
+  scene.set.metadata.annotations.set(api::annotation::current_revision, revision_for("v1"));
+  const auto p = scene.plan();
+  CHECK(p.status->rollout->phase == RolloutPhase::rolling_back);
+  CHECK(p.status->handled.reject == revision_for("v2"));
+}
+
 TEST_CASE("a revision that is undone on trial stays rejected when its template is applied again", "[machine_set]") {
   auto scene = settled(3, "v1");
   edit_template(scene, "v2");

@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
+#include "controllers/machine_set/revisions.hpp"
 #include "controllers/model/consent.hpp"
 #include "controllers/model/verdict.hpp"
 
@@ -25,6 +26,13 @@ api::MachineSetStatus status_while_waiting(const MachineSetSnapshot& s, const Pr
   status.observed_generation = s.set->metadata.generation;
   status.replicas = std::ssize(s.machines);
   status.ready_replicas = std::ranges::count_if(s.machines, [](const auto& m) { return verdict_of(*m).is_ready(); });
+  // An edit may overtake an abort before the wait ends, so the rejection is stored now. The annotation stays, and then starts the way back.
+  if (const auto& revision = status.update_revision; is_abort_pending(*s.set, revision) && !is_rejected_in(*s.set, revision))
+    add_rejection(status.rejected_revisions, {.revision = revision,
+                                              .step = status.rollout ? status.rollout->step : Text(),
+                                              .reason = api::reason::rejected_by_user,
+                                              .message = "a user rejected it",
+                                              .time = s.now});
   const bool ends_by_itself = why.reason == api::reason::waiting_for_channel || why.reason == api::reason::waiting_for_control_plane;
   show_condition(s, api::condition::ready, false, why, status);
   show_condition(s, api::condition::reconciling, ends_by_itself, why, status);

@@ -4,7 +4,7 @@
 
 namespace endstate::machine_set {
 
-// It keeps what the stored status says of revisions.
+// It keeps what the stored status says of revisions, and adds the rejection that an abort asks for.
 api::MachineSetStatus status_while_waiting(const MachineSetSnapshot& s, const Problem& why);
 void show_condition(const MachineSetSnapshot& s, std::string_view type, bool holds, const Problem& why, api::MachineSetStatus& status);
 

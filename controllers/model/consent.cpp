@@ -22,16 +22,6 @@ const reconcile::Condition* pause_shown_by(const MachineSet& set) {
   return c && c->status == reconcile::ConditionStatus::true_ ? c : nullptr;
 }
 
-bool is_rejected_in(const MachineSet& set, std::string_view revision) {
-  return std::ranges::any_of(set.status.rejected_revisions, [&](const auto& r) { return r.revision == revision; });
-}
-
-bool is_abort_pending(const MachineSet& set, std::string_view revision) {
-  const auto value = set.metadata.annotations.get(v1alpha1::annotation::reject);
-  return !value.empty() && value.substr(0, value.find_first_of("/@")) == revision &&
-         !(set.status.handled.reject == reconcile::cut(value, 253)) && !(set.status.current_revision == revision);
-}
-
 // Of two words that contradict each other, the later one holds: a deletion, an abort, or an edit of one Machine during a pause.
 bool is_asked_for_in_pause(const MachineSet& set, const Machine& m, OperationType operation, std::string_view revision) {
   const bool aborted = set.status.rollout && set.status.rollout->aborted_in_pause.value_or(false);
@@ -60,6 +50,16 @@ bool is_rolled_out_to(const MachineSet& set, const Machine& m) {
 }
 
 }  // namespace
+
+bool is_rejected_in(const MachineSet& set, std::string_view revision) {
+  return std::ranges::any_of(set.status.rejected_revisions, [&](const auto& r) { return r.revision == revision; });
+}
+
+bool is_abort_pending(const MachineSet& set, std::string_view revision) {
+  const auto value = set.metadata.annotations.get(v1alpha1::annotation::reject);
+  return !value.empty() && value.substr(0, value.find_first_of("/@")) == revision &&
+         !(set.status.handled.reject == reconcile::cut(value, 253)) && !(set.status.current_revision == revision);
+}
 
 bool has_unseen_word(const MachineSet& set) {
   return set.status.rollout && (set.status.observed_generation != set.metadata.generation || (pause_shown_by(set) && !is_paused(set)));

@@ -23,6 +23,10 @@ std::optional<v1alpha1::BlockedBy> withheld_by_channel(const v1alpha1::Cluster& 
 bool deletes_on_way_back(const v1alpha1::MachineSet& set, const v1alpha1::Machine& machine);
 bool is_created_on_way_back(const v1alpha1::Machine& machine);
 
+bool is_rejected_in(const v1alpha1::MachineSet& set, std::string_view revision);
+// Says whether a person has aborted the revision, and the set's loop hasn't carried that out yet.
+bool is_abort_pending(const v1alpha1::MachineSet& set, std::string_view revision);
+
 // Returns whether withheld_by_set may answer differently for the two versions of a set.
 bool consent_changed(const v1alpha1::MachineSet& before, const v1alpha1::MachineSet& after);
 

@@ -1,5 +1,6 @@
 #include "src/kubectl/rollout/effects.hpp"
 
+#include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "src/kubectl/rollout/verbs.hpp"
 #include "src/kubectl/text/text.hpp"
 
@@ -49,6 +50,8 @@ RequestEffect effect_of(RolloutVerb verb, const api::MachineSet& asked, const ap
   const auto* link = cluster ? reconcile::find_condition(cluster->status.conditions, api::condition::connected) : nullptr;
   if (effect.why.empty() && verb != RolloutVerb::resume && link && link->status != api::ConditionStatus::true_)
     effect.why = "its Cluster can't be reached: " + link->message.str();
+  const auto* stalled = reconcile::find_condition(now.status.conditions, api::condition::stalled);
+  if (effect.why.empty() && stalled && stalled->reason == api::reason::current_revision_unknown) effect.why = stalled->message.str();
   return effect;
 }
 

@@ -242,6 +242,15 @@ TEST_CASE("an abort takes back a retry and a promotion that wait", "[verbs]") {
   CHECK_THAT(decide_on(RolloutVerb::abort, set).body, Catch::Contains(R"(/retry":null)") && Catch::Contains(R"(/promote":null)"));
 }
 
+TEST_CASE("an abort that waits for the name of the current revision says so", "[verbs]") {
+  auto set = under_way();
+  set.metadata.annotations = {{api::annotation::reject, "new"}};
+  reconcile::set_condition(
+      set.status.conditions,
+      {.type = "Stalled", .status = api::ConditionStatus::true_, .reason = "CurrentRevisionUnknown", .message = "name the good one"}, {});
+  CHECK(effect_of(RolloutVerb::abort, set, set, nullptr).why == "name the good one");
+}
+
 TEST_CASE("a request has its effect when the status says so", "[verbs]") {
   using Is = RequestEffect::Is;
   auto asked = under_way();
