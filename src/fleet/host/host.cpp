@@ -225,7 +225,10 @@ void HostModel::went_well(Topic topic, const Reply& reply, Now now) {
       break;
     case Topic::report: agent_.report_written(flight(topic).sent); break;
     case Topic::node:
-    case Topic::node_status: kubelet_.node_written(platform_, flight(topic).sent, reply); break;
+    case Topic::node_status:
+      // The watch may have shown the Node's deletion before this reply.
+      if (topic == Topic::node || kubelet_.node().exists) kubelet_.node_written(platform_, flight(topic).sent, reply);
+      break;
     case Topic::agent_lease:
     case Topic::node_lease: {
       auto& l = lease(topic);

@@ -752,6 +752,24 @@ TEST_CASE("a deleted Node is registered again while there is a HostAssignment", 
   CHECK(rig.host->state() == HostState::ready);
 }
 
+TEST_CASE("a late reply to a write of its status doesn't bring a deleted Node back", "[fleet]") {
+  Rig rig(1.0);
+  rig.joined();
+  for (auto& c : rig.node->status.conditions)
+    if (c.type == "Ready") c.status = "Unknown";
+  rig.node->metadata.resource_version = rig.next_version();
+  rig.show();
+  REQUIRE(rig.host->wants(Topic::node_status, rig.now.mono));
+  Reply reply;
+  REQUIRE(rig.store(Topic::node_status, rig.host->take(Topic::node_status, rig.now), reply));
+  rig.host->saw_node_go(rig.node->metadata.uid, rig.now);
+  rig.node.reset();
+  rig.host->done(Topic::node_status, {}, reply, rig.now);
+  CHECK_FALSE(rig.host->wants(Topic::node_lease, rig.now.mono + 1min));
+  rig.run(2min);
+  CHECK(rig.node);
+}
+
 TEST_CASE("the next write finds out that the Node was deleted", "[fleet]") {
   Rig rig;
   rig.joined();
