@@ -110,9 +110,11 @@ class Recorder {
       if (!m.status.host_ref || !m.status.node_ref) continue;
       const auto name_space = m.metadata.name_space.str();
       const bool limited = name_space + "/" + m.spec.cluster_name.str() == soak::limited_cluster;
+      const auto host = caches_.get<v1alpha1::Host>("", m.metadata.name_space, m.status.host_ref->name);
+      const auto agent = host ? host->status.agent : std::nullopt;
       (limited ? plan_.limited : plan_.open)
           .push_back({name_space + "/" + m.status.host_ref->name.str(), m.status.failure_domain.str(),
-                      std::string(m.metadata.labels.get(v1alpha1::label::set_name))});
+                      std::string(m.metadata.labels.get(v1alpha1::label::set_name)), agent ? agent->kernel_version.str() : ""});
     }
     changes_ = soak::changes(soak::schedule(plan_));
     began_ = env_.now().mono;

@@ -104,17 +104,21 @@ class Scheduler {
     for (std::size_t i = 0; i < plan_.decoys; ++i) add_one(kinds[i % count], moment(i, plan_.decoys), false);
   }
 
+  // The sets take turns, and no rack or kernel gets more than its share: else it would be suspected, and rightly so.
   void add_crowds() {
-    std::map<std::string, std::map<std::string, Names>> racks;  // by set
-    for (const auto& p : limited_) racks[p.set][p.rack].push_back(p.host);
-    std::map<std::string, Names> sets;
-    for (const auto& [set, of_set] : racks) sets[set] = deal(of_set);
-    auto hosts = deal(sets);
-    std::reverse(hosts.begin(), hosts.end());  // taken from the end
+    std::map<std::string, double> size, broken;
+    for (const auto& p : limited_) ++size[p.rack], ++size[p.kernel];
+    const auto cost = [&](const Place& p) {
+      const auto share = [&](const std::string& group) { return (broken[group] + 1) / size[group]; };
+      return std::pair(broken[p.set], share(p.rack) + share(p.kernel));
+    };
+    auto left = limited_;
     for (std::size_t i = 0; i < plan_.crowds; ++i)
-      for (std::size_t n = 0; n < plan_.crowd && !hosts.empty(); ++n) {
-        add(Fault::crowd, part_of_window(i, plan_.crowds), {}, "KernelDeadlock,heals=Reboot", {std::move(hosts.back())});
-        hosts.pop_back();
+      for (std::size_t n = 0; n < plan_.crowd && !left.empty(); ++n) {
+        const auto next = std::ranges::min_element(left, {}, cost);
+        for (const auto* group : {&next->set, &next->rack, &next->kernel}) ++broken[*group];
+        add(Fault::crowd, part_of_window(i, plan_.crowds), {}, "KernelDeadlock,heals=Reboot", {next->host});
+        left.erase(next);
       }
   }
 

@@ -42,6 +42,7 @@ reconcile::Result<Mix> parse_mix(std::string_view text);  // "25,25,25,25" (SOAK
 struct Place {            // a Machine in service
   std::string host;       // "<namespace>/<name>" of its Host
   std::string rack, set;  // its failure domain, and the name of its MachineSet
+  std::string kernel{};
 };
 // All machines of such a set have one revision, and only whole racks and the fault `revision` concern them.
 inline constexpr std::string_view trial_prefix = "trial-";

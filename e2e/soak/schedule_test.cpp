@@ -109,6 +109,26 @@ TEST_CASE("single faults spread so evenly over racks that they don't look like a
   }
 }
 
+TEST_CASE("crowds break less than half of each rack and kernel", "[soak]") {
+  auto plan = soak::short_plan();
+  plan.limited = places("host-", 50, 5, "narrow");
+  std::map<std::string, soak::Place> place;
+  for (std::size_t i = 0; i < plan.limited.size(); ++i) {
+    auto& p = plan.limited[i];
+    p.set = i % 2 == 0 ? "narrow" : "wide";
+    p.kernel = i < 10 ? "rare" : "usual";
+    place[p.host] = p;
+  }
+  for (plan.seed = 0; plan.seed < 200; ++plan.seed) {
+    std::map<std::string, std::size_t> broken;
+    for (const auto& i : soak::schedule(plan))
+      for (const auto& group : {place.at(i.hosts.front()).rack, place.at(i.hosts.front()).kernel}) ++broken[group];
+    CHECK(broken["rare"] + broken["usual"] == 16);
+    broken.erase("usual");
+    for (const auto& [name, count] : broken) CHECK(count < 5);  // of 10
+  }
+}
+
 TEST_CASE("the technician comes only after a person had to be called, also for a fault of the first seconds", "[soak]") {
   auto plan = soak::short_plan();
   plan.open = long_plan().open;
