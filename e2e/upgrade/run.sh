@@ -6,7 +6,8 @@
 #   rollout   in the middle of a rollout: the used windows of its budget go on after the upgrade, and after a rollback
 #
 #   UPGRADE_FROM      the folder of a release (written by `make release`), or a git reference, from which a release is built first
-#                     (default: both released formats, one after the other)
+#                     (default: all released formats, one after the other)
+#   UPGRADE_FORMATS   the git references that this default means
 #   UPGRADE_STORIES   which of the two (default: both)
 #   UPGRADE_HOSTS     number of machines (default 200, at least 20)
 #   UPGRADE_WATCH     for how many seconds the new operator is watched in `idle` (default 60)
@@ -21,7 +22,7 @@ hosts=${UPGRADE_HOSTS:-200}
 present=$BUILD_BIN
 
 if [[ -z ${UPGRADE_FROM:-} ]]; then
-  for format in 7ba4c7f 4189df8; do UPGRADE_FROM=$format e2e/upgrade/run.sh || cases_failed=1; done
+  for format in ${UPGRADE_FORMATS:-7ba4c7f 4189df8 e6e33655}; do UPGRADE_FROM=$format e2e/upgrade/run.sh || cases_failed=1; done
   finish
 fi
 
@@ -62,18 +63,21 @@ start_fleet() {
 # What stands for the fleet's desired state: specs, labels and annotations, but no status.
 desired() {
   kubectl_admin get machinesets,machines,hosts,hostassignments,controllerrevisions,changebudgets,nodes --all-namespaces -o json |
-    jq -S '[.items[] | {kind, name: .metadata.name, uid: .metadata.uid, generation: .metadata.generation, spec, data,
+    jq -S '[.items[] | {kind, name: .metadata.name, uid: .metadata.uid, generation: .metadata.generation, spec, data, revision,
+      notes: (if .kind == "ControllerRevision" then .metadata.annotations // {} | del(.["endstate.dev/completion"]) else null end),
       labels: .metadata.labels, taints: .spec.taints}]'
 }
 metric() {
   curl -sf "http://127.0.0.1:$((PORT_BASE + 80))/metrics" |
     awk -v name="$1" 'index($1, name) == 1 { sum += $2 } END { print sum + 0 }'
 }
-# Writes of the operator to anything but a status, an event or a lease. Dry runs write nothing.
+# Writes of the operator to anything but a status, an event or a lease. Dry runs write nothing. A patch of a ControllerRevision records
+# which one is current; `desired` shows if it does more.
 spec_writes() {
   jq -r --arg since "$since" 'select(.stageTimestamp >= $since)
     | select((.user.username | endswith(":endstate-operator")) and .objectRef.subresource == null)
     | select(.requestURI | contains("dryRun=All") | not)
+    | select(.verb != "patch" or .objectRef.resource != "controllerrevisions")
     | select(.objectRef.resource | IN("machinesets", "machines", "hosts", "hostassignments", "controllerrevisions", "nodes", "pods"))
     | "\(.verb) \(.objectRef.resource)/\(.objectRef.name) \(.responseStatus.code)"' "$RUN_DIR"/audit*.log
 }
