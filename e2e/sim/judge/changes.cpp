@@ -228,6 +228,8 @@ void Judge::check_spread(const api::Machine& deleted) {
     if (!is_ready(m) || !m.status.signs.empty() || m.status.revision != set.current_revision) return;
     const auto& host = *truth_.host(m.status.host_ref->name);
     if (std::max(host.last_unwell, host.last_harmed) + well_for_sure > stage_.now() || truth_.words.contains("cordon " + host.name)) return;
+    // A restore may bring back a cordon that its person had lifted.
+    if (const auto* node = records_.nodes.find(host.name); node != nullptr && node->spec.unschedulable.value_or(false)) return;
     racks[m.status.failure_domain.str()] += &m == &deleted ? 0 : 1;
   }
   const auto& [fullest, most] = *std::ranges::max_element(racks, {}, [](const auto& rack) { return rack.second; });
