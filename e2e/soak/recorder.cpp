@@ -167,7 +167,7 @@ class Recorder {
         [](std::string_view) {}, [this, host](const Result<void>& result) { sent(host, result); });
   }
   void sent(const std::string& name, const Result<void>& result) {
-    const std::string host = name;                 // `name` goes with the call
+    const std::string host = name;                 // NOLINT(performance-unnecessary-copy-initialization): `name` goes with the call
     const auto held = std::move(calls_.at(host));  // this function must not be destroyed while it runs
     calls_.erase(host);
     if (!result) {
