@@ -4,6 +4,8 @@
 
 # shellcheck source=e2e/cluster/vm.sh
 source "$ROOT/e2e/cluster/vm.sh"
+# shellcheck source=e2e/hosts/kernel.sh
+source "$ROOT/e2e/hosts/kernel.sh"
 
 # install_system NAME TREE RELEASE HOME: what an installer would leave on the disk. The user with that home may log in.
 install_system() {
@@ -43,6 +45,7 @@ YAML
 # so they are made writable before systemd starts.
 boot_server() {
   local name=$1 folder file deadline=$((SECONDS + 120))
+  kernel_for_kubelets
   for folder in /sys/fs/cgroup/*/; do [[ ! -f $folder/cgroup.procs ]] || mkdir -p "$folder/endstate-$name"; done
   for file in /sys/fs/cgroup/cpuset/cpuset.{cpus,mems}; do
     [[ ! -f $file ]] || cat "$file" >"${file%/*}/endstate-$name/${file##*/}" # a cpuset has nothing before it is given something
@@ -74,5 +77,6 @@ stop_servers() {
   local name
   for name in h{2..8}; do host_off "$name"; done # those of e2e/kubeadm, too
   vm_off
+  kernel_as_before
   rm -rf "${hosts:?}"
 }

@@ -71,7 +71,8 @@ dns: {imageRepository: $registry/coredns}\\
 controlPlaneEndpoint: $(host_address h2):6443\\
 networking: {podSubnet: 10.250.0.0/16, serviceSubnet: 10.251.0.0/16}" >"$hosts/h2/root/kubeadm.yaml"
   in_host h2 kubeadm init --config /root/kubeadm.yaml "${nested[@]}" >"$RUN_DIR/kubeadm-init.log" 2>&1 ||
-    fail "kubeadm init has failed: see $RUN_DIR/kubeadm-init.log"
+    fail "kubeadm init has failed; the end of $RUN_DIR/kubeadm-init.log, and of the kubelet's journal:
+$(tail -n 4 "$RUN_DIR/kubeadm-init.log" && in_host h2 journalctl -q -u kubelet -n 4 -o cat)"
   cp "$hosts/h2/etc/kubernetes/admin.conf" "$their_config"
   read -ra join < <(in_host h2 env KUBECONFIG=/etc/kubernetes/admin.conf kubeadm token create --print-join-command)
   in_host h3 "${join[@]}" --node-name "$dotted" "${nested[@]}" >"$RUN_DIR/kubeadm-join.log" 2>&1
