@@ -9,6 +9,7 @@
 
 namespace endstate::machine_set {
 
+inline constexpr std::string_view rejected_by_user_message = "a user rejected it";
 inline constexpr std::size_t max_rejected = 20;  // the API allows no more
 inline void add_rejection(std::vector<api::RejectedRevision>& all, api::RejectedRevision one) {
   if (all.size() >= max_rejected) all.erase(all.begin());

@@ -31,7 +31,7 @@ api::MachineSetStatus status_while_waiting(const MachineSetSnapshot& s, const Pr
     add_rejection(status.rejected_revisions, {.revision = revision,
                                               .step = status.rollout ? status.rollout->step : Text(),
                                               .reason = api::reason::rejected_by_user,
-                                              .message = "a user rejected it",
+                                              .message = rejected_by_user_message,
                                               .time = s.now});
   const bool ends_by_itself = why.reason == api::reason::waiting_for_channel || why.reason == api::reason::waiting_for_control_plane;
   show_condition(s, api::condition::ready, false, why, status);

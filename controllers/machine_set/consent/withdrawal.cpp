@@ -1,7 +1,5 @@
 #include "controllers/machine_set/consent/withdrawal.hpp"
 
-#include <algorithm>
-
 #include "controllers/machine_set/rollout/refusals.hpp"
 #include "controllers/machine_set/rollout/requests.hpp"
 #include "controllers/machine_set/rollout/updates.hpp"
@@ -16,10 +14,6 @@ bool has_not_begun(const MachineFact& f) {
   const auto& last = st.last_operation;
   return !f.revision.empty() && !f.in_flight && !f.settled && f.has_node && !st.revision.empty() &&
          !(last && last->revision == f.revision && last->result != api::OperationResult::superseded);
-}
-
-bool is_listed(const std::vector<api::RejectedRevision>& rejected, const Text& revision) {
-  return std::ranges::any_of(rejected, [&](const auto& r) { return r.revision == revision; });
 }
 
 }  // namespace
@@ -38,7 +32,7 @@ std::vector<reconcile::Action> plan_withdrawals(const MachineSetSnapshot& s, con
     const auto* to = revisions.find(f->machine->status.revision);
     if (!to || to->hash == revisions.update || rollout.is_rejected(to->hash)) continue;
     const bool frees_room = f->available && !f->cordoned;
-    const bool is_wanted = f->revision == revisions.update && !is_listed(stored.rejected_revisions, f->revision);
+    const bool is_wanted = f->revision == revisions.update && !is_rejected_in(*s.set, f->revision);
     if (is_wanted && beyond_step <= 0 && (too_many <= 0 || !frees_room)) continue;
     beyond_step -= is_wanted ? 1 : 0;
     too_many -= frees_room ? 1 : 0;
@@ -54,7 +48,7 @@ bool is_aborted_in_pause(const MachineSetSnapshot& s, const Revisions& revisions
   const auto value = s.set->metadata.annotations.get(api::annotation::reject);
   if (!value.empty() && revisions.update == parse_request(value).revision && !(status.handled.reject == handled_value(value))) return true;
   return status.rollout && status.rollout->aborted_in_pause.value_or(false) && status.rollout->revision == revisions.update &&
-         is_listed(status.rejected_revisions, revisions.update);
+         is_rejected_in(*s.set, revisions.update);
 }
 
 }  // namespace endstate::machine_set

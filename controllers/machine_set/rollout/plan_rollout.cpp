@@ -57,7 +57,7 @@ void choose_direction(RolloutState& r, bool asked_to_reject) {
   }
   if (!asked_to_reject) return go_forward(r);
   begin_change(r);
-  reject_update(r, api::reason::rejected_by_user, "a user rejected it", true);
+  reject_update(r, api::reason::rejected_by_user, std::string(rejected_by_user_message), true);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
+#include "controllers/model/consent.hpp"
 #include "controllers/model/turn.hpp"
 #include "reconcile/json/patch.hpp"
 
@@ -108,15 +109,11 @@ bool under_way(const api::MachineSet& set) {
          !rejection(set, st.update_revision);
 }
 
-bool is_abort_pending(const api::MachineSet& set) {
-  return is_requested(set, api::annotation::reject, set.status.update_revision.str(), set.status.handled.reject);
-}
-
 // `paused` says why the set is paused, or is empty.
 WriteDecision promote(const api::MachineSet& set, const std::string& step, const std::string& paused) {
   const auto& st = set.status;
   if (!under_way(set)) return {What::refused, "no rollout of " + name_of_set(set) + " is under way: there is nothing to promote"};
-  if (is_abort_pending(set))
+  if (is_abort_pending(set, st.update_revision))
     return {What::refused, "revision " + st.update_revision.str() + " is being aborted: there is nothing to promote"};
   const auto& rollout = *st.rollout;
   const std::string at = step.empty() ? rollout.step.str() : step;
@@ -154,7 +151,7 @@ WriteDecision promote(const api::MachineSet& set, const std::string& step, const
 
 WriteDecision retry(const api::MachineSet& set, const std::string& paused) {
   const auto& revision = set.status.update_revision;
-  if (is_abort_pending(set)) return {What::refused, "revision " + revision.str() + " is being aborted: retry it after that"};
+  if (is_abort_pending(set, revision)) return {What::refused, "revision " + revision.str() + " is being aborted: retry it after that"};
   const auto* stalled = reconcile::find_condition(set.status.conditions, api::condition::stalled);
   const bool is_stalled = stalled && stalled->status == api::ConditionStatus::true_;
   if (revision.empty() || (!rejection(set, revision) && !(is_stalled && stalled->reason == api::reason::analysis_inconclusive))) {
@@ -183,7 +180,7 @@ WriteDecision abort(const api::MachineSet& set, const std::string& by_cluster) {
                           "the abort of revision " + revision.str() + " of " + name_of_set(set));
   out.held = by_cluster;
   if (own.paused()) out.notes.push_back(name_of_set(set) + " stays paused for everything else");
-  if (is_abort_pending(set) && !is_retried) return out;
+  if (is_abort_pending(set, revision) && !is_retried) return out;
   auto patch = patch_of(set.metadata);
   patch.set({"metadata", "annotations", std::string(api::annotation::reject)}, request_value(set, revision.str(), st.handled.reject));
   for (const auto overruled : {api::annotation::retry, api::annotation::promote})  // the last word counts

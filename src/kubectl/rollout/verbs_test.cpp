@@ -242,6 +242,13 @@ TEST_CASE("an abort takes back a retry and a promotion that wait", "[verbs]") {
   CHECK_THAT(decide_on(RolloutVerb::abort, set).body, Catch::Contains(R"(/retry":null)") && Catch::Contains(R"(/promote":null)"));
 }
 
+TEST_CASE("the plugin sees each form of an abort that the operator takes", "[verbs]") {
+  auto set = under_way();
+  set.metadata.annotations.set(api::annotation::reject, GENERATE(as<std::string>(), "new", "new@7", "new/canary"));
+  CHECK_THAT(decide_on(RolloutVerb::promote, set).message, Catch::Contains("is being aborted"));
+  CHECK_THAT(decide_on(RolloutVerb::retry, set).message, Catch::Contains("is being aborted"));
+}
+
 TEST_CASE("an abort that waits for the name of the current revision says so", "[verbs]") {
   auto set = under_way();
   set.metadata.annotations = {{api::annotation::reject, "new"}};
