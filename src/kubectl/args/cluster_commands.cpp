@@ -91,7 +91,7 @@ void add_catalog_verb(CLI::App& parent, const CommandTools& tools, CatalogVerb v
     app->add_option("version", flags->words, "Of Kubernetes, like v1.34.3")->expected(0, 1);
   if (verb != CatalogVerb::list)
     app->add_option_function<std::string>(
-           "--layout", [&source](const std::string& name) { source.layout = name == "kubeadm" ? Layout::kubeadm : Layout::endstate; },
+           "--layout", [&source](const std::string& word) { source.layout = word == "kubeadm" ? Layout::kubeadm : Layout::endstate; },
            "kubeadm: only kubeadm and the kubelet, for adopted nodes; absent: endstate")
         ->check(CLI::IsMember({"endstate", "kubeadm"}));
   switch (verb) {
