@@ -61,12 +61,20 @@ Debt debt_to(const ChannelPass& p, const WaveState& wave, const Subscriber& c) {
   return {Debt::Kind::catching_up, has_missed && !c.has(p.release()) ? &good->release : nullptr};
 }
 
+// A Cluster may have been away while its versions failed or were undone. It has no turn that says so.
+bool goes_back_on_joining(const ChannelPass& p, const Subscriber& c, const ReleaseContent& versions) {
+  if (c.turn() != nullptr) return false;
+  const auto* own = last_record_of(p.status.history, running_in(c));
+  const auto* good = last_completion_of(p.status.history, versions);
+  return own != nullptr && good != nullptr && (own->undone.value_or(false) || (has_failed(*own) && good < own));
+}
+
 // A Cluster that only catches up with versions that have completed before doesn't go back to them, and so keeps to freezes.
 bool is_rollback(const ChannelPass& p, const Subscriber& c, const Debt& debt) {
-  if (debt.kind != Debt::Kind::release) return debt.kind == Debt::Kind::taking_back;
+  if (debt.kind == Debt::Kind::taking_back || goes_back_on_joining(p, c, *debt.versions)) return true;
+  if (debt.kind == Debt::Kind::catching_up || c.turn() == nullptr) return false;
   if (c.has(p.release()) || !p.status.history.back().way_back.value_or(false)) return false;
-  const auto* own = last_record_of(p.status.history, c.turn() != nullptr ? c.turn()->release : running_in(c));
-  if (c.turn() == nullptr || (own != nullptr && is_condemned(*own))) return own != nullptr && is_condemned(*own);
+  if (const auto* own = last_record_of(p.status.history, c.turn()->release); own != nullptr && is_condemned(*own)) return true;
   const auto is_completion = [&](const auto& r) {
     return r.result == api::ChannelResult::complete && same_versions(r.release, p.release());
   };

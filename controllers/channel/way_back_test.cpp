@@ -79,6 +79,26 @@ TEST_CASE("a cluster doesn't keep undone versions because the release that was t
   CHECK_THAT(f.turn("test-a").message.str(), Catch::EndsWith("was replaced, and what ran before it was taken back"));
 }
 
+TEST_CASE("a cluster that joins with undone versions goes back, whatever the channel has done since", "[channel]") {
+  auto f = undone();
+  f.finish_all();
+  std::string good = "1.33.1";
+  SECTION("nothing") {}
+  SECTION("Git has applied them again") { f.release("1.33.2"); }
+  SECTION("a release waits for an approval") {
+    f.spec().waves[1].approval = api::WaveApproval{.before = true, .group = "sre"};
+    f.release("1.33.3");
+  }
+  SECTION("a release has completed") { f.release(good = "1.33.3"); }
+  f.finish_all();
+  f.join("prod-away", "1.33.2");
+  f.join("prod-old", "1.33.0");
+  f.wait(10s);
+  CHECK(f.turn("prod-away").release.id == good);
+  CHECK(f.turn("prod-away").rollback == true);
+  CHECK_FALSE(f.turn("prod-old").rollback);
+}
+
 TEST_CASE("the record outlives its channel as long as a Cluster names that", "[channel]") {
   auto f = released();
   f.s.channel = nullptr;
