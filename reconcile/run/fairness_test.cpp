@@ -227,6 +227,27 @@ TEST_CASE("fairness: if an API server asks to wait, no pass calls it", "[fairnes
   CHECK(t.p->manager->idle());
 }
 
+TEST_CASE("fairness: passes wait for the meta cluster's rest as for any other, and no place is lost", "[fairness]") {
+  TwoClusters t;
+  t.start();
+  bool busy = true;
+  t.meta.admit = [&](const Call& c, const std::string&) -> std::optional<Error> {
+    if (!busy || c.resource->plural != "parts") return std::nullopt;
+    return Error{Code::throttled, "too many requests", 20s, "TooManyRequests"};
+  };
+  make_widget(t.meta, "refused", 1);
+  t.world.run_for(5s);
+  busy = false;
+  for (int i = 0; i < 100; ++i) make_widget(t.meta, "n" + std::to_string(i), 1);
+  t.world.run_for(10s);
+  CHECK(t.meta.count(parts) == 0);
+  CHECK(t.world.run_until([&] { return t.meta.count(parts) == 101; }, 60s));
+  t.make_far(100);
+  CHECK(t.world.run_until([&] { return t.far.count(parts) == 101; }, 60s));
+  t.world.run_for(10min);
+  CHECK(t.p->manager->idle());
+}
+
 TEST_CASE("actor: the rest of a pass isn't sent to a server that asks to wait", "[fairness]") {
   WithAnyLoop t;
   int sent = 0;

@@ -53,7 +53,7 @@ struct KeyState : QuietKey {
   PendingQueries pending;                 // their answers go into memory.facts
   Refusals refusals;                      // of its last pass
   std::vector<std::string> held;          // the lines (Places) in which it has a place ...
-  std::string wanted;                     // ... and the line in which it waits, or was given a place
+  std::optional<std::string> wanted;      // ... and the line in which it waits, or was given a place; "" is the meta cluster's
   bool general = false;                   // whether it has one of ManagerOptions::passes
   bool unasked = false;                   // its last pass gave up its place before it could send the plan's queries
   std::optional<MonoTime> differs_since;  // of a status that settles
@@ -65,10 +65,15 @@ struct KeyState : QuietKey {
   std::int64_t generation = 0;  // of the leadership in which the running pass began
   bool running = false;
 
+  void take_wanted() {
+    if (wanted) held.push_back(std::move(*wanted));
+    wanted.reset();
+  }
+
   // Returns whether it holds no more than a QuietKey.
   bool is_quiet() const {
     return !running && !general && !unasked && !differs_since && !plan && !pass && !stale_timer && waits.empty() && held.empty() &&
-           wanted.empty() && refusals.empty() && pending.empty() && memory.facts.empty() && memory.failures.empty() && !memory.refused &&
+           !wanted && refusals.empty() && pending.empty() && memory.facts.empty() && memory.failures.empty() && !memory.refused &&
            memory.done.empty();
   }
 };

@@ -178,7 +178,7 @@ std::optional<LoopKey> Turns::next_woken() {
   LoopKey who = std::move(woken_.front());
   woken_.pop_front();
   auto& state = runners_[who.first].keys[who.second];
-  state.held.push_back(std::exchange(state.wanted, {}));
+  state.take_wanted();
   return who;
 }
 
@@ -214,12 +214,12 @@ bool Turns::enter(std::size_t i, const Key& key, const Plan& plan, bool status_d
       spare.erase(has);
     else if (!places_.take(line, places_of(line), {i, key}, now, plan.permit.has_value()))
       state.wanted = line;
-    if (!state.wanted.empty()) break;
+    if (state.wanted) break;
     state.held.push_back(line);
   }
   runners_[i].queue.set_lane(key, state.lane);
   for (const auto& line : spare) wake(places_.give(line, now));
-  if (!state.wanted.empty()) return false;
+  if (state.wanted) return false;
   const bool elsewhere = std::any_of(lines.begin(), lines.end(), [](const auto& line) { return !line.empty(); });
   if (elsewhere) leave_general(state);
   return true;
@@ -248,7 +248,7 @@ void Turns::dismiss_all() {
   requeue(places_.dismiss_all());
   for (const auto& [i, key] : woken_) {
     auto& state = runners_[i].keys[key];
-    state.held.push_back(std::exchange(state.wanted, {}));
+    state.take_wanted();
   }
   const auto dismissed = std::exchange(woken_, {});
   requeue({dismissed.begin(), dismissed.end()});
@@ -257,7 +257,7 @@ void Turns::dismiss_all() {
 void Turns::requeue(const std::vector<LoopKey>& keys) {
   for (const auto& [i, key] : keys) {
     auto& state = runners_[i].keys[key];
-    state.wanted.clear();
+    state.wanted.reset();
     leave(state);
     runners_.add(i, key, Priority::high);
     runners_.done(i, key);
