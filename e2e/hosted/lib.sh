@@ -18,7 +18,7 @@ await() {
   began=$(now_ms)
   if ! within "$bound" "$@"; then
     kubectl_meta get clusters.endstate.dev,pods -o wide >&2 || true
-    kubectl_meta get clusters.endstate.dev,machines.endstate.dev -o json | jq -c '
+    kubectl_meta get clusters.endstate.dev,machinesets.endstate.dev,machines.endstate.dev -o json | jq -c '
       .items[] | [.metadata.name, .status.phase, .status.blockedBy,
         (.status.conditions[]? | select(.status != "True") | [.type, .reason, .message])]' >&2 || true
     fail "not within $bound s: $what"

@@ -64,9 +64,10 @@ addons_applied() { status 'any(.status.conditions[]; .type == "AddonsReady" and 
 machines() {
   start_process fleet "$BUILD_BIN/endstate-fleet" --kubeconfig "$RUN_DIR/kubeconfig" --business-kubeconfig "$RUN_DIR/one.kubeconfig" \
     --namespace prod --hosts 3 --delay-scale 0 --lease-seconds 10 --http-address "127.0.0.1:$((PORT_BASE + 81))"
-  kubectl_meta apply -f manifests/samples/packages.yaml >/dev/null
+  local not_newer="s/1\\.34\\.3/${kubernetes_before#v}/" # the samples' kubelet would be refused: it is newer than this API server
+  sed "$not_newer" manifests/samples/packages.yaml | kubectl_meta apply -f - >/dev/null
   sed -e 's/clusterName: .*/clusterName: one/' -e 's/replicas: .*/replicas: 3/' -e 's/namespace: default/namespace: prod/' \
-    manifests/samples/machine_set.yaml | kubectl_meta apply -f - >/dev/null
+    -e "$not_newer" manifests/samples/machine_set.yaml | kubectl_meta apply -f - >/dev/null
   await 90 "a MachineSet of three in it: Ready nodes of the hosted cluster" machines_ready
   [[ $(kubectl_hosted get nodes --no-headers | wc -l) == 3 &&
     $(kubectl_hosted get hostassignments.endstate.dev --no-headers | wc -l) == 3 ]] || fail "its nodes aren't there"
