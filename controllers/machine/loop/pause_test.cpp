@@ -301,3 +301,14 @@ TEST_CASE_METHOD(WordWorld, "a machine that a budget refuses again gets a pass i
   pass("m1");
   CHECK_FALSE(last_plan.permit);
 }
+
+TEST_CASE_METHOD(WordWorld, "a pause holds the update by which a host that a restore has left in doubt gets all again", "[machine]") {
+  pause("MachineSet", true);
+  patch(resource_of<api::Machine>, "default", "m1", "status",
+        R"({"status":{"assignmentSequence":4000000000,"lastOperation":{"type":"Update","result":"Superseded"}}})");
+  wait(60s);
+  CHECK(blocked() == "MachineSet/Paused");
+  CHECK_FALSE(m("m1")->status.operation);
+  pause("MachineSet", false);
+  CHECK(settle([&] { return m("m1")->status.operation.has_value(); }, 30));
+}

@@ -22,11 +22,21 @@ bool is_held_by_set(const MachineInput& in) {
 // Then the Node stays closed until the reboot, so the machine doesn't wait for a set that has merely gone on to another revision.
 bool lacks_only_reboot(const Pass& p) { return p.assignment && p.assignment->spec.revision == p.revision && resumes_reboot(p); }
 
+// A pause lets a machine return to the revision that it has. If a restore has left that in doubt, all is installed again, and that waits.
+std::optional<api::BlockedBy> ask_set(const Pass& p, api::OperationType type) {
+  if (!p.in.set) return std::nullopt;
+  if (!is_paused(*p.in.set) || !p.outdated || p.machine.status.operation || can_restore(p))
+    return withheld_by_set(*p.in.set, p.machine, type);
+  api::Machine in_doubt = p.machine;
+  in_doubt.status.revision = {};
+  return withheld_by_set(*p.in.set, in_doubt, type);
+}
+
 }  // namespace
 
 bool is_withheld(Pass& p, api::OperationType type) {
   constexpr std::chrono::seconds channel_look{5};  // no change of a channel wakes a machine
-  auto no = p.in.set ? withheld_by_set(*p.in.set, p.machine, type) : std::nullopt;
+  auto no = ask_set(p, type);
   if (no && no->reason == reason::waiting_for_set && lacks_only_reboot(p)) no.reset();
   if (!no && p.in.undone && !lacks_only_reboot(p)) {
     no = p.in.undone;
