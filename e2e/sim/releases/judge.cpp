@@ -90,16 +90,35 @@ void ReleaseJudge::saw_cluster(const api::Cluster* before, const api::Cluster* a
   stage_.tell("    " + what + (turn.result == api::TurnResult::none ? " begins" : " is " + std::string(reconcile::name_of(turn.result))) +
               (turn.message.empty() ? "" : ": " + turn.message.str()));
   const auto& cluster = cluster_named(after->metadata.name);
-  const MonoTime began = stage_.now() - (stage_.site.world.wall() - turn.start_time);
-  const auto had_own_fault = [&] { return stage_.excuses(Excuse::own_fault, last_hindered(cluster) + fault_lingers > began); };
   if (turn.result == api::TurnResult::complete && release > 0) {
-    if (machines_with(cluster, release) < 2 && !had_own_fault()) fail("status", what + " is Complete, but not all of its machines have it");
-    if (!turn.rollback) check_evidence(cluster, release, began, what);
+    if (machines_with(cluster, release) < 2 && !had_own_fault(cluster, turn))
+      fail("status", what + " is Complete, but not all of its machines have it");
+    if (!turn.rollback) check_evidence(cluster, release, begin_of(turn), what);
   }
-  auto& truth = stage_.truth.releases[release];
-  if (turn.result != api::TurnResult::failed || truth.flaw != Flaw::none || truth.is_rejected) return;
-  truth.is_rejected = had_own_fault();
-  if (!truth.is_rejected) fail("good-release", what + " has failed: " + turn.message.str());
+  if (turn.result == api::TurnResult::failed) check_failure(cluster, turn, what + " has failed: " + turn.message.str());
+}
+
+// The channel stores a failure before the Cluster's turn does, and that second write may never come.
+void ReleaseJudge::saw_failure(const api::ReleaseRecord& record) {
+  for (const auto& cluster : truth_.clusters) {
+    const auto* stored = stage_.records.clusters.find(cluster.name);
+    if (stored == nullptr || !record.message.view().starts_with("Cluster default/" + cluster.name + ": ")) continue;
+    if (const auto& turn = stored->status.channel; turn && turn->release.id == record.release.id)
+      check_failure(cluster, *turn, record.release.id.str() + " has failed: " + record.message.str());
+  }
+}
+
+void ReleaseJudge::check_failure(const ClusterTruth& cluster, const api::ChannelTurn& turn, const std::string& what) {
+  auto& truth = stage_.truth.releases[number_in(turn.release.packages[0].version_ref.name)];
+  if (truth.flaw != Flaw::none || truth.is_rejected) return;
+  truth.is_rejected = had_own_fault(cluster, turn);
+  if (!truth.is_rejected) fail("good-release", what);
+}
+
+MonoTime ReleaseJudge::begin_of(const api::ChannelTurn& turn) const { return stage_.now() - (stage_.site.world.wall() - turn.start_time); }
+
+bool ReleaseJudge::had_own_fault(const ClusterTruth& cluster, const api::ChannelTurn& turn) const {
+  return stage_.excuses(Excuse::own_fault, last_hindered(cluster) + fault_lingers > begin_of(turn));
 }
 
 // A machine that Recreate has deleted isn't replaced before another one has taken its place.

@@ -34,6 +34,10 @@ class ReleaseJudge {
   MonoTime last_hindered(const ClusterTruth& cluster) const;  // by a fault or a cordon of one of its hosts
   void saw_assignment(const api::HostAssignment* before, const api::HostAssignment* after);
   void saw_cluster(const api::Cluster* before, const api::Cluster* after);
+  void saw_failure(const api::ReleaseRecord& record);
+  void check_failure(const ClusterTruth& cluster, const api::ChannelTurn& turn, const std::string& what);
+  MonoTime begin_of(const api::ChannelTurn& turn) const;
+  bool had_own_fault(const ClusterTruth& cluster, const api::ChannelTurn& turn) const;
   void saw_set(const api::MachineSet* before, const api::MachineSet* after);
   bool has_failed_late(const ClusterTruth& cluster) const;
   std::optional<std::string> unfinished_in(const ClusterTruth& cluster, bool has_failed) const;

@@ -11,8 +11,9 @@ void ReleaseJudge::saw_channel(const api::ReleaseChannel* before, const api::Rel
   const auto& record = after->status.history.back();
   if (record.result == api::ChannelResult::complete) decided_.completed[number_in(record.release.id)] = decided_.asked.size();
   seen_ = decided_;
-  if (before->status.phase != after->status.phase)
-    stage_.tell("    " + record.release.id.str() + " is " + std::string(reconcile::name_of(after->status.phase)));
+  if (before->status.phase == after->status.phase) return;
+  stage_.tell("    " + record.release.id.str() + " is " + std::string(reconcile::name_of(after->status.phase)));
+  if (record.result == api::ChannelResult::failed) saw_failure(record);
 }
 
 // A return to a complete release undoes all that came since. Only a higher attempt asks for one of those again.
