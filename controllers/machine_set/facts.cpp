@@ -160,6 +160,7 @@ Standing standing(const MachineFact& f, const Text& r, const Window& window) {
   }
   const auto& last = status.last_operation;
   if (!last || !(last->revision == r)) return Standing::pending;
+  if (ignored && f.ready) return Standing::pending;  // it has recovered with what it had, and its next attempt is still to come
   switch (last->result) {
     case api::OperationResult::succeeded:
     case api::OperationResult::superseded: return Standing::pending;

@@ -454,3 +454,21 @@ TEST_CASE("the time of a pause doesn't count for the progress deadline", "[machi
   scene.now += seconds(1);
   CHECK(condition(scene.pass(), "Stalled")->reason == api::reason::progress_deadline_exceeded);
 }
+
+TEST_CASE("a rollout isn't complete while a machine that has recovered waits for its next attempt", "[machine_set]") {
+  auto scene = under_way({step_of("all", {100, true})});
+  apply_edits(scene, scene.pass(), "v2");
+  auto& late = *std::ranges::find(scene.machines, revision_for("v2"), [](const api::Machine& m) { return m.status.revision; });
+  for (auto& m : scene.machines) {
+    m.metadata.labels.set(api::label::revision, revision_for("v2"));
+    m.spec = late.spec;
+    m.status.revision = revision_for(&m == &late ? "v1" : "v2");
+  }
+  late.metadata.annotations.set(api::annotation::was_unavailable, revision_for("v2"));
+  late.status.last_operation = {.revision = revision_for("v2"), .result = api::OperationResult::lost, .end_time = scene.now};
+  run_on(scene);
+  CHECK(scene.set.status.rollout->phase == RolloutPhase::progressing);
+  set_ready(late, api::ConditionStatus::false_, "NodeUnhealthy", scene.now);
+  run_on(scene);
+  CHECK(scene.set.status.rollout->phase == RolloutPhase::complete);
+}
