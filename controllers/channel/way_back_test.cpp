@@ -99,6 +99,21 @@ TEST_CASE("a cluster that joins with undone versions goes back, whatever the cha
   CHECK_FALSE(f.turn("prod-old").rollback);
 }
 
+TEST_CASE("a cluster that joins with failed versions goes back only to a release from before them", "[channel]") {
+  auto f = released();
+  f.release("1.33.2");
+  f.wait(10s);
+  f.reject_in("test-a");
+  f.finish_all();
+  const std::string good = GENERATE("1.33.1", "1.33.3");
+  if (good == "1.33.3") f.release(good);
+  f.finish_all();
+  f.join("prod-away", "1.33.2");
+  f.wait(10s);
+  CHECK(f.turn("prod-away").release.id == good);
+  CHECK(f.turn("prod-away").rollback.value_or(false) == (good == "1.33.1"));
+}
+
 TEST_CASE("the record outlives its channel as long as a Cluster names that", "[channel]") {
   auto f = released();
   f.s.channel = nullptr;
