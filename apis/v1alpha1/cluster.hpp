@@ -633,11 +633,12 @@ consteval auto describe(const ControlPlaneStatus*) {
           "certificates", "certificates lists the CAs, the certificates and the signing keys of a Hosted control plane.", list(32, "name")),
       field<&S::rotations>("rotations", "rotations lists the CAs and signing keys of a Hosted control plane that are being replaced.",
                            list(4, "name")),
-      field<&S::etcd>("etcd", "etcd describes the observed state of a Hosted control plane's etcd cluster."),
+      field<&S::etcd>("etcd", "etcd describes the observed state of a Hosted control plane's etcd cluster.", whole()),
       field<&S::repairs>("repairs", "repairs lists the components of a Hosted control plane whose unhealthy pods were replaced recently.",
                          list(3, "component")),
       field<&S::tunnel>(
-          "tunnel", "tunnel describes the tunnel that the API servers of a Hosted control plane serve. It is not set if they serve none."),
+          "tunnel", "tunnel describes the tunnel that the API servers of a Hosted control plane serve. It is not set if they serve none.",
+          whole()),
       field<&S::addons>("addons", "addons lists the settings of the add-ons that are in force: spec.addons as the guard last permitted it.",
                         list(16, "name")),
       field<&S::aborted_in_pause>("abortedInPause",
@@ -648,7 +649,8 @@ consteval auto describe(const ControlPlaneStatus*) {
                                "restore. It is set only if the spec has another number.",
                                counter),
       field<&S::settings>("settings", "settings describes the release of authentication and audit. It is not set if there are none."),
-      field<&S::encryption>("encryption", "encryption describes the encryption at rest. It is not set if the cluster never had any."));
+      field<&S::encryption>("encryption", "encryption describes the encryption at rest. It is not set if the cluster never had any.",
+                            whole()));
 }
 // Returns since when a member of etcd hasn't been ready, or WallTime{} if all are.
 inline WallTime etcd_unready_since(const ControlPlaneStatus& s) { return s.etcd ? s.etcd->unready_since : WallTime{}; }

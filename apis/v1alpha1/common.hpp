@@ -45,7 +45,8 @@ inline constexpr Rules counter{.minimum = 0};
 inline constexpr Rules reported_generation{.minimum = -1, .initial = -1};
 consteval Rules text(std::int64_t max_length) { return {.max_length = max_length}; }
 consteval Rules list(std::int64_t max_items, std::string_view key) { return {.max_items = max_items, .list_key = key}; }
-// For what every machine has, and is written often (docs/decisions/0018-what-a-write-costs.md).
+// For what every machine has, and is written often (docs/decisions/0018-what-a-write-costs.md). Also for a part of a status that can
+// become {}: server-side apply would turn it into null when it takes the last field away, and then refuse the status.
 consteval Rules whole(Rules rules = {}) {
   rules.whole = true;
   return rules;

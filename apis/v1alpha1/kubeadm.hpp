@@ -8,6 +8,8 @@ namespace endstate::v1alpha1::kubeadm {
 inline constexpr std::string_view package = "kubeadm";
 // Machine: its deletion gives the node back. Nothing is drained or removed, and the Node stays.
 inline constexpr std::string_view orphan = "endstate.dev/orphan";
+// In the place of a revision, so that such a deletion has a grant of its own.
+inline constexpr std::string_view giving_back = "give-back";
 // The reason of the maintenance that keeps its Host from being claimed afterwards.
 inline constexpr std::string_view given_back = "its node was given back, and still runs";
 // Label of a Host: only a hostSelector that has this key in its matchLabels selects it.

@@ -19,8 +19,9 @@ consteval auto describe(const Deletion*) {
   return object("Deletion sets the time limits for draining a Machine's Node and for deleting the Machine.",
                 field<&Deletion::node_drain_timeout>(
                     "nodeDrainTimeoutSeconds",
-                    "nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that the "
-                    "operation continues, and pods that could not be evicted are left on the Node. Defaults to 600.",
+                    "nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that, "
+                    "rollout.onDrainTimeout of the MachineSet says whether the operation waits, or continues and leaves the pods that "
+                    "could not be evicted on the Node. Defaults to 600.",
                     duration(1, 604'800)),
                 field<&Deletion::node_deletion_timeout>(
                     "nodeDeletionTimeoutSeconds",
@@ -166,12 +167,13 @@ consteval auto describe(const Operation*) {
       field<&S::id>("id", "id is the ID of the grant by which the change budgets have permitted the operation.",
                     {.required = true, .min_length = 1, .max_length = 64}),
       field<&S::type>("type",
-                      "type is the kind of the operation. Repair with the owner cluster-info updates how the host reaches its cluster.",
+                      "type is the kind of the operation. Repair with the owner cluster-info updates how the host reaches its cluster, "
+                      "and with the owner maintenance it drains the Node.",
                       {.required = true}),
       field<&S::owner>(
           "owner",
-          "owner says what requested the operation: machineset, machine, user, repair or cluster-info. A deletion always has the owner "
-          "user.",
+          "owner says what requested the operation: machineset, machine, user, repair, maintenance or cluster-info. A deletion always has "
+          "the owner user.",
           text(63)),
       field<&S::revision>("revision",
                           "revision is the revision that the operation brings the Machine to, or the ID of the order that a Repair gave. "
@@ -485,7 +487,8 @@ consteval auto describe(const MachineStatus*) {
       field<&S::conditions>(
           "conditions",
           "conditions lists the conditions of the Machine: Ready, Reconciling, Stalled, HostClaimed, AgentAlive, PackagesReady, NodeReady, "
-          "SchedulingOpen and one for each readiness gate. Others, such as Drained, Deleting and Paused, are set only while they apply.",
+          "SchedulingOpen and one for each readiness gate. Others, such as Drained, Maintenance, Deleting and Paused, are set only while "
+          "they apply.",
           whole(condition_list)),
       field<&S::assignment_sequence>("assignmentSequence",
                                      "assignmentSequence is the highest spec.sequence that the Machine's HostAssignment has had. An "
@@ -568,14 +571,19 @@ consteval auto describe(const ConsumerRef*) {
 
 struct Maintenance {
   Text reason, owner;
+  std::optional<bool> drain{};
   friend bool operator==(const Maintenance&, const Maintenance&) = default;
 };
 consteval auto describe(const Maintenance*) {
-  return object("Maintenance says that people are working on a Host. No Machine can claim the Host while it is set.",
-                field<&Maintenance::reason>("reason", "reason is a human-readable explanation of why the Host is in maintenance.",
-                                            {.required = true, .min_length = 1, .max_length = 256}),
-                field<&Maintenance::owner>("owner", "owner names the person or team that does the maintenance. It is for information only.",
-                                           text(128)));
+  return object(
+      "Maintenance says that people are working on a Host. It is not claimed, updated, rebooted or repaired meanwhile.",
+      field<&Maintenance::drain>("drain",
+                                 "drain says whether the Host's Node is drained, within the change budgets, and kept closed. That "
+                                 "drain never overrides a PodDisruptionBudget. Defaults to false."),
+      field<&Maintenance::reason>("reason", "reason is a human-readable explanation of why the Host is in maintenance.",
+                                  {.required = true, .min_length = 1, .max_length = 256}),
+      field<&Maintenance::owner>("owner", "owner names the person or team that does the maintenance. It is for information only.",
+                                 text(128)));
 }
 
 struct Bmc {
@@ -645,7 +653,7 @@ consteval auto describe(const HostSpec*) {
                  "consumerRef refers to the Machine that uses the Host. It is not set if the Host is free. It is written by endstate."),
              field<&S::maintenance>("maintenance",
                                     "maintenance marks the Host as in maintenance, so that no Machine claims it. A Machine that already "
-                                    "uses the Host goes on, but is not repaired. It is not set if there is no maintenance."),
+                                    "uses the Host is not updated, rebooted or repaired. It is not set if there is no maintenance."),
              field<&S::bmc>("bmc",
                             "bmc describes how the power of the Host is switched. If it is not set, repairs that need this ask a person "
                             "to do it."),

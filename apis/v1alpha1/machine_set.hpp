@@ -278,6 +278,11 @@ consteval auto describe(const RolloutAfter*) {
       field<&RolloutAfter::name>("name", "name is the name of the other MachineSet, in the same namespace.", required_name));
 }
 
+enum class OnDrainTimeout : std::uint8_t { continue_, hold };
+consteval auto describe(const OnDrainTimeout*) {
+  return names("OnDrainTimeout says what happens when pods are left on a Node at the time limit of its drain.", "Continue", "Hold");
+}
+
 struct Rollout {
   std::optional<RolloutType> type;
   std::optional<IntOrPercent> max_unavailable, max_surge;
@@ -288,6 +293,7 @@ struct Rollout {
   std::vector<RolloutStep> steps;
   std::optional<std::chrono::seconds> machine_timeout;
   OnFailure on_failure;
+  std::optional<OnDrainTimeout> on_drain_timeout{};
   friend bool operator==(const Rollout&, const Rollout&) = default;
 };
 consteval auto describe(const Rollout*) {
@@ -343,6 +349,11 @@ consteval auto describe(const Rollout*) {
                                         "machineTimeoutSeconds limits how many seconds the creation or update of one Machine may take. The "
                                         "time limit of a drain is added to it. After that the operation has failed. Defaults to 1800.",
                                         duration(30, 604'800)),
+             field<&S::on_drain_timeout>(
+                 "onDrainTimeout",
+                 "onDrainTimeout says what an update, a rollback or a deletion does if pods are left after nodeDrainTimeoutSeconds. Hold: "
+                 "it waits for them, no further Machine is updated, and the set is Stalled. Continue: it goes on under these pods, even "
+                 "if a PodDisruptionBudget protects them. Defaults to Continue, with a warning."),
              field<&S::on_failure>(
                  "onFailure",
                  "onFailure says what happens when a revision is rejected. By default all Machines go back to the old revision."))
@@ -358,6 +369,9 @@ consteval auto describe(const Rollout*) {
 inline RolloutType type(const Rollout& r) { return r.type.value_or(RolloutType::in_place); }
 inline IntOrPercent max_unavailable(const Rollout& r) { return r.max_unavailable.value_or(IntOrPercent{10, true}); }
 inline IntOrPercent max_surge(const Rollout& r) { return r.max_surge.value_or(IntOrPercent{}); }
+inline bool holds_drains(const Rollout& r) { return r.on_drain_timeout.value_or(OnDrainTimeout::continue_) != OnDrainTimeout::continue_; }
+inline constexpr std::string_view unset_drain_timeout =
+    "spec.rollout.onDrainTimeout isn't set, so a drain that times out overrides PodDisruptionBudgets: set it to Hold or Continue";
 inline Pick pick(const Rollout& r) { return r.pick.value_or(Pick::spread); }
 inline std::chrono::seconds min_ready(const Rollout& r) { return r.min_ready.value_or(std::chrono::seconds(0)); }
 inline std::chrono::seconds progress_deadline(const Rollout& r) { return r.progress_deadline.value_or(std::chrono::seconds(3600)); }

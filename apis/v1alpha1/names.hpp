@@ -138,6 +138,8 @@ inline constexpr std::string_view packages_ready = "PackagesReady";
 inline constexpr std::string_view node_ready = "NodeReady";
 inline constexpr std::string_view scheduling_open = "SchedulingOpen";
 inline constexpr std::string_view drained = "Drained";
+// It exists while the Host is in maintenance, and is True when no operation is left and the Node is drained, if that is asked for.
+inline constexpr std::string_view maintenance = "Maintenance";
 inline constexpr std::string_view cordoned = "Cordoned";  // by somebody else than endstate
 inline constexpr std::string_view wiped = "Wiped";        // of a released host; also on Host: False keeps it from being claimed
 inline constexpr std::string_view external_conditions = "ExternalConditionsReadable";  // of its condition ConfigMaps

@@ -5,6 +5,7 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
+#include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/machine_state.hpp"
 
@@ -19,9 +20,9 @@ const api::Condition* stall_of(const std::vector<api::Condition>& conditions) {
 }
 
 bool is_planned(const Text& why) {
-  constexpr std::string_view planned[] = {reason::schedule_closed,       reason::window_full, reason::step_pause,
-                                          reason::waiting_for_promotion, reason::analyzing,   reason::analysis_inconclusive,
-                                          reason::partition_reached};
+  constexpr std::string_view planned[] = {reason::schedule_closed,       reason::window_full,    reason::step_pause,
+                                          reason::waiting_for_promotion, reason::analyzing,      reason::analysis_inconclusive,
+                                          reason::partition_reached,     reason::in_maintenance, reason::drain_held};
   return std::ranges::count(planned, why.view()) > 0;
 }
 

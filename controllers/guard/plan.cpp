@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "apis/v1alpha1/change_budget.hpp"
+#include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "controllers/guard/account.hpp"
@@ -167,8 +168,12 @@ class BudgetJudge {
               "limit " + limit.name.str() + ": " + std::to_string(now) + " are under way, " + std::to_string(allowed) + " may be", soon);
   }
 
+  // That disturbs nothing, so it takes no place in a window of deletions.
+  bool gives_node_back() const {
+    return request_.operation == api::operation::machine_delete && request_.revision == api::kubeadm::giving_back;
+  }
   bool is_within_windows(const api::BudgetLimit& limit, const api::LedgerGrant& grant) const {
-    if (limit.windows.empty()) return true;
+    if (limit.windows.empty() || gives_node_back()) return true;
     if (grant.limits.size() < max_limits && std::find(grant.limits.begin(), grant.limits.end(), path_of(limit)) == grant.limits.end())
       return false;
     return way_back_ || snapshot_.break_glass || std::all_of(limit.windows.begin(), limit.windows.end(), [&](const auto& w) {
@@ -177,7 +182,7 @@ class BudgetJudge {
   }
 
   std::optional<Refused> limit(const api::BudgetLimit& limit) {
-    if (auto refused = concurrency(limit)) return refused;
+    if (auto refused = concurrency(limit); refused || gives_node_back()) return refused;
     for (const auto& w : limit.windows) {
       const auto window = window_of(limit, w);
       if (!account_.room().has(window.place(), *budget_)) {

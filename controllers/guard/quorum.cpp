@@ -56,6 +56,9 @@ std::string quorum_problem(const Account& account, const Voter& subject, std::st
   if (is_broken) return {};
   for (const auto* v : others)
     if (!is_healthy_voter(*v->machine)) return named(v) + " isn't known to be healthy: repair or delete it first";
+  for (const auto* v : others)
+    if (reconcile::is_true(v->machine->status.conditions, v1alpha1::condition::maintenance))
+      return named(v) + " is in maintenance, and may be switched off at any time";
   if (others.size() == 1 && subject.in_service && operation != op::machine_delete)
     return "the control plane has two members, and etcd needs both: add a third first";
   return {};

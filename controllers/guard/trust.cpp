@@ -36,7 +36,7 @@ bool was_granted(const Begun& begun, const Text& machine_uid) {
       .operation = operation_name(begun.type), .subject_uid = machine_uid, .revision = begun.revision, .attempt = begun.attempt};
   if (begun.id == request.id()) return true;
   // A repair that brought the host a new ClusterInfo was granted as a rotation. Its owner isn't known any more when it has ended.
-  request.operation = api::operation::certificate_rotation;
+  request.operation = begun.revision == maintenance_owner ? api::operation::machine_update : api::operation::certificate_rotation;
   return begun.type == api::OperationType::repair && begun.id == request.id();
 }
 

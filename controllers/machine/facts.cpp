@@ -132,12 +132,38 @@ void add_minor_changes(Pass& p) {
   }
 }
 
-// A kubeadm node whose adoption didn't end was never endstate's to wipe.
+// Whatever its Cluster says.
+bool runs_control_plane(const Pass& p) {
+  return (p.assignment && find_condition(p.assignment->status.conditions, api::kubeadm::member_healthy)) ||
+         (p.in.node && p.in.node->metadata.labels.has("node-role.kubernetes.io/control-plane"));
+}
+
+bool is_assigned_slot(const Pass& p, std::string_view slot) {
+  return p.assignment && std::ranges::any_of(p.assignment->spec.packages, [&](const auto& has) { return has.name == slot; });
+}
+
+// Returns a slot that the spec has lost, and whose removal would reset kubeadm's node or stop its control plane; or "".
+std::string_view lost_ground_slot(const Pass& p) {
+  if (p.machine.metadata.deleting() || !is_assigned_slot(p, api::kubeadm::package)) return {};
+  const auto is_lost = [&](std::string_view slot) {
+    return is_assigned_slot(p, slot) && std::ranges::none_of(p.in.packages, [&](const Package& w) { return w.slot == slot; });
+  };
+  for (const std::string_view slot : {"kubelet", "kubeadm", "kubeadm-settings"})
+    if (is_lost(slot)) return slot;
+  for (const std::string_view slot : {"containerd", "crio", "runc", "cni-plugins", "endstate-image", "member-tools", "shared-address"})
+    if (is_lost(slot) && runs_control_plane(p)) return slot;
+  return {};
+}
+
+// A kubeadm node whose adoption didn't end was never endstate's to wipe. Nor is a control plane that its Cluster doesn't name, because no
+// quorum rule protects that.
 bool gives_node_back(const Pass& p) {
   if (p.assignment && has_ended(p.assignment->spec.state)) return p.assignment->spec.state == api::AssignmentState::orphaned;
   const auto* cluster = p.in.cluster.get();
+  if (has_kubeadm(p) && runs_control_plane(p) && !is_member(p.machine, cluster)) return true;
+  const bool is_unfinished = !p.in_service || (p.in.set && p.in.set->metadata.annotations.has(unfinished_adoption));
   return is_given_back(p.machine, cluster ? member_set_of(cluster->spec.control_plane) : Text(), cluster && cluster->metadata.deleting()) ||
-         (!p.in_service && is_adopted(p) && has_kubeadm(p.machine));
+         (is_unfinished && is_adopted(p) && has_kubeadm(p));
 }
 
 void leave_unresolved(Pass& p, std::string_view why, std::string message) {
@@ -216,8 +242,9 @@ Result<reconcile::Labels> package_values(const MachineInput& in) {
   return values;
 }
 
-bool has_kubeadm(const api::Machine& m) {
-  return std::ranges::any_of(m.spec.packages, [](const api::PackageSlot& slot) { return slot.name == api::kubeadm::package; });
+bool has_kubeadm(const Pass& p) {
+  return is_assigned_slot(p, api::kubeadm::package) ||
+         std::ranges::any_of(p.machine.spec.packages, [](const api::PackageSlot& slot) { return slot.name == api::kubeadm::package; });
 }
 
 bool is_adopted(const Pass& p) { return p.in.node && adopted_node(p.machine, p.in.host.get()) == p.in.node->metadata.uid.view(); }
@@ -255,6 +282,10 @@ void assess(Pass& p) {
   if (would_lose_all_packages(p))
     leave_unresolved(p, reason::invalid_spec,
                      "spec.packages is empty, but the host has packages and keeps them: list them again, or delete the Machine to wipe it");
+  if (const auto slot = p.differs ? lost_ground_slot(p) : ""; !slot.empty())
+    leave_unresolved(
+        p, reason::invalid_spec,
+        "spec.packages lacks " + std::string(slot) + ", which kubeadm's node can't do without, so the host keeps it: list it again");
   if (p.differs) add_minor_changes(p);
   if (p.differs && change_needs_reboot(p)) p.disruption = api::Disruption::reboot;
   if (p.differs || !p.assignment) assess_values(p);

@@ -145,8 +145,8 @@ void judge_gates(Pass& p);            // plan_gates.cpp: judges the gates, and s
 void judge_signs(Pass& p);            // repair/signs.cpp: what is wrong with a machine in service, for its repair
 bool same_signs(const std::vector<api::MachineSign>& a, const std::vector<api::MachineSign>& b);
 
-bool has_kubeadm(const api::Machine& m);  // facts.cpp: kubeadm has made its node
-bool is_adopted(const Pass& p);           // its Node was there before it
+bool has_kubeadm(const Pass& p);  // facts.cpp: kubeadm has made its node
+bool is_adopted(const Pass& p);   // its Node was there before it
 
 // facts.cpp: returns HostAssignment.spec.values for the desired packages. Fails if the Cluster doesn't say a value that they use.
 Result<reconcile::Labels> package_values(const MachineInput& in);
@@ -206,9 +206,10 @@ void plan_delete(Pass& p);
 void report_deleting(Pass& p, std::string_view waits_for = {});  // sets the phase and the condition of a machine that is being deleted
 
 // plan_drain.cpp, plan_volumes.cpp
-bool carries_operator_alone(const Pass& p);     // it is the only member of the meta cluster, so an evicted operator might not come back
-bool is_drain_skipped(const Pass& p);           // an annotation asks for that
-bool drain(Pass& p, const api::Operation& op);  // returns whether the drain is over
+bool carries_operator_alone(const Pass& p);  // it is the only member of the meta cluster, so an evicted operator might not come back
+bool is_drain_skipped(const Pass& p);        // an annotation asks for that
+bool holds_drain(const Pass& p, const api::Operation& op);  // that operation never goes on under pods
+bool drain(Pass& p, const api::Operation& op);              // returns whether the drain is over
 // Returns the beginning of Action::mark for evictions of pods that came back to the node during that operation.
 std::string comeback_mark(std::string_view operation, std::string_view controller);
 bool volumes_detached(Pass& p);  // after the drain: returns whether there are no more volumes to wait for
@@ -266,8 +267,16 @@ void put_cordon(Pass& p, reconcile::JsonPatch& patch);
 void put_uncordon(const Node& node, reconcile::JsonPatch& patch);  // adds the removal of our cordon and its mark, if there are any
 void show_cordon(Pass& p);                                         // sets status.owned.cordon and the condition Cordoned
 
+// outside/maintenance.cpp
+std::string maintenance_of(const MachineInput& in);  // returns a message; "" if there is none, or the machine is being deleted
+bool wants_maintenance_drain(const Pass& p);
+bool continue_maintenance(Pass& p);  // returns whether its drain is in progress
+bool begin_maintenance(Pass& p);     // returns whether its drain begins, or waits for a permit
+void show_maintenance(Pass& p);      // sets the condition Maintenance
+inline bool stays_isolated(const Pass& p) { return is_isolated_for_repair(p) || wants_maintenance_drain(p); }
+
 // outside/pause.cpp
-bool is_withheld(Pass& p, api::OperationType type);  // the machine's set doesn't want that operation now; blockedBy says why
+bool is_withheld(Pass& p, api::OperationType type);  // its set or its Host doesn't allow that operation now; blockedBy says why
 std::string who_pauses(const MachineInput& in);      // returns a message; "" if the machine isn't paused
 void show_paused_work(Pass& p);                      // keeps the conditions, but doesn't show work as done that waits for the pause
 // The clocks of an operation stand still during a pause. After one, this returns an input in which its times are moved by that much.

@@ -19,7 +19,8 @@ namespace {
 bool has_news(const Pass& p) {
   const auto& stored = p.machine.status;
   const auto has_turned = [&](std::string_view type) { return is_true(stored.conditions, type) != is_true(p.status.conditions, type); };
-  return stored.observed_generation != p.machine.metadata.generation || !same_signs(stored.signs, p.status.signs) ||
+  const bool enters_maintenance = !maintenance_of(p.in).empty() && !verdict_of(p.machine).in_maintenance;
+  return enters_maintenance || stored.observed_generation != p.machine.metadata.generation || !same_signs(stored.signs, p.status.signs) ||
          has_turned(api::condition::scheduling_open) || std::ranges::any_of(p.gates, [&](const Gate& g) { return has_turned(g.type); });
 }
 
@@ -51,6 +52,8 @@ reconcile::Plan plan_paused(const MachineInput& in, std::string_view message) {
   Pass p(in);
   assess(p);
   show_paused_work(p);
+  std::erase_if(p.status.conditions, [](const Condition& c) { return c.type == api::condition::maintenance; });
+  show_maintenance(p);
   return report_only(p, api::condition::paused, ConditionStatus::true_, reason::paused, message, {});
 }
 
@@ -131,7 +134,7 @@ bool waits_for_update(const Pass& p) {
 }
 
 void work(Pass& p) {
-  if (continue_info(p) || continue_repair(p) || leave_out_of_service(p)) return;
+  if (continue_info(p) || continue_repair(p) || continue_maintenance(p) || leave_out_of_service(p) || begin_maintenance(p)) return;
   const bool updates = plan_update(p);
   if (updates && !waits_for_update(p)) return;
   if (updates) p.refused_wait = false;          // the guard has refused the update, and not this change

@@ -30,7 +30,7 @@ using reconcile::Action, reconcile::kind_of, reconcile::Verb;
 
 namespace {
 
-constexpr std::string_view giving_back = "give-back";  // in the place of a revision, so that such a deletion has a grant of its own
+using api::kubeadm::giving_back;
 
 reconcile::PermitRequest deletion_request(const Pass& p) {
   const auto* op = p.operation(api::OperationType::delete_);
@@ -218,7 +218,7 @@ void end_earlier_work(Pass& p) {
 
 // The kubelet of endstate's own layout can't do without the agent's files.
 bool cannot_give_back(Pass& p) {
-  if (!p.orphans || has_kubeadm(p.machine)) return false;
+  if (!p.orphans || has_kubeadm(p)) return false;
   const std::string message =
       "only a node with the package kubeadm can be given back: take the annotation endstate.dev/orphan off to wipe it";
   p.block("Annotation", api::kubeadm::orphan, reason::not_kubeadm_node, message);

@@ -2,14 +2,15 @@
 // PodDisruptionBudgets. Pods are never deleted.
 //
 // As with kubectl drain and Cluster API, pods of DaemonSets, mirror pods and completed pods stay. A pod that tolerates our taint may come
-// back at once. When the pods of one controller have come back twice, they may stay, too. After the deadline, all pods that are left are
-// left behind. The status and the events name such pods.
+// back at once. When the pods of one controller have come back twice, they may stay, too. After the deadline, the drain is held and
+// calls a person, or leaves the pods behind (rollout.onDrainTimeout). The status and the events name such pods.
 #include <algorithm>
 
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/refusals.hpp"
 #include "controllers/model/members.hpp"
+#include "controllers/model/verdict.hpp"
 
 namespace endstate::machine {
 
@@ -139,7 +140,14 @@ bool is_shown(const Pass& p, std::string_view why) {
   return shown && shown->reason == why;
 }
 
-bool give_up(Pass& p, const std::string& message) {
+// Returns whether the operation goes on.
+bool give_up(Pass& p, const Drain& d, const std::string& message) {
+  if (holds_drain(p, d.op)) {
+    p.condition(api::condition::drained, ConditionStatus::false_, reason::drain_held, message);
+    if (!is_shown(p, reason::drain_held)) p.warn(reason::drain_held, "Drain", "waiting beyond the drain's time limit: " + message);
+    p.again(ask_again);
+    return false;
+  }
   p.condition(api::condition::drained, ConditionStatus::false_, reason::drain_timed_out, "the drain's deadline has passed; " + message);
   if (!is_shown(p, reason::drain_timed_out)) p.warn(reason::drain_timed_out, "Drain", "going on without draining: " + message);
   return true;
@@ -161,7 +169,11 @@ bool report_drained(Pass& p, const Left& left) {
 bool not_listed(Pass& p, const Drain& d, const Listed<DrainPod>& pods) {
   std::string message = "listing the pods of the node";
   if (pods) message = "the pods of the node can't be listed: " + message_of(pods->error());
-  if (d.late() && pods) return give_up(p, message);
+  if (d.late() && pods) return give_up(p, d, message);
+  if (const auto* held = held_drain(p.machine.status); held && d.late() && holds_drain(p, d.op)) {
+    p.status.blocked_by = p.machine.status.blocked_by;
+    return give_up(p, d, held->message.str());
+  }
   if (pods) p.block("Node", p.in.node->metadata.name, reason::draining, message);
   p.condition(api::condition::drained, ConditionStatus::false_, reason::draining, message);
   p.again(ask_again);
@@ -226,8 +238,10 @@ bool wait_for_pods(Pass& p, const Drain& d) {
   std::string message = name_left(left);
   p.condition(api::condition::drained, ConditionStatus::false_, reason::draining, message);
   const bool waits = report_refused(p, left, message);
-  if (d.late()) return give_up(p, message);
-  p.again(std::min<std::chrono::nanoseconds>(ask_again, d.time_left));
+  if (!d.late())
+    p.again(std::min<std::chrono::nanoseconds>(ask_again, d.time_left));
+  else if (give_up(p, d, message))
+    return true;
   if (!waits) evict_some(p, left.waiting, d);
   return false;
 }
@@ -237,7 +251,8 @@ bool wait_for_pods(Pass& p, const Drain& d) {
 bool close_first(Pass& p, const Drain& d) {
   node_waits(p);
   const auto* refusal = node_refusal(p);
-  if (refusal && d.op.type == api::OperationType::delete_ && d.late()) return give_up(p, refusal->message.str());
+  if (refusal && (d.op.type == api::OperationType::delete_ || d.op.owner == maintenance_owner) && d.late())
+    return give_up(p, d, refusal->message.str());
   p.condition(api::condition::drained, ConditionStatus::false_, refusal ? refusal->reason.view() : reason::draining,
               refusal ? refusal->message.view() : "closing the node first");
   return false;
@@ -251,6 +266,12 @@ std::string comeback_mark(std::string_view operation, std::string_view controlle
 
 bool carries_operator_alone(const Pass& p) {
   return is_member(p.machine, p.in.cluster.get()) && p.in.connection.empty() && p.in.set && api::replicas(*p.in.set) == 1;
+}
+
+// A repair's step Evict fails at its time limit, and its workflow says what follows. The loss of the set ends no hold.
+bool holds_drain(const Pass& p, const api::Operation& op) {
+  if (op.owner == maintenance_owner) return true;
+  return !op.step && (p.in.set ? holds_drains(p.in.set->spec.rollout) : held_drain(p.machine.status) != nullptr);
 }
 
 bool is_drain_skipped(const Pass& p) {

@@ -38,7 +38,7 @@ const Taint* find_taint(const Node& node, std::string_view key, std::string_view
 bool is_ours(const Taint& t) { return t.key == api::taint::not_ready || (t.key == api::taint::isolated && t.value == isolated_value); }
 
 // Returns whether the taint is removed when the Node is opened.
-bool is_opened_by(const Pass& p, const Taint& t) { return is_ours(t) && !(t.key == api::taint::isolated && is_isolated_for_repair(p)); }
+bool is_opened_by(const Pass& p, const Taint& t) { return is_ours(t) && !(t.key == api::taint::isolated && stays_isolated(p)); }
 bool is_opening(const Pass& p) {
   const auto& taints = p.in.node->spec.taints;
   return std::any_of(taints.begin(), taints.end(), [&](const Taint& t) { return is_opened_by(p, t); });
@@ -72,7 +72,7 @@ void put_taints(const Pass& p, Which which, JsonPatch& patch) {
     take_off(patch, i, t);
     --left;
   }
-  if (which.opening && !(isolated_by_us(node) && is_isolated_for_repair(p))) put_uncordon(node, patch);
+  if (which.opening && !(isolated_by_us(node) && stays_isolated(p))) put_uncordon(node, patch);
   if (!which.spec) return;
   for (const auto& want : p.machine.spec.taints) {
     const auto effect = name_of(want.effect);
@@ -145,7 +145,7 @@ void put_provider_id(const Pass& p, JsonPatch& patch) {
   const Node& node = *p.in.node;
   if (!node.spec.provider_id.empty() || !p.machine.spec.provider_id.empty()) return;
   if (has_taint(node, "node.cloudprovider.kubernetes.io/uninitialized")) return;
-  if (is_adopted(p) && has_kubeadm(p.machine)) return;  // it may be given back
+  if (is_adopted(p) && has_kubeadm(p)) return;  // it may be given back
   const auto& meta = p.machine.metadata;
   patch.add("/spec/providerID",
             "endstate://" + meta.name_space.str() + "/" + node.metadata.name.str() + "/" + api::identity_of(meta).str());
@@ -246,7 +246,7 @@ void put_missing(Pass& p, const Missing& m, bool whole) {
 bool reconcile_node(Pass& p, bool whole) {
   if (p.node_is != NodeIs::ours) return false;
   p.node_kept = true;
-  const bool as_wanted = is_open(p) || (isolated_by_us(*p.in.node) && is_isolated_for_repair(p));
+  const bool as_wanted = is_open(p) || (isolated_by_us(*p.in.node) && stays_isolated(p));
   const bool recorded = record_owned(p);
   const auto contested = contested_taints(p);
   if (!contested.empty()) report_contested(p, *contested.front());

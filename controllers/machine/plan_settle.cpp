@@ -160,7 +160,7 @@ void plan_settle(Pass& p) {
 // An update may wait for days. The Node mustn't stay closed for so long after a repair, a drain that was called off, a gate that has
 // recovered, or because it has registered again. As always, it is opened only if every gate is True, and the machine hasn't failed.
 void open_while_waiting(Pass& p) {
-  if (!p.in_service || p.node_is != NodeIs::ours || is_isolated_for_repair(p)) return;
+  if (!p.in_service || p.node_is != NodeIs::ours || stays_isolated(p)) return;
   if (p.gates_status != ConditionStatus::true_ || has_failed(p)) return;
   const Node& node = *p.in.node;
   const std::string why = "open the node for pods while the next update waits";

@@ -6,6 +6,7 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/machine/pass.hpp"
+#include "controllers/model/verdict.hpp"
 #include "reconcile/json/encode.hpp"
 
 namespace endstate::machine {
@@ -15,6 +16,7 @@ constexpr std::size_t max_addresses = 32;  // the bound of the field; a kubelet 
 
 // "Update to revision 6d5f8c", or "Reboot for its repair".
 std::string title_of(const api::Operation& op) {
+  if (op.owner == maintenance_owner) return "Drain for maintenance";
   if (op.step) return std::string(reconcile::name_of(*op.step)) + " for its repair";
   return std::string(reconcile::name_of(op.type)) + (op.revision.empty() ? "" : " to revision " + op.revision.str());
 }
@@ -24,6 +26,7 @@ std::string why_closed(const Pass& p) {
   const auto& op = p.status.operation;
   if (op && op->type != api::OperationType::create) return title_of(*op) + " is under way";
   if (p.in.repair && is_isolated_for_repair(p)) return "Repair " + p.in.repair->metadata.name.str() + " keeps new pods away";
+  if (wants_maintenance_drain(p) && !p.machine.metadata.deleting()) return maintenance_of(p.in);
   if (p.status.blocked_by) return p.status.blocked_by->message.str();
   if (p.gates_status != ConditionStatus::true_ && !p.gates.empty()) return p.worst().type.str() + ": " + p.worst().message.str();
   for (const auto& f : p.in.failures)
@@ -150,7 +153,7 @@ void show_boot(Pass& p) {
   const auto& boot = p.assignment->status.agent->boot_id;
   if (boot.empty() || before.boot_id == boot) return;
   const bool settled = !before.operation && !before.boot_id.empty() && p.status.revision == before.revision;
-  if (settled && !reboot_requested(*p.assignment)) ++p.status.restarts;
+  if (settled && !reboot_requested(*p.assignment) && maintenance_of(p.in).empty()) ++p.status.restarts;
   if (before.boot_id.empty() && p.status == before) return;
   p.status.boot_id = boot;
 }
@@ -181,7 +184,7 @@ ConditionVerdict readiness(const Pass& p) {
     if (p.in_service && is_open(p)) return {ConditionStatus::true_, reason::ready, {}};
     if (p.status.node_ref && is_open(p)) return {ConditionStatus::true_, reason::ready, {}};
     if (p.node_is == NodeIs::ours && isolated_by_other(*p.in.node)) return {no, reason::scheduling_closed, why_closed(p)};
-    if (is_isolated_for_repair(p)) return {no, reason::scheduling_closed, why_closed(p)};
+    if (stays_isolated(p)) return {no, reason::scheduling_closed, why_closed(p)};
     return {no, p.status.blocked_by ? p.status.blocked_by->reason.view() : reason::progressing, why_closed(p)};
   }
   // A machine that has never been in service is not Unknown but False, because it isn't ready yet.
@@ -194,8 +197,11 @@ void summarize(Pass& p) {
   p.condition(api::condition::ready, ready.status, ready.why, ready.message);
   const bool failed = p.status.phase == api::MachinePhase::failed;
   const bool no_package = !p.resolved && p.differs;
-  const bool stalled = failed || no_package || (!p.resolved && !p.assignment);
-  if (stalled) {
+  const auto* held = held_drain(p.status);
+  const bool stalled = held || failed || no_package || (!p.resolved && !p.assignment);
+  if (held) {
+    p.condition(api::condition::stalled, ConditionStatus::true_, reason::drain_held, held->message.str());
+  } else if (stalled) {
     const bool package = !p.resolved && (no_package || !p.assignment);
     const auto& last = p.status.last_operation;
     const std::string_view why = package                                                           ? p.unresolved_reason
@@ -255,6 +261,11 @@ std::chrono::milliseconds settle(const api::MachineStatus& before, const api::Ma
       differs(api::condition::paused) || differs(api::condition::scheduling_open) || differs(api::condition::deleting) ||
       differs(api::condition::cordoned))
     return {};
+  const auto maintenance = [](const api::MachineStatus& s) {
+    const auto* c = find_condition(s.conditions, api::condition::maintenance);
+    return c ? c->reason : Text();
+  };
+  if (!(maintenance(before) == maintenance(after))) return {};
   if (!same_signs(before.signs, after.signs)) return {};  // repairs wait for them, and their times begin when they are stored
   // An open node is closed when a gate has been False for some time, so the transition must be written at once. Under a lock no node is
   // closed, and the status says already that the machine isn't Ready.
@@ -288,6 +299,7 @@ void finish_status(Pass& p) {
                 p.in.host->metadata.deleting() ? "the Host is being deleted: it goes when this machine has gone" : "");
   show_node(p);
   show_cordon(p);
+  if (!find_condition(p.status.conditions, api::condition::maintenance)) show_maintenance(p);
   show_packages(p);
   show_revision(p);
   summarize(p);

@@ -110,6 +110,8 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
     f.paused = f.paused || m->spec.paused.value_or(false);
     const auto& verdict = f.verdict = verdict_of(*m, !s.installed.empty() && s.installed.contains(m->metadata.uid));
     f.delete_first = f.delete_first || verdict.wants_replacement;
+    f.paused = f.paused || verdict.in_maintenance;
+    if (!out.held && status.operation && !verdict.in_maintenance && held_drain(status)) out.held = m.get();
     const auto* ready = verdict.ready;
     f.has_host = status.host_ref.has_value();
     f.reachable = f.has_host && !verdict.causes.has(MachineCause::agent_silent);
@@ -134,7 +136,7 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
     out.available += f.available;
     out.steady += f.steady;
     out.cordoned += f.steady && f.cordoned;
-    out.unknown += unknown && f.has_node;
+    out.unknown += unknown && f.has_node && !verdict.in_maintenance;
     out.waiting += status.phase == api::MachinePhase::pending && (!status.blocked_by || status.blocked_by->kind != "Host");
     out.live.push_back(std::move(f));
   });
@@ -147,6 +149,9 @@ Standing standing(const MachineFact& f, const Text& r, const Window& window) {
   if (f.verdict.causes.has(MachineCause::no_status)) return Standing::pending;
   if (!f.has_host || (!f.has_node && !window.creations)) return window.creations ? Standing::pending : Standing::ignored;
   const bool ignored = f.machine->metadata.annotations.get(api::annotation::was_unavailable) == r.view();
+  if (const auto& last = status.last_operation;
+      f.verdict.in_maintenance && !(last && last->revision == r && last->result == api::OperationResult::failed))
+    return status.revision == r ? Standing::ignored : Standing::pending;
   if (!f.reachable) {
     const bool long_ago = f.verdict.ready != nullptr && f.verdict.since() < window.lost_since;
     return ignored ? Standing::ignored : long_ago ? Standing::unhealthy : Standing::lost;

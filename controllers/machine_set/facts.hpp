@@ -45,6 +45,7 @@ struct Facts {
   std::int64_t unknown = 0;                            // live ones that were in service, and whose Ready is Unknown for any reason
   std::int64_t waiting = 0;                            // live ones that wait for their turn to be created
   std::optional<std::chrono::seconds> next_available;  // when the next one will have been Ready for minReadySeconds, or becomes ill
+  const api::Machine* held = nullptr;                  // the first whose drain waits beyond its time limit
   std::int64_t total() const { return static_cast<std::int64_t>(live.size() + deleting.size()); }
   std::int64_t live_count() const { return static_cast<std::int64_t>(live.size()); }
 };

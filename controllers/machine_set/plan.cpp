@@ -255,6 +255,12 @@ MachineSetPlan tear_down(const MachineSetSnapshot& s, const Revisions& revisions
           Problem{api::reason::machines_protected,
                   std::to_string(kept_machines) + " machines carry the annotation endstate.dev/delete-protection: take it off",
                   "MachineSet", meta.name};
+    // The Machines that still wait can be kept (docs/protection.md). Members are deleted together, so that the quorum rule holds them all.
+    if (!s.cluster.deleting && !(s.cluster.member_set == meta.name)) {
+      const auto held = hold_deletions(s, facts, rollout, plan.actions);
+      findings.updates.held = held.why;
+      plan_again(plan, held.again);
+    }
   }
   add_settings(s, revisions, facts, findings.paused ? InPlaceScope::timeouts : InPlaceScope::all, findings, plan);
   const bool is_new = report_refusal(s, {}, findings, plan, event_action(rollout.status));

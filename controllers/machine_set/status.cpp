@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/machine_set/channel/channel.hpp"
@@ -15,6 +16,24 @@ namespace {
 
 using api::ConditionStatus, api::RolloutPhase;
 using std::chrono::seconds;
+
+std::optional<Problem> held_by_drain(const Facts& facts) {
+  if (!facts.held) return std::nullopt;
+  const auto& m = *facts.held;
+  const auto& by = m.status.blocked_by;
+  return Problem{api::reason::drain_held,
+                 "the drain of machine " + m.metadata.name.str() + " is held: " + held_drain(m.status)->message.str(),
+                 by ? by->kind : Text("Machine"), by ? by->name : m.metadata.name};
+}
+
+// Only when nothing else is under way.
+std::optional<Problem> held_by_maintenance(const Facts& facts, const Text& goal) {
+  const auto f = std::ranges::find_if(
+      facts.live, [&](const MachineFact& x) { return x.verdict.in_maintenance && x.has_host && !(x.machine->status.revision == goal); });
+  if (f == facts.live.end() || !facts.deleting.empty() || std::ranges::any_of(facts.live, &MachineFact::in_flight)) return std::nullopt;
+  const auto& host = f->machine->status.host_ref->name;
+  return Problem{api::reason::in_maintenance, "Host " + host.str() + " gets the revision after its maintenance", "Host", host};
+}
 
 class MachineSetStatusWriter {
  public:
@@ -66,7 +85,9 @@ class MachineSetStatusWriter {
   // what the rollout itself waits for.
   std::optional<api::BlockedBy> blocked_by() const {
     std::optional<Problem> problem = findings_.refusal ? findings_.refusal : findings_.updates.held;
+    if (facts_.held) problem = held_by_drain(facts_);
     if (!problem && is_in_progress()) problem = refusal();
+    if (!problem && rollout_.last_step && is_in_progress()) problem = held_by_maintenance(facts_, revisions_.update);
     if (!problem && rollout_.stalled && !rollout_.stalled->kind.empty()) problem = rollout_.stalled;
     if (!problem && rollout_.waiting && !rollout_.waiting->kind.empty()) problem = rollout_.waiting;
     if (!problem) return std::nullopt;
@@ -111,6 +132,7 @@ class MachineSetStatusWriter {
   std::optional<Problem> stalled() const {
     if (findings_.blocked && !waits_for_control_plane()) return findings_.blocked;
     if (rollout_.stalled) return rollout_.stalled;
+    if (facts_.held) return held_by_drain(facts_);
     if (findings_.replicas.problem) return findings_.replicas.problem;
     if (s_.channel && s_.channel->unsubscribed && s_.channel->unsubscribed->reason == api::reason::not_in_release)
       return s_.channel->unsubscribed;

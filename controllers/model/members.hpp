@@ -6,6 +6,9 @@
 
 namespace endstate {
 
+// Annotation of a MachineSet until `adopt` has ended. Whoever deletes it meanwhile gets the nodes back as they are.
+inline constexpr std::string_view unfinished_adoption = "endstate.dev/adopting";
+
 inline bool is_member(const v1alpha1::Machine& m, const reconcile::Text& member_set) {
   return !member_set.empty() && m.metadata.labels.get(v1alpha1::label::set_name) == member_set.view();
 }

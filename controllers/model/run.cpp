@@ -21,7 +21,7 @@ void add_addons(const api::Cluster& cluster, const api::ChannelTurn& turn, Clust
   // The add-ons of a new cluster wait for its first machines.
   const bool had_versions = !is_empty(turn.previous) && !same_versions(turn.previous, turn.release);
   for (const auto& addon : cluster.status.addons) {
-    if (changes && !addon.package_version.empty() && !(addon.package_version == turn.release.control_plane)) out.reached = false;
+    if (changes && is_behind(addon, turn.release.control_plane)) out.reached = false;
     if (had_versions) add_health("add-on ", addon.name, addon.health, turn, out);
   }
 }

@@ -19,6 +19,11 @@ struct ClusterRun {
 // The turn must exist. `sets` are those of the Cluster.
 ClusterRun run_of(const api::Cluster& cluster, std::span<const api::MachineSet* const> sets);
 
+// Says whether the add-on still has the objects of another ClusterPackageVersion than this one.
+inline bool is_behind(const api::AddonStatus& addon, const Text& version) {
+  return !addon.package_version.empty() && !(addon.package_version == version);
+}
+
 // Each says whether the part shows that the versions of the Cluster's turn work: it follows the channel, and they run there.
 bool is_witness(const api::Cluster& cluster, bool with_addons);
 bool is_witness(const api::MachineSet& set);  // on at least half of its machines

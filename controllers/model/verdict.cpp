@@ -18,7 +18,7 @@ using v1alpha1::Condition, v1alpha1::ConditionStatus;
 // Found in one pass, because a set judges 10,000 machines in each of its own.
 struct VerdictConditions {
   const Condition *ready = nullptr, *node_ready = nullptr, *agent_alive = nullptr, *scheduling_open = nullptr, *cordoned = nullptr,
-                  *replacement_wanted = nullptr;
+                  *replacement_wanted = nullptr, *maintenance = nullptr;
 
   explicit VerdictConditions(const v1alpha1::MachineStatus& status) {
     namespace types = v1alpha1::condition;
@@ -36,6 +36,8 @@ struct VerdictConditions {
         cordoned = &c;
       else if (is_named(type, types::replacement_wanted))
         replacement_wanted = &c;
+      else if (is_named(type, types::maintenance))
+        maintenance = &c;
     }
   }
 };
@@ -94,6 +96,7 @@ MachineVerdict verdict_of(const v1alpha1::Machine& machine, bool has_installed_h
 
   const VerdictConditions has(status);
   MachineVerdict out{.wants_replacement = says(has.replacement_wanted, ConditionStatus::true_), .ready = has.ready};
+  out.in_maintenance = has.maintenance != nullptr;
   if (status.operation) out.causes.add(MachineCause::operation);
   if (says(has.cordoned, ConditionStatus::true_)) out.causes.add(MachineCause::cordoned);
   if (tells_of_silence(has.agent_alive)) out.causes.add(MachineCause::agent_silent);
@@ -108,6 +111,11 @@ MachineVerdict verdict_of(const v1alpha1::Machine& machine, bool has_installed_h
   else
     out.state = out.causes.are_within(mere_doubts) ? MachineState::unknown : MachineState::out;
   return out;
+}
+
+const Condition* held_drain(const v1alpha1::MachineStatus& status) {
+  const auto* drained = status.operation ? reconcile::find_condition(status.conditions, v1alpha1::condition::drained) : nullptr;
+  return drained != nullptr && drained->reason == v1alpha1::reason::drain_held ? drained : nullptr;
 }
 
 // The machine loop sets a message for every other cause (controllers/machine/plan_status.cpp).

@@ -56,6 +56,7 @@ struct MachineVerdict {
   bool fails = false;
   bool wants_replacement = false;              // its Repair wants another machine on another host, and has quarantined this host
   const v1alpha1::Condition* ready = nullptr;  // as the Machine reports it, for its words and its time; null: it has none
+  bool in_maintenance = false;                 // so how it is doing says nothing about its packages
 
   // A cordoned machine is Ready, and doesn't serve.
   bool is_ready() const { return ready != nullptr && ready->status == v1alpha1::ConditionStatus::true_; }
@@ -72,6 +73,8 @@ inline bool lacks_status(const v1alpha1::Machine& m) { return m.status.condition
 // Says whether the machine was open for pods at least once.
 inline bool was_in_service(const v1alpha1::Machine& m) { return m.status.node_ref.has_value(); }
 
+// Returns the condition that names the pods for which its drain waits beyond its time limit, or null.
+const v1alpha1::Condition* held_drain(const v1alpha1::MachineStatus& status);
 // Says whether endstate keeps the Node closed because a gate has failed. That is an operation for the budgets.
 bool is_closed_for_gate(const v1alpha1::Machine& machine);
 

@@ -95,6 +95,14 @@ for kind in machine machineset host; do edit "$kind" -p '{"metadata":{"finalizer
 kubectl_admin delete -f "$stored" >/dev/null
 rm -f "$stored"
 
+as_cluster() { jq -n "{apiVersion: \"endstate.dev/v1alpha1\", kind: \"Cluster\", metadata: {name: \"emptied\"}, $1}"; }
+apply_etcd() {
+  as_cluster "status: {phase: \"Running\", controlPlane: {etcd: $1}}" | kubectl_admin apply --server-side --subresource=status -f -
+}
+as_cluster 'spec: {controlPlane: {type: "External"}}' | kubectl_admin create -f - >/dev/null
+check "a status about etcd is stored" apply_etcd '{unreadySince: "2026-01-01T00:00:00Z"}'
+check "and so is the next, in which that part is empty" apply_etcd '{}'
+
 check "the samples are accepted, every field known" \
   kubectl_admin apply --server-side --dry-run=server --validate=strict -R -f manifests/samples
 finish

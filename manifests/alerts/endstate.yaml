@@ -317,13 +317,22 @@ groups:
   - alert: EndstateMachinesStuck
     expr: |
       max by (namespace, cluster) (time() - endstate_machines_operation_deadline_timestamp_seconds) > 300 or
-      sum by (namespace, cluster) (endstate_machines_stalled) > 0
+      sum by (namespace, cluster) (endstate_machines_stalled{reason!="DrainHeld"}) > 0
     for: 15m
     labels: {severity: warning}
     annotations:
       summary: "Machines of cluster {{ $labels.namespace }}/{{ $labels.cluster }} are stuck."
       description: An operation is past its deadline, or machines have the condition Stalled. Their blockedBy and conditions have the cause.
       runbook_url: docs/runbook/alerts/EndstateMachinesStuck.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
+  - alert: EndstateDrainHeld
+    expr: sum by (namespace, cluster) (endstate_machines_stalled{reason="DrainHeld"}) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "A drain in cluster {{ $labels.namespace }}/{{ $labels.cluster }} is held."
+      description: Pods can't be evicted, so a rollout, a deletion or a maintenance waits. The Machine's condition Stalled names them.
+      runbook_url: docs/runbook/alerts/EndstateDrainHeld.md
       console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateHostsExhausted
     expr: |
@@ -422,7 +431,7 @@ groups:
   - alert: EndstateObjectStalled
     # A new set that only repeats why its Cluster isn't subscribed is left to EndstateClusterNotSubscribed.
     expr: |
-      max by (kind, namespace, name, reason) (endstate_object_stalled{kind!="MetricSource",reason!~"RevisionRejected|ProgressDeadlineExceeded|AnalysisInconclusive|MachinesLost|RollbackTooLarge|PreflightFailed|NotReachable"}) == 1
+      max by (kind, namespace, name, reason) (endstate_object_stalled{kind!="MetricSource",reason!~"RevisionRejected|ProgressDeadlineExceeded|AnalysisInconclusive|MachinesLost|RollbackTooLarge|PreflightFailed|NotReachable|DrainHeld"}) == 1
         unless on (kind, namespace, reason) label_replace(endstate_cluster_unsubscribed{reason!="AheadOfRelease"}, "kind", "MachineSet", "", "")
     for: 15m
     labels: {severity: warning}

@@ -170,9 +170,12 @@ spec:
                     - name
                     - uid
                 maintenance:
-                  description: maintenance marks the Host as in maintenance, so that no Machine claims it. A Machine that already uses the Host goes on, but is not repaired. It is not set if there is no maintenance.
+                  description: maintenance marks the Host as in maintenance, so that no Machine claims it. A Machine that already uses the Host is not updated, rebooted or repaired. It is not set if there is no maintenance.
                   type: object
                   properties:
+                    drain:
+                      description: "drain says whether the Host's Node is drained, within the change budgets, and kept closed. That drain never overrides a PodDisruptionBudget. Defaults to false."
+                      type: boolean
                     reason:
                       description: reason is a human-readable explanation of why the Host is in maintenance.
                       type: string

@@ -271,7 +271,7 @@ spec:
                   type: object
                   properties:
                     nodeDrainTimeoutSeconds:
-                      description: nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that the operation continues, and pods that could not be evicted are left on the Node. Defaults to 600.
+                      description: nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that, rollout.onDrainTimeout of the MachineSet says whether the operation waits, or continues and leaves the pods that could not be evicted on the Node. Defaults to 600.
                       type: integer
                       format: int64
                       minimum: 1
@@ -329,7 +329,7 @@ spec:
                       minLength: 1
                       maxLength: 64
                     type:
-                      description: type is the kind of the operation. Repair with the owner cluster-info updates how the host reaches its cluster.
+                      description: type is the kind of the operation. Repair with the owner cluster-info updates how the host reaches its cluster, and with the owner maintenance it drains the Node.
                       type: string
                       enum:
                         - Create
@@ -339,7 +339,7 @@ spec:
                         - Rollback
                         - Delete
                     owner:
-                      description: "owner says what requested the operation: machineset, machine, user, repair or cluster-info. A deletion always has the owner user."
+                      description: "owner says what requested the operation: machineset, machine, user, repair, maintenance or cluster-info. A deletion always has the owner user."
                       type: string
                       maxLength: 63
                     revision:
@@ -399,7 +399,7 @@ spec:
                       type: object
                       properties:
                         nodeDrainTimeoutSeconds:
-                          description: nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that the operation continues, and pods that could not be evicted are left on the Node. Defaults to 600.
+                          description: nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that, rollout.onDrainTimeout of the MachineSet says whether the operation waits, or continues and leaves the pods that could not be evicted on the Node. Defaults to 600.
                           type: integer
                           format: int64
                           minimum: 1
@@ -843,7 +843,7 @@ spec:
                   maxItems: 5
                   x-kubernetes-list-type: atomic
                 conditions:
-                  description: "conditions lists the conditions of the Machine: Ready, Reconciling, Stalled, HostClaimed, AgentAlive, PackagesReady, NodeReady, SchedulingOpen and one for each readiness gate. Others, such as Drained, Deleting and Paused, are set only while they apply."
+                  description: "conditions lists the conditions of the Machine: Ready, Reconciling, Stalled, HostClaimed, AgentAlive, PackagesReady, NodeReady, SchedulingOpen and one for each readiness gate. Others, such as Drained, Maintenance, Deleting and Paused, are set only while they apply."
                   type: array
                   items:
                     description: Condition describes one aspect of the state of the object, as metav1.Condition does.

@@ -278,7 +278,7 @@ spec:
                           type: object
                           properties:
                             nodeDrainTimeoutSeconds:
-                              description: nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that the operation continues, and pods that could not be evicted are left on the Node. Defaults to 600.
+                              description: nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that, rollout.onDrainTimeout of the MachineSet says whether the operation waits, or continues and leaves the pods that could not be evicted on the Node. Defaults to 600.
                               type: integer
                               format: int64
                               minimum: 1
@@ -649,6 +649,12 @@ spec:
                       format: int64
                       minimum: 30
                       maximum: 604800
+                    onDrainTimeout:
+                      description: "onDrainTimeout says what an update, a rollback or a deletion does if pods are left after nodeDrainTimeoutSeconds. Hold: it waits for them, no further Machine is updated, and the set is Stalled. Continue: it goes on under these pods, even if a PodDisruptionBudget protects them. Defaults to Continue, with a warning."
+                      type: string
+                      enum:
+                        - Continue
+                        - Hold
                     onFailure:
                       description: onFailure says what happens when a revision is rejected. By default all Machines go back to the old revision.
                       type: object

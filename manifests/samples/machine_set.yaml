@@ -23,6 +23,7 @@ spec:
       - {conditionType: NetworkReady}
       deletion: {nodeDrainTimeoutSeconds: 60}
   rollout:
+    onDrainTimeout: Hold
     type: InPlace
     maxUnavailable: 20%
     pick: Spread

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <utility>
 
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/untrusted.hpp"
@@ -37,7 +38,8 @@ void read_causes(const json& details, Status& status) {
     if (!cause.is_object()) continue;
     const auto reason = text_at(cause, "reason");
     if (reason == "ResourceVersionTooLarge" || reason == "NamespaceTerminating") status.cause = reason;
-    if (reason == "DisruptionBudget") status.is_over_budget = true;
+    if (reason == "DisruptionBudget" && !std::exchange(status.is_over_budget, true))
+      status.fields.append(" ").append(text_at(cause, "message"));  // only this names the budget
     const std::string field = text_at(cause, "field");
     if (field == "metadata.uid") status.another_uid = true;
     // The API server's message usually contains the field's name already.

@@ -93,3 +93,22 @@ TEST_CASE_METHOD(TheirNode, "a node that needs the agent isn't given back, and i
   CHECK(condition("m9", "Deleting") == "True/NotKubeadmNode");
   CHECK(assignment_of("m9")->spec.state == api::AssignmentState::active);
 }
+
+TEST_CASE_METHOD(TheirNode, "a control plane that its Cluster doesn't name is given back, and not wiped", "[machine]") {
+  patch(resource_of<Node>, "", name, "", R"({"metadata":{"labels":{"node-role.kubernetes.io/control-plane":""}}})");
+  found = get<Node>(name);
+  adopt();
+  REQUIRE(settle([&] { return running("m9", "rev1"); }, 20));
+  remove("m9");
+  REQUIRE(is_gone());
+  check_is_theirs();
+}
+
+TEST_CASE_METHOD(TheirNode, "kubeadm's node keeps a slot whose removal would reset it", "[machine]") {
+  adopt();
+  REQUIRE(settle([&] { return running("m9", "rev1"); }, 20));
+  update("m9", "k-1", "rev2");  // in another slot
+  for (int i = 0; i < 10; ++i) step();
+  CHECK(assignment_of("m9")->spec.revision == "rev1");
+  CHECK(condition("m9", "Stalled") == "True/InvalidSpec");
+}

@@ -19,6 +19,14 @@ bool is_held_by_set(const MachineInput& in) {
   return !p.in_service && p.differs && !p.machine.metadata.deleting() && is_withheld(p, api::OperationType::create);
 }
 
+// Only the operation knows of some reboots, so it stays, with its clocks stopped.
+bool is_reboot_held_by_host(const MachineInput& in) {
+  if (maintenance_of(in).empty()) return false;
+  Pass p(in);
+  assess(p);
+  return (p.updating() || !p.in_service) && is_reboot_due(p);
+}
+
 // Then the Node stays closed until the reboot, so the machine doesn't wait for a set that has merely gone on to another revision.
 bool lacks_only_reboot(const Pass& p) { return p.assignment && p.assignment->spec.revision == p.revision && resumes_reboot(p); }
 
@@ -36,6 +44,10 @@ std::optional<api::BlockedBy> ask_set(const Pass& p, api::OperationType type) {
 
 bool is_withheld(Pass& p, api::OperationType type) {
   constexpr std::chrono::seconds channel_look{5};  // no change of a channel wakes a machine
+  if (const auto text = maintenance_of(p.in); !text.empty()) {
+    p.block("Host", p.in.host->metadata.name, reason::in_maintenance, text);
+    return true;
+  }
   auto no = ask_set(p, type);
   if (no && no->reason == reason::waiting_for_set && lacks_only_reboot(p)) no.reset();
   if (!no && p.in.undone && !lacks_only_reboot(p)) {
@@ -50,6 +62,7 @@ bool is_withheld(Pass& p, api::OperationType type) {
 std::string who_pauses(const MachineInput& in) {
   if (in.cluster && is_paused(*in.cluster)) return "Cluster " + in.machine->spec.cluster_name.str() + " is paused";
   if (is_paused(*in.machine)) return "spec.paused or the annotation endstate.dev/paused is set";
+  if (is_reboot_held_by_host(in)) return maintenance_of(in);
   return is_held_by_set(in) ? "MachineSet " + in.set->metadata.name.str() + " is paused" : "";
 }
 

@@ -29,6 +29,17 @@ void follow_limits(const Pass& p, api::Operation& op) {
 // A reboot gets as much time again as the installation.
 int timeouts_in(const api::Operation& op) { return op.reboot.value_or(false) ? 2 : 1; }
 
+// A drain that is held takes no time from the rest of its operation, and budgets count an operation only until its deadline. That moves in
+// steps, each of which is a write. An update whose Node can't even be closed fails as always.
+void extend_while_held(const Pass& p, api::Operation& op) {
+  constexpr std::chrono::minutes step{10};
+  if (p.machine.status.phase != api::MachinePhase::draining || !holds_drain(p, op) || p.node_is != NodeIs::ours) return;
+  if (p.updating() && (!isolated_by_us(*p.in.node) || !p.resolved || !(op.revision == p.revision))) return;
+  const auto rest = op.type == api::OperationType::delete_ ? node_deletion_timeout(p.limits()) : p.timeout() * timeouts_in(op);
+  if (const auto left = p.left(op.start_time, op.deadline - op.start_time); left < rest)
+    op.deadline += std::chrono::ceil<std::chrono::seconds>(rest - left) + step;
+}
+
 }  // namespace
 
 void set_deadline(const Pass& p, api::Operation& op) {
@@ -43,6 +54,7 @@ void set_deadline(const Pass& p, api::Operation& op) {
 // An operation that an older version began has no record, and gets the present values as one.
 void follow_timeouts(Pass& p) {
   const bool deletes = p.operation(api::OperationType::delete_) != nullptr;
+  if (p.status.operation) extend_while_held(p, *p.status.operation);
   if (!deletes && !p.updating()) return;
   auto& op = *p.status.operation;
   if (op.drain_start_time != WallTime{} && (deletes || p.differs)) follow_limits(p, op);

@@ -37,6 +37,7 @@ bool runs(const MachineFact& f, const std::vector<api::PackageSlot>& packages) {
 bool has_become_unwell(const MachineFact& f, WallTime since) {
   const auto& status = f.machine->status;
   const auto is_new = [&](const api::MachineSign& sign) { return sign.since >= since && sign.source != api::SignSource::user; };
+  if (f.verdict.in_maintenance) return false;
   if (!f.ready && (was_never_well(f) || f.verdict.since() < since)) return false;
   if (f.has_faults && std::ranges::any_of(status.signs, is_new)) return true;
   return !f.ready && !f.in_flight && !f.verdict.causes.are_within({MachineCause::closed, MachineCause::cordoned});

@@ -4,6 +4,7 @@
 #include <memory>
 #include <unordered_set>
 
+#include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "controllers/common/machine_permit.hpp"
 #include "controllers/guard/plan.hpp"
@@ -50,7 +51,8 @@ std::vector<reconcile::PermitRequest> deletion_requests(const MachineSetSnapshot
                                                         const std::vector<reconcile::Action>& actions) {
   std::vector<reconcile::PermitRequest> out;
   const auto ask = [&](const api::Machine& m) {
-    out.push_back(machine_permit(m, nullptr, api::operation::machine_delete, {}, 0, s.now));
+    const bool is_given_back = m.metadata.annotations.has(api::kubeadm::orphan);
+    out.push_back(machine_permit(m, nullptr, api::operation::machine_delete, is_given_back ? api::kubeadm::giving_back : "", 0, s.now));
     out.back().way_back = deletes_on_way_back(set, m);
   };
   for (const auto& f : facts.deleting) {

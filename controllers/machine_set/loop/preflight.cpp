@@ -59,8 +59,8 @@ void read_hosts(const View& view, const MachineSetSnapshot& s, PreflightInput& i
 
 void read_deletion_budgets(const View& view, MachineSetSnapshot& s) {
   const auto is_replaced = [](const auto& m) { return verdict_of(*m).wants_replacement; };
-  if (std::ssize(s.machines) > replicas_of(s) || api::type(s.set->spec.rollout) == api::RolloutType::recreate ||
-      std::ranges::any_of(s.machines, is_replaced))
+  if (s.set->metadata.deleting() || std::ssize(s.machines) > replicas_of(s) ||
+      api::type(s.set->spec.rollout) == api::RolloutType::recreate || std::ranges::any_of(s.machines, is_replaced))
     read_budgets(view, s, s.budgets.emplace());
 }
 

@@ -23,6 +23,7 @@ bool lacks_successors(const RolloutState& r) {
 std::string name_paused(const RolloutState& r) {
   const auto f = std::ranges::find_if(r.facts.live, [](const MachineFact& x) { return x.paused && !x.settled; });
   if (f == r.facts.live.end()) return {};
+  if (f->verdict.in_maintenance) return "; the Host of machine " + f->machine->metadata.name.str() + " is in maintenance";
   return "; machine " + f->machine->metadata.name.str() + " is paused: remove its spec.paused, or its annotation endstate.dev/paused";
 }
 

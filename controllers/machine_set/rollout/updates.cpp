@@ -165,7 +165,7 @@ class Updater {
 
   void edit_forward() {
     const auto* update = revisions_.find(revisions_.update);
-    if (rollout_.need <= 0 || !update) return;
+    if (rollout_.need <= 0 || !update || facts_.held) return;
     auto need = rollout_.need;
     for (const auto* f : forward_order()) {
       if (need <= 0) break;
@@ -222,7 +222,7 @@ class Updater {
   // Recreate: deletes old machines while enough others are available, and never more than this step replaces.
   void replace() {
     const bool back = rollout_.all_back;
-    if (!back && !is_forward()) return;
+    if (!back && (!is_forward() || facts_.held)) return;
     const auto& goal = back ? rollout_.current : revisions_.update;
     std::vector<const MachineFact*> old;
     for (const auto& f : facts_.live)
@@ -241,13 +241,13 @@ class Updater {
     std::stable_partition(old.begin(), old.end(), [](const MachineFact* f) { return f->delete_first; });
     auto may_go = max_deleting - static_cast<std::int64_t>(facts_.deleting.size() + going_.size());
     for (const auto& f : facts_.live) {
-      if (back || may_go <= 0 || !failed_before(f) || f.protected_ || !take(f)) continue;
+      if (back || may_go <= 0 || !failed_before(f) || f.protected_ || f.verdict.in_maintenance || !take(f)) continue;
       --may_go;
       out_.actions.push_back(delete_machine(*f.machine, "it failed at revision " + goal.str() + " before: a new machine is tried"));
     }
     for (const auto* f : old) {
       if (removable <= 0 || may_go <= 0) break;
-      if (!take(*f)) continue;
+      if (f->verdict.in_maintenance || !take(*f)) continue;
       --removable;
       if (const auto* to = revisions_.find(goal); to && same_rolled_out(f->machine->spec, to->template_.spec)) {
         edit(*f, *to, false, "it lacks only the name of revision " + goal.str());

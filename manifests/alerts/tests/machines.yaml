@@ -52,6 +52,18 @@ tests:
   - {series: 'endstate_machines_stalled{namespace="prod",cluster="hz",reason="PackageNotFound"}', values: '3x120'}
   promql_expr_test:
   - {expr: 'count(ALERTS{alertname="EndstateMachinesStuck",alertstate="firing"})', eval_time: 40m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateDrainHeld fires'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_machines_stalled{namespace="prod",cluster="hz",reason="DrainHeld"}', values: '1x120'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateDrainHeld",alertstate="firing"})', eval_time: 6m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateDrainHeld is silent: another reason'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_machines_stalled{namespace="prod",cluster="hz",reason="PackageNotFound"}', values: '1x120'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateDrainHeld",alertstate="firing"})', eval_time: 20m, exp_samples: []}
 - name: 'EndstateHostOrphaned fires'
   interval: 30s
   input_series:

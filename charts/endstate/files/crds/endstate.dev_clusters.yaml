@@ -909,6 +909,7 @@ spec:
                           description: "unreadySince is the time since which at least one member hasn't been ready. It is empty while all members are ready, and until the control plane is created. After 10 minutes a Repair calls a person."
                           type: string
                           format: date-time
+                      x-kubernetes-map-type: atomic
                     repairs:
                       description: repairs lists the components of a Hosted control plane whose unhealthy pods were replaced recently.
                       type: array
@@ -946,6 +947,7 @@ spec:
                           format: int64
                           minimum: 1024
                           maximum: 65535
+                      x-kubernetes-map-type: atomic
                     addons:
                       description: "addons lists the settings of the add-ons that are in force: spec.addons as the guard last permitted it."
                       type: array
@@ -1040,6 +1042,7 @@ spec:
                           description: rewritten names the last object that the stage Rewrite has written, as resource/namespace/name.
                           type: string
                           maxLength: 400
+                      x-kubernetes-map-type: atomic
                 machines:
                   description: machines counts the Machines that belong to the cluster.
                   type: object

@@ -1,0 +1,52 @@
+// Tests the maintenance of a Host: nothing changes it, its drain keeps to all budgets, and it catches up afterwards.
+#include <catch2/catch.hpp>
+
+#include "controllers/machine/loop/testing.hpp"
+
+using namespace endstate;
+using namespace endstate::machine;
+
+namespace {
+
+struct MaintainedWorld : ProtectedWorld {
+  void maintain(const std::string& value) {
+    patch(reconcile::resource_of<api::Host>, "default", "h1", "", R"({"spec":{"maintenance":)" + value + "}}");
+  }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(MaintainedWorld, "a host in maintenance gets its update afterwards, also one whose drain had begun", "[machine]") {
+  update("m1", "k-2", "rev2");
+  steps(GENERATE(0, 10));
+  maintain(R"({"reason":"firmware"})");
+  protects = false;
+  steps(30);
+  CHECK(assignment_of("m1")->spec.revision == "rev1");
+  CHECK(condition("m1", "Maintenance") == "True/InMaintenance");
+  CHECK_FALSE(is_cordoned());
+  maintain("null");
+  CHECK(settle([&] { return running("m1", "rev2"); }, 60));
+}
+
+TEST_CASE_METHOD(MaintainedWorld, "the drain for a maintenance waits for the guard, and for a protected pod as long as it takes",
+                 "[machine]") {
+  guard = [](const auto&) { return reconcile::Refused{"ChangeBudget", "b", "ScheduleClosed", "a freeze", std::chrono::seconds(2)}; };
+  maintain(R"({"reason":"firmware","drain":true})");
+  steps(10);
+  CHECK(condition("m1", "Maintenance") == "False/Draining");
+  CHECK_FALSE(is_cordoned());
+  guard = nullptr;
+  for (int i = 0; i < 400; ++i) step(std::chrono::seconds(20));
+  CHECK(condition("m1", "Stalled") == "True/DrainHeld");
+  const auto op = *m("m1")->status.operation;
+  CHECK(op.deadline - op.start_time > std::chrono::seconds(8000));  // so the budgets still count it
+  protects = false;
+  deaths_per_mille = 300;
+  REQUIRE(settle([&] { return condition("m1", "Maintenance") == "True/Drained"; }, 100));
+  steps(30);
+  CHECK(is_cordoned());
+  CHECK_FALSE(m("m1")->status.operation);
+  maintain("null");
+  CHECK(settle([&] { return running("m1", "rev1") && !is_cordoned(); }, 60));
+}

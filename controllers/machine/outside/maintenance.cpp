@@ -1,0 +1,102 @@
+// The maintenance of a Machine's Host. Updates and reboots wait for its end (pause.cpp), and repairs are stopped by their own loop. This
+// file drains the Node if the maintenance asks for that, and reports when people may begin.
+#include <algorithm>
+
+#include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/machine.hpp"
+#include "controllers/machine/pass.hpp"
+
+namespace endstate::machine {
+
+namespace {
+
+bool has_pods_to_move(const Pass& p) { return wants_maintenance_drain(p) && p.in_service && p.node_is == NodeIs::ours; }
+
+// Pods may have come back if somebody has removed the taint.
+bool is_drained_for_maintenance(const Pass& p) {
+  const auto* shown = find_condition(p.machine.status.conditions, api::condition::maintenance);
+  return shown && shown->reason == reason::drained && isolated_by_us(*p.in.node);
+}
+
+// Each maintenance is an edit of the Host, so the id of its permit differs from earlier ones, also after the loss of the status.
+std::int64_t next_maintenance_attempt(const Pass& p) {
+  constexpr std::int64_t attempts_a_generation = 1000;
+  const auto& last = p.machine.status.last_operation;
+  return std::max(p.in.host->metadata.generation.value_or(0) * attempts_a_generation,
+                  last && last->revision == maintenance_owner ? last->attempt + 1 : 0);
+}
+
+// The set judges its revision by the last operation, so the failure of an update stays there.
+void end_maintenance_drain(Pass& p, const api::Operation& op, api::OperationResult result, std::string_view why) {
+  if (has_failed(p))
+    p.status.operation.reset();
+  else
+    end_operation(p, op, result, why, {});
+  p.status.phase = api::MachinePhase::running;
+}
+
+}  // namespace
+
+std::string maintenance_of(const MachineInput& in) {
+  if (!in.host || !in.host->spec.maintenance || in.machine->metadata.deleting()) return {};
+  return "Host " + in.host->metadata.name.str() + " is in maintenance: " + in.host->spec.maintenance->reason.str();
+}
+
+bool wants_maintenance_drain(const Pass& p) {
+  return p.in.host && p.in.host->spec.maintenance && p.in.host->spec.maintenance->drain.value_or(false);
+}
+
+bool begin_maintenance(Pass& p) {
+  if (!has_pods_to_move(p) || p.machine.status.operation || is_drained_for_maintenance(p) || carries_operator_alone(p)) return false;
+  api::Operation op{.type = api::OperationType::repair,
+                    .owner = maintenance_owner,
+                    .revision = maintenance_owner,
+                    .attempt = next_maintenance_attempt(p),
+                    .start_time = p.now,
+                    .drain_start_time = p.now};
+  auto request = p.request(operation_name(op), op.revision, op.attempt);
+  op.id = request.id();
+  if (!p.ask(std::move(request))) return true;
+  set_deadline(p, op);
+  p.status.phase = api::MachinePhase::draining;
+  p.status.operation = std::move(op);
+  p.lock();
+  p.note(reason::draining, "Drain", maintenance_of(p.in));
+  close_for_drain(p, 1);
+  return true;
+}
+
+bool continue_maintenance(Pass& p) {
+  const auto& op = p.machine.status.operation;
+  if (!op || !(op->owner == maintenance_owner)) return false;
+  if (!has_pods_to_move(p)) {
+    end_maintenance_drain(p, *op, api::OperationResult::superseded, reason::superseded);
+  } else if (p.hold(*op) && drain(p, *op)) {
+    end_maintenance_drain(p, *op, api::OperationResult::succeeded, reason::drained);
+    p.condition(api::condition::maintenance, ConditionStatus::true_, reason::drained, maintenance_of(p.in));
+  }
+  return true;
+}
+
+void show_maintenance(Pass& p) {
+  const auto text = maintenance_of(p.in);
+  const auto show = [&](bool is_ready, std::string_view why, std::string_view message) {
+    p.condition(api::condition::maintenance, is_ready ? ConditionStatus::true_ : ConditionStatus::false_, why, message);
+  };
+  if (text.empty()) return;
+  const auto& op = p.status.operation;
+  if (op && is_reboot_due(p))
+    show(true, reason::reboot_required, text);  // its Node was drained for that reboot, or has never been open
+  else if (op && !(op->owner == maintenance_owner))
+    show(false, reason::progressing, "an operation that has reached the host must end first");
+  else if (!has_pods_to_move(p))
+    show(true, wants_maintenance_drain(p) ? reason::drain_not_needed : reason::in_maintenance, text);
+  else if (carries_operator_alone(p))
+    show(false, reason::drain_skipped, "the only member of the meta cluster isn't drained, because endstate itself runs there");
+  else if (is_drained_for_maintenance(p))
+    show(true, reason::drained, text);
+  else
+    show(false, reason::draining, op ? "its pods are being evicted" : "its drain waits for a permit");
+}
+
+}  // namespace endstate::machine
