@@ -7,7 +7,7 @@
 set -eu
 umask 022
 export LC_ALL=C HOME=/root
-given=/etc/endstate/kubeadm state=/var/lib/endstate-kubeadm kube=/etc/kubernetes
+given=/etc/endstate/kubeadm state=/var/lib/endstate-kubeadm kept=/var/lib/endstate-kept kube=/etc/kubernetes
 ignored='' endpoint=''
 # shellcheck source=/dev/null
 [ ! -f $given/settings ] || . $given/settings
@@ -47,12 +47,15 @@ etcd() {
   curl -sSf --noproxy '*' --max-time 10 --cacert $kube/pki/etcd/ca.crt --cert $kube/pki/etcd/healthcheck-client.crt \
     --key $kube/pki/etcd/healthcheck-client.key "$@"
 }
+etcd_flag() { sed -n "s/.*- --$1=\([^,]*\).*/\1/p" $kube/manifests/etcd.yaml 2>/dev/null || true; }
+# Never the one on this host.
 healthy_etcd() {
   for url in $(api '/api/v1/namespaces/kube-system/pods?labelSelector=component%3Detcd&pretty=true' -f |
     sed -n 's/.*"kubeadm.kubernetes.io\/etcd.advertise-client-urls": "\(https[^",]*\).*/\1/p'); do
+    [ "$url" != "$(etcd_flag advertise-client-urls)" ] || continue
     ! etcd "$url/health" >/dev/null 2>&1 || { echo "$url" && return; }
   done
-  die "no member of etcd is healthy"
+  die "no other member of etcd is healthy"
 }
 # remove_lost_members [NAME]: those that are silent and have no Node, those that never started, and the one of that name. A new member would
 # raise the quorum beside them.
@@ -105,7 +108,7 @@ step_check() {
       "$(grep '^[<>]' "$work/edit" | head -n 4 | tr -s ' \n' ' ')" \
       "Put it into the ConfigMap kubeadm-config or a patch, and run: sh $0 accept"
   done
-  data=$(sed -n 's/.*- --data-dir=//p' $kube/manifests/etcd.yaml)
+  data=$(etcd_flag data-dir)
   [ "$(df -Pk $kube | awk 'NR == 2 { print $4 }')" -gt "$(($(du -sk "$data" | cut -f 1) * 3))" ] ||
     die "kubeadm copies etcd's data into $kube/tmp, and that disk needs three times their size free"
 }
@@ -150,6 +153,39 @@ step_upgrade() {
 
 # ---- joining and leaving ----
 
+# The dead go first, because etcd refuses a removal that would cost its quorum.
+step_leave_etcd() {
+  use_credentials $kube/admin.conf
+  remove_lost_members
+  remove_lost_members "$(etcd_flag name)"
+  : >$state/left
+  sync
+}
+put_aside() {
+  [ -d "$data/member" ] || { [ -f $kube/pki/ca.key ] && [ ! -f $given/keys ]; } || return 0
+  (umask 077 && mkdir -p $kept)
+  aside=$(mktemp -d "$kept/$(date -u +%Y%m%d-%H%M%S).XXX")
+  [ ! -d $kube/pki ] || cp -a $kube/pki "$aside/"
+  [ ! -d "$data/member" ] || mv "$data/member" "$aside/"
+  sync
+}
+# kubeadm reset deletes etcd's data and the keys whether or not the member could leave. So a member leaves first, by the word of another
+# one, or it isn't reset. What an unfinished first start or somebody else has left here is put aside.
+reset_node() {
+  data=$(etcd_flag data-dir) && data=${data:-/var/lib/etcd}
+  if [ -f $kube/manifests/etcd.yaml ] && [ -d "$data/member" ] && [ ! -f $state/init.yaml ] && [ ! -f $state/left ]; then
+    for pause in 0 5 10 20 30; do
+      sleep $pause
+      ! sh "$0" leave_etcd 2>"$work/why" || break
+    done
+    [ -f $state/left ] || die "this member can't leave etcd, so it keeps its data and keys: $(tail -n 1 "$work/why")"
+  fi
+  if [ -f $state/left ]; then : >/run/endstate-member-left; else put_aside; fi # the agent drops its own copy by that file
+  rm -f $kube/admin.conf # or kubeadm would wait for an API server whose etcd has just stopped
+  kubeadm reset --force >$state/kubeadm.log 2>&1 || [ -f $state/joining ] || die "kubeadm reset has failed: see $state/kubeadm.log"
+  rm -rf "$data/member" $state/left
+}
+
 # Each line of the file `keys` is MODE PATH BASE64.
 unpack_keys() {
   while read -r mode file content; do
@@ -186,7 +222,10 @@ YAML
 }
 try_joining() {
   again=$(ls $state/joining 2>/dev/null || true)
-  [ -z "$again" ] || kubeadm reset --force >/dev/null 2>&1 || true
+  if [ -n "$again" ]; then
+    [ ! -f $kube/manifests/etcd.yaml ] || systemctl start kubelet || true # the others may need its vote to let it go
+    reset_node
+  fi
   : >$state/joining
   sync
   if [ -f $state/init.yaml ]; then
@@ -207,11 +246,7 @@ step_join() {
 }
 
 step_leave() {
-  if is_member && [ -f $kube/admin.conf ]; then
-    use_credentials $kube/admin.conf
-    (remove_lost_members) || true # if that fails, so does the API, and no deletion gets here
-  fi
-  kubeadm reset --force >/dev/null
+  reset_node
   [ ! -f $given/keys ] || cut -d ' ' -f 2 $given/keys | xargs rm -f
   rm -rf $state $kube/tmp
 }

@@ -238,7 +238,7 @@ Result<void> Engine::prepare(const ConvergeStep& step, const HostTarget& target,
   if (auto saved = state_.save(next); !saved) return saved;
   auto done = step.what == Do::stage
                   ? stage(state_.host, step.of ? *step.of : *target.find(step.slot), step.generation.str(), settings_.arch, *target.secrets)
-              : step.patches ? fetch_patches(state_.host, *step.artifact, *step.patches, seen)
+              : step.patches ? fetch_patches(state_.host, *step.artifact, *step.patches, seen, target.slots)
                              : fetch_artifact(state_.host, *step.artifact, settings_.sources);
   std::erase_if(next.preparations, is_this);
   if (!state_.save(next)) state_.journal = next;  // if the disk is full, the count is removed in memory only

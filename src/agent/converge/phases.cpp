@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "reconcile/parse/decode.hpp"
+#include "src/agent/converge/member_data.hpp"
 #include "src/agent/host/process.hpp"
+#include "src/agent/packages/kernel.hpp"
 #include "src/agent/packages/patches.hpp"
 #include "src/agent/types/reasons.hpp"
 
@@ -140,7 +142,8 @@ Result<void> run_hooks(HostSystem& host, const PhaseContext& context) {
   if (!point || of == nullptr) return {};
   auto spec = spec_of(*of);
   if (!spec) return fail(spec.error());
-  return run_hooks_at(host, *spec, *point);
+  const auto run = [&] { return run_hooks_at(host, *spec, *point); };
+  return attempt.work == Work::remove && !hooks_of(*spec, *point).empty() ? keeping_member_data(host, run) : run();
 }
 
 namespace {
@@ -215,7 +218,7 @@ bool needs_boot(HostSystem& host, const PhaseContext& context) {
   if (!spec || disruption(*spec) != api::Disruption::reboot_if_needed) return spec && disruption(*spec) == api::Disruption::reboot;
   const auto* patches = patches_to_apply(context);
   if (context.to->patches && (patches == nullptr || patches->is_idle())) return false;  // then the Node wasn't drained
-  return wants_reboot(host);
+  return (patches != nullptr && brings_kernel(*patches)) || wants_reboot(host);  // a fixed kernel may have the name of the running one
 }
 
 Result<Wait> probe(HostSystem& host, const PhaseContext& context, SlotMemory& memory, MonoTime now) {

@@ -91,10 +91,13 @@ void of_good(api::PackageReport& r, const ConvergeInput& in, const SlotRecord& r
   if (awaits_boot(record, in.seen)) return set_state(r, State::ready, api::reason::reboot_required, "it takes effect with the next boot");
   const auto& patches = in.seen.generations.at(record.good.str()).manifest->patches;
   if (!patches) return set_state(r, State::ready);
+  std::string left;
+  for (const auto& name : patches->left)
+    left.append(left.empty() ? "; not updated, because other slots stand for them: " : ", ").append(name.view());
   // Hosts with the same hash have got the same versions.
   set_state(r, State::ready, {},
             "packages of the distribution changed: " + std::to_string(patches->changes.size()) + " (hash " +
-                reconcile::hash_of(reconcile::encode(patches->changes)) + ")");
+                reconcile::hash_of(reconcile::encode(patches->changes)) + ")" + left);
 }
 
 api::PackageReport report_of(const ConvergeInput& in, const TargetSlot& t) {

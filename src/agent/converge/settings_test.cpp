@@ -1,5 +1,6 @@
 // Packages without an artifact: settings, and the distribution's patches. The lanes `settings` and `vm` play them with the real apt.
 #include <catch2/catch.hpp>
+#include <cstring>
 
 #include "src/agent/testing.hpp"
 
@@ -33,6 +34,7 @@ struct Debian : Server {
   std::string needed;  // what an installation brings beside its arguments
   std::vector<std::string> installed;
   std::string refuses;  // a word of the command that fails
+  std::string policy, holds, owners;
 
   Debian() {
     put(at("/usr/bin/apt-get"), "");
@@ -41,6 +43,9 @@ struct Debian : Server {
     units->answer = [this](const HostCommand& command) {
       const auto has = [&](const std::string& word) { return std::ranges::count(command.argv, word) > 0; };
       if (has(refuses)) return Ended{.code = 100, .output = "E: Could not get lock /var/lib/dpkg/lock-frontend"};
+      if (has("policy") || has("showhold") || has("--search"))
+        return Ended{.output = has("policy") ? policy : has("showhold") ? holds : owners};
+      if (has("--compare-versions")) return Ended{.code = ::strverscmp(command.argv[2].c_str(), command.argv[4].c_str()) > 0 ? 0 : 1};
       if (has("upgrade")) return Ended{.output = upgrades};
       if (has("--simulate")) return Ended{.output = has("libssl3=3.0.2") ? upgrades.substr(0, upgrades.find('\n') + 1) + needed : ""};
       if (has("install") && !has("--download-only")) {
@@ -170,6 +175,64 @@ TEST_CASE_METHOD(Debian, "a new kernel needs a reboot, and must be the one that 
   const bool boots_it = GENERATE(true, false);
   if (boots_it) put(at("/proc/sys/kernel/osrelease"), "6.1.10\n");
   CHECK(last_of(order).reason == (boots_it ? "" : "OtherKernelBooted"));
+}
+
+TEST_CASE_METHOD(Debian, "a security fix is installed, or named, wherever it hides", "[agent]") {
+  upgrades = "Inst libssl3 [3.0.0] (3.0.2 Ubuntu:24.04/noble-updates [amd64])\n";
+  const auto with_candidate = [](const std::string& version) {
+    return "libssl3:\n  Installed: 3.0.0\n  Candidate: " + version +
+           "\n  Version table:\n     3.0.2 500 (phased 10%)\n        500 http://m noble-updates/main amd64 Packages\n"
+           "     3.0.1 500\n        500 http://m noble-security/main amd64 Packages\n *** 3.0.0 100\n        100 /var/lib/dpkg/status\n";
+  };
+  policy = with_candidate("3.0.2");
+  SECTION("behind a newer update") {
+    CHECK(last_of(order_of({patches("1")})).state == State::ready);
+    CHECK(installed == std::vector<std::string>{"libssl3=3.0.2"});
+  }
+  SECTION("behind a hold or a pin") {
+    upgrades.clear();
+    if (GENERATE(true, false))
+      holds = "libssl3\n";
+    else
+      policy = with_candidate("3.0.0");
+    CHECK_THAT(prefetch("1").message.str(), Contains("libssl3 has a security fix, but is held or pinned"));
+  }
+  SECTION("in a program that another slot stands for") {
+    put(at("/usr/bin/tool"), "");
+    owners = "libssl3:amd64: /usr/bin/tool\n";
+    const auto report = last_of(order_of({setting("tool", "1", R"("disruption":"None")"), patches("1")}));
+    CHECK_THAT(report.message.str(), Contains("other slots stand for them: libssl3"));
+    CHECK(installed.empty());
+  }
+}
+
+TEST_CASE_METHOD(Debian, "only a newer kernel of the running one's flavour is owed a reboot", "[agent]") {
+  const auto [running, other, is_owed] =
+      GENERATE(table<std::string, std::string, bool>({{"5.14.0-362.el9_3.0.1.x86_64", "5.14.0-362.el9_3.x86_64", false},
+                                                      {"5.14.0-362.el9_3.x86_64", "5.14.0-362.el9_3.0.1.x86_64", true},
+                                                      {"5.14.0-362.el9_3.x86_64", "5.14.0-362.el9_3.x86_64+debug", false},
+                                                      {"6.1.0-10-amd64", "6.1.0-10-rt-amd64", false},
+                                                      {"6.1.0-9-amd64", "6.1.0-10-amd64", true}}));
+  upgrades.clear();
+  put(at("/proc/sys/kernel/osrelease"), running + "\n");
+  for (const auto& release : {running, other}) put(at("/boot/vmlinuz-" + release), "");
+  const auto order = order_of({patches("1")});
+  CHECK(last_of(order).reason == (is_owed ? "RebootRequired" : ""));
+  reboot();
+  CHECK(last_of(order).reason == (is_owed ? "OtherKernelBooted" : ""));
+}
+
+TEST_CASE_METHOD(Server, "no hook of a removal runs on a member whose data can't be put aside", "[agent]") {
+  const bool has_room = GENERATE(true, false);
+  bool was_reset = false;
+  put(at("/var/lib/etcd/member/snap/db"), "data");
+  units->answer = [&](const HostCommand& command) {
+    was_reset = was_reset || command.argv.front() == "/reset";
+    return Ended{.code = has_room || command.argv.front() == "/reset" ? 0 : 1};
+  };
+  last_of(order_of({setting("node", "1", R"("hooks":[{"name":"leave","point":"PreUninstall","command":["/reset"]}])")}));
+  settle(engine, order_of({}, "g2"));
+  CHECK(was_reset == has_room);
 }
 
 TEST_CASE_METHOD(Server, "dnf is asked for just the versions that it has named", "[agent]") {

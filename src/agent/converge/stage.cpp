@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/secret_files.hpp"
 #include "reconcile/json/encode.hpp"
 #include "src/agent/packages/patches.hpp"
+#include "src/agent/packages/slot_programs.hpp"
 #include "src/agent/state/own_version.hpp"
 #include "src/agent/types/reasons.hpp"
 
@@ -263,10 +264,19 @@ Result<void> fetch_artifact(HostSystem& host, const api::Artifact& artifact, con
                      .proxy = proxy.value_or("")});
 }
 
-Result<void> fetch_patches(HostSystem& host, const api::Artifact& artifact, const api::Install& wanted, const Seen& seen) {
+Result<void> fetch_patches(HostSystem& host, const api::Artifact& artifact, const api::Install& wanted, const Seen& seen,
+                           const std::vector<TargetSlot>& slots) {
   PackageNames owned;
-  for (const auto& [id, generation] : seen.generations)
-    if (const auto& system = generation.manifest->system; system && seen.in_use.contains(id)) owned.insert(system->name.str());
+  std::set<std::string> programs;
+  for (const auto& slot : slots) add_program_paths(slot.spec, programs);
+  for (const auto& [id, generation] : seen.generations) {
+    if (!seen.in_use.contains(id)) continue;
+    add_program_paths(*generation.manifest, programs);
+    if (const auto& system = generation.manifest->system) owned.insert(system->name.str());
+  }
+  auto owners = packages_with(host, programs);
+  if (!owners) return fail(owners.error());
+  owned.merge(*owners);
   const auto plan = wanted.method == api::InstallMethod::distribution ? plan_patches(host, wanted, owned) : PatchPlan{};
   if (!plan) return fail(plan.error());
   return host.write(blob_path(artifact.sha256), reconcile::encode(*plan), 0600);

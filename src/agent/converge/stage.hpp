@@ -12,7 +12,8 @@ constexpr std::uint64_t to_keep_free(const DiskSpace& disk) { return disk.size /
 
 Result<void> fetch_artifact(HostSystem& host, const api::Artifact& artifact, const ArtifactSources& sources);
 // Stores the PatchPlan as the artifact. If `wanted` is of another method than Distribution, the plan is to do nothing.
-Result<void> fetch_patches(HostSystem& host, const api::Artifact& artifact, const api::Install& wanted, const Seen& seen);
+Result<void> fetch_patches(HostSystem& host, const api::Artifact& artifact, const api::Install& wanted, const Seen& seen,
+                           const std::vector<TargetSlot>& slots);
 // Stages generation `id`. First deletes what an earlier try left behind. The generation gets its name only when it is complete and on the
 // disk.
 Result<void> stage(HostSystem& host, const TargetSlot& slot, const std::string& id, std::string_view arch,

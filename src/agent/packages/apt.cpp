@@ -1,3 +1,4 @@
+#include <map>
 #include <sstream>
 
 #include "src/agent/packages/patches.hpp"
@@ -39,6 +40,63 @@ Result<std::vector<AptChange>> simulate_apt(HostSystem& host, std::vector<std::s
   return changes;
 }
 
+struct AptFix {
+  std::string version;
+  bool is_pinned_away = false;  // apt's preferences choose a version before it
+};
+
+// Returns the newest version in a security suite of each package that has an older one. An upgrade doesn't show it if another suite has
+// a still newer one, or if it is kept back. `apt-cache policy` lists versions from the newest down, and marks the installed one with ***.
+Result<std::map<std::string, AptFix>> security_fixes(HostSystem& host) {
+  const auto said = run_package_manager(host, {"apt-cache", "policy", "?installed"});
+  if (!said) return fail(said.error());
+  std::map<std::string, AptFix> fixes;
+  std::string name, candidate, version;
+  bool is_offered = false;
+  for (const auto& line : lines_of(*said)) {
+    std::string first, second, suite;
+    std::istringstream(line) >> first >> second >> suite;
+    if (!line.starts_with(' ') && first.ends_with(':')) {
+      name = first.substr(0, first.size() - 1);
+      is_offered = false;
+    } else if (first == "Candidate:") {
+      candidate = second;
+    } else if (first == "***") {
+      name.clear();
+    } else if (suite.empty() || suite == "(phased") {
+      version = first;
+      is_offered = is_offered || version == candidate;
+    } else if (!name.empty() && suite.find("-security") != std::string::npos) {
+      fixes.emplace(name, AptFix{version, !is_offered});
+    }
+  }
+  return fixes;
+}
+
+// Returns NAME=VERSION of what an upgrade installs, and adds to `left` what belongs to other slots.
+Result<std::vector<std::string>> apt_upgrades(HostSystem& host, api::Upgrade upgrade, const PackageNames& named,
+                                              const PackageNames& left_alone, std::vector<Text>& left) {
+  const auto upgrades = simulate_apt(host, {"upgrade", "--with-new-pkgs"});
+  auto wanted = upgrades ? security_fixes(host) : fail(upgrades.error());
+  const auto holds = wanted ? run_package_manager(host, {"apt-mark", "showhold"}) : fail(wanted.error());
+  if (!holds) return fail(holds.error());
+  for (const auto& c : *upgrades)
+    if (c.is_upgrade && (c.is_security || upgrade == api::Upgrade::all || wanted->contains(c.name))) (*wanted)[c.name].version = c.version;
+  const auto held = lines_of(*holds);
+  std::vector<std::string> words;
+  for (const auto& [name, fix] : *wanted) {
+    if (named.contains(name)) continue;
+    if (left_alone.contains(name))
+      left.emplace_back(name);
+    else if (fix.is_pinned_away || std::ranges::count(held, name) > 0)
+      return fail(
+          patch_error(name + " has a security fix, but is held or pinned: release it, or list it with the version that it shall keep"));
+    else
+      words.push_back(name + "=" + fix.version);
+  }
+  return words;
+}
+
 Result<void> refresh_apt(HostSystem& host) {
   const auto unfinished = run_package_manager(host, {"dpkg", "--audit"});
   if (unfinished && unfinished->find("dpkg --configure") != std::string::npos)
@@ -66,16 +124,14 @@ Result<PatchPlan> plan_with_apt(HostSystem& host, const api::Install& wanted, co
     named.insert(package.name.str());
     words.push_back(package.name.str() + (package.version.empty() ? "" : "=" + package.version.str()));
   }
+  PatchPlan plan{.format = PackageFormat::deb};
   if (const auto upgrade = wanted.upgrade.value_or(api::Upgrade::none); upgrade != api::Upgrade::none) {
-    const auto upgrades = simulate_apt(host, {"upgrade", "--with-new-pkgs"});
+    const auto upgrades = apt_upgrades(host, upgrade, named, left_alone, plan.left);
     if (!upgrades) return fail(upgrades.error());
-    for (const auto& c : *upgrades)
-      if (c.is_upgrade && (c.is_security || upgrade == api::Upgrade::all) && !left_alone.contains(c.name) && !named.contains(c.name))
-        words.push_back(c.name + "=" + c.version);
+    words.insert(words.end(), upgrades->begin(), upgrades->end());
   }
   const auto changes = simulate_apt(host, std::move(words));
   if (!changes) return fail(changes.error());
-  PatchPlan plan{.format = PackageFormat::deb};
   for (const auto& c : *changes) {
     if (left_alone.contains(c.name)) return fail(patch_error("apt would change " + c.name + ", which belongs to another slot"));
     plan.changes.emplace_back(c.name + " " + c.version);

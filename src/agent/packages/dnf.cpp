@@ -51,10 +51,15 @@ Result<PatchPlan> plan_with_dnf(HostSystem& host, const api::Install& wanted, co
   }
   PatchPlan plan{.format = PackageFormat::rpm};
   for (const auto& [name, version] : versions) {
-    if (left_alone.contains(name)) continue;
+    if (left_alone.contains(name)) {
+      plan.left.emplace_back(name);
+      continue;
+    }
     plan.changes.emplace_back(std::string(name).append(" ").append(version));
     plan.arguments.emplace_back(std::string(name).append("-").append(version));
   }
+  if (!plan.arguments.empty())  // not as a dependency either
+    for (const auto& name : left_alone) plan.arguments.emplace_back("--exclude=" + name);
   return plan;
 }
 

@@ -1,8 +1,8 @@
 #include "src/agent/packages/kernel.hpp"
 
 #include <cctype>
-#include <cstring>
 
+#include "src/agent/packages/system_packages.hpp"
 #include "src/agent/types/reasons.hpp"
 
 namespace endstate::agent {
@@ -24,6 +24,29 @@ std::string_view kernel_of_distribution(const SystemPackage& package) {
   return release.empty() ? release_after(name, "linux-image-unsigned-") : release;
 }
 
+// Returns where the flavour begins: "-cloud-amd64" in 6.1.0-10-cloud-amd64, and ".x86_64+debug" in 5.14.0-362.el9_3.x86_64+debug.
+std::size_t flavour_at(const std::string& release) {
+  for (const char* architecture : {".x86_64", ".aarch64", ".ppc64le", ".s390x"})
+    if (const auto at = release.rfind(architecture); at != std::string::npos) return at;
+  for (std::size_t at = 0; at + 1 < release.size(); ++at)
+    if (release[at] == '-' && std::isdigit(static_cast<unsigned char>(release[at + 1])) == 0) return at;
+  return release.size();
+}
+
+Result<bool> is_newer_kernel(HostSystem& host, const std::string& one, const std::string& other) {
+  auto a = one.substr(0, flavour_at(one)), b = other.substr(0, flavour_at(other));
+  const bool is_dpkg = has_apt(host);
+  const auto said =
+      host.run(is_dpkg ? HostCommand{.argv = {"dpkg", "--compare-versions", a, "gt", b}}
+                       : HostCommand{.argv = {"rpm", "--eval", "%{lua:print(rpm.vercmp(os.getenv('ONE'), os.getenv('OTHER')))}"},
+                                     .environment = {"ONE=" + a, "OTHER=" + b}});
+  if (!said) return fail(said.error());
+  if (said->code > (is_dpkg ? 1 : 0))
+    return fail(
+        Error{Code::unavailable, "the package manager can't compare " + one + " with " + other, {}, std::string(reason::patch_failed)});
+  return is_dpkg ? said->code == 0 : said->output.starts_with('1');
+}
+
 }  // namespace
 
 std::string kernel_in(const PackageManifest& manifest) {
@@ -39,19 +62,30 @@ bool brings_kernel(const PatchPlan& plan) {
   });
 }
 
-std::string newest_kernel(HostSystem& host) {
-  std::string newest;
+Result<std::string> newest_kernel(HostSystem& host, const std::string& running) {
+  std::vector<std::string> releases;
   for (const auto& name : host.list("/boot").value_or(std::vector<std::string>()))
-    if (const std::string release(release_after(name, "vmlinuz-")); ::strverscmp(release.c_str(), newest.c_str()) > 0) newest = release;
+    if (const auto release = release_after(name, "vmlinuz-"); !release.empty()) releases.emplace_back(release);
+  const auto is_other = [&](const std::string& r) { return r.substr(flavour_at(r)) != running.substr(flavour_at(running)); };
+  if (!std::ranges::all_of(releases, is_other)) std::erase_if(releases, is_other);
+  std::string newest;
+  for (const auto& release : releases) {
+    const auto is_newer = newest.empty() ? Result<bool>(true) : is_newer_kernel(host, release, newest);
+    if (!is_newer) return fail(is_newer.error());
+    if (*is_newer) newest = release;
+  }
   return newest;
 }
 
+// Patches answer for a kernel that earlier ones have installed, too.
 Result<void> check_kernel(HostSystem& host, const PackageManifest& manifest) {
-  const auto wanted = manifest.patches && brings_kernel(*manifest.patches) ? newest_kernel(host) : kernel_in(manifest);
-  if (wanted.empty()) return {};
+  if (!manifest.patches && kernel_in(manifest).empty()) return {};
   const auto running = host.sysctl("kernel.osrelease");
   if (!running) return fail(running.error());
-  if (*running == wanted || running->starts_with(wanted + ".")) return {};  // Red Hat appends the architecture
+  const auto found = manifest.patches ? newest_kernel(host, *running) : kernel_in(manifest);
+  if (!found) return fail(found.error());
+  const auto& wanted = *found;
+  if (wanted.empty() || *running == wanted || running->starts_with(wanted + ".")) return {};  // Red Hat appends the architecture
   return fail(Error{Code::invalid,
                     "the host has booted kernel " + *running + ", not " + wanted + ": look at the default entry of its boot loader",
                     {},

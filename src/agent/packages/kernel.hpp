@@ -13,6 +13,7 @@ std::string kernel_in(const PackageManifest& manifest);
 Result<void> check_kernel(HostSystem& host, const PackageManifest& manifest);  // succeeds if the package has no kernel
 
 bool brings_kernel(const PatchPlan& plan);
-std::string newest_kernel(HostSystem& host);  // the release of the newest in /boot, or ""
+// Returns the release of the newest kernel in /boot, or "". Those of the running one's flavour, such as cloud-amd64, go before all others.
+Result<std::string> newest_kernel(HostSystem& host, const std::string& running);
 
 }  // namespace endstate::agent

@@ -2,6 +2,7 @@
 
 #include "apis/v1alpha1/proxy.hpp"
 #include "src/agent/packages/kernel.hpp"
+#include "src/agent/packages/system_packages.hpp"
 #include "src/agent/services/last_lines.hpp"
 #include "src/agent/types/reasons.hpp"
 
@@ -64,15 +65,15 @@ Result<std::string> run_package_manager(HostSystem& host, std::vector<std::strin
 Result<PatchPlan> plan_patches(HostSystem& host, const api::Install& wanted, const PackageNames& left_alone) {
   for (const auto& package : wanted.packages)
     if (left_alone.contains(package.name.view())) return fail(patch_error("package " + package.name.str() + " belongs to another slot"));
-  const bool has_apt = is_on_host(host, "/usr/bin/apt-get");
-  if (!has_apt && !is_on_host(host, "/usr/bin/dnf")) return fail(patch_error("the host has neither apt-get nor dnf"));
-  auto plan = has_apt ? plan_with_apt(host, wanted, left_alone) : plan_with_dnf(host, wanted, left_alone);
+  const bool is_apt = has_apt(host);
+  if (!is_apt && !is_on_host(host, "/usr/bin/dnf")) return fail(patch_error("the host has neither apt-get nor dnf"));
+  auto plan = is_apt ? plan_with_apt(host, wanted, left_alone) : plan_with_dnf(host, wanted, left_alone);
   if (!plan) return plan;
   plan->owes_reboot = wants_reboot(host);
   if (plan->arguments.empty()) return plan;
   if (auto room = check_room_in_boot(host, *plan); !room) return fail(room.error());
-  auto download = has_apt ? apt_install(*plan) : dnf_install(*plan);
-  download.emplace_back(has_apt ? "--download-only" : "--downloadonly");
+  auto download = is_apt ? apt_install(*plan) : dnf_install(*plan);
+  download.emplace_back(is_apt ? "--download-only" : "--downloadonly");
   if (auto done = run_package_manager(host, std::move(download)); !done) return fail(done.error());
   return plan;
 }
@@ -88,8 +89,8 @@ Result<void> apply_patches(HostSystem& host, const PatchPlan& plan) {
 
 bool wants_reboot(HostSystem& host) {
   if (is_on_host(host, "/run/reboot-required")) return true;
-  const auto newest = newest_kernel(host);
-  if (const auto running = host.sysctl("kernel.osrelease"); !newest.empty() && running && *running != newest) return true;
+  if (const auto running = host.sysctl("kernel.osrelease"))
+    if (const auto newest = newest_kernel(host, *running); !newest || (!newest->empty() && *newest != *running)) return true;
   if (!is_on_host(host, "/usr/bin/dnf")) return false;
   // Its exit code is also 1 if the host lacks the plugin.
   const auto said = host.run({.argv = {"dnf", "needs-restarting", "-r"}, .timeout = std::chrono::minutes(5), .environment = {"LC_ALL=C"}});

@@ -13,7 +13,7 @@ namespace endstate::agent {
 using PackageNames = std::set<std::string, std::less<>>;
 
 // Changes nothing but the package manager's cache. `left_alone` belong to other slots. Fails if the package manager is locked or broken, if
-// it would remove a package, and if /boot has too little room.
+// it would remove a package, if a security fix is held back, and if /boot has too little room.
 Result<PatchPlan> plan_patches(HostSystem& host, const api::Install& wanted, const PackageNames& left_alone);
 Result<void> apply_patches(HostSystem& host, const PatchPlan& plan);  // may be repeated, also after a loss of power
 bool wants_reboot(HostSystem& host);                                  // as the distribution says, or because a newer kernel is installed

@@ -40,4 +40,6 @@ std::vector<std::string> answers_of(const std::string& text);
 // Returns whether a line of --verify is about a file: it begins with a character for each check ("??5??????"), or with "missing".
 bool is_finding(const std::string& line);
 
+inline bool has_apt(HostSystem& host) { return host.look("/usr/bin/apt-get").value_or(std::nullopt).has_value(); }
+
 }  // namespace endstate::agent

@@ -82,6 +82,7 @@ struct PatchPlan {
   PackageFormat format{};
   std::vector<Text> arguments{}, changes{};
   bool owes_reboot = false;
+  std::vector<Text> left{};
   bool is_idle() const { return arguments.empty() && !owes_reboot; }
   friend bool operator==(const PatchPlan&, const PatchPlan&) = default;
 };
@@ -91,6 +92,7 @@ consteval auto describe(const PatchPlan*) {
                 field<&S::format>("format", "format says which package manager does it.", {.required = true}),
                 field<&S::arguments>("arguments", "arguments lists the packages that it is asked for, with their versions."),
                 field<&S::changes>("changes", "changes lists the packages that change, as NAME VERSION."),
+                field<&S::left>("left", "left lists the packages whose updates aren't installed, because other slots stand for them."),
                 field<&S::owes_reboot>("owesReboot", "owesReboot says whether earlier patches had left a reboot to do."));
 }
 
