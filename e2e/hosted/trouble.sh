@@ -25,6 +25,7 @@ is_restored() {
 lost_ca() {
   kubectl_meta get secret three-etcd -o json | jq '
     del(.metadata.uid, .metadata.resourceVersion, .metadata.creationTimestamp, .metadata.managedFields)' >"$RUN_DIR/ca.json"
+  kubectl_meta annotate secret three-etcd endstate.dev/confirm-delete=true >/dev/null
   kubectl_meta delete secret three-etcd >/dev/null
   await 30 "etcd's CA deleted: refused loudly" stalled KeyLost
   sleep 5

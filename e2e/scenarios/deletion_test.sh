@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the policies by which the machines of a Hosted cluster go before its control plane: against the garbage collector, which a deletion
-# in the foreground sets to work, and against the deletion of the namespace.
+# in the foreground sets to work, and against the deletion of the namespace. Its keys and volumes are protected, too.
 set -euo pipefail
 export RUN_DIR=.run/test-deletion PORT_BASE=${TEST_PORT_BASE:-17000} SIM_HOSTS=1 HOSTED_CONTROL_PLANES=1
 # shellcheck source=hack/lib.sh
@@ -51,6 +51,19 @@ refuses "the garbage collector leaves the control plane alone" "go first" collec
 check "a person may delete a part of it" try_delete service part -n shop
 
 refuses "the namespace can't be deleted" "still has machines" try_delete namespace shop
+for name in prod-{ca,etcd,proxy,sa,encryption,scheduler}; do kubectl_admin create secret generic "$name" -n shop; done
+for name in prod-{ca,etcd,proxy,sa,encryption}; do
+  refuses "the key $name stays" "confirm-delete=true" try_delete secret "$name" -n shop
+done
+check "a certificate that is made again may go" try_delete secret prod-scheduler -n shop
+kubectl_admin annotate secret prod-ca -n shop endstate.dev/confirm-delete=true
+check "and so may a key, on purpose" try_delete secret prod-ca -n shop
+for name in data-prod-etcd-0 prod-etcd-snapshots; do
+  kubectl_admin create -n shop -f - <<<"{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: $name},
+    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}"
+  refuses "the claim $name stays" "the live Cluster prod needs it" try_delete pvc "$name" -n shop
+done
+refuses "also in the deletion of a collection" "needs it" kubectl_admin delete --raw /api/v1/namespaces/shop/persistentvolumeclaims
 check "another one can" try_delete namespace other
 kubectl_admin annotate clusters.endstate.dev prod -n shop endstate.dev/force-delete="its hosts are gone"
 check "and so can this one, by force" within 30 try_delete namespace shop

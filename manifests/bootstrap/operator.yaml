@@ -1090,6 +1090,171 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
+  name: live-cluster.endstate.dev
+spec:
+  failurePolicy: Ignore
+  paramKind: {apiVersion: endstate.dev/v1alpha1, kind: Cluster}
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [secrets, persistentvolumeclaims, namespaces]}
+    - {apiGroups: [endstate.dev], apiVersions: ["*"], operations: [DELETE], resources: [machinesets]}
+  matchConditions:
+  - name: not-the-operator
+    expression: >-
+      request.userInfo.username != 'system:serviceaccount:endstate-system:endstate-operator' &&
+      !request.userInfo.username.startsWith('endstate:operator:')
+  - name: not-confirmed
+    expression: "dyn(oldObject).metadata.?annotations[?'endstate.dev/confirm-delete'].orValue('') != 'true'"
+  variables:
+  - {name: cluster, expression: "string(params.metadata.name)"}
+  - {name: name, expression: "string(dyn(oldObject).metadata.name)"}
+  - {name: plane, expression: "dyn(params).spec.controlPlane"}
+  - {name: hosted, expression: "variables.plane.type == 'Hosted'"}
+  - {name: deleted, expression: "has(dyn(params.metadata).deletionTimestamp)"}
+  - {name: hasMachines, expression: "dyn(params).?status.?machines.?replicas.orValue(0) > 0"}
+  - {name: forced, expression: "dyn(params.metadata).?annotations[?'endstate.dev/force-delete'].orValue('') != ''"}
+  - name: ofKubeadm
+    expression: >-
+      variables.hasMachines &&
+      (variables.plane.type == 'Machines' || dyn(params.metadata).?annotations[?'endstate.dev/adopted-cluster'].hasValue())
+  - name: isKey
+    expression: >-
+      variables.hosted ? ['ca', 'etcd', 'proxy', 'sa', 'encryption'].exists(key, variables.name == variables.cluster + '-' + key) :
+      variables.ofKubeadm &&
+      (variables.name.startsWith(variables.cluster + '-keys-') || variables.name == variables.plane.?kubeconfigSecret.?name.orValue(''))
+  - name: isVolume
+    expression: >-
+      variables.hosted &&
+      (variables.name.matches('^data-' + variables.cluster + '-etcd-[0-9]+$') || variables.name == variables.cluster + '-etcd-snapshots')
+  - name: isNeeded
+    expression: >-
+      request.resource.resource == 'secrets' ? variables.isKey :
+      request.resource.resource == 'persistentvolumeclaims' ? variables.isVolume :
+      request.resource.resource == 'machinesets' ? !variables.deleted && variables.name == variables.plane.?machineSetRef.?name.orValue('') :
+      !variables.forced && (variables.ofKubeadm ||
+      (variables.hosted && !variables.hasMachines && dyn(params).?status.?controlPlane.?packageVersion.hasValue()))
+  validations:
+  - expression: "!variables.isNeeded || (variables.deleted && (variables.forced || !variables.hasMachines))"
+    messageExpression: >-
+      'the live Cluster ' + variables.cluster + ' needs it. Delete that Cluster and its machines first or, to do it on purpose, run: ' +
+      'kubectl annotate -n ' + request.namespace + ' ' + request.resource.resource + ' ' + variables.name + ' endstate.dev/confirm-delete=true'
+    message: "a live Cluster needs it; to delete it on purpose, annotate it endstate.dev/confirm-delete=true"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: live-machines.endstate.dev
+spec:
+  failurePolicy: Ignore
+  paramKind: {apiVersion: endstate.dev/v1alpha1, kind: MachinePackageVersion}
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [apiextensions.k8s.io], apiVersions: [v1], operations: [DELETE], resources: [customresourcedefinitions]}
+    - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [namespaces], resourceNames: [endstate-system]}
+  matchConditions:
+  - name: of-endstate
+    expression: "request.resource.resource == 'namespaces' || dyn(oldObject).spec.group == 'endstate.dev'"
+  - name: not-confirmed
+    expression: "dyn(oldObject).metadata.?annotations[?'endstate.dev/confirm-delete'].orValue('') != 'true'"
+  validations:
+  - expression: "dyn(params).?status.?inUseCount.orValue(0) == 0"
+    message: >-
+      endstate still manages clusters or machines, which would go with it. Delete those first or, to do it on purpose, annotate this object
+      endstate.dev/confirm-delete=true
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: live-control-planes.endstate.dev
+spec:
+  failurePolicy: Ignore
+  paramKind: {apiVersion: endstate.dev/v1alpha1, kind: ClusterPackageVersion}
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [apiextensions.k8s.io], apiVersions: [v1], operations: [DELETE], resources: [customresourcedefinitions]}
+    - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [namespaces], resourceNames: [endstate-system]}
+  matchConditions:
+  - name: of-endstate
+    expression: "request.resource.resource == 'namespaces' || dyn(oldObject).spec.group == 'endstate.dev'"
+  - name: not-confirmed
+    expression: "dyn(oldObject).metadata.?annotations[?'endstate.dev/confirm-delete'].orValue('') != 'true'"
+  validations:
+  - expression: "dyn(params).?status.?inUseCount.orValue(0) == 0"
+    message: >-
+      endstate still manages clusters or machines, which would go with it. Delete those first or, to do it on purpose, annotate this object
+      endstate.dev/confirm-delete=true
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: live-set.endstate.dev
+spec:
+  failurePolicy: Ignore
+  paramKind: {apiVersion: endstate.dev/v1alpha1, kind: MachineSet}
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [endstate.dev], apiVersions: ["*"], operations: [DELETE], resources: [machines]}
+  matchConditions:
+  - name: by-the-garbage-collector
+    expression: >-
+      request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']
+  validations:
+  - expression: >-
+      !dyn(oldObject).metadata.?ownerReferences.orValue([]).exists(o, o.uid == dyn(params.metadata).uid) ||
+      !('endstate.dev/machine-set' in dyn(params.metadata).?finalizers.orValue([]))
+    message: "its MachineSet deletes it, as the budgets permit"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: live-slots.endstate.dev
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [endstate.dev], apiVersions: ["*"], operations: [UPDATE], resources: [machinesets]}
+  variables:
+  - {name: before, expression: "dyn(oldObject).spec.template.?spec.?packages.orValue([]).map(p, p.name)"}
+  - {name: after, expression: "dyn(object).spec.template.?spec.?packages.orValue([]).map(p, p.name)"}
+  - {name: confirmed, expression: "string(dyn(object).metadata.?annotations[?'endstate.dev/confirm-removal'].orValue('')).split(',')"}
+  - name: lost
+    expression: >-
+      ['kubelet', 'kubeadm', 'kubeadm-settings', 'containerd', 'crio', 'runc', 'cni-plugins', 'endstate-image', 'member-tools',
+      'shared-address'].filter(slot, slot in variables.before && !(slot in variables.after) && !(slot in variables.confirmed))
+  validations:
+  - expression: >-
+      size(variables.lost) == 0 || dyn(oldObject).?status.?replicas.orValue(0) == 0 ||
+      variables.after.exists(slot, !(slot in variables.before))
+    messageExpression: >-
+      'its nodes need the packages ' + variables.lost.join(', ') + '. To remove them on purpose, annotate the set ' +
+      'endstate.dev/confirm-removal=' + variables.lost.join(',')
+    message: "its nodes need a package that is removed; to do that on purpose, annotate the set endstate.dev/confirm-removal=SLOT"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: live-backups.endstate.dev
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [endstate.dev], apiVersions: ["*"], operations: [UPDATE], resources: [backuptargets]}
+  validations:
+  - expression: >-
+      (object.spec.?keep.?latest.hasValue() || oldObject.spec.?keep.?latest.orValue(0) <= 24) &&
+      (object.spec.?keep.?daily.hasValue() || oldObject.spec.?keep.?daily.orValue(0) <= 14) &&
+      (object.spec.?keep.?weekly.hasValue() || oldObject.spec.?keep.?weekly.orValue(0) <= 8)
+    message: "a field of spec.keep is left out, and its default would delete backups; to do that on purpose, write the lower number"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
   name: nodes.endstate.dev
 spec:
   failurePolicy: Fail
@@ -1500,6 +1665,19 @@ spec:
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: warnings.endstate.dev
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [endstate.dev], apiVersions: ["*"], operations: [CREATE, UPDATE], resources: [machinesets]}
+  validations:
+  - expression: "object.spec.?rollout.?onDrainTimeout.hasValue()"
+    message: "spec.rollout.onDrainTimeout isn't set, so a drain that times out overrides PodDisruptionBudgets: set it to Hold or Continue"
+---
+apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: agents.endstate.dev
@@ -1580,6 +1758,58 @@ metadata:
   name: fence-holder.endstate.dev
 spec:
   policyName: fence-holder.endstate.dev
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: live-cluster.endstate.dev
+spec:
+  policyName: live-cluster.endstate.dev
+  paramRef: {selector: {}, parameterNotFoundAction: Allow}
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: live-machines.endstate.dev
+spec:
+  policyName: live-machines.endstate.dev
+  paramRef: {selector: {}, parameterNotFoundAction: Allow}
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: live-control-planes.endstate.dev
+spec:
+  policyName: live-control-planes.endstate.dev
+  paramRef: {selector: {}, parameterNotFoundAction: Allow}
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: live-set.endstate.dev
+spec:
+  policyName: live-set.endstate.dev
+  paramRef: {selector: {}, parameterNotFoundAction: Allow}
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: live-slots.endstate.dev
+spec:
+  policyName: live-slots.endstate.dev
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: live-backups.endstate.dev
+spec:
+  policyName: live-backups.endstate.dev
   validationActions: [Deny]
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -1670,3 +1900,11 @@ metadata:
 spec:
   policyName: keys.endstate.dev
   validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: warnings.endstate.dev
+spec:
+  policyName: warnings.endstate.dev
+  validationActions: [Warn]

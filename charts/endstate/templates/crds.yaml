@@ -3,10 +3,9 @@
 {{- range $path, $_ := .Files.Glob "files/crds/*.yaml" }}
 ---
 {{- $text := $.Files.Get $path }}
-{{- if $.Values.crds.keep }}
+{{- $note := ternary "helm.sh/resource-policy: keep" "endstate.dev/confirm-delete: \"true\"" (not (not $.Values.crds.keep)) }}
 {{- /* This edits the text, because fromYaml would turn large integers into floats. */}}
-{{- $text = regexReplaceAll "(?m)^metadata:\n" $text "metadata:\n  annotations:\n    helm.sh/resource-policy: keep\n" }}
-{{- end }}
+{{- $text = regexReplaceAll "(?m)^metadata:\n" $text (printf "metadata:\n  annotations:\n    %s\n" $note) }}
 {{ $text }}
 {{- end }}
 {{- end }}

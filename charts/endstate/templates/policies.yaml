@@ -2,7 +2,7 @@
 always installed, because they restrict rights that the chart always grants. */ -}}
 {{- $protect := and (ne (toString (.Values.policies).deleteProtection) "false") (ne (toString (.Values.policies).install) "false") -}}
 {{- range $path, $_ := .Files.Glob "files/policies/*.yaml" }}
-{{- if or $protect (ne (base $path) "delete-protection.yaml") }}
+{{- if or $protect (not (has (base $path) (list "delete-protection.yaml" "live-clusters.yaml"))) }}
 ---
 {{ $.Files.Get $path }}
 {{- end }}
