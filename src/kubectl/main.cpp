@@ -15,12 +15,48 @@
 #include "src/kubectl/create/run.hpp"
 #include "src/kubectl/hosts/run.hpp"
 #include "src/kubectl/kubeadm/run.hpp"
+#include "src/kubectl/maintenance/run.hpp"
+#include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/release/run.hpp"
 #include "src/kubectl/repair/run.hpp"
 #include "src/kubectl/restore/run.hpp"
 #include "src/kubectl/rollout/run.hpp"
 #include "src/kubectl/settings/run.hpp"
 #include "src/kubectl/upgrade/run.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+int run_in_session(const Session& session, const Args& args, const reconcile::Credentials& credentials, Interruption& interruption) {
+  if (const auto* rollout = std::get_if<RolloutArgs>(&args.command)) return run_rollout(session, *rollout);
+  if (const auto* release = std::get_if<ReleaseArgs>(&args.command)) return run_release(session.in(""), *release);
+  if (const auto* fleet = std::get_if<FleetArgs>(&args.command)) return run_fleet(session, *fleet, args.common.name_space.empty());
+  if (const auto* upgrade = std::get_if<UpgradeArgs>(&args.command)) return run_upgrade_cluster(session, *upgrade);
+  if (const auto* diff = std::get_if<DiffArgs>(&args.command)) return run_diff(session, *diff, std::cin);
+  if (const auto* kubeconfig = std::get_if<KubeconfigArgs>(&args.command)) return run_kubeconfig(session, *kubeconfig);
+  if (const auto* inventory = std::get_if<ImportArgs>(&args.command)) return run_import(session, *inventory, std::cin);
+  if (const auto* enrol = std::get_if<EnrolArgs>(&args.command)) return run_enrol(session, *enrol, credentials);
+  if (const auto* adopt = std::get_if<AdoptArgs>(&args.command))
+    return adopt->undo ? run_give_back(session, *adopt) : run_adopt(session, *adopt, credentials);
+  if (const auto* repair = std::get_if<RepairArgs>(&args.command)) return run_repair(session, *repair);
+  if (const auto* rights = std::get_if<RightsArgs>(&args.command)) return run_rights(session, *rights);
+  if (std::holds_alternative<DoctorArgs>(args.command)) return run_doctor(session);
+  if (const auto* leader = std::get_if<LeaderArgs>(&args.command)) return run_leader(session, *leader);
+  if (const auto* settings = std::get_if<SettingsArgs>(&args.command)) return run_settings(session, *settings, std::cin);
+  if (const auto* backup = std::get_if<BackupArgs>(&args.command)) return run_backup(session, *backup, credentials);
+  if (const auto* restore = std::get_if<RestoreClusterArgs>(&args.command))
+    return (restore->by_ssh ? run_restore_members : run_restore_cluster)(session, *restore, std::cin);
+  if (const auto* restore = std::get_if<RestoreMetaArgs>(&args.command)) return run_restore_meta(session, *restore, credentials);
+  if (const auto* versions = std::get_if<VersionArgs>(&args.command)) return run_version(&session.client, *versions, std::cout, std::cerr);
+  if (const auto* catalog = std::get_if<CatalogArgs>(&args.command)) return run_catalog(&session.client, *catalog, std::cout, std::cerr);
+  if (const auto* create = std::get_if<CreateClusterArgs>(&args.command)) return run_create_cluster(session, *create, interruption);
+  if (const auto* verify = std::get_if<VerifyArgs>(&args.command)) return run_verify(session, *verify, interruption);
+  if (const auto* maintenance = std::get_if<MaintenanceArgs>(&args.command)) return run_maintenance(session, *maintenance);
+  return run_describe(session, std::get<DescribeArgs>(args.command));
+}
+
+}  // namespace
+}  // namespace endstate::kubectl
 
 int main(int argc, char** argv) {
   using namespace endstate::kubectl;
@@ -69,30 +105,9 @@ int main(int argc, char** argv) {
     endstate::block_stop_signals();
     stop.emplace([&] { interruption.request(); });
   }
-  Client client(*credentials, {.timeout = args.common.request_timeout});
-  const Session session{client, name_space, std::cout, std::cerr};
-  if (const auto* rollout = std::get_if<RolloutArgs>(&args.command)) return run_rollout(session, *rollout);
-  if (const auto* release = std::get_if<ReleaseArgs>(&args.command)) return run_release(session.in(""), *release);
-  if (const auto* fleet = std::get_if<FleetArgs>(&args.command)) return run_fleet(session, *fleet, args.common.name_space.empty());
-  if (const auto* upgrade = std::get_if<UpgradeArgs>(&args.command)) return run_upgrade_cluster(session, *upgrade);
-  if (const auto* diff = std::get_if<DiffArgs>(&args.command)) return run_diff(session, *diff, std::cin);
-  if (const auto* kubeconfig = std::get_if<KubeconfigArgs>(&args.command)) return run_kubeconfig(session, *kubeconfig);
-  if (inventory != nullptr) return run_import(session, *inventory, std::cin);
-  if (const auto* enrol = std::get_if<EnrolArgs>(&args.command)) return run_enrol(session, *enrol, *credentials);
-  if (const auto* adopt = std::get_if<AdoptArgs>(&args.command))
-    return adopt->undo ? run_give_back(session, *adopt) : run_adopt(session, *adopt, *credentials);
-  if (const auto* repair = std::get_if<RepairArgs>(&args.command)) return run_repair(session, *repair);
-  if (const auto* rights = std::get_if<RightsArgs>(&args.command)) return run_rights(session, *rights);
-  if (std::holds_alternative<DoctorArgs>(args.command)) return run_doctor(session);
-  if (const auto* leader = std::get_if<LeaderArgs>(&args.command)) return run_leader(session, *leader);
-  if (const auto* settings = std::get_if<SettingsArgs>(&args.command)) return run_settings(session, *settings, std::cin);
-  if (const auto* backup = std::get_if<BackupArgs>(&args.command)) return run_backup(session, *backup, *credentials);
-  if (const auto* restore = std::get_if<RestoreClusterArgs>(&args.command))
-    return (restore->by_ssh ? run_restore_members : run_restore_cluster)(session, *restore, std::cin);
-  if (const auto* restore = std::get_if<RestoreMetaArgs>(&args.command)) return run_restore_meta(session, *restore, *credentials);
-  if (versions != nullptr) return run_version(&client, *versions, std::cout, std::cerr);
-  if (catalog != nullptr) return run_catalog(&client, *catalog, std::cout, std::cerr);
-  if (create != nullptr) return run_create_cluster(session, *create, interruption);
-  if (verify != nullptr) return run_verify(session, *verify, interruption);
-  return run_describe(session, std::get<DescribeArgs>(args.command));
+  Client client(*credentials, {.timeout = args.common.request_timeout, .is_dry_run = args.common.is_dry_run});
+  const Session session{client, name_space, args.common.prints_yaml ? std::cerr : std::cout, std::cerr};
+  const int code = run_in_session(session, args, *credentials, interruption);
+  if (args.common.prints_yaml) print_unstored(client, std::cout);
+  return code;
 }

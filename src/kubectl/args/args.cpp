@@ -56,6 +56,7 @@ struct Raw {
     const auto time = parse_seconds(wait_timeout).value_or(std::chrono::seconds(0));
     return {.wanted = wait && time.count() > 0, .timeout = time};
   }
+  std::string any_dry_run = "none", yaml;  // of CommandTools::add_dry_run
   DryRun parsed_dry_run() const { return dry_run == "none" ? DryRun::none : dry_run == "client" ? DryRun::client : DryRun::server; }
 };
 
@@ -165,6 +166,33 @@ struct Subcommand {
   Make make;
 };
 
+void add_dry_run(CLI::App& app, Raw& raw) {
+  if (app.get_option_no_throw("--dry-run") == nullptr)
+    app.add_flag("--dry-run{server}", raw.any_dry_run, "Says what would be done; the API server checks it, and stores nothing")
+        ->check(CLI::IsMember({"none", "client", "server"}));
+  app.add_option("-o,--output", raw.yaml, "yaml: prints the objects as they would be, and changes nothing")->check(CLI::IsMember({"yaml"}));
+}
+
+// For a command with a --dry-run of its own.
+template <class Command>
+void make_dry(Command& command) {
+  if constexpr (requires { command.dry_run = DryRun::server; })
+    command.dry_run = DryRun::server;
+  else if constexpr (requires { command.dry_run = true; })
+    command.dry_run = true;
+  else if constexpr (requires { command.delivery; })
+    command.delivery = Delivery::dry_run_server;
+}
+
+// `rollout` also takes the value of --dry-run as a word of its own.
+void join_dry_run(std::vector<std::string>& words) {
+  const auto flag = std::ranges::find(words, "--dry-run");
+  if (flag == words.end() || flag + 1 == words.end() || std::ranges::count(words, "rollout") == 0) return;
+  if (flag[1] != "none" && flag[1] != "client" && flag[1] != "server") return;
+  *flag += "=" + flag[1];
+  words.erase(flag + 1);
+}
+
 class Builder {
  public:
   explicit Builder(CLI::App& app) : app_(app) {
@@ -187,12 +215,14 @@ class Builder {
                                    commands_.push_back({command, std::move(make)});
                                  },
                              .wrong = wrong,
-                             .seconds = parse_seconds};
+                             .seconds = parse_seconds,
+                             .add_dry_run = [this](CLI::App& command) { add_dry_run(command, raw_); }};
     add_release_commands(app, tools);
     add_console_command(app, tools);
     add_cluster_commands(app, tools);
     add_ground_commands(app, tools);
     add_settings_commands(app, tools);
+    add_maintenance_commands(app, tools);
     add_backup_commands(app, tools);
     version_command();
     add_globals(app);
@@ -206,6 +236,9 @@ class Builder {
         auto made = c.make();
         if (auto* args = std::get_if<Args>(&made)) {
           args->common = raw_.common;
+          args->common.prints_yaml = !raw_.yaml.empty();
+          args->common.is_dry_run = args->common.prints_yaml || raw_.any_dry_run != "none";
+          if (args->common.prints_yaml) std::visit([](auto& command) { make_dry(command); }, args->command);
           args->common.request_timeout = request->count() > 0 ? *request : no_request_timeout;
         }
         return made;
@@ -233,10 +266,10 @@ class Builder {
     app->add_flag("--all", raw_.all, "All objects of the kind");
     if (verb != RolloutVerb::status && verb != RolloutVerb::history) {
       add_wait(*app, raw_);
-      app->add_option("--dry-run", raw_.dry_run,
-                      "none; client: only prints what would be sent; server: the API server checks it, and stores nothing")
-          ->check(CLI::IsMember({"none", "client", "server"}))
-          ->capture_default_str();
+      app->add_flag("--dry-run{client}", raw_.dry_run,
+                    "client: only prints what would be sent; server: the API server checks it, and stores nothing")
+          ->check(CLI::IsMember({"none", "client", "server"}));
+      add_dry_run(*app, raw_);
     }
     switch (verb) {
       case RolloutVerb::status:
@@ -414,6 +447,7 @@ class Builder {
     app->add_option("--timeout", raw_.enrol_timeout, "Longest wait for the operator to create the token")->capture_default_str();
     app->add_option("--ttl", raw_.enrol_ttl, "How long the token is valid, at most 168h; absent: 1h");
     add_setup_options(*app, raw_.enrol.setup);
+    app->add_flag("--dry-run{client}", raw_.any_dry_run, "Only lists the Hosts")->check(CLI::IsMember({"none", "client"}));
     commands_.push_back({app, [this, app] { return parsed_enrol(*app, raw_); }});
   }
 
@@ -425,6 +459,7 @@ class Builder {
     app->add_flag("--dry-run{client}", raw_.dry_run,
                   "client: only says what would be done; server: the API server checks the write, and stores nothing")
         ->check(CLI::IsMember({"none", "client", "server"}));
+    add_dry_run(*app, raw_);
     if (verb == RepairVerb::start)
       app->add_option("--rule", raw_.repair.rule, "Which rule of a RepairPolicy: RULE or POLICY/RULE; absent: the first one");
     commands_.push_back({app, [this, verb]() { return verb == RepairVerb::start ? started_repair(raw_) : steered_repair(verb, raw_); }});
@@ -489,6 +524,7 @@ std::variant<Args, int> parse_args(int argc, const char* const* argv) {
   try {
     last_one_counts(app);
     auto words = in_plain_spelling({argv + std::min(argc, 1), argv + argc});
+    join_dry_run(words);
     std::ranges::reverse(words);  // as CLI11 wants them
     app.parse(words);
   } catch (const CLI::Success& e) {

@@ -103,6 +103,13 @@ struct RepairArgs {
   ListScope scope{};              // list
   WaitArgs wait{};                // all commands that write
 };
+struct MaintenanceArgs {
+  bool starts = false;
+  std::vector<std::string> hosts{};
+  std::string rack{}, selector{}, reason{}, owner{};
+  bool drain = true, wait = true;
+  std::chrono::seconds timeout{0};  // 0: no limit
+};
 struct RightsArgs {
   ObjectArg target;
 };
@@ -132,7 +139,7 @@ struct Args {
   Common common;
   std::variant<RolloutArgs, DiffArgs, DescribeArgs, KubeconfigArgs, TopArgs, EnrolArgs, RepairArgs, RightsArgs, DoctorArgs, LeaderArgs,
                CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs, ConsoleArgs,
-               SettingsArgs, BackupArgs, BackupStepArgs, RestoreClusterArgs, RestoreMetaArgs, AdoptArgs, BootstrapArgs>
+               SettingsArgs, BackupArgs, BackupStepArgs, RestoreClusterArgs, RestoreMetaArgs, AdoptArgs, BootstrapArgs, MaintenanceArgs>
       command;
 };
 

@@ -21,6 +21,7 @@ struct TimedFlags {
 template <class Own, class Check>
 void finish_command(CLI::App* app, const std::shared_ptr<TimedFlags<Own>>& flags, const CommandTools& tools, bool waits, Check check) {
   if (waits) app->add_option("--timeout", flags->timeout, "Longest wait; the work goes on after it")->capture_default_str();
+  if (waits) tools.add_dry_run(*app);
   tools.on_parsed(app, [flags, tools, check]() -> std::variant<Args, int> {
     auto args = flags->args;
     const auto timeout = tools.seconds(flags->timeout);

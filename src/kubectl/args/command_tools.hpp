@@ -32,12 +32,15 @@ struct CommandTools {
   std::function<void(CLI::App* command, std::function<std::variant<Args, int>()> make)> on_parsed;
   int (*wrong)(const std::string& what);  // prints it, and returns the exit code
   std::optional<std::chrono::seconds> (*seconds)(const std::string& text);
+  // Adds -o yaml, and --dry-run unless the command has its own. With either, the API server stores none of the client's writes.
+  std::function<void(CLI::App& command)> add_dry_run;
 };
 
 void add_backup_commands(CLI::App& root, const CommandTools& tools);
 void add_cluster_commands(CLI::App& root, const CommandTools& tools);
 void add_console_command(CLI::App& root, const CommandTools& tools);
 void add_ground_commands(CLI::App& root, const CommandTools& tools);
+void add_maintenance_commands(CLI::App& root, const CommandTools& tools);
 void add_release_commands(CLI::App& root, const CommandTools& tools);
 void add_settings_commands(CLI::App& root, const CommandTools& tools);
 

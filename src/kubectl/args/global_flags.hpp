@@ -21,6 +21,7 @@ struct Common {
   std::string token{}, client_certificate{}, client_key{}, username{}, password{};
   std::string as{}, as_uid{};
   std::vector<std::string> as_groups{};
+  bool is_dry_run = false, prints_yaml = false;  // of the commands with CommandTools::add_dry_run
 };
 
 // Adds them to a command, but for those whose names it uses itself. `request_timeout` gets the text of that flag.

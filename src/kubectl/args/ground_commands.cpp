@@ -64,6 +64,7 @@ void add_adopt_command(CLI::App& root, const CommandTools& tools) {
   app->add_option("--meta-server", args.meta_server, "The meta cluster's API server as hosts reach it; absent: as in the kubeconfig");
   app->add_flag("--undo", args.undo, "Gives the named nodes back, or all; they go on running");
   flags->add_to(*app);
+  tools.add_dry_run(*app);
   tools.on_parsed(app, [flags, app, tools]() -> std::variant<Args, int> {
     auto& made = flags->args;
     if (!flags->words.empty()) {
@@ -108,6 +109,7 @@ void add_bootstrap_command(CLI::App& root, const CommandTools& tools) {
   app->add_option("--service-cidr", args.service_cidr, "The range of its Services; absent: a free one");
   app->add_option("--kubeconfig-out", args.kubeconfig_out, "Absent: where kubectl reads it, or meta.kubeconfig if that file is another's");
   flags->add_to(*app);
+  tools.add_dry_run(*app);
   tools.on_parsed(app, [flags, app, tools]() -> std::variant<Args, int> {
     auto problem = bootstrap_problem(flags->args);
     if (problem.empty()) problem = flags->finish(*app, tools);

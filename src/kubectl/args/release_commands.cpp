@@ -52,6 +52,7 @@ void add_release_verb(CLI::App& parent, const CommandTools& tools, ReleaseVerb v
     app->add_flag("--dry-run{client}", flags->dry_run,
                   "client: only prints what would be sent; server: the API server checks it, and stores nothing")
         ->check(CLI::IsMember({"none", "client", "server"}));
+    tools.add_dry_run(*app);
   }
   if (verb == ReleaseVerb::status) {
     app->add_flag("--watch,-w,!--no-watch", args.watch, "Follow it until it is over; --watch=false: one look")->capture_default_str();

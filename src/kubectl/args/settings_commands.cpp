@@ -56,7 +56,9 @@ void add_setting_flags(CLI::App& app, SettingsArgs& args) {
     case Setting::patches:
       app.add_option("--upgrade", args.upgrade, "Which installed packages")
           ->transform(CLI::IsMember({"Security", "All", "None"}, CLI::ignore_case));
-      app.add_option("--install", args.install, "NAME[=VERSION] of a package; may be repeated")->allow_extra_args(false)->delimiter(',');
+      app.add_option("--install", args.install, "NAME[=VERSION] of a package, or NAME- to list it no more; may be repeated")
+          ->allow_extra_args(false)
+          ->delimiter(',');
       return;
     case Setting::sysctl:
     case Setting::remove: return;
@@ -99,6 +101,8 @@ void add_settings_commands(CLI::App& root, const CommandTools& tools) {
     if (verb.what != Setting::remove)
       app->add_option("-o,--output", flags->output, "yaml: prints the package and its Secret, and changes nothing")
           ->check(CLI::IsMember({"yaml"}));
+    else
+      tools.add_dry_run(*app);
     tools.on_parsed(app, [&verb, flags, tools] { return made_settings_args(verb, *flags, tools); });
   }
 }

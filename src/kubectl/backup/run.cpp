@@ -45,6 +45,10 @@ class BackupRequest {
   int run(bool drill) {
     if (target_->metadata.annotations.has(v1alpha1::annotation::paused)) return s_.fail("the BackupTarget is paused", exit_code::no);
     if (const auto asked = ask(); !asked) return fail_backup_work(s_, asked.error());
+    if (s_.client.is_dry_run()) {
+      for (const auto& entry : backups_) s_.out << entry.first << ": would be backed up (dry run)\n";
+      return exit_code::good;
+    }
     if (const int code = await(&BackupRequest::look_at_backup); code != exit_code::good || !drill) return code;
     auto request = annotate_with_now(s_, reconcile::resource_of<BackupTarget>, target_->metadata, v1alpha1::annotation::drill_now);
     if (!request) return s_.fail(request.error());
@@ -177,6 +181,8 @@ int verify_backups(const Session& s, const BackupArgs& args, const BackupTarget&
     if (backup::find_subject(target, index.subject) || !args.cluster.empty()) newest[index.subject] = &index;
   if (newest.empty()) return s.fail(bucket.url() + " has no such backup", exit_code::no);
   int code = exit_code::good;
+  for (const auto& subject : target.status.subjects)
+    if (args.cluster.empty() && !newest.contains(subject.name.str())) code = s.fail(subject.name.str() + " has no backup", exit_code::no);
   for (const auto& [subject, index] : newest) {
     const auto opened = open_archive(bucket, *index, args.key_file);
     s.out << subject << ": " << (opened ? "backup " + index->name + " is whole, and opens with this key" : opened.error().message)
@@ -194,6 +200,7 @@ int verify_backups(const Session& s, const BackupArgs& args, const BackupTarget&
 int run_backup(const Session& s, const BackupArgs& args, const reconcile::Credentials& credentials) {
   if (args.verb == BackupVerb::setup)
     if (const auto done = set_up_target(s, args, credentials.server); !done) return fail_backup_work(s, done.error());
+  if (args.verb == BackupVerb::setup && s.client.is_dry_run()) return exit_code::good;
   const auto target = named_target(s.client, args.target);
   if (!target) return target.error().code == reconcile::Code::invalid ? fail_backup_work(s, target.error()) : s.fail(target.error());
   if (args.verb == BackupVerb::setup || args.verb == BackupVerb::now)

@@ -5,6 +5,7 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "reconcile/json/encode.hpp"
+#include "reconcile/json/untrusted.hpp"
 #include "reconcile/tls/base64.hpp"
 #include "src/kubectl/backup/archive.hpp"
 #include "src/kubectl/backup/meta.hpp"
@@ -24,6 +25,7 @@ Json in_system(const char* kind, const std::string& name, const Json& data) {
 // A key that exists is never replaced: backups may depend on it.
 Result<std::string> recipient_in(const Session& s, const std::string& file) {
   if (std::error_code ignored; !std::filesystem::exists(file, ignored)) {
+    if (s.client.is_dry_run()) return fail(Code::invalid, "a dry run writes no key: make it first, with age-keygen -o " + file);
     const auto key = output_of({{"age-keygen"}});
     if (!key) return fail(key.error());
     if (const auto written = write_private(file, *key); !written) return fail(written.error());
@@ -40,6 +42,26 @@ Result<void> make_drill_key(Client& client, const std::string& name) {
   return {};
 }
 
+// What no flag says stays as an earlier run has set it. Another bucket may be on another server.
+Result<void> keep_place(const Session& s, const v1alpha1::BackupTarget& before, BucketAccess& access) {
+  const auto& was = before.spec.s3;
+  auto& place = access.place;
+  if (!(was.bucket == place.bucket) || !(was.prefix == place.prefix))
+    s.err << "note: backups no longer go to " << BackupBucket({.place = was}).url() << "; those that are there stay\n";
+  if (place.endpoint.empty() ? !(was.bucket == place.bucket) : !(was.endpoint == place.endpoint)) {
+    if (!was.endpoint.empty()) s.err << "note: the endpoint was " << was.endpoint.view() << "\n";
+    return {};
+  }
+  place.endpoint = was.endpoint;
+  if (place.region.empty()) place.region = was.region;
+  if (!access.ca.empty() || !was.ca_ref) return {};
+  const auto cas = get_json(s.client, core_resource::config_map, std::string(v1alpha1::system_namespace), was.ca_ref->name.str());
+  if (!cas) return fail(cas.error());
+  access.ca = reconcile::text_at(dig(*cas, "data"), "ca.crt");
+  place.ca_ref = was.ca_ref;
+  return {};
+}
+
 void warn_of_chosen_addresses(const Session& s) {
   for (const auto& c : s.client.list<v1alpha1::Cluster>("").value_or(std::vector<Ref<v1alpha1::Cluster>>()))
     if (const auto& plane = c->spec.control_plane; plane.type == v1alpha1::ControlPlaneType::hosted && !plane.endpoint)
@@ -50,8 +72,11 @@ void warn_of_chosen_addresses(const Session& s) {
 }  // namespace
 
 Result<void> set_up_target(const Session& s, const BackupArgs& args, const std::string& server) {
-  const auto access = access_from(args.bucket);
+  auto access = access_from(args.bucket);
   if (!access) return fail(access.error());
+  const auto before = s.client.get<v1alpha1::BackupTarget>("", args.target);
+  if (!before && before.error().code != Code::not_found) return fail(before.error());
+  if (auto kept = before ? keep_place(s, **before, *access) : Result<void>(); !kept) return kept;
   if (!access->session_token.empty()) return fail(Code::invalid, "credentials with AWS_SESSION_TOKEN expire: backups need lasting ones");
   const auto recipient = recipient_in(s, args.key_file);
   if (!recipient) return fail(recipient.error());
@@ -59,9 +84,11 @@ Result<void> set_up_target(const Session& s, const BackupArgs& args, const std::
   v1alpha1::BackupTargetSpec spec{
       .s3 = access->place, .recipients = {*recipient}, .drill_key_ref = {name + "-drill"}, .interval = args.interval};
   spec.s3.secret_ref = {name};
-  if (!access->ca.empty()) spec.s3.ca_ref = {name};
+  if (!args.bucket.ca_file.empty()) spec.s3.ca_ref = {name};
   // Other people's keys stay, and so does the key of the drills, for which the backups are encrypted.
-  if (const auto before = s.client.get<v1alpha1::BackupTarget>("", args.target)) {
+  if (before) {
+    if (const auto& own = (*before)->spec.s3.secret_ref; own && !(own->name == name))
+      s.err << "note: the credentials are no longer those of the Secret " << own->name.view() << "\n";
     if (std::ranges::count((*before)->spec.recipients, spec.recipients.front()) > 0) spec.recipients.clear();
     spec.recipients.insert(spec.recipients.begin(), (*before)->spec.recipients.begin(), (*before)->spec.recipients.end());
     if (!spec.interval) spec.interval = (*before)->spec.interval;
@@ -72,6 +99,10 @@ Result<void> set_up_target(const Session& s, const BackupArgs& args, const std::
                     {"metadata", {{"name", args.target}, {"annotations", {{std::string(v1alpha1::annotation::meta_server), server}}}}},
                     {"spec", Json::parse(reconcile::encode(spec))}};
   if (auto valid = apply_json(s.client, target, true); !valid) return valid;
+  if (s.client.is_dry_run()) {
+    s.out << kubectl_name(target) << " backs up to " << args.bucket.url << " (dry run)\n";
+    return {};
+  }
   const auto meta = meta_uid(s.client);
   if (!meta) return fail(meta.error());
   const BackupBucket bucket(*access);
@@ -81,7 +112,7 @@ Result<void> set_up_target(const Session& s, const BackupArgs& args, const std::
   objects.push_back(in_system(
       "Secret", name,
       {{access_key_name, reconcile::to_base64(access->access_key)}, {secret_key_name, reconcile::to_base64(access->secret_key)}}));
-  if (spec.s3.ca_ref) objects.push_back(in_system("ConfigMap", name, {{"ca.crt", access->ca}}));
+  if (!args.bucket.ca_file.empty()) objects.push_back(in_system("ConfigMap", name, {{"ca.crt", access->ca}}));
   objects.push_back(target);
   for (const auto& object : objects)
     if (auto applied = apply_json(s.client, object); !applied) return applied;

@@ -312,6 +312,12 @@ int run_bootstrap(const BootstrapArgs& args, const Common& common, std::ostream&
   const auto sources = image ? read_sources(request->args.source, *image, err) : fail(image.error());
   if (!sources) return report_catalog_error(sources.error(), err);
   const auto name_space = common.name_space.empty() ? "default" : common.name_space;
+  if (common.prints_yaml) {
+    auto objects = init_configuration(*request, request->members.front());
+    for (auto& object : meta_objects(*request, *sources, objects.at(1))) objects.push_back(std::move(object));
+    out << yaml_stream(objects);
+    return exit_code::good;
+  }
   const Ground ground(*request, out);
   auto probed = ground.probe();
   const auto known = known_hosts(probed, name_space);

@@ -36,6 +36,8 @@ Result<CatalogRelease> read_lock_file(const CatalogOptions& options) {
 // A lock has no secret, but write_private() replaces a file in one step.
 Result<void> write_lock_file(const CatalogRelease& lock, const std::string& file) {
   namespace fs = std::filesystem;
+  if (const auto before = read_whole_file(file); before && !before->empty() && before->find("CatalogLock") == std::string::npos)
+    return reconcile::fail(Code::invalid, file + " exists, and is no lock: name another file");
   auto written = write_private(file, lock_text(lock));
   std::error_code ignored;
   if (written) fs::permissions(file, fs::perms::group_read | fs::perms::others_read, fs::perm_options::add, ignored);
@@ -102,7 +104,8 @@ std::string catalog_usage_text(const CatalogPackages& packages) {
   set["spec"]["template"]["spec"]["packages"] = packages.slots();
   return "\nFor a new cluster:\n  kubectl endstate create cluster NAME --kubernetes " +
          dig_text(packages.cluster, "spec.kubernetesVersion") +
-         " --workers N --expose LoadBalancer\nFor a running one, first its control plane:\n"
+         " --workers N --expose LoadBalancer\nFor a running one, `kubectl endstate upgrade cluster` keeps what you have added.\n"
+         "By hand, first its control plane:\n"
          "  kubectl patch clusters.endstate.dev NAME --type merge -p '" +
          plane.dump() +
          "'\nand when that is Ready again, its workers (this replaces the set's whole list of packages):\n"

@@ -41,6 +41,8 @@ Result<std::string> Client::send(Call call) {
   const bool lists = call.verb == reconcile::Verb::list;
   std::string body = lists ? "{\"items\":[" : "";
   bool more = false;
+  const bool is_dry = options_.is_dry_run && !lists && call.verb != reconcile::Verb::get;
+  if (is_dry && call.query.find("dryRun=") == std::string::npos) call.query += call.query.empty() ? "dryRun=All" : "&dryRun=All";
   auto done = each(std::move(call), [&](std::string_view frame) -> Result<void> {
     if (more && lists) body += ',';
     body.append(frame);
@@ -49,6 +51,7 @@ Result<std::string> Client::send(Call call) {
   });
   if (!done) return fail(std::move(done.error()));
   if (lists) body += "]}";
+  if (is_dry) unstored_.push_back(body);
   return body;
 }
 

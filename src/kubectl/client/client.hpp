@@ -27,6 +27,7 @@ class Client {
  public:
   struct Options {
     std::chrono::milliseconds timeout{30'000};  // of one request
+    bool is_dry_run = false;                    // the API server checks each write, and stores none
   };
   Client(reconcile::Credentials credentials, Options options);
 
@@ -69,12 +70,16 @@ class Client {
     return std::make_shared<const T>(std::move(*object));
   }
 
+  bool is_dry_run() const { return options_.is_dry_run; }
+  std::vector<std::string>& unstored() { return unstored_; }  // the objects as the writes of a dry run would have left them
+
   reconcile::WallTime now() const { return env_.now().wall; }
   reconcile::MonoTime mono() const { return env_.now().mono; }
   void sleep(std::chrono::milliseconds time);
 
  private:
   Options options_;
+  std::vector<std::string> unstored_;
   reconcile::Pool pool_;
   reconcile::CurlEnv env_;
 };

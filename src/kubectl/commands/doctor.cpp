@@ -61,7 +61,7 @@ class Doctor {
   void clusters() {
     for (const auto& c : f_.clusters) {
       const auto name = c->metadata.key().str();
-      if (connection_of(*c).empty())
+      if (connection_of(*c).empty() && !c->spec.control_plane.machine_set_ref)  // `bootstrap` makes one with members
         add(Severity::note, "Cluster " + name + " is the meta cluster itself: its Machines become Nodes of it",
             "if this isn't intended, delete it; the verb join-meta decides who may join the meta cluster (docs/security.md)");
       if (const auto& network = c->spec.cluster_network;
@@ -96,6 +96,10 @@ class Doctor {
   }
 
   void budgets() {
+    for (const auto& set : f_.sets)
+      if (!set->spec.rollout.on_drain_timeout)
+        add(Severity::note, "MachineSet " + set->metadata.key().str() + ": " + std::string(api::unset_drain_timeout),
+            "kubectl explain machineset.spec.rollout.onDrainTimeout");
     for (const auto& b : f_.budgets)
       if (const auto unknown = reconcile::find_unknown_word(b->spec); !unknown.empty())
         add(Severity::note,

@@ -6,7 +6,7 @@
 
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/cluster.hpp"
-#include "apis/v1alpha1/machine.hpp"
+#include "apis/v1alpha1/machine_set.hpp"
 #include "reconcile/cache/view.hpp"
 
 namespace endstate::kubectl {
@@ -32,6 +32,7 @@ struct DoctorFacts {
   std::vector<Ref<v1alpha1::ChangeBudget>> budgets;
   std::vector<Holder> holders;              // of edit, admin or cluster-admin in namespaces with Clusters or Hosts
   std::vector<std::string> old_hand_overs;  // Secrets endstate-host-... outside endstate-system, as <namespace>/<name>
+  std::vector<Ref<v1alpha1::MachineSet>> sets{};
 };
 
 enum class Severity : std::uint8_t { danger, note };

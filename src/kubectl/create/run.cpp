@@ -81,8 +81,12 @@ CreationPlan plan_creation(const ClusterRequest& request, const MetaFacts& facts
     plan.no_packages = packages.error();
     return plan;
   }
-  const auto objects = cluster_objects(request, plan.choices, *packages);
-  for (auto& line : existing_differences(objects, facts)) plan.obstacles.push_back(std::move(line));
+  auto objects = cluster_objects(request, plan.choices, *packages);
+  const auto differences = existing_differences(objects, facts);
+  plan.obstacles.insert(plan.obstacles.end(), differences.begin(), differences.end());
+  // Whoever applies what -o yaml prints loses no later edit.
+  if (differences.empty() && !facts.cluster.is_null()) objects.cluster["spec"] = dig(facts.cluster, "spec");
+  if (differences.empty() && !facts.set.is_null()) objects.set["spec"] = dig(facts.set, "spec");
   plan.objects = packages->objects();
   for (auto& object : objects.all()) plan.objects.push_back(std::move(object));
   return plan;

@@ -277,6 +277,10 @@ int run_enrol(const Session& s, const EnrolArgs& args, const reconcile::Credenti
                   exit_code::no);
   auto bundle = setup.form == EnrolForm::token ? Result<AgentBundle>() : load_agent_bundle(setup);
   if (!bundle) return s.fail(bundle.error().message, exit_code::usage);
+  if (s.client.is_dry_run()) {
+    for (const auto& host : *hosts) s.out << host->metadata.name.view() << ": would be enrolled (dry run)\n";
+    return exit_code::good;
+  }
   std::error_code error;
   if (!setup.output_dir.empty()) std::filesystem::create_directories(setup.output_dir, error);
   if (error) return s.fail("--output-dir " + setup.output_dir + ": " + error.message(), exit_code::usage);

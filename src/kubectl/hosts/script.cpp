@@ -65,6 +65,7 @@ std::string setup_script(const SetupTarget& target, const SetupArgs& args, const
   out += sh_assignment("host", target.host) + sh_assignment("host_uid", target.host_uid);
   out += sh_assignment("enrolment", std::string_view(target.enrolment).substr(0, target.enrolment.find('\n')));
   out += sh_assignment("made", epoch_seconds(target.made)) + sh_assignment("expires", epoch_seconds(target.expires));
+  out += sh_assignment("keeps_allowed", args.mirror.empty() && args.allow_urls.empty() ? "yes" : "");
   out += sh_assignment("allowed", allowed_urls(args)) + sh_assignment("skipped", skipped);
   out += sh_assignment("patience", args.form == EnrolForm::cloud_init ? "180" : "0");
   out += sh_assignment("agent_url", args.agent_url) + sh_assignment("agent_sha256", bundle.sha256);

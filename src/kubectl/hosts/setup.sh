@@ -6,6 +6,7 @@
 #   enrolment         the input of `endstate-agent --enrol`. It has the token, so it is only ever given to printf, which is built in
 #   made, expires     when the script was made, and when the token expires, in seconds since 1970
 #   allowed           the value of allow-url
+#   keeps_allowed     not empty: no flag gave that value, so that of an earlier enrolment stays
 #   skipped           the names of checks, between blanks
 #   address           of the Host
 #   proxy             the text of proxy.env (apis/v1alpha1/proxy.hpp), or nothing
@@ -209,6 +210,9 @@ put() { mkdir -p "${2%/*}" && rm -rf "$2.new" && cp -R "$1" "$2.new" && { [ ! -d
 configure() {
   mkdir -p "${conf%/*}" && touch "$conf" && cp -p "$conf" "$conf.new" || return
   mark='# kubectl endstate enrol replaces the next line.'
+  before=$(sed -n "/^$mark/{n;s/^allow-url = //p;}" "$conf")
+  [ -z "$keeps_allowed" ] || allowed=${before:-$allowed}
+  [ "${before:-$allowed}" = "$allowed" ] || say "note: allow-url was $before"
   {
     grep -q '^ *follow-redirects' "$conf" || say 'follow-redirects = true'
     ours="allow-url = $allowed" awk -v mark="$mark" '

@@ -3,6 +3,7 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
+#include "controllers/model/members.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/tls/base64.hpp"
 #include "src/kubectl/catalog/run.hpp"
@@ -66,6 +67,7 @@ class Adopter {
       return report_catalog_error(
           {Code::conflict, "nothing was changed; --selector leaves workers out:\n- " + join_with(refusals_, "\n- ")}, s_.err);
     if (args_.dry_run) {
+      note_unstored(plan);
       s_.out << "Without --dry-run, the cluster gets an account for the operator and the agents' rules, and each node an agent.\n";
       return exit_code::good;
     }
@@ -77,6 +79,17 @@ class Adopter {
  private:
   int again(const reconcile::Error& error) const {
     return s_.fail(error.message + "; run the same command again to go on", exit_code::server);
+  }
+
+  void note_unstored(const AdoptedSets& plan) const {
+    auto& out = s_.client.unstored();
+    for (const auto& set : plan.sets) {
+      for (const auto& package : set.packages) out.push_back(package.dump());
+      for (const auto& host : set.hosts) out.push_back(host.object.dump());
+      auto whole = set.set;
+      whole["spec"]["replicas"] = std::ssize(set.hosts) + adopted_replicas(in_.hosts, dig_text(whole, "metadata.name"));
+      out.push_back(whole.dump());
+    }
   }
 
   Result<void> read_all() {
@@ -227,16 +240,25 @@ class Adopter {
     if (const int code = run_enrol(s_, enrol, meta_); code != exit_code::good) return code;
     // Each set begins with one node, and the next begins when that is well.
     for (const auto& set : plan.sets) {
-      if (const auto made = create(set.set); !made) return again(made.error());
+      auto marked = set.set;
+      marked.merge_patch(annotating(unfinished_adoption, "true"));
+      if (const auto made = create(marked); !made) return again(made.error());
       if (const int code = watch_.until_ready({dig_text(set.set, "metadata.name")}); code != exit_code::good) return code;
     }
     for (const auto& name : sets_)
       if (const auto widened = widen(name); !widened) return again(widened.error());
-    if (const int code = watch_.until_ready(sets_); code != exit_code::good) return code;
-    if (!member_set_.empty())
+    // The quorum rule doesn't wait for the workers.
+    if (!member_set_.empty()) {
+      if (const int code = watch_.until_ready({member_set_}); code != exit_code::good) return code;
       if (const auto named = patch_json(s_.client, resource_of<api::Cluster>, s_.name_space, args_.cluster, naming_members(member_set_));
           !named)
         return again(named.error());
+    }
+    if (const int code = watch_.until_ready(sets_); code != exit_code::good) return code;
+    for (const auto& name : sets_)
+      if (const auto ended = patch_json(s_.client, resource_of<api::MachineSet>, s_.name_space, name, annotating(unfinished_adoption, {}));
+          !ended)
+        return again(ended.error());
     s_.out << "Cluster " << args_.cluster << " is adopted" << (member_set_.empty() ? ", without its control plane" : "")
            << ". `kubectl endstate adopt " << args_.cluster << " --undo` gives its nodes back.\n";
     return exit_code::good;

@@ -153,6 +153,10 @@ int run_restore_members(const Session& s, const RestoreClusterArgs& args, std::i
   if (!cluster) return s.fail(cluster.error());
   auto members = members_to_restore(s, **cluster);
   if (!members) return fail_backup_work(s, members.error());
+  if (s.client.is_dry_run()) {
+    s.out << members->size() << " members would return to " << reconcile::format_rfc3339(*time) << " (dry run: the backup wasn't read)\n";
+    return exit_code::good;
+  }
   MemberRestore restore(s, args, std::move(*members));
   if (const auto prepared = restore.prepare(**cluster); !prepared)
     return s.fail("nothing was changed:\n" + prepared.error().message, exit_code::no);

@@ -73,6 +73,9 @@ Result<void> shrink_sets(const Session& s, const std::string& cluster) {
   }
   for (const auto& [name, counts] : sets) {
     if (!counts.second) continue;
+    // The policy that protects a set of members may not have seen the edit of its Cluster yet.
+    if (counts.first == 0)
+      (void)patch_json(s.client, resource_of<api::MachineSet>, s.name_space, name, annotating("endstate.dev/confirm-delete", "true"));
     reconcile::Call call{
         .verb = reconcile::Verb::remove, .resource = &resource_of<api::MachineSet>, .name_space = s.name_space, .name = name};
     const auto done = counts.first == 0 ? s.client.send(std::move(call)).map([](const auto&) { return Json(); })
@@ -105,12 +108,13 @@ int run_give_back(const Session& s, const AdoptArgs& args) {
   const auto chosen = named_machines(*all, args, **cluster);
   if (!chosen) return s.fail(chosen.error().message, exit_code::no);
   for (const auto& m : *chosen) s.out << "node " << node_of(*m) << " is given back" << (args.dry_run ? " (dry run)\n" : "\n");
-  if (args.dry_run) return exit_code::good;
+  if (args.dry_run && !s.client.is_dry_run()) return exit_code::good;
   for (const auto& m : *chosen)
     if (const auto marked = mark(s, *m); !marked) return s.fail(marked.error());
   if (args.nodes.empty() && (*cluster)->spec.control_plane.machine_set_ref)
     if (const auto patched = patch_json(s.client, resource_of<api::Cluster>, s.name_space, args.cluster, naming_members("")); !patched)
       return s.fail(patched.error());
+  if (args.dry_run) return exit_code::good;
   if (const auto shrunk = shrink_sets(s, args.cluster); !shrunk) return s.fail(shrunk.error());
   return GroundWatch(s, args.timeout).until([&] { return look_at_leaving(s, args.cluster); });
 }

@@ -96,6 +96,21 @@ const reconcile::Resource& resource_of_manifest(const Json& object) {
   return *kind->resource;
 }
 
+void print_unstored(Client& client, std::ostream& out) {
+  std::vector<Json> manifests;
+  for (const auto& text : client.unstored()) {
+    auto object = reconcile::parse_untrusted(text, deepest_api_object);
+    if (dig_text(object, "metadata.name").empty() || dig_text(object, "kind") == "Secret") continue;
+    object.erase("status");
+    if (object.contains("spec")) object["spec"].erase("consumerRef");
+    auto& meta = object["metadata"];
+    for (const char* key : {"uid", "resourceVersion", "generation", "creationTimestamp", "managedFields", "finalizers"}) meta.erase(key);
+    if (meta.contains("annotations")) meta["annotations"].erase("kubectl.kubernetes.io/last-applied-configuration");
+    manifests.push_back(std::move(object));
+  }
+  out << yaml_stream(manifests);
+}
+
 std::string kubectl_name(const Json& object) {
   return reconcile::lower(dig_text(object, "kind")) + (dig_text(object, "apiVersion") == "v1" ? "/" : ".endstate.dev/") +
          dig_text(object, "metadata.name");

@@ -26,6 +26,9 @@ Json annotating(std::string_view key, const Json& value);
 const reconcile::Resource& resource_of_manifest(const Json& object);
 // Creates an object of one of endstate's kinds unless it exists, and prints a line as kubectl does. It never changes an object.
 Result<void> create_missing(Client& client, const Json& object, Delivery delivery, std::ostream& out);
+// Prints what a dry run would have stored as manifests: without Secrets, and without what the API server and the operator add.
+void print_unstored(Client& client, std::ostream& out);
+
 // Returns "cluster.endstate.dev/NAME".
 std::string kubectl_name(const Json& object);
 

@@ -133,7 +133,7 @@ class HostReturn {
     }
     s_.out << "Cluster " << cluster_ << ": " << all - std::ssize(late) << " of " << counted(all, "host") << " enrolled here" << std::endl;
     if (!late.empty())
-      left_.push_back("these hosts haven't enrolled here, and work on until they are given back: " + some_of(late, 10) +
+      left_.push_back(late_hosts + some_of(late, 10) +
                       ". Run this again when they are up; an older agent needs `kubectl endstate enrol HOST --ssh`");
     return {};
   }

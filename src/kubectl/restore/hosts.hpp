@@ -14,6 +14,9 @@ struct NewHome {
   std::string ca;
 };
 
+// How the line about the hosts that haven't answered begins. The restore isn't over then.
+inline constexpr const char* late_hosts = "these hosts haven't enrolled here, and work on until they are given back: ";
+
 // Returns what is left for a person, one line each.
 Result<std::vector<std::string>> take_back_hosts(const Session& session, const SavedState& state, const Json& cluster, const NewHome& home);
 

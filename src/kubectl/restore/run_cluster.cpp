@@ -18,9 +18,14 @@ std::optional<reconcile::WallTime> time_of_source(const v1alpha1::Cluster& clust
 }
 
 int await_restore(const Session& s, const RestoreClusterArgs& args, const std::string& name) {
+  if (s.client.is_dry_run()) {
+    s.out << "clusterrestore.endstate.dev/" << name << " would restore it (dry run)\n";
+    return exit_code::good;
+  }
   const int code = follow_restores(s, {{s.name_space, name}}, s.client.mono() + args.timeout).begin()->second;
   if (code != exit_code::pending) return code;
-  return s.fail("not over yet. To take it back: kubectl delete -n " + s.name_space + " clusterrestore " + name, code);
+  return s.fail(
+      "not over yet. To take it back, but only while it isn't over: kubectl delete -n " + s.name_space + " clusterrestore " + name, code);
 }
 
 }  // namespace
@@ -28,6 +33,7 @@ int await_restore(const Session& s, const RestoreClusterArgs& args, const std::s
 bool is_restore_confirmed(const Session& s, const RestoreClusterArgs& args, reconcile::WallTime time, std::istream& answers) {
   s.err << "Cluster " << args.cluster << " returns to " << reconcile::format_rfc3339(time) << ", " << age(time, s.client.now())
         << " ago. All that was written since is lost, and kubelets stop the pods that are newer.\n";
+  if (s.client.is_dry_run()) return true;
   if (args.confirmed || ::isatty(STDIN_FILENO) != 1) return args.confirmed;
   s.err << "Type the cluster's name to go on: " << std::flush;
   std::string answer;

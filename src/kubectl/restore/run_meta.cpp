@@ -30,8 +30,10 @@ class MetaRestore {
       : s_(s), args_(args), bucket_(bucket), home_(home), end_(s.client.mono() + args.timeout) {}
 
   int run() {
-    for (const auto step : {&MetaRestore::open, &MetaRestore::begin, &MetaRestore::create})
+    for (const auto step : {&MetaRestore::open, &MetaRestore::begin})
       if (const auto done = (this->*step)(); !done) return fail_backup_work(s_, done.error());
+    if (s_.client.is_dry_run()) return tell_dry_run();
+    if (const auto done = create(); !done) return fail_backup_work(s_, done.error());
     await_clusters();
     for (const auto& cluster : state_->all("Cluster"))
       if (!unusable_.contains(reference_to(cluster))) finish(cluster);
@@ -43,6 +45,15 @@ class MetaRestore {
   }
 
  private:
+  int tell_dry_run() {
+    s_.client.unstored().clear();
+    for (const char* kind : {"Cluster", "MachineSet"})
+      for (const auto& object : state_->all(kind)) {
+        s_.out << reference_to(object).str() << " would be restored (dry run)\n";
+        s_.client.unstored().push_back(object.dump());
+      }
+    return exit_code::good;
+  }
   std::string recorded(const std::string& key) const { return reconcile::text_at(dig(record_, "data"), key); }
   Result<void> record(const std::string& key, const std::string& value) {
     auto patched = patch_json(s_.client, core_resource::config_map, system_, record_name, {{"data", {{key, value}}}});
@@ -98,7 +109,7 @@ class MetaRestore {
       if (!made) return fail(made.error());
       record_ = std::move(*made);
     }
-    if (!recorded("objects").empty()) return {};
+    if (!recorded("objects").empty() || s_.client.is_dry_run()) return {};
     const auto owner = bucket_.owner();
     if (!owner) return fail(owner.error());
     return bucket_.claim(*meta, owner->value_or(BucketOwner{}).meta);
@@ -192,6 +203,8 @@ class MetaRestore {
     const auto left = take_back_hosts(s_, *state_, cluster, home_);
     if (!left) return give_up(reference_to(cluster), "its hosts can't be looked after: " + left.error().message, exit_code::no);
     left_.insert(left_.end(), left->begin(), left->end());
+    if (code_ == exit_code::good && std::ranges::any_of(*left, [](const auto& line) { return line.starts_with(late_hosts); }))
+      code_ = exit_code::pending;
   }
 
   void list_rest() {

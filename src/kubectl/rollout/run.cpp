@@ -50,6 +50,7 @@ int status(const Session& s, const RolloutArgs& args, const std::string& name, c
     } else {
       lost = 0;
       const auto p = progress_of(**set);
+      if (last.empty() && !(*set)->spec.rollout.on_drain_timeout) s.err << "Warning: " << title << ": " << api::unset_drain_timeout << "\n";
       if (p.line != last && args.output.empty()) s.out << title << " " << plain(p.line) << std::endl;
       last = p.line;
       const bool over = p.verdict == Verdict::complete || (p.verdict == Verdict::failed && !(args.watch && is_on_the_way_back(**set)));
@@ -114,7 +115,7 @@ int run_rollout(const Session& s, const RolloutArgs& args) {
   const bool reads = args.verb == RolloutVerb::status || args.verb == RolloutVerb::history;
   if (objects->empty()) {
     const auto none = "there is no " + args.targets.front().kind + scope_text(s, args.scope);
-    if (!reads) return s.fail(none, exit_code::no);
+    if (!reads || (args.verb == RolloutVerb::status && !args.scope.selector.empty())) return s.fail(none, exit_code::no);
     s.err << "note: " << none << "\n";
   }
   return reads ? show_rollouts(s, args, *objects) : steer_rollouts(s, args, *objects);

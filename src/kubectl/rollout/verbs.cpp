@@ -260,6 +260,9 @@ WriteDecision undo(const RolloutArgs& args, const api::MachineSet& set, const st
                     .request = "the return of " + name_of_set(set) + " to " + title,
                     .held = paused};
   if (rejection(set, to.hash)) out.notes.push_back("no machine gets it before: kubectl endstate rollout retry " + name_of_set(set));
+  for (const auto& slot : set.spec.template_.spec.packages)
+    if (to.template_.find(R"("name":")" + slot.name.str() + '"') == std::string::npos)
+      out.notes.push_back("this removes the package " + slot.name.str());
   if (!owners.of_template.empty())
     out.notes.push_back(owners.of_template + " applies this template, and puts the other one back unless you revert the change in Git" +
                         (rejects ? "; it stays rejected" : ""));

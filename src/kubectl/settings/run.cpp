@@ -9,7 +9,7 @@
 #include "reconcile/transport/url.hpp"
 #include "src/kubectl/hosts/input.hpp"
 #include "src/kubectl/objects/calls.hpp"
-#include "src/kubectl/settings/setting.hpp"
+#include "src/kubectl/settings/earlier.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -27,8 +27,12 @@ class SettingsCommand {
     SettingInput input{.now = s_.client.now()};
     if (const auto read = read_files(in, input); !read) return s_.fail(read.error().message, exit_code::usage);
     if (const auto read = read_objects(input); !read) return s_.fail(read.error());
-    auto setting = setting_package(args_, input);
+    auto setting = amended_package(args_, input);
     if (!setting) return s_.fail(setting.error().message, exit_code::usage);
+    for (const auto& note : setting->notes) s_.err << "note: " << note << "\n";
+    for (const auto& part : removed_by(input, *setting)) s_.err << "note: this removes " << part << "\n";
+    if (const auto kept = dig_text(setting->spec, "install.upgrade"); args_.upgrade.empty() && !kept.empty())
+      s_.err << "note: --upgrade stays " << kept << "\n";
     const auto secret = secret_for(*setting, input.present);
     const auto name = slot_ + "-" + reconcile::hash_of(setting->spec.dump());
     const Json package{{"apiVersion", "endstate.dev/v1alpha1"},
@@ -66,7 +70,8 @@ class SettingsCommand {
       if (!read) return reconcile::fail(reconcile::Code::invalid, path + ": " + read.error().message);
       *text = std::move(*read);
     }
-    if (!args_.username.empty()) std::getline(in, input.password);
+    if (!args_.username.empty()) input.password.assign(std::istreambuf_iterator<char>(in), {});  // a key in JSON has many lines
+    if (input.password.ends_with('\n')) input.password.pop_back();
     if (input.password.ends_with('\r')) input.password.pop_back();
     return {};
   }
@@ -82,6 +87,13 @@ class SettingsCommand {
     if (!present) return reconcile::fail(present.error());
     input.present = dig(*present, "spec");
     if (args_.what != Setting::proxy) return {};
+    for (const auto& file : dig_items(input.present, "files")) {
+      if (!file.contains("secretRef")) continue;
+      const auto secret =
+          get_json(s_.client, reconcile::resource_of<reconcile::SecretData>, s_.name_space, dig_text(file, "secretRef.name"));
+      if (!secret) return reconcile::fail(secret.error());
+      input.present_secret = reconcile::from_base64(dig_text(dig(*secret, "data"), setting_secret_key)).value_or("");
+    }
     const auto cluster = get_json(s_.client, reconcile::resource_of<v1alpha1::Cluster>, s_.name_space, dig_text(set_, "spec.clusterName"));
     if (!cluster) return reconcile::fail(cluster.error());
     input.cluster = *cluster;
@@ -102,7 +114,7 @@ class SettingsCommand {
         name = known;
     }
     for (auto& file : setting.spec["files"])
-      if (file.contains("secretRef")) file["secretRef"]["name"] = name;
+      if (file.contains("secretRef") && !file["secretRef"].contains("name")) file["secretRef"]["name"] = name;
     Json secret{{"apiVersion", "v1"},
                 {"kind", "Secret"},
                 {"metadata", {{"name", name}, {"namespace", s_.name_space}}},
@@ -132,8 +144,9 @@ class SettingsCommand {
     if (rest.size() == names.size()) return s_.fail("the set has no slot " + slot_ + "; it has " + join_with(names, ", "), exit_code::no);
     const auto present = present_package();
     if (!present) return s_.fail(present.error());
-    if (!dig(*present, "spec.install.artifacts").is_null())
-      return s_.fail(slot_ + " is a program, and no setting: to remove it all the same, edit the set", exit_code::no);
+    if (!is_slot_of_setting(slot_) || !dig(*present, "spec.install.artifacts").is_null())
+      return s_.fail(slot_ + " is no setting that this command makes, and the nodes may need it: nothing was changed", exit_code::no);
+    for (const auto& part : removed_by({.present = dig(*present, "spec")}, {.spec = {}})) s_.err << "note: this removes " << part << "\n";
     return write_slots(rest);
   }
 

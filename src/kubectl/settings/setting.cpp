@@ -1,6 +1,7 @@
 #include "src/kubectl/settings/setting.hpp"
 
 #include <map>
+#include <set>
 
 #include "apis/v1alpha1/proxy.hpp"
 #include "reconcile/base/strings.hpp"
@@ -50,7 +51,10 @@ std::string reached_directly(const Json& cluster, const std::string& given) {
   for (const char* ranges : {"spec.clusterNetwork.pods.cidrBlocks", "spec.clusterNetwork.services.cidrBlocks"})
     for (const auto& range : dig_items(cluster, ranges)) all.push_back(dig_text(range, ""));
   all.push_back(dig_text(cluster, "spec.controlPlane.endpoint.host"));
-  std::erase(all, "");
+  // The file has some entries anyway, and those of an earlier command come again.
+  const auto usual = split_at(v1alpha1::never_proxied, ',');
+  std::set<std::string> seen(usual.begin(), usual.end());
+  std::erase_if(all, [&](const std::string& entry) { return entry.empty() || !seen.insert(entry).second; });
   return join_with(all, ",");
 }
 
@@ -136,10 +140,10 @@ reconcile::Result<void> set_sysctls(const SettingsArgs& args, const SettingInput
     if (!reconcile::matches_pattern("^[a-z0-9_]+([.][-a-z0-9_/]+)+(-|=[ -~]+)$", word))
       return wrong_setting("give NAME=VALUE, like vm.max_map_count=262144, or NAME- to take one back");
     const auto equals = word.find('=');
-    if (equals == std::string::npos)
-      all.erase(word.substr(0, word.size() - 1));
-    else
+    if (equals != std::string::npos)
       all[word.substr(0, equals)] = word.substr(equals + 1);
+    else if (all.erase(word.substr(0, word.size() - 1)) == 0)
+      out.notes.push_back("the set doesn't have the sysctl " + word.substr(0, word.size() - 1));
   }
   for (const auto& [name, value] : all) out.spec["sysctls"].push_back({{"name", name}, {"value", value}});
   return {};
@@ -190,6 +194,10 @@ std::string slot_of_setting(const SettingsArgs& args) {
     case Setting::remove: break;
   }
   return args.words.front();
+}
+
+bool is_slot_of_setting(const std::string& slot) {
+  return slot == "proxy" || slot == "sysctl" || slot == "patches" || slot.starts_with("registry-") || slot.starts_with("file-");
 }
 
 reconcile::Result<SettingPackage> setting_package(const SettingsArgs& args, const SettingInput& in) {

@@ -14,16 +14,19 @@ struct SettingInput {
   Json cluster{};                           // of the set
   Json present{};                           // the spec of the package that the slot has now, or null
   reconcile::WallTime now{};
+  std::string present_secret{};  // the content of its secret file
 };
 
 // At most one file is secret. It has secretRef.key, and still lacks the Secret's name.
 struct SettingPackage {
   Json spec;
   std::string secret{};  // that file's content
+  std::vector<std::string> notes{};
 };
 inline constexpr const char* setting_secret_key = "content";
 
 std::string slot_of_setting(const SettingsArgs& args);
+bool is_slot_of_setting(const std::string& slot);
 // An error says what is wrong with the command line, and never has the password.
 reconcile::Result<SettingPackage> setting_package(const SettingsArgs& args, const SettingInput& in);
 // Returns the slots with this one. A new one comes before the kubelet: after the runtime, which its probe needs, and before any pod.

@@ -2,6 +2,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "src/kubectl/settings/earlier.hpp"
+
 using namespace endstate::kubectl;
 using Catch::Matchers::Contains;
 
@@ -47,4 +49,32 @@ TEST_CASE("a new setting comes before the kubelet, and a known one keeps its pla
   CHECK(slots.at(1)["name"] == "proxy");
   CHECK(with_slot(slots, "proxy", "b").at(1)["versionRef"]["name"] == "b");
   CHECK(with_slot(Json::array(), "proxy", "a").size() == 1);
+}
+
+TEST_CASE("a second command keeps what its flags don't mention, and names what it removes", "[settings]") {
+  SettingInput in{.password = "p@ss", .ca = "-----BEGIN CERTIFICATE-----"};
+  std::vector<std::string> removed;
+  const auto run = [&](const SettingsArgs& args) {
+    const auto made = amended_package(args, in).value();
+    removed = removed_by(in, made);
+    in = {.present = made.spec, .present_secret = made.secret};
+    return made.spec.dump() + made.secret;
+  };
+  SECTION("patches") {
+    run({.what = Setting::patches, .install = {"open-iscsi", "nfs=1"}});
+    CHECK_THAT(run({.what = Setting::patches, .upgrade = "Security"}), Contains(R"([{"name":"open-iscsi"},{"name":"nfs","version":"1"}])"));
+    CHECK_THAT(run({.what = Setting::patches, .install = {"nfs-"}}), Contains("Security") && !Contains("nfs"));
+    CHECK(removed == std::vector<std::string>{"nfs from what new hosts install"});
+  }
+  SECTION("a registry") {
+    run({.what = Setting::registry, .words = {"r"}, .mirrors = {"https://a"}, .ca_file = "ca.pem", .username = "me"});
+    CHECK_THAT(run({.what = Setting::registry, .words = {"r"}, .mirrors = {"https://b"}}), Contains("ca = ") && Contains("secretRef"));
+    CHECK(removed == std::vector<std::string>{"the mirror https://a"});
+  }
+  SECTION("a proxy") {
+    const auto first = run({.what = Setting::proxy, .words = {"http://p:1"}, .no_proxy = ".corp", .username = "me"});
+    CHECK(run({.what = Setting::proxy, .words = {"http://p:1"}}) == first);
+    CHECK_THAT(run({.what = Setting::proxy, .words = {"http://other:1"}}), Contains(".corp") && !Contains("me:"));
+    CHECK(removed == std::vector<std::string>{"the login for the proxy"});
+  }
 }

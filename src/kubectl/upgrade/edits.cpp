@@ -40,7 +40,7 @@ std::string why_not_control_plane(const UpgradeInput& in) {
   const auto way = cluster::way_to(all, from, in.target->metadata.name.str());
   if (!way.missing) return {};
   return "Kubernetes goes up one minor version at a time: upgrade to " + text(*way.missing) +
-         " first, or add it with `kubectl endstate catalog add`";
+         (to.line.starts_with("own-") ? " first" : " first, or add it with `kubectl endstate catalog add`");
 }
 
 std::string why_not_members(const cluster::Minor& from, const cluster::Minor& to) {

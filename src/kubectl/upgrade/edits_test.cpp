@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "controllers/testing/fleet_scene.hpp"
+#include "src/kubectl/upgrade/follow.hpp"
 
 using namespace endstate;
 using namespace endstate::channel::testing;
@@ -30,4 +31,26 @@ TEST_CASE("upgrade cluster edits the control plane and the catalog's packages, o
   CHECK_THAT(upgrade_to(0).error().message, Contains("can't go down from Kubernetes 1.33 to 1.29"));
   f.cluster("test-a").status.control_plane.package_version = "v1.29.1";
   CHECK_THAT(upgrade_to(2).error().message, Contains("upgrade to 1.30 first"));
+}
+
+TEST_CASE("an upgrade isn't over while an add-on is behind, refused or has become unhealthy", "[kubectl][upgrade]") {
+  using Is = kubectl::Progress::Verdict;
+  const reconcile::WallTime start{std::chrono::hours(100)};
+  v1alpha1::Cluster c;
+  c.status.control_plane.package_version = "new";
+  c.status.history.emplace_back().start_time = start;
+  auto& addon = c.status.addons.emplace_back();
+  const auto verdict = [&](int hours) { return kubectl::progress_of_addons(c, start + std::chrono::hours(hours)).verdict; };
+  addon.state = v1alpha1::AddonState::applied;
+  addon.package_version = "old";
+  CHECK(verdict(0) == Is::going);
+  addon.package_version = "new";
+  CHECK(verdict(0) == Is::complete);
+  addon.health.problem = "no pod is ready";
+  CHECK(verdict(0) == Is::complete);  // as before the upgrade
+  addon.health.since = start;
+  CHECK(verdict(0) == Is::going);
+  CHECK(verdict(1) == Is::failed);
+  addon.state = v1alpha1::AddonState::failed;
+  CHECK(verdict(0) == Is::failed);
 }

@@ -8,29 +8,16 @@
 #include "src/kubectl/client/decision.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/objects/calls.hpp"
-#include "src/kubectl/text/progress.hpp"
-#include "src/kubectl/text/progress_lines.hpp"
 #include "src/kubectl/upgrade/edits.hpp"
+#include "src/kubectl/upgrade/follow.hpp"
+#include "src/kubectl/upgrade/own_parts.hpp"
 
 namespace endstate::kubectl {
 namespace {
 
 namespace api = v1alpha1;
 using namespace std::chrono_literals;
-using reconcile::Code, reconcile::resource_of;
-
-constexpr auto upgrade_poll = 1s;
-constexpr auto upgrade_patience = 60s;   // with a cause that may go away by itself, and with an operator that hasn't seen an edit
-constexpr auto absence_patience = 600s;  // with a meta cluster of one member that upgrades itself
-
-Result<UpgradeInput> read_upgraded(const Session& s, const std::string& name) {
-  auto cluster = s.client.get<api::Cluster>(s.name_space, name);
-  if (!cluster) return reconcile::fail(std::move(cluster.error()));
-  auto sets = s.client.list<api::MachineSet>(s.name_space);
-  if (!sets) return reconcile::fail(std::move(sets.error()));
-  std::erase_if(*sets, [&](const auto& set) { return !(set->spec.cluster_name == name) || set->metadata.deleting(); });
-  return UpgradeInput{std::move(*cluster), std::move(*sets)};
-}
+using reconcile::resource_of;
 
 // Without flags about it, the new version comes from where the present one came from. `present` is a text of source_of().
 CatalogOptions with_present_source(CatalogOptions options, const std::string& present) {
@@ -51,10 +38,14 @@ Result<CatalogRelease> checked_lock(const CatalogOptions& options, std::ostream&
   return lock;
 }
 
-Result<CatalogPackages> packages_for_upgrade(CatalogOptions options, const api::Cluster& cluster, const std::vector<StoredRelease>& stored,
+Result<CatalogPackages> packages_for_upgrade(CatalogOptions options, const UpgradeInput& in, const std::vector<StoredRelease>& stored,
                                              std::ostream& log) {
-  for (const auto& release : stored)
-    if (cluster.status.control_plane.package_version == dig_text(release.packages.cluster, "metadata.name"))
+  const auto& plane = in.cluster->status.control_plane;
+  for (const auto& version : in.control_planes)
+    if (plane.package_version == version->metadata.name)
+      options = with_present_source(std::move(options), std::string(version->metadata.annotations.get(catalog_source_annotation)));
+  for (const auto& release : stored)  // a copy may have lost that annotation
+    if (in.cluster->spec.package_version && plane.version == release.version)
       options = with_present_source(std::move(options), release.source);
   const auto source = source_of(options, options.archs.empty() ? std::vector<std::string>{"amd64"} : options.archs);
   for (const auto& release : stored)
@@ -71,6 +62,13 @@ Result<void> read_versions(Client& client, UpgradeInput& in) {
   if (!packages) return reconcile::fail(std::move(packages.error()));
   auto control_planes = client.list<api::ClusterPackageVersion>("");
   if (!control_planes) return reconcile::fail(std::move(control_planes.error()));
+  for (auto& package : *packages) {
+    const auto& meta = package->metadata;
+    if (meta.labels.has(layout_label) || has_catalog_name(meta.name.view(), package->spec.version.str())) continue;
+    auto own = std::make_shared<api::MachinePackageVersion>(*package);
+    own->metadata.labels = {};  // those of the catalog, if it is a copy
+    package = std::move(own);
+  }
   in.packages = std::move(*packages);
   in.control_planes = std::move(*control_planes);
   return {};
@@ -119,6 +117,23 @@ Result<void> add_kubeadm_targets(CatalogOptions options, UpgradeInput& in, std::
   return {};
 }
 
+Result<Json> own_control_plane(const Session& s, const api::Cluster& cluster, const Json& target,
+                               const std::vector<StoredRelease>& stored) {
+  if (!cluster.spec.package_version) return Result<Json>(tl::in_place, target);
+  std::vector<Json> originals;
+  originals.reserve(stored.size());
+  for (const auto& release : stored) originals.push_back(release.packages.cluster);
+  for (const auto& name : {cluster.spec.package_version->name, cluster.status.control_plane.package_version}) {
+    auto present = name.empty() ? Result<Json>(tl::in_place) : get_json(s.client, resource_of<api::ClusterPackageVersion>, "", name.str());
+    if (!present) return present;
+    if (present->is_null()) continue;
+    auto carried = with_own_parts(*present, target, originals);
+    for (const auto& note : carried.notes) s.err << "note: " << plain(note) << "\n";
+    return Result<Json>(tl::in_place, std::move(carried.version));
+  }
+  return Result<Json>(tl::in_place, target);
+}
+
 // Returns the package versions that the edits may name.
 Result<std::vector<Json>> add_targets(const Session& s, CatalogOptions options, const std::vector<StoredRelease>& stored,
                                       UpgradeInput& in) {
@@ -127,12 +142,16 @@ Result<std::vector<Json>> add_targets(const Session& s, CatalogOptions options, 
   if (of_kubeadm.empty() || in.cluster->spec.package_version || !used_with(in, api::label::catalog).empty()) {
     for (const auto* package : of_kubeadm)
       options = with_present_source(std::move(options), std::string(package->metadata.annotations.get(catalog_source_annotation)));
-    const auto target = packages_for_upgrade(options, *in.cluster, stored, s.err);
-    if (!target) return reconcile::fail(target.error());
-    in.target = s.client.read<api::ClusterPackageVersion>(target->cluster.dump()).value();
+    const auto target = packages_for_upgrade(options, in, stored, s.err);
+    const auto own = target ? own_control_plane(s, *in.cluster, target->cluster, stored) : Result<Json>(tl::unexpect, target.error());
+    if (!own) return reconcile::fail(own.error());
+    auto decoded = s.client.read<api::ClusterPackageVersion>(own->dump());
+    if (!decoded) return reconcile::fail(decoded.error());
+    in.target = std::move(*decoded);
     for (const auto& package : target->machine)
       in.target_packages.push_back(s.client.read<api::MachinePackageVersion>(package.dump()).value());
     objects = target->objects();
+    if (*own != target->cluster) objects.push_back(*own);
   }
   if (const auto added = add_kubeadm_targets(options, in, objects, s.err); !added) return reconcile::fail(added.error());
   return objects;
@@ -147,6 +166,7 @@ Result<void> write_edit(const Session& s, const UpgradeEdit& edit, const api::Cl
                                     .query = reconcile::encode_query({{"fieldManager", field_manager}}),
                                     .body = edit.patch});
   if (!reply) return reconcile::fail(reply.error());
+  if (s.client.is_dry_run()) return {};
   const bool of_members = edit.is_set && member_set_of(cluster.spec.control_plane) == edit.name;
   for (const auto began = s.client.mono(); (!edit.is_set || of_members) && s.client.mono() - began < upgrade_patience;
        s.client.sleep(250ms))
@@ -157,53 +177,6 @@ Result<void> write_edit(const Session& s, const UpgradeEdit& edit, const api::Cl
   return {};
 }
 
-Progress progress_of_control_plane(const api::Cluster& c) {
-  using Is = Progress::Verdict;
-  const auto& plane = c.status.control_plane;
-  if (!c.spec.package_version || (plane.package_version == c.spec.package_version->name && c.status.phase == api::ClusterPhase::running))
-    return {Is::complete, "has Kubernetes " + plane.version.str()};
-  const auto* stalled = reconcile::find_condition(c.status.conditions, api::condition::stalled);
-  if (stalled != nullptr && stalled->status == api::ConditionStatus::true_) return {Is::failed, stalled->message.str()};
-  if (c.status.blocked_by) return {Is::going, "waits: " + c.status.blocked_by->message.str()};
-  const auto step = std::ranges::find_if(plane.upgrade_plan, [](const auto& one) { return one.state != api::PlanStepState::done; });
-  return {Is::going, step != plane.upgrade_plan.end() ? step->component.str() + " gets " + step->to.str() : "waits for the operator"};
-}
-
-int follow_upgrade(const Session& s, const UpgradeArgs& args) {
-  const auto began = s.client.mono();
-  auto well = began;
-  ProgressLines shown(s.out, terminal_of(s.out), began);
-  for (;; s.client.sleep(upgrade_poll)) {
-    const auto in = read_upgraded(s, args.cluster);
-    const auto now = s.client.mono();
-    if (!in && (in.error().code == Code::not_found || now - well >= absence_patience)) return s.fail(in.error());
-    if (!in) continue;
-    bool is_complete = true, has_failed = false;
-    ProgressLines::Lines lines;
-    const auto show = [&](const std::string& what, const Progress& p) {
-      lines.emplace_back(what, p.line);
-      is_complete = is_complete && p.verdict == Progress::Verdict::complete;
-      has_failed = has_failed || p.verdict == Progress::Verdict::failed;
-    };
-    const auto members = member_set_of(in->cluster->spec.control_plane);
-    if (members.empty()) show("cluster/" + args.cluster, progress_of_control_plane(*in->cluster));
-    for (const bool first : {true, false})
-      if (is_complete)
-        for (const auto& set : in->sets)
-          if ((set->metadata.name == members) == first) show("machineset/" + set->metadata.name.str(), progress_of(*set));
-    if (!has_failed) well = now;
-    const bool needs_help = now - well >= upgrade_patience;
-    if (!is_complete && !needs_help && (args.timeout == 0s || now - began < args.timeout)) {
-      shown.show(lines, now);
-      continue;
-    }
-    shown.show_last(lines, now);
-    if (is_complete) return exit_code::good;
-    if (needs_help) return s.fail("the upgrade needs your help: kubectl endstate describe cluster/" + args.cluster, exit_code::no);
-    return s.fail("not over after " + reconcile::format_duration(args.timeout) + " (--timeout); the upgrade goes on", exit_code::pending);
-  }
-}
-
 }  // namespace
 
 int run_upgrade_cluster(const Session& s, const UpgradeArgs& args) {
@@ -211,8 +184,9 @@ int run_upgrade_cluster(const Session& s, const UpgradeArgs& args) {
   if (!options) return report_catalog_error(options.error(), s.err);
   auto in = read_upgraded(s, args.cluster);
   if (!in) return s.fail(in.error());
-  const auto stored = stored_releases(s.client);
+  auto stored = stored_releases(s.client);
   if (!stored) return s.fail(stored.error());
+  std::erase_if(*stored, [](const StoredRelease& release) { return !is_catalog_version(release.packages.cluster); });
   if (const auto read = read_versions(s.client, *in); !read) return s.fail(read.error());
   const auto targets = add_targets(s, *options, *stored, *in);
   if (!targets) return report_catalog_error(targets.error(), s.err);
@@ -223,7 +197,8 @@ int run_upgrade_cluster(const Session& s, const UpgradeArgs& args) {
   for (const auto& object : plan->edits.empty() ? std::vector<Json>() : *targets)
     if (const auto made = create_missing(s.client, object, args.delivery, s.out); !made) return s.fail(made.error());
   for (const auto& edit : plan->edits) {
-    if (const auto written = writes ? write_edit(s, edit, *in->cluster) : Result<void>(); !written) return s.fail(written.error());
+    if (const auto written = writes || s.client.is_dry_run() ? write_edit(s, edit, *in->cluster) : Result<void>(); !written)
+      return s.fail(written.error());
     s.out << (edit.is_set ? "machineset/" : "cluster/") << edit.name << ": " << edit.change << (writes ? "" : " (dry run)") << std::endl;
   }
   if (plan->edits.empty() && !plan->leaves_kubelets) s.out << "cluster/" << args.cluster << " names these versions already" << std::endl;
