@@ -208,12 +208,23 @@ class Adopter {
     return {};
   }
 
+  // By an earlier run, whose Machine may be claiming it just now.
+  bool is_prepared(const AdoptedHost& host) const {
+    return std::ranges::any_of(in_.hosts, [&](const Json& known) {
+      if (dig_text(known, "metadata.name") != host.name) return false;
+      auto patched = known;
+      patched.merge_patch(host.object);
+      return patched == known;
+    });
+  }
+
   Result<void> prepare(const AdoptedSet& set) {
     note_set(dig_text(set.set, "metadata.name"), !set.keys.is_null());
     if (auto made = set.keys.is_null() ? Result<void>() : create(set.keys); !made) return made;
     for (const auto& package : set.packages)
       if (auto made = create(package); !made) return made;
     for (const auto& host : set.hosts) {
+      if (host.exists && is_prepared(host)) continue;
       const auto made = host.exists ? patch_json(s_.client, resource_of<api::Host>, s_.name_space, host.name, host.object)
                                     : create_json(s_.client, resource_of<api::Host>, host.object);
       if (!made) return fail(made.error());
