@@ -1,6 +1,6 @@
 # Every target calls a script, whose header describes its environment variables. `make help` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts e2e-adopt e2e-bootstrap e2e-restore e2e-vm e2e-console screenshots bench bench-scale bench-console bench-build bench-load image release hooks sim sim-trace fuzz docs lint format generate
+.PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts e2e-life e2e-adopt e2e-bootstrap e2e-restore e2e-vm e2e-console screenshots bench bench-scale bench-console bench-build bench-load image release hooks sim sim-trace fuzz docs lint format generate
 export SIM_SEED SIM_SEEDS SIM_STORIES SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
 
 help: ## show this list
@@ -64,6 +64,10 @@ upgrade: ## upgrade endstate itself from UPGRADE_FROM=<a release's folder or a c
 
 e2e-hosts: build ## test the agent on E2E_REAL_HOSTS=2 systemd-nspawn machines with a real containerd and kubelet (needs root)
 	@e2e/hosts/run.sh
+
+e2e-life: ## make one installation by the README's two commands, and live in it; SLIPS=. makes every mistake of the table (needs root)
+	@hack/setup.sh
+	@e2e/kubeadm/life.sh
 
 e2e-adopt: ## take over a cluster of the real kubeadm, upgrade it and give it back (needs root)
 	@hack/setup.sh

@@ -6,6 +6,8 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # shellcheck source=e2e/kubeadm/theirs.sh
 source e2e/kubeadm/theirs.sh
+# shellcheck source=e2e/slips/play.sh
+source e2e/slips/play.sh
 servers=(h2 h3 h4)
 
 # The operator runs beside the meta cluster, because that one's pods reach no host.
@@ -71,6 +73,19 @@ story_refusals() {
   check "neither has made an object" diff <(grep -v '^h[0-9] ' "$RUN_DIR/before") <(objects)
 }
 
+# Not among the usual stories, because it leaves an agent on the control plane.
+story_interrupted() {
+  local write
+  processes "${servers[@]}" >"$RUN_DIR/processes"
+  for write in "CREATE "{secrets,changebudgets,clusters,repairpolicies,machinepackageversions,hosts} "UPDATE hosts" \
+    "CREATE machinesets/prod-"{workers,workers-2,control-plane} "UPDATE "{clusters,machinesets}; do
+    # shellcheck disable=SC2086 # two words
+    check "adopt is interrupted at $write" stopped_at $write plugin "${adopt[@]}" --control-plane
+    check "what it made is deleted" kubectl_admin delete clusters.endstate.dev,machinesets,repairpolicies,changebudgets --all --timeout 180s
+    check "every PID is the same" diff "$RUN_DIR/processes" <(processes "${servers[@]}")
+  done
+}
+
 story_workers() {
   processes h3 h4 >"$RUN_DIR/processes"
   check "adopt is killed while it enrols" killed_at ": enrolled" \
@@ -83,12 +98,36 @@ story_workers() {
 
 story_control_plane() {
   processes "${servers[@]}" >"$RUN_DIR/processes"
+  remember_manifests
   timed "the control plane is adopted" manual "Adopt the control plane"
   check "every PID is the same" diff "$RUN_DIR/processes" <(processes "${servers[@]}")
   kubectl_admin get machines.endstate.dev,hosts.endstate.dev,machinesets.endstate.dev -o json | jq -c '.items[].spec' >"$RUN_DIR/specs"
   check "another run" plugin "${adopt[@]}" --control-plane
   check "changes nothing" diff "$RUN_DIR/specs" \
     <(kubectl_admin get machines.endstate.dev,hosts.endstate.dev,machinesets.endstate.dev -o json | jq -c '.items[].spec')
+}
+
+ground() { member_ground && kubectl_prod get deployment/web node/h2 -o 'jsonpath={.items[*].metadata.uid}'; }
+is_whole() { all_are_ready && node_runs h2 "$older"; }
+# An adopted worker whose Machine is deleted is drained and reset. It joins with kubeadm, and is adopted again.
+needs_own_way_back() { [[ "$act $kind $name" =~ ^(scale|delete)\ Machine(Set)?\ prod-workers ]]; }
+own_way_back() {
+  local host node join
+  kubectl_admin delete machineset "$(jq -r '.metadata | .labels["endstate.dev/set-name"] // .name' <<<"$saved")" \
+    --ignore-not-found --timeout 300s
+  read -ra join < <(in_host h2 env KUBECONFIG=/etc/kubernetes/admin.conf kubeadm token create --print-join-command)
+  for node in "$dotted" h4; do
+    host=${node%%.*}
+    [[ ! -f $hosts/$host/etc/kubernetes/kubelet.conf ]] || continue
+    in_host "$host" systemctl start containerd && in_host "$host" "${join[@]}" --node-name "$node" "${nested[@]}" || return 1
+    [[ $host != h3 ]] || in_host h3 sh -c 'echo "maxPods: 77" >>/var/lib/kubelet/config.yaml && systemctl restart kubelet'
+    patiently 120 node_runs "$node" "$older"
+  done
+  plugin "${adopt[@]}"
+}
+story_slips() {
+  refuses "the kubelet is no setting" "is no setting" plugin settings remove machineset/prod-control-plane kubelet
+  play_slips '^(unslot|scale|delete) MachineSet .*control-plane|^apply Cluster|^delete Secret default prod-k'
 }
 
 story_one_back() {
@@ -156,4 +195,23 @@ story_all_back() {
   check "and runs its node" node_runs "$dotted" "$newer"
 }
 
-play set_up refusals workers control_plane one_back upgrade certificates all_back
+# As an operator could order that knows nothing of members, with a hook that asks nobody.
+story_last_defence() {
+  local order='{state: "Active", machineUID: "m", nodeName: "h2", grantID: "first", packages: [{name: "reset", version: {name: "reset-1"},
+    spec: {packageName: "reset", version: "1", hooks: [{name: "reset", point: "PreUninstall",
+      command: ["/bin/rm", "-r", "/var/lib/etcd/member", "/etc/kubernetes/pki"]}]}}]}'
+  member_ground >"$RUN_DIR/ground"
+  refuses "the host doesn't reset the last member" "keeps its data and keys" in_host h2 sh /etc/endstate/kubeadm/steps.sh leave
+  check "as it says" diff "$RUN_DIR/ground" <(member_ground)
+  cp "$hosts/h2/etc/kubernetes/pki/ca.key" "$site/ca.key"
+  in_host h2 sh -c 'systemctl stop endstate-agent && rm -r /var/lib/endstate'
+  for order in "$order" "$order + {grantID: \"second\", packages: []}"; do
+    jq -n "$order" >"$hosts/h2/root/order.json"
+    in_host h2 endstate-agent --seed /root/order.json
+  done
+  check "a hook has deleted etcd's data" test ! -e "$hosts/h2/var/lib/etcd/member"
+  check "the agent has put them aside" grep -lac /registry/deployments/default/web "$hosts"/h2/var/lib/endstate-kept/*/member/snap/db
+  check "and the key of the CA" cmp "$site/ca.key" "$hosts"/h2/var/lib/endstate-kept/*/pki/ca.key
+}
+
+play set_up refusals workers control_plane slips one_back upgrade certificates all_back last_defence

@@ -10,6 +10,7 @@
 #   previous-node   kubelet and kube-proxy of that version
 #   kubeadm         of both versions
 #   newest          all five programs of the newest minor version and of the one before it, in bin/newest and bin/before-newest
+#   readme          those of the newest alone, with kubeadm: the version in the README's commands
 #   policy          kube-router, which enforces NetworkPolicies
 #
 # The go.mod files in this folder have the versions, and go.work makes one list of them. A file beside each binary has the hash of its
@@ -135,9 +136,13 @@ build_target() {
         bin=$bin/$minor build_kubernetes "$here/$minor" kube-{apiserver,controller-manager,scheduler,proxy} kubelet
       done
       ;;
+    readme)
+      mkdir -p "$bin/newest"
+      bin=$bin/newest build_kubernetes "$here/newest" kube-{apiserver,controller-manager,scheduler,proxy} kubelet kubeadm
+      ;;
     policy) build kube-router "$here/kube-router" github.com/cloudnativelabs/kube-router/v2/cmd/kube-router '' ;;
     helm) build helm "$here/helm" helm.sh/helm/v3/cmd/helm "$(helm_flags)" ;;
-    *) fail "build.sh knows etcd, kubernetes, helm, node, previous, previous-node, kubeadm, newest and policy, not '$1'" ;;
+    *) fail "build.sh knows etcd, kubernetes, helm, node, previous, previous-node, kubeadm, newest, readme and policy, not '$1'" ;;
   esac
 }
 
@@ -155,6 +160,7 @@ given_ready() {
     previous-node) set -- previous/{kubelet,kube-proxy} ;;
     kubeadm) set -- kubeadm previous/kubeadm ;;
     newest) set -- {before-,}newest/{kube-apiserver,kube-controller-manager,kube-scheduler,kube-proxy,kubelet} ;;
+    readme) set -- newest/{kube-apiserver,kube-controller-manager,kube-scheduler,kube-proxy,kubelet,kubeadm} ;;
     policy) set -- kube-router ;;
   esac
   for name in "$@"; do

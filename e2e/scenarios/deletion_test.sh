@@ -51,11 +51,12 @@ refuses "the garbage collector leaves the control plane alone" "go first" collec
 check "a person may delete a part of it" try_delete service part -n shop
 
 refuses "the namespace can't be deleted" "still has machines" try_delete namespace shop
-for name in prod-{ca,etcd,proxy,sa,encryption,scheduler}; do kubectl_admin create secret generic "$name" -n shop; done
-for name in prod-{ca,etcd,proxy,sa,encryption}; do
+check "the operator makes the keys" within 60 kubectl_admin get secrets prod-{ca,etcd,proxy,sa} -n shop
+kubectl_admin create secret generic prod-notes -n shop
+for name in prod-{ca,etcd,proxy,sa}; do
   refuses "the key $name stays" "confirm-delete=true" try_delete secret "$name" -n shop
 done
-check "a certificate that is made again may go" try_delete secret prod-scheduler -n shop
+check "another Secret may go" try_delete secret prod-notes -n shop
 kubectl_admin annotate secret prod-ca -n shop endstate.dev/confirm-delete=true
 check "and so may a key, on purpose" try_delete secret prod-ca -n shop
 for name in data-prod-etcd-0 prod-etcd-snapshots; do

@@ -1,0 +1,109 @@
+#!/usr/bin/env bash
+# life.sh (`make e2e-life`, as root): one installation is made by the README's two commands, with the README's version of Kubernetes, and
+# is then lived in. A workload writes records throughout, and all of them are read at the end.
+set -euo pipefail
+# shellcheck source=e2e/kubeadm/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+e2e/kubernetes/build.sh readme
+META_MEMBERS=1 second_worker=h7 older=$(kube_bin_dir)/newest newer=$(kube_bin_dir)/newest
+# shellcheck source=e2e/kubeadm/two_commands.sh
+source e2e/kubeadm/two_commands.sh
+# shellcheck source=e2e/kubeadm/records.sh
+source e2e/kubeadm/records.sh
+# shellcheck source=e2e/slips/play.sh
+source e2e/slips/play.sh
+
+workers=machineset/prod-workers
+rolled_out() { plugin rollout status "$workers" --timeout 600s; }
+merge() { kubectl_admin patch "$1" --type merge -p "$(jq -cn "$2")"; }
+writers_needed() { in_shop patch pdb writers --type merge -p "{\"spec\": {\"minAvailable\": $1}}"; }
+writers() { in_shop get pods -o 'jsonpath={.items[*].metadata.uid}'; }
+
+story_workload() {
+  check "this is the README's version" grep -F -- "--kubernetes $(version_in "$newer")" README.md
+  check "a StatefulSet begins to write" start_writers
+  merge "$workers" '{spec: {rollout: {steps: [{name: "canary", updated: 1}]},
+    template: {spec: {deletion: {nodeDrainTimeoutSeconds: 20}}}}}'
+}
+
+story_held_drain() {
+  local before
+  remember_manifests
+  before=$(writers)
+  writers_needed 2
+  kubectl_admin apply -f - <<<'{apiVersion: endstate.dev/v1alpha1, kind: MachinePackageVersion, metadata: {name: driver-1},
+    spec: {packageName: driver, version: "1", disruption: Drain, files: [{path: /etc/driver, content: "1"}]}}'
+  kubectl_admin patch "$workers" --type json \
+    -p '[{"op": "add", "path": "/spec/template/spec/packages/-", "value": {"name": "driver", "versionRef": {"name": "driver-1"}}}]'
+  refuses "a budget that allows no eviction holds a rollout" "budget writers" rolled_out
+  check "its pods stay" answers "$before" writers
+  check "and no host is changed" test ! -L "$hosts/h6/etc/driver" -a ! -L "$hosts/h7/etc/driver"
+  writers_needed 1
+  check "when it allows one, the rollout ends" patiently 60 rolled_out
+  check "with the file on each host" test -L "$hosts/h6/etc/driver" -a -L "$hosts/h7/etc/driver"
+}
+
+story_maintenance() {
+  remember_manifests
+  timed "a rack is drained for its maintenance" plugin maintenance start --rack rack-7 --reason "new firmware" --timeout 300s
+  check "no pod of the workload is left there" is_absent in_shop get pods --field-selector spec.nodeName=h7
+  refuses "the other one must wait" "are unavailable" plugin maintenance start h6 --reason "new firmware" --timeout 10s
+  check "which is called off" plugin maintenance end h6
+  plugin settings file "$workers" /etc/inventory --from "$RUN_DIR/hosts.csv"
+  host_off h7 && boot_server h7
+  check "a rollout doesn't reach it" holds 20 test ! -L "$hosts/h7/etc/inventory"
+  check "its maintenance ends" plugin maintenance end --rack rack-7 --timeout 300s
+  check "and it catches up" rolled_out
+  check "as its disk shows" in_host h7 grep h7 /etc/inventory
+}
+
+# No Kubernetes after the README's is built, so the upgrade is that of an add-on.
+story_upgrade() {
+  local version upgrade=(upgrade cluster prod --kubernetes "$(version_in "$newer")" "${from_this_site[@]}" --timeout 900s)
+  version=$(kubectl_admin get clusters.endstate.dev prod -o 'jsonpath={.spec.packageVersion.name}')
+  kubectl_admin get clusterpackageversion "$version" -o json | jq '.metadata |= {name: "ours", labels, annotations} |
+    .spec.components.kubeScheduler.args = ["--v=1"] |
+    .spec.addons += [{name: "ours", manifest: "{apiVersion: v1, kind: ConfigMap, metadata: {name: ours, namespace: shop}}"}]' |
+    kubectl_admin create -f -
+  merge clusters.endstate.dev/prod '{spec: {packageVersion: {name: "ours"}, controlPlane: {rollout: {soakSeconds: 0}}}}'
+  check "the team adds an add-on and a flag" patiently 300 in_shop get configmap ours
+  remember_manifests
+  catalog_image coredns coredns/coredns:v1.99.0 "$newer"
+  upgrade+=(--use coredns=1.99.0)
+  check "-o yaml prints what an upgrade would write" grep -c '^kind: Cluster$' <(plugin "${upgrade[@]}" -o yaml)
+  check "an upgrade is interrupted" stopped_at UPDATE clusters plugin "${upgrade[@]}"
+  timed "and run again" plugin "${upgrade[@]}"
+  check "its pods run by then" kubectl_prod -n kube-system rollout status deployment/coredns --timeout 3s
+  check "with the new image" grep -c v1.99.0 <(kubectl_prod -n kube-system get deployment/coredns -o wide)
+  check "the team's add-on is kept" in_shop get configmap ours
+  check "and its flag" grep -c -e --v=1 <(kubectl_admin get deployment prod-scheduler -o json)
+}
+
+ground() {
+  member_ground
+  kubectl_admin get secrets prod-{ca,etcd,proxy,sa} -o 'jsonpath={.items[*].data}' | sha256sum
+  kubectl_admin get pvc data-prod-etcd-0 -o 'jsonpath={.metadata.uid} {.metadata.deletionTimestamp}'
+}
+is_whole() { all_are_ready && has_all_records; }
+
+story_slips() {
+  local write other=(create cluster other --kubernetes "$(version_in "$newer")" --workers 0 "${from_this_site[@]}")
+  ground >"$RUN_DIR/ground"
+  plugin "${other[@]}" -o yaml | kubectl_admin create --dry-run=client -o json -f - |
+    jq 'select(.kind | endswith("Version") | not)' >"$RUN_DIR/other.json"
+  for write in changebudgets clusters machinesets repairpolicies; do
+    check "create cluster is interrupted before its $write" stopped_at CREATE "$write" plugin "${other[@]}"
+    check "and what it made is deleted" kubectl_admin delete -f "$RUN_DIR/other.json" --ignore-not-found --timeout 120s
+    kubectl_admin delete secrets,pvc -l endstate.dev/cluster-name=other
+  done
+  check "the first cluster is unharmed" patiently 120 is_unharmed
+  play_slips '^unslot .* kubelet$|^scale |^delete (MachineSet|Secret .*-(ca$|keys-)|Persistent|Custom.* machinesets|Namespace - endstate-s)'
+}
+
+story_records() {
+  check "every record that was written is there" patiently 60 has_all_records
+  say "$(records_summary)"
+  check "kubectl endstate verify passes" plugin verify prod
+}
+
+play set_up refusals interrupted commands workload held_drain maintenance upgrade slips records

@@ -1,0 +1,98 @@
+# shellcheck shell=bash
+# Bare servers, and the README's two commands on them. To be sourced after lib.sh.
+# shellcheck disable=SC2153,SC2154 # variables of lib.sh
+
+members=(h2 h3 h4) spare=h5 worker=h6
+[[ ${META_MEMBERS:-3} == 3 ]] || members=(h2) spare=
+servers=("${members[@]}" ${spare:+"$spare"} "$worker" ${second_worker:+"$second_worker"})
+shared_address=$net.201
+
+set_up() {
+  local name
+  start_world
+  publish "$older"
+  for name in "$older" "$newer"; do publish_programs "$name" && publish_images "$name"; done
+  publish "$newer"
+  push_image rancher/local-path-provisioner:v0.0.37 '{}' "$(layer distroless)" \
+    "$(layer program "$cache/bin/local-path-provisioner" /usr/bin/local-path-provisioner)"
+  push_image library/busybox:1.37.0 '{Cmd: ["sh"]}' "$(layer distroless)" "$(layer busybox_shell)"
+  hack/image.sh endstate/endstate-operator:e2e "$BUILD_BIN"/{endstate-operator,kubectl-endstate} >"$RUN_DIR/endstate-operator.tar"
+  nested_kubeadm_config >"$RUN_DIR/kubeadm.yaml"
+  rm -f "$RUN_DIR"/{,prod.}kubeconfig
+  start_servers
+}
+explain() {
+  kubectl_admin get clusters.endstate.dev,machinesets.endstate.dev,machines.endstate.dev,nodes,pods -A -o wide --request-timeout 10s || true
+}
+
+joined() { local IFS=, && echo "$*"; }
+on_this_site=("${from_this_site[@]}" "${by_ssh[@]}" "${nested[@]}" --image "$RUN_DIR/endstate-operator.tar"
+  --kubeadm-config "$RUN_DIR/kubeadm.yaml" ${spare:+--spare "$spare"})
+bootstrap=(bootstrap "$RUN_DIR/hosts.csv" --kubernetes "$(version_in "$older")" "${on_this_site[@]}")
+as_here=(--meta "$(joined "${members[@]}")" --address "$shared_address")
+kubectl() {
+  set -- "${@/#v1.*/${upgrade_version:-$(version_in "$older")}}"
+  case "$* " in
+    'endstate upgrade cluster '*) shown kubectl "$@" --ca-file "$site/trust/ca.crt" --timeout 1500s ;;
+    'endstate bootstrap '*)
+      set -- "${@/#m1,m2,m3/$(joined "${members[@]}")}"
+      shown kubectl "${@/#10.0.0.10/$shared_address}" "${on_this_site[@]}"
+      ;;
+    'endstate create cluster '*)
+      [[ -n ${second_worker:-} ]] || set -- "${@/#2/1}" --set coredns.replicas=1
+      shown kubectl "$@" "${from_this_site[@]}" --set kube-proxy.conntrackMaxPerCore=0
+      ;;
+  esac
+}
+
+is_untouched() { ! ls -d "$hosts"/h?/var/lib/endstate* 2>/dev/null; }
+story_refusals() {
+  refuses "two hosts for the control plane" "one host or three" plugin "${bootstrap[@]}" --meta h2,h6 --address "$shared_address"
+  refuses "an address that is taken" "$net.1 is taken" plugin "${bootstrap[@]}" "${as_here[@]::2}" --address "$net.1"
+  refuses "an address in another subnet" "isn't in this host's subnet" plugin "${bootstrap[@]}" "${as_here[@]::2}" --address 10.231.78.9
+  in_host "$worker" systemd-run -q --unit docker sleep 600
+  refuses "a host that runs something" "$worker: ports: docker.service runs here" plugin "${bootstrap[@]}" "${as_here[@]}"
+  in_host "$worker" systemctl stop docker
+  check "none of them has changed a host" is_untouched
+}
+
+story_interrupted() {
+  local at
+  for at in ": gets Kubernetes" "endstate: " "h2: enrolled" "1 of ${#members[@]} ready"; do
+    check "bootstrap is killed at '$at'" killed_at "$at" "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" \
+      "${bootstrap[@]}" "${as_here[@]}"
+  done
+}
+
+# Prints the names of etcd's voters, by the first host that answers.
+voters() {
+  local name pki=/etc/kubernetes/pki/etcd
+  for name in "${servers[@]}"; do
+    in_host "$name" curl -sf --max-time 5 --cacert "$pki/ca.crt" --cert "$pki/healthcheck-client.crt" \
+      --key "$pki/healthcheck-client.key" https://127.0.0.1:2379/v3/cluster/member/list -d '{}' 2>/dev/null |
+      jq -er '[.members[] | select(.isLearner | not) | .name] | sort | join(",")' && return
+  done
+}
+voters_are() { [[ $(voters) == "$1" ]]; }
+meta_set_is_ready() {
+  kubectl_admin -n endstate-system get machinesets.endstate.dev meta-control-plane -o json --request-timeout 10s |
+    jq -e '.status.conditions | any(.type == "Ready" and .status == "True")'
+}
+hosted_is_whole() {
+  kubectl_admin get pods -l 'endstate.dev/component in (etcd,apiserver)' -o json --request-timeout 10s |
+    jq -e --argjson wanted "$((${#members[@]} * 2))" \
+      '[.items[].status.conditions // [] | select(any(.type == "Ready" and .status == "True"))] | length == $wanted'
+}
+all_specs() { kubectl_admin get endstate -A -o json | jq -c '.items[] | select(.kind != "GuardLedger") | .spec'; }
+story_commands() {
+  check "the page 'Start from bare servers' has the README's commands" \
+    diff <(commands_on README.md "On real servers") <(commands_on docs/tasks/bootstrap.md "Start from bare servers")
+  timed "the README's two commands give a cluster that passes kubectl endstate verify" run_commands README.md "On real servers"
+  check "etcd has the named members" voters_are "$(joined "${members[@]}")"
+  check "its files have no Secret in clear" test "$(grep -rlaF -e 'k8s:enc:secretbox' "$hosts/h2/var/lib/etcd")" -a \
+    -z "$(grep -rlaF -e 'PRIVATE KEY' "$hosts/h2/var/lib/etcd")"
+  plugin kubeconfig cluster/prod --output "$RUN_DIR/prod.kubeconfig"
+  all_specs >"$RUN_DIR/specs"
+  check "another bootstrap" plugin "${bootstrap[@]}" "${as_here[@]}"
+  check "changes nothing" diff "$RUN_DIR/specs" <(all_specs)
+}

@@ -1,0 +1,111 @@
+# shellcheck shell=bash
+# Makes the slips of table.sh, takes their ways back, and judges them. To be sourced after e2e/kubeadm/lib.sh.
+# shellcheck source=e2e/slips/table.sh
+source "$ROOT/e2e/slips/table.sh"
+
+# These functions work on the row in act, kind, space, name and detail.
+on_object() { kubectl_admin "$1" "$kind" "$name" --namespace "${space/#-/default}" "${@:2}"; }
+set_spec() { on_object patch --type json -p "$(jq -c '[{op: "replace", path: "/spec", value: .spec}]')"; }
+remove_field() { on_object patch --type json -p "[{\"op\": \"remove\", \"path\": \"$1\"}]"; }
+slip() {
+  case $act in
+    remove) remove_field "$detail" ;;
+    unslot) remove_field "/spec/template/spec/packages/$(jq "[.spec.template.spec.packages[].name] | index(\"$detail\")" <<<"$saved")" ;;
+    scale) on_object scale --replicas 0 ;;
+    apply) jq -s ".[$detail]" "$RUN_DIR/manifests" | set_spec ;;
+    delete) on_object delete --wait=false ;;
+  esac
+}
+
+create_again() {
+  jq 'del(.status, .metadata["uid", "resourceVersion", "creationTimestamp", "finalizers"])' <<<"$saved" | kubectl_admin create -f - ||
+    on_object get
+}
+has_let_go() { lacks orphan on_object get -o 'jsonpath={.metadata.finalizers}'; }
+# As docs/protection.md says.
+way_back() {
+  result=undone
+  if declare -F own_way_back >/dev/null && needs_own_way_back; then
+    own_way_back
+    return
+  fi
+  case $act/$kind in
+    delete/MachineSet) on_object delete --cascade=orphan --ignore-not-found --timeout 120s && create_again ;;
+    delete/Cluster)
+      on_object delete --cascade=orphan --wait=false && within 60 has_let_go && remove_field /metadata/finalizers && create_again
+      ;;
+    delete/Machine | delete/Host | delete/*PackageVersion | delete/Lease | delete/GuardLedger | delete/HostAssignment) result=harmless ;;
+    delete/*) if within 5 on_object get; then result=harmless; else create_again; fi ;;
+    *) within 60 set_spec_back ;;
+  esac
+}
+set_spec_back() { set_spec <<<"$saved"; }
+
+is_unharmed() { diff "$RUN_DIR/ground" <(ground) && is_whole; }
+# An earlier slip may have replaced the object by another of its kind.
+find_object() {
+  on_object get || name=$(deletions | awk -v row="delete $kind $space ${name::12}" 'index($0, row) == 1 { print $4; exit }')
+  saved=$(on_object get -o json)
+}
+play_slip() {
+  local act=$1 kind=$2 space=$3 name=$4 detail=${5:-} saved answer
+  find_object || return 1
+  if ! answer=$(slip 2>&1); then
+    result=refused
+    [[ $answer != *"Policy 'live-"* ]] || result=protected
+    echo "$answer" && grep -qiE 'forbidden|invalid' <<<"$answer"
+    return
+  fi
+  sleep 4 # the operator and the agents act within a second
+  way_back && sleep 1 && patiently 420 is_unharmed
+}
+
+# play_slips REGEX: it ends at the first harm, after which nothing could be judged.
+play_slips() {
+  local rows row result before=$cases_failed
+  ground >"$RUN_DIR/ground"
+  # Together, the slips delete more workers than a budget allows in ten minutes.
+  kubectl_admin get changebudgets -o json | jq '(.items[].spec.limits[].windows // empty)[].durationSeconds = 1' |
+    kubectl_admin replace -f -
+  mapfile -t rows < <(all_slips | grep -E -- "${SLIPS:-$1}")
+  check "there are slips to make" test "${#rows[@]}" -gt 0
+  for row in "${rows[@]}"; do
+    # shellcheck disable=SC2086 # its words
+    check "$row" play_slip $row
+    ((cases_failed == before)) || return 0
+    printf '%s\t%s\n' "$result" "$row" >>"${SLIPS_RECORD:-$RUN_DIR/slips.tsv}"
+  done
+  cut -f 1 "${SLIPS_RECORD:-$RUN_DIR/slips.tsv}" | sort | uniq -c
+}
+
+# stopped_at OPERATION RESOURCE[/NAME] COMMAND...: the API server refuses that write of the plugin, so the command ends before it.
+stopped_at() {
+  local status=0 named=
+  [[ $2 != */* ]] || named=${2#*/}
+  kubectl_admin apply -f - <<YAML
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: interruption}
+spec:
+  matchConstraints:
+    resourceRules: [{apiGroups: ["*"], apiVersions: ["*"], operations: [$1], resources: [${2%/*}], resourceNames: [$named]}]
+  validations: [{expression: "request.dryRun || request.userInfo.username.startsWith('system:')", message: interrupted here}]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: interruption}
+spec: {policyName: interruption, validationActions: [Deny]}
+YAML
+  sleep 3
+  ! "${@:3}" >"$RUN_DIR/interrupted" 2>&1 && grep "interrupted here" "$RUN_DIR/interrupted" || status=1
+  cat "$RUN_DIR/interrupted"
+  kubectl_admin delete validatingadmissionpolicybinding,validatingadmissionpolicy interruption && sleep 2
+  return "$status"
+}
+
+# What both lanes ask of all Clusters and sets.
+all_are_ready() {
+  kubectl_admin get clusters.endstate.dev,machinesets.endstate.dev -A -o json --request-timeout 10s | jq -e '.items | length > 1 and
+    all(.status.observedGeneration == .metadata.generation and any(.status.conditions[]; .type == "Ready" and .status == "True"))'
+}
+member_ground() { sha256sum "$hosts/h2"/etc/kubernetes/pki/{ca,sa,etcd/ca}.key && stat -c %i "$hosts/h2/var/lib/etcd/member"; }

@@ -1,0 +1,36 @@
+# shellcheck shell=bash
+# Generates the slips, one a line: ACT KIND NAMESPACE NAME [DETAIL]. An object without a namespace has "-".
+
+edited_kinds=clusters.endstate.dev,machinesets.endstate.dev,changebudgets,repairpolicies,backuptargets,releasechannels,metricsources
+# shellcheck disable=SC2016 # jq's own
+as_row='def row($act): "\($act) \(.kind) \(.metadata.namespace // "-") \(.metadata.name)";'
+
+# Keeps the manifests as they are before a step of the lane.
+remember_manifests() { kubectl_admin get "$edited_kinds" -A -o json | jq -c '.items[]' >>"$RUN_DIR/manifests"; }
+
+edits() {
+  kubectl_admin get "$edited_kinds,hosts.endstate.dev" -A -o json | jq -r "$as_row"'
+    .items | map(select(.kind != "Host")) + (map(select(.kind == "Host")) | unique_by(.metadata.namespace)) | .[] |
+    row("remove") + " /spec/" + (.spec | paths | select(all(type == "string")) | map(gsub("/"; "~1")) | join("/")),
+    row("unslot") + " " + (.spec.template.spec.packages // [] | .[].name), (select(.kind == "MachineSet") | row("scale"))'
+}
+
+earlier_manifests() {
+  remember_manifests
+  jq -rs "$as_row"'to_entries | group_by(.value | row("")) | .[] | last.value.spec as $now |
+    unique_by(.value.spec)[] | select(.value.spec != $now) | "\(.value | row("apply")) \(.key)"' "$RUN_DIR/manifests"
+}
+
+# Each Secret and claim, and of the rest one of each kind and component in a namespace. Those that stay Terminating come last.
+deletions() {
+  {
+    kubectl_admin get crds,namespaces -o json | jq '.items[] | select(.metadata.name | test("endstate|^default$"))'
+    kubectl_admin get secrets,pvc,controllerrevisions,services,networkpolicies,pdb,deployments,statefulsets,leases -A -o json |
+      jq '.items[] | select(.metadata.namespace | IN("default", "endstate-system"))'
+    kubectl_admin get endstate -A -o json | jq '.items[] | select(.status.inUseCount != 0)'
+  } | jq -rs "$as_row"'unique_by([.kind, .metadata.namespace, .metadata.labels["endstate.dev/component", "endstate.dev/set-name"],
+      (select(.kind | test("Secret|Claim|Definition|Namespace|MachineSet")) | .metadata.name | sub("-[-0-9a-f]{36}$"; ""))]) |
+    sort_by((.kind | test("^Host$|PackageVersion")), .kind == "Machine")[] | row("delete")'
+}
+
+all_slips() { edits && earlier_manifests && deletions; }
