@@ -41,10 +41,12 @@ bool stays(const DrainPod& pod) {
 }
 
 // The pods of add-ons serve the others to the end. When the last machines go, they have no other place, and their PodDisruptionBudgets
-// would never allow the last eviction.
+// would never allow the last eviction. The same holds for a cluster's only machine.
 bool stays_to_the_end(const Pass& p, const DrainPod& pod) {
   const auto* owner = pod.controller();
-  if (!p.in.is_among_last || owner == nullptr) return false;
+  const auto& counted = p.in.cluster->status.machines;
+  const bool is_alone = counted && counted->replicas == 1 && !p.machine.metadata.deleting();
+  if ((!p.in.is_among_last && !is_alone) || owner == nullptr) return false;
   const auto name = owner->name.view();
   const bool is_of_deployment = owner->kind == "ReplicaSet";  // which is called <deployment>-<hash>
   const auto is_owner = [&](const api::AddonObject& o) {
@@ -69,7 +71,11 @@ bool came_back(const DrainPod& pod, const Drain& d) {
   return pod.controller() && pod.metadata.creation_timestamp && *pod.metadata.creation_timestamp > d.start && tolerates_isolation(pod);
 }
 
-bool is_unreachable(const Pass& p) { return p.node_ready().status == ConditionStatus::unknown; }
+// A Node whose runtime is dead ends no pods either, and a drain that is held would wait for them for ever.
+bool ends_no_pods(const Pass& p, const Drain& d) {
+  const auto ready = p.node_ready().status;
+  return ready == ConditionStatus::unknown || (ready == ConditionStatus::false_ && d.late() && holds_drain(p, d.op));
+}
 
 using Pods = std::vector<Ref<DrainPod>>;
 struct Left {
@@ -81,7 +87,7 @@ Left left_on_node(const Pass& p, const Pods& pods, const Drain& d) {
   for (const auto& pod : pods) {
     if (stays(*pod) || stays_to_the_end(p, *pod)) continue;
     const auto& deleted = pod->metadata.deletion_timestamp;
-    if (deleted && is_unreachable(p) && p.elapsed(*deleted) > unreachable_wait) continue;
+    if (deleted && ends_no_pods(p, d) && p.elapsed(*deleted) > unreachable_wait) continue;
     const auto again = pod->controller() ? p.in.evicted_again.find(pod->controller()->uid) : p.in.evicted_again.end();
     const bool returning = !deleted && again != p.in.evicted_again.end() && again->second >= max_comebacks && came_back(*pod, d);
     (returning ? out.returning : out.waiting).push_back(pod);
@@ -268,10 +274,14 @@ bool carries_operator_alone(const Pass& p) {
   return is_member(p.machine, p.in.cluster.get()) && p.in.connection.empty() && p.in.set && api::replicas(*p.in.set) == 1;
 }
 
-// A repair's step Evict fails at its time limit, and its workflow says what follows. The loss of the set ends no hold.
+// A repair's step Evict fails at its time limit, and its workflow says what follows. What a set that is gone has said isn't known.
+// Whoever deletes a Cluster with all its machines means the last pods, too.
 bool holds_drain(const Pass& p, const api::Operation& op) {
   if (op.owner == maintenance_owner) return true;
-  return !op.step && (p.in.set ? holds_drains(p.in.set->spec.rollout) : held_drain(p.machine.status) != nullptr);
+  const auto& cluster = p.in.cluster->metadata;
+  if (op.step || (cluster.deleting() && cluster.annotations.get(api::annotation::delete_protection) == api::protection::cascading))
+    return false;
+  return p.in.set ? holds_drains(p.in.set->spec.rollout) : p.machine.metadata.labels.has(api::label::set_name);
 }
 
 bool is_drain_skipped(const Pass& p) {

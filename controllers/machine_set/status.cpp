@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/guard.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/cut.hpp"
@@ -26,13 +27,17 @@ std::optional<Problem> held_by_drain(const Facts& facts) {
                  by ? by->kind : Text("Machine"), by ? by->name : m.metadata.name};
 }
 
-// Only when nothing else is under way.
+// Only when nothing else is under way. Without a goal, a host that has the revision counts, too: it uses up maxUnavailable.
 std::optional<Problem> held_by_maintenance(const Facts& facts, const Text& goal) {
-  const auto f = std::ranges::find_if(
-      facts.live, [&](const MachineFact& x) { return x.verdict.in_maintenance && x.has_host && !(x.machine->status.revision == goal); });
+  const auto f = std::ranges::find_if(facts.live, [&](const MachineFact& x) {
+    return x.verdict.in_maintenance && x.has_host && (goal.empty() ? !x.steady || x.cordoned : !(x.machine->status.revision == goal));
+  });
   if (f == facts.live.end() || !facts.deleting.empty() || std::ranges::any_of(facts.live, &MachineFact::in_flight)) return std::nullopt;
   const auto& host = f->machine->status.host_ref->name;
-  return Problem{api::reason::in_maintenance, "Host " + host.str() + " gets the revision after its maintenance", "Host", host};
+  return Problem{api::reason::in_maintenance,
+                 "Host " + host.str() + " is in maintenance, and " +
+                     (goal.empty() ? "counts in rollout.maxUnavailable" : "gets the revision afterwards"),
+                 "Host", host};
 }
 
 class MachineSetStatusWriter {
@@ -85,6 +90,8 @@ class MachineSetStatusWriter {
   // what the rollout itself waits for.
   std::optional<api::BlockedBy> blocked_by() const {
     std::optional<Problem> problem = findings_.refusal ? findings_.refusal : findings_.updates.held;
+    if (problem && problem->kind == "MachineSet" && problem->reason == api::reason::max_unavailable)
+      problem = held_by_maintenance(facts_, {}).value_or(*problem);
     if (facts_.held) problem = held_by_drain(facts_);
     if (!problem && is_in_progress()) problem = refusal();
     if (!problem && rollout_.last_step && is_in_progress()) problem = held_by_maintenance(facts_, revisions_.update);

@@ -127,7 +127,7 @@ own_way_back() {
 }
 story_slips() {
   refuses "the kubelet is no setting" "is no setting" plugin settings remove machineset/prod-control-plane kubelet
-  play_slips '^(unslot|scale|delete) MachineSet .*control-plane|^apply Cluster|^delete Secret default prod-k'
+  play_slips '^(unslot|scale|delete) Machine.*control-plane|^apply Cluster|^delete Secret default prod-k'
 }
 
 story_one_back() {
@@ -185,6 +185,7 @@ member_waits() {
 }
 story_all_back() {
   processes "${servers[@]}" >"$RUN_DIR/processes"
+  kubectl_admin annotate machines.endstate.dev -l endstate.dev/set-name=prod-control-plane endstate.dev/confirm-delete=true
   kubectl_admin delete machines.endstate.dev -l endstate.dev/set-name=prod-control-plane --wait=false
   check "the only member isn't deleted" within 60 member_waits '.blockedBy.reason == "QuorumAtRisk"'
   timed "all nodes are given back" plugin adopt prod --undo

@@ -52,6 +52,7 @@ story_maintenance() {
   plugin settings file "$workers" /etc/inventory --from "$RUN_DIR/hosts.csv"
   host_off h7 && boot_server h7
   check "a rollout doesn't reach it" holds 20 test ! -L "$hosts/h7/etc/inventory"
+  check "and says so" grep -c InMaintenance <(plugin rollout status "$workers" --watch=false)
   check "its maintenance ends" plugin maintenance end --rack rack-7 --timeout 300s
   check "and it catches up" rolled_out
   check "as its disk shows" in_host h7 grep h7 /etc/inventory

@@ -59,9 +59,10 @@ done
 check "another Secret may go" try_delete secret prod-notes -n shop
 kubectl_admin annotate secret prod-ca -n shop endstate.dev/confirm-delete=true
 check "and so may a key, on purpose" try_delete secret prod-ca -n shop
+kubectl_admin create -n shop -f - <<<"{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data-prod-etcd-0},
+  spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}"
+check "the operator makes the claim for snapshots" within 60 kubectl_admin get pvc prod-etcd-snapshots -n shop
 for name in data-prod-etcd-0 prod-etcd-snapshots; do
-  kubectl_admin create -n shop -f - <<<"{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: $name},
-    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}"
   refuses "the claim $name stays" "the live Cluster prod needs it" try_delete pvc "$name" -n shop
 done
 refuses "also in the deletion of a collection" "needs it" kubectl_admin delete --raw /api/v1/namespaces/shop/persistentvolumeclaims

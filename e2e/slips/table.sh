@@ -26,7 +26,8 @@ deletions() {
   {
     kubectl_admin get crds,namespaces -o json | jq '.items[] | select(.metadata.name | test("endstate|^default$"))'
     kubectl_admin get secrets,pvc,controllerrevisions,services,networkpolicies,pdb,deployments,statefulsets,leases -A -o json |
-      jq '.items[] | select(.metadata.namespace | IN("default", "endstate-system"))'
+      jq '.items[] | select(.metadata.namespace | IN("default", "endstate-system")) |
+        select(.metadata.name | startswith("endstate-enrol-") | not)' # those go by themselves
     kubectl_admin get endstate -A -o json | jq '.items[] | select(.status.inUseCount != 0)'
   } | jq -rs "$as_row"'unique_by([.kind, .metadata.namespace, .metadata.labels["endstate.dev/component", "endstate.dev/set-name"],
       (select(.kind | test("Secret|Claim|Definition|Namespace|MachineSet")) | .metadata.name | sub("-[-0-9a-f]{36}$"; ""))]) |

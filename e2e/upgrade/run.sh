@@ -43,7 +43,7 @@ ready_are() { answers "$1" kubectl_admin get machineset workers -n default -o js
 export SIM_HOSTS=$hosts FLEET_DELAY_SCALE=0
 
 start_fleet() {
-  local samples=(manifests/samples/{change_budget,cluster,machine_set,packages,runtimes}.yaml) # earlier releases have all their fields
+  local samples=(manifests/samples/{change_budget,cluster,machine_set,packages,runtimes}.yaml) # earlier releases lack only one field
   hack/down.sh
   rm -rf "$RUN_DIR"
   mkdir -p "$RUN_DIR"
@@ -55,7 +55,8 @@ start_fleet() {
   check "the chart of $UPGRADE_FROM is installed" install_chart install "$chart"
   kubectl_admin apply --server-side -f manifests/rbac/fleet.yaml >/dev/null
   check "its operator runs" start_operator "$earlier"
-  sed -E "/^kind: MachineSet$/,/^---$/ s/^(  replicas:) .*/\1 $hosts/" "${samples[@]}" | kubectl_admin apply -f - >/dev/null
+  sed -E -e "/^kind: MachineSet$/,/^---$/ s/^(  replicas:) .*/\1 $hosts/" -e /onDrainTimeout/d "${samples[@]}" |
+    kubectl_admin apply -f - >/dev/null
   check "$hosts machines are ready" within 300 ready_are "$hosts"
 }
 

@@ -1198,14 +1198,24 @@ spec:
     resourceRules:
     - {apiGroups: [endstate.dev], apiVersions: ["*"], operations: [DELETE], resources: [machines]}
   matchConditions:
-  - name: by-the-garbage-collector
+  - name: not-the-operator
     expression: >-
-      request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']
+      request.userInfo.username != 'system:serviceaccount:endstate-system:endstate-operator' &&
+      !request.userInfo.username.startsWith('endstate:operator:')
+  variables:
+  - {name: machine, expression: "dyn(oldObject)"}
+  - {name: isOwner, expression: "variables.machine.metadata.?ownerReferences.orValue([]).exists(o, o.uid == dyn(params.metadata).uid)"}
   validations:
   - expression: >-
-      !dyn(oldObject).metadata.?ownerReferences.orValue([]).exists(o, o.uid == dyn(params.metadata).uid) ||
-      !('endstate.dev/machine-set' in dyn(params.metadata).?finalizers.orValue([]))
+      !variables.isOwner || !('endstate.dev/machine-set' in dyn(params.metadata).?finalizers.orValue([])) ||
+      !(request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager'])
     message: "its MachineSet deletes it, as the budgets permit"
+    reason: Forbidden
+  - expression: >-
+      !variables.isOwner || dyn(params).?status.?replicas.orValue(0) != 1 ||
+      !variables.machine.?status.?conditions.orValue([]).exists(c, c.type == 'MemberHealthy' && c.status == 'True') ||
+      variables.machine.metadata.?annotations.orValue({}).exists(a, a in ['endstate.dev/orphan', 'endstate.dev/confirm-delete'])
+    message: "it is the only member of its control plane; kubectl endstate adopt --undo gives that back"
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1

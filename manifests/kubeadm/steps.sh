@@ -226,6 +226,7 @@ try_joining() {
     [ ! -f $kube/manifests/etcd.yaml ] || systemctl start kubelet || true # the others may need its vote to let it go
     reset_node
   fi
+  rm -f $state/left
   : >$state/joining
   sync
   if [ -f $state/init.yaml ]; then

@@ -37,7 +37,7 @@ TEST_CASE_METHOD(MaintainedWorld, "the drain for a maintenance waits for the gua
   CHECK(condition("m1", "Maintenance") == "False/Draining");
   CHECK_FALSE(is_cordoned());
   guard = nullptr;
-  for (int i = 0; i < 400; ++i) step(std::chrono::seconds(20));
+  for (int i = 0; i < 1000; ++i) step(std::chrono::seconds(8));
   CHECK(condition("m1", "Stalled") == "True/DrainHeld");
   const auto op = *m("m1")->status.operation;
   CHECK(op.deadline - op.start_time > std::chrono::seconds(8000));  // so the budgets still count it
@@ -49,4 +49,13 @@ TEST_CASE_METHOD(MaintainedWorld, "the drain for a maintenance waits for the gua
   CHECK_FALSE(m("m1")->status.operation);
   maintain("null");
   CHECK(settle([&] { return running("m1", "rev1") && !is_cordoned(); }, 60));
+}
+
+TEST_CASE_METHOD(MaintainedWorld, "a paused machine in a cluster that can't be seen isn't called drained", "[machine]") {
+  annotate("m1", "endstate.dev/paused", "\"true\"");
+  blind();
+  must({.verb = reconcile::Verb::remove, .resource = &reconcile::resource_of<Node>, .name = "h1"});  // as the cache shows it then
+  maintain(R"({"reason":"firmware","drain":true})");
+  pass("m1");
+  CHECK(condition("m1", "Maintenance") == "False/ConnectionLost");
 }

@@ -85,14 +85,16 @@ void show_maintenance(Pass& p) {
   };
   if (text.empty()) return;
   const auto& op = p.status.operation;
-  if (op && is_reboot_due(p))
+  if (wants_maintenance_drain(p) && !p.seen())
+    show(false, reason::connection_lost, "its cluster can't be seen");
+  else if (has_pods_to_move(p) && carries_operator_alone(p))
+    show(false, reason::drain_skipped, "the only member of the meta cluster isn't drained, because endstate itself runs there");
+  else if ((p.updating() || !p.in_service) && p.status.phase != api::MachinePhase::draining && is_reboot_due(p))
     show(true, reason::reboot_required, text);  // its Node was drained for that reboot, or has never been open
   else if (op && !(op->owner == maintenance_owner))
     show(false, reason::progressing, "an operation that has reached the host must end first");
   else if (!has_pods_to_move(p))
     show(true, wants_maintenance_drain(p) ? reason::drain_not_needed : reason::in_maintenance, text);
-  else if (carries_operator_alone(p))
-    show(false, reason::drain_skipped, "the only member of the meta cluster isn't drained, because endstate itself runs there");
   else if (is_drained_for_maintenance(p))
     show(true, reason::drained, text);
   else

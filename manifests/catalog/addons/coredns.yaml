@@ -5,7 +5,7 @@ values:
 - name: replicas
   default: "2"
   pattern: ^[1-9][0-9]{0,2}$
-  description: The number of pods. Choose 1 for a cluster with one node, or the drain of that node waits until its timeout.
+  description: The number of pods.
 - name: upstream
   default: /etc/resolv.conf
   pattern: '^(/etc/resolv\.conf|[0-9A-Fa-f:.\[\]]+( [0-9A-Fa-f:.\[\]]+){0,14})$'

@@ -74,7 +74,8 @@ bool give_up(SlotRecord& record, const reconcile::Error& error, int tries, const
     }
     case Work::remove:
       if (a.phase == InstallPhase::change || a.phase == InstallPhase::start || tries < max_revert_tries) return false;
-      (void)advance(record);  // a hook that always fails must not keep a host from being released
+      if (error.code == reconcile::Code::conflict) return false;  // member_data.hpp
+      (void)advance(record);                                      // a hook that always fails must not keep a host from being released
       return true;
   }
   return false;

@@ -40,12 +40,13 @@ Result<void> keeping_member_data(HostSystem& host, const std::function<Result<vo
   const auto copied = host.run({.argv = {"/bin/sh", "-c", copy_member_script}, .timeout = std::chrono::minutes(10)});
   if (!copied) return fail(copied.error());
   if (copied->code != 0 || copied->timed_out)
-    return fail(Error{Code::unavailable,
+    return fail(Error{Code::conflict,
                       "no hook is run, because etcd's data and the keys can't be put aside: " + last_words(copied->output),
                       {},
                       std::string(reason::hook_failed)});
   auto done = hooks();
   (void)host.run({.argv = {"/bin/sh", "-c", drop_copy_script, "sh", copied->output}});
+  if (!done && done.error().code != Code::cancelled && has_member_data(host)) done.error().code = Code::conflict;
   return done;
 }
 

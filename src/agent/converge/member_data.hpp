@@ -7,7 +7,8 @@
 namespace endstate::agent {
 
 // On a member, the hooks run only after a copy is in /var/lib/endstate-kept. It stays if they delete the originals, unless they have
-// created /run/endstate-member-left: the member has left a cluster that lives on.
+// created /run/endstate-member-left: the member has left a cluster that lives on. With Code::conflict, the host is still a member, and
+// keeps the package.
 Result<void> keeping_member_data(HostSystem& host, const std::function<Result<void>()>& hooks);
 
 }  // namespace endstate::agent

@@ -231,8 +231,9 @@ TEST_CASE_METHOD(Server, "no hook of a removal runs on a member whose data can't
     return Ended{.code = has_room || command.argv.front() == "/reset" ? 0 : 1};
   };
   last_of(order_of({setting("node", "1", R"("hooks":[{"name":"leave","point":"PreUninstall","command":["/reset"]}])")}));
-  settle(engine, order_of({}, "g2"));
+  for (int i = 0; i < 60; ++i, pass(std::chrono::minutes(5))) engine.round(order_of({}, "g2"), now());
   CHECK(was_reset == has_room);
+  CHECK(engine.journal().slots.empty() == has_room);
 }
 
 TEST_CASE_METHOD(Server, "dnf is asked for just the versions that it has named", "[agent]") {

@@ -98,10 +98,6 @@ void print_creation_notes(const ClusterRequest& request, const MetaFacts& facts,
   if (choices.etcd_members == 1 && !request.args.control_plane_replicas && !request.args.etcd_replicas)
     err << "Note: the meta cluster has fewer than 3 nodes, so the control plane has one replica, and is down while that restarts. etcd "
            "can't get more members later.\n";
-  if (const auto& values = request.args.values;
-      request.args.workers == 1 && !is_switched_off(request.addons, "coredns") &&
-      std::none_of(values.begin(), values.end(), [](const std::string& v) { return v.starts_with("coredns.replicas="); }))
-    err << "Note: the only node can't be drained while two replicas of CoreDNS run on it; --set coredns.replicas=1 avoids that.\n";
   if (is_switched_off(request.addons, "network"))
     err << "Note: Nodes have the taint " << v1alpha1::taint::not_ready
         << " until your network runs, so all of its pods must tolerate that. Cilium's chart needs --set "

@@ -107,6 +107,8 @@ int run_maintenance(const Session& s, const MaintenanceArgs& args) {
   if (!all) return s.fail(all.error());
   const auto hosts = hosts_to_maintain(*all, args);
   if (!hosts) return s.fail("nothing was changed in namespace " + s.name_space + ": " + hosts.error().message, exit_code::no);
+  if (args.starts && !args.drain)
+    s.err << "Warning: without a drain, neither the budgets nor etcd's quorum are asked whether these hosts may be switched off.\n";
   for (const auto& host : *hosts)
     if (const auto written = write_maintenance(s, *host, args); !written) return s.fail(written.error());
   if (!args.wait || s.client.is_dry_run()) return exit_code::good;

@@ -97,12 +97,14 @@ std::set<std::string> parts_of_setting(const Json& spec, const std::string& secr
 }  // namespace
 
 reconcile::Result<SettingPackage> amended_package(SettingsArgs args, SettingInput in) {
+  const bool asks_for_http = args.plain_http;
   if (args.what == Setting::proxy) keep_proxy(args, in);
   if (args.what == Setting::registry) keep_registry(args, in);
   if (args.what == Setting::file && file_ending(in.present, args.words.front()).contains("secretRef")) args.is_secret = true;
   if (auto kept = args.what == Setting::patches ? keep_patches(args, in) : reconcile::Result<void>(); !kept)
     return reconcile::fail(kept.error());
   auto out = setting_package(args, in);
+  if (out && args.plain_http && !asks_for_http) out->notes.emplace_back("--plain-http stays; to use TLS, remove the setting first");
   if (out) keep_fields(in.present, args.what, out->spec);
   return out;
 }
