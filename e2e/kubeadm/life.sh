@@ -87,7 +87,7 @@ ground() {
 }
 is_whole() { all_are_ready && has_all_records; }
 
-story_slips() {
+story_second_cluster() {
   local write other=(create cluster other --kubernetes "$(version_in "$newer")" --workers 0 "${from_this_site[@]}")
   ground >"$RUN_DIR/ground"
   plugin "${other[@]}" -o yaml | kubectl_admin create --dry-run=client -o json -f - |
@@ -98,6 +98,9 @@ story_slips() {
     kubectl_admin delete secrets,pvc -l endstate.dev/cluster-name=other
   done
   check "the first cluster is unharmed" patiently 120 is_unharmed
+}
+
+story_slips() {
   play_slips '^unslot .* kubelet$|^scale |^delete (MachineSet|Secret .*-(ca$|keys-)|Persistent|Custom.* machinesets|Namespace - endstate-s)'
 }
 
@@ -107,4 +110,4 @@ story_records() {
   check "kubectl endstate verify passes" plugin verify prod
 }
 
-play set_up refusals interrupted commands workload held_drain maintenance upgrade slips records
+play set_up refusals interrupted commands workload held_drain maintenance upgrade second_cluster slips records

@@ -1,5 +1,7 @@
 # shellcheck shell=bash
 # Makes the slips of table.sh, takes their ways back, and judges them. To be sourced after e2e/kubeadm/lib.sh.
+# shellcheck disable=SC2154 # variables of lib.sh
+
 # shellcheck source=e2e/slips/table.sh
 source "$ROOT/e2e/slips/table.sh"
 
@@ -41,6 +43,14 @@ way_back() {
 }
 set_spec_back() { set_spec <<<"$saved"; }
 
+# If every machine of a set is being deleted and holds a last pod, none of these pods has a place to go.
+let_one_go() {
+  kubectl_admin get machines -o json | jq -r '.items | select(length > 1 and all(.metadata.deletionTimestamp and
+    any(.status.conditions[]; .reason == "DrainHeld")))[0].metadata.name' |
+    while read -r held; do kubectl_admin annotate machine "$held" endstate.dev/exclude-node-draining=true; done
+}
+has_recovered() { is_unharmed || { let_one_go && false; }; }
+
 is_unharmed() { diff "$RUN_DIR/ground" <(ground) && is_whole; }
 # An earlier slip may have replaced the object by another of its kind.
 find_object() {
@@ -57,7 +67,7 @@ play_slip() {
     return
   fi
   sleep 4 # the operator and the agents act within a second
-  way_back && sleep 1 && patiently 420 is_unharmed
+  way_back && sleep 1 && patiently 420 has_recovered
 }
 
 # play_slips REGEX: it ends at the first harm, after which nothing could be judged.
@@ -70,6 +80,7 @@ play_slips() {
   mapfile -t rows < <(all_slips | grep -E -- "${SLIPS:-$1}")
   check "there are slips to make" test "${#rows[@]}" -gt 0
   for row in "${rows[@]}"; do
+    ! grep -qxF -- "$row" <(cut -f 2 "${SLIPS_RECORD:-/dev/null}" 2>/dev/null) || continue
     # shellcheck disable=SC2086 # its words
     check "$row" play_slip $row
     ((cases_failed == before)) || return 0
