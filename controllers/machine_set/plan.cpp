@@ -212,6 +212,12 @@ MachineSetPlan wait_for_sight(const MachineSetSnapshot& s, const Revisions& revi
 }
 
 // Deletes the set's machines, at most max_deleting at a time, and then removes the finalizer. The garbage collector deletes the revisions.
+// A deletion in the foreground asks for the Machines themselves, and overrules an earlier pause. A later pause stops it.
+bool is_deleted_in_pause(const api::MachineSet& set) {
+  const auto* pause = reconcile::find_condition(set.status.conditions, api::condition::paused);
+  return set.metadata.has_finalizer("foregroundDeletion") && pause && pause->last_transition_time <= set.metadata.deletion_timestamp;
+}
+
 // This also goes on while the cluster can't be seen: the machine loop waits where it must, and with force-delete the deletion ends even if
 // the cluster never comes back.
 MachineSetPlan tear_down(const MachineSetSnapshot& s, const Revisions& revisions, const Facts& facts) {
@@ -240,7 +246,7 @@ MachineSetPlan tear_down(const MachineSetSnapshot& s, const Revisions& revisions
     rollout.stalled = Problem{api::reason::delete_protected,
                               "the annotation endstate.dev/delete-protection: Always keeps its machines: take it off to let them go",
                               "MachineSet", meta.name};
-  if (!kept && !findings.paused) {
+  if (!kept && (!findings.paused || is_deleted_in_pause(*s.set))) {
     auto may_go = max_deleting - static_cast<std::int64_t>(facts.deleting.size());
     std::int64_t kept_machines = 0;
     for (const auto& f : facts.live) {
