@@ -48,6 +48,24 @@ holder() {
   local name
   for name in "${servers[@]}"; do ! grep -q . <(in_host "$name" ip address show to "$shared_address") || echo "$name"; done
 }
+# Its Host is claimed again, because the spare is in maintenance. A Hosted etcd would lose a member with that Node, so none runs yet.
+story_member_leaves() {
+  local machine in_system=(--namespace endstate-system)
+  [[ -n $spare ]] || return 0
+  check "the meta cluster is made" plugin "${bootstrap[@]}" "${as_here[@]}"
+  machine=$(kubectl_admin "${in_system[@]}" get hosts.endstate.dev h4 -o 'jsonpath={.spec.consumerRef.name}')
+  check "a member is drained for its maintenance" plugin maintenance start h4 "$spare" --reason test "${in_system[@]}" --timeout 300s
+  refuses "a second one isn't" "is in maintenance" plugin maintenance start h3 --reason test "${in_system[@]}" --timeout 15s
+  plugin maintenance end h3 "${in_system[@]}"
+  timed "the first is deleted" kubectl_admin "${in_system[@]}" delete machines.endstate.dev "$machine" --timeout 280s
+  check "it has left etcd" voters_are h2,h3
+  check "and keeps neither data nor keys" answers '' find "$hosts/h4"/{etc,var/lib} -xdev -path '*/member/snap/db' -o -name ca.key
+  plugin maintenance end h4 "${in_system[@]}" --wait=false
+  check "its host joins again" patiently 600 voters_are h2,h3,h4
+  check "and the set is Ready" patiently 300 meta_set_is_ready
+  plugin maintenance end "$spare" "${in_system[@]}"
+}
+
 story_member_lost() {
   local lost machine left began=$SECONDS
   [[ -n $spare ]] || return 0
@@ -125,4 +143,4 @@ story_all_lost() {
     test -z "$(grep -vxFf <(workload_processes) <(grep pause "$RUN_DIR/processes"))"
 }
 
-play set_up refusals interrupted commands upgrade member_lost power restore
+play set_up refusals interrupted member_leaves commands upgrade member_lost power restore

@@ -14,7 +14,7 @@ slip() {
     remove) remove_field "$detail" ;;
     unslot) remove_field "/spec/template/spec/packages/$(jq "[.spec.template.spec.packages[].name] | index(\"$detail\")" <<<"$saved")" ;;
     scale) on_object scale --replicas 0 ;;
-    apply) jq -s ".[$detail]" "$RUN_DIR/manifests" | set_spec ;;
+    apply) jq -s ".[$detail]" "$site/manifests" | set_spec ;;
     delete) on_object delete --wait=false ;;
   esac
 }
@@ -45,13 +45,16 @@ set_spec_back() { set_spec <<<"$saved"; }
 
 # If every machine of a set is being deleted and holds a last pod, none of these pods has a place to go.
 let_one_go() {
-  kubectl_admin get machines -o json | jq -r '.items | select(length > 1 and all(.metadata.deletionTimestamp and
+  kubectl_admin get machines -o json | jq -r '.items | map(select(.status.hostRef)) | select(length > 1 and all(.metadata.deletionTimestamp and
     any(.status.conditions[]; .reason == "DrainHeld")))[0].metadata.name' |
     while read -r held; do kubectl_admin annotate machine "$held" endstate.dev/exclude-node-draining=true; done
 }
 has_recovered() { is_unharmed || { let_one_go && false; }; }
 
-is_unharmed() { diff "$RUN_DIR/ground" <(ground) && is_whole; }
+# A pod that is being deleted may still answer.
+is_unharmed() {
+  diff "$RUN_DIR/ground" <(ground) && answers '' kubectl_admin get pods -A -o 'jsonpath={.items[*].metadata.deletionTimestamp}' && is_whole
+}
 # An earlier slip may have replaced the object by another of its kind.
 find_object() {
   on_object get || name=$(deletions | awk -v row="delete $kind $space ${name::12}" 'index($0, row) == 1 { print $4; exit }')
@@ -84,9 +87,9 @@ play_slips() {
     # shellcheck disable=SC2086 # its words
     check "$row" play_slip $row
     ((cases_failed == before)) || return 0
-    printf '%s\t%s\n' "$result" "$row" >>"${SLIPS_RECORD:-$RUN_DIR/slips.tsv}"
+    printf '%s\t%s\n' "$result" "$row" >>"${SLIPS_RECORD:-$site/slips.tsv}"
   done
-  cut -f 1 "${SLIPS_RECORD:-$RUN_DIR/slips.tsv}" | sort | uniq -c
+  cut -f 1 "${SLIPS_RECORD:-$site/slips.tsv}" | sort | uniq -c
 }
 
 # stopped_at OPERATION RESOURCE[/NAME] COMMAND...: the API server refuses that write of the plugin, so the command ends before it.

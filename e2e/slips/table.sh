@@ -1,12 +1,13 @@
 # shellcheck shell=bash
 # Generates the slips, one a line: ACT KIND NAMESPACE NAME [DETAIL]. An object without a namespace has "-".
+# shellcheck disable=SC2154 # variables of lib.sh
 
 edited_kinds=clusters.endstate.dev,machinesets.endstate.dev,changebudgets,repairpolicies,backuptargets,releasechannels,metricsources
 # shellcheck disable=SC2016 # jq's own
 as_row='def row($act): "\($act) \(.kind) \(.metadata.namespace // "-") \(.metadata.name)";'
 
 # Keeps the manifests as they are before a step of the lane.
-remember_manifests() { kubectl_admin get "$edited_kinds" -A -o json | jq -c '.items[]' >>"$RUN_DIR/manifests"; }
+remember_manifests() { kubectl_admin get "$edited_kinds" -A -o json | jq -c '.items[]' >>"$site/manifests"; }
 
 edits() {
   kubectl_admin get "$edited_kinds,hosts.endstate.dev" -A -o json | jq -r "$as_row"'
@@ -18,7 +19,7 @@ edits() {
 earlier_manifests() {
   remember_manifests
   jq -rs "$as_row"'to_entries | group_by(.value | row("")) | .[] | last.value.spec as $now |
-    unique_by(.value.spec)[] | select(.value.spec != $now) | "\(.value | row("apply")) \(.key)"' "$RUN_DIR/manifests"
+    unique_by(.value.spec)[] | select(.value.spec != $now) | "\(.value | row("apply")) \(.key)"' "$site/manifests"
 }
 
 # Each Secret and claim, and of the rest one of each kind and component in a namespace. Those that stay Terminating come last.
