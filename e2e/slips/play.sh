@@ -45,7 +45,8 @@ set_spec_back() { set_spec <<<"$saved"; }
 
 # If every machine of a set is being deleted and holds a last pod, none of these pods has a place to go.
 let_one_go() {
-  kubectl_admin get machines -o json | jq -r '.items | map(select(.status.hostRef)) | select(length > 1 and all(.metadata.deletionTimestamp and
+  kubectl_admin get machines -o json | jq -r '.items | map(select(.status.hostRef)) |
+    select(length > 1 and all(.metadata.deletionTimestamp and
     any(.status.conditions[]; .reason == "DrainHeld")))[0].metadata.name' |
     while read -r held; do kubectl_admin annotate machine "$held" endstate.dev/exclude-node-draining=true; done
 }
