@@ -81,6 +81,11 @@ pool 3 Hold
 check "a rollout takes the others, and waits for it" \
   within 120 set_has '.upToDateReplicas == 3 and .rollout.blockedBy.reason == "InMaintenance"'
 check "it isn't rebooted" answers "$boot" boot_of "$host"
+check "all other Hosts go into another maintenance" plugin maintenance start -l '!absent' --reason cabling --drain=false --wait=false
+refuses "a selector doesn't end both" "one of 'cabling', 'firmware'" plugin maintenance end -l '!absent'
+check "with its reason, the second one ends" plugin maintenance end -l '!absent' --reason cabling --timeout 60s
+check "and the first goes on" answers '{"drain":true,"reason":"firmware"}' kubectl_admin get host "$host" -o 'jsonpath={.spec.maintenance}'
+check "enrol -o yaml prints its request" says "endstate.dev/enrol:" plugin enrol "$host" --server https://meta.test -o yaml
 check "afterwards it catches up" plugin maintenance end "$host" --timeout 120s
 check "with its reboot" answers_other "$boot" boot_of "$host"
 check "and the rollout ends" rolled_out

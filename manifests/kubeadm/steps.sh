@@ -158,6 +158,9 @@ step_leave_etcd() {
   use_credentials $kube/admin.conf
   remove_lost_members
   remove_lost_members "$(etcd_flag name)"
+  etcd "$(healthy_etcd)/v3/cluster/member/list" -d '{}' >"$work/list"
+  peer=$(etcd_flag initial-advertise-peer-urls)
+  [ -n "$peer" ] && ! grep -qF "\"$peer\"" "$work/list" || die "etcd still lists a member at '$peer'"
   : >$state/left
   sync
 }

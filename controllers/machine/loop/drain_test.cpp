@@ -165,6 +165,11 @@ TEST_CASE_METHOD(DrainWorld, "pods that come back each time don't hold up the dr
     CHECK(has_event("PodsComeBack", "default/shop-"));
     CHECK_FALSE(has_event("DrainTimedOut"));
   }
+  SECTION("a host in maintenance isn't called drained with them") {
+    patch(reconcile::resource_of<api::Host>, "default", "h1", "", R"({"spec":{"maintenance":{"reason":"firmware","drain":true}}})");
+    play(60);
+    CHECK(condition("m1", "Maintenance") == "True/PodsComeBack");
+  }
   SECTION("they don't tolerate our taint: they are evicted until the deadline") {
     tolerations = GENERATE(as<std::string>(), R"([{"key":"other","operator":"Exists"}])", R"([{"operator":"Exists","effect":"NoExecute"}])",
                            R"([{"key":"endstate.dev/isolated","value":"repair"}])");

@@ -15,7 +15,7 @@ bool has_pods_to_move(const Pass& p) { return wants_maintenance_drain(p) && p.in
 // Pods may have come back if somebody has removed the taint.
 bool is_drained_for_maintenance(const Pass& p) {
   const auto* shown = find_condition(p.machine.status.conditions, api::condition::maintenance);
-  return shown && shown->reason == reason::drained && isolated_by_us(*p.in.node);
+  return shown && (shown->reason == reason::drained || shown->reason == reason::pods_come_back) && isolated_by_us(*p.in.node);
 }
 
 // Each maintenance is an edit of the Host, so the id of its permit differs from earlier ones, also after the loss of the status.
@@ -73,7 +73,10 @@ bool continue_maintenance(Pass& p) {
     end_maintenance_drain(p, *op, api::OperationResult::superseded, reason::superseded);
   } else if (p.hold(*op) && drain(p, *op)) {
     end_maintenance_drain(p, *op, api::OperationResult::succeeded, reason::drained);
-    p.condition(api::condition::maintenance, ConditionStatus::true_, reason::drained, maintenance_of(p.in));
+    const auto drained = *find_condition(p.status.conditions, api::condition::drained);
+    const bool has_pods = drained.reason == reason::pods_come_back;
+    p.condition(api::condition::maintenance, ConditionStatus::true_, has_pods ? reason::pods_come_back : reason::drained,
+                has_pods ? drained.message.str() : maintenance_of(p.in));
   }
   return true;
 }
@@ -95,8 +98,8 @@ void show_maintenance(Pass& p) {
     show(false, reason::progressing, "an operation that has reached the host must end first");
   else if (!has_pods_to_move(p))
     show(true, wants_maintenance_drain(p) ? reason::drain_not_needed : reason::in_maintenance, text);
-  else if (is_drained_for_maintenance(p))
-    show(true, reason::drained, text);
+  else if (const auto* shown = find_condition(p.machine.status.conditions, api::condition::maintenance); is_drained_for_maintenance(p))
+    show(true, shown->reason, shown->reason == reason::drained ? text : shown->message.str());
   else
     show(false, reason::draining, op ? "its pods are being evicted" : "its drain waits for a permit");
 }

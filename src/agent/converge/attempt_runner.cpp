@@ -94,7 +94,11 @@ Result<void> AttemptRunner::check_after_boot(const TargetSlot& target) {
   asked.attempt = Attempt{.work = Work::update, .phase = InstallPhase::probe, .to = record.good};
   const auto context = context_of(asked, seen_);
   auto& memory = engine_.memory[target.slot.str()];
-  auto checked = check_kernel(engine_.host, *context.to);
+  std::string pinned;
+  for (const auto& slot : next.slots)
+    if (const auto good = seen_.generations.find(slot.good.view()); pinned.empty() && good != seen_.generations.end())
+      pinned = kernel_in(*good->second.manifest);
+  auto checked = check_kernel(engine_.host, *context.to, pinned);
   if (checked) {
     const auto wait = probe(engine_.host, context, memory, now_.mono);
     if (wait && *wait) {

@@ -78,11 +78,11 @@ Result<std::string> newest_kernel(HostSystem& host, const std::string& running) 
 }
 
 // Patches answer for a kernel that earlier ones have installed, too.
-Result<void> check_kernel(HostSystem& host, const PackageManifest& manifest) {
+Result<void> check_kernel(HostSystem& host, const PackageManifest& manifest, const std::string& pinned) {
   if (!manifest.patches && kernel_in(manifest).empty()) return {};
   const auto running = host.sysctl("kernel.osrelease");
   if (!running) return fail(running.error());
-  const auto found = manifest.patches ? newest_kernel(host, *running) : kernel_in(manifest);
+  const auto found = manifest.patches && pinned.empty() ? newest_kernel(host, *running) : manifest.patches ? pinned : kernel_in(manifest);
   if (!found) return fail(found.error());
   const auto& wanted = *found;
   if (wanted.empty() || *running == wanted || running->starts_with(wanted + ".")) return {};  // Red Hat appends the architecture

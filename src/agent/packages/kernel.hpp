@@ -10,7 +10,8 @@ namespace endstate::agent {
 // Returns the release of the kernel in a package, as `uname -r` prints it but without Red Hat's architecture, or "" if it has none.
 std::string kernel_in(const PackageManifest& manifest);
 
-Result<void> check_kernel(HostSystem& host, const PackageManifest& manifest);  // succeeds if the package has no kernel
+// Succeeds if the package has no kernel. Patches leave the choice to a slot that brings one: `pinned` is its kernel_in(), or empty.
+Result<void> check_kernel(HostSystem& host, const PackageManifest& manifest, const std::string& pinned);
 
 bool brings_kernel(const PatchPlan& plan);
 // Returns the release of the newest kernel in /boot, or "". Those of the running one's flavour, such as cloud-amd64, go before all others.

@@ -448,6 +448,7 @@ class Builder {
     app->add_option("--ttl", raw_.enrol_ttl, "How long the token is valid, at most 168h; absent: 1h");
     add_setup_options(*app, raw_.enrol.setup);
     app->add_flag("--dry-run{client}", raw_.any_dry_run, "Only lists the Hosts")->check(CLI::IsMember({"none", "client"}));
+    add_dry_run(*app, raw_);
     commands_.push_back({app, [this, app] { return parsed_enrol(*app, raw_); }});
   }
 

@@ -32,8 +32,8 @@ void add_maintenance_verb(CLI::App& parent, const CommandTools& tools, bool star
   app->add_option("hosts", args.hosts, "Names of Hosts");
   app->add_option("--rack", args.rack, "All Hosts of RACK, or of IDC/RACK");
   app->add_option("-l,--selector", args.selector, "All Hosts with these labels");
+  app->add_option("--reason", args.reason, starts ? "Why, for the others" : "Only the maintenances with this reason");
   if (starts) {
-    app->add_option("--reason", args.reason, "Why, for the others");
     app->add_option("--owner", args.owner, "Who does the work");
     app->add_flag("--drain,!--no-drain", args.drain, "Moves the pods away, within the budgets; --drain=false: they stay");
   }

@@ -10,6 +10,10 @@
 #include "src/kubectl/bootstrap/embedded.hpp"
 #include "src/kubectl/catalog/kubeadm_packages.hpp"
 #include "src/kubectl/catalog/templates.hpp"
+#include "src/kubectl/create/node_ports.hpp"
+#include "src/kubectl/hosts/import.hpp"
+#include "src/kubectl/kubeadm/members.hpp"
+#include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/installation.hpp"
 
 namespace endstate::kubectl {
@@ -165,6 +169,33 @@ std::vector<Json> member_packages(const MetaRequest& request, const MetaSources&
       kubeadm_program({"kubelet", "/usr/local/bin/kubelet", dig_text(templates.at(of_unit), "unit")}, sources.programs, args.source));
   for (auto& package : out) package = only_for_meta(std::move(package));
   out.insert(out.begin() + runtime_packages, image_package(sources.image));
+  return out;
+}
+
+std::vector<Json> meta_hosts(const MetaRequest& request, const std::string& name_space, const std::string& reserved) {
+  std::vector<Json> out;
+  for (const auto* rows : {&request.members, &request.spares, &request.others})
+    for (const auto& row : *rows) {
+      const bool is_of_meta = rows != &request.others;
+      out.push_back(Json::parse(host_manifest(row, is_of_meta ? std::string(v1alpha1::system_namespace) : name_space, "")));
+      if (is_of_meta) out.back().merge_patch(reserving(reserved, {}));
+    }
+  return out;
+}
+
+std::vector<Json> member_objects(const MetaRequest& request, const MetaSources& sources, const Json& config, const std::string& keys) {
+  // The disruption budget of a Hosted etcd holds a drain until its other members are back.
+  constexpr std::chrono::seconds member_drain = std::chrono::hours(24);
+  auto objects = ground_objects(meta_cluster_name, std::string(v1alpha1::system_namespace), config);
+  objects.cluster.merge_patch(naming_members(meta_set_name));
+  objects.cluster.merge_patch(annotating(node_port_address, request.address));
+  const auto secret = keys_secret(objects.cluster, keys);
+  auto out = member_packages(request, sources, keys.empty() ? "" : dig_text(secret, "metadata.name"));
+  auto set = ground_set(objects.cluster, meta_set_name, out, true);
+  set["spec"]["template"]["spec"].merge_patch({{"readinessGates", Json::array({{{"conditionType", "addon.network"}}})},
+                                               {"deletion", {{"nodeDrainTimeoutSeconds", member_drain.count()}}}});
+  if (!keys.empty()) out.push_back(secret);
+  out.insert(out.end(), {objects.budget, objects.cluster, objects.policy, set});
   return out;
 }
 

@@ -45,5 +45,9 @@ Json seed_assignment(const std::vector<Json>& packages, const InventoryHost& fir
 
 // The network, the storage and endstate itself, for a cluster with this ClusterConfiguration.
 std::vector<Json> meta_objects(const MetaRequest& request, const MetaSources& sources, const Json& config);
+// The Hosts of the inventory. Members and spares are reserved for that set, and the others are in that namespace.
+std::vector<Json> meta_hosts(const MetaRequest& request, const std::string& name_space, const std::string& reserved);
+// What makes the meta cluster a Cluster of its own operator. The last one is the set of its members, with one replica.
+std::vector<Json> member_objects(const MetaRequest& request, const MetaSources& sources, const Json& config, const std::string& keys);
 
 }  // namespace endstate::kubectl

@@ -34,8 +34,6 @@ using reconcile::Code, reconcile::fail, reconcile::resource_of;
 
 constexpr std::size_t image_tag_digits = 16;
 constexpr const char* spare_mark = "spare";  // reserves a Host for nothing, until the named members have joined
-// The disruption budget of a Hosted etcd holds a drain until its other members are back.
-constexpr std::chrono::seconds member_drain = std::chrono::hours(24);
 
 Result<MetaRequest> load_request(BootstrapArgs args) {
   args.source.archs = {std::string(own_architecture())};
@@ -162,20 +160,10 @@ class Settler {
   }
 
   Result<void> import_hosts() {
-    std::vector<Json> hosts;
-    const auto add = [&](const std::vector<InventoryHost>& rows, const std::string& name_space, const char* reserved) {
-      for (const auto& row : rows) {
-        hosts.push_back(Json::parse(host_manifest(row, name_space, "")));
-        if (reserved != nullptr) hosts.back().merge_patch(reserving(reserved, {}));
-      }
-    };
-    add(request_.members, system_.name_space, spare_mark);
-    add(request_.spares, system_.name_space, spare_mark);
-    add(request_.others, s_.name_space, nullptr);
     auto set = get_json(s_.client, resource_of<api::MachineSet>, system_.name_space, meta_set_name);
     if (!set) return fail(set.error());
     set_ = std::move(*set);
-    return create(hosts);
+    return create(meta_hosts(request_, s_.name_space, spare_mark));
   }
 
   int enrol(const Session& in) const {
@@ -195,16 +183,7 @@ class Settler {
     if (!node) return fail(node.error());
     if (node->is_null()) return fail(Code::not_found, "the MachineSet of the members is gone, and so is the first member");
     if (auto done = patch(resource_of<api::Host>, probed_.seed, reserving(meta_set_name, *node)); !done) return done;
-    auto objects = ground_objects(meta_cluster_name, system_.name_space, config_);
-    objects.cluster.merge_patch(naming_members(meta_set_name));
-    objects.cluster.merge_patch(annotating(node_port_address, request_.address));
-    const auto keys = keys_secret(objects.cluster, probed_.keys);
-    auto all = member_packages(request_, sources_, dig_text(keys, "metadata.name"));
-    auto set = ground_set(objects.cluster, meta_set_name, all, true);
-    set["spec"]["template"]["spec"].merge_patch({{"readinessGates", Json::array({{{"conditionType", "addon.network"}}})},
-                                                 {"deletion", {{"nodeDrainTimeoutSeconds", member_drain.count()}}}});
-    all.insert(all.end(), {keys, objects.budget, objects.cluster, objects.policy, set});
-    return create(all);
+    return create(member_objects(request_, sources_, config_, probed_.keys));
   }
 
   // All other packages are the user's from the first run on.
@@ -314,7 +293,11 @@ int run_bootstrap(const BootstrapArgs& args, const Common& common, std::ostream&
   const auto name_space = common.name_space.empty() ? "default" : common.name_space;
   if (common.prints_yaml) {
     auto objects = init_configuration(*request, request->members.front());
-    for (auto& object : meta_objects(*request, *sources, objects.at(1))) objects.push_back(std::move(object));
+    for (const auto& more : {meta_objects(*request, *sources, objects.at(1)), meta_hosts(*request, name_space, meta_set_name),
+                             member_objects(*request, *sources, objects.at(1), "")})
+      objects.insert(objects.end(), more.begin(), more.end());
+    objects.back()["spec"]["replicas"] = request->members.size();
+    err << "note: this is for reading. The package kubeadm-settings lacks the cluster's keys, which only kubeadm init makes\n";
     out << yaml_stream(objects);
     return exit_code::good;
   }

@@ -27,6 +27,20 @@ namespace {
 constexpr std::chrono::milliseconds enrol_poll_interval{300};
 constexpr std::chrono::minutes longest_ssh_run{15};
 
+std::string new_token_request(const Session& s, const EnrolArgs& args) {
+  const auto now = reconcile::format_rfc3339_micro(s.client.now());
+  return args.ttl ? enrolment::with_token_life(now, *args.ttl) : now;
+}
+
+Result<std::string> ask_for_token(const Session& s, const v1alpha1::Host& host, const std::string& request) {
+  return s.client.send({.verb = reconcile::Verb::merge_patch,
+                        .resource = &reconcile::resource_of<v1alpha1::Host>,
+                        .name_space = s.name_space,
+                        .name = host.metadata.name.str(),
+                        .query = "fieldManager=" + std::string(field_manager),
+                        .body = request_token(host, request)});
+}
+
 // The way of one Host.
 struct EnrolJob {
   enum Stage : std::uint8_t { begins, awaits_token, runs_ssh, awaits_condition, ended };
@@ -143,14 +157,8 @@ class Enroller {
   void request(EnrolJob& job) {
     if (!setup_.token_file.empty()) return deliver_given_token(job);
     if (const auto token = token_in_file(job)) return deliver(job, *token);
-    job.request = reconcile::format_rfc3339_micro(s_.client.now());
-    if (args_.ttl) job.request = enrolment::with_token_life(job.request, *args_.ttl);
-    const auto asked = s_.client.send({.verb = reconcile::Verb::merge_patch,
-                                       .resource = &reconcile::resource_of<v1alpha1::Host>,
-                                       .name_space = s_.name_space,
-                                       .name = job.name(),
-                                       .query = "fieldManager=" + std::string(field_manager),
-                                       .body = request_token(*job.host, job.request)});
+    job.request = new_token_request(s_, args_);
+    const auto asked = ask_for_token(s_, *job.host, job.request);
     if (!asked) return refuse(job, asked.error());
     wait_for(job, EnrolJob::awaits_token, args_.timeout);
   }
@@ -278,7 +286,10 @@ int run_enrol(const Session& s, const EnrolArgs& args, const reconcile::Credenti
   auto bundle = setup.form == EnrolForm::token ? Result<AgentBundle>() : load_agent_bundle(setup);
   if (!bundle) return s.fail(bundle.error().message, exit_code::usage);
   if (s.client.is_dry_run()) {
-    for (const auto& host : *hosts) s.out << host->metadata.name.view() << ": would be enrolled (dry run)\n";
+    for (const auto& host : *hosts) {
+      if (const auto asked = ask_for_token(s, *host, new_token_request(s, args)); !asked) return s.fail(asked.error());
+      s.out << host->metadata.name.view() << ": would be enrolled (dry run)\n";
+    }
     return exit_code::good;
   }
   std::error_code error;

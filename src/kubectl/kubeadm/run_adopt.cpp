@@ -61,13 +61,15 @@ class Adopter {
                                                                                        : s_.fail(read.error());
     inspect();
     auto plan = plan_adoption(in_);
+    plan.objects.cluster.merge_patch(annotating(adopted_cluster, uid_));
+    if (!is_meta_) plan.objects.cluster["spec"]["controlPlane"]["kubeconfigSecret"]["name"] = kubeconfig_name();
     refusals_.insert(refusals_.end(), plan.refusals.begin(), plan.refusals.end());
     s_.out << adoption_text(plan) << std::flush;
     if (!refusals_.empty())
       return report_catalog_error(
           {Code::conflict, "nothing was changed; --selector leaves workers out:\n- " + join_with(refusals_, "\n- ")}, s_.err);
     if (args_.dry_run) {
-      note_unstored(plan);
+      note_plan(plan);
       s_.out << "Without --dry-run, the cluster gets an account for the operator and the agents' rules, and each node an agent.\n";
       return exit_code::good;
     }
@@ -81,15 +83,32 @@ class Adopter {
     return s_.fail(error.message + "; run the same command again to go on", exit_code::server);
   }
 
-  void note_unstored(const AdoptedSets& plan) const {
-    auto& out = s_.client.unstored();
+  std::string kubeconfig_name() const { return args_.cluster + "-kubeconfig"; }
+
+  // An object that exists is kept, with the changes that a run would make.
+  void note_unstored(const Json& object, const Json& changes = Json::object()) const {
+    auto out = get_json(s_.client, resource_of_manifest(object), dig_text(object, "metadata.namespace"), dig_text(object, "metadata.name"))
+                   .value_or(Json());
+    if (out.is_null()) out = object;
+    out.merge_patch(changes);
+    if (auto& all = s_.client.unstored(); std::ranges::count(all, out.dump()) == 0) all.push_back(out.dump());
+  }
+
+  void note_plan(const AdoptedSets& plan) const {
+    auto members = member_set_;
     for (const auto& set : plan.sets) {
-      for (const auto& package : set.packages) out.push_back(package.dump());
-      for (const auto& host : set.hosts) out.push_back(host.object.dump());
-      auto whole = set.set;
-      whole["spec"]["replicas"] = std::ssize(set.hosts) + adopted_replicas(in_.hosts, dig_text(whole, "metadata.name"));
-      out.push_back(whole.dump());
+      const auto name = dig_text(set.set, "metadata.name");
+      if (!set.keys.is_null()) members = name;
+      for (const auto& package : set.packages) note_unstored(package);
+      for (const auto& host : set.hosts)
+        note_unstored(
+            {{"apiVersion", "endstate.dev/v1alpha1"}, {"kind", "Host"}, {"metadata", {{"name", host.name}, {"namespace", s_.name_space}}}},
+            host.object);
+      note_unstored(set.set, {{"spec", {{"replicas", std::ssize(set.hosts) + adopted_replicas(in_.hosts, name)}}}});
     }
+    note_unstored(plan.objects.budget);
+    note_unstored(plan.objects.cluster, members.empty() ? Json::object() : naming_members(members));
+    note_unstored(plan.objects.policy);
   }
 
   Result<void> read_all() {
@@ -190,13 +209,11 @@ class Adopter {
     return create_missing(s_.client, object, Delivery::create, nowhere);
   }
 
-  Result<void> connect(GroundObjects& objects) {
-    objects.cluster.merge_patch(annotating(adopted_cluster, uid_));
+  Result<void> connect(const GroundObjects& objects) {
     if (!is_meta_) {
       const auto kubeconfig = open_cluster(there_, theirs_);
       if (!kubeconfig) return fail(kubeconfig.error());
-      const auto name = args_.cluster + "-kubeconfig";
-      objects.cluster["spec"]["controlPlane"]["kubeconfigSecret"]["name"] = name;
+      const auto name = kubeconfig_name();
       const Json secret{{"apiVersion", "v1"},
                         {"kind", "Secret"},
                         {"metadata", {{"name", name}, {"namespace", s_.name_space}}},

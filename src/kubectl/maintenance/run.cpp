@@ -36,6 +36,20 @@ Result<ChosenHosts> hosts_to_maintain(const ChosenHosts& all, const MaintenanceA
   return out;
 }
 
+// A rack may have a host that somebody else is still working on.
+Result<ChosenHosts> of_one_reason(ChosenHosts hosts, const MaintenanceArgs& args) {
+  const auto reason_of = [](const auto& host) { return host->spec.maintenance ? host->spec.maintenance->reason.str() : ""; };
+  if (!args.reason.empty())
+    std::erase_if(hosts, [&](const auto& host) { return host->spec.maintenance && reason_of(host) != args.reason; });
+  std::set<std::string> reasons;
+  for (const auto& host : hosts)
+    if (const auto why = reason_of(host); !why.empty() && why != api::kubeadm::given_back) reasons.insert("'" + plain(why) + "'");
+  if (!args.reason.empty() && reasons.empty()) return fail(Code::invalid, "none of these Hosts is in maintenance for that reason");
+  if (reasons.size() > 1 && args.hosts.empty())
+    return fail(Code::invalid, "name the Hosts, or give --reason with one of " + join_with({reasons.begin(), reasons.end()}, ", "));
+  return hosts;
+}
+
 Result<void> write_maintenance(const Session& s, const api::Host& host, const MaintenanceArgs& args) {
   const auto name = host.metadata.name.str();
   const auto& before = host.spec.maintenance;
@@ -47,12 +61,15 @@ Result<void> write_maintenance(const Session& s, const api::Host& host, const Ma
   auto& wanted = patch["spec"]["maintenance"];
   if (args.starts) wanted = {{"reason", args.reason}, {"drain", args.drain}};
   if (!args.owner.empty()) wanted["owner"] = args.owner;
+  const bool keeps_reason = args.starts && args.hosts.empty() && before && !(before->reason == args.reason);
+  if (keeps_reason) wanted = {{"drain", args.drain || before->drain.value_or(false)}};
   const auto patched = patch_json(s.client, reconcile::resource_of<api::Host>, s.name_space, name, patch);
   if (!patched) return fail(patched.error());
   if (args.starts && args.drain && dig(*patched, "spec.maintenance.drain") != true)
     return fail(Code::invalid, "the installed endstate is older than this plugin, and doesn't drain: upgrade it");
   s.out << "host/" << name << (args.starts ? " goes into" : before ? " leaves" : " wasn't in") << " maintenance";
-  if (before && !(before->reason == args.reason)) s.out << "; the reason was: " << plain(before->reason.str());
+  if (before && !(before->reason == args.reason))
+    s.out << (keeps_reason ? "; it keeps its reason: " : "; the reason was: ") << plain(before->reason.str());
   s.out << (s.client.is_dry_run() ? " (dry run)" : "") << std::endl;
   return {};
 }
@@ -65,9 +82,11 @@ bool has_followed_maintenance(const api::Machine& m, const MaintenanceArgs& args
 
 void add_maintained(const std::string& title, const api::Machine& m, const MaintenanceArgs& args, Awaited& out) {
   if (has_followed_maintenance(m, args)) {
-    out.lines.emplace_back(title, !args.starts ? "is back in service"
-                                  : args.drain ? "is drained, and in maintenance"
-                                               : "is in maintenance");
+    const auto* shown = find_condition(m.status.conditions, api::condition::maintenance);
+    out.lines.emplace_back(title, !args.starts                                   ? "is back in service"
+                                  : shown->reason == api::reason::pods_come_back ? "is in maintenance, with " + shown->message.str()
+                                  : args.drain                                   ? "is drained, and in maintenance"
+                                                                                 : "is in maintenance");
     return;
   }
   const auto& conditions = m.status.conditions;
@@ -105,7 +124,8 @@ Result<Awaited> look_at_maintenance(const Session& s, const ChosenHosts& hosts, 
 int run_maintenance(const Session& s, const MaintenanceArgs& args) {
   const auto all = s.client.list<api::Host>(s.name_space, reconcile::encode_query({{"labelSelector", args.selector}}));
   if (!all) return s.fail(all.error());
-  const auto hosts = hosts_to_maintain(*all, args);
+  auto hosts = hosts_to_maintain(*all, args);
+  if (hosts && !args.starts) hosts = of_one_reason(*hosts, args);
   if (!hosts) return s.fail("nothing was changed in namespace " + s.name_space + ": " + hosts.error().message, exit_code::no);
   if (args.starts && !args.drain)
     s.err << "Warning: without a drain, neither the budgets nor etcd's quorum are asked whether these hosts may be switched off.\n";
