@@ -18,7 +18,7 @@ story_tasks() {
   shorten_canary_pause
   roll_out_file mistake
   check "a change reaches all hosts" plugin rollout status machineset/prod-workers --timeout 300s
-  check "the commands of 'Take a change back' work" run_commands docs/tasks/take-back.md "In one MachineSet"
+  check "the commands of 'Roll back a change' work" run_commands docs/tasks/take-back.md "In one MachineSet"
   check "no host has the change" on_each_host sh -c '! grep -s mistake /etc/motd.endstate'
 
   publish_deb bookworm site-tool 1 dpkg
