@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/common.hpp"
+#include "apis/v1alpha1/component_settings.hpp"
 
 namespace endstate::v1alpha1 {
 
@@ -94,18 +95,20 @@ consteval auto describe(const EncryptionStatus*) {
 struct ServerSettingsStatus {
   Text current, rejected, message;
   WallTime start_time{};
+  std::vector<SettingsRevision> revisions{};
   friend bool operator==(const ServerSettingsStatus&, const ServerSettingsStatus&) = default;
 };
 consteval auto describe(const ServerSettingsStatus*) {
   using S = ServerSettingsStatus;
   return object(
-      "ServerSettingsStatus describes the release of the API server's files for authentication and audit.",
-      field<&S::current>("current", "current identifies the files with which all API servers were available last. Empty means none.",
-                         text(63)),
-      field<&S::rejected>("rejected", "rejected identifies files with which they weren't. These aren't tried again until they are edited.",
+      "ServerSettingsStatus describes the release of a Cluster's own settings: its components, authentication and audit.",
+      field<&S::current>("current", "current identifies the settings whose release was completed last. Empty means none.", text(63)),
+      field<&S::rejected>("rejected", "rejected identifies settings whose release failed. These aren't tried again until they are edited.",
                           text(63)),
       field<&S::message>("message", "message is a human-readable explanation of why they were rejected.", text(1024)),
-      field<&S::start_time>("startTime", "startTime is the time at which the API servers got the files that are being tried."));
+      field<&S::start_time>("startTime", "startTime is the time at which the release of the settings that are being tried began."),
+      field<&S::revisions>("revisions", "revisions lists the settings of components that current and the steps of upgradePlan identify.",
+                           {.max_items = 8, .atomic = true}));
 }
 
 }  // namespace endstate::v1alpha1

@@ -235,6 +235,7 @@ struct ControlPlane {
   std::optional<AuditLog> audit{};
   std::optional<Encryption> encryption{};
   std::optional<NameRef> machine_set_ref{};
+  std::optional<ClusterComponents> components{};
   friend bool operator==(const ControlPlane&, const ControlPlane&) = default;
 };
 consteval auto describe(const ControlPlane*) {
@@ -302,6 +303,10 @@ consteval auto describe(const ControlPlane*) {
                  "audit",
                  "audit describes the audit log; {} records metadata on the API server's standard output. An edit, also of what "
                  "it refers to, needs the permit ControlPlaneUpdate. It is allowed for type Hosted only."),
+             field<&S::components>(
+                 "components",
+                 "components holds the cluster's own flags, feature gates and resources. They outlive upgrades. An edit is "
+                 "released, and rolled back if it fails, as a version is. It is allowed for type Hosted only."),
              field<&S::encryption>("encryption",
                                    "encryption describes the encryption at rest; {} encrypts Secrets. It is allowed for type Hosted only. "
                                    "When it is left out, the cluster encrypts what it did before, and a new one nothing."))
@@ -319,6 +324,8 @@ consteval auto describe(const ControlPlane*) {
           "!has(self.tunnel) || (has(self.tunnel.port) ? self.tunnel.port : 8132) != (has(self.endpoint) && has(self.endpoint.port) ? "
           "self.endpoint.port : 6443)",
           "the tunnel needs a port of its own: choose one that isn't the endpoint's")
+      .check("self.type == 'Hosted' || !has(self.components)",
+             "components are for type Hosted only: a control plane of kubeadm has its flags in the ConfigMap kubeadm-config")
       .check("has(self.etcd) == has(oldSelf.etcd)", "etcd can't be added or removed: create another Cluster")
       .check("has(self.machineSetRef) == (self.type == 'Machines')", "machineSetRef is for type Machines only, and Machines needs it")
       .check("self.type != 'Hosted' || !has(self.kubeconfigSecret)",
@@ -428,16 +435,21 @@ struct UpgradeStep {
   Text component, from, to;
   PlanStepState state{};
   WallTime start_time{};
+  Text from_settings{}, to_settings{};
   friend bool operator==(const UpgradeStep&, const UpgradeStep&) = default;
 };
 consteval auto describe(const UpgradeStep*) {
   using S = UpgradeStep;
   return object(
       "UpgradeStep describes the update of one component in a release.",
-      field<&S::component>("component", "component is the name of the component that the step updates, e.g. etcd or kubeAPIServer.",
+      field<&S::component>("component",
+                           "component is the name of the component that the step updates, e.g. etcd or kubeAPIServer. A control plane on "
+                           "machines has the steps backup and members.",
                            {.required = true, .min_length = 1, .max_length = 63}),
-      field<&S::from>("from", "from is the name of the ClusterPackageVersion that the component runs before the step.", text(512)),
-      field<&S::to>("to", "to is the name of the ClusterPackageVersion that the component runs after the step.", text(512)),
+      field<&S::from>("from", "from is the name of the package version that the component runs before the step.", text(512)),
+      field<&S::to>("to", "to is the name of the package version that the component runs after the step.", text(512)),
+      field<&S::from_settings>("fromSettings", "fromSettings identifies the Cluster's own settings before the step.", text(63)),
+      field<&S::to_settings>("toSettings", "toSettings identifies the Cluster's own settings after the step.", text(63)),
       field<&S::state>("state",
                        "state says how far the step is. Done means that all pods of the component run the new version and are available.",
                        {.required = true}),
@@ -606,6 +618,8 @@ struct ControlPlaneStatus {
   std::optional<std::int64_t> etcd_replicas{};
   std::optional<ServerSettingsStatus> settings{};
   std::optional<EncryptionStatus> encryption{};
+  std::vector<Text> member_versions{};
+  Text wanted_version{};
   friend bool operator==(const ControlPlaneStatus&, const ControlPlaneStatus&) = default;
 };
 consteval auto describe(const ControlPlaneStatus*) {
@@ -625,6 +639,12 @@ consteval auto describe(const ControlPlaneStatus*) {
       field<&S::ready_replicas>("readyReplicas",
                                 "readyReplicas is the number of API server pods that are ready. It is set for type Hosted only.", counter),
       field<&S::version>("version", "version is the Kubernetes version that the API server reports, e.g. v1.34.4.", text(63)),
+      field<&S::member_versions>(
+          "memberVersions",
+          "memberVersions lists the Kubernetes versions that the members have, the oldest first. It is set for type Machines only.",
+          {.max_length = 128, .max_items = 8, .atomic = true}),
+      field<&S::wanted_version>("wantedVersion",
+                                "wantedVersion is the Kubernetes version of the upgrade that is under way, if there is one.", text(128)),
       field<&S::endpoint>("endpoint", "endpoint is the address at which clients reach the API server."),
       field<&S::upgrade_plan>("upgradePlan",
                               "upgradePlan lists the steps of the current release, or of the last one if no release is in progress.",
@@ -648,7 +668,7 @@ consteval auto describe(const ControlPlaneStatus*) {
                                "etcdReplicas is the number of members of an etcd that existed before this Cluster, for example before a "
                                "restore. It is set only if the spec has another number.",
                                counter),
-      field<&S::settings>("settings", "settings describes the release of authentication and audit. It is not set if there are none."),
+      field<&S::settings>("settings", "settings describes the release of the Cluster's own settings. It is not set if there are none."),
       field<&S::encryption>("encryption", "encryption describes the encryption at rest. It is not set if the cluster never had any.",
                             whole()));
 }
@@ -680,14 +700,18 @@ struct Release {
   WallTime start_time{}, end_time{};
   ReleaseResult result{};
   Text message;
+  Text settings{};
   friend bool operator==(const Release&, const Release&) = default;
 };
 consteval auto describe(const Release*) {
   using S = Release;
   return object(
       "Release describes one release of the control plane.",
-      field<&S::package_version>("packageVersion", "packageVersion is the name of the ClusterPackageVersion that was released.",
+      field<&S::package_version>("packageVersion",
+                                 "packageVersion is the name of the ClusterPackageVersion that was released. For type Machines it is the "
+                                 "MachinePackageVersion of kubeadm.",
                                  {.required = true, .min_length = 1, .max_length = 253}),
+      field<&S::settings>("settings", "settings identifies the Cluster's own settings that were released with it.", text(63)),
       field<&S::from>("from",
                       "from is the name of the ClusterPackageVersion that the control plane ran before. It is empty for the first release.",
                       text(253)),
@@ -883,7 +907,7 @@ consteval auto describe(const ClusterStatus*) {
                           "there is none.",
                           {.max_items = 100, .atomic = true}),
       field<&S::channel>("channel", "channel describes what the Cluster's ReleaseChannel has given it last, and how that has ended."),
-      field<&S::history>("history", "history lists the last 20 releases of a Hosted control plane, the newest last.",
+      field<&S::history>("history", "history lists the last 20 releases of the control plane, the newest last.",
                          {.max_items = 20, .atomic = true}),
       field<&S::conditions>(
           "conditions",

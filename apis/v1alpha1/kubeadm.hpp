@@ -6,6 +6,8 @@ namespace endstate::v1alpha1::kubeadm {
 
 // The packageName of kubeadm, and its slot. On a member of a control plane, its version is that of the control plane.
 inline constexpr std::string_view package = "kubeadm";
+// Label of a MachinePackageVersion that is made for kubeadm's nodes. Its value is "kubeadm".
+inline constexpr std::string_view layout_label = "endstate.dev/layout";
 // Machine: its deletion gives the node back. Nothing is drained or removed, and the Node stays.
 inline constexpr std::string_view orphan = "endstate.dev/orphan";
 // In the place of a revision, so that such a deletion has a grant of its own.

@@ -158,6 +158,7 @@ struct Operation {
   std::optional<Deletion> limits{};
   std::optional<bool> reboot{};
   Text job{};
+  std::optional<std::int64_t> number{};
   friend bool operator==(const Operation&, const Operation&) = default;
 };
 consteval auto describe(const Operation*) {
@@ -180,6 +181,8 @@ consteval auto describe(const Operation*) {
                           "It is empty for a deletion.",
                           text(63)),
       field<&S::attempt>("attempt", "attempt counts the attempts of the same operation for the same revision, starting at 0.", counter),
+      field<&S::number>("number", "number makes the id unique. It only rises, also if the status is lost. Without it, attempt is used.",
+                        counter),
       field<&S::start_time>("startTime", "startTime is the time when the operation was granted."),
       field<&S::deadline>("deadline",
                           "deadline is the time at which the operation fails if it has not succeeded. Time in which the cluster can't be "
@@ -220,6 +223,7 @@ struct LastOperation {
   OperationResult result{};
   Text reason, message;
   WallTime start_time{}, end_time{};
+  std::optional<std::int64_t> number{};
   friend bool operator==(const LastOperation&, const LastOperation&) = default;
 };
 consteval auto describe(const LastOperation*) {
@@ -233,6 +237,8 @@ consteval auto describe(const LastOperation*) {
                           "revision is the revision that the operation should have brought the Machine to. It is empty for a deletion.",
                           text(63)),
       field<&S::attempt>("attempt", "attempt counts the attempts of the same operation for the same revision, starting at 0.", counter),
+      field<&S::number>("number", "number makes the id unique. It only rises, also if the status is lost. Without it, attempt is used.",
+                        counter),
       field<&S::result>("result",
                         "result is the result of the operation. Lost means that the host failed in the meantime, which does not count "
                         "against the revision. Superseded means that another operation replaced it.",
@@ -290,6 +296,9 @@ consteval auto describe(const PackageState*) {
   return names("PackageState is the state of a package on a host.", "Pending", "Prefetched", "Waiting", "Applying", "Probing", "Ready",
                "Failed", "Drifted", "Unknown");
 }
+
+// Returns the number from which the id of an Operation or a LastOperation is made.
+inline std::int64_t permit_number(const auto& operation) { return operation.number.value_or(operation.attempt); }
 
 struct MachinePackageStatus {
   Text name;

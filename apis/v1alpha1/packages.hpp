@@ -4,6 +4,7 @@
 #include <cstring>
 #include <span>
 
+#include "apis/v1alpha1/component_settings.hpp"
 #include "apis/v1alpha1/install.hpp"
 
 namespace endstate::v1alpha1 {
@@ -348,23 +349,6 @@ constexpr Crd crd(const MachinePackageVersion*) {
 }
 
 // ---- ClusterPackageVersion: the components of a control plane ----
-
-struct ComponentResources {
-  Labels requests, limits;
-  friend bool operator==(const ComponentResources&, const ComponentResources&) = default;
-};
-consteval auto describe(const ComponentResources*) {
-  return object(
-      "ComponentResources describes the compute resources of a component's container.",
-      field<&ComponentResources::requests>("requests",
-                                           "requests maps the names of resources to the amounts that the container is guaranteed, e.g. cpu "
-                                           "to 250m. When both requests and limits are left out, endstate requests default amounts.",
-                                           {.max_length = 32, .max_properties = 8}),
-      field<&ComponentResources::limits>("limits",
-                                         "limits maps the names of resources to the amounts that the container can't exceed, e.g. memory "
-                                         "to 2Gi. A resource that is left out has no limit.",
-                                         {.max_length = 32, .max_properties = 8}));
-}
 
 struct Component {
   Text image;

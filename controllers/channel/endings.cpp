@@ -7,6 +7,7 @@
 #include "controllers/channel/pass.hpp"
 #include "controllers/channel/progress.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/control_plane.hpp"
 
 namespace endstate::channel {
 namespace {
@@ -79,9 +80,10 @@ void end_turn_of(ChannelPass& p, Subscriber& c) {
   const auto* record = turn.rollback.value_or(false) ? nullptr : last_record_of(p.status.history, turn.release);
   if (record != nullptr && (is_condemned(*record) || (record->result == api::ChannelResult::superseded && !record->way_back))) return;
   const bool stays = turn.control_plane == api::ControlPlaneOrder::stays;
-  c.end_turn(TurnResult::complete,
-             stays ? "the control plane stays at " + control_plane_heading(*c.cluster).str() + ": it can't go down" : std::string(),
-             p.s.now);
+  if (const auto plane = control_plane_of(*c.cluster); stays && plane.is_between_minors())
+    return c.end_turn(TurnResult::failed, "the control plane " + plane.summary() + ", and can't go down: finish its upgrade", p.s.now);
+  const auto version = follows(*c.cluster) ? control_plane_heading(*c.cluster).str() : control_plane_of(*c.cluster).newest;
+  c.end_turn(TurnResult::complete, stays ? "the control plane stays at " + version + ": it can't go down" : std::string(), p.s.now);
 }
 
 }  // namespace

@@ -70,7 +70,7 @@ std::string failure_in(const Subscriber& c) {
       return "the control plane failed with " + turn.release.control_plane.str() + ": " + status.history.back().message.str();
   }
   for (const auto* set : c.sets) {
-    if (has_packages(*set, turn.release) || !set->status.channel) continue;
+    if (has_turn(*c.cluster, *set) || !set->status.channel) continue;
     const auto is_of_turn = [&](const api::PackageSlot& slot) {
       const auto wanted = api::version_in(turn.release.packages, slot.name);
       return wanted.empty() || wanted == slot.version_ref.name;
@@ -85,7 +85,7 @@ std::string failure_in(const Subscriber& c) {
 
 TurnProgress progress_in(const Subscriber& c) {
   const auto& turn = *c.turn();
-  const auto has_them = [&](const auto* set) { return has_packages(*set, turn.release); };
+  const auto has_them = [&](const auto* set) { return has_turn(*c.cluster, *set); };
   const bool is_last = turn.control_plane == api::ControlPlaneOrder::last;
   TurnProgress out{.last = c.run.reached_time};
   if (!has_control_plane(*c.cluster) && (!is_last || std::ranges::all_of(c.sets, has_them))) {

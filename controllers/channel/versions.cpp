@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
-#include "controllers/cluster/hosted/release/kubelets.hpp"
+#include "controllers/model/control_plane.hpp"
+#include "controllers/model/skew.hpp"
 
 namespace endstate::channel {
 namespace {
@@ -49,10 +51,11 @@ const VersionFacts* VersionJudge::control_plane(const Text& name) const {
 // Returns the end of a sentence about the package, or nothing if it fits. What can't be compared is left to the set's pre-flight.
 std::string VersionJudge::skew(const Text& package_name, const VersionFacts& server) const {
   const auto* p = package(package_name);
-  if (p == nullptr || (!(p->spec.package_name == "kubelet") && !(p->spec.package_name == "kube-proxy"))) return {};
+  if (p == nullptr || !cluster::has_skew_policy(*p)) return {};
   const auto minor = cluster::minor_of(p->spec.version);
-  if (!minor || (*minor <= *behaves_as(server) && *minor >= cluster::oldest_kubelet(server))) return {};
-  return package_name.str() + " (" + text(*minor) + ") would be " + (*minor > *behaves_as(server) ? "newer" : "too much older") +
+  const auto found = minor ? skew_of(*minor, server) : cluster::Skew::fits;
+  if (found == cluster::Skew::fits) return {};
+  return package_name.str() + " (" + text(*minor) + ") would be " + (found == cluster::Skew::newer ? "newer" : "too much older") +
          " than the API server (" + text(*behaves_as(server)) + "), which works with " + text(cluster::oldest_kubelet(server)) + " to " +
          text(*behaves_as(server));
 }
@@ -72,24 +75,45 @@ std::optional<ChannelProblem> VersionJudge::problem_of(const api::ReleaseContent
   return std::nullopt;
 }
 
+VersionJudge::Move VersionJudge::move_of(const Subscriber& c, const api::ReleaseContent& release) const {
+  const auto known = [](std::string_view version) {
+    return cluster::minor_of(version) ? std::optional(cluster::facts_of_version(version)) : std::nullopt;
+  };
+  const auto* members = members_among(c.sets, *c.cluster);
+  if (members == nullptr) {
+    Move out{follows(*c.cluster), control_plane_heading(*c.cluster).str(), release.control_plane.str()};
+    if (const auto* from = control_plane(out.from_name)) out.from = *from;
+    if (const auto* to = control_plane(out.to_name)) out.to = *to;
+    return out;
+  }
+  const auto is_kubeadm = [](const api::TemplateSlot& slot) { return slot.name == api::kubeadm::package && is_from_channel(slot); };
+  Move out{std::ranges::any_of(members->spec.template_.spec.packages, is_kubeadm), control_plane_of(*c.cluster).newest};
+  if (const auto* kubeadm = package(api::version_in(release.packages, Text(api::kubeadm::package))))
+    out.to_name = kubeadm->spec.version.str();
+  out.from = known(out.from_name);
+  out.to = known(out.to_name);
+  return out;
+}
+
 std::optional<api::ControlPlaneOrder> VersionJudge::order_of(const Subscriber& c, const api::ReleaseContent& release, bool rollback) const {
-  if (!follows(*c.cluster)) return std::nullopt;
-  const auto *from = control_plane(control_plane_heading(*c.cluster)), *to = control_plane(release.control_plane);
-  if (from == nullptr || to == nullptr) return api::ControlPlaneOrder::first;
+  const auto move = move_of(c, release);
+  const auto &from = move.from, &to = move.to;
+  if (!move.follows) return std::nullopt;
+  if (!from || !to) return api::ControlPlaneOrder::first;
   if (!can_go(*from, *to)) return api::ControlPlaneOrder::stays;
+  if (!follows(*c.cluster)) return api::ControlPlaneOrder::first;  // members go down only within a minor version
   const bool goes_up = cluster::older(from->full, to->full) || behaves_as(*from) < behaves_as(*to);
   return !goes_up && (rollback || cluster::older(to->full, from->full)) ? api::ControlPlaneOrder::last : api::ControlPlaneOrder::first;
 }
 
 // A control plane goes up first, so it must also fit the kubelets that run now.
-std::optional<ChannelProblem> VersionJudge::skew_in(const Subscriber& c, const api::ReleaseContent& release,
+std::optional<ChannelProblem> VersionJudge::skew_in(const Subscriber& c, const api::ReleaseContent& release, const Move& move,
                                                     bool changes_control_plane) const {
-  const auto& plane = c.cluster->status.control_plane;
-  const VersionFacts reported{.kubernetes = cluster::minor_of(plane.version), .etcd = {}, .emulated = {}, .full = {}, .line = {}};
-  const auto* running = control_plane(control_plane_heading(*c.cluster));
-  const auto* server = changes_control_plane ? control_plane(release.control_plane) : running != nullptr ? running : &reported;
-  if (server == nullptr || !server->kubernetes) return std::nullopt;
-  const bool goes_up = running != nullptr && server->kubernetes > running->kubernetes;
+  const auto server = changes_control_plane ? move.to
+                      : move.from           ? move.from
+                                            : cluster::facts_of_version(control_plane_of(*c.cluster).oldest);
+  if (!server || !server->kubernetes) return std::nullopt;
+  const bool goes_up = move.from && server->kubernetes > move.from->kubernetes;
   for (const auto* set : c.sets)
     for (const auto& slot : set->spec.template_.spec.packages) {
       const bool is_told = is_from_channel(slot);
@@ -107,18 +131,20 @@ std::optional<ChannelProblem> VersionJudge::skew_in(const Subscriber& c, const a
 std::optional<ChannelProblem> VersionJudge::misfit(const Subscriber& c, const api::ReleaseContent& release, bool way_back,
                                                    bool may_be_one_way) const {
   if (auto lack = way_back ? std::nullopt : lack_of(c, release)) return lack;
-  if (!follows(*c.cluster)) return skew_in(c, release, false);
-  const auto heading = control_plane_heading(*c.cluster);
-  const auto *from = control_plane(heading), *to = control_plane(release.control_plane);
-  const bool stays = to == nullptr || heading == release.control_plane || (from != nullptr && !can_go(*from, *to));
-  if (way_back || from == nullptr || to == nullptr) return skew_in(c, release, !stays);
+  const auto move = move_of(c, release);
+  const auto &from = move.from, &to = move.to;
+  if (!move.follows) return skew_in(c, release, move, false);
+  const bool stays = !to || move.from_name == move.to_name || (from && !can_go(*from, *to));
+  if (way_back || !from || !to) return skew_in(c, release, move, !stays);
   if (!can_go(*from, *to))
-    return ChannelProblem{api::reason::version_skew,
-                          "the control plane can't go down from " + heading.str() + " to " + release.control_plane.str()};
+    return ChannelProblem{api::reason::version_skew, "the control plane can't go down from " + move.from_name + " to " + move.to_name};
+  // Only a Hosted control plane goes through the minor versions in between by itself.
+  if (auto why = follows(*c.cluster) ? "" : why_no_step(control_plane_of(*c.cluster).oldest, move.from_name, *to->kubernetes); !why.empty())
+    return ChannelProblem{api::reason::version_skew, std::move(why)};
   if (!may_be_one_way && !can_go(*to, *from))
-    return ChannelProblem{api::reason::one_way, "the control plane couldn't go back from " + release.control_plane.str() + " to " +
-                                                    heading.str() + ": set `release.oneWay: true` if you accept that"};
-  return skew_in(c, release, !stays);
+    return ChannelProblem{api::reason::one_way, "the control plane couldn't go back from " + move.to_name + " to " + move.from_name +
+                                                    ": set `release.oneWay: true` if you accept that"};
+  return skew_in(c, release, move, !stays);
 }
 
 std::string VersionJudge::ahead_of(const api::ReleaseContent& running, const api::ReleaseContent& release) const {

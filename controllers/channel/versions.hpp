@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "controllers/channel/subscribers.hpp"
-#include "controllers/cluster/hosted/release/release_versions.hpp"
+#include "controllers/model/versions.hpp"
 
 namespace endstate::channel {
 
@@ -22,10 +22,18 @@ class VersionJudge {
   std::string ahead_of(const api::ReleaseContent& running, const api::ReleaseContent& release) const;
 
  private:
+  // What a release means for a control plane of any type. Versions that are unknown are left out.
+  struct Move {
+    bool follows = false;
+    std::string from_name{}, to_name{};
+    std::optional<cluster::VersionFacts> from{}, to{};
+  };
+  Move move_of(const Subscriber& c, const api::ReleaseContent& release) const;
   const api::MachinePackageVersion* package(const Text& name) const;
   const cluster::VersionFacts* control_plane(const Text& name) const;
   std::string skew(const Text& package_name, const cluster::VersionFacts& server) const;
-  std::optional<ChannelProblem> skew_in(const Subscriber& c, const api::ReleaseContent& release, bool changes_control_plane) const;
+  std::optional<ChannelProblem> skew_in(const Subscriber& c, const api::ReleaseContent& release, const Move& move,
+                                        bool changes_control_plane) const;
 
   const ChannelSnapshot& s_;
   cluster::Versions control_planes_;

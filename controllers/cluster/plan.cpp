@@ -14,13 +14,16 @@
 #include "controllers/cluster/admins.hpp"
 #include "controllers/cluster/blind.hpp"
 #include "controllers/cluster/break_glass.hpp"
+#include "controllers/cluster/credentials.hpp"
 #include "controllers/cluster/hosted/children/site.hpp"
 #include "controllers/cluster/hosted/plan_hosted.hpp"
+#include "controllers/cluster/member_upgrade.hpp"
 #include "controllers/cluster/operations.hpp"
 #include "controllers/cluster/plan_delete.hpp"
 #include "controllers/cluster/rights.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/control_plane.hpp"
 #include "controllers/model/verdict.hpp"
 #include "controllers/pki/certificates.hpp"
 #include "reconcile/cache/excess.hpp"
@@ -40,18 +43,9 @@ struct ConditionLine {  // the changing part of a condition
 ConditionLine yes(std::string_view reason, std::string message = {}) { return {ConditionStatus::true_, reason, std::move(message)}; }
 ConditionLine no(std::string_view reason, std::string message = {}) { return {ConditionStatus::false_, reason, std::move(message)}; }
 
-// This loop treats a control plane on machines like an External one: its set's loops run it.
+// This loop runs no pods for it. Of a control plane on machines it holds the gates of an upgrade (member_upgrade.hpp).
 bool is_external(const api::Cluster& c) {
   return c.spec.control_plane.type == api::ControlPlaneType::external || c.spec.control_plane.type == api::ControlPlaneType::machines;
-}
-
-// The API servers may have different versions then.
-bool are_members_changing(const ClusterSnapshot& s) {
-  return std::ranges::any_of(s.sets, [&](const auto& set) {
-    const auto& rollout = set->status.rollout;
-    return set->metadata.name == member_set_of(s.cluster->spec.control_plane) && rollout && rollout->phase != api::RolloutPhase::complete &&
-           rollout->phase != api::RolloutPhase::rolled_back;
-  });
 }
 
 api::ClusterMachines count(const ClusterSnapshot& s) {
@@ -90,7 +84,8 @@ bool was_connected(const api::Cluster& c) { return !c.status.control_plane.versi
 api::ClusterPhase phase(const ClusterSnapshot& s, const ConditionLine& link, const HostedPlan* hosted) {
   if (s.cluster->metadata.deleting()) return api::ClusterPhase::deleting;
   if (hosted) return hosted->phase;
-  if (are_members_changing(s)) return api::ClusterPhase::updating;
+  if (const auto* members = members_among(s.sets, *s.cluster); members && control_plane_of(*s.cluster, members).is_changing)
+    return api::ClusterPhase::updating;
   if (link.status == ConditionStatus::true_) return api::ClusterPhase::running;
   if (!was_connected(*s.cluster)) return api::ClusterPhase::provisioning;
   return link.status == ConditionStatus::false_ ? api::ClusterPhase::failed : api::ClusterPhase::running;
@@ -127,6 +122,7 @@ class ClusterStatusWriter {
       if (!hosted_->safeguards_off.empty()) set(api::condition::safeguards_off, yes(api::reason::flag_replaced, hosted_->safeguards_off));
     } else if (is_external(*s_.cluster)) {
       status_.control_plane.endpoint = s_.cluster->spec.control_plane.endpoint;
+      hold_ = plan_member_upgrade(s_, status_);
     }
     if (!s_.connection.version.empty()) status_.control_plane.version = s_.connection.version;
     status_.machines = count(s_);
@@ -153,6 +149,9 @@ class ClusterStatusWriter {
     if (hosted_) return hosted_->problem ? std::optional(yes(hosted_->problem->reason, hosted_->problem->message)) : std::nullopt;
     if (link.reason == api::reason::secret_not_found || link.reason == api::reason::secret_not_usable)
       return yes(link.reason, link.message);
+    if (hold_ && hold_->serious) return yes(hold_->reason, hold_->message);
+    if (!s_.renewal_failure.empty())
+      return yes(api::reason::secret_not_usable, "the operator's token can't be renewed: " + s_.renewal_failure);
     return std::nullopt;
   }
 
@@ -212,7 +211,8 @@ class ClusterStatusWriter {
       set(api::condition::ready, yes(api::reason::ready, link.message));
     else
       set(api::condition::ready, {why.status == ConditionStatus::true_ ? ConditionStatus::false_ : why.status, why.reason, why.message});
-    const bool moving = hosted_ && (status_.phase == api::ClusterPhase::updating || status_.phase == api::ClusterPhase::rolling_back);
+    const bool moving = hosted_ ? status_.phase == api::ClusterPhase::updating || status_.phase == api::ClusterPhase::rolling_back
+                                : !status_.control_plane.wanted_version.empty() && !problem;
     const bool edited = ready && !problem && is_edit_open();
     const bool works = (!ready && !problem) || moving || edited;
     if (edited) why = yes(api::reason::progressing, "the control plane or its add-ons aren't yet as the spec says");
@@ -237,7 +237,7 @@ class ClusterStatusWriter {
       out.name = s_.cluster->metadata.name;
       out.reason = api::reason::hosted_control_planes_off;
       out.message = off_text;
-    } else if (!deleting() && hosted_) {
+    } else if (!deleting() && (hosted_ || hold_)) {
       if (!hosted_blocked(out)) return std::nullopt;
     } else if (!deleting() && (link.reason == api::reason::secret_not_found || link.reason == api::reason::secret_not_usable)) {
       out.kind = "Secret";
@@ -254,7 +254,7 @@ class ClusterStatusWriter {
   }
 
   bool hosted_blocked(api::BlockedBy& out) const {
-    if (const auto& p = hosted_->problem) {
+    if (const auto& p = hosted_ ? hosted_->problem : hold_) {
       out.kind = p->kind;
       out.name = p->name;
       out.reason = p->reason;
@@ -285,6 +285,7 @@ class ClusterStatusWriter {
   const HostedPlan* hosted_;  // null: External, or it is deleted
   const RightsPlan& rights_;
   const std::optional<HostedLine> admins_;
+  std::optional<HostedProblem> hold_;  // of the members' upgrade
   api::ClusterStatus status_;
 };
 
@@ -456,6 +457,10 @@ ClusterPlan plan_in_full(const ClusterSnapshot& s) {
     if (!admins.queries.empty()) reconcile::look_again(out.plan.again, is_paused(*s.cluster) ? hosted_poll : 1000ms);
     for (auto& query : admins.queries) out.plan.queries.push_back(std::move(query));
   }
+  if (!meta.deleting()) plan_credentials(s, out.plan);
+  // No watch event reports changed kubelets, or that a cache is live again.
+  if (s.cluster->spec.control_plane.machine_set_ref && (s.cluster->status.phase == api::ClusterPhase::updating || !s.are_members_known))
+    reconcile::look_again(out.plan.again, hosted_poll);
   auto asked = rights(s);
   if (asked.query) out.plan.queries.push_back(std::move(*asked.query));
   if (asked.again) reconcile::look_again(out.plan.again, *asked.again);

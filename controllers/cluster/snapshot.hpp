@@ -28,6 +28,10 @@ struct ClusterSnapshot {
   bool fresh = true;                          // whether all caches are synced and live, so that an empty list proves that nothing is left
   WallTime now{};                             // whole seconds, because the API stores whole seconds
   std::optional<reconcile::Fact> admins_record{}, admins_binding{};  // the last answers to the questions of admins.hpp
+  std::vector<Ref<api::MachinePackageVersion>> packages{};           // for a control plane on machines
+  bool are_members_known = true;                                     // the caches of these, of sets, Machines and BackupTargets are live
+  std::optional<reconcile::ObjectMeta> credentials{};  // of the Secret of its kubeconfig (credentials.hpp); nullopt: not known
+  std::string renewal_failure{};                       // of the token in that Secret
 };
 
 }  // namespace endstate::cluster

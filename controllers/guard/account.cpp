@@ -34,12 +34,6 @@ bool counts_failures(const GuardSnapshot& snapshot) {
                      [](const auto& b) { return b->spec.breaker && b->spec.breaker->failures; });
 }
 
-// After the loss of a status, an operation may begin again with the id of the last one. An end from before the permit isn't its end.
-bool shows_end_of(const api::LedgerGrant& grant, const api::Machine& machine) {
-  const auto& last = machine.status.last_operation;
-  return last && last->id == grant.id && (last->end_time == WallTime{} || last->end_time + bucket_slack > grant.grant_time);
-}
-
 // An operation may have begun and lost its lock with the status of its Machine, before the guard saw it.
 bool may_have_lost_lock(const api::LedgerGrant& grant, const api::Machine* machine) {
   if (machine == nullptr || grant.operation == api::operation::machine_create) return false;
@@ -72,7 +66,7 @@ GrantState state_of(const api::LedgerGrant& grant, const GuardedFleet& fleet, Wa
   const auto* member = fleet.find(grant.machine_uid);
   if (!member) return GrantState::ended;
   const auto& machine = *member->machine;
-  if (shows_end_of(grant, machine)) return GrantState::ended;
+  if (machine.status.last_operation && machine.status.last_operation->id == grant.id) return GrantState::ended;
   const bool closes = grant.operation == api::operation::close_scheduling;
   if (const auto& lock = member->lock;
       lock && !lock->lost && (lock->id == grant.id || (closes && lock->operation == api::BudgetOperation::close_scheduling)))

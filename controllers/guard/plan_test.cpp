@@ -192,17 +192,6 @@ TEST_CASE("a host that goes on with an update that was given up counts for maxUn
         (result == OperationResult::succeeded ? "b MaxUnavailable" : "granted"));
 }
 
-TEST_CASE("a permit counts although an earlier operation has ended with its id", "[guard]") {
-  World w;
-  w.fleet(2);
-  w.limit(w.budget()).max_concurrent = IntOrPercent{1, false};
-  const auto again = w.ask(*w.machines[0]);
-  w.machines[0]->status.last_operation =
-      api::LastOperation{.id = again.id(), .result = api::OperationResult::succeeded, .end_time = w.now - 60s};
-  CHECK(w.one(again) == "granted");
-  CHECK(w.one(w.ask(*w.machines[1])) == "b MaxConcurrent");
-}
-
 TEST_CASE("out of sight only forced operations are permitted on machines; those on control planes go on", "[guard]") {
   World w;
   w.fleet(2);

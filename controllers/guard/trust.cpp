@@ -42,8 +42,8 @@ bool was_granted(const Begun& begun, const Text& machine_uid) {
 
 std::vector<Begun> begun_on(const api::Machine& machine) {
   std::vector<Begun> all;
-  if (const auto& o = machine.status.operation) all.push_back({o->id, o->revision, o->type, o->attempt, o->start_time});
-  if (const auto& o = machine.status.last_operation) all.push_back({o->id, o->revision, o->type, o->attempt, o->start_time});
+  if (const auto& o = machine.status.operation) all.push_back({o->id, o->revision, o->type, permit_number(*o), o->start_time});
+  if (const auto& o = machine.status.last_operation) all.push_back({o->id, o->revision, o->type, permit_number(*o), o->start_time});
   return all;
 }
 

@@ -5,8 +5,10 @@
 #include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/package_values.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/cluster/hosted/children/site.hpp"
+#include "controllers/common/minor.hpp"
 #include "controllers/common/network.hpp"
 #include "controllers/common/package_change.hpp"
 #include "controllers/machine/pass.hpp"
@@ -172,6 +174,17 @@ void leave_unresolved(Pass& p, std::string_view why, std::string message) {
   p.unresolved_message = std::move(message);
 }
 
+// Whether an abort, a revert or a channel asks for it: the host would refuse it, after its drain.
+void refuse_downgrade(Pass& p) {
+  if (!p.differs || !p.in_service || p.machine.metadata.deleting() || !is_member(p.machine, p.in.cluster.get())) return;
+  for (const Package& wanted : p.in.packages)
+    for (const auto& has : wanted.on_host)
+      if (wanted.version && cluster::minor_of(wanted.version->spec.version) < cluster::minor_of(has->spec.version))
+        leave_unresolved(p, reason::downgrade_refused,
+                         "a control plane can't go down from " + has->spec.version.str() + " to " + wanted.version->spec.version.str() +
+                             ", so this member keeps what it has: go on with the upgrade (kubectl endstate rollout retry)");
+}
+
 // A field that is left out can't be told from an empty list, and to remove all packages is to wipe the host under its pods. For a set, the
 // API server tells them apart.
 bool would_lose_all_packages(const Pass& p) {
@@ -242,6 +255,11 @@ Result<reconcile::Labels> package_values(const MachineInput& in) {
   return values;
 }
 
+const api::MachinePackageVersion* kubeadm_settings_of(const MachineInput& in) {
+  const auto found = std::ranges::find_if(in.packages, [](const Package& package) { return package.slot == "kubeadm-settings"; });
+  return found == in.packages.end() ? nullptr : found->version.get();
+}
+
 bool has_kubeadm(const Pass& p) {
   return is_assigned_slot(p, api::kubeadm::package) ||
          std::ranges::any_of(p.machine.spec.packages, [](const api::PackageSlot& slot) { return slot.name == api::kubeadm::package; });
@@ -286,6 +304,7 @@ void assess(Pass& p) {
     leave_unresolved(
         p, reason::invalid_spec,
         "spec.packages lacks " + std::string(slot) + ", which kubeadm's node can't do without, so the host keeps it: list it again");
+  refuse_downgrade(p);
   if (p.differs) add_minor_changes(p);
   if (p.differs && change_needs_reboot(p)) p.disruption = api::Disruption::reboot;
   if (p.differs || !p.assignment) assess_values(p);

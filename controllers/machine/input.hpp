@@ -59,6 +59,7 @@ struct Package {  // a package slot of the spec
   // The other versions that this one replaces: the assigned one, and the one that the host reports, which is another after a failed update.
   // Null: such a version is gone.
   std::vector<Ref<api::MachinePackageVersionSpec>> replaces{};
+  std::vector<Ref<api::MachinePackageVersion>> on_host{};  // of the slot kubeadm: what the host has, or is installing
 };
 struct Installed {  // a package that the host has
   Text slot;

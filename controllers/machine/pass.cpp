@@ -13,6 +13,7 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_permit.hpp"
 #include "controllers/model/consent.hpp"
+#include "controllers/model/kubeadm_layout.hpp"
 
 namespace endstate::machine {
 
@@ -81,11 +82,7 @@ reconcile::PermitRequest Pass::request(std::string_view operation, std::string_v
   return permit;
 }
 
-// After a creation has failed, the next attempt needs another grant.
-reconcile::PermitRequest Pass::creation_request() const {
-  const auto& last = status.last_operation;
-  return request(api::operation::machine_create, {}, last && last->type == api::OperationType::create ? last->attempt + 1 : 0);
-}
+reconcile::PermitRequest Pass::creation_request() const { return request(api::operation::machine_create, {}, creation_attempt(*this)); }
 
 // Such an error is in no Memory::refused, only among the failures of the last pass.
 const reconcile::Error* guard_failure(const MachineInput& in) {
@@ -123,11 +120,12 @@ void Pass::lock() {
 
 namespace {
 
-api::ResolvedPackage resolve(const Package& package) {
+api::ResolvedPackage resolve(const Package& package, const MachineInput& in) {
   api::ResolvedPackage r;
   r.name = package.slot;
   r.spec.raw = encode(package.version->spec);
   r.version = {package.name, api::identity_of(package.version->metadata), reconcile::hash_of(r.spec.raw)};
+  if (const auto* settings = kubeadm_settings_of(in)) r.spec.raw = encode(fitted_to_node(*package.version, settings));
   return r;
 }
 
@@ -152,7 +150,7 @@ void Pass::assign(std::uint8_t stage, std::string_view grant, std::optional<std:
   a.spec.revision = revision;
   a.spec.grant_id = grant;
   a.spec.packages.clear();
-  for (const Package& package : in.packages) a.spec.packages.push_back(resolve(package));
+  for (const Package& package : in.packages) a.spec.packages.push_back(resolve(package, in));
   a.spec.values = package_values(in).value();  // assess() has found them: the packages are `resolved`
   put_assignment(std::move(a), stage, "assign revision " + revision + " to host " + host.metadata.name.str(),
                  sequence.value_or(next_sequence()));

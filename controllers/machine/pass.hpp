@@ -83,7 +83,7 @@ struct Pass : MachineDraft {
   // Asks the guard for a permit. Returns false if it refused a moment ago: blockedBy shows that, and it is asked again later.
   bool ask(reconcile::PermitRequest request);
   // Asks for the permit of an operation that is in progress. It gets the same grant again, which costs nothing.
-  bool hold(const api::Operation& op) { return ask(request(operation_name(op), op.revision, op.attempt)); }
+  bool hold(const api::Operation& op) { return ask(request(operation_name(op), op.revision, permit_number(op))); }
   reconcile::PermitRequest request(std::string_view operation, std::string_view to_revision, std::int64_t attempt) const;
   reconcile::PermitRequest creation_request() const;  // for the next attempt
   void lock();  // writes the draft as the first, guarded action; the actions that the grant permits follow at stage 1
@@ -145,8 +145,9 @@ void judge_gates(Pass& p);            // plan_gates.cpp: judges the gates, and s
 void judge_signs(Pass& p);            // repair/signs.cpp: what is wrong with a machine in service, for its repair
 bool same_signs(const std::vector<api::MachineSign>& a, const std::vector<api::MachineSign>& b);
 
-bool has_kubeadm(const Pass& p);  // facts.cpp: kubeadm has made its node
-bool is_adopted(const Pass& p);   // its Node was there before it
+const api::MachinePackageVersion* kubeadm_settings_of(const MachineInput& in);  // null: it has none
+bool has_kubeadm(const Pass& p);                                                // facts.cpp: kubeadm has made its node
+bool is_adopted(const Pass& p);                                                 // its Node was there before it
 
 // facts.cpp: returns HostAssignment.spec.values for the desired packages. Fails if the Cluster doesn't say a value that they use.
 Result<reconcile::Labels> package_values(const MachineInput& in);
@@ -299,5 +300,10 @@ void finish_status(Pass& p);                          // sets Ready, Reconciling
 std::chrono::milliseconds settle_for(const Pass& p);  // how long a changed status must stay the same before it is written
 
 inline constexpr std::string_view isolated_value = "machine";  // value of our taint endstate.dev/isolated: it names who closed the node
+
+// ---- numbers.cpp ----
+// Returns an operation that begins now, with an id that this Machine has never had.
+api::Operation next_operation(const Pass& p, api::OperationType type, std::string_view owner, std::string_view revision);
+std::int64_t creation_attempt(const Pass& p);  // of the creation that runs, or of the next one if that has ended
 
 }  // namespace endstate::machine

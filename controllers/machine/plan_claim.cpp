@@ -78,8 +78,7 @@ void give_grant_back(Pass& p, std::string_view message) {
   const Text grant(p.in.host->metadata.annotations.get(api::annotation::grant));
   const auto* shown = p.operation(api::OperationType::create);
   if (!shown && (grant.empty() || (last && last->id == grant))) return;
-  const std::int64_t attempt = last && last->type == api::OperationType::create ? last->attempt + 1 : 0;
-  const api::Operation claimed{.id = grant, .type = api::OperationType::create, .attempt = attempt, .start_time = p.now};
+  const api::Operation claimed{.id = grant, .type = api::OperationType::create, .attempt = creation_attempt(p), .start_time = p.now};
   end_operation(p, shown ? *shown : claimed, api::OperationResult::superseded, reason::superseded, message);
 }
 

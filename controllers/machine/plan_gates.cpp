@@ -164,7 +164,10 @@ Gate packages_gate(const Pass& p) {
   Gate g{.type = api::condition::packages_ready, .status = ConditionStatus::false_, .reason = reason::packages_pending, .message = {}};
   const PackageFacts& f = p.packages;
   if (!p.resolved && (!p.assignment || p.differs)) {
-    g.reason = p.unresolved_reason;
+    // The guard must see that a host still works on what it was given before.
+    const auto& last = p.machine.status.last_operation;
+    const bool was_given_up = p.assignment && p.in_service && last && last->result != api::OperationResult::succeeded;
+    if (!was_given_up || f.ready || !f.failed.empty()) g.reason = p.unresolved_reason;
     g.message = p.unresolved_message;
     if (p.assignment && p.in_service && f.ready) g.status = ConditionStatus::true_;  // the installed packages still work
   } else if (!p.assignment) {

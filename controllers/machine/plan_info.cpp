@@ -86,12 +86,11 @@ void inform_host(Pass& p, std::uint8_t stage, std::string_view grant) {
   put_info(p, stage, grant, wanted, annotations, "give the cluster's new connection data to");
 }
 
-reconcile::PermitRequest permit(const Pass& p, std::int64_t attempt) {
-  return p.request(api::operation::certificate_rotation, info_mark(*p.in.cluster_info), attempt);
+reconcile::PermitRequest permit(const Pass& p, const api::Operation& op) {
+  return p.request(api::operation::certificate_rotation, info_mark(*p.in.cluster_info), permit_number(op));
 }
-std::int64_t next_attempt(const Pass& p) {
-  const auto& last = p.machine.status.last_operation;
-  return last && last->type == api::OperationType::repair && last->revision == info_mark(*p.in.cluster_info) ? last->attempt + 1 : 0;
+api::Operation next_info_change(const Pass& p) {
+  return next_operation(p, api::OperationType::repair, info_owner, info_mark(*p.in.cluster_info));
 }
 
 void report_info(Pass& p, std::string_view why, std::string_view message) {
@@ -113,7 +112,7 @@ bool is_healthy(Pass& p, const api::Operation& op) {
 }
 
 void take_back(Pass& p, const api::Operation& op) {
-  if (!p.ask(permit(p, op.attempt))) return;
+  if (!p.ask(permit(p, op))) return;
   auto before = p.in.info_before;
   if (before) before->issuer = {};  // going back must not need new certificates, whoever signed the present ones
   const Annotations annotations{{api::annotation::cluster_info_before, Value()}, {api::annotation::cluster_info_failed, op.revision}};
@@ -127,21 +126,14 @@ void end(Pass& p, const api::Operation& op, api::OperationResult result, std::st
 
 void begin_info_change(Pass& p) {
   const auto mark = info_mark(*p.in.cluster_info);
-  const auto attempt = next_attempt(p);
-  auto request = permit(p, attempt);
-  const std::string id = request.id();
-  if (!p.ask(std::move(request))) return;
+  auto op = next_info_change(p);
+  if (!p.ask(permit(p, op))) return;
+  op.deadline = p.now + wait_for(*p.in.cluster_info);
   p.status.phase = api::MachinePhase::updating;
-  p.status.operation = api::Operation{.id = id,
-                                      .type = api::OperationType::repair,
-                                      .owner = info_owner,
-                                      .revision = Text(mark),
-                                      .attempt = attempt,
-                                      .start_time = p.now,
-                                      .deadline = p.now + wait_for(*p.in.cluster_info)};
+  p.status.operation = op;
   p.lock();
   p.note(api::reason::cluster_info, "Update", "its cluster is reached by " + p.in.cluster_info->server.str() + " now");
-  if (!is_informed(*p.assignment, *p.in.cluster_info)) inform_host(p, 1, id);
+  if (!is_informed(*p.assignment, *p.in.cluster_info)) inform_host(p, 1, op.id);
   p.retry = p.machine.metadata.annotations.get(api::annotation::retry) == mark;
   p.accept_retry(2);
 }
@@ -153,7 +145,7 @@ void end_late(Pass& p, const api::Operation& op) {
   const bool informed = is_informed(a, *p.in.cluster_info);
   if (p.silent()) {
     if (informed) return end(p, op, api::OperationResult::lost, reason::host_lost, "its agent is silent since it was told");
-    if (p.ask(permit(p, op.attempt))) inform_host(p, 0, op.id);
+    if (p.ask(permit(p, op))) inform_host(p, 0, op.id);
   } else if (informed) {
     take_back(p, op);
   } else if (is_observed(a)) {
@@ -183,7 +175,7 @@ bool continue_info(Pass& p) {
     end(p, *op, api::OperationResult::failed, api::reason::cluster_info_refused, p.assignment->status.cluster_info->message);
   else if (left <= left.zero())
     end_late(p, *op);
-  else if (!is_informed(*p.assignment, *wanted) && p.ask(permit(p, op->attempt)))
+  else if (!is_informed(*p.assignment, *wanted) && p.ask(permit(p, *op)))
     inform_host(p, 0, op->id);
   return true;
 }
@@ -250,7 +242,7 @@ void inform_idle(Pass& p) {
     return;
   // If this pass asks for a permit anyway, that covers this write, too. Otherwise it asks for one, even if a deletion is refused for days.
   if (p.machine.metadata.deleting()) p.refused_wait = false;
-  if (p.out.permit || p.ask(permit(p, next_attempt(p)))) inform_host(p, 1, {});
+  if (p.out.permit || p.ask(permit(p, next_info_change(p)))) inform_host(p, 1, {});
 }
 
 }  // namespace endstate::machine

@@ -30,7 +30,7 @@ api::Operation creation(const Pass& p) {
           .type = api::OperationType::create,
           .owner = "machine",
           .revision = a.spec.revision,
-          .attempt = last && last->type == api::OperationType::create ? last->attempt + (ended ? 0 : 1) : 0,
+          .attempt = ended ? last->attempt : creation_attempt(p),
           .start_time = start,
           .deadline = start + p.timeout() * (includes_reboot(p) ? 2 : 1)};
 }

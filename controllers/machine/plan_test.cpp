@@ -331,18 +331,23 @@ TEST_CASE("packages whose digests another version of endstate has computed haven
   CHECK(plan(in).actions.empty());
 }
 
-TEST_CASE("an update whose packages were assigned before it began drains before it reboots", "[machine]") {
-  const bool has_drained = GENERATE(true, false);
+TEST_CASE("an update keeps its id while it waits, and never gets that of an earlier one", "[machine]") {
   auto in = in_service();
-  in.machine = changed<api::Machine>(in.machine, [&](api::Machine& m) {
-    m.status.phase = has_drained ? api::MachinePhase::updating : api::MachinePhase::draining;
-    m.status.operation = api::Operation{.id = "g", .type = api::OperationType::update, .revision = "rev1", .start_time = start + 1h};
-    m.status.operation->drain_start_time = start + 1h;
-    m.status.operation->deadline = start + 2h;
-    m.status.operation->reboot = true;
-  });
-  CHECK((find(plan(in), "hostassignments") != nullptr) == has_drained);
-  if (!has_drained) CHECK(status_after(in).phase == api::MachinePhase::draining);
+  in.packages = {{"kubelet", "k-2", version("k-2", api::Disruption::none)}};
+  const auto with_status_of = [&](WallTime made) {
+    in.machine = changed<api::Machine>(in.machine, [&](api::Machine& m) {
+      m.metadata.labels = {{"endstate.dev/revision", "rev2"}};
+      m.spec.packages = {{"kubelet", {"k-2"}}};
+      m.status.conditions = {{.type = "Ready", .status = ConditionStatus::true_, .reason = "Ready", .last_transition_time = made}};
+    });
+    return plan(in).permit.value().id();
+  };
+  const auto first = with_status_of(start);
+  in.now.wall += 10s;
+  CHECK(with_status_of(start) == first);
+  CHECK(with_status_of(start + 1h) != first);  // it was lost
+  in.assignment = changed<api::HostAssignment>(in.assignment, [](auto& a) { a.spec.sequence = (start + 1h).time_since_epoch() / 1s; });
+  CHECK(with_status_of(start) != first);  // it was restored, after an update had reached the host
 }
 
 TEST_CASE("an update ends at its deadline although the one that replaces it can't begin", "[machine]") {

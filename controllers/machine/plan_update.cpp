@@ -24,11 +24,6 @@ bool is_rollback(const Pass& p) {
   return std::any_of(rejected.begin(), rejected.end(), [&](const auto& r) { return r.revision == has; });
 }
 
-std::int64_t next_attempt(const Pass& p, api::OperationType type) {
-  const auto& last = p.machine.status.last_operation;
-  return last && last->type == type && last->revision == p.revision ? last->attempt + 1 : 0;
-}
-
 bool needs_drain(const Pass& p) {
   return p.disruption >= api::Disruption::drain && p.node_is == NodeIs::ours && !carries_operator_alone(p);
 }
@@ -85,10 +80,8 @@ bool end_if_overdue(Pass& p) {
 
 void begin_update(Pass& p) {
   const auto type = is_rollback(p) ? api::OperationType::rollback : api::OperationType::update;
-  const std::int64_t attempt = next_attempt(p, type);
-  auto request = p.request(type == api::OperationType::rollback ? api::operation::machine_rollback : api::operation::machine_update,
-                           p.revision, attempt);
-  const std::string id = request.id();
+  auto op = next_operation(p, type, owner(p), p.revision);
+  const Text id = op.id;
   const auto before = p.machine.status.operation;
   if (before)
     p.status.phase = api::MachinePhase::updating;
@@ -97,9 +90,8 @@ void begin_update(Pass& p) {
   if (is_called_off(p, type)) return;
   if (!before && type == api::OperationType::update && needs_drain(p) && !prefetched(p)) return;
   if (p.in.refused && end_if_overdue(p)) return;  // before it asks again: a pass that is refused writes nothing
-  if (!p.ask(std::move(request))) return;
+  if (!p.hold(op)) return;
   if (before) end_operation(p, *before, api::OperationResult::superseded, reason::superseded, "revision " + p.revision + " is wanted now");
-  api::Operation op{.id = id, .type = type, .owner = owner(p), .revision = p.revision, .attempt = attempt, .start_time = p.now};
   const bool drains = needs_drain(p);
   if (drains) op.drain_start_time = p.now;
   if (p.disruption == api::Disruption::reboot) op.reboot = true;
@@ -155,13 +147,6 @@ std::chrono::microseconds left_of(const Pass& p, const api::Operation& op) {
   return std::min(p.left(op), p.left_of_settling(p.timeout() - silent));
 }
 
-// After the loss of a status, an update may get the id of the one that has assigned its packages. Then only its own drain is left to do.
-bool is_drained_for_reboot(Pass& p, const api::Operation& op) {
-  if (p.machine.status.phase != api::MachinePhase::draining || drain(p, op)) return true;
-  p.status.phase = api::MachinePhase::draining;
-  return false;
-}
-
 void carry_on(Pass& p, const api::Operation& op) {
   p.status.phase = api::MachinePhase::updating;
   // This comes before the deadline: if the operator was away for a while, an update that has succeeded meanwhile must not fail.
@@ -169,7 +154,7 @@ void carry_on(Pass& p, const api::Operation& op) {
   const auto left = left_of(p, op);
   if (left <= left.zero()) return fail_if_late(p, op);
   p.again(left);
-  if (is_reboot_due(p) && p.hold(op) && is_drained_for_reboot(p, op)) ask_for_reboot(p);
+  if (is_reboot_due(p) && p.hold(op)) ask_for_reboot(p);
   if (!p.differs || !p.resolved) return;
   const bool drains = needs_drain(p);
   if (drains) p.status.phase = api::MachinePhase::draining;
@@ -206,7 +191,8 @@ void end_operation(Pass& p, const api::Operation& op, api::OperationResult resul
                              .reason = why,
                              .message = cut(message, 1024),
                              .start_time = op.start_time,
-                             .end_time = p.now};
+                             .end_time = p.now,
+                             .number = op.number};
   p.status.operation.reset();
   if (result == api::OperationResult::failed || result == api::OperationResult::lost)
     p.warn(why, op.step ? "Repair" : "Update", name_operation(op) + ": " + std::string(message));

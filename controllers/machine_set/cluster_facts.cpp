@@ -28,14 +28,15 @@ bool are_addons_rolling(const api::Cluster& c, const reconcile::Sight& sight, Wa
   return available->last_transition_time >= release.start_time;
 }
 
-bool is_upgrading(const api::Cluster& c, const reconcile::Sight& sight, WallTime now) {
+bool is_upgrading(const api::Cluster& c, const ControlPlaneState& plane, const reconcile::Sight& sight, WallTime now) {
   if (c.status.blocked_by && c.status.blocked_by->reason == api::reason::version_skew) return false;  // it waits for the kubelets
-  return c.status.phase == api::ClusterPhase::updating || are_addons_rolling(c, sight, now);
+  return plane.is_changing || are_addons_rolling(c, sight, now);
 }
 
 }  // namespace
 
-ClusterFacts facts_of(const api::Cluster& cluster, const reconcile::Sight& sight, WallTime now) {
+ClusterFacts facts_of(const api::Cluster& cluster, const reconcile::Sight& sight, WallTime now, const api::MachineSet* members) {
+  const auto plane = control_plane_of(cluster, members);
   ClusterFacts out{.found = true,
                    .deleting = cluster.metadata.deleting(),
                    .paused = is_paused(cluster),
@@ -45,11 +46,14 @@ ClusterFacts facts_of(const api::Cluster& cluster, const reconcile::Sight& sight
                    .gaps = blind_gaps(cluster, sight, now),
                    .ready = api::ConditionStatus::unknown,
                    .why_not_ready = {},
-                   .version = cluster.status.control_plane.version,
+                   .version = plane.oldest,
                    .break_glass = is_glass_broken(cluster, now),
                    .suspects = cluster.status.suspects,
-                   .is_upgrading = is_upgrading(cluster, sight, now),
-                   .member_set = member_set_of(cluster.spec.control_plane)};
+                   .is_upgrading = is_upgrading(cluster, plane, sight, now),
+                   .member_set = member_set_of(cluster.spec.control_plane),
+                   .control_plane = plane,
+                   .cleared_kubeadm = members != nullptr ? std::optional(cleared_kubeadm(cluster)) : std::nullopt,
+                   .blocked_by = cluster.status.blocked_by};
   if (const auto* ready = reconcile::find_condition(cluster.status.conditions, api::condition::ready)) {
     out.ready = ready->status;
     if (ready->status != api::ConditionStatus::true_) out.why_not_ready = ready->message;

@@ -6,7 +6,7 @@
 namespace endstate::machine_set {
 
 // `sight` says whether the cluster's connection works at `now`.
-ClusterFacts facts_of(const api::Cluster& cluster, const reconcile::Sight& sight, WallTime now);
+ClusterFacts facts_of(const api::Cluster& cluster, const reconcile::Sight& sight, WallTime now, const api::MachineSet* members = nullptr);
 // The same from the Cluster's own status alone, for callers without a connection to it.
 ClusterFacts facts_of(const api::Cluster& cluster, WallTime now);
 

@@ -18,6 +18,7 @@
 #include "controllers/guard/schedule/schedule.hpp"
 #include "controllers/machine_set/problem.hpp"
 #include "controllers/metric_source/metric_answer.hpp"
+#include "controllers/model/control_plane.hpp"
 #include "reconcile/cache/sight.hpp"
 #include "reconcile/cache/view.hpp"
 #include "reconcile/kube/core.hpp"
@@ -51,11 +52,14 @@ struct ClusterFacts {
   reconcile::Sight sight{.seen = true};  // whether that connection works
   std::vector<api::BlindGap> gaps{};     // the times when it couldn't be seen, until now (common/elapsed.hpp)
   api::ConditionStatus ready{};
-  Text why_not_ready{}, version{};       // version: of its API server; empty: not known yet
+  Text why_not_ready{}, version{};       // version: of its oldest API server; empty: not known yet
   bool break_glass = false;              // a user has lifted some limits of its budgets
   std::vector<api::Suspect> suspects{};  // groups of machines that broke together
   bool is_upgrading = false;             // a release of its control plane is under way, and new kubelets wait for its end
   Text member_set{};                     // the set whose machines run its control plane, if there is one
+  ControlPlaneState control_plane{};
+  std::optional<Text> cleared_kubeadm{};  // which the members may get now; nullopt: a preview, which doesn't wait for that
+  std::optional<api::BlockedBy> blocked_by{};
 };
 
 // What the Cluster's ReleaseChannel means for a set with packages that say fromChannel (channel/channel.hpp).

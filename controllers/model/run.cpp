@@ -34,7 +34,7 @@ ClusterRun run_of(const api::Cluster& cluster, std::span<const api::MachineSet* 
   if (const auto& history = cluster.status.history; follows(cluster) && !history.empty())
     out.reached_time = std::max(out.reached_time, history.back().end_time);
   for (const auto* set : sets) {
-    out.reached = out.reached && has_packages(*set, turn.release);
+    out.reached = out.reached && has_turn(cluster, *set);
     const auto& has = set->status.channel;
     if (!has) continue;
     out.reached_time = std::max(out.reached_time, has->reached_time);

@@ -71,12 +71,24 @@ bool has_packages(const api::MachineSet& set, const api::ReleaseContent& release
          });
 }
 
+bool stays_in_turn(const api::Cluster& cluster, const api::MachineSet& set) {
+  const auto* turn = turn_of(cluster);
+  return turn != nullptr && turn->control_plane == api::ControlPlaneOrder::stays &&
+         member_set_of(cluster.spec.control_plane) == set.metadata.name;
+}
+
+bool has_turn(const api::Cluster& cluster, const api::MachineSet& set) {
+  return has_packages(set, turn_of(cluster)->release) || stays_in_turn(cluster, set);
+}
+
+// A release of the Cluster's own settings is none of the channel's.
 bool has_control_plane(const api::Cluster& cluster) {
   const auto& turn = *turn_of(cluster);
   if (!follows(cluster) || turn.release.control_plane.empty() || turn.control_plane == api::ControlPlaneOrder::stays) return true;
   const auto& plane = cluster.status.control_plane;
   return plane.package_version == turn.release.control_plane &&
-         std::ranges::all_of(plane.upgrade_plan, [](const auto& step) { return step.state == api::PlanStepState::done; });
+         (std::ranges::all_of(plane.upgrade_plan, [](const auto& step) { return step.state == api::PlanStepState::done; }) ||
+          std::ranges::all_of(plane.upgrade_plan, [](const auto& step) { return step.from == step.to; }));
 }
 
 Text control_plane_heading(const api::Cluster& cluster) {

@@ -37,6 +37,10 @@ std::optional<ChannelProblem> why_held(const api::Cluster& cluster, const api::R
 std::vector<api::PackageSlot> packages_of(const api::MachineSet& set);
 // Says whether the machines of the set have what the release has for them.
 bool has_packages(const api::MachineSet& set, const api::ReleaseContent& release);
+// Says whether the set runs a control plane that can't go down to the Cluster's turn, and so keeps what it has.
+bool stays_in_turn(const api::Cluster& cluster, const api::MachineSet& set);
+// Says whether the set has what the Cluster's turn, which must exist, asks of it.
+bool has_turn(const api::Cluster& cluster, const api::MachineSet& set);
 // Says whether the control plane has what the Cluster's turn, which must exist, asks of it.
 bool has_control_plane(const api::Cluster& cluster);
 // Returns the version that a control plane runs, or that it has begun to get. Empty: none.

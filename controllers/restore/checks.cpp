@@ -5,7 +5,7 @@
 #include "controllers/cluster/etcd/job_facts.hpp"
 #include "controllers/cluster/hosted/children/child_jobs.hpp"
 #include "controllers/cluster/hosted/hosted_facts.hpp"
-#include "controllers/cluster/hosted/release/release_versions.hpp"
+#include "controllers/model/versions.hpp"
 
 namespace endstate::restore {
 

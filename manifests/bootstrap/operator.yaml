@@ -167,7 +167,7 @@ rules:
   verbs: [get, list, watch]
 - apiGroups: [""]
   resources: [secrets]
-  verbs: [get, create, delete]
+  verbs: [get, create, patch, delete]
 - apiGroups: [endstate.dev]
   resources: [hostassignments]
   verbs: [create, update, patch, delete]
@@ -1369,6 +1369,7 @@ spec:
     reason: Forbidden
   - expression: >-
       variables.secret.metadata.name.startsWith('endstate-enrol-') || variables.secret.metadata.name.startsWith('endstate-host-') ||
+      (request.operation == 'UPDATE' && oldObject.metadata.?labels[?'endstate.dev/component'].orValue('') == 'access') ||
       (request.namespace == 'kube-system' && variables.secret.metadata.name.startsWith('bootstrap-token-') && variables.component == 'enrolment') ||
       (!variables.secret.metadata.name.startsWith('bootstrap-token-') && authorizer.group('apps').resource('statefulsets').namespace(request.namespace).check('create').allowed())
     message: >-

@@ -51,20 +51,3 @@ service:
 
     [Install]
     WantedBy=multi-user.target
----
-# No package, but the unit of the package kubelet.
-unit: |
-  [Unit]
-  Description=kubelet, the node agent of Kubernetes
-  Wants=network-online.target
-  After=network-online.target containerd.service
-  StartLimitIntervalSec=0
-
-  [Service]
-  EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env
-  ExecStart=/usr/local/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf --config=/var/lib/kubelet/config.yaml $KUBELET_KUBEADM_ARGS
-  Restart=always
-  RestartSec=5
-
-  [Install]
-  WantedBy=multi-user.target

@@ -35,19 +35,31 @@ use_credentials() {
   sed -n 's/.*client-\(certificate\|key\)-data: //p' "$1" | while read -r part; do printf %s "$part" | base64 -d; done >"$work/admin.pem"
   server=$(sed -n 's/^ *server: //p' "$1")
 }
+etcd_flag() { sed -n "s/.*- --$1=\([^,]*\).*/\1/p" $kube/manifests/etcd.yaml 2>/dev/null || true; }
 # api PATH [OPTION...]
 api() {
   path=$1
   shift
   curl -sS --noproxy '*' --max-time 15 --retry 4 --retry-connrefused --cacert $kube/pki/ca.crt --cert "$work/admin.pem" "$@" "$server$path"
 }
+# leave_etcd PEER-URL NAME: the agent that runs decides (src/agent/etcd/members.hpp).
+leave_etcd() {
+  agent=/proc/$(systemctl show -p MainPID --value endstate-agent.service)/exe
+  if "$agent" --help 2>/dev/null | grep -q -e --leave-etcd; then
+    "$agent" --leave-etcd "$1" "$server" "$work/admin.pem"
+  else
+    leave_etcd_without_agent "$@"
+  fi
+}
+
+# ---- the same on a host whose agent is of format 4, which an upgrade of endstate doesn't touch ----
+
 node_is_gone() { [ "$(api "/api/v1/nodes/$1" -o /dev/null -w '%{http_code}')" = 404 ]; }
 # etcd URL [OPTION...]
 etcd() {
   curl -sSf --noproxy '*' --max-time 10 --cacert $kube/pki/etcd/ca.crt --cert $kube/pki/etcd/healthcheck-client.crt \
     --key $kube/pki/etcd/healthcheck-client.key "$@"
 }
-etcd_flag() { sed -n "s/.*- --$1=\([^,]*\).*/\1/p" $kube/manifests/etcd.yaml 2>/dev/null || true; }
 # Never the one on this host.
 healthy_etcd() {
   for url in $(api '/api/v1/namespaces/kube-system/pods?labelSelector=component%3Detcd&pretty=true' -f |
@@ -72,6 +84,12 @@ remove_lost_members() {
     fi
     etcd "$healthy/v3/cluster/member/remove" -d "{\"ID\":\"$id\"}" >/dev/null
   done <"$work/members"
+}
+leave_etcd_without_agent() {
+  remove_lost_members
+  remove_lost_members "$2"
+  etcd "$healthy/v3/cluster/member/list" -d '{}' >"$work/list"
+  [ -n "$1" ] && ! grep -qF "\"$1\"" "$work/list" || die "etcd still lists a member at '$1'"
 }
 
 # ---- versions ----
@@ -153,14 +171,9 @@ step_upgrade() {
 
 # ---- joining and leaving ----
 
-# The dead go first, because etcd refuses a removal that would cost its quorum.
 step_leave_etcd() {
   use_credentials $kube/admin.conf
-  remove_lost_members
-  remove_lost_members "$(etcd_flag name)"
-  etcd "$(healthy_etcd)/v3/cluster/member/list" -d '{}' >"$work/list"
-  peer=$(etcd_flag initial-advertise-peer-urls)
-  [ -n "$peer" ] && ! grep -qF "\"$peer\"" "$work/list" || die "etcd still lists a member at '$peer'"
+  leave_etcd "$(etcd_flag initial-advertise-peer-urls)" "$(etcd_flag name)"
   : >$state/left
   sync
 }
@@ -189,16 +202,16 @@ reset_node() {
   rm -rf "$data/member" $state/left
 }
 
-# Each line of the file `keys` is MODE PATH BASE64.
+# unpack_keys [-v]: each line of the file `keys` is MODE PATH BASE64. Its static pods; with -v, all else.
 unpack_keys() {
-  while read -r mode file content; do
+  grep "$@" " $kube/manifests/" $given/keys | while read -r mode file content; do
     mkdir -p "${file%/*}"
     (umask 077 && printf %s "$content" | base64 -d >"$file")
     chmod "$mode" "$file"
-  done <$given/keys
+  done
 }
 join_member() {
-  unpack_keys
+  unpack_keys -v
   known="--kubernetes-version v$(cat $state/version)"
   # shellcheck disable=SC2086 # two words
   run_kubeadm init phase kubeconfig admin --control-plane-endpoint "$endpoint" --apiserver-advertise-address "$address" \
@@ -207,7 +220,7 @@ join_member() {
   run_kubeadm init phase certs etcd-healthcheck-client $known
   use_credentials "$work/admin.conf"
   [ -z "$again" ] || api "/api/v1/nodes/$name" -X DELETE >/dev/null
-  remove_lost_members "$name"
+  leave_etcd "https://$address:2380" "$name"
   token=$(kubeadm token create --ttl 20m --kubeconfig "$work/admin.conf")
   cat >"$work/join.yaml" <<YAML
 apiVersion: kubeadm.k8s.io/v1beta4
@@ -221,6 +234,7 @@ nodeRegistration:
 patches: {directory: $given/patches}
 YAML
   run_kubeadm join --config "$work/join.yaml" --ignore-preflight-errors "$ignored"
+  unpack_keys # kube-vip needs admin.conf, and mustn't take the address before the API server runs
   kubeadm token delete "$token" --kubeconfig $kube/admin.conf >/dev/null || true
 }
 try_joining() {

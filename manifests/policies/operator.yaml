@@ -48,9 +48,9 @@ spec:
   policyName: operator.endstate.dev
   validationActions: [Deny]
 ---
-# The operator may write the Secrets of enrolments and, if it has the rights to run control planes (manifests/rbac/operator-hosted.yaml),
-# also their keys. It may write no token of a ServiceAccount, which would give it the rights of that account, and no bootstrap token of
-# other programs.
+# The operator may write the Secrets of enrolments, the kubeconfigs that `adopt` has made and, if it has the rights to run control planes
+# (manifests/rbac/operator-hosted.yaml), also their keys. It may write no token of a ServiceAccount, which would give it the rights of that
+# account, and no bootstrap token of other programs.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -80,6 +80,7 @@ spec:
     reason: Forbidden
   - expression: >-
       variables.secret.metadata.name.startsWith('endstate-enrol-') || variables.secret.metadata.name.startsWith('endstate-host-') ||
+      (request.operation == 'UPDATE' && oldObject.metadata.?labels[?'endstate.dev/component'].orValue('') == 'access') ||
       (request.namespace == 'kube-system' && variables.secret.metadata.name.startsWith('bootstrap-token-') && variables.component == 'enrolment') ||
       (!variables.secret.metadata.name.startsWith('bootstrap-token-') && authorizer.group('apps').resource('statefulsets').namespace(request.namespace).check('create').allowed())
     message: >-

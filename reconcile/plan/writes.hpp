@@ -5,6 +5,7 @@
 //
 // Preconditions are Action::uid and resource_version. Each operation below says how they are sent.
 #pragma once
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -74,6 +75,13 @@ using Operation = std::variant<Create, Update, Apply, ApplyStatus, Patch, PatchS
 struct SecretRequest {
   Value what{};
   std::vector<Key> secrets{};  // in the meta cluster; at most 16
+  // If it is set, a token of that ServiceAccount is requested, which stores nothing. The answer follows the Secrets.
+  struct Token {
+    std::string cluster;
+    Key account;
+    std::chrono::seconds life;
+  };
+  std::optional<Token> token{};
 };
 
 // One write. The actions of a stage run in parallel (bounded). A stage starts when all actions of the stages before it have succeeded.

@@ -25,24 +25,31 @@ class BodyMaker {
   BodyMaker(const PassShared& pass, Calls& calls) : pass_(pass), calls_(calls) {}
 
   // `wanted` must live as long as the pass. `made` is never called from inside this call.
-  void make(const SecretRequest& wanted, Made made) { gather(wanted, std::make_shared<Wiped>(), std::move(made)); }
+  void make(const SecretRequest& wanted, Sender& sender, Made made) { gather(wanted, sender, std::make_shared<Wiped>(), std::move(made)); }
 
  private:
-  void gather(const SecretRequest& wanted, std::shared_ptr<Wiped> found, Made made) {
+  void gather(const SecretRequest& wanted, Sender& sender, std::shared_ptr<Wiped> found, Made made) {
     if (!pass_.options.make || wanted.secrets.size() > max_secrets)
       return calls_.later([made = std::move(made)] { made(fail(Code::invalid, "this program can't make this body")); });
+    if (found->texts.size() == wanted.secrets.size() && wanted.token)
+      return sender.request_token(*wanted.token, [this, &wanted, found, made](Result<void> end, const std::string& answer) {
+        if (!end) return made(fail(Code::unavailable, "a token of " + wanted.token->account.str() + ": " + end.error().message));
+        found->texts.push_back(answer);
+        compute(wanted, found, made);
+      });
     if (found->texts.size() == wanted.secrets.size()) return compute(wanted, std::move(found), std::move(made));
     const Key& key = wanted.secrets[found->texts.size()];
     Read secret{.resource = &resource_of<Secret>, .name_space = key.name_space.str(), .name = key.name.str(), .timeout = 10s};
     calls_.keep(pass_.env.read(
         std::move(secret), [found](std::string_view frame) { found->texts.emplace_back(frame); },
-        [this, &wanted, found, made = std::move(made), key, at = found->texts.size(), slot = calls_.next_slot()](Result<void> end) {
+        [this, &wanted, &sender, found, made = std::move(made), key, at = found->texts.size(),
+         slot = calls_.next_slot()](Result<void> end) {
           const auto held = calls_.take(slot);
           calls_.safely([&] {
             // The Secret may come later. Its absence says nothing about the object that would be written, so this is no `not_found`.
             if (!end) return made(fail(Code::unavailable, "Secret " + key.str() + ": " + end.error().message));
             found->texts.resize(at + 1);
-            gather(wanted, found, made);
+            gather(wanted, sender, found, made);
           });
         }));
   }
@@ -217,7 +224,7 @@ class Actor::Pass : public std::enable_shared_from_this<Pass> {
   void act(const Action& a) {
     if (sender_.hold_back(a)) return;
     if (!a.secret_request) return sender_.write(a, std::string_view());
-    maker_.make(*a.secret_request, [this, &a](Result<std::string_view> body) { sender_.write(a, body); });
+    maker_.make(*a.secret_request, sender_, [this, &a](Result<std::string_view> body) { sender_.write(a, body); });
   }
   void landed(bool good) {
     stage_failed_ = stage_failed_ || !good;

@@ -247,6 +247,20 @@ void Sender::write(const Action& a, const Result<std::string_view>& made) {
   send(a.kind->resource, std::move(*call), [this, &a](Result<void> end, const std::string& body) { acted(a, std::move(end), body); });
 }
 
+void Sender::request_token(const SecretRequest::Token& token, std::function<void(Result<void>, const std::string&)> then) {
+  static constexpr Resource accounts{"", "v1", "serviceaccounts", "ServiceAccount", true};
+  send(&accounts,
+       {.cluster = token.cluster,
+        .verb = Verb::create,
+        .resource = &accounts,
+        .name_space = token.account.name_space.str(),
+        .name = token.account.name.str(),
+        .subresource = "token",
+        .body = R"({"apiVersion":"authentication.k8s.io/v1","kind":"TokenRequest","spec":{"expirationSeconds":)" +
+                std::to_string(token.life.count()) + "}}"},
+       std::move(then));
+}
+
 Result<Call> Sender::call_for(const Action& a, std::string_view made) const {
   Call c{.cluster = a.cluster,
          .verb = a.verb(),

@@ -116,6 +116,7 @@ class Sender {
   // `made` is the body that was made for the action (Action::secret_request), and empty for all other actions. If it is an error, `landed`
   // is called with false from inside this call, otherwise some time after it.
   void write(const Action& a, const Result<std::string_view>& made);
+  void request_token(const SecretRequest::Token& token, std::function<void(Result<void>, const std::string& answer)> then);
   void write_status(std::function<void(bool good)> then);
   // Returns whether this pass has written the loop's own object in such a way that the plan's status may be wrong for it.
   bool is_own_unknown() const { return own_unknown_; }

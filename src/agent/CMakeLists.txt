@@ -1,4 +1,4 @@
-set(folders . converge health state host identity packages services types)
+set(folders . converge etcd health state host identity packages services types)
 folder_sources(files ${folders})
 add_library(endstate_agent_parts STATIC ${files})
 target_link_libraries(endstate_agent_parts PUBLIC endstate_apis reconcile endstate_common

@@ -6,6 +6,7 @@
 #include "reconcile/tls/credentials.hpp"
 #include "reconcile/transport/curl_env.hpp"
 #include "src/agent/enrol_command.hpp"
+#include "src/agent/etcd/command.hpp"
 #include "src/agent/host/file_watch.hpp"
 #include "src/agent/identity/enrolling.hpp"
 #include "src/agent/identity/enrolment.hpp"
@@ -177,6 +178,7 @@ int run(const AgentCommandLine& options, bool& begins_again) {
     log(reconcile::Level::warning, "an option in the file of --config is not known to this version of the agent, and is ignored",
         {{"option", name}});
   if (!options.enrol.empty()) return enrol_command(options, log);
+  if (const auto& words = options.leave_etcd; !words.empty()) return leave_etcd_command(words[0], words[1], words[2]);
   if (!options.seed.empty()) return seed_command(options, log);
   std::optional<reconcile::Credentials> credentials;
   if (!options.kubeconfig.empty()) {

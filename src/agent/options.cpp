@@ -60,6 +60,9 @@ std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* con
   CLI::App app("Installs on this host what its HostAssignment says, repairs drift, and reports.", "endstate-agent");
   app.add_option("--seed", c.seed, "Installs the packages of the HostAssignment's spec in this file, for a new cluster, and exits")
       ->check(CLI::ExistingFile);
+  app.add_option("--leave-etcd", c.leave_etcd,
+                 "For kubeadm's hooks: PEER-URL API-SERVER PEM-FILE. Removes that member and lost ones, and exits")
+      ->expected(3);
   app.set_version_flag("--version", std::string(version));
   app.set_config("--config", "", "A file with these options, one a line: host-uid = \"...\"");
   app.config_formatter(std::make_shared<OptionsFile>(app, c.unknown_options));

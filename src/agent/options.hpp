@@ -10,10 +10,11 @@
 namespace endstate::agent {
 
 struct AgentCommandLine {
-  std::string kubeconfig, context;  // if kubeconfig is empty, the host enrols (enrolment.hpp)
-  std::string enrol;                // file with the output of `kubectl endstate enrol`, or "-" for stdin: enrol and exit
-  std::string seed;                 // file with the spec of a HostAssignment: install it and exit
-  bool check_server = false;        // with `enrol`: only check that its API server answers
+  std::string kubeconfig, context;      // if kubeconfig is empty, the host enrols (enrolment.hpp)
+  std::string enrol;                    // file with the output of `kubectl endstate enrol`, or "-" for stdin: enrol and exit
+  std::string seed;                     // file with the spec of a HostAssignment: install it and exit
+  std::vector<std::string> leave_etcd;  // the three arguments of etcd/command.hpp: do that and exit
+  bool check_server = false;            // with `enrol`: only check that its API server answers
   std::chrono::seconds enrol_timeout{300};
   std::chrono::seconds certificate_life{v1alpha1::enrolment::certificate_life};
   AgentOptions agent;

@@ -34,7 +34,7 @@ target_link_libraries(endstate_kubectl_backups PUBLIC endstate_kubectl_clusters 
 
 # The commands for clusters that kubeadm makes.
 set(business rbac/namespace.yaml crds/endstate.dev_hostassignments.yaml rbac/agent.yaml policies/agents.yaml policies/nodes.yaml
-  policies/operator.yaml rbac/operator.yaml)
+  policies/operator.yaml rbac/operator.yaml kubeadm/token.yaml)
 list(TRANSFORM business PREPEND ${manifests}/)
 embed(business.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::business_manifest ${business})
 embed(inspect.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::inspect_source ${CMAKE_CURRENT_SOURCE_DIR}/kubeadm/inspect.sh)

@@ -4,6 +4,7 @@
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
+#include "controllers/cluster/etcd/job_facts.hpp"
 #include "controllers/cluster/etcd/members.hpp"
 #include "controllers/cluster/etcd/snapshots.hpp"
 #include "controllers/cluster/hosted/hosted_pass.hpp"
@@ -28,10 +29,35 @@ void report_snapshots(HostedPass& pass, const std::vector<api::EtcdSnapshot>& th
     pass.out.backed_up = is_true(reason::ready, unchecked.empty() ? last : last + "; " + unchecked);
 }
 
+// The Jobs go first, because they are the record of the snapshots, and their pods hold the claim.
+void drop_lost_snapshots(HostedPass& pass) {
+  constexpr const char* why = "the snapshots were on the disk of a Node that is gone";
+  const auto &claim = pass.in.facts.lost_snapshots->metadata, &meta = pass.in.cluster.metadata;
+  pass.out.backed_up = is_false(reason::snapshot_pending, why);
+  // The Node may come back, and until etcd is whole without it, they may be the only copy.
+  for (std::int64_t i = 0; i < pass.site.members; ++i)
+    if (const auto* pod = member_pod(pass.site, pass.in.facts, i); !pod || !is_ready(*pod) || !pass.in.facts.lost_volumes.empty()) return;
+  bool has_jobs = false;
+  for (const auto& job : pass.in.facts.jobs) {
+    if (!job->metadata.name.view().starts_with(pass.site.child("etcd-snapshot-"))) continue;
+    has_jobs = true;
+    if (!job->metadata.deleting()) pass.out.actions.push_back(remove_job(*job, why));
+  }
+  if (has_jobs || claim.deleting() || pass.out.permit) return;
+  pass.out.actions.push_back(reconcile::write::remove(reconcile::kind_of<reconcile::PersistentVolumeClaim>, claim, why));
+  pass.out.actions.back().guarded = true;
+  pass.out.permit = reconcile::PermitRequest{.cluster = meta.key(),
+                                             .operation = api::operation::control_plane_repair,
+                                             .subject = meta.key(),
+                                             .subject_uid = meta.uid,
+                                             .revision = claim.uid};
+}
+
 }  // namespace
 
 void plan_backups(HostedPass& pass) {
   if (pass.in.facts.restore) return;  // the next snapshot could replace the one that is being restored
+  if (pass.in.facts.lost_snapshots) return drop_lost_snapshots(pass);
   static const std::vector<api::EtcdSnapshot> none;
   const auto& there = pass.out.status.etcd ? pass.out.status.etcd->snapshots : none;
   const auto* package = pass.etcd_package();

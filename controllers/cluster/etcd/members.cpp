@@ -248,6 +248,7 @@ class MembersPlanner {
                    "it lost its data: it is removed and added again as a learner", true);
     }
     if (!learner) return plan_space(in_, queryable(), out_);  // a regular member with an unknown problem, which isn't replaced
+    if (const auto* volume = member_volume(in_.site, in_.facts, m.i); volume && is_stuck(m, *volume, begun)) return begin_again(m, *volume);
     if (begun)
       return start("promote", name, {{"promote", ctl({"member", "promote", entry->id})}}, {then}, "it has data: it becomes a voter", true);
     if (has_begun(m) && (created(last) < m.since || in_.now - created(last) >= list_again)) return list(m);
@@ -255,6 +256,34 @@ class MembersPlanner {
     if (!m.may_start && m.empty) return created(last) > m.since ? let_join(m, members) : list(m);
     out_.again = 5s;
   }
+  // Of a learner. A volume that is newer than its addition is the next try's.
+  bool is_stuck(const ObservedMember& m, const reconcile::PersistentVolumeClaim& volume, bool begun) const {
+    WallTime added{};
+    for (const std::string step : {"replace", "add"})
+      if (const auto* j = steps_.job(step); j && operation_of(*j) == step + " " + in_.site.member(m.i))
+        added = std::max(added, created(*j));
+    const auto* promotion = step_at(m, "promote");
+    const bool has_failed = begun ? promotion && state_of(*promotion) == JobState::failed : true;
+    return has_failed && m.running && in_.now - m.since >= member_unready && volume.metadata.creation_timestamp <= added &&
+           in_.now - added >= learner_patience;
+  }
+
+  // A learner has no vote, and nothing that the others lack. On a new volume it reports that it has no data.
+  void begin_again(const ObservedMember& m, const reconcile::PersistentVolumeClaim& volume) {
+    out_.permit = in_.site.member(m.i);
+    out_.event = out_.permit + " doesn't catch up: its replacement begins again";
+    const auto& pod = m.pod->metadata;
+    out_.actions.push_back(reconcile::write::remove(reconcile::kind_of<reconcile::PersistentVolumeClaim>, volume.metadata, out_.event));
+    out_.actions.back().guarded = true;
+    out_.actions.push_back({.operation = reconcile::write::Evict{pod.uid},
+                            .kind = &reconcile::kind_of<Pod>,
+                            .name_space = pod.name_space,
+                            .name = pod.name,
+                            .stage = 1,
+                            .guarded = true,
+                            .why = out_.event});
+  }
+
   // Names the other members differently, so that only this pod may start with that annotation.
   void let_join(const ObservedMember& m, const std::vector<MemberEntry>& members) {
     std::string cluster;
@@ -305,6 +334,12 @@ bool needs_other_pod(const Pod& pod) {
 const Pod* member_pod(const Site& site, const HostedFacts& facts, std::int64_t i) {
   for (const auto& pod : facts.pods)
     if (pod->metadata.name == site.member(i)) return pod.get();
+  return nullptr;
+}
+
+const reconcile::PersistentVolumeClaim* member_volume(const Site& site, const HostedFacts& facts, std::int64_t i) {
+  for (const auto& volume : facts.volumes)
+    if (volume->metadata.name == "data-" + site.member(i)) return volume.get();
   return nullptr;
 }
 

@@ -7,7 +7,8 @@
 // Replacement   A member that reports lost data is removed, added as a learner, allowed to start, and promoted when it has caught up. Each
 //               step is a Job with etcdctl, based on a recent `member list`. This happens only if more than half of all members are ready,
 //               and only after that report: a member that is missing, slow or broken in another way isn't touched.
-//               A local volume whose Node was deleted is deleted, too, which leads to that report.
+//               A local volume whose Node was deleted is deleted, too, which leads to that report. So is the volume of a
+//               learner that doesn't catch up.
 // Size          see space.hpp.
 #pragma once
 #include <chrono>
@@ -18,13 +19,15 @@
 
 namespace endstate::cluster {
 
-inline constexpr std::chrono::seconds member_retry{20};    // the delay after a failed Job
-inline constexpr std::chrono::seconds member_unready{90};  // a running member is examined if it isn't ready for this long
+inline constexpr std::chrono::minutes learner_patience{8};  // from its addition
+inline constexpr std::chrono::seconds member_retry{20};     // the delay after a failed Job
+inline constexpr std::chrono::seconds member_unready{90};   // a running member is examined if it isn't ready for this long
 
 MembersPlan plan_members(const MembersInput& input);
 
 // Returns the pod of the i-th member, or null if there is none.
 const reconcile::Pod* member_pod(const Site& site, const HostedFacts& facts, std::int64_t i);
+const reconcile::PersistentVolumeClaim* member_volume(const Site& site, const HostedFacts& facts, std::int64_t i);  // the same
 bool is_ready(const reconcile::Pod& pod);
 std::optional<std::int64_t> ready_member(const Site& site, const HostedFacts& facts);  // returns the first one
 

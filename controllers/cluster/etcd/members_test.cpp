@@ -816,3 +816,25 @@ TEST_CASE("members are read from the output of etcdctl, and unexpected output is
   Site site;
   for (const auto* bad : {"", "[]", "[1]", "{}"}) CHECK_FALSE(read_status(site, bad));
 }
+
+TEST_CASE("the replacement of a member that doesn't catch up begins again on a new volume", "[hosted][etcd]") {
+  Etcd e;
+  auto volume = std::make_shared<reconcile::PersistentVolumeClaim>();
+  volume->metadata.name = "data-hz-a-etcd-1";
+  volume->metadata.creation_timestamp = e.now;
+  e.facts.volumes = {volume};
+  e.failing = {"promote", "hz-a-etcd-promote"};
+  e.lose(1);
+  const auto drops_it = [&] { return std::ranges::count(e.plan().actions, volume->metadata.name, &Action::name) > 0; };
+  const auto began = e.now;
+  while (!drops_it() && e.now < began + 1h) e.settle(1);
+  CHECK(e.now - began >= learner_patience);
+  REQUIRE(drops_it());
+  CHECK(e.entry(1)->learner);
+  volume->metadata.creation_timestamp = e.now;
+  CHECK_FALSE(drops_it());
+  e.failing.clear();
+  e.lose(1);
+  e.settle(80);
+  CHECK(e.whole());
+}

@@ -194,7 +194,7 @@ void take_figures(std::string_view log, EtcdSnapshot& out) {
 std::vector<EtcdSnapshot> snapshots_now(const Site& site, const HostedFacts& facts, const std::vector<EtcdSnapshot>& before,
                                         std::vector<reconcile::Query>& queries) {
   std::vector<EtcdSnapshot> out;
-  for (std::int64_t i = 0; i < site.snapshots.keep; ++i) {
+  for (std::int64_t i = 0; i < site.snapshots.keep && !facts.lost_snapshots; ++i) {
     const auto known = std::find_if(before.begin(), before.end(), [&](const auto& s) { return s.name == place(i); });
     const auto* job = find_job(facts, job_name(site, i));
     const auto state = job ? state_of(*job) : JobState::running;

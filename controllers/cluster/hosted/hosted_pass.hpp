@@ -15,6 +15,7 @@
 #include "controllers/cluster/hosted/hosted_facts.hpp"
 #include "controllers/cluster/hosted/reach/exposure.hpp"
 #include "controllers/cluster/hosted/release/release.hpp"
+#include "controllers/cluster/hosted/release/settings_release.hpp"
 #include "reconcile/kube/workloads.hpp"
 
 namespace endstate::cluster {
@@ -34,7 +35,9 @@ struct HostedPass {
   WallTime snapshot_since{};            // the earliest start of that snapshot
   std::optional<HostedProblem> lost{};  // a requested change that Kubernetes doesn't allow for an existing object
 
-  bool awaits_settings = false;  // the API server can't be created yet
+  std::optional<SettingsRelease> settings{};
+  std::optional<HostedProblem> settings_problem{};
+  bool awaits_settings = false;  // they can't be had yet, so no release begins, and a new control plane gets no API server
 
   // ---- questions ----
   const reconcile::Workload* found(ControlPlanePart part) const;  // null if it doesn't exist
@@ -62,8 +65,7 @@ void plan_writes(HostedPass& pass);
 // The same while the Cluster is paused: only what makes its pods stand still, or the rollback after an abort.
 void plan_paused_writes(HostedPass& pass);
 
-// server/, for the first half: the id of the settings that the API servers must have now, and the condition Encrypted.
-std::string plan_server_settings(HostedPass& pass);
+// server/, for the first half: the condition Encrypted.
 std::optional<HostedLine> encryption_line(const HostedInput& input);
 
 // restoring.cpp, in place of both halves: adds the writes that stop and start the parts. Only stopping needs a permit.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "apis/v1alpha1/names.hpp"
+#include "apis/v1alpha1/reasons/api_server.hpp"
 #include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/exposure.hpp"
@@ -24,8 +25,9 @@
 #include "controllers/cluster/hosted/reach/exposure_facts.hpp"
 #include "controllers/cluster/hosted/reach/tunnel.hpp"
 #include "controllers/cluster/hosted/release/abort.hpp"
-#include "controllers/cluster/hosted/release/kubelets.hpp"
 #include "controllers/cluster/hosted/release/release.hpp"
+#include "controllers/cluster/hosted/server/settings.hpp"
+#include "controllers/model/skew.hpp"
 
 namespace endstate::cluster {
 namespace {
@@ -53,12 +55,14 @@ std::string safeguards_off(const HostedPass& pass) {
   const auto& target = pass.decision.targets[static_cast<std::size_t>(ControlPlanePart::api_server)];
   const auto package = pass.in.facts.packages.find(target);
   if (package == pass.in.facts.packages.end()) return {};
-  const auto& components = package->second->spec.components;
+  const auto components = with_released_args(pass, package->second->spec.components);
   auto lost = lost_safeguards(components);
   const auto* there = pass.found(ControlPlanePart::api_server);
   if (there != nullptr && has_former_admission(*there) && needs_our_admission_flag(components.kube_api_server))
     lost += (lost.empty() ? "" : "; ") + std::string(admission_flag) + " replaces NodeRestriction until the next release";
-  return lost.empty() ? lost : "in ClusterPackageVersion " + target + ", " + lost;
+  return lost.empty() ? lost
+                      : "in ClusterPackageVersion " + target +
+                            (components == package->second->spec.components ? ", " : " or controlPlane.components, ") + lost;
 }
 
 // Those that are conditions of their own, and stop nothing.
@@ -88,6 +92,27 @@ bool awaits_snapshot(HostedPass& pass, std::string_view hop) {
     return !in.facts.backups.lacking.empty() && !in.facts.backups.is_failing;
   pass.snapshot_before = hop;
   return true;
+}
+
+// Stores the decision about the release in the status.
+void report_release(HostedPass& pass) {
+  const auto& decision = pass.decision;
+  const auto& settings = pass.settings->status();
+  const auto& versions = pass.release.versions;
+  auto& status = pass.out.status;
+  pass.out.differs = decision.phase == ReleasePhase::updating || decision.phase == ReleasePhase::rolling_back || pass.awaits_settings;
+  status.package_version = decision.current;
+  status.rejected_package_version = decision.rejected;
+  status.upgrade_plan = decision.steps;
+  status.settings = settings == api::ServerSettingsStatus{} ? std::nullopt : std::optional(settings);
+  const bool upgrades = decision.phase == ReleasePhase::updating && decision.wanted != decision.current;
+  status.wanted_version = upgrades && versions.contains(decision.wanted) ? versions.at(decision.wanted).full : "";
+  if (const auto& p = decision.problem) {
+    const bool is_own = p->reason == reason::settings_rejected;
+    pass.problem(p->reason, is_own ? "Cluster" : "ClusterPackageVersion", is_own ? pass.site.name : pass.release.wanted, p->message,
+                 pass.release.current.empty());
+  }
+  record_release(pass);
 }
 
 class HostedPlanner {
@@ -127,6 +152,8 @@ class HostedPlanner {
       release_.wanted = release_.current;
     }
     const bool refused = no_tunnel_server_ && release_.current.empty();
+    pass_.settings.emplace(out_.status.settings.value_or(api::ServerSettingsStatus{}), read_own_settings(pass_),
+                           running_settings(in_, site_));
     const bool goes_back = read_abort();
     if ((in_.paused && !goes_back) || refused)
       stop_release();
@@ -151,7 +178,8 @@ class HostedPlanner {
       pass_.look_again_after(30s);  // the other Cluster may be deleted
     }
     report_refused(true);
-    if (!in_.paused && !refused) site_.settings = plan_server_settings(pass_);
+    if (const auto& p = pass_.settings_problem) pass_.problem(p->reason, p->kind, p->name, p->message, !site_.created);
+    site_.settings = pass_.settings->target(ControlPlanePart::api_server).files;
     if (!in_.paused && !refused) plan_writes(pass_);
     if (in_.paused) plan_paused_writes(pass_);
     end_abort();
@@ -227,7 +255,7 @@ class HostedPlanner {
       no_tunnel_server_ = missing_tunnel_server(in_, hop);
       if (no_tunnel_server_) return true;
     }
-    return awaits_snapshot(pass_, hop);
+    return (pass_.awaits_settings && !pass_.settings_problem) || awaits_snapshot(pass_, hop);
   }
   void look_at_parts() {
     const auto& plane = in_.cluster.status.control_plane;
@@ -255,12 +283,14 @@ class HostedPlanner {
       pod_problems_.emplace(part, std::move(*problem));
     }
   }
+  ReleaseInput joined() const { return pass_.settings->joined(release_); }
   bool was_aborted_in_pause() const { return in_.cluster.status.control_plane.aborted_in_pause.value_or(false); }
   // Returns whether a rollback runs although the Cluster is paused.
   bool read_abort() {
     const auto& notes = in_.cluster.metadata.annotations;
-    release_.aborted = notes.has(api::annotation::reject) && why_no_abort(release_, notes.get(api::annotation::reject)).empty();
-    return in_.paused && (release_.aborted || (was_aborted_in_pause() && leads_back(release_)));
+    release_.aborted = notes.has(api::annotation::reject) && why_no_abort(joined(), notes.get(api::annotation::reject)).empty();
+    has_led_back_ = release_.aborted && leads_back(joined());
+    return in_.paused && (release_.aborted || (was_aborted_in_pause() && leads_back(joined())));
   }
   // The annotation is removed when the stored status has its effect, or if it can have none.
   void end_abort() {
@@ -268,8 +298,8 @@ class HostedPlanner {
     if (!meta.annotations.has(api::annotation::reject)) return;
     const auto version = std::string(meta.annotations.get(api::annotation::reject));
     if (!release_.aborted)
-      pass_.event(true, reason::abort_ignored, "Abort", "the release of " + version + " isn't aborted: " + why_no_abort(release_, version));
-    else if (!leads_back(release_) || (out_.status.aborted_in_pause && !was_aborted_in_pause()))
+      pass_.event(true, reason::abort_ignored, "Abort", "the release of " + version + " isn't aborted: " + why_no_abort(joined(), version));
+    else if (!has_led_back_ || (out_.status.aborted_in_pause && !was_aborted_in_pause()))
       return;
     // The lock of a guarded action is written to the same object, so that action waits for the next pass.
     std::erase_if(out_.actions, [](const reconcile::Action& a) { return a.guarded; });
@@ -300,14 +330,8 @@ class HostedPlanner {
                               pass_.found(ControlPlanePart::api_server)->status.ready_replicas == 0;
     release_.now = in_.now;
     release_.hold = [this](std::string_view hop) { return hold(hop); };
-    decision_ = plan_release(release_);
-    out_.differs = decision_.phase == ReleasePhase::updating || decision_.phase == ReleasePhase::rolling_back;
-    out_.status.package_version = decision_.current;
-    out_.status.rejected_package_version = decision_.rejected;
-    out_.status.upgrade_plan = decision_.steps;
-    if (const auto& p = decision_.problem)
-      pass_.problem(p->reason, "ClusterPackageVersion", release_.wanted, p->message, release_.current.empty());
-    record_release(pass_);
+    decision_ = pass_.settings->decide(release_);
+    report_release(pass_);
   }
 
   // ---- the status ----
@@ -368,6 +392,7 @@ class HostedPlanner {
   HostedPlan out_;
   ReleaseInput release_;
   ReleaseDecision decision_;
+  bool has_led_back_ = false;  // the stored status has the effect of an abort
   ExposurePlan exposure_;
   std::optional<HostedProblem> no_tunnel_server_;
   std::map<ControlPlanePart, PodProblem> pod_problems_;
@@ -413,7 +438,9 @@ HostedPlan plan_hosted(const HostedInput& in) {
   const HostedInput resumed{.cluster = in.cluster, .facts = in.facts, .paused = false, .connection = in.connection, .now = in.now};
   auto would = HostedPlanner(resumed).run();  // a pause hides neither an edit that waits nor a release that has failed
   out.differs = would.differs;
-  if (!out.problem && would.problem && would.problem->kind == "ClusterPackageVersion") out.problem = std::move(would.problem);
+  if (!out.problem && would.problem &&
+      (would.problem->kind == "ClusterPackageVersion" || would.problem->reason == reason::settings_rejected))
+    out.problem = std::move(would.problem);
   return out;
 }
 

@@ -30,6 +30,7 @@
 #include "controllers/cluster/hosted/release/standstill.hpp"
 #include "controllers/cluster/hosted/replica_repair.hpp"
 #include "controllers/cluster/hosted/server/plan_encryption.hpp"
+#include "controllers/cluster/hosted/server/settings.hpp"
 #include "controllers/model/turn.hpp"
 #include "reconcile/base/time.hpp"
 
@@ -42,15 +43,9 @@ using api::ConditionStatus;
 using reconcile::Action;
 using namespace std::chrono_literals;
 
-// Returns the operation for other files of the API server, or "" if it keeps them. A new key is a rotation like that of a CA.
-std::string_view operation_for_files(const HostedPass& pass, const reconcile::Workload& servers) {
-  const auto mounted = mounted_files(pass.site, servers.spec);
-  const auto& status = pass.out.status.settings;
-  if (mounted.settings != pass.site.settings)
-    return pass.site.settings == (status ? status->current.view() : "") ? api::operation::control_plane_rollback
-                                                                        : api::operation::control_plane_update;
-  const bool is_edit = mounted.encryption_file != pass.site.encryption_file && !is_only_new_key(pass.in.facts.encryption);
-  return is_edit ? api::operation::control_plane_update : std::string_view();
+// A new key alone is a rotation, like that of a CA.
+bool edits_encryption(const HostedPass& pass, const reconcile::Workload& servers) {
+  return mounted_files(pass.site, servers.spec).encryption_file != pass.site.encryption_file && !is_only_new_key(pass.in.facts.encryption);
 }
 
 class HostedWriter {
@@ -93,9 +88,7 @@ class HostedWriter {
     if (!pass_.found(ControlPlanePart::etcd) || !site_.has_addresses()) return;
     const bool busy = !nothing_else || has_more_to_do();
     members(busy);
-    // A pod that fails with new settings speaks against them. Its replacement would count as progress, and put off their rollback.
-    const bool tries_settings = out_.status.settings && out_.status.settings->start_time != WallTime{};
-    if (!busy && !tries_settings && decision_.phase == ReleasePhase::steady && !release_.current.empty()) repair();
+    if (!busy && decision_.phase == ReleasePhase::steady && !release_.current.empty()) repair();
     if (!release_.current.empty() && site_.snapshots.enabled && in_.facts.leaves.contains("apiserver-etcd-client")) plan_backups(pass_);
   }
 
@@ -191,15 +184,14 @@ class HostedWriter {
       const auto package = in_.facts.packages.find(target);
       const auto* there = pass_.found(part);
       if (!target.empty() && package != in_.facts.packages.end()) {
-        const auto wanted =
-            workload_after(site_, part, part_version(in_.facts, site_, part, target, package->second->spec.components), there);
+        const auto wanted = released_workload(pass_, part, *package->second);
         const bool fits = there && has(there->metadata, there->spec, wanted);
         if (!fits) out_.differs = true;
         // Only now, so that no pod gets a template that was taken back during the pause.
         if (fits && !(back && step_is(part, api::PlanStepState::pending))) go_on(part, *there);
         if (!there) {
           // Only a creation has an order: a part that was deleted doesn't wait until another one has all of its pods.
-          const bool has_files = part != ControlPlanePart::api_server || !pass_.awaits_settings;
+          const bool has_files = part != ControlPlanePart::api_server || !pass_.awaits_settings || site_.created;
           if ((before_ready || site_.created) && has_files) create(wanted, "it is missing");
         } else if (!there->metadata.deleting() && !fits) {
           const auto operation = operation_of(part, *there, target, wanted);
@@ -221,7 +213,8 @@ class HostedWriter {
   // Steps that change nothing don't count.
   bool step_is(ControlPlanePart part, api::PlanStepState state) const {
     return std::any_of(decision_.steps.begin(), decision_.steps.end(), [&](const api::UpgradeStep& step) {
-      return step.component == component_name(part) && step.state == state && step.from != step.to;
+      return step.component == component_name(part) && step.state == state &&
+             (step.from != step.to || step.from_settings != step.to_settings);
     });
   }
   void go_on(ControlPlanePart part, const reconcile::Workload& there) {
@@ -232,11 +225,10 @@ class HostedWriter {
     const auto& target = decision_.targets[static_cast<std::size_t>(part)];
     const auto package = in_.facts.packages.find(target);
     if (!step_is(part, api::PlanStepState::running) || package == in_.facts.packages.end() || there.metadata.deleting()) return false;
-    if (there.metadata.annotations.get(api::annotation::package_version) == target)
+    if (there.metadata.annotations.get(api::annotation::package_version) == target && has_released_settings(pass_, part))
       go_on(part, there);
     else
-      change(part, workload_after(site_, part, part_version(in_.facts, site_, part, target, package->second->spec.components), &there),
-             there, target, api::operation::control_plane_rollback);
+      change(part, released_workload(pass_, part, *package->second), there, target, api::operation::control_plane_rollback);
     return true;
   }
   bool waits_for_members(const reconcile::Workload& etcd, const ChildObject& wanted) {
@@ -250,11 +242,12 @@ class HostedWriter {
                                 const ChildObject& wanted) const {
     const bool same = there.metadata.annotations.get(api::annotation::package_version) == target;
     const bool stopped = decision_.phase == ReleasePhase::stopped;
-    if (decision_.phase == ReleasePhase::rolling_back || (stopped && !same)) return api::operation::control_plane_rollback;
+    if (decision_.phase == ReleasePhase::rolling_back || (stopped && !(same && has_released_settings(pass_, part))))
+      return api::operation::control_plane_rollback;
     if (!same && channel::follows(in_.cluster) && channel::goes_back(in_.cluster)) return api::operation::control_plane_rollback;
-    if (changes_tunnel(there, wanted)) return api::operation::control_plane_update;
-    if (const auto files = same && part == ControlPlanePart::api_server ? operation_for_files(pass_, there) : ""; !files.empty())
-      return files;
+    if (changes_tunnel(there, wanted) || !has_released_settings(pass_, part) ||
+        (part == ControlPlanePart::api_server && edits_encryption(pass_, there)))
+      return api::operation::control_plane_update;
     const bool renewed = pod_annotation(there.spec, tunnel_certificate) != pod_annotation(wanted.spec, tunnel_certificate);
     if (same && (renewed || trust_of(there) != wanted_trust(in_.facts, part))) return api::operation::certificate_rotation;
     return same && has_drifted(there, wanted) ? api::operation::control_plane_rollback : api::operation::control_plane_update;
@@ -300,7 +293,7 @@ class HostedWriter {
                               .busy = busy || decision_.phase != ReleasePhase::steady || !all_available,
                               .settled = pass_.rolled_out(ControlPlanePart::etcd, Readiness::ready),
                               .patient = !has_former_pods(*pass_.found(ControlPlanePart::etcd)),
-                              .quota = package ? quota_of(site_, package->spec.components.etcd) : 0,
+                              .quota = package ? quota_of(site_, with_released_args(pass_, package->spec.components).etcd) : 0,
                               .now = in_.now,
                               .wipe_since = compacts_since(in_.facts.encryption)});
     // Guarded actions need their own permit. If the plan has one already, they wait for the next pass.

@@ -69,6 +69,7 @@ class RepairPlanner {
 
   RepairPlan run() {
     for (const auto part : repaired) check(part);
+    for (const auto part : repaired) spread(part);
     return std::move(out_);
   }
 
@@ -107,6 +108,32 @@ class RepairPlanner {
     }
     if (entry.count > 0) out_.repairs.push_back(std::move(entry));
   }
+  // Only a pod that is older than the new node's volume is moved, so this ends wherever the scheduler puts its successor.
+  void spread(ControlPlanePart part) {
+    const auto is_whole = [&](ControlPlanePart one) { return replicas_of(in_.facts, one).ready == in_.site.replicas; };
+    if (!out_.actions.empty() || !std::ranges::all_of(repaired, is_whole)) return;
+    const auto pods = replicas_of(in_.facts, part).pods;
+    const auto beside = [&](const Pod& pod) {
+      return std::ranges::count(pods, pod.spec.node_name, [](const Pod* p) { return p->spec.node_name; });
+    };
+    for (std::int64_t i = 0; i < in_.site.members; ++i) {
+      const auto* member = member_pod(in_.site, in_.facts, i);
+      const auto* volume = member_volume(in_.site, in_.facts, i);
+      const auto made = volume ? volume->metadata.creation_timestamp.value_or(WallTime{}) : WallTime{};
+      if (!member || !is_ready(*member) || beside(*member) > 0) continue;
+      const auto started = member->status.container_statuses.empty() || !member->status.container_statuses[0].state.running
+                               ? WallTime{}
+                               : member->status.container_statuses[0].state.running->started_at;
+      const auto crowded =
+          std::ranges::find_if(pods, [&](const Pod* p) { return beside(*p) > 1 && p->metadata.creation_timestamp < made; });
+      if (crowded == pods.end() || in_.now - started > repair_rest) continue;
+      out_.actions.push_back(
+          evict(**crowded, "it shares its node with another replica, and " + member->spec.node_name.str() + " has none"));
+      out_.permit = (*crowded)->metadata.name.str();
+      return;
+    }
+  }
+
   void report(ControlPlanePart part, const Pod& pod, const ComponentReplicas& all, const ReplicaRepair& entry, const std::string& why) {
     if (out_.problem) return;
     auto text = std::string(component_name(part)) + ": " + pod.metadata.name.str() + ": " + why + "; " + std::to_string(all.ready) +

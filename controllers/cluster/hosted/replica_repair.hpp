@@ -7,6 +7,8 @@
 // Only one replica is replaced at a time, and only if all others of its component are ready: a problem of several replicas isn't solved by
 // restarts. Nothing is replaced during a release, which checks its own pods. If the replicas of a component were replaced max_repairs times
 // without an hour in between, that is reported, and a replacement is tried only once per hour.
+//
+// Within an hour after a member of etcd has started on a new volume, replicas that share a node are evicted if its node has none.
 #pragma once
 #include <chrono>
 #include <cstdint>

@@ -216,3 +216,33 @@ TEST_CASE("a replica whose sidecar crashes is replaced, and the event names that
   status.init_container_statuses[0].name = "konnectivity-server";
   CHECK_THAT(w.plan().event, Catch::Contains("konnectivity-server ended 3 times: panic: no luck"));
 }
+
+TEST_CASE("replicas that share a node move once to the node of a new member of etcd", "[hosted][repair]") {
+  World w;
+  w.site.members = 1;
+  for (const char* component : {"controller-manager", "scheduler"})
+    for (const char* node : {"n1", "n2", "n3"}) {
+      w.make(true);
+      auto& pod = w.at(w.facts.pods.size() - 1);
+      pod.metadata.labels.set(api::label::component, component);
+      pod.spec.node_name = node;
+    }
+  CHECK(w.plan().actions.empty());
+  w.now += 2h;
+  w.make(true);
+  auto& member = w.at(w.facts.pods.size() - 1);
+  member.metadata.name = w.site.member(0);
+  member.metadata.labels.set(api::label::component, "etcd");
+  member.spec.node_name = "n3";
+  member.status.container_statuses[0].state.running.emplace().started_at = w.now;
+  auto volume = std::make_shared<reconcile::PersistentVolumeClaim>();
+  volume->metadata.name = "data-" + w.site.member(0);
+  volume->metadata.creation_timestamp = w.now;
+  w.facts.volumes = {volume};
+  for (int i = 1; i <= 3; ++i) {
+    CHECK(w.pass().permit == "hz-a-apiserver-" + std::to_string(i));
+    CHECK(w.pass().actions.empty());
+    w.make(true);  // on the same node again
+  }
+  CHECK(w.plan().actions.empty());
+}

@@ -128,7 +128,7 @@ void read_nodes(const View& view, const api::Cluster& cluster, HostedFacts& out)
 bool is_lost(const View& view, const reconcile::PersistentVolumeClaim& claim) {
   const auto& notes = claim.metadata.annotations;
   const auto node = notes.get("volume.kubernetes.io/selected-node");
-  return notes.get("volume.kubernetes.io/storage-provisioner") == "rancher.io/local-path" && !node.empty() && !claim.metadata.deleting() &&
+  return notes.get("volume.kubernetes.io/storage-provisioner") == "rancher.io/local-path" && !node.empty() &&
          is_fresh<reconcile::Node>(view) && !view.get<reconcile::Node>("", {}, node);
 }
 
@@ -192,8 +192,11 @@ HostedFacts observe_hosted(const reconcile::Snapshot& given, const api::Cluster&
       out.children.push_back({&kind_of<reconcile::PersistentVolumeClaim>, o->metadata, o->spec});
     else
       out.volumes.push_back(o);
+  if (const auto claim = view.get<reconcile::PersistentVolumeClaim>("", cluster.metadata.name_space, snapshots);
+      claim && is_lost(view, *claim))
+    out.lost_snapshots = claim;
   for (const auto& volume : out.volumes)
-    if (is_lost(view, *volume)) out.lost_volumes.push_back(volume);
+    if (!volume->metadata.deleting() && is_lost(view, *volume)) out.lost_volumes.push_back(volume);
   if (cluster.spec.control_plane.endpoint) out.endpoint_holder = endpoint_holder(cluster, view.list<api::Cluster>(""));
   out.jobs = view.by_index<reconcile::Job>("", children_by_cluster<reconcile::Job>, key);
   out.pods = view.by_index<reconcile::Pod>("", children_by_cluster<reconcile::Pod>, key);

@@ -1,6 +1,7 @@
 #include "controllers/cluster/loop/loop.hpp"
 
 #include "controllers/cluster/admins.hpp"
+#include "controllers/cluster/credentials.hpp"
 #include "controllers/cluster/loop/hosted.hpp"
 #include "controllers/cluster/plan.hpp"
 #include "controllers/cluster/rights.hpp"
@@ -8,9 +9,11 @@
 #include "controllers/common/fresh.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/control_plane.hpp"
 #include "controllers/model/restores.hpp"
 #include "controllers/model/turn.hpp"
 #include "controllers/model/verdict.hpp"
+#include "reconcile/parse/decode.hpp"
 
 namespace endstate::cluster {
 namespace {
@@ -22,7 +25,7 @@ using reconcile::Enqueue, reconcile::Key, reconcile::kind_of, reconcile::View;
 bool counts_alike(const api::Machine& a, const api::Machine& b) {
   return verdict_of(a).is_ready() == verdict_of(b).is_ready() &&
          (a.status.phase == api::MachinePhase::failed) == (b.status.phase == api::MachinePhase::failed) &&
-         a.status.revision == b.status.revision &&
+         a.status.revision == b.status.revision && kubeadm_of(a) == kubeadm_of(b) &&
          a.metadata.labels.get(api::label::revision) == b.metadata.labels.get(api::label::revision) &&
          a.metadata.deleting() == b.metadata.deleting() && a.metadata.uid == b.metadata.uid;
 }
@@ -33,12 +36,12 @@ void machine_changed(const View&, std::string_view, const api::Machine* before, 
   enqueue({m.metadata.name_space, m.spec.cluster_name});
 }
 
-// A Cluster needs to know only whether a MachineSet exists, whether it is being deleted, whether it has its channel's packages, and the
-// phase of its rollout.
+// A Cluster needs to know only whether a MachineSet exists, whether it is being deleted, whether it has its channel's packages, its
+// revision, and the phase of its rollout.
 void set_changed(const View&, std::string_view, const api::MachineSet* before, const api::MachineSet* after, const Enqueue& enqueue) {
   const auto phase = [](const api::MachineSet& s) { return s.status.rollout ? std::optional(s.status.rollout->phase) : std::nullopt; };
   if (before && after && before->metadata.deleting() == after->metadata.deleting() && before->status.channel == after->status.channel &&
-      phase(*before) == phase(*after))
+      phase(*before) == phase(*after) && before->status.update_revision == after->status.update_revision)
     return;
   const auto& set = *(after ? after : before);
   enqueue({set.metadata.name_space, set.spec.cluster_name});
@@ -70,8 +73,30 @@ void restore_changed(const View&, std::string_view, const api::ClusterRestore* b
 // If a restore could be missed, its control plane would be started too early. If a target could, keys would go that its backups need.
 void read_backups(const View& view, ClusterSnapshot& s) {
   s.hosted.synced = s.hosted.synced && is_fresh<api::ClusterRestore, api::BackupTarget>(view);
+  s.are_members_known = s.are_members_known && is_fresh<api::BackupTarget>(view);
   s.hosted.backups = backup::cover_of(view.list<api::BackupTarget>(""), *s.cluster, s.now);
   s.hosted.restore = restore::running_restore(view.list<api::ClusterRestore>("", s.cluster->metadata.name_space), *s.cluster);
+}
+
+// The kubelets matter only until an upgrade has begun.
+void read_members(const View& view, ClusterSnapshot& s) {
+  s.packages = view.list<api::MachinePackageVersion>("");
+  s.are_members_known = s.fresh && is_fresh<api::MachinePackageVersion>(view);
+  if (s.cluster->status.control_plane.wanted_version.empty() || !cleared_kubeadm(*s.cluster).empty()) return;
+  const auto connection = connection_of(*s.cluster);
+  s.hosted.nodes_known = s.sight.seen && view.synced<reconcile::Node>(connection);
+  if (s.hosted.nodes_known) s.hosted.nodes = view.list<reconcile::Node>(connection);
+}
+
+void read_credentials(const reconcile::Memory& memory, ClusterSnapshot& s) {
+  const auto read = memory.facts.find(credentials_question);
+  const auto renewed = memory.done.find(credentials_question);
+  if (read == memory.facts.end() || !read->second.body || (renewed != memory.done.end() && renewed->second >= read->second.at)) return;
+  reconcile::Pool pool;
+  if (auto secret = reconcile::decode<reconcile::Secret>(*read->second.body, pool)) s.credentials = std::move(secret->metadata);
+  for (const auto& failure : memory.failures)
+    if (failure.resource == kind_of<reconcile::Secret>.resource && failure.error.code != reconcile::Code::conflict)
+      s.renewal_failure = failure.error.message;
 }
 
 // The plans see a control plane that says fromChannel as one that names its version.
@@ -109,7 +134,9 @@ std::function<reconcile::Plan()> ClusterLoop::observe(const reconcile::Snapshot&
     if (!follows || is_fresh<api::ReleaseChannel, api::MachineSet>(view)) s.hosted = observe_hosted(given, *s.cluster);
     s.hosted.network = options_.network;
   }
+  if (s.cluster->spec.control_plane.machine_set_ref) read_members(view, s);
   if (options_.backups) read_backups(view, s);
+  read_credentials(given.memory, s);
   // An answer that was given to earlier credentials doesn't apply to the current ones.
   const auto rights = given.memory.facts.find(rights_question);
   if (rights != given.memory.facts.end() && rights->second.at >= s.connection.credentials) s.rights = rights->second;
@@ -124,7 +151,8 @@ std::function<reconcile::Plan()> ClusterLoop::observe(const reconcile::Snapshot&
 std::vector<reconcile::Source> ClusterLoop::sources() const {
   std::vector<reconcile::Source> all{reconcile::own_kind<api::Cluster>(), reconcile::source<api::Machine>(machine_changed),
                                      reconcile::source<api::MachineSet>(set_changed),
-                                     reconcile::source<api::ReleaseChannel>(channel_changed)};
+                                     reconcile::source<api::ReleaseChannel>(channel_changed),
+                                     reconcile::watched<api::MachinePackageVersion>()};
   if (options_.backups) {
     all.push_back(reconcile::source<api::BackupTarget>(target_changed));
     all.push_back(reconcile::source<api::ClusterRestore>(restore_changed));

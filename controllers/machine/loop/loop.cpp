@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/agent_lease.hpp"
 #include "apis/v1alpha1/identity.hpp"
+#include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/common/cluster_sight.hpp"
 #include "controllers/common/cut.hpp"
@@ -230,10 +231,22 @@ void read_replaced(const Snapshot& s, const api::HostAssignment& a, Package& pac
   }
 }
 
+void read_on_host(const Snapshot& s, const api::HostAssignment& a, Package& package) {
+  const auto add = [&](const Text& name) {
+    if (auto version = s.view.get<api::MachinePackageVersion>("", {}, name)) package.on_host.push_back(std::move(version));
+  };
+  for (const auto& report : a.status.packages)
+    if (report.name == package.slot && report.actual) add(report.actual->name);
+  if (is_observed(a) && std::ranges::count(a.status.packages, api::PackageState::failed, &api::PackageReport::state) > 0) return;
+  for (const auto& assigned : a.spec.packages)
+    if (assigned.name == package.slot) add(assigned.version.name);
+}
+
 void read_packages(const Snapshot& s, MachineInput& in) {
   for (const auto& slot : in.machine->spec.packages) {
     Package package{slot.name, slot.version_ref.name, s.view.get<api::MachinePackageVersion>("", {}, slot.version_ref.name)};
     if (package.version && in.assignment) read_replaced(s, *in.assignment, package);
+    if (slot.name == api::kubeadm::package && in.assignment) read_on_host(s, *in.assignment, package);
     in.packages.push_back(std::move(package));
   }
 }

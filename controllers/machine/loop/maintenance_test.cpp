@@ -59,3 +59,20 @@ TEST_CASE_METHOD(MaintainedWorld, "a paused machine in a cluster that can't be s
   pass("m1");
   CHECK(condition("m1", "Maintenance") == "False/ConnectionLost");
 }
+
+TEST_CASE_METHOD(MaintainedWorld, "each maintenance of a failed machine has a permit of its own", "[machine]") {
+  protects = false;
+  hosts_state["h1"].fails["k-2"] = "ProbeFailed";
+  update("m1", "k-2", "rev2");
+  REQUIRE(settle([&] { return m("m1")->status.phase == api::MachinePhase::failed; }, 60));
+  std::set<std::string> ids;
+  for (int i = 0; i < 2; ++i) {
+    maintain(R"({"reason":"firmware","drain":true})");
+    REQUIRE(settle([&] { return condition("m1", "Maintenance") == "True/Drained"; }, 60));
+    for (const auto& request : granted)
+      if (request.revision == "maintenance") ids.insert(request.id());
+    maintain("null");
+    steps(5);
+  }
+  CHECK(ids.size() == 2);
+}

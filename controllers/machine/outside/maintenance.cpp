@@ -18,14 +18,6 @@ bool is_drained_for_maintenance(const Pass& p) {
   return shown && (shown->reason == reason::drained || shown->reason == reason::pods_come_back) && isolated_by_us(*p.in.node);
 }
 
-// Each maintenance is an edit of the Host, so the id of its permit differs from earlier ones, also after the loss of the status.
-std::int64_t next_maintenance_attempt(const Pass& p) {
-  constexpr std::int64_t attempts_a_generation = 1000;
-  const auto& last = p.machine.status.last_operation;
-  return std::max(p.in.host->metadata.generation.value_or(0) * attempts_a_generation,
-                  last && last->revision == maintenance_owner ? last->attempt + 1 : 0);
-}
-
 // The set judges its revision by the last operation, so the failure of an update stays there.
 void end_maintenance_drain(Pass& p, const api::Operation& op, api::OperationResult result, std::string_view why) {
   if (has_failed(p))
@@ -48,15 +40,9 @@ bool wants_maintenance_drain(const Pass& p) {
 
 bool begin_maintenance(Pass& p) {
   if (!has_pods_to_move(p) || p.machine.status.operation || is_drained_for_maintenance(p) || carries_operator_alone(p)) return false;
-  api::Operation op{.type = api::OperationType::repair,
-                    .owner = maintenance_owner,
-                    .revision = maintenance_owner,
-                    .attempt = next_maintenance_attempt(p),
-                    .start_time = p.now,
-                    .drain_start_time = p.now};
-  auto request = p.request(operation_name(op), op.revision, op.attempt);
-  op.id = request.id();
-  if (!p.ask(std::move(request))) return true;
+  auto op = next_operation(p, api::OperationType::repair, maintenance_owner, maintenance_owner);
+  op.drain_start_time = p.now;
+  if (!p.hold(op)) return true;
   set_deadline(p, op);
   p.status.phase = api::MachinePhase::draining;
   p.status.operation = std::move(op);

@@ -5,6 +5,7 @@
 
 #include "apis/v1alpha1/identity.hpp"
 #include "controllers/machine/pass.hpp"
+#include "controllers/model/kubeadm_layout.hpp"
 #include "controllers/model/verdict.hpp"
 
 namespace endstate::machine {
@@ -21,14 +22,15 @@ bool is_installed_version(const Installed& package) {
          package.identity.digest == reconcile::hash_of(reconcile::encode(package.version->spec));
 }
 
-// A host may have finished an update that was given up, or that was forgotten with the status. Its report may be gone with the assignment.
+// A host may have finished an update that is under way, was given up, or was forgotten with the status. Its report may be gone with the
+// assignment.
 bool may_have_gone_on(const Pass& p) {
   const auto& status = p.machine.status;
   const auto& last = status.last_operation;
   const auto is_open_work = [](const api::MachinePackageStatus& package) { return package.state != api::PackageState::ready; };
   const bool is_in_doubt = (last && last->result != api::OperationResult::succeeded) ||
                            (status.revision.empty() && std::ranges::any_of(status.packages, is_open_work));
-  return !status.operation && is_in_doubt && !(p.assignment && reports_kept(*p.assignment, p.machine));
+  return (status.operation ? p.updating() : is_in_doubt) && !(p.assignment && reports_kept(*p.assignment, p.machine));
 }
 
 // Returns the spec's packages and values for what the host has; nothing if that isn't known, or if one of its versions is gone.
@@ -40,7 +42,7 @@ std::optional<api::HostAssignmentSpec> installed_spec(const Pass& p) {
   for (const Installed& package : p.in.installed) {
     in.packages.push_back({package.slot, package.identity.name, package.version});
     spec.packages.push_back({.name = package.slot, .version = package.identity, .spec = {}});
-    spec.packages.back().spec.raw = reconcile::encode(package.version->spec);
+    spec.packages.back().spec.raw = reconcile::encode(fitted_to_node(*package.version, kubeadm_settings_of(p.in)));
   }
   auto values = package_values(in);
   if (!values) return std::nullopt;

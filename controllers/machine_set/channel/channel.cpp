@@ -71,8 +71,9 @@ ChannelFacts facts_of_turn(const api::MachineSet& set, const api::Cluster* clust
       (c->reason == api::reason::channel_not_found || c->reason == api::reason::not_permitted || c->reason == api::reason::no_wave))
     out.unsubscribed = why_no_turn(set, cluster);
   out.release = channel::release_text(turn->release) + " of ReleaseChannel " + turn->name.str();
-  out.turn_start = turn->result == api::TurnResult::none ? turn->start_time : WallTime{};
   out.given_time = turn->start_time;
+  if (channel::stays_in_turn(*cluster, set)) return out;
+  out.turn_start = turn->result == api::TurnResult::none ? turn->start_time : WallTime{};
   out.goes_back = channel::goes_back(*cluster);
   return out;
 }
@@ -112,7 +113,8 @@ void follow_channel(MachineSetSnapshot& s, const api::Cluster* cluster, const ap
           Problem{api::reason::not_in_release,
                   facts.release.str() + " has no package " + slot.name.str() + ": give the slot a versionRef, or release one",
                   "ReleaseChannel", turn->name};
-    if (version.empty()) version = version_kept(s, slot.name);
+    if (version.empty() || channel::stays_in_turn(*cluster, *set)) version = version_kept(s, slot.name);
+    if (version.empty() && !facts.unsubscribed) version = api::version_in(turn->release.packages, slot.name);
     if (version.empty()) facts.unknown = facts.unsubscribed;
     slot = {slot.name, {version}};
     if (!version.empty()) facts.packages.push_back({slot.name, {version}});

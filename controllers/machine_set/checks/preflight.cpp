@@ -10,9 +10,11 @@
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/cut.hpp"
+#include "controllers/common/minor.hpp"
 #include "controllers/common/quantity.hpp"
 #include "controllers/guard/plan.hpp"
 #include "controllers/guard/unreadable.hpp"
+#include "controllers/model/skew.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -21,9 +23,8 @@ using api::PreflightCheck, api::PreflightResult;
 
 constexpr std::array all_checks{PreflightCheck::artifacts_reachable, PreflightCheck::version_skew, PreflightCheck::cluster_healthy,
                                 PreflightCheck::budget_open, PreflightCheck::disk_room};
-constexpr std::int64_t oldest_minor = 3;  // a kubelet may be so many minor versions older than its API server
-constexpr std::int64_t room_factor = 3;   // the download, the unpacked files and the old version are on the disk at the same time
-constexpr std::size_t max_named = 3;      // hosts in a message
+constexpr std::int64_t room_factor = 3;  // the download, the unpacked files and the old version are on the disk at the same time
+constexpr std::size_t max_named = 3;     // hosts in a message
 constexpr std::string_view free_disk = "endstate.dev/free-disk";
 
 // ---- text ----
@@ -48,20 +49,21 @@ Found failed(std::string why, std::string_view kind, const Text& name) {
   return {.result = PreflightResult::failed, .message = std::move(why), .kind = kind, .name = name};
 }
 
-bool has_skew_policy(const api::MachinePackageVersion& p) {
-  return p.spec.package_name == "kubelet" || p.spec.package_name == "kube-proxy";
-}
+using cluster::has_skew_policy;
 
 std::string named_package(const api::MachinePackageVersion& p) {
   return "MachinePackageVersion " + p.metadata.name.str() + " (" + p.spec.package_name.str() + " " + p.spec.version.str() + ")";
 }
 
 // Returns the end of a sentence about a package, or nothing if it fits.
-std::string skew_text(KubernetesVersion ours, KubernetesVersion theirs, const Text& server_version) {
-  const std::string server = "the API server (" + server_version.str() + ")";
-  if (ours > theirs) return "is newer than " + server + ": upgrade the control plane first";
-  if (ours.major == theirs.major && theirs.minor - ours.minor <= oldest_minor) return {};
-  return "is more than " + std::to_string(oldest_minor) + " minor versions older than " + server + ": take a newer one";
+std::string skew_text(cluster::Minor ours, std::string_view server_version) {
+  const auto theirs = cluster::facts_of_version(server_version);
+  const auto skew = theirs.kubernetes ? skew_of(ours, theirs) : cluster::Skew::fits;
+  const std::string server = "the API server (" + theirs.full + ")";
+  if (skew == cluster::Skew::fits) return {};
+  if (skew == cluster::Skew::newer) return "is newer than " + server + ": upgrade the control plane first";
+  return "is more than " + std::to_string(theirs.kubernetes->minor - oldest_kubelet(theirs).minor) + " minor versions older than " +
+         server + ": take a newer one";
 }
 
 class Checker {
@@ -102,6 +104,7 @@ class Checker {
   // ---- versions ----
 
   Found version_skew() const {
+    if (auto no = foreign_kubelet()) return *no;
     if (s_.cluster.member_set == s_.set->metadata.name) return skew_of_members();
     std::size_t checked = 0;
     for (const auto* p : new_) {
@@ -110,6 +113,17 @@ class Checker {
       if (auto no = skew(*p)) return *no;
     }
     return {.message = checked == 0 ? "no new kubelet or kube-proxy" : "fits the API server's version " + s_.cluster.version.str()};
+  }
+  // A channel has one version for the slot kubelet, whatever kind of node has that slot.
+  std::optional<Found> foreign_kubelet() const {
+    const auto is_kubeadm = [](const auto& p) {
+      return p->spec.package_name == api::kubeadm::package && p->metadata.labels.has(api::kubeadm::layout_label);
+    };
+    for (const auto* p : new_)
+      if (p->spec.package_name == "kubelet" && p->metadata.labels.has(api::label::catalog) && std::ranges::any_of(in_.packages, is_kubeadm))
+        return failed(named_package(*p) + " isn't for kubeadm's nodes: take one from `kubectl endstate catalog add --layout kubeadm`",
+                      "MachinePackageVersion", p->metadata.name);
+    return std::nullopt;
   }
   // On a member, kubeadm upgrades the API server that its kubelet talks to before the kubelet changes.
   Found skew_of_members() const {
@@ -121,26 +135,33 @@ class Checker {
       return failed(named_package(p) + " " + why, "MachinePackageVersion", p.metadata.name);
     };
     const auto& version = (*kubeadm)->spec.version;
-    const auto next = parse_version(version), now = parse_version(s_.cluster.version);
+    const auto next = cluster::minor_of(version);
     if (!next) return no(**kubeadm, "has a version that doesn't begin with two numbers: give it Kubernetes' own");
-    if (now && (next->major != now->major || next->minor < now->minor || next->minor > now->minor + 1))
-      return no(**kubeadm, "doesn't follow the control plane's " + s_.cluster.version.str() +
-                               ": it goes up one minor version at a time, and never down");
+    const auto& newest = s_.cluster.control_plane.newest;
+    if (const auto why = why_no_step(s_.cluster.version, newest.empty() ? s_.cluster.version.view() : newest, *next); !why.empty())
+      return no(**kubeadm, "doesn't follow the control plane's " + s_.cluster.version.str() + ": " + why);
     for (const auto* p : new_)
-      if (const auto ours = has_skew_policy(*p) ? parse_version(p->spec.version) : std::nullopt)
-        if (const auto why = skew_text(*ours, *next, version); !why.empty()) return no(*p, why);
+      if (const auto ours = has_skew_policy(*p) ? cluster::minor_of(p->spec.version) : std::nullopt)
+        if (const auto why = skew_text(*ours, version); !why.empty()) return no(*p, why);
     return {.message = "fits the control plane's version " + s_.cluster.version.str()};
+  }
+  Found failed_control_plane() const {
+    const std::string why = "the upgrade of the control plane has failed, and comes first: ";
+    const auto &members = s_.cluster.member_set, &name = s_.set->spec.cluster_name;
+    return members.empty() ? failed(why + "edit or revert spec.packageVersion of Cluster " + name.str(), "Cluster", name)
+                           : failed(why + "retry or revert MachineSet " + members.str(), "MachineSet", members);
   }
   std::optional<Found> skew(const api::MachinePackageVersion& p) const {
     const auto no = [&](const std::string& why) { return failed(named_package(p) + " " + why, "MachinePackageVersion", p.metadata.name); };
-    const auto ours = parse_version(p.spec.version);
+    const auto ours = cluster::minor_of(p.spec.version);
     if (!ours) return no("has a version that doesn't begin with two numbers: give it Kubernetes' own, or skip the check VersionSkew");
+    if (s_.cluster.control_plane.has_failed) return failed_control_plane();
     if (s_.cluster.is_upgrading) return pending("waits for the release of the control plane of Cluster " + s_.set->spec.cluster_name.str());
     if (s_.cluster.version.empty())
       return pending("waits for Cluster " + s_.set->spec.cluster_name.str() + " to say the version of its API server");
-    const auto theirs = parse_version(s_.cluster.version);
+    const auto theirs = cluster::minor_of(s_.cluster.version);
     if (!theirs) return no("can't be compared with the API server's version " + s_.cluster.version.str() + ": skip the check VersionSkew");
-    if (const auto why = skew_text(*ours, *theirs, s_.cluster.version); !why.empty()) return no(why);
+    if (const auto why = skew_text(*ours, s_.cluster.version); !why.empty()) return no(why);
     return std::nullopt;
   }
 
@@ -326,11 +347,10 @@ Preflight plan_preflight(const MachineSetSnapshot& s, const Revision* from, cons
 }
 
 std::optional<Problem> skew_of_first_machine(const MachineSetSnapshot& s, const Facts& facts, const Revision& revision) {
-  const auto theirs = parse_version(s.cluster.version);
   for (const auto& slot : revision.template_.spec.packages) {
     const auto p = std::ranges::find(s.packages, slot.version_ref.name, [](const auto& one) { return one->metadata.name; });
-    const auto ours = theirs && p != s.packages.end() && has_skew_policy(**p) ? parse_version((*p)->spec.version) : std::nullopt;
-    const auto why = ours ? skew_text(*ours, *theirs, s.cluster.version) : std::string();
+    const auto ours = p != s.packages.end() && has_skew_policy(**p) ? cluster::minor_of((*p)->spec.version) : std::nullopt;
+    const auto why = ours ? skew_text(*ours, s.cluster.version) : std::string();
     if (why.empty()) continue;
     Preflight asked;
     read_skips(s, asked);

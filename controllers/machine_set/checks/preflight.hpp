@@ -50,8 +50,6 @@ std::string preflight_check_names();  // "ArtifactsReachable, VersionSkew, ..."
 
 // ---- parts, for their tables ----
 
-using endstate::KubernetesVersion, endstate::parse_version;
-
 // Reads a quantity (controllers/common/quantity.hpp) as a number of bytes, rounded up. Returns nullopt if it is negative or no quantity.
 std::optional<std::int64_t> parse_bytes(std::string_view quantity);
 

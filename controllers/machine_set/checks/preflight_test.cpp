@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/downloads.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
+#include "controllers/common/minor.hpp"
 #include "controllers/machine_set/testing.hpp"
 
 using namespace endstate::machine_set;
@@ -61,7 +62,7 @@ constexpr auto room = PreflightCheck::disk_room;
 TEST_CASE("versions are read as Kubernetes and packagers write them", "[preflight]") {
   struct Row {
     std::string_view text;
-    std::optional<KubernetesVersion> version;
+    std::optional<endstate::cluster::Minor> version;
   };
   const Row table[] = {
       {"v1.34.4", {{1, 34}}},      {"1.34.4", {{1, 34}}},      {"1.34", {{1, 34}}},
@@ -72,7 +73,7 @@ TEST_CASE("versions are read as Kubernetes and packagers write them", "[prefligh
   };
   for (const auto& row : table) {
     INFO(row.text);
-    CHECK(parse_version(row.text) == row.version);
+    CHECK(endstate::cluster::minor_of(row.text) == row.version);
   }
 }
 
@@ -303,6 +304,17 @@ TEST_CASE("kubelets keep to the version skew policy", "[preflight]") {
     CHECK(has(of(p, skew).message, row.says));
     CHECK(p.problem.has_value() == (row.result != R::passed));
   }
+}
+
+TEST_CASE("a new kubelet waits while its Hosted Cluster names a version that has failed", "[preflight]") {
+  auto scene = edited(package("v2", "kubelet", "1.34.4", {}));
+  api::Cluster cluster;
+  cluster.status.control_plane.package_version = scene.cluster.version = "v1.34.3";
+  cluster.status.control_plane.rejected_package_version = "v1.34.4";
+  const bool is_reverted = GENERATE(false, true);
+  cluster.spec.package_version = api::PackageVersionRef{is_reverted ? "v1.34.3" : "v1.34.4"};
+  scene.cluster.control_plane = endstate::control_plane_of(cluster);
+  CHECK(of(look(scene), skew).result == (is_reverted ? PreflightResult::passed : PreflightResult::failed));
 }
 
 TEST_CASE("the Cluster must be Ready, whatever its machines are", "[preflight]") {

@@ -84,7 +84,8 @@ void read_cluster(const reconcile::Snapshot& given, MachineSetSnapshot& s) {
   const auto cluster = given.view.get<api::Cluster>("", s.set->metadata.name_space, s.set->spec.cluster_name);
   if (!cluster) return;
   const auto connection = connection_of(*cluster);
-  s.cluster = facts_of(*cluster, with_meta(given.view, cluster_sight(given, connection)), s.now);
+  const auto members = given.view.get<api::MachineSet>("", s.set->metadata.name_space, member_set_of(cluster->spec.control_plane));
+  s.cluster = facts_of(*cluster, with_meta(given.view, cluster_sight(given, connection)), s.now, members.get());
   if (s.cluster.version.empty() && given.connection) s.cluster.version = given.connection(connection).version;  // a new Cluster
 }
 
@@ -262,7 +263,7 @@ void cluster_changed(const View& view, std::string_view, const api::Cluster* bef
   if (before && after && is_paused(*before) == is_paused(*after) && before->metadata.deleting() == after->metadata.deleting() &&
       ready(*before) == ready(*after) && before->status.control_plane.version == after->status.control_plane.version &&
       takes_machines(*before) == takes_machines(*after) && before->status.blind == after->status.blind &&
-      !channel::has_turn_changed(*before, *after))
+      before->status.phase == after->status.phase && !channel::has_turn_changed(*before, *after))
     return;
   enqueue_sets(view, *(after ? after : before), enqueue);
 }

@@ -36,7 +36,7 @@ void note_success(api::Machine& m, WallTime now) {
     m.status.last_operation = api::LastOperation{.id = op->id,
                                                  .type = op->type,
                                                  .revision = op->revision,
-                                                 .attempt = op->attempt,
+                                                 .attempt = permit_number(*op),
                                                  .result = api::OperationResult::succeeded,
                                                  .reason = api::reason::succeeded,
                                                  .message = {},

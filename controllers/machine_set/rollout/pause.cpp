@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "apis/v1alpha1/reasons/backup.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/machine_set/checks/preflight.hpp"
 #include "controllers/machine_set/rollout/rollout_state.hpp"
@@ -67,6 +68,22 @@ void report_skipped_checks(RolloutState& r, const std::vector<api::PreflightChec
   r.note(false, api::reason::preflight_skipped, "a user had these pre-flight checks of revision " + r.update.str() + " skipped: " + names);
 }
 
+// The members of a control plane get another kubeadm only when their Cluster has its backup, and kubelets that fit.
+bool waits_for_cluster(RolloutState& r) {
+  const auto& cluster = r.s.cluster;
+  if (cluster.member_set != r.s.set->metadata.name || !cluster.cleared_kubeadm) return false;
+  const auto kubeadm = kubeadm_of(*r.s.set);
+  if (kubeadm == *cluster.cleared_kubeadm || std::ranges::none_of(r.s.machines, [&](const auto& m) { return is_upgraded_by(*m, kubeadm); }))
+    return false;
+  const auto& by = cluster.blocked_by;
+  reconcile::look_again(r.plan.again, seconds(5));
+  pause_rollout(r,
+                {api::reason::waiting_for_control_plane, by ? by->message.str() : "the Cluster prepares its upgrade", "Cluster",
+                 r.s.set->spec.cluster_name},
+                by && by->reason != api::reason::backup_pending);
+  return true;
+}
+
 bool passes_preflight(RolloutState& r) {
   const auto* to = r.revisions.find(r.update);
   if (!to) return false;  // can't happen: the template's own revision is always there
@@ -85,6 +102,7 @@ bool passes_preflight(RolloutState& r) {
       r.note(true, api::reason::preflight_failed, preflight.problem->message);
     return false;
   }
+  if (waits_for_cluster(r)) return false;
   if (!preflight.skipped.empty()) report_skipped_checks(r, preflight.skipped);
   return true;
 }

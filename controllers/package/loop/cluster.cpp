@@ -19,6 +19,7 @@ std::set<std::string> versions_of(const api::Cluster& c) {
   const auto add = [&](const Text& name) {
     if (!name.empty()) names.insert(name.str());
   };
+  if (c.spec.control_plane.machine_set_ref) return names;  // its steps name packages of machines
   if (c.spec.package_version) add(c.spec.package_version->name);
   add(plane.package_version);
   if (const auto* turn = channel::turn_of(c); turn && channel::follows(c))

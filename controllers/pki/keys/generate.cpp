@@ -6,6 +6,8 @@
 #include "controllers/pki/key_request.hpp"
 #include "controllers/pki/keys/pki.hpp"
 #include "controllers/pki/keys/server_files.hpp"
+#include "controllers/pki/keys/token_secret.hpp"
+#include "controllers/pki/operator_token.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/tls/base64.hpp"
 
@@ -125,6 +127,7 @@ Result<std::string> switch_over(const KeyRequest& request, const Ca& ca) {
 Result<std::string> generate(const reconcile::Value& wanted, const std::vector<std::string>& secrets, WallTime now) {
   if (const auto* files = wanted.as<EncryptionRequest>()) return encryption_secret(*files, secrets);
   if (const auto* files = wanted.as<ServerSettingsRequest>()) return settings_secret(*files, secrets);
+  if (wanted.as<TokenRenewal>() != nullptr) return token_patch(secrets.at(0), secrets.at(1), now);
   const auto* request = wanted.as<KeyRequest>();
   if (request == nullptr) return fail(Code::invalid, "this isn't a request for keys");
   const bool first = request->step == KeyStep::make_ca || request->step == KeyStep::make_signing_keys;

@@ -25,12 +25,6 @@ Result<void> leave_slot(EngineState& state, const ConvergeStep& step, const Seen
   return state.save(next);
 }
 
-// A revision that is tried again after its rollback comes with the grant of its first try.
-void outdate_failures_of(const Text& grant, Journal& journal) {
-  for (auto& record : journal.slots)
-    if (record.failure && record.failure->order.view().starts_with(grant.str() + "/")) record.failure->order = "earlier";
-}
-
 // The units that are reported with their packages.
 std::vector<std::string> package_units(const Seen& seen, const HostTarget& target) {
   std::vector<std::string> units;
@@ -116,7 +110,6 @@ Result<std::optional<Order>> Engine::understand(const Order& order, Round& out) 
 // Stores a new order and forgets earlier failures, because they may not apply to it.
 Result<void> Engine::take(const Order& order) {
   auto next = state_.journal;
-  if (next.order && !(next.order->spec.grant_id == order.spec.grant_id)) outdate_failures_of(order.spec.grant_id, next);
   next.order = order;
   if (next.machine_uid.empty() && order.spec.state == api::AssignmentState::active) next.machine_uid = order.spec.machine_uid;
   std::vector<RequestRecord> requests;

@@ -272,11 +272,6 @@ TEST_CASE("a version that fails is rolled back and reported, and not tried again
     round = b.settle(order_of({make_package(b, app("1"))}, "g3"));
     CHECK(state_of(round) == State::ready);
   }
-  SECTION("it is tried again if its grant comes back after a rollback") {
-    b.settle(order_of({make_package(b, app("1"))}, "g3"));
-    round = b.settle(order);
-    CHECK(find_report(round, "app")->attempts == 2);
-  }
 }
 
 TEST_CASE("nothing remains of a first version that fails", "[agent]") {

@@ -222,6 +222,20 @@ TEST_CASE_METHOD(Debian, "only a newer kernel of the running one's flavour is ow
   CHECK(last_of(order).reason == (is_owed ? "OtherKernelBooted" : ""));
 }
 
+TEST_CASE_METHOD(Debian, "patches leave the choice of the kernel to a slot that brings one", "[agent]") {
+  upgrades.clear();
+  put(at("/boot/vmlinuz-6.1.10"), "");
+  const auto kernel = setting("kernel", "8", R"("disruption":"Reboot","files":[{"path":"/boot/vmlinuz-6.1.8","content":"k"}])");
+  const auto order = order_of({kernel, patches("1")});
+  for (int boots = 0; boots < 2; ++boots) {
+    last_of(order);
+    reboot();
+    put(at("/proc/sys/kernel/osrelease"), "6.1.8\n");
+  }
+  CHECK(last_of(order).reason == "");
+  CHECK(last_of(order).state == api::PackageState::ready);
+}
+
 TEST_CASE_METHOD(Server, "no hook of a removal runs on a member whose data can't be put aside", "[agent]") {
   const bool has_room = GENERATE(true, false);
   bool was_reset = false;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "apis/v1alpha1/agent_lease.hpp"
+#include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/transport/url.hpp"
@@ -205,6 +206,8 @@ void AgentModel::update_report(const Platform& host, Now now) {
                   runtime_ready ? "" : "the container runtime is not installed", now.wall);
     put_condition(conditions_, "NetworkReady", network_ready, network_ready ? "NetworkConfigured" : "NetworkNotConfigured",
                   network_ready ? "" : "the pod network is not configured", now.wall);
+    if (const auto* etcd = packages.find("etcd"); etcd != nullptr && etcd->actual && packages.find(v1alpha1::kubeadm::package) != nullptr)
+      put_condition(conditions_, v1alpha1::kubeadm::member_healthy, true, "Ready", "", now.wall);
   }
   report_ = fingerprint(reconcile::encode(report(host)));
 }

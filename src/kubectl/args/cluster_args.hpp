@@ -64,6 +64,7 @@ struct VerifyArgs {
   std::string image;  // "": that of the cluster's package version
   std::chrono::seconds timeout{180};
   std::string output;  // "", json
+  std::string from_kubeconfig{};
 };
 
 }  // namespace endstate::kubectl

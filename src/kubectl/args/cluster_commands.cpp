@@ -201,6 +201,8 @@ void add_verify_command(CLI::App& root, const CommandTools& tools) {
   flags->timeout = "3m";
   auto* app = tools.command(root, "verify", "Proves with pods that a cluster works, and names what doesn't", codes_of_verify);
   app->add_option("target", flags->words, "NAME, or cluster/NAME")->expected(0, 2);
+  app->add_option("--from-kubeconfig", flags->args.from_kubeconfig,
+                  "An administrator's, for a cluster of which only the workers are adopted");
   app->add_option("--image", flags->args.image, "Kubernetes' test image agnhost; absent: that of the cluster's package version");
   app->add_option("--timeout", flags->timeout, "What doesn't work after this time has failed")->capture_default_str();
   app->add_option("-o,--output", flags->args.output, "json; absent: for people")->check(CLI::IsMember({"json"}));

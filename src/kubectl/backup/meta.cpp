@@ -5,8 +5,8 @@
 #include "apis/v1alpha1/secret_files.hpp"
 #include "controllers/common/network.hpp"
 #include "reconcile/json/untrusted.hpp"
-#include "src/kubectl/backup/member_keys.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/member_keys.hpp"
 #include "src/kubectl/objects/resources.hpp"
 
 namespace endstate::kubectl {

@@ -5,12 +5,12 @@
 
 #include "controllers/cluster/hosted/children/child_parts.hpp"
 #include "controllers/pki/encryption.hpp"
-#include "src/kubectl/backup/member_keys.hpp"
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/steps.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/hosts/input.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/member_keys.hpp"
 #include "src/kubectl/objects/resources.hpp"
 
 namespace endstate::kubectl {

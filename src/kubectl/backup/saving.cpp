@@ -5,10 +5,10 @@
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "controllers/cluster/hosted/children/child_parts.hpp"
 #include "controllers/pki/keys/pki.hpp"
-#include "src/kubectl/backup/member_keys.hpp"
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/steps.hpp"
 #include "src/kubectl/client/secret.hpp"
+#include "src/kubectl/objects/member_keys.hpp"
 
 namespace endstate::kubectl {
 namespace {

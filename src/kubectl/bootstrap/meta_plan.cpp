@@ -5,6 +5,7 @@
 
 #include "controllers/cluster/addons/variables.hpp"
 #include "controllers/common/network.hpp"
+#include "controllers/model/kubeadm_layout.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/parse/yaml.hpp"
 #include "src/kubectl/bootstrap/embedded.hpp"
@@ -19,7 +20,7 @@
 namespace endstate::kubectl {
 namespace {
 
-enum BootstrapTemplate : std::uint8_t { of_tools, of_image, of_address, of_unit };
+enum BootstrapTemplate : std::uint8_t { of_tools, of_image, of_address };
 
 bool is_ipv4(const std::string& address) { return address.find(':') == std::string::npos && canonical_address(address) == address; }
 
@@ -165,8 +166,7 @@ std::vector<Json> member_packages(const MetaRequest& request, const MetaSources&
                                   .member = MemberSettings{request.endpoint(), "6443", Json::array(), keys_secret, args.address}}));
   out.push_back(kubeadm_program({"kubeadm", "/usr/local/bin/kubeadm"}, sources.programs, args.source));
   if (!args.address.empty()) out.push_back(kubeadm_package(templates.at(of_address)));
-  out.push_back(
-      kubeadm_program({"kubelet", "/usr/local/bin/kubelet", dig_text(templates.at(of_unit), "unit")}, sources.programs, args.source));
+  out.push_back(kubeadm_program({"kubelet", "/usr/local/bin/kubelet", std::string(own_kubelet_unit())}, sources.programs, args.source));
   for (auto& package : out) package = only_for_meta(std::move(package));
   out.insert(out.begin() + runtime_packages, image_package(sources.image));
   return out;

@@ -103,6 +103,7 @@ class Settler {
     if (const int code = until_operator_runs(); code != exit_code::good) return code;
     if (const auto done = import_hosts(); !done) return again(done.error());
     if (const int code = enrol(system_); code != exit_code::good) return code;
+    if (const auto done = retry_failed(system_, {meta_set_name}); !done) return again(done.error());
     if (const auto done = set_.is_null() ? take_first() : name_image(); !done) return again(done.error());
     if (const int code = watch_.until_ready({meta_set_name}); code != exit_code::good) return code;
     if (const auto done = widen(); !done) return again(done.error());

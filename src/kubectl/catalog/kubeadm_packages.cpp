@@ -1,6 +1,7 @@
 #include "src/kubectl/catalog/kubeadm_packages.hpp"
 
 #include "apis/v1alpha1/names.hpp"
+#include "controllers/model/kubeadm_layout.hpp"
 #include "reconcile/json/encode.hpp"
 #include "src/kubectl/catalog/embedded.hpp"
 #include "src/kubectl/catalog/packages.hpp"
@@ -76,7 +77,7 @@ Json found_runtime(const std::string& name, const std::string& version) {
 
 Json kubeadm_settings(const KubeadmSettings& settings) {
   auto spec = kubeadm_template(of_settings, {});
-  auto lines = sh_assignment("PATH", join_with(settings.folders, ":") + ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin") +
+  auto lines = sh_assignment("PATH", join_with(settings.folders, ":") + std::string(usual_program_folders)) +
                sh_assignment("ignored", settings.ignored_checks);
   if (settings.member)
     lines += member_lines(*settings.member);

@@ -3,12 +3,13 @@
 #pragma once
 #include <map>
 
+#include "apis/v1alpha1/kubeadm.hpp"
 #include "src/kubectl/catalog/sources.hpp"
 #include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 
-inline constexpr std::string_view layout_label = "endstate.dev/layout";         // "kubeadm"
+using v1alpha1::kubeadm::layout_label;
 inline constexpr std::string_view program_annotation = "endstate.dev/program";  // where the host has kubeadm or the kubelet
 
 struct KubeadmProgram {

@@ -4,7 +4,7 @@
 #include <regex>
 #include <set>
 
-#include "controllers/common/package_change.hpp"
+#include "controllers/common/minor.hpp"
 #include "reconcile/base/strings.hpp"
 #include "src/kubectl/catalog/embedded.hpp"
 #include "src/kubectl/catalog/templates.hpp"
@@ -21,7 +21,7 @@ std::string minor_of_release(const std::string& version) { return version.substr
 
 std::string newest_known_minor(const Json& data) { return std::prev(data.at("minors").end()).key(); }
 bool is_newer_than_catalog(const Json& data, const std::string& version) {
-  return version.starts_with("v1.") && parse_version(version) > parse_version(newest_known_minor(data));
+  return version.starts_with("v1.") && cluster::minor_of(version) > cluster::minor_of(newest_known_minor(data));
 }
 
 Result<void> check_uses(const CatalogOptions& options) {

@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
+#include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
 #include "controllers/common/host_selector.hpp"
 #include "controllers/common/indexes.hpp"
@@ -13,7 +14,9 @@
 #include "controllers/machine_set/cluster_facts.hpp"
 #include "controllers/machine_set/names.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
+#include "controllers/model/control_plane.hpp"
 #include "controllers/model/turn.hpp"
+#include "controllers/model/versions.hpp"
 #include "reconcile/transport/url.hpp"
 
 namespace endstate::kubectl {
@@ -195,6 +198,31 @@ void World::read_channel(machine_set::PreviewInput& in) {
   in.channel = std::move(s.channel);
 }
 
+// New kubelets wait for their control plane, so they are judged by the version that it is getting, also from the same files or release.
+void World::expect_control_plane(machine_set::PreviewInput& in) {
+  const auto of = cluster(*in.set).value_or(nullptr);
+  if (!of || in.cluster.member_set == in.set->metadata.name) return;
+  auto wanted = in.cluster.control_plane.wanted;
+  if (const auto name = of->spec.package_version.value_or(api::PackageVersionRef{}).name;
+      !name.empty() && name != of->status.control_plane.package_version && name != of->status.control_plane.rejected_package_version) {
+    auto all = client_.list<api::ClusterPackageVersion>("").value_or(std::vector<Ref<api::ClusterPackageVersion>>());
+    overrides_.put_into(all);
+    for (const auto& version : all)
+      if (version->metadata.name == name) wanted = version->spec.kubernetes_version.str();
+  }
+  const auto* turn = channel::turn_of(*of);
+  const bool follows = turn != nullptr && turn->control_plane == api::ControlPlaneOrder::first && !in.cluster.member_set.empty();
+  auto kubeadm = follows ? api::version_in(turn->release.packages, Text(api::kubeadm::package)) : Text();
+  for (const auto& set : overrides_.of<api::MachineSet>())
+    if (!follows && set->metadata.key() == reconcile::Key{of->metadata.name_space, in.cluster.member_set}) kubeadm = kubeadm_of(*set);
+  for (const auto& package : in.packages.value_or(std::vector<Ref<api::MachinePackageVersion>>()))
+    if (package->metadata.name == kubeadm) wanted = package->spec.version.str();
+  if (!cluster::older(in.cluster.version, wanted)) return;
+  note("the control plane of cluster " + of->metadata.name.str() + " gets Kubernetes " + wanted + " first, and new kubelets wait for that");
+  in.cluster.version = wanted;
+  in.cluster.is_upgrading = false;
+}
+
 void World::read_packages(machine_set::PreviewInput& in) {
   if (!packages_) {
     packages_ = may_list<api::MachinePackageVersion>({}, "machinepackageversions.endstate.dev",
@@ -260,6 +288,7 @@ Result<machine_set::PreviewInput> World::input(Ref<api::MachineSet> set, bool ex
   read_cluster(in);
   read_channel(in);
   read_packages(in);
+  expect_control_plane(in);
   read_hosts(in);
   if (const auto& after = set->spec.rollout.after) {
     const auto find = [&](const Text& name) {

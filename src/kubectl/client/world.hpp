@@ -78,6 +78,7 @@ class World {
   void add_orphan_revisions(machine_set::PreviewInput& in);
   void read_channel(machine_set::PreviewInput& in);
   void read_packages(machine_set::PreviewInput& in);
+  void expect_control_plane(machine_set::PreviewInput& in);
   void read_hosts(machine_set::PreviewInput& in);
   void note(std::string text);
   Result<Ref<v1alpha1::Cluster>> cluster(const v1alpha1::MachineSet& set);  // null if there is none

@@ -1,6 +1,8 @@
 #include "src/kubectl/kubeadm/access.hpp"
 
 #include "apis/v1alpha1/names.hpp"
+#include "controllers/pki/keys/token_secret.hpp"
+#include "controllers/pki/operator_token.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/parse/yaml.hpp"
 #include "reconcile/tls/base64.hpp"
@@ -14,16 +16,19 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr const char *operator_account = "endstate-operator", *operator_token = "endstate-operator-token";
+using cluster::operator_account;
 constexpr auto server_patience = 60s;
 
 Result<std::string> token_of_operator(Client& cluster) {
-  for (const auto end = cluster.mono() + server_patience; cluster.mono() < end; cluster.sleep(300ms)) {
-    const auto secret = get_json(cluster, core_resource::secret, std::string(v1alpha1::system_namespace), operator_token);
-    if (!secret) return reconcile::fail(secret.error());
-    if (auto token = reconcile::from_base64(dig_text(*secret, "data.token"))) return std::move(*token);
-  }
-  return reconcile::fail(reconcile::Code::unavailable, "the cluster makes no token for the operator: does its controller manager run?");
+  static constexpr reconcile::Resource accounts{"", "v1", "serviceaccounts", "ServiceAccount", true};
+  Json request{{"apiVersion", "authentication.k8s.io/v1"}, {"kind", "TokenRequest"}};
+  request["spec"]["expirationSeconds"] = cluster::operator_token_life.count();
+  return cluster.send({.verb = reconcile::Verb::create,
+                       .resource = &accounts,
+                       .name_space = std::string(v1alpha1::system_namespace),
+                       .name = std::string(operator_account),
+                       .subresource = "token",
+                       .body = request.dump()});
 }
 
 }  // namespace
@@ -45,14 +50,7 @@ Result<KubeadmCluster> read_kubeadm(Client& cluster) {
   return out;
 }
 
-std::vector<Json> access_objects() {
-  auto out = template_documents(business_manifest());
-  Json token{{"apiVersion", "v1"}, {"kind", "Secret"}, {"type", "kubernetes.io/service-account-token"}};
-  token["metadata"] = {{"name", operator_token}, {"namespace", v1alpha1::system_namespace}};
-  token["metadata"]["annotations"]["kubernetes.io/service-account.name"] = operator_account;
-  out.push_back(std::move(token));
-  return out;
-}
+std::vector<Json> access_objects() { return template_documents(business_manifest()); }
 
 Result<void> apply_all(Client& client, const std::vector<Json>& objects) {
   for (const auto& object : objects)
@@ -65,7 +63,7 @@ Result<void> apply_all(Client& client, const std::vector<Json>& objects) {
   return {};
 }
 
-Result<std::string> open_cluster(Client& cluster, const reconcile::Credentials& credentials) {
+Result<Json> open_cluster(Client& cluster, const reconcile::Credentials& credentials, std::ostream& notes) {
   const auto secrets = reconcile::load_secrets(credentials);
   if (!secrets) return reconcile::fail(secrets.error());
   if (const auto applied = apply_all(cluster, access_objects()); !applied) return reconcile::fail(applied.error());
@@ -76,9 +74,19 @@ Result<std::string> open_cluster(Client& cluster, const reconcile::Credentials& 
   if (!credentials.tls_server_name.empty()) server["tls-server-name"] = credentials.tls_server_name;
   Json config{{"apiVersion", "v1"}, {"kind", "Config"}, {"current-context", "endstate"}};
   config["clusters"].push_back({{"name", "cluster"}, {"cluster", server}});
-  config["users"].push_back({{"name", operator_account}, {"user", {{"token", *token}}}});
+  config["users"].push_back({{"name", operator_account}});
   config["contexts"].push_back({{"name", "endstate"}, {"context", {{"cluster", "cluster"}, {"user", operator_account}}}});
-  return yaml_stream({config});
+  Json secret{{"apiVersion", "v1"}, {"kind", "Secret"}, {"data", {{"value", reconcile::to_base64(config.dump())}}}};
+  secret["metadata"]["labels"][std::string(v1alpha1::label::component)] = "access";
+  const auto patch = cluster::token_patch(secret.dump(), *token, cluster.now());
+  if (!patch) return reconcile::fail(patch.error());
+  secret.merge_patch(Json::parse(*patch));
+  if (!get_json(cluster, core_resource::secret, std::string(v1alpha1::system_namespace), "endstate-operator-token")
+           .value_or(Json())
+           .is_null())
+    notes << "note: the operator's earlier token doesn't expire. After the next backup, delete the Secret "
+             "endstate-system/endstate-operator-token in the adopted cluster\n";
+  return Result<Json>(tl::in_place, std::move(secret));
 }
 
 }  // namespace endstate::kubectl

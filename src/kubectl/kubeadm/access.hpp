@@ -8,11 +8,12 @@ namespace endstate::kubectl {
 // Fails with Code::conflict if kubeadm hasn't made the cluster.
 Result<KubeadmCluster> read_kubeadm(Client& cluster);
 
-// The account of the operator with its rights and its token, and what agents need. Pure.
+// The account of the operator with its rights, and what agents need. Pure.
 std::vector<Json> access_objects();
 
-// Applies them, and returns a kubeconfig of that account. The server and its CA are those of the administrator's `credentials`.
-Result<std::string> open_cluster(Client& cluster, const reconcile::Credentials& credentials);
+// Applies them, and returns a Secret without a name, with a kubeconfig of that account whose token the operator renews. The server and its
+// CA are those of the administrator's `credentials`.
+Result<Json> open_cluster(Client& cluster, const reconcile::Credentials& credentials, std::ostream& notes);
 
 // Applies objects in their order. An API server that has just started, or has just got a CRD, gets some time.
 Result<void> apply_all(Client& client, const std::vector<Json>& objects);

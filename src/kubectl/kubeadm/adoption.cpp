@@ -7,9 +7,13 @@
 #include "apis/v1alpha1/names.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/untrusted.hpp"
+#include "reconcile/tls/base64.hpp"
 #include "src/kubectl/catalog/kubeadm_packages.hpp"
 #include "src/kubectl/catalog/packages.hpp"
+#include "src/kubectl/client/plain.hpp"
+#include "src/kubectl/kubeadm/members_alike.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/member_keys.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
@@ -18,13 +22,6 @@ namespace {
 constexpr std::size_t longest_host_name = 63, most_shown_nodes = 8;
 
 std::string folder_of(const std::string& path) { return path.substr(0, path.rfind('/')); }
-
-Json control_plane_taints(const Json& node) {
-  auto out = Json::array();
-  for (const auto& taint : dig_items(node, "spec.taints"))
-    if (dig_text(taint, "key") == "node-role.kubernetes.io/control-plane") out.push_back(taint);
-  return out;
-}
 
 class AdoptionPlanner {
  public:
@@ -50,16 +47,33 @@ class AdoptionPlanner {
   void add(const FoundNode& node) {
     for (const auto& why : node.refusals) refuse(node, why);
     if (!node.refusals.empty()) return;
-    auto own = set_for(node);
+    if (node.is_member && first_member_ == nullptr) first_member_ = &node;
+    if (const auto found = node.is_member ? differences(node, *first_member_) : std::vector<std::string>(); !found.empty())
+      return refuse(node, join_with(found, "; ") + ": make them equal");
+    auto own = set_for(node.is_member ? *first_member_ : node);
     auto set = std::ranges::find(out_.sets, own.packages, &AdoptedSet::packages);
     if (set == out_.sets.end()) {
       const auto name = name_for(own);
-      if (name.empty())
-        return refuse(node, "its versions, paths, keys or kubelet's settings differ from another member's: make them equal");
+      if (name.empty()) return refuse(node, why_not_member(own));
       own.set = ground_set(out_.objects.cluster, name, own.packages, node.is_member);
       set = out_.sets.insert(set, std::move(own));
     }
     add_host(node, *set);
+  }
+
+  // An interrupted run has read them from another member, with that one's modes, and has compared the static pods of all.
+  std::string as_stored(const std::string& keys) const {
+    const auto without_pods = [](std::string_view lines) {
+      auto files = MemberKeys(lines).files();
+      std::erase_if(files, [](const auto& file) { return file.first.starts_with("/etc/kubernetes/manifests/"); });
+      return files;
+    };
+    const auto is_begun = [&](const Json& set) { return dig_text(set, "metadata.name") == in_.args.cluster + "-control-plane"; };
+    for (const auto& secret : in_.secrets)
+      if (auto stored = reconcile::from_base64(dig_text(secret, "data.keys")).value_or("");
+          std::ranges::any_of(in_.sets, is_begun) && without_pods(stored) == without_pods(keys))
+        return stored;
+    return keys;
   }
 
   AdoptedSet set_for(const FoundNode& node) const {
@@ -67,7 +81,9 @@ class AdoptionPlanner {
     KubeadmSettings settings{{folder_of(node.kubeadm_path), folder_of(node.kubelet_path)}, in_.args.ignored_checks, in_.patches};
     if (!node.kubelet_patch.is_null()) settings.patches["kubeletconfiguration-found+merge.json"] = node.kubelet_patch.dump(2) + "\n";
     if (node.is_member) {
-      out.keys = keys_secret(out_.objects.cluster, node.keys);
+      auto others = other_static_pods(in_.nodes);
+      out.notes = std::move(others.notes);
+      out.keys = keys_secret(out_.objects.cluster, as_stored(node.keys + others.lines));
       settings.member = {dig_text(in_.cluster.config, "controlPlaneEndpoint"), node.port, control_plane_taints(node.node),
                          dig_text(out.keys, "metadata.name")};
     }
@@ -75,6 +91,18 @@ class AdoptionPlanner {
                     found_program({"kubeadm", node.kubeadm_path}, node.kubeadm_version, source_),
                     found_program({"kubelet", node.kubelet_path}, node.kubelet_version, source_)};
     return out;
+  }
+
+  std::string why_not_member(const AdoptedSet& own) const {
+    const auto name = in_.args.cluster + "-control-plane";
+    std::vector<std::string> other;
+    for (const auto& set : in_.sets)
+      for (const auto& slot : slots_of(own.packages))
+        if (dig_text(set, "metadata.name") == name && dig(set, "spec.template.spec.packages").dump().find(slot.dump()) == std::string::npos)
+          other.push_back(dig_text(slot, "versionRef.name"));
+    return "MachineSet " + name +
+           (other.empty() ? " has more packages, or is being deleted" : " doesn't have what was found here: " + join_with(other, ", ")) +
+           ". Give the members back with --undo, and adopt them together";
   }
 
   // Returns "" if the members would need a second set.
@@ -128,6 +156,7 @@ class AdoptionPlanner {
   const AdoptionInput& in_;
   AdoptedSets out_;
   std::string source_;
+  const FoundNode* first_member_ = nullptr;
   std::set<std::string> host_names_;
 };
 
@@ -162,6 +191,7 @@ std::string adoption_text(const AdoptedSets& plan) {
            (set.hosts.size() > nodes.size() ? ", ...\n" : "\n") + "  keeps " + join_with(versions, ", ") + "\n";
     if (!set.kubelet_patch.is_null()) out += "  keeps in upgrades what its kubelets have of their own: " + set.kubelet_patch.dump() + "\n";
     if (!set.keys.is_null()) out += "  copies the cluster's keys into " + kubectl_name(set.keys) + ", for new members\n";
+    for (const auto& note : set.notes) out += "  " + plain(note) + "\n";
   }
   return out;
 }

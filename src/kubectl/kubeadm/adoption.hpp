@@ -13,6 +13,7 @@ struct AdoptionInput {
   std::map<std::string, std::string> patches{};  // of --patches
   std::vector<FoundNode> nodes{};                // that no Machine has yet
   std::vector<Json> hosts{}, sets{};             // of the namespace
+  std::vector<Json> secrets{};                   // those for packages
 };
 
 struct AdoptedHost {
@@ -25,6 +26,7 @@ struct AdoptedSet {
   std::vector<Json> packages;
   std::vector<AdoptedHost> hosts{};
   Json kubelet_patch{}, keys{};  // keys: a Secret; null unless its nodes are the control plane
+  std::vector<std::string> notes{};
 };
 struct AdoptedSets {
   GroundObjects objects;

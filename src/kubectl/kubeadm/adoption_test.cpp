@@ -115,3 +115,26 @@ TEST_CASE("adopt: a control plane needs equal members, an odd number of them, an
   cluster.config.merge_patch(Json::parse(R"({"controlPlaneEndpoint":null,"etcd":{"external":{}}})"));
   CHECK(control_plane_refusals(cluster, 3).size() == 2);
 }
+
+TEST_CASE("adopt: members that joined with a certificate key are one set, and a difference is named", "[kubectl]") {
+  std::vector nodes{Inspected("m1", 1).as_member(), Inspected("m2", 2).as_member(), Inspected("m3", 3).as_member()};
+  nodes[0].facts["keys"] += "600 /etc/kubernetes/pki/sa.pub S0VZ\n";
+  for (const std::size_t i : {1U, 2U}) {
+    nodes[i].facts["keys"].insert(0, "644 /etc/kubernetes/pki/sa.pub S0VZ\n");
+    nodes[i].facts["static_pods"] = "600 /etc/kubernetes/manifests/vip.yaml e30=\n";
+  }
+  nodes[0].facts["static_pods"] = "600 /etc/kubernetes/manifests/own.yaml e30=\n";
+  const auto plan = plan_adoption(adoption_of(nodes));
+  CHECK(plan.sets.at(0).hosts.size() == 3);
+  CHECK_THAT(adoption_text(plan), Catch::Contains("gives new members the static pod /etc/kubernetes/manifests/vip.yaml") &&
+                                      Catch::Contains("doesn't give new members the static pod /etc/kubernetes/manifests/own.yaml"));
+  auto resumed = adoption_of({nodes[1], nodes[2]});
+  resumed.sets.push_back(plan.sets[0].set);
+  resumed.secrets.push_back(plan.sets[0].keys);
+  CHECK(plan_adoption(resumed).refusals.empty());
+  nodes[2].facts["keys"] += "600 /etc/kubernetes/pki/sa.key T0xE\n";
+  nodes[2].facts["port"] = "8443";
+  CHECK(join_with(plan_adoption(adoption_of(nodes)).refusals, "\n") ==
+        "node m3: the API server's port is 8443, but on m1 it is 6443; /etc/kubernetes/pki/sa.key has another content than on m1: make "
+        "them equal");
+}

@@ -48,14 +48,19 @@ inspect_manifests() {
   done | fact edits
 }
 
+with_contents() {
+  while read -r file; do
+    [ ! -f "$file" ] || printf '%s %s %s\n' "$(stat -c %a "$file")" "$file" "$(base64 <"$file" | tr -d '\n')"
+  done
+}
 inspect_keys() {
   has curl && echo yes | fact curl
   {
     for file in ca.crt ca.key sa.pub sa.key front-proxy-ca.crt front-proxy-ca.key etcd/ca.crt etcd/ca.key; do say "$kube/pki/$file"; done
     say "$volumes" | while read -r path; do [ -z "$path" ] || find "$path" -type f -size -128k ! -path "$kube/pki/*"; done
-  } | while read -r file; do
-    [ ! -f "$file" ] || printf '%s %s %s\n' "$(stat -c %a "$file")" "$file" "$(base64 <"$file" | tr -d '\n')"
-  done | fact keys
+  } | with_contents | fact keys
+  find $kube/manifests -type f -size -128k ! -name '.*' | grep -vE '/(etcd|kube-(apiserver|controller-manager|scheduler))[.]yaml$' |
+    with_contents | fact static_pods
 }
 
 inspect() {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "controllers/common/package_change.hpp"
+#include "controllers/common/minor.hpp"
 #include "reconcile/json/bounds.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/parse/yaml.hpp"
@@ -67,6 +67,7 @@ void judge_member(const HostFacts& facts, FoundNode& out) {
   out.kubeadm_version = version_word(fact_of(facts, "server_version"));
   out.port = fact_of(facts, "port");
   out.keys = fact_of(facts, "keys") + "\n";
+  out.static_pods = fact_of(facts, "static_pods");
   if (out.kubeadm_version.empty() || !reconcile::matches_pattern("^[0-9]{1,5}$", out.port))
     out.refusals.emplace_back("the version or the port of its API server can't be read from the manifest");
   if (!facts.contains("curl")) out.refusals.emplace_back("a member needs curl: install it");
@@ -107,7 +108,7 @@ FoundNode judge_node(const Json& node, const HostFacts& facts, const KubeadmClus
   out.kubeadm_version = version_word(fact_of(facts, "kubeadm_version"));
   if (!is_plain_path(out.kubeadm_path) || out.kubeadm_version.empty())
     out.refusals.emplace_back("there is no program kubeadm in root's PATH");
-  else if (parse_version(out.kubeadm_version) < parse_version("1.31"))
+  else if (cluster::minor_of(out.kubeadm_version) < cluster::minor_of("1.31"))
     out.refusals.push_back("its kubeadm is " + out.kubeadm_version + ", and endstate needs 1.31 or later");
   else if (out.is_member)
     judge_member(facts, out);

@@ -18,8 +18,8 @@ struct FoundNode {
   std::string kubeadm_path{}, kubeadm_version{};  // of a member: the version of its control plane
   std::string kubelet_path{}, kubelet_version{};
   std::string runtime{}, runtime_version{};
-  Json kubelet_patch{};        // how its configuration differs from the cluster's; null: it doesn't
-  std::string port{}, keys{};  // of a member
+  Json kubelet_patch{};                       // how its configuration differs from the cluster's; null: it doesn't
+  std::string port{}, keys{}, static_pods{};  // of a member
 
   std::string name() const { return dig_text(node, "metadata.name"); }
 };

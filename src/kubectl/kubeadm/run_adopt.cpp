@@ -3,7 +3,9 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
+#include "apis/v1alpha1/secret_files.hpp"
 #include "controllers/model/members.hpp"
+#include "controllers/pki/operator_token.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/tls/base64.hpp"
 #include "src/kubectl/catalog/run.hpp"
@@ -26,7 +28,7 @@ namespace {
 namespace api = v1alpha1;
 using reconcile::Code, reconcile::fail, reconcile::resource_of;
 
-constexpr std::string_view adopted_cluster = "endstate.dev/adopted-cluster";  // annotation of a Cluster: the uid of its kube-system
+using cluster::adopted_cluster;
 Result<std::map<std::string, std::string>> read_patches(const std::string& folder) {
   std::map<std::string, std::string> out;
   std::error_code error;
@@ -124,6 +126,8 @@ class Adopter {
       if (!listed) return fail(listed.error());
       *into = std::move(*listed);
     }
+    if (auto secrets = list_json(s_.client, core_resource::secret, s_.name_space, std::string(api::secret_files::label)))
+      in_.secrets = std::move(*secrets);
     if (auto checked = check_ends(); !checked) return checked;
     return choose_nodes();
   }
@@ -211,14 +215,10 @@ class Adopter {
 
   Result<void> connect(const GroundObjects& objects) {
     if (!is_meta_) {
-      const auto kubeconfig = open_cluster(there_, theirs_);
-      if (!kubeconfig) return fail(kubeconfig.error());
-      const auto name = kubeconfig_name();
-      const Json secret{{"apiVersion", "v1"},
-                        {"kind", "Secret"},
-                        {"metadata", {{"name", name}, {"namespace", s_.name_space}}},
-                        {"data", {{"value", reconcile::to_base64(*kubeconfig)}}}};
-      if (auto applied = apply_json(s_.client, secret); !applied) return applied;
+      auto secret = open_cluster(there_, theirs_, s_.err);
+      if (!secret) return fail(secret.error());
+      (*secret)["metadata"].update({{"name", kubeconfig_name()}, {"namespace", s_.name_space}});
+      if (auto applied = apply_json(s_.client, *secret); !applied) return applied;
     }
     for (const auto* object : {&objects.budget, &objects.cluster, &objects.policy})
       if (auto made = create(*object); !made) return made;
@@ -266,6 +266,7 @@ class Adopter {
     EnrolArgs enrol{.host = {}, .server = args_.meta_server, .tls_server_name = {}, .setup = args_.setup};
     enrol.setup.selector = std::string(api::kubeadm::reserved) + " in (" + join_with(sets_, ",") + ")";
     if (const int code = run_enrol(s_, enrol, meta_); code != exit_code::good) return code;
+    if (const auto retried = retry_failed(s_, sets_); !retried) return again(retried.error());
     // Each set begins with one node, and the next begins when that is well.
     for (const auto& set : plan.sets) {
       auto marked = set.set;

@@ -4,10 +4,9 @@
 #include <filesystem>
 
 #include "controllers/backup/pods.hpp"
-#include "controllers/common/package_change.hpp"
+#include "controllers/common/minor.hpp"
 #include "controllers/model/members.hpp"
 #include "src/kubectl/backup/archive.hpp"
-#include "src/kubectl/backup/member_keys.hpp"
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/run.hpp"
 #include "src/kubectl/catalog/web.hpp"
@@ -17,6 +16,7 @@
 #include "src/kubectl/kubeadm/run.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/installation.hpp"
+#include "src/kubectl/objects/member_keys.hpp"
 #include "src/kubectl/objects/resources.hpp"
 #include "src/kubectl/restore/run.hpp"
 
@@ -115,7 +115,7 @@ class MemberRestore {
     const BackupBucket bucket(std::move(*access));
     const auto index = find_backup(bucket, cluster.metadata.key().str(), args_.backup);
     if (!index) return fail(index.error());
-    const auto was = parse_version(index->kubernetes_version), is = parse_version(cluster.status.control_plane.version.view());
+    const auto was = cluster::minor_of(index->kubernetes_version), is = cluster::minor_of(cluster.status.control_plane.version.view());
     if (was && is && (was->minor > is->minor || was->minor + 1 < is->minor))
       return fail(Code::invalid, "the backup is of Kubernetes " + index->kubernetes_version + ", which " +
                                      cluster.status.control_plane.version.str() + " can't read");

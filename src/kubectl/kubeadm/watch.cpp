@@ -5,6 +5,7 @@
 #include "controllers/model/verdict.hpp"
 #include "reconcile/transport/url.hpp"
 #include "src/kubectl/client/plain.hpp"
+#include "src/kubectl/objects/calls.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -42,6 +43,23 @@ void add_machines(const api::MachineSet& set, const std::vector<Ref<api::Machine
 }
 
 }  // namespace
+
+Result<void> retry_failed(const Session& s, const std::vector<std::string>& sets) {
+  const auto selector = std::string(api::label::set_name) + " in (" + join_with(sets, ",") + ")";
+  const auto machines = s.client.list<api::Machine>(s.name_space, reconcile::encode_query({{"labelSelector", selector}}));
+  if (!machines) return reconcile::fail(machines.error());
+  for (const auto& m : *machines) {
+    const auto& last = m->status.last_operation;
+    if (m->status.phase != api::MachinePhase::failed || !last || last->type != api::OperationType::create) continue;
+    const auto name = m->metadata.name.str();
+    if (const auto asked = patch_json(s.client, reconcile::resource_of<api::Machine>, s.name_space, name,
+                                      annotating(api::annotation::retry, last->revision.str()));
+        !asked)
+      return reconcile::fail(asked.error());
+    s.out << "machine/" << name << " is tried again" << std::endl;
+  }
+  return {};
+}
 
 int GroundWatch::until(const std::function<Result<Awaited>()>& look) const {
   ProgressLines shown(s_.out, terminal_of(s_.out), start_, 5s);

@@ -13,6 +13,9 @@ struct Awaited {
   std::string trouble{};  // only a person can end it, unless it goes away soon
 };
 
+// Gives the Machines of these sets another attempt at a creation that has failed in an earlier run.
+Result<void> retry_failed(const Session& s, const std::vector<std::string>& sets);
+
 class GroundWatch {
  public:
   // `timeout` is for all waits together; 0: no limit.

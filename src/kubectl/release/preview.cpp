@@ -2,6 +2,7 @@
 
 #include <memory>
 
+#include "controllers/model/control_plane.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
@@ -35,9 +36,13 @@ class WorkEstimator {
         cluster->status.control_plane.version = version->spec.kubernetes_version;
     world_.assume(cluster);
     channel::ClusterWork work{.duration = seconds(0)};
+    const auto* members = members_among(sets, given);
     for (const auto& set : sets)
-      if (!channel::has_packages(*set, turn.release)) add_set(set, is_first ? start + of_control_plane : start, work);
-    if (work.duration) *work.duration += of_control_plane;
+      if (set.get() == members && !channel::has_turn(given, *set)) add_set(set, start, work);
+    const auto of_members = work.duration ? std::exchange(*work.duration, seconds(0)) : seconds(0);
+    for (const auto& set : sets)
+      if (set.get() != members && !channel::has_turn(given, *set)) add_set(set, start + (is_first ? of_control_plane : of_members), work);
+    if (work.duration) *work.duration += of_control_plane + of_members;
     return work;
   }
 

@@ -59,8 +59,10 @@ RequestEffect effect_of(RolloutVerb verb, const api::Cluster& asked, const api::
   if (verb != RolloutVerb::abort) return effect_of_pause(verb == RolloutVerb::pause, now);
   const auto value = asked.metadata.annotations.get(api::annotation::reject);
   if (now.metadata.annotations.get(api::annotation::reject) == value) return {};
-  return now.status.control_plane.rejected_package_version == value ? RequestEffect{Is::reached}
-                                                                    : dropped_request("cluster/" + now.metadata.name.str());
+  const auto& plane = now.status.control_plane;
+  const bool were_settings = plane.package_version == value && plane.settings && !plane.settings->rejected.empty();
+  return plane.rejected_package_version == value || were_settings ? RequestEffect{Is::reached}
+                                                                  : dropped_request("cluster/" + now.metadata.name.str());
 }
 
 std::string still_running(const std::vector<Ref<api::Machine>>& machines, const api::Cluster* cluster) {

@@ -129,6 +129,13 @@ class Steering {
   std::string name_;
 };
 
+// The upgrade of a control plane on machines is the rollout of its members' set.
+Result<SentRequest> steer_cluster(const Session& s, const RolloutArgs& args, const std::string& name, reconcile::MonoTime deadline) {
+  const auto cluster = args.verb == RolloutVerb::abort ? s.client.get<api::Cluster>(s.name_space, name).value_or(nullptr) : nullptr;
+  if (!cluster || !cluster->spec.control_plane.machine_set_ref) return Steering<api::Cluster>(s, args, name).send(deadline);
+  return Steering<api::MachineSet>(s, args, member_set_of(cluster->spec.control_plane).str()).send(deadline);
+}
+
 }  // namespace
 
 int steer_rollouts(const Session& s, const RolloutArgs& args, const std::vector<ScopedObject>& objects) {
@@ -137,7 +144,7 @@ int steer_rollouts(const Session& s, const RolloutArgs& args, const std::vector<
   std::vector<SentRequest> all;
   for (const auto& o : objects) {
     auto sent = o.kind == "ReleaseChannel" ? Steering<api::ReleaseChannel>(s.in(""), args, o.name).send(deadline)
-                : o.kind == "Cluster"      ? Steering<api::Cluster>(s.in(o.name_space), args, o.name).send(deadline)
+                : o.kind == "Cluster"      ? steer_cluster(s.in(o.name_space), args, o.name, deadline)
                                            : Steering<api::MachineSet>(s.in(o.name_space), args, o.name).send(deadline);
     if (!sent) {
       code = worse_exit_code(code, s.fail(sent.error()));

@@ -6,6 +6,7 @@
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
 #include "controllers/model/consent.hpp"
+#include "controllers/model/control_plane.hpp"
 #include "controllers/model/turn.hpp"
 #include "reconcile/json/patch.hpp"
 
@@ -294,6 +295,11 @@ WriteDecision decide(const RolloutArgs& args, const api::MachineSet& set, const 
   if (args.verb == RolloutVerb::pause) return pause(own, owners);
   if (args.verb == RolloutVerb::resume) return resume_set(set, by_cluster, owners);
   if (set.metadata.deleting()) return {What::refused, own.name + " is being deleted"};
+  if (cluster != nullptr && member_set_of(cluster->spec.control_plane) == set.metadata.name &&
+      (args.verb == RolloutVerb::abort || args.verb == RolloutVerb::undo))
+    if (const auto plane = control_plane_of(*cluster); plane.is_between_minors())
+      return {What::refused, "a member has Kubernetes " + plane.newest +
+                                 " and can't go back. To stop the upgrade where it is: kubectl endstate rollout pause " + own.name};
   const auto paused =
       !by_cluster.empty() || !own.paused() ? by_cluster : "the set is paused; to end that: kubectl endstate rollout resume " + own.name;
   if (args.verb == RolloutVerb::undo) return undo(args, set, revisions, paused, owners);

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "apis/v1alpha1/names.hpp"
+#include "controllers/model/control_plane.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -63,7 +64,9 @@ void add_release(const api::Cluster& cluster, WallTime now, TextTree& root) {
   const auto& steps = cluster.status.control_plane.upgrade_plan;
   const bool over = std::all_of(steps.begin(), steps.end(), [](const auto& s) { return s.state == api::PlanStepState::done; });
   if (over) return;
-  auto& node = root.add("release from " + steps.front().from.str() + " to " + steps.back().to.str());
+  const bool is_of_settings = std::ranges::all_of(steps, [](const auto& s) { return s.from == s.to; });
+  auto& node = root.add(is_of_settings ? "release of its own settings"
+                                       : "release from " + steps.front().from.str() + " to " + steps.back().to.str());
   for (const auto& s : steps) {
     const bool here = s.state == api::PlanStepState::running || s.state == api::PlanStepState::soaking;
     node.add(std::string(here ? "> " : "  ") + s.component.str() + " to " + s.to.str() + ": " + std::string(name_of(s.state)) +
@@ -120,6 +123,11 @@ void add_releases(const api::Cluster& cluster, WallTime now, TextTree& root) {
 }  // namespace
 
 void add_control_plane(const api::Cluster& cluster, const std::vector<reconcile::Workload>* workloads, WallTime now, TextTree& root) {
+  if (const auto members = member_set_of(cluster.spec.control_plane); !members.empty()) {
+    root.add("control plane on machineset/" + members.str() + ": " + control_plane_of(cluster).summary());
+    add_release(cluster, now, root);
+    add_releases(cluster, now, root);
+  }
   if (cluster.spec.control_plane.type != api::ControlPlaneType::hosted) return;
   const auto& plane = cluster.status.control_plane;
   std::string line =
@@ -129,6 +137,8 @@ void add_control_plane(const api::Cluster& cluster, const std::vector<reconcile:
   auto& node = root.add(line);
   if (!plane.rejected_package_version.empty())
     node.add(plane.rejected_package_version.str() + " was rejected: it isn't tried again until spec.packageVersion is edited");
+  if (plane.settings && !plane.settings->rejected.empty())
+    node.add("its settings were rejected, and aren't tried again until they are edited: " + plane.settings->message.str());
   add_components(workloads, node);
   if (!workloads) node.add("its Deployments and its StatefulSet can't be read with your rights");
   add_etcd(cluster, now, root);

@@ -2,7 +2,8 @@
 
 #include <algorithm>
 
-#include "controllers/cluster/hosted/release/kubelets.hpp"
+#include "controllers/model/control_plane.hpp"
+#include "controllers/model/skew.hpp"
 #include "reconcile/json/patch.hpp"
 #include "src/kubectl/catalog/kubeadm_packages.hpp"
 
@@ -43,21 +44,15 @@ std::string why_not_control_plane(const UpgradeInput& in) {
          (to.line.starts_with("own-") ? " first" : " first, or add it with `kubectl endstate catalog add`");
 }
 
-std::string why_not_members(const cluster::Minor& from, const cluster::Minor& to) {
-  if (to < from) return "a control plane can't go down from Kubernetes " + text(from) + " to " + text(to);
-  auto next = from;
-  ++next.minor;
-  return next < to ? "Kubernetes goes up one minor version at a time: upgrade to " + text(next) + " first" : "";
-}
-
 std::string why_no_upgrade(const UpgradeInput& in) {
   const auto& c = *in.cluster;
   if (channel::follows(c) || std::ranges::any_of(in.sets, [](const auto& set) { return channel::follows(*set); }))
     return "it says fromChannel: edit the release of its ReleaseChannel instead";
   if (c.spec.control_plane.type == api::ControlPlaneType::hosted) return why_not_control_plane(in);
-  const auto server = cluster::minor_of(c.status.control_plane.version),
+  const auto plane = control_plane_of(c);
+  const auto server = cluster::minor_of(plane.oldest),
              wanted = cluster::minor_of(in.target ? in.target->spec.kubernetes_version.view() : in.version);
-  if (c.spec.control_plane.machine_set_ref && server && wanted) return why_not_members(*server, *wanted);
+  if (c.spec.control_plane.machine_set_ref && wanted) return why_no_step(plane.oldest, plane.newest, *wanted);
   if (server && wanted && *wanted > *server)
     return "endstate doesn't run its control plane, which is still " + text(*server) + ": upgrade that first";
   return {};

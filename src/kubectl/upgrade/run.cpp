@@ -16,7 +16,6 @@ namespace endstate::kubectl {
 namespace {
 
 namespace api = v1alpha1;
-using namespace std::chrono_literals;
 using reconcile::resource_of;
 
 // Without flags about it, the new version comes from where the present one came from. `present` is a text of source_of().
@@ -157,8 +156,7 @@ Result<std::vector<Json>> add_targets(const Session& s, CatalogOptions options, 
   return objects;
 }
 
-// The sets are edited when the Cluster's status shows the release, because that is what holds their new kubelets.
-Result<void> write_edit(const Session& s, const UpgradeEdit& edit, const api::Cluster& cluster) {
+Result<void> write_edit(const Session& s, const UpgradeEdit& edit) {
   const auto reply = s.client.send({.verb = reconcile::Verb::json_patch,
                                     .resource = edit.is_set ? &resource_of<api::MachineSet> : &resource_of<api::Cluster>,
                                     .name_space = s.name_space,
@@ -166,14 +164,6 @@ Result<void> write_edit(const Session& s, const UpgradeEdit& edit, const api::Cl
                                     .query = reconcile::encode_query({{"fieldManager", field_manager}}),
                                     .body = edit.patch});
   if (!reply) return reconcile::fail(reply.error());
-  if (s.client.is_dry_run()) return {};
-  const bool of_members = edit.is_set && member_set_of(cluster.spec.control_plane) == edit.name;
-  for (const auto began = s.client.mono(); (!edit.is_set || of_members) && s.client.mono() - began < upgrade_patience;
-       s.client.sleep(250ms))
-    if (const auto now = s.client.get<api::Cluster>(s.name_space, cluster.metadata.name.str());
-        now && (of_members ? (*now)->status.phase == api::ClusterPhase::updating
-                           : (*now)->status.observed_generation == (*now)->metadata.generation))
-      break;
   return {};
 }
 
@@ -197,7 +187,7 @@ int run_upgrade_cluster(const Session& s, const UpgradeArgs& args) {
   for (const auto& object : plan->edits.empty() ? std::vector<Json>() : *targets)
     if (const auto made = create_missing(s.client, object, args.delivery, s.out); !made) return s.fail(made.error());
   for (const auto& edit : plan->edits) {
-    if (const auto written = writes || s.client.is_dry_run() ? write_edit(s, edit, *in->cluster) : Result<void>(); !written)
+    if (const auto written = writes || s.client.is_dry_run() ? write_edit(s, edit) : Result<void>(); !written)
       return s.fail(written.error());
     s.out << (edit.is_set ? "machineset/" : "cluster/") << edit.name << ": " << edit.change << (writes ? "" : " (dry run)") << std::endl;
   }

@@ -7,11 +7,14 @@
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/packages.hpp"
 #include "controllers/pki/keys/pki.hpp"
+#include "controllers/pki/operator_token.hpp"
 #include "src/kubectl/catalog/sources.hpp"
+#include "src/kubectl/client/kubeconfig.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/resources.hpp"
 #include "src/kubectl/text/text.hpp"
+#include "src/kubectl/verify/administrator.hpp"
 #include "src/kubectl/verify/pod_exec.hpp"
 #include "src/kubectl/verify/verdicts.hpp"
 #include "src/kubectl/verify/workspace.hpp"
@@ -194,7 +197,8 @@ std::string verify_image_of(const Session& s, const v1alpha1::Cluster& cluster) 
 int verify_with(const Session& s, Client& client, const std::string& kubeconfig, const VerifyArgs& args, Interruption& interruption) {
   const auto unreachable = [&](const reconcile::Error& error) {
     return s.fail("Cluster " + args.cluster + ": " + plain(error.message) +
-                      (error.code == Code::forbidden ? "" : "; does this machine reach the cluster's endpoint?"),
+                      (error.code == Code::forbidden ? "; give an administrator's kubeconfig with --from-kubeconfig"
+                                                     : "; does this machine reach the cluster's endpoint?"),
                   exit_code::server);
   };
   remove_dead_workspaces(client);
@@ -218,6 +222,18 @@ int verify_with(const Session& s, Client& client, const std::string& kubeconfig,
   return exit_code::good;
 }
 
+int verify_as_user(const Session& s, const v1alpha1::Cluster& cluster, const VerifyArgs& args, Interruption& interruption) {
+  const auto credentials = user_credentials({.kubeconfig = args.from_kubeconfig}, [](const char* name) { return std::getenv(name); });
+  if (!credentials) return s.fail("--from-kubeconfig: " + credentials.error().message, exit_code::usage);
+  Client client(*credentials, {.timeout = verify_request_time});
+  const auto known = cluster.metadata.annotations.get(cluster::adopted_cluster);
+  const auto reached = get_json(client, core_resource::name_space, "", "kube-system");
+  if (!reached) return s.fail(reached.error());
+  if (known.empty() || known != dig_text(*reached, "metadata.uid"))
+    return s.fail("--from-kubeconfig: Cluster " + args.cluster + " wasn't adopted from that cluster", exit_code::usage);
+  return verify_with(s, client, {}, args, interruption);
+}
+
 }  // namespace
 
 void Interruption::request() {
@@ -230,14 +246,17 @@ int run_verify(const Session& s, const VerifyArgs& given, Interruption& interrup
   if (!cluster) return s.fail(cluster.error());
   auto args = given;
   if (args.image.empty()) args.image = verify_image_of(s, **cluster);
+  if (!args.from_kubeconfig.empty()) return verify_as_user(s, **cluster, args, interruption);
   const auto secret_name = kubeconfig_secret(**cluster);
   if (!secret_name) return verify_with(s, s.client, {}, args, interruption);  // the Cluster is the meta cluster itself
 
   const auto secret = get_json(s.client, core_resource::secret, s.name_space, *secret_name);
   if (!secret) return s.fail(secret.error());
   if (secret->is_null()) return s.fail(plain(why_no_kubeconfig(**cluster)), exit_code::no);
-  const auto kubeconfig = kubeconfig_of(secret->dump());
+  auto kubeconfig = kubeconfig_of(secret->dump());
   if (!kubeconfig) return s.fail("Secret " + *secret_name + ": " + kubeconfig.error().message, exit_code::no);
+  if ((*cluster)->spec.control_plane.machine_set_ref)
+    kubeconfig = as_administrator(s, args.cluster, *kubeconfig, args.timeout + 1h).value_or(*kubeconfig);
   // This refuses a kubeconfig that names programs or files, before kubectl gets it.
   auto credentials = reconcile::parse_kubeconfig(*kubeconfig, "", "", "Secret " + *secret_name);
   if (!credentials) return s.fail(credentials.error().message, exit_code::no);

@@ -526,6 +526,156 @@ spec:
                               pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                           required:
                             - name
+                    components:
+                      description: "components holds the cluster's own flags, feature gates and resources. They outlive upgrades. An edit is released, and rolled back if it fails, as a version is. It is allowed for type Hosted only."
+                      type: object
+                      properties:
+                        etcd:
+                          description: etcd holds the flags and the resources of etcd.
+                          type: object
+                          properties:
+                            args:
+                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                              type: array
+                              items:
+                                type: string
+                                maxLength: 1024
+                                pattern: "^--[a-z][a-z0-9-]*(=.*)?$"
+                              maxItems: 64
+                              x-kubernetes-list-type: atomic
+                            resources:
+                              description: "resources describes the container's requests and limits. Each one replaces that of the package version."
+                              type: object
+                              properties:
+                                requests:
+                                  description: requests maps the names of resources to the amounts that the container is guaranteed, e.g. cpu to 250m. When both requests and limits are left out, endstate requests default amounts.
+                                  type: object
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 32
+                                  maxProperties: 8
+                                limits:
+                                  description: "limits maps the names of resources to the amounts that the container can't exceed, e.g. memory to 2Gi. A resource that is left out has no limit."
+                                  type: object
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 32
+                                  maxProperties: 8
+                        kubeAPIServer:
+                          description: kubeAPIServer holds the flags and the resources of the API server.
+                          type: object
+                          properties:
+                            args:
+                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                              type: array
+                              items:
+                                type: string
+                                maxLength: 1024
+                                pattern: "^--[a-z][a-z0-9-]*(=.*)?$"
+                              maxItems: 64
+                              x-kubernetes-list-type: atomic
+                            resources:
+                              description: "resources describes the container's requests and limits. Each one replaces that of the package version."
+                              type: object
+                              properties:
+                                requests:
+                                  description: requests maps the names of resources to the amounts that the container is guaranteed, e.g. cpu to 250m. When both requests and limits are left out, endstate requests default amounts.
+                                  type: object
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 32
+                                  maxProperties: 8
+                                limits:
+                                  description: "limits maps the names of resources to the amounts that the container can't exceed, e.g. memory to 2Gi. A resource that is left out has no limit."
+                                  type: object
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 32
+                                  maxProperties: 8
+                        kubeControllerManager:
+                          description: kubeControllerManager holds the flags and the resources of the controller manager.
+                          type: object
+                          properties:
+                            args:
+                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                              type: array
+                              items:
+                                type: string
+                                maxLength: 1024
+                                pattern: "^--[a-z][a-z0-9-]*(=.*)?$"
+                              maxItems: 64
+                              x-kubernetes-list-type: atomic
+                            resources:
+                              description: "resources describes the container's requests and limits. Each one replaces that of the package version."
+                              type: object
+                              properties:
+                                requests:
+                                  description: requests maps the names of resources to the amounts that the container is guaranteed, e.g. cpu to 250m. When both requests and limits are left out, endstate requests default amounts.
+                                  type: object
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 32
+                                  maxProperties: 8
+                                limits:
+                                  description: "limits maps the names of resources to the amounts that the container can't exceed, e.g. memory to 2Gi. A resource that is left out has no limit."
+                                  type: object
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 32
+                                  maxProperties: 8
+                        kubeScheduler:
+                          description: kubeScheduler holds the flags and the resources of the scheduler.
+                          type: object
+                          properties:
+                            args:
+                              description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                              type: array
+                              items:
+                                type: string
+                                maxLength: 1024
+                                pattern: "^--[a-z][a-z0-9-]*(=.*)?$"
+                              maxItems: 64
+                              x-kubernetes-list-type: atomic
+                            resources:
+                              description: "resources describes the container's requests and limits. Each one replaces that of the package version."
+                              type: object
+                              properties:
+                                requests:
+                                  description: requests maps the names of resources to the amounts that the container is guaranteed, e.g. cpu to 250m. When both requests and limits are left out, endstate requests default amounts.
+                                  type: object
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 32
+                                  maxProperties: 8
+                                limits:
+                                  description: "limits maps the names of resources to the amounts that the container can't exceed, e.g. memory to 2Gi. A resource that is left out has no limit."
+                                  type: object
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 32
+                                  maxProperties: 8
+                        featureGates:
+                          description: featureGates lists the feature gates of the API server, the controller manager and the scheduler.
+                          type: array
+                          items:
+                            description: FeatureGate turns a feature of Kubernetes on or off.
+                            type: object
+                            properties:
+                              name:
+                                description: name is the name of the feature gate.
+                                type: string
+                                minLength: 1
+                                maxLength: 96
+                                pattern: "^[A-Za-z][A-Za-z0-9]*$"
+                              enabled:
+                                description: enabled says whether the feature is on. Defaults to true.
+                                type: boolean
+                            required:
+                              - name
+                          maxItems: 64
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
                     encryption:
                       description: "encryption describes the encryption at rest; {} encrypts Secrets. It is allowed for type Hosted only. When it is left out, the cluster encrypts what it did before, and a new one nothing."
                       type: object
@@ -555,6 +705,8 @@ spec:
                       message: "with the exposure NodePort the tunnel needs a port: write a free node port"
                     - rule: "!has(self.tunnel) || (has(self.tunnel.port) ? self.tunnel.port : 8132) != (has(self.endpoint) && has(self.endpoint.port) ? self.endpoint.port : 6443)"
                       message: "the tunnel needs a port of its own: choose one that isn't the endpoint's"
+                    - rule: "self.type == 'Hosted' || !has(self.components)"
+                      message: "components are for type Hosted only: a control plane of kubeadm has its flags in the ConfigMap kubeadm-config"
                     - rule: has(self.etcd) == has(oldSelf.etcd)
                       message: "etcd can't be added or removed: create another Cluster"
                     - rule: "has(self.machineSetRef) == (self.type == 'Machines')"
@@ -657,6 +809,18 @@ spec:
                       description: version is the Kubernetes version that the API server reports, e.g. v1.34.4.
                       type: string
                       maxLength: 63
+                    memberVersions:
+                      description: memberVersions lists the Kubernetes versions that the members have, the oldest first. It is set for type Machines only.
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 128
+                      maxItems: 8
+                      x-kubernetes-list-type: atomic
+                    wantedVersion:
+                      description: wantedVersion is the Kubernetes version of the upgrade that is under way, if there is one.
+                      type: string
+                      maxLength: 128
                     endpoint:
                       description: endpoint is the address at which clients reach the API server.
                       type: object
@@ -694,18 +858,26 @@ spec:
                         type: object
                         properties:
                           component:
-                            description: component is the name of the component that the step updates, e.g. etcd or kubeAPIServer.
+                            description: component is the name of the component that the step updates, e.g. etcd or kubeAPIServer. A control plane on machines has the steps backup and members.
                             type: string
                             minLength: 1
                             maxLength: 63
                           from:
-                            description: from is the name of the ClusterPackageVersion that the component runs before the step.
+                            description: from is the name of the package version that the component runs before the step.
                             type: string
                             maxLength: 512
                           to:
-                            description: to is the name of the ClusterPackageVersion that the component runs after the step.
+                            description: to is the name of the package version that the component runs after the step.
                             type: string
                             maxLength: 512
+                          fromSettings:
+                            description: "fromSettings identifies the Cluster's own settings before the step."
+                            type: string
+                            maxLength: 63
+                          toSettings:
+                            description: "toSettings identifies the Cluster's own settings after the step."
+                            type: string
+                            maxLength: 63
                           state:
                             description: state says how far the step is. Done means that all pods of the component run the new version and are available.
                             type: string
@@ -989,15 +1161,15 @@ spec:
                       format: int64
                       minimum: 0
                     settings:
-                      description: settings describes the release of authentication and audit. It is not set if there are none.
+                      description: "settings describes the release of the Cluster's own settings. It is not set if there are none."
                       type: object
                       properties:
                         current:
-                          description: current identifies the files with which all API servers were available last. Empty means none.
+                          description: current identifies the settings whose release was completed last. Empty means none.
                           type: string
                           maxLength: 63
                         rejected:
-                          description: "rejected identifies files with which they weren't. These aren't tried again until they are edited."
+                          description: "rejected identifies settings whose release failed. These aren't tried again until they are edited."
                           type: string
                           maxLength: 63
                         message:
@@ -1005,9 +1177,175 @@ spec:
                           type: string
                           maxLength: 1024
                         startTime:
-                          description: startTime is the time at which the API servers got the files that are being tried.
+                          description: startTime is the time at which the release of the settings that are being tried began.
                           type: string
                           format: date-time
+                        revisions:
+                          description: revisions lists the settings of components that current and the steps of upgradePlan identify.
+                          type: array
+                          items:
+                            description: SettingsRevision holds settings that a component runs with, or may be rolled back to.
+                            type: object
+                            properties:
+                              id:
+                                description: id identifies the settings.
+                                type: string
+                                minLength: 1
+                                maxLength: 63
+                              components:
+                                description: components holds spec.controlPlane.components as it was.
+                                type: object
+                                properties:
+                                  etcd:
+                                    description: etcd holds the flags and the resources of etcd.
+                                    type: object
+                                    properties:
+                                      args:
+                                        description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                                        type: array
+                                        items:
+                                          type: string
+                                          maxLength: 1024
+                                          pattern: "^--[a-z][a-z0-9-]*(=.*)?$"
+                                        maxItems: 64
+                                        x-kubernetes-list-type: atomic
+                                      resources:
+                                        description: "resources describes the container's requests and limits. Each one replaces that of the package version."
+                                        type: object
+                                        properties:
+                                          requests:
+                                            description: requests maps the names of resources to the amounts that the container is guaranteed, e.g. cpu to 250m. When both requests and limits are left out, endstate requests default amounts.
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                              maxLength: 32
+                                            maxProperties: 8
+                                          limits:
+                                            description: "limits maps the names of resources to the amounts that the container can't exceed, e.g. memory to 2Gi. A resource that is left out has no limit."
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                              maxLength: 32
+                                            maxProperties: 8
+                                  kubeAPIServer:
+                                    description: kubeAPIServer holds the flags and the resources of the API server.
+                                    type: object
+                                    properties:
+                                      args:
+                                        description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                                        type: array
+                                        items:
+                                          type: string
+                                          maxLength: 1024
+                                          pattern: "^--[a-z][a-z0-9-]*(=.*)?$"
+                                        maxItems: 64
+                                        x-kubernetes-list-type: atomic
+                                      resources:
+                                        description: "resources describes the container's requests and limits. Each one replaces that of the package version."
+                                        type: object
+                                        properties:
+                                          requests:
+                                            description: requests maps the names of resources to the amounts that the container is guaranteed, e.g. cpu to 250m. When both requests and limits are left out, endstate requests default amounts.
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                              maxLength: 32
+                                            maxProperties: 8
+                                          limits:
+                                            description: "limits maps the names of resources to the amounts that the container can't exceed, e.g. memory to 2Gi. A resource that is left out has no limit."
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                              maxLength: 32
+                                            maxProperties: 8
+                                  kubeControllerManager:
+                                    description: kubeControllerManager holds the flags and the resources of the controller manager.
+                                    type: object
+                                    properties:
+                                      args:
+                                        description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                                        type: array
+                                        items:
+                                          type: string
+                                          maxLength: 1024
+                                          pattern: "^--[a-z][a-z0-9-]*(=.*)?$"
+                                        maxItems: 64
+                                        x-kubernetes-list-type: atomic
+                                      resources:
+                                        description: "resources describes the container's requests and limits. Each one replaces that of the package version."
+                                        type: object
+                                        properties:
+                                          requests:
+                                            description: requests maps the names of resources to the amounts that the container is guaranteed, e.g. cpu to 250m. When both requests and limits are left out, endstate requests default amounts.
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                              maxLength: 32
+                                            maxProperties: 8
+                                          limits:
+                                            description: "limits maps the names of resources to the amounts that the container can't exceed, e.g. memory to 2Gi. A resource that is left out has no limit."
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                              maxLength: 32
+                                            maxProperties: 8
+                                  kubeScheduler:
+                                    description: kubeScheduler holds the flags and the resources of the scheduler.
+                                    type: object
+                                    properties:
+                                      args:
+                                        description: args lists command-line flags, each as --name=value. A flag replaces the flag of the same name that endstate or the package version sets, but feature gates are added to theirs.
+                                        type: array
+                                        items:
+                                          type: string
+                                          maxLength: 1024
+                                          pattern: "^--[a-z][a-z0-9-]*(=.*)?$"
+                                        maxItems: 64
+                                        x-kubernetes-list-type: atomic
+                                      resources:
+                                        description: "resources describes the container's requests and limits. Each one replaces that of the package version."
+                                        type: object
+                                        properties:
+                                          requests:
+                                            description: requests maps the names of resources to the amounts that the container is guaranteed, e.g. cpu to 250m. When both requests and limits are left out, endstate requests default amounts.
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                              maxLength: 32
+                                            maxProperties: 8
+                                          limits:
+                                            description: "limits maps the names of resources to the amounts that the container can't exceed, e.g. memory to 2Gi. A resource that is left out has no limit."
+                                            type: object
+                                            additionalProperties:
+                                              type: string
+                                              maxLength: 32
+                                            maxProperties: 8
+                                  featureGates:
+                                    description: featureGates lists the feature gates of the API server, the controller manager and the scheduler.
+                                    type: array
+                                    items:
+                                      description: FeatureGate turns a feature of Kubernetes on or off.
+                                      type: object
+                                      properties:
+                                        name:
+                                          description: name is the name of the feature gate.
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 96
+                                          pattern: "^[A-Za-z][A-Za-z0-9]*$"
+                                        enabled:
+                                          description: enabled says whether the feature is on. Defaults to true.
+                                          type: boolean
+                                      required:
+                                        - name
+                                    maxItems: 64
+                                    x-kubernetes-list-type: map
+                                    x-kubernetes-list-map-keys:
+                                      - name
+                            required:
+                              - id
+                          maxItems: 8
+                          x-kubernetes-list-type: atomic
                     encryption:
                       description: encryption describes the encryption at rest. It is not set if the cluster never had any.
                       type: object
@@ -1453,17 +1791,21 @@ spec:
                   required:
                     - name
                 history:
-                  description: history lists the last 20 releases of a Hosted control plane, the newest last.
+                  description: history lists the last 20 releases of the control plane, the newest last.
                   type: array
                   items:
                     description: Release describes one release of the control plane.
                     type: object
                     properties:
                       packageVersion:
-                        description: packageVersion is the name of the ClusterPackageVersion that was released.
+                        description: packageVersion is the name of the ClusterPackageVersion that was released. For type Machines it is the MachinePackageVersion of kubeadm.
                         type: string
                         minLength: 1
                         maxLength: 253
+                      settings:
+                        description: "settings identifies the Cluster's own settings that were released with it."
+                        type: string
+                        maxLength: 63
                       from:
                         description: from is the name of the ClusterPackageVersion that the control plane ran before. It is empty for the first release.
                         type: string

@@ -351,6 +351,11 @@ spec:
                       type: integer
                       format: int64
                       minimum: 0
+                    number:
+                      description: number makes the id unique. It only rises, also if the status is lost. Without it, attempt is used.
+                      type: integer
+                      format: int64
+                      minimum: 0
                     startTime:
                       description: startTime is the time when the operation was granted.
                       type: string
@@ -448,6 +453,11 @@ spec:
                       maxLength: 63
                     attempt:
                       description: attempt counts the attempts of the same operation for the same revision, starting at 0.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    number:
+                      description: number makes the id unique. It only rises, also if the status is lost. Without it, attempt is used.
                       type: integer
                       format: int64
                       minimum: 0
@@ -803,6 +813,11 @@ spec:
                       maxLength: 63
                     attempt:
                       description: attempt counts the attempts of the same operation for the same revision, starting at 0.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    number:
+                      description: number makes the id unique. It only rises, also if the status is lost. Without it, attempt is used.
                       type: integer
                       format: int64
                       minimum: 0

@@ -99,11 +99,12 @@ rules:
   resources: [configmaps]
   verbs: [get, list, watch]
 # The operator reads Secrets by name in any namespace: the kubeconfig of a Cluster, and the credentials of MetricSources and of BMCs. So it
-# can read every Secret whose name it knows. It creates and deletes copies of one-time tokens in the namespaces of their Hosts;
-# manifests/policies/operator.yaml restricts the names. It lists and watches Secrets only in endstate-system (the Role below).
+# can read every Secret whose name it knows. It creates and deletes copies of one-time tokens in the namespaces of their Hosts, and
+# renews its token in the kubeconfig of an adopted cluster; manifests/policies/operator.yaml restricts the names. It lists and watches
+# Secrets only in endstate-system (the Role below).
 - apiGroups: [""]
   resources: [secrets]
-  verbs: [get, create, delete]
+  verbs: [get, create, patch, delete]
 # --- business cluster: HostAssignments, Nodes and pods ---
 - apiGroups: [endstate.dev]
   resources: [hostassignments]

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "controllers/cluster/hosted/children/covers.hpp"
+#include "controllers/cluster/hosted/children/own_settings.hpp"
 #include "controllers/common/quantity.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/pointer.hpp"
@@ -69,6 +70,14 @@ bool has_surplus_note(const Object& there, const Object& wanted) {
   });
 }
 
+bool has_surplus_amount(const Object& there, const Object& wanted) {
+  const Object::json_pointer resources("/template/spec/containers/0/resources");
+  const auto had = there.is_object() && there.contains(resources) ? there[resources].flatten() : Object::object();
+  for (auto at = had.begin(); at != had.end(); ++at)
+    if (!at->is_null() && !wanted.contains(resources / Object::json_pointer(at.key()))) return true;
+  return false;
+}
+
 std::optional<reconcile::write::Operation> service_removal(const ChildObject& wanted, const reconcile::ObjectMeta& meta,
                                                            const Object& there) {
   reconcile::MergePatch changes;
@@ -85,7 +94,8 @@ std::optional<reconcile::write::Operation> service_removal(const ChildObject& wa
 // The template is replaced in one write, so that the pods are replaced once.
 std::optional<reconcile::write::Operation> template_removal(const ChildObject& wanted, const Object& there) {
   const auto spec = Object::parse(wanted.spec.raw.view());
-  if (!has_surplus_note(there, spec) && !has_surplus(there, spec, "/template/spec/containers/0/ports", "containerPort") &&
+  const bool loses_amount = wanted.metadata.annotations.has(own_settings_note) && has_surplus_amount(there, spec);
+  if (!loses_amount && !has_surplus_note(there, spec) && !has_surplus(there, spec, "/template/spec/containers/0/ports", "containerPort") &&
       !has_surplus(there, spec, "/template/spec/containers/0/env", "name", "ETCD_"))
     return std::nullopt;
   reconcile::JsonPatch steps;

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "apis/v1alpha1/names.hpp"
+#include "controllers/cluster/hosted/children/own_settings.hpp"
 #include "controllers/cluster/hosted/children/safeguards.hpp"
 
 namespace endstate::cluster {
@@ -63,6 +64,11 @@ std::vector<std::string> flags_of(const Site& site, const PartVersion& version, 
   return out;
 }
 
+api::ComponentResources or_usual(api::ComponentResources given, const PodSketch& sketch) {
+  if (given.requests.empty() && given.limits.empty()) given.requests = {{"cpu", sketch.cpu}, {"memory", sketch.memory}};
+  return given;
+}
+
 Object container(const Site& site, const PartVersion& version, const PodSketch& sketch) {
   auto mounts = sketch.mounts;
   mounts.push_back({{"name", "pki"}, {"mountPath", key_folder}, {"readOnly", true}});
@@ -73,7 +79,7 @@ Object container(const Site& site, const PartVersion& version, const PodSketch& 
              {"command", {command}},
              {"args", flags_of(site, version, sketch)},
              {"ports", sketch.ports},
-             {"resources", resources(version.component.resources, sketch)},
+             {"resources", resources(with_own_resources(or_usual(version.component.resources, sketch), version.own_resources), sketch)},
              {"volumeMounts", mounts},
              {"startupProbe", sketch.startup},
              {"livenessProbe", sketch.liveness},
@@ -102,10 +108,7 @@ Object key_volume(const Site& site, const std::vector<KeyFile>& files) {
 
 Object resources(const api::ComponentResources& given, const PodSketch& sketch) {
   Object out = Object::object();
-  if (given.requests.empty() && given.limits.empty())
-    out["requests"] = {{"cpu", sketch.cpu}, {"memory", sketch.memory}};
-  else if (!given.requests.empty())
-    out["requests"] = object_of(given.requests);
+  if (const auto requests = or_usual(given, sketch).requests; !requests.empty()) out["requests"] = object_of(requests);
   if (!given.limits.empty()) out["limits"] = object_of(given.limits);
   return out;
 }

@@ -28,6 +28,7 @@ struct PartVersion {
   std::string trust;                                   // hash of the CA bundles that its programs read only when they start
   std::optional<v1alpha1::Component> tunnel_server{};  // of the API server: what runs beside it; unset: it has no tunnel
   std::string tunnel_certificate{};                    // the fingerprint of that server's certificate, which it reads only when it starts
+  v1alpha1::ComponentResources own_resources{};        // the Cluster's (own_settings.hpp)
 };
 
 // Annotations of the API server's pod template. The first tells it from the former template (former.hpp), the second says that it has the

@@ -76,6 +76,7 @@ struct HostedFacts {
   std::optional<EncryptionState> encryption{};                    // absent: its Secret is missing, or can't be read
   RewriteFacts rewrite{};
   std::vector<Ref<reconcile::PersistentVolumeClaim>> lost_volumes{};  // those on the disk of a Node that was deleted
+  Ref<reconcile::PersistentVolumeClaim> lost_snapshots{};             // the same, of the snapshots, until it is gone
   backup::BackupCover backups{};                                      // also of an External Cluster
   Ref<v1alpha1::ClusterRestore> restore{};                            // the one that runs; null: none
 };

@@ -10,6 +10,7 @@
 #include "controllers/cluster/hosted/past/omitted.hpp"
 #include "controllers/cluster/hosted/past/volume_notes.hpp"
 #include "controllers/cluster/hosted/release/release_state.hpp"
+#include "controllers/cluster/hosted/server/settings.hpp"
 
 namespace endstate::cluster {
 namespace {
@@ -138,9 +139,10 @@ class Recaller {
   }
 
   void read_settings() {
-    const auto* servers = workload_of(ControlPlanePart::api_server);
-    if (const auto id = servers ? mounted_files(site_, servers->spec).settings : std::string(); !id.empty())
-      out_.status.settings = api::ServerSettingsStatus{.current = reconcile::Text(id)};
+    const auto running = running_settings(in_, site_);
+    const reconcile::Text id(running.id());
+    if (!id.empty()) out_.status.settings = api::ServerSettingsStatus{.current = id, .revisions = {{id, running.components}}};
+    for (auto& step : out_.status.upgrade_plan) step.from_settings = step.to_settings = id;
   }
 
   // Members are never added or removed. Objects of some of them may be missing, so without a StatefulSet they only prove a minimum.

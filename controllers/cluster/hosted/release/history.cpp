@@ -1,4 +1,5 @@
 // Records the start, the failure and the end of a release in the Cluster's history and in events.
+#include "apis/v1alpha1/reasons/api_server.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
@@ -28,12 +29,14 @@ void record_release(HostedPass& pass) {
   const bool first = pass.decision.phase == ReleasePhase::creating && history.empty();
   if ((pass.decision.began || first) && !pass.decision.problem) {
     if (open) close_release(pass, history.back(), api::ReleaseResult::superseded, {});
-    history.push_back({.package_version = pass.release.wanted,
+    history.push_back({.package_version = pass.decision.wanted,
                        .from = pass.release.current,
                        .field_manager = {},
                        .start_time = pass.in.now,
-                       .message = {}});
-    if (!first) pass.event(false, reason::progressing, "Release", "release of " + pass.release.wanted + " begins");
+                       .message = {},
+                       .settings = pass.decision.settings});
+    const auto what = pass.decision.wanted == pass.release.current ? "the control plane's settings" : pass.decision.wanted;
+    if (!first) pass.event(false, reason::progressing, "Release", "release of " + what + " begins");
   }
   if (!pass.decision.failure.empty()) {
     if (!history.empty() && history.back().result == api::ReleaseResult::none) history.back().message = cut(pass.decision.failure, 1024);
@@ -44,6 +47,8 @@ void record_release(HostedPass& pass) {
       history.back().message = cut(end->message, 1024);
     else
       close_release(pass, history.back(), end->result, end->message);
+    if (end->result == api::ReleaseResult::rejected && pass.decision.rejected.empty())
+      pass.event(true, reason::settings_rejected, "Rollback", end->message);
     const bool good = end->result == api::ReleaseResult::complete;
     pass.event(!good,
                good                                          ? reason::up_to_date

@@ -54,7 +54,7 @@ class ReleasePlanner {
   }
   bool found(const std::string& name) {
     if (state_.version(name)) return true;
-    stop(reason::package_not_found, "there is no ClusterPackageVersion " + name);
+    stop(reason::package_not_found, "there is no ClusterPackageVersion " + name.substr(0, name.find(' ')));
     return false;
   }
 

@@ -11,7 +11,7 @@
 // keeps its name until spec.packageVersion is edited) and every part returns to the last completed version. The same happens if a user
 // changes the reference back. If it is changed to a third version, that release replaces the running one.
 //
-// Minor versions are upgraded one at a time, through intermediate versions (release_versions.hpp). A downgrade is possible only to the
+// Minor versions are upgraded one at a time, through intermediate versions (model/versions.hpp). A downgrade is possible only to the
 // version that the API server emulates now (KEP-4330), because an older one may not be able to read what it has stored. That also limits
 // rollbacks: once the API server runs a newer minor version, a later failure takes back only the part that failed, and a user must decide
 // how to continue. etcd is never downgraded by a minor version once all its members were upgraded.
@@ -26,7 +26,7 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "controllers/cluster/hosted/children/site.hpp"
 #include "controllers/cluster/hosted/release/release_input.hpp"
-#include "controllers/cluster/hosted/release/release_versions.hpp"
+#include "controllers/model/versions.hpp"
 
 namespace endstate::cluster {
 
@@ -48,10 +48,11 @@ struct ReleaseDecision {
   std::string current, rejected;
   std::vector<v1alpha1::UpgradeStep> steps;
   std::optional<ReleaseProblem> problem;
-  std::optional<ReleaseEnd> end;  // set if a release ended in this pass
-  std::string failure;            // set if a part failed in this pass, and a user must decide how to continue
-  bool began = false;             // whether a release starts in this pass
-  bool decided = false;           // whether the status must be stored before anything is changed: this pass changes no part
+  std::optional<ReleaseEnd> end;     // set if a release ended in this pass
+  std::string failure;               // set if a part failed in this pass, and a user must decide how to continue
+  bool began = false;                // whether a release starts in this pass
+  bool decided = false;              // whether the status must be stored before anything is changed: this pass changes no part
+  std::string wanted{}, settings{};  // what is released (settings_release.hpp)
 };
 
 ReleaseDecision plan_release(const ReleaseInput& input);

@@ -10,8 +10,8 @@
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "controllers/cluster/hosted/children/site.hpp"
-#include "controllers/cluster/hosted/release/kubelets.hpp"
-#include "controllers/cluster/hosted/release/release_versions.hpp"
+#include "controllers/model/skew.hpp"
+#include "controllers/model/versions.hpp"
 
 namespace endstate::cluster {
 

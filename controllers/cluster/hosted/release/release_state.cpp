@@ -80,7 +80,9 @@ std::string ReleaseState::for_etcd(const std::string& target) const {
     const bool up = s.to == part(etcd).package && !part(etcd).settled, down = s.from == part(etcd).package && s.to == target;
     return part_of(s) == etcd && !is_done(s) && (up || down);
   });
-  return half_way ? target : part(etcd).package;
+  if (half_way) return target;
+  const auto& own = part(etcd).package;  // it keeps its version, and gets the target's settings (settings_release.hpp)
+  return own.substr(0, own.find(' ')) + target.substr(std::min(target.find(' '), target.size()));
 }
 
 bool ReleaseState::is_older(std::string_view a, std::string_view b) const {

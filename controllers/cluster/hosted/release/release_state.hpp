@@ -11,7 +11,7 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "controllers/cluster/hosted/children/site.hpp"
 #include "controllers/cluster/hosted/release/release_input.hpp"
-#include "controllers/cluster/hosted/release/release_versions.hpp"
+#include "controllers/model/versions.hpp"
 
 namespace endstate::cluster {
 

@@ -1,125 +1,99 @@
-// Releases a Cluster's authentication and audit to its API servers. Pure; a part of plan_hosted.
-//
-// The files are checked, copied into a Secret of their own (children/server_files.hpp), and tried. If the API servers don't become
-// available with them, they are rejected, and the ones before come back. Files that can't be read or used change nothing. A release of
-// another version goes first, so that a failure has one cause.
+#include "controllers/cluster/hosted/server/settings.hpp"
+
 #include "apis/v1alpha1/reasons/api_server.hpp"
+#include "controllers/cluster/hosted/children/own_settings.hpp"
 #include "controllers/cluster/hosted/children/secret_requests.hpp"
 #include "controllers/cluster/hosted/children/server_files.hpp"
-#include "controllers/cluster/hosted/hosted_pass.hpp"
+#include "controllers/cluster/hosted/former.hpp"
 #include "controllers/cluster/hosted/plan_hosted.hpp"
+#include "controllers/cluster/hosted/reach/tunnel.hpp"
 #include "controllers/cluster/hosted/server/sources.hpp"
-#include "controllers/common/cut.hpp"
 #include "controllers/common/marks.hpp"
+#include "reconcile/json/encode.hpp"
 
 namespace endstate::cluster {
 namespace {
 
-class ServerSettingsPlanner {
- public:
-  explicit ServerSettingsPlanner(HostedPass& pass)
-      : pass_(pass),
-        site_(pass.site),
-        servers_(pass.found(ControlPlanePart::api_server)),
-        mounted_(pass.site.settings),
-        status_(pass.out.status.settings.value_or(v1alpha1::ServerSettingsStatus{})) {}
+void create_files(HostedPass& pass, const std::string& name, ServerSettingsRequest files) {
+  std::vector<reconcile::Key> secrets;
+  const auto& audit = pass.in.cluster.spec.control_plane.audit;
+  if (audit && audit->webhook_secret_ref) secrets.push_back({pass.site.name_space, audit->webhook_secret_ref->name});
+  files.metadata = secret_metadata(pass.site, name, true);
+  auto action =
+      secret_action(pass.site, name, nullptr, {.what = std::move(files), .secrets = std::move(secrets)}, "these settings are new");
+  action.stage = last_stage;
+  pass.out.actions.push_back(std::move(action));
+}
 
-  std::string run() {
-    auto id = choose();
-    if (id != mounted_ || id == status_.current.view()) status_.start_time = {};
-    pass_.out.status.settings = status_ == v1alpha1::ServerSettingsStatus{} ? std::nullopt : std::optional(status_);
-    return id;
-  }
-
- private:
-  std::string choose() {
-    auto wanted = wanted_settings(pass_.in, site_);
-    if (!wanted.queries.empty()) pass_.look_again_after(wanted.files || wanted.problem ? settings_poll : std::chrono::seconds(1));
-    for (auto& query : wanted.queries) pass_.out.queries.push_back(std::move(query));
-    if (const auto& p = wanted.problem) {
-      pass_.problem(p->reason, p->kind, p->name, p->message, !site_.created);
-      return wait(status_.current.str());
-    }
-    if (!wanted.files) return wait(servers_ ? mounted_ : status_.current.str());
-    auto id = settings_id(*wanted.files);
-    if (status_.rejected.view() != id) status_.rejected = status_.message = {};
-    if (servers_ && id == mounted_ && id != status_.current.view() && status_.rejected.empty()) judge();
-    if (!status_.rejected.empty()) return rejected();
-    if (!has_secret(id)) {
-      create(id, std::move(*wanted.files));
-      return wait(servers_ ? mounted_ : status_.current.str());
-    }
-    if (id != status_.current.view() && is_releasing()) return wait(status_.current.str());
-    if (id == status_.current.view() && is_settled_at(id)) remove_others(id);
-    return id;
-  }
-
-  // The first API server gets no other files than the wanted ones.
-  std::string wait(std::string meanwhile) {
-    pass_.out.differs = true;
-    pass_.awaits_settings = !site_.created;
-    return meanwhile;
-  }
-  bool is_releasing() const { return pass_.decision.phase == ReleasePhase::updating || pass_.decision.phase == ReleasePhase::rolling_back; }
-  bool has_secret(const std::string& id) const { return id.empty() || pass_.in.facts.secrets.contains(std::string(settings_prefix) + id); }
-  bool is_settled_at(const std::string& id) const {
-    return mounted_ == id && pass_.rolled_out(ControlPlanePart::api_server, site_.created ? Readiness::available : Readiness::ready);
-  }
-
-  // The Deployment may still report the failure of an earlier try, so that counts only after the deadline. A new control plane has nothing
-  // to go back to.
-  void judge() {
-    if (is_settled_at(mounted_)) {
-      status_.current = mounted_;
-      return;
-    }
-    if (status_.start_time == WallTime{}) status_.start_time = pass_.in.now;
-    pass_.look_again_after(std::chrono::ceil<std::chrono::seconds>(hosted_poll));
-    const auto failure = failure_of(*servers_);
-    if (!site_.created || mounted_.empty() || failure.empty() || pass_.in.now - status_.start_time < site_.progress_deadline) return;
-    const auto& pods = pass_.release.parts[static_cast<std::size_t>(ControlPlanePart::api_server)].pod_problem;
-    status_.rejected = mounted_;
-    status_.message = cut(pods.empty() ? failure : pods, 800);
-    pass_.event(true, v1alpha1::reason::settings_rejected, "Rollback", status_.message.str());
-  }
-  std::string rejected() {
-    pass_.problem(
-        v1alpha1::reason::settings_rejected, "Cluster", site_.name,
-        "the API server didn't become available with this authentication and audit, so they are taken back until they are edited: " +
-            status_.message.str(),
-        false);
-    return status_.current.str();
-  }
-
-  void create(const std::string& id, ServerSettingsRequest files) {
-    const auto name = std::string(settings_prefix) + id;
-    std::vector<reconcile::Key> secrets;
-    const auto& audit = pass_.in.cluster.spec.control_plane.audit;
-    if (audit && audit->webhook_secret_ref) secrets.push_back({site_.name_space, audit->webhook_secret_ref->name});
-    files.metadata = secret_metadata(site_, name, true);
-    auto action = secret_action(site_, name, nullptr, {.what = std::move(files), .secrets = std::move(secrets)}, "these settings are new");
+void remove_unused_files(HostedPass& pass, const OwnSettings& wanted) {
+  if (pass.out.status.settings.value_or(v1alpha1::ServerSettingsStatus{}).current != wanted.id() || pass.site.settings != wanted.files ||
+      !pass.rolled_out(ControlPlanePart::api_server, Readiness::available))
+    return;
+  for (const auto& [name, secret] : pass.in.facts.secrets) {
+    if (!name.starts_with(settings_prefix) || name == std::string(settings_prefix) + wanted.files || secret->metadata.deleting()) continue;
+    auto action = reconcile::write::remove(reconcile::kind_of<reconcile::Secret>, secret->metadata, "no API server has these settings");
     action.stage = last_stage;
-    pass_.out.actions.push_back(std::move(action));
+    action.mark = unused_settings_mark;
+    pass.out.actions.push_back(std::move(action));
   }
-  void remove_others(const std::string& id) {
-    for (const auto& [name, secret] : pass_.in.facts.secrets) {
-      if (!name.starts_with(settings_prefix) || name == std::string(settings_prefix) + id || secret->metadata.deleting()) continue;
-      auto action = reconcile::write::remove(reconcile::kind_of<reconcile::Secret>, secret->metadata, "no API server has these settings");
-      action.stage = last_stage;
-      action.mark = unused_settings_mark;
-      pass_.out.actions.push_back(std::move(action));
-    }
-  }
-
-  HostedPass& pass_;
-  const Site& site_;
-  const reconcile::Workload* servers_;
-  const std::string mounted_;
-  v1alpha1::ServerSettingsStatus status_;
-};
+}
 
 }  // namespace
 
-std::string plan_server_settings(HostedPass& pass) { return ServerSettingsPlanner(pass).run(); }
+std::optional<OwnSettings> read_own_settings(HostedPass& pass) {
+  auto read = wanted_settings(pass.in, pass.site);
+  if (!read.queries.empty()) pass.look_again_after(read.files || read.problem ? settings_poll : std::chrono::seconds(1));
+  for (auto& query : read.queries) pass.out.queries.push_back(std::move(query));
+  OwnSettings out{.components = pass.in.cluster.spec.control_plane.components.value_or(v1alpha1::ClusterComponents{})};
+  if (auto fault = fault_in(out.components); !fault.empty())
+    read.problem = HostedProblem{v1alpha1::reason::settings_invalid, "Cluster", pass.site.name, std::move(fault)};
+  pass.settings_problem = read.problem;
+  pass.awaits_settings = read.problem || !read.files;
+  if (pass.awaits_settings) return std::nullopt;
+  out.files = settings_id(*read.files);
+  const auto name = std::string(settings_prefix) + out.files;
+  pass.awaits_settings = !out.files.empty() && !pass.in.facts.secrets.contains(name);
+  if (pass.in.paused) return out;
+  if (pass.awaits_settings) create_files(pass, name, std::move(*read.files));
+  remove_unused_files(pass, out);
+  return out;
+}
+
+OwnSettings running_settings(const HostedInput& in, const Site& site) {
+  auto spec = in.cluster.spec.control_plane.components.value_or(v1alpha1::ClusterComponents{});
+  if (!fault_in(spec).empty()) spec = {};
+  OwnSettings out;
+  for (const auto part : all_parts) {
+    const auto* there = find_workload(in.facts, site, part);
+    settings_in(out.components, part) = there != nullptr ? noted_settings(there->metadata) : own_part(spec, part);
+    if (there != nullptr && part == ControlPlanePart::api_server) out.files = mounted_files(site, there->spec).settings;
+  }
+  return out;
+}
+
+ChildObject released_workload(const HostedPass& pass, ControlPlanePart part, const v1alpha1::ClusterPackageVersion& package) {
+  const auto own = own_part(pass.settings->target(part).components, part);
+  const auto* there = pass.found(part);
+  auto version =
+      part_version(pass.in.facts, pass.site, part, package.metadata.name.str(), with_released_args(pass, package.spec.components));
+  version.own_resources = own.resources;
+  auto out = workload_after(pass.site, part, version, there);
+  if (own != v1alpha1::ComponentSettings{} || (there != nullptr && there->metadata.annotations.has(own_settings_note)))
+    out.metadata.annotations.set(own_settings_note, reconcile::encode(own));
+  return out;
+}
+
+bool has_released_settings(const HostedPass& pass, ControlPlanePart part) {
+  return running_settings(pass.in, pass.site).agrees_in(part, pass.settings->target(part));
+}
+
+v1alpha1::Components with_released_args(const HostedPass& pass, v1alpha1::Components package) {
+  const std::array all{&package.etcd, &package.kube_api_server, &package.kube_controller_manager, &package.kube_scheduler};
+  for (const auto part : all_parts) {
+    auto& args = all[static_cast<std::size_t>(part)]->args;
+    args = with_own_args(std::move(args), own_part(pass.settings->target(part).components, part).args);
+  }
+  return package;
+}
 
 }  // namespace endstate::cluster

@@ -107,7 +107,7 @@ TEST_CASE("settings that can't work change nothing, and say why", "[hosted][sett
   CHECK(refusal() == "ConfigMap sso: it doesn't exist");
 }
 
-TEST_CASE("a new cluster's first API server has its settings, and a version goes before other ones", "[hosted][settings]") {
+TEST_CASE("a new cluster's first API server has its settings, and a version is released together with other ones", "[hosted][settings]") {
   MetaCluster m(1);
   m.facts.network.egress = {"0.0.0.0/0"};
   m.cluster.spec.control_plane.authentication = api::Authentication{{"sso"}};
@@ -120,10 +120,9 @@ TEST_CASE("a new cluster's first API server has its settings, and a version goes
   CHECK(m.operations.empty());
   m.cluster.spec.control_plane.audit.emplace();
   m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};
-  for (int i = 0; i < 40 && m.cluster.status.control_plane.package_version != "v1.34.4"; ++i) {
-    REQUIRE_FALSE(flag_of(servers(m), "--audit-policy-file"));
-    m.settle(1);
-  }
-  m.settle(5);
+  const auto before = *servers(m).metadata.generation;
+  m.settle(40);
+  CHECK(m.cluster.status.control_plane.package_version == "v1.34.4");
+  CHECK(servers(m).metadata.generation == before + 1);
   CHECK(flag_of(servers(m), "--audit-policy-file"));
 }

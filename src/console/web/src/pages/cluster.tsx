@@ -27,6 +27,8 @@ function ControlPlane({cluster}: {cluster: Api['Cluster']}): JSX.Element {
         of={[
           ['Type', cluster.spec.controlPlane?.type ?? 'Hosted'],
           ['Kubernetes', plane.version],
+          ['Members', plane.memberVersions?.join(', ')],
+          ['Upgrade to', plane.wantedVersion],
           ['Package', plane.packageVersion],
           ['Endpoint', plane.endpoint?.host && `${plane.endpoint.host}:${plane.endpoint.port ?? 6443}`],
           ['Replicas', plane.replicas ? `${plane.readyReplicas ?? 0} of ${plane.replicas} ready` : ''],

@@ -1,4 +1,4 @@
-#include "controllers/cluster/hosted/release/release_versions.hpp"
+#include "controllers/model/versions.hpp"
 
 #include <algorithm>
 #include <array>
@@ -65,8 +65,6 @@ std::string newest(const Versions& all, Minor minor, Minor behaving, std::string
 
 }  // namespace
 
-std::string text(const Minor& m) { return std::to_string(m.major) + "." + std::to_string(m.minor); }
-
 bool is_prerelease(std::string_view version) { return !read_semver(version).pre.empty(); }
 
 bool older(std::string_view a, std::string_view b) {
@@ -76,15 +74,8 @@ bool older(std::string_view a, std::string_view b) {
   return older_pre(x.pre, y.pre);
 }
 
-std::optional<Minor> minor_of(std::string_view version) {
-  if (version.starts_with('v')) version.remove_prefix(1);
-  Minor out;
-  const auto* const end = version.data() + version.size();
-  const auto major = std::from_chars(version.data(), end, out.major);
-  if (major.ec != std::errc() || major.ptr == end || *major.ptr != '.') return std::nullopt;
-  const auto minor = std::from_chars(major.ptr + 1, end, out.minor);
-  if (minor.ec != std::errc() || (minor.ptr != end && *minor.ptr != '.' && *minor.ptr != '-' && *minor.ptr != '+')) return std::nullopt;
-  return out;
+VersionFacts facts_of_version(std::string_view kubernetes) {
+  return {.kubernetes = minor_of(kubernetes), .etcd = {}, .emulated = {}, .full = std::string(kubernetes), .line = {}};
 }
 
 std::optional<Minor> minor_of_image(std::string_view image) {

@@ -14,8 +14,9 @@ class MemberKeys {
   explicit MemberKeys(std::string_view lines);
   static MemberKeys among(const std::vector<Json>& objects);  // of the first Secret that has them
 
-  std::string pki(std::string_view name) const;  // like "etcd/ca.key"; empty: there is none
-  std::string encryption() const;                // the API server's EncryptionConfiguration; the same
+  std::string pki(std::string_view name) const;                               // like "etcd/ca.key"; empty: there is none
+  std::string encryption() const;                                             // the API server's EncryptionConfiguration; the same
+  const std::map<std::string, std::string>& files() const { return files_; }  // by their paths
 
  private:
   std::map<std::string, std::string> files_;

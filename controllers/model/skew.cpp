@@ -1,4 +1,4 @@
-#include "controllers/cluster/hosted/release/kubelets.hpp"
+#include "controllers/model/skew.hpp"
 
 namespace endstate::cluster {
 namespace {
@@ -31,14 +31,30 @@ Minor oldest_kubelet(const VersionFacts& api_server) {
   return {own.major, own.minor - (own.minor < 28 ? 2 : 3)};
 }
 
+Skew skew_of(Minor kubelet, const VersionFacts& api_server) {
+  if (kubelet > *behaves_as(api_server)) return Skew::newer;
+  return kubelet < oldest_kubelet(api_server) ? Skew::too_old : Skew::fits;
+}
+
+bool has_skew_policy(const v1alpha1::MachinePackageVersion& package) {
+  return package.spec.package_name == "kubelet" || package.spec.package_name == "kube-proxy";
+}
+
+std::string why_no_step(std::string_view oldest, std::string_view newest, Minor to) {
+  const auto low = minor_of(oldest), high = minor_of(newest);
+  if (!low || !high) return {};
+  if (to < *high) return "a control plane can't go down from Kubernetes " + text(*high) + " to " + text(to);
+  const Minor next{low->major, low->minor + 1};
+  return next < to ? "Kubernetes goes up one minor version at a time: upgrade to " + text(next) + " first" : "";
+}
+
 std::string skew_of(const Kubelets& kubelets, const VersionFacts& to) {
   const auto behaves = behaves_as(to);
   if (!behaves) return {};
   const auto oldest = oldest_kubelet(to);
   Kubelets::Group old, young;
   for (const auto& [minor, group] : kubelets.by_minor) {
-    if (minor < oldest) add(old, group);
-    if (minor > *behaves) add(young, group);
+    if (const auto skew = skew_of(minor, to); skew != Skew::fits) add(skew == Skew::newer ? young : old, group);
   }
   if (old.count > 0)
     return "Kubernetes " + text(*to.kubernetes) + " works with kubelets of " + text(oldest) + " or newer, and " + machines_text(old) +

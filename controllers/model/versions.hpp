@@ -8,16 +8,10 @@
 #include <vector>
 
 #include "apis/v1alpha1/packages.hpp"
+#include "controllers/common/minor.hpp"
 
 namespace endstate::cluster {
 
-struct Minor {
-  int major = 0, minor = 0;
-  friend auto operator<=>(const Minor&, const Minor&) = default;
-};
-std::string text(const Minor& minor);
-// Parses a version such as "v1.34.4" or "1.34". Returns nullopt if it is invalid.
-std::optional<Minor> minor_of(std::string_view version);
 // Parses the version in the tag of an image such as "registry/etcd:3.6.4-0". Returns nullopt if there is none.
 std::optional<Minor> minor_of_image(std::string_view image);
 
@@ -31,6 +25,7 @@ struct VersionFacts {
   std::string line;                                 // label endstate.dev/line; all versions without that label form one line
 };
 VersionFacts facts_of(const v1alpha1::ClusterPackageVersionSpec& spec);  // without its line: that is a label
+VersionFacts facts_of_version(std::string_view kubernetes);              // of a control plane that has no ClusterPackageVersion
 using Versions = std::map<std::string, VersionFacts, std::less<>>;
 
 // Returns the minor version as which the API server behaves, and which determines what it may have stored (KEP-4330): the emulated one, or

@@ -1,7 +1,6 @@
-#include "src/kubectl/backup/member_keys.hpp"
+#include "src/kubectl/objects/member_keys.hpp"
 
 #include "reconcile/tls/base64.hpp"
-#include "src/kubectl/backup/state.hpp"
 
 namespace endstate::kubectl {
 
@@ -12,7 +11,8 @@ MemberKeys::MemberKeys(std::string_view lines) {
 
 MemberKeys MemberKeys::among(const std::vector<Json>& objects) {
   for (const auto& object : objects)
-    if (dig_text(object, "kind") == "Secret" && dig(object, "data").contains("keys")) return MemberKeys(secret_value(object, "keys"));
+    if (dig_text(object, "kind") == "Secret" && dig(object, "data").contains("keys"))
+      return MemberKeys(reconcile::from_base64(dig_text(object, "data.keys")).value_or(""));
   return MemberKeys("");
 }
 
