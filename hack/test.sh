@@ -61,7 +61,7 @@ run_sim() {
   local status=0 log=$RUN_DIR/sim.log percent=${RECONCILE_SEED_PERCENT:-100} tree stories seed
   mkdir -p "$RUN_DIR"
   SIM_STORIES=machines SIM_SEED=1 SIM_SEEDS=$((2 * percent)) e2e/sim/run.sh 2>&1 | tee "$log" || status=$?
-  SIM_STORIES=releases SIM_SEED=1 SIM_SEEDS=$(((6 * percent + 9) / 10)) e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
+  SIM_STORIES="releases limits members" SIM_SEED=1 SIM_SEEDS=$(((6 * percent + 9) / 10)) e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
   while read -r stories seed; do
     SIM_STORIES=$stories SIM_SEED=$seed SIM_SEEDS=1 e2e/sim/run.sh 2>&1 </dev/null | tee -a "$log" || status=$?
   done < <(grep -v '^#' e2e/sim/failed_seeds.txt)

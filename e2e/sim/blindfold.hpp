@@ -8,10 +8,10 @@ namespace endstate::sim {
 
 struct Blindfold {
   std::string_view name, invariant;
-  std::string_view text, becomes;  // in every answer to the operator
-  std::string_view only_with{};    // ... that contains this, too
-  bool needs_dead_host = false;    // seeds without one are passed over
-  bool of_releases = false;        // it is for the stories of releases
+  std::string_view text, becomes;      // in every answer to the operator
+  std::string_view only_with{};        // ... that contains this, too
+  bool needs_dead_host = false;        // seeds without one are passed over
+  std::string_view kind = "machines";  // of the stories that it is for
 
   std::string apply(std::string answer) const {
     if (answer.find(only_with) == std::string::npos) return answer;
@@ -38,15 +38,22 @@ inline constexpr Blindfold blindfolds[] = {
     {"second-reboot", "power", R"("step":"Evict"},{"step":"Reboot","timeoutSeconds":900},{"step":"H)", R"("step":"Evict"},{"step":"H)", "",
      true},
     {"policy", "ends", R"("mode":"Act")", R"("mode":"Observe")", "", true},
-    {"gates", "gate", R"("approval":)", R"("unseen":)", "", false, true},
-    {"soak", "gate", R"("soakSeconds":)", R"("unseen":)", "", false, true},
-    {"channel-pause", "stop", "endstate.dev/paused", "example.com/paused", "", false, true},
-    {"wave-concurrency", "limits", R"("maxConcurrent":)", R"("maxConcurrent":9)", "ReleaseChannel", false, true},
-    {"wave-checks", "bad-release", R"([0,"0.5"])", R"([0,"0"])", "", false, true},
-    {"wave-metric", "good-release", R"([0,"0"])", R"([0,"1"])", "", false, true},
-    {"reached", "status", R"("reached":false)", R"("reached":true)", "", false, true},
-    {"undone", "way-back", R"("undone":true)", R"("unseen":true)", "", false, true},
-    {"on-failure", "ends", R"("action":"RollbackAll","maxClusters")", R"("action":"Pause","maxClusters")", "", false, true},
+    {"gates", "gate", R"("approval":)", R"("unseen":)", "", false, "releases"},
+    {"soak", "gate", R"("soakSeconds":)", R"("unseen":)", "", false, "releases"},
+    {"channel-pause", "stop", "endstate.dev/paused", "example.com/paused", "", false, "releases"},
+    {"wave-concurrency", "limits", R"("maxConcurrent":)", R"("maxConcurrent":9)", "ReleaseChannel", false, "releases"},
+    {"wave-checks", "bad-release", R"([0,"0.5"])", R"([0,"0"])", "", false, "releases"},
+    {"wave-metric", "good-release", R"([0,"0"])", R"([0,"1"])", "", false, "releases"},
+    {"reached", "status", R"("reached":false)", R"("reached":true)", "", false, "releases"},
+    {"undone", "way-back", R"("undone":true)", R"("unseen":true)", "", false, "releases"},
+    {"on-failure", "ends", R"("action":"RollbackAll","maxClusters")", R"("action":"Pause","maxClusters")", "", false, "releases"},
+    {"racks", "limits", R"("maxConcurrent":1,)", R"("maxConcurrent":9,)", "FailureDomain", false, "limits"},
+    {"maintenance", "stop", R"("maintenance":)", R"("unseen":)", "", false, "limits"},
+    {"held-drains", "drain", R"("onDrainTimeout")", R"("unseen")", "", false, "limits"},
+    {"members", "quorum", R"("machineSetRef")", R"("unseen")", "", false, "members"},
+    {"last-member", "no-etcd-lost", R"("machineSetRef")", R"("unseen")", "", false, "members"},
+    {"member-versions", "skew", R"("version":"1.35.)", R"("version":"1.34.)", "MachinePackageVersion", false, "members"},
+    {"backups", "backup-first", R"("drillKeyRef")", R"("clusterSelector":{"matchLabels":{"a":"b"}},"drillKeyRef")", "", false, "members"},
 };
 
 }  // namespace endstate::sim

@@ -20,10 +20,12 @@ enum class Excuse : std::uint8_t {
   unseen_undo,
   moved_cluster,
   newer_cluster,
+  stalled_set,
+  early_grant,
 };
-inline constexpr std::array<std::string_view, 13> excuse_names{
-    "late-word",   "late-node", "restore", "no-record",   "asked-repair",  "out-before",   "unreachable-node",
-    "fenced-host", "own-fault", "unquiet", "unseen-undo", "moved-cluster", "newer-cluster"};
+inline constexpr std::array<std::string_view, 15> excuse_names{
+    "late-word", "late-node", "restore",     "no-record",     "asked-repair",  "out-before",  "unreachable-node", "fenced-host",
+    "own-fault", "unquiet",   "unseen-undo", "moved-cluster", "newer-cluster", "stalled-set", "early-grant"};
 
 using ExcuseCounts = std::array<std::int64_t, excuse_names.size()>;
 

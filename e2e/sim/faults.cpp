@@ -118,7 +118,7 @@ bool cause_fault(Stage& stage, const Step& step) {
     case Move::pods_protected: trouble(stage, troubles.pods_protected, step, "a PodDisruptionBudget forbids evictions"); return true;
     case Move::bmcs_down: trouble(stage, stage.site.bmcs().down, step, "no BMC answers"); return true;
     case Move::prometheus_down:
-      stage.truth.metrics_failed = true;
+      stage.truth.metrics_down = std::max(stage.truth.metrics_down, stage.now() + step.lasts);
       trouble(stage, troubles.prometheus_down, step, "Prometheus is down");
       return true;
     case Move::leader_killed:

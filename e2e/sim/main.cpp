@@ -2,6 +2,7 @@
 #include <CLI/CLI.hpp>
 #include <ctime>
 #include <iostream>
+#include <map>
 
 #include "e2e/sim/play.hpp"
 
@@ -9,11 +10,14 @@ namespace {
 
 using namespace endstate::sim;
 
+const std::map<std::string, Story (*)(std::uint64_t)> story_kinds{
+    {"machines", story_of}, {"releases", release_story_of}, {"limits", limits_story_of}, {"members", members_story_of}};
+
 struct SimOptions {
   std::uint64_t first = 1, count = 1, stride = 1;
   int stories = 1;
-  bool tell = false, whole = false, blind = false, releases = false;
-  std::string blindfold;
+  bool tell = false, whole = false, blind = false;
+  std::string blindfold, kind = "machines";
   Watching watching;
 };
 
@@ -29,13 +33,13 @@ std::uint64_t play_seeds(const SimOptions& options) {
   seconds simulated{};
   ExcuseCounts excused{};
   for (auto seed = options.first; seed < options.first + options.count; seed += options.stride, ++played) {
-    auto story = options.releases ? release_story_of(seed) : story_of(seed);
+    auto story = story_kinds.at(options.kind)(seed);
     auto outcome = play(story, options.watching);
     simulated += outcome.simulated;
     for (std::size_t i = 0; i < excused.size(); ++i) excused[i] += outcome.excused[i];
     if (const auto v = outcome.violation) {
-      std::cout << "not ok - seed " << seed << (options.releases ? " of releases" : "") << " breaks '" << v->invariant << "': " << v->text
-                << std::endl;
+      std::cout << "not ok - seed " << seed << (options.kind == "machines" ? "" : " of " + options.kind) << " breaks '" << v->invariant
+                << "': " << v->text << std::endl;
       if (std::cmp_greater(++failed, options.stories)) continue;
       if (!options.whole) {
         story = shrink(story, *v, nullptr);
@@ -56,7 +60,7 @@ bool is_found(const Blindfold& blindfold) {
   const auto what =
       "the judge finds '" + std::string(blindfold.invariant) + "' broken by the blindfold '" + std::string(blindfold.name) + "'";
   for (std::uint64_t seed = 1; seed <= most_seeds; ++seed) {
-    const auto story = blindfold.of_releases ? release_story_of(seed) : story_of(seed);
+    const auto story = story_kinds.at(std::string(blindfold.kind))(seed);
     if (blindfold.needs_dead_host && !(story.setup.bmcs && std::ranges::count(story.steps, Move::host_dies, &Step::move) > 0)) continue;
     const auto violation = play(story, {.blindfold = &blindfold}).violation;
     if (!violation || violation->invariant != blindfold.invariant) continue;
@@ -85,7 +89,9 @@ int main(int argc, char** argv) {
   app.add_option("--count", options.count, "How many seeds");
   app.add_option("--stride", options.stride, "Plays only each Nth of them, so that N processes can share them")->check(CLI::PositiveNumber);
   app.add_option("--stories", options.stories, "How many failing seeds are shrunk and told");
-  app.add_flag("--releases", options.releases, "Plays stories of releases through several clusters, and not those of one set");
+  app.add_option("--kind", options.kind, "Of the stories")->check(CLI::IsMember(story_kinds));
+  app.add_flag_callback(
+      "--releases", [&] { options.kind = "releases"; }, "The same as --kind releases");
   app.add_flag("--tell", options.tell, "Tells the story of a good seed, too");
   app.add_flag("--whole", options.whole, "Doesn't shrink");
   app.add_flag("--log", options.watching.log, "Adds the operators' log to the story");

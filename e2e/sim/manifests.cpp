@@ -18,9 +18,20 @@ json budget_manifest(const Setup& setup) {
                      {"operations", {"MachineUpdate"}},
                      {"maxConcurrent", setup.budget_concurrent},
                      {"windows", json::array({{{"durationSeconds", budget_period.count()}, {"max", setup.budget_window}}})}};
-  return {
-      {"metadata", {{"name", the_budget}}},
-      {"spec", {{"clusterSelector", json::object()}, {"maxUnavailable", setup.budget_unavailable}, {"limits", json::array({updates})}}}};
+  json spec{{"clusterSelector", json::object()}, {"maxUnavailable", setup.budget_unavailable}, {"limits", json::array({updates})}};
+  if (setup.rack_concurrent > 0)
+    spec["limits"].push_back(
+        {{"name", "racks"}, {"operations", {"MachineUpdate"}}, {"scope", "FailureDomain"}, {"maxConcurrent", setup.rack_concurrent}});
+  if (setup.breaker)
+    spec["breaker"] = {{"failures", {{"max", 1}, {"durationSeconds", breaker_period.count()}}},
+                       {"reset", "Automatic"},
+                       {"cooldownSeconds", breaker_cooldown.count()},
+                       {"trials", 1}};
+  return {{"metadata", {{"name", the_budget}}}, {"spec", spec}};
+}
+
+json maintenance_patch(bool begins) {
+  return {{"spec", {{"maintenance", begins ? json{{"reason", "firmware"}, {"drain", true}} : json()}}}};
 }
 
 json freeze_schedules() {
@@ -67,11 +78,13 @@ json set_manifest(const Setup& setup, const Versions& versions, int shift, secon
                     {"updated", setup.canary},
                     {"pause", {{"type", "Duration"}, {"seconds", 180}}},
                     {"analysis", {{"health", {{"maxUnhealthy", 0}, {"maxRestarts", 1}}}, {"checks", json::array({errors})}}}};
-  const json rollout{{"type", setup.recreate ? "Recreate" : "InPlace"},
-                     {"maxUnavailable", setup.max_unavailable},
-                     {"machineTimeoutSeconds", 300},
-                     {"progressDeadlineSeconds", 1'800},
-                     {"steps", json::array({canary, {{"name", "all"}, {"updated", "100%"}, {"maxFailed", 1}}})}};
+  json rollout{{"type", setup.recreate ? "Recreate" : "InPlace"},
+               {"maxUnavailable", setup.max_unavailable},
+               {"machineTimeoutSeconds", 300},
+               {"progressDeadlineSeconds", 1'800},
+               {"steps", json::array({canary, {{"name", "all"}, {"updated", "100%"}, {"maxFailed", 1}}})}};
+  if (setup.surge > 0) rollout["maxSurge"] = setup.surge;
+  if (setup.holds_drains) rollout["onDrainTimeout"] = "Hold";
   const json machine{{"packages", packages},
                      {"labels", {{"example.com/shift", std::to_string(shift)}}},
                      {"deletion", {{"nodeDrainTimeoutSeconds", drain.count()}, {"nodeDeletionTimeoutSeconds", 120}}}};

@@ -24,5 +24,7 @@ nlohmann::json package_manifest(const std::string& name, std::string_view slot, 
 // Without replicas, as for an autoscaler. `shift` is the value of a label of the Nodes.
 nlohmann::json set_manifest(const Setup& setup, const Versions& versions, int shift, seconds drain = drain_limit);
 nlohmann::json annotation(std::string_view key, const nlohmann::json& value);  // as a merge patch
+inline constexpr seconds breaker_period{1'800}, breaker_cooldown{300};         // two failures within the first open it for the second
+nlohmann::json maintenance_patch(bool begins);                                 // of a Host
 
 }  // namespace endstate::sim

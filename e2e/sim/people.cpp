@@ -167,6 +167,9 @@ void People::forbid(const Step& step) {
   const auto* machine = choose_machine(step);
   if (machine == nullptr) return;
   const auto name = machine->metadata.name.str(), host = machine->status.host_ref->name.str();
+  if (step.move == Move::maintenance)
+    say("maintenance " + host, step, host + " is in maintenance",
+        [&site, host](bool on) { return site.patch(resource_of<api::Host>, host, maintenance_patch(on)); });
   if (step.move == Move::skip_remediation)
     say("skip " + machine->metadata.uid.str(), step, name + " on " + host + " must not be repaired", [&site, name](bool on) {
       return site.patch(resource_of<api::Machine>, name, annotation_if(on, api::annotation::skip_remediation));
@@ -213,6 +216,7 @@ void People::lose_set_status() {
 }
 
 void People::lose(const Step& step) {
+  if (step.move == Move::delete_ledger) stage_.truth.ledger_deleted = stage_.now();
   auto& site = stage_.site;
   if (step.move == Move::delete_ledger) {
     if (stage_.now().time_since_epoch() < std::chrono::minutes(11)) return;  // a new Cluster gets empty windows (LedgerMissing.md)

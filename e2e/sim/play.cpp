@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "e2e/sim/director.hpp"
+#include "e2e/sim/members/judge.hpp"
+#include "e2e/sim/members/team.hpp"
 #include "e2e/sim/releases/judge.hpp"
 #include "e2e/sim/releases/team.hpp"
 
@@ -144,6 +146,7 @@ class Performance {
 }  // namespace
 
 Outcome play(const Story& story, const Watching& watching) {
+  if (story.setup.members) return Performance<MemberTeam, MemberJudge>(story, watching).run();
   return story.setup.clusters > 0 ? Performance<ReleaseTeam, ReleaseJudge>(story, watching).run()
                                   : Performance<People, Judge>(story, watching).run();
 }

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # run.sh (`make sim`): plays seeds of the whole system's simulation on all cores. A failing seed is shrunk, and its story is printed.
 #
-#   SIM_SEEDS   how many (default: 200 of machines, 60 of releases)
+#   SIM_SEEDS   how many (default: 200 of machines, 60 of each other kind)
 #   SIM_SEED    the first one (default 1). Without SIM_SEEDS, only this one is played, and its story is printed even if it is good
-#   SIM_STORIES of "machines releases" (default: both)
+#   SIM_STORIES of "machines releases limits members" (default: all)
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
@@ -20,8 +20,7 @@ cores=$(nproc)
 ((cores <= count)) || cores=$count
 
 play() { # STORIES
-  local i pid status=0 flags=("${options[@]}") count=$count
-  [[ $1 == machines ]] || flags+=(--releases)
+  local i pid status=0 flags=("${options[@]}" --kind "$1") count=$count
   [[ $1 == machines || -n ${SIM_SEED:-}${SIM_SEEDS:-} ]] || count=60
   for ((i = 0; i < cores; i++)); do
     build/release/whole_sim --first $((first + i)) --count $((count - i)) --stride "$cores" "${flags[@]}" >"$logs/$i" &
@@ -44,8 +43,8 @@ play() { # STORIES
 }
 
 failed=0
-for stories in ${SIM_STORIES:-machines releases}; do
-  [[ $stories == @(machines|releases) ]] || fail "SIM_STORIES may have 'machines' and 'releases', not '$stories'"
+for stories in ${SIM_STORIES:-machines releases limits members}; do
+  [[ $stories == @(machines|releases|limits|members) ]] || fail "SIM_STORIES may have machines, releases, limits, members; not '$stories'"
   play "$stories" || failed=1
 done
 exit "$failed"

@@ -85,7 +85,7 @@ struct Site::Replica {
   reconcile::Leadership leadership;
   Wiring wiring;
 
-  Replica(reconcile::SimWorld& world, std::string identity, const reconcile::Log& log)
+  Replica(reconcile::SimWorld& world, std::string identity, bool backs_up, const reconcile::Log& log)
       : name(std::move(identity)),
         env(world, name),
         leadership(env,
@@ -94,7 +94,8 @@ struct Site::Replica {
                     .identity = name,
                     .fence = fence_options(name, name + ":8080")},
                    log),
-        wiring(env, leadership, {.identity = name, .bmc_ranges = {std::string(bmc_range)}}, metrics, log) {}
+        wiring(env, leadership, {.identity = name, .bmc_ranges = {std::string(bmc_range)}, .jobs = {.image = backs_up ? "endstate" : ""}},
+               metrics, log) {}
 
   void start() {
     env.follow_server_time();
@@ -137,7 +138,7 @@ bool Site::is_protected(const std::string& pod) {
 // ---- the operators ----
 
 void Site::start_operator(std::size_t replica) {
-  auto& r = replicas_.at(replica) = std::make_unique<Replica>(world, "operator-" + std::to_string(++started_), log_);
+  auto& r = replicas_.at(replica) = std::make_unique<Replica>(world, "operator-" + std::to_string(++started_), setup_.members, log_);
   r->env.serve("", *doors_.emplace_back(std::make_unique<Door>(*this, fence_.as(r->name), r->name)));
   r->env.reachable(own_kubeconfig(), *doors_.emplace_back(std::make_unique<Door>(*this, business(), r->name)));
   r->env.on_http = [this](const HttpCall& call) { return answer_http(call); };

@@ -90,6 +90,25 @@ constexpr Odds release_odds[] = {
     {Move::recreate_channel, 1, 5s, 5min},
 };
 
+constexpr Odds members_odds[] = {
+    {Move::release, 12},
+    {Move::revert, 4},
+    {Move::abort, 3},
+    {Move::apply_from_git, 2},
+    {Move::host_breaks, 6, 30s, 20min},
+    {Move::host_dies, 2},
+    {Move::delete_machine, 4},
+    {Move::maintenance, 3, 1min, 15min},
+    {Move::bucket_down, 4, 1min, 15min},
+    {Move::pause_cluster, 2, 30s, 10min},
+    {Move::freeze, 2, 1min, 15min},
+    {Move::cluster_out_of_sight, 3, 10s, 10min},
+    {Move::network_loses, 3, 30s, 10min},
+    {Move::leader_killed, 4, 1s, 3min},
+    {Move::lose_all_statuses, 1},
+    {Move::lose_turn, 1},
+};
+
 Setup setup_of(Dice& dice) {
   Setup s;
   s.machines = std::min({dice.from(20, 50), dice.from(20, 50), dice.from(20, 50)});  // small ones find as much, and sooner
@@ -199,6 +218,27 @@ Story story_of(std::uint64_t seed) {
   return has_plot(seed) ? with_plot(story, dice) : story;
 }
 
+Story limits_story_of(std::uint64_t seed) {
+  Dice dice(seed);
+  auto s = setup_of(dice);
+  s.machines = dice.from(12, 16);
+  s.max_unavailable = dice.from(1, 2);
+  s.recreate = dice.below(4) == 0;
+  s.surge = s.recreate ? dice.from(0, 2) : 0;
+  s.rack_concurrent = 1;
+  s.breaker = dice.below(3) == 0;
+  s.holds_drains = dice.below(2) == 0;
+  std::vector<Odds> all(std::begin(odds), std::end(odds));
+  all.push_back({Move::maintenance, 10, 1min, 20min});
+  return with_cued_steps(with_steps({.seed = seed, .setup = s}, dice, all, 50min), dice);
+}
+
+Story members_story_of(std::uint64_t seed) {
+  Dice dice(seed);
+  const Setup setup{.machines = 5, .spare_hosts = 4, .own_cluster = true, .members = true, .by_channel = dice.below(2) == 0};
+  return with_steps({.seed = seed, .setup = setup}, dice, members_odds, 50min);
+}
+
 Story release_story_of(std::uint64_t seed) {
   constexpr std::string_view actions[] = {"RollbackAll", "RollbackAll", "RollbackWave", "Pause"};
   Dice dice(seed);
@@ -216,6 +256,7 @@ Story release_story_of(std::uint64_t seed) {
 
 std::string describe(const Setup& s) {
   const auto n = [](std::int64_t number) { return std::to_string(number); };
+  if (s.members) return std::string("3 members and 2 workers, with versions from ") + (s.by_channel ? "a channel" : "Git");
   if (s.clusters > 0)
     return n(s.clusters) + " clusters of 2 machines in the waves test, canary and prod; " + n(s.wave_concurrent) + " at once, a soak of " +
            n(s.soak.count()) + " s, and " + std::string(s.on_failure) + " on a failure" +
@@ -224,7 +265,9 @@ std::string describe(const Setup& s) {
          " BMCs, in " + (s.own_cluster ? "a cluster of their own" : "the meta cluster") + (s.slow_pods ? ", with slow pods" : "") +
          "\nrollouts: " + (s.recreate ? "Recreate" : "InPlace") + ", a canary of " + n(s.canary) + ", maxUnavailable " +
          n(s.max_unavailable) + "\nthe budget: maxUnavailable " + n(s.budget_unavailable) + ", " + n(s.budget_concurrent) +
-         " updates at once and " + n(s.budget_window) + " in 10 minutes";
+         " updates at once and " + n(s.budget_window) + " in 10 minutes" +
+         (s.rack_concurrent > 0 ? ", " + n(s.rack_concurrent) + " in a rack" : "") + (s.breaker ? ", with a breaker" : "") +
+         (s.surge > 0 ? "; maxSurge " + n(s.surge) : "") + (s.holds_drains ? "; drains are held" : "");
 }
 
 std::string clock_text(seconds time) {

@@ -66,6 +66,9 @@ enum class Move : std::uint8_t {
   lose_turn,
   lose_channel_status,
   recreate_channel,
+
+  maintenance,  // only in stories of limits and of members
+  bucket_down,  // only in stories of members (members/)
 };
 
 // What a step may wait for: a moment in the life of a machine that chance alone would rarely hit. The step is then about that machine.
@@ -142,6 +145,11 @@ struct Setup {
   seconds soak{};
   std::string_view on_failure{};
   std::uint32_t recreating = ~0U;  // the cluster whose set has the type Recreate, if there is one with this number
+  // In a story of limits.
+  std::int64_t surge = 0, rack_concurrent = 0;  // 0: none
+  bool breaker = false, holds_drains = false;
+  // A story of members has a control plane on three of its machines.
+  bool members = false, by_channel = false;
   std::uint32_t hosts() const { return machines + spare_hosts; }
 };
 
@@ -153,6 +161,8 @@ struct Story {
 
 Story story_of(std::uint64_t seed);          // of one set of machines
 Story release_story_of(std::uint64_t seed);  // of releases through several clusters
+Story limits_story_of(std::uint64_t seed);   // of one small set with tight limits
+Story members_story_of(std::uint64_t seed);  // of a control plane on machines, and its workers
 std::string describe(const Setup& setup);
 std::string clock_text(seconds time);  // "1:02:03"
 

@@ -56,18 +56,22 @@ struct Truth {
   // Words by which people forbid something, and since when they hold: "pause", "freeze", "abort REVISION", "cordon HOST", ...
   std::map<std::string, MonoTime, std::less<>> words;
   std::set<std::string, std::less<>> repair_asked;     // Machines, by uid
-  std::set<std::string, std::less<>> left_alone;       // the same: a person has cancelled or deleted its Repair
+  std::set<std::string, std::less<>> left_alone;       // the same: a person has ended the Repair of its present fault
   std::set<std::string, std::less<>> deleted;          // the same: a person has deleted it
   std::set<std::string, std::less<>> orphaned;         // the same: ... and has removed its finalizer
   std::set<std::string, std::less<>> ever_aborted;     // revisions
   std::set<std::string, std::less<>> deleted_repairs;  // by the beginnings of their uids
   std::int64_t replicas = 0;
-  MonoTime scaled = never, drains_raised = never, set_forgot = never, revisions_deleted = never;
+  MonoTime scaled = never, drains_raised = never, set_forgot = never, revisions_deleted = never, ledger_deleted = never;
+  bool has_breaker_opened = false;
   bool edit_unseen = false;  // drains got more time just when the set lost its status, by which it knows of such an edit
 
   MonoTime last_disturbed = never;  // the operators' view may be late: by the network, a freeze, or an API server
   MonoTime last_restored = never;
-  bool metrics_failed = false;
+  MonoTime metrics_down = never;  // until when
+  // In a story of members.
+  std::map<std::string, MonoTime, std::less<>> released;  // when each package was
+  MonoTime backed_up = never;                             // when the newest complete backup of the cluster's etcd began
 
   HostTruth* host(std::string_view name) {
     for (auto& h : hosts)

@@ -64,6 +64,7 @@ void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
   auto& revision =
       revisions_.try_emplace(std::string(after->metadata.labels.get(api::label::revision)), Revision{stage_.now(), has_bad_version(*after)})
           .first->second;
+  if (after->status.host_ref) revision.all_hosts.insert(after->status.host_ref->name.str());
   if (after->status.host_ref && (!out_already_.contains(name) || is_ready(*after)))
     revision.hosts.insert(after->status.host_ref->name.str());
   if (before != nullptr && after->metadata.deleting() && !before->metadata.deleting() && awaits_hardware_repair(stage_, *after))
@@ -75,7 +76,7 @@ void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
   if (before == nullptr) {
     check_pauses(name + " is created", replaces_for_abort());
     const auto live = std::ranges::count_if(records_.machines.all, [](const auto& m) { return !m.second.metadata.deleting(); });
-    if (live > truth_.replicas && is_known(truth_.scaled))
+    if (live > truth_.replicas + stage_.setup.surge && is_known(truth_.scaled))
       fail("limits", name + " is machine " + std::to_string(live) + " of " + std::to_string(truth_.replicas));
     return;
   }
@@ -86,6 +87,7 @@ void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
   const bool begins = op && op->type != OperationType::create && !(before->status.operation && before->status.operation->id == op->id);
   if (begins) saw_operation(*before, *after, *op);
   check_ready(*before, *after);
+  note_failure(*before, *after);
 }
 
 void Judge::check_pauses(const std::string& what, bool is_asked_for) {
@@ -138,7 +140,8 @@ void Judge::check_interval(const api::Machine& machine) {
   const Reboot now{op.revision.str().substr(0, 8), stage_.now(), op.by_bmc.value_or(false) ? std::optional(resets) : std::nullopt};
   const auto before = std::exchange(repair_reboots_.try_emplace(machine.metadata.name.str(), now).first->second, now);
   if (before.resets == resets) return;  // it was called off before the BMC was asked
-  if (before.repair != now.repair && now.at - before.at < std::chrono::minutes(55) &&
+  if (before.repair != now.repair && now.at - before.at < std::chrono::hours(1) &&
+      !stage_.excuses(Excuse::early_grant, now.at - before.at + grant_lasts >= std::chrono::hours(1)) &&
       !truth_.repair_asked.contains(machine.metadata.uid.view()) &&
       !stage_.excuses(Excuse::no_record, before.is_status_lost && truth_.deleted_repairs.contains(before.repair)))
     fail("limits", named(machine) + " is rebooted by a second Repair within an hour");
@@ -166,6 +169,7 @@ void Judge::saw_operation(const api::Machine& before, const api::Machine& machin
   if (machine.status.host_ref)  // the reboot of an operation that this one replaces may be under way
     boots_[machine.metadata.name.str()] = stage_.host(machine.status.host_ref->name).boots() + (before.status.operation ? 1 : 0);
   check_limits(before, op);
+  check_safeguards(machine, what);
 }
 
 void Judge::check_limits(const api::Machine& before, const api::Operation& op) {
@@ -177,9 +181,13 @@ void Judge::check_limits(const api::Machine& before, const api::Operation& op) {
     return std::ranges::count_if(records_.machines.all, [&](const auto& m) { return matches(m.second); });
   };
   if (op.type == OperationType::update) {
-    updates_.try_emplace(op.id.str(), stage_.now());  // after the loss of a status, the same one begins again
-    std::erase_if(updates_, [&](const auto& update) { return stage_.now() - update.second > budget_period - grant_lasts; });
-    exceeds(std::ssize(updates_), setup.budget_window, " updates begin in one window of ");
+    if (!updates_.try_emplace(op.id.str(), stage_.now()).second)
+      fail("permit", "an update of " + named(before) + " has the id of an earlier one");
+    const auto within = [&](seconds time) {
+      return std::ranges::count_if(updates_, [&](const auto& u) { return stage_.now() - u.second <= time; });
+    };
+    stage_.excuses(Excuse::early_grant, within(budget_period) > setup.budget_window);
+    exceeds(within(budget_period - grant_lasts), setup.budget_window, " updates begin in one window of ");
     exceeds(count(is_update), setup.budget_concurrent, " updates run at once, and maxConcurrent is ");
   }
   check_availability(before, op);
@@ -319,7 +327,7 @@ void Judge::check_drained(const api::Machine& machine, const std::string& what) 
                          truth_.last_disturbed + well_for_sure < truth_.drains_raised &&
                          truth_.drains_raised + seconds(30) < stage_.now() - since_start + drain_limit;
   const auto is_recent = [&](MonoTime time) { return stage_.now() - time <= since_start + well_for_sure; };
-  if (pod != nullptr && since_start < (is_raised ? longer_drain_limit : drain_limit) &&
+  if (pod != nullptr && (stage_.setup.holds_drains || since_start < (is_raised ? longer_drain_limit : drain_limit)) &&
       !stage_.excuses(Excuse::unreachable_node, is_recent(std::max(host.last_unheard, host.node_deleted))) &&
       !stage_.excuses(Excuse::restore, is_recent(truth_.last_restored)))
     fail("drain", what + " while its Node has a pod");

@@ -105,7 +105,8 @@ Deadlines::Problem Deadlines::look_at(const api::Machine& machine, bool calm) {
   auto& clocks = clocks_[machine.metadata.name.str()];
   const auto* host = machine.status.host_ref ? truth_.host(machine.status.host_ref->name) : nullptr;
   if (host == nullptr || host->well || stage_.excuses(Excuse::unquiet, !calm) || machine.metadata.deleting() ||
-      truth_.left_alone.contains(machine.metadata.uid.view()) || truth_.words.contains("skip " + machine.metadata.uid.str())) {
+      truth_.words.contains("maintenance " + host->name) || truth_.left_alone.contains(machine.metadata.uid.view()) ||
+      truth_.words.contains("skip " + machine.metadata.uid.str())) {
     clocks = {now, now, now, now, clocks.needless};
     return std::nullopt;
   }
@@ -174,7 +175,10 @@ Deadlines::Problem Deadlines::look_at_suspicion(bool calm) {
 
 std::optional<std::string> Deadlines::look() {
   const auto forbids = [&](const char* word) { return truth_.words.contains(word); };
-  const bool acts = can_act(), calm = acts && std::ranges::none_of(std::array{"pause set", "freeze", "observe"}, forbids);
+  const auto is_open = [](const api::BreakerStatus& breaker) { return breaker.state != api::BreakerState::closed; };
+  const bool is_tripped = std::ranges::any_of(records_.budgets.find(the_budget)->status.breakers, is_open);
+  stage_.truth.has_breaker_opened = truth_.has_breaker_opened || is_tripped;
+  const bool acts = can_act(), calm = acts && !is_tripped && std::ranges::none_of(std::array{"pause set", "freeze", "observe"}, forbids);
   for (const auto& [name, machine] : records_.machines.all) {
     if (const auto problem = look_at(machine, calm)) return named(machine) + " " + *problem;
     if (const auto problem = look_at_eviction(machine, acts)) return named(machine) + " " + *problem;

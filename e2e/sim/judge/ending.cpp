@@ -13,8 +13,13 @@ std::string condition_text(const std::vector<reconcile::Condition>& conditions, 
 
 class Ending {
  public:
-  Ending(Stage& stage, const Deadlines& deadlines)
-      : stage_(stage), deadlines_(deadlines), records_(stage.records), truth_(stage.truth), set_(records_.set()) {}
+  Ending(Stage& stage, const Deadlines& deadlines, std::set<std::string> canaries)
+      : canaries_(std::move(canaries)),
+        stage_(stage),
+        deadlines_(deadlines),
+        records_(stage.records),
+        truth_(stage.truth),
+        set_(records_.set()) {}
 
   Problem of_power(const std::set<std::string>& fenced) const {
     for (const auto& host : truth_.hosts) {
@@ -83,7 +88,7 @@ class Ending {
     };
     const auto& why = stalled->reason;
     if (why == "NoFreeHost") return !has_free_host();
-    if (why == "AnalysisInconclusive") return truth_.metrics_failed || count(is_broken_with_update) > 0 || was_canary_harmed();
+    if (why == "AnalysisInconclusive") return count(is_broken_with_update) > 0 || had_no_data();
     if (why == "MachinesLost") return count(is_broken_with_update) > 0;
     return why == "ProgressDeadlineExceeded" && is_progress_impossible();
   }
@@ -103,11 +108,12 @@ class Ending {
     return count(is_lost) >= stage_.setup.max_unavailable || count(is_awaited) > 0;
   }
 
-  // Then Prometheus had no data for the revision.
-  bool was_canary_harmed() const {
+  // During the analysis, Prometheus was down, or a host that has had the revision.
+  bool had_no_data() const {
     const auto& analysis = set_.status.rollout->analysis;
     const auto began = analysis ? stage_.now() - (stage_.site.world.wall() - analysis->start_time) : never;
-    return std::ranges::any_of(truth_.hosts, [&](const HostTruth& h) { return h.last_harmed + seconds(300) > began; });
+    return truth_.metrics_down > began ||
+           std::ranges::any_of(canaries_, [&](const auto& name) { return truth_.host(name)->last_harmed + seconds(300) > began; });
   }
 
   bool calls_a_person(const api::Machine& m) const {
@@ -138,7 +144,10 @@ class Ending {
     const auto* node = records_.nodes.find(m.status.host_ref->name);
     if (node == nullptr || !node->spec.taints.empty()) return "is Ready, but its Node isn't open";
     if (node->metadata.annotations.has(api::annotation::cordon)) return "is Ready, but its Node has endstate's cordon";
-    return is_stalled_rightly() ? std::nullopt : of_packages(m, *node);
+    auto problem = of_packages(m, *node);
+    const auto phase = set_.status.rollout ? set_.status.rollout->phase : api::RolloutPhase::complete;
+    const bool is_open = phase != api::RolloutPhase::complete && phase != api::RolloutPhase::rolled_back;
+    return problem && stage_.excuses(Excuse::stalled_set, is_open && is_stalled_rightly()) ? std::nullopt : problem;
   }
 
   Problem of_packages(const api::Machine& m, const reconcile::Node& node) const {
@@ -155,6 +164,7 @@ class Ending {
     return std::nullopt;
   }
 
+  const std::set<std::string> canaries_;  // the hosts that have had the template's revision
   Stage& stage_;
   const Deadlines& deadlines_;
   const Records& records_;
@@ -165,7 +175,8 @@ class Ending {
 }  // namespace
 
 std::optional<Violation> Judge::unfinished() const {
-  const Ending ending(stage_, deadlines_);
+  const auto tried = revisions_.find(records_.set().status.update_revision.view());
+  const Ending ending(stage_, deadlines_, tried != revisions_.end() ? tried->second.all_hosts : std::set<std::string>());
   if (auto problem = ending.of_power(fenced_)) return Violation{"power", std::move(*problem), stage_.time()};
   auto problem = ending.of_set();
   if (!problem) problem = ending.of_machines();

@@ -21,6 +21,10 @@ void Judge::fail(std::string_view invariant, std::string text) {
 
 void Judge::look() {
   availability_.look();
+  for (const auto& [name, m] : records_.machines.all)
+    if (m.status.host_ref && m.status.signs.empty() &&
+        stage_.now() - truth_.host(m.status.host_ref->name)->last_unwell > std::chrono::minutes(5))
+      stage_.truth.left_alone.erase(m.metadata.uid.str());
   std::erase_if(fenced_, [&](const std::string& host) { return stage_.host(host).is_on(); });
   for (const auto& [name, m] : records_.machines.all)
     if (const auto& op = m.status.operation; op && op->step == api::RepairStepType::evict)

@@ -57,6 +57,10 @@ class Judge {
   void saw_node(const reconcile::Node* before, const reconcile::Node* after);
   void saw_pod(const reconcile::Pod* before, const reconcile::Pod* after);
 
+  // safeguards.cpp: what only stories of limits have
+  void check_safeguards(const api::Machine& machine, const std::string& what);
+  void note_failure(const api::Machine& before, const api::Machine& machine);
+
   // claims.cpp: what statuses say
   void check_ready(const api::Machine& before, const api::Machine& machine);
   void saw_set(const api::MachineSet* before, const api::MachineSet* after);
@@ -73,17 +77,19 @@ class Judge {
   std::optional<Violation> violation_;
   Deadlines deadlines_{stage_};
   Availability availability_{stage_};
-  bool aborted_in_pause_ = false;                   // of the set: the pause that lasts, or that endstate must still take for it
-  std::map<std::string, MonoTime> evicted_;         // by host: when a Repair last evicted its pods
-  std::set<std::string> fenced_;                    // hosts that a Repair has switched off to evict their pods
-  std::map<std::string, MonoTime> updates_;         // when they began, by their ids
-  std::set<std::string, std::less<>> out_already_;  // Machines that weren't Ready when they got their present revision
-  std::set<std::string, std::less<>> condemned_;    // by uid: Machines that were deleted while their hardware awaited a person
-  std::set<std::string> rejections_;                // the texts of those that were judged
+  MonoTime last_failure_ = never, breaker_opened_ = never;  // the second one: for the first time
+  bool aborted_in_pause_ = false;                           // of the set: the pause that lasts, or that endstate must still take for it
+  std::map<std::string, MonoTime> evicted_;                 // by host: when a Repair last evicted its pods
+  std::set<std::string> fenced_;                            // hosts that a Repair has switched off to evict their pods
+  std::map<std::string, MonoTime> updates_;                 // when they began, by their ids
+  std::set<std::string, std::less<>> out_already_;          // Machines that weren't Ready when they got their present revision
+  std::set<std::string, std::less<>> condemned_;            // by uid: Machines that were deleted while their hardware awaited a person
+  std::set<std::string> rejections_;                        // the texts of those that were judged
   struct Revision {
     MonoTime first_seen{};
     bool bad = false;
     std::set<std::string> hosts;  // whose Machines have had it, unless they were out of service before and since
+    std::set<std::string> all_hosts{};
   };
   std::map<std::string, Revision, std::less<>> revisions_;
   std::map<std::string, std::uint64_t, std::less<>> boots_;     // of each Machine's host when its update began

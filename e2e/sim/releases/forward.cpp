@@ -8,6 +8,9 @@ namespace endstate::sim {
 std::string ReleaseJudge::unsoaked_in(std::size_t wave, std::size_t release) const {
   constexpr seconds rounding{1};  // stored times have whole seconds
   std::string lacking = "any cluster";
+  auto began = stage_.now();
+  for (const auto& [where, run] : runs_)
+    if (where.second == release && run.first != never) began = std::min(began, run.first);
   for (const auto& c : truth_.clusters) {
     if (!c.waves.contains(wave)) continue;
     const auto run = runs_.find({c.name, release});
@@ -15,7 +18,9 @@ std::string ReleaseJudge::unsoaked_in(std::size_t wave, std::size_t release) con
     const auto since = !has_begun ? never : run->second.all == never && last_hindered(c) != never ? run->second.first : run->second.all;
     if (since != never && stage_.now() - since + rounding >= stage_.setup.soak)
       lacking.clear();
-    else if (!stage_.excuses(Excuse::moved_cluster, c.waves.size() > 1 || c.interrupted != never))
+    else if (const bool was_away = c.interrupted + sight_returns > began;
+             c.wave == wave && !stage_.excuses(Excuse::moved_cluster, was_away) &&
+             !stage_.excuses(Excuse::newer_cluster, c.is_forgotten && !has_begun))
       return c.name;
   }
   return lacking;
@@ -42,7 +47,6 @@ void ReleaseJudge::check_trial(const ClusterTruth& cluster, std::size_t release,
 
 // A cluster is changing while only one of its machines has the release, unless something has interrupted it since.
 void ReleaseJudge::check_places(const ClusterTruth& cluster, std::size_t release, const std::string& what) {
-  constexpr seconds sight_returns{90};
   const auto changing = std::ranges::count_if(truth_.clusters, [&](const ClusterTruth& c) {
     const auto run = runs_.find({c.name, release});
     return &c != &cluster && c.waves == cluster.waves && c.waves.size() == 1 && run != runs_.end() && run->second.left == never &&
@@ -55,13 +59,14 @@ void ReleaseJudge::check_places(const ClusterTruth& cluster, std::size_t release
 // No turn on trial ends well while a Node isn't Ready that was well with the release.
 void ReleaseJudge::check_evidence(const ClusterTruth& cluster, std::size_t release, MonoTime began, const std::string& what) {
   constexpr seconds reported_within{30}, settled{45};
-  if (decided_.completed.contains(release) || truth_.release != release || cluster.waves.size() > 1 || cluster.interrupted != never) return;
+  if (decided_.completed.contains(release) || truth_.release != release) return;
   for (const auto& name : hosts_[cluster.name]) {
     const auto& host = *truth_.host(name);
     const auto* machine = stage_.records.machine_on(name);
     if (machine != nullptr && machine->spec.cluster_name == cluster.name && !host.well && host.last_well > got_[name] + settled &&
         stage_.now() - std::max(host.last_well, truth_.last_disturbed + settled) > reported_within && is_heard(host.last_well) &&
-        !stage_.excuses(Excuse::out_before, host.last_well < began))
+        !stage_.excuses(Excuse::out_before, host.last_well < began) &&
+        !stage_.excuses(Excuse::moved_cluster, cluster.interrupted + sight_returns > began))
       fail("gate", what + " is Complete, but " + name + " has become unwell with it");
   }
 }

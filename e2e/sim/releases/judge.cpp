@@ -48,11 +48,13 @@ std::int64_t ReleaseJudge::machines_with(const ClusterTruth& cluster, std::size_
 MonoTime ReleaseJudge::last_hindered(const ClusterTruth& cluster) const {
   MonoTime last = never;
   if (const auto hosts = hosts_.find(cluster.name); hosts != hosts_.end())
-    for (const auto& name : hosts->second) {
-      const auto& host = *truth_.host(name);
-      last = std::max({last, host.last_harmed, truth_.words.contains("cordon " + name) ? stage_.now() : host.last_uncordoned});
-    }
+    for (const auto& name : hosts->second) last = std::max(last, last_hindered(name));
   return last;
+}
+
+MonoTime ReleaseJudge::last_hindered(const std::string& host) const {
+  const auto& truth = *truth_.host(host);
+  return std::max(truth.last_harmed, truth_.words.contains("cordon " + host) ? stage_.now() : truth.last_uncordoned);
 }
 
 void ReleaseJudge::saw_assignment(const api::HostAssignment* before, const api::HostAssignment* after) {
@@ -67,6 +69,7 @@ void ReleaseJudge::saw_assignment(const api::HostAssignment* before, const api::
   const auto what = host + " of " + cluster.name + " gets r" + std::to_string(release);
   stage_.tell("    " + what);
   hosts_[cluster.name].insert(host);
+  machines_.emplace(host, machine->metadata.name.str());
   const auto& known = truth_.releases;
   const bool may_have_failed =
       had && (known[*had].flaw != Flaw::none || known[*had].is_rejected || last_hindered(cluster) + fault_lingers > got_[host]);
@@ -91,7 +94,7 @@ void ReleaseJudge::saw_cluster(const api::Cluster* before, const api::Cluster* a
               (turn.message.empty() ? "" : ": " + turn.message.str()));
   const auto& cluster = cluster_named(after->metadata.name);
   if (turn.result == api::TurnResult::complete && release > 0) {
-    if (machines_with(cluster, release) < 2 && !had_own_fault(cluster, turn))
+    if (machines_with(cluster, release) < 2 && !had_own_fault(cluster, turn, ""))
       fail("status", what + " is Complete, but not all of its machines have it");
     if (!turn.rollback) check_evidence(cluster, release, begin_of(turn), what);
   }
@@ -111,14 +114,27 @@ void ReleaseJudge::saw_failure(const api::ReleaseRecord& record) {
 void ReleaseJudge::check_failure(const ClusterTruth& cluster, const api::ChannelTurn& turn, const std::string& what) {
   auto& truth = stage_.truth.releases[number_in(turn.release.packages[0].version_ref.name)];
   if (truth.flaw != Flaw::none || truth.is_rejected) return;
-  truth.is_rejected = had_own_fault(cluster, turn);
+  truth.is_rejected = had_own_fault(cluster, turn, what);
   if (!truth.is_rejected) fail("good-release", what);
 }
 
 MonoTime ReleaseJudge::begin_of(const api::ChannelTurn& turn) const { return stage_.now() - (stage_.site.world.wall() - turn.start_time); }
 
-bool ReleaseJudge::had_own_fault(const ClusterTruth& cluster, const api::ChannelTurn& turn) const {
-  return stage_.excuses(Excuse::own_fault, last_hindered(cluster) + fault_lingers > begin_of(turn));
+// Blamed are the machines that the message names. If it names none, those are that lack the release, or that are out of service and so keep
+// it from others.
+bool ReleaseJudge::had_own_fault(const ClusterTruth& cluster, const api::ChannelTurn& turn, const std::string& blame) const {
+  std::set<std::string> blamed;
+  for (const auto& [host, machine] : machines_)
+    if (blame.find(machine) != std::string::npos) blamed.insert(host);
+  const bool names_none = blamed.empty();
+  for (const auto& host : hosts_.at(cluster.name)) {
+    const auto* assignment = stage_.records.assignments.find(stage_.records.hosts.find(host)->metadata.uid);
+    const bool lacks_it = release_on(assignment) != number_in(turn.release.packages[0].version_ref.name);
+    if (names_none && (lacks_it || last_hindered(host) + fault_lingers > stage_.now())) blamed.insert(host);
+  }
+  return stage_.excuses(Excuse::own_fault, std::ranges::any_of(blamed, [&](const auto& host) {
+                          return last_hindered(host) + fault_lingers > begin_of(turn);
+                        }));
 }
 
 // A machine that Recreate has deleted isn't replaced before another one has taken its place.

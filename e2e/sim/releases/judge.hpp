@@ -17,6 +17,7 @@ class ReleaseJudge {
  private:
   static constexpr std::chrono::seconds fault_lingers{60};  // in statuses, after a host has healed
 
+  static constexpr std::chrono::seconds sight_returns{90};
   struct Run {                                          // of one release in one cluster
     MonoTime first = never, all = never, left = never;  // when its first machine got it, its last one, and when one lost it
   };
@@ -37,7 +38,8 @@ class ReleaseJudge {
   void saw_failure(const api::ReleaseRecord& record);
   void check_failure(const ClusterTruth& cluster, const api::ChannelTurn& turn, const std::string& what);
   MonoTime begin_of(const api::ChannelTurn& turn) const;
-  bool had_own_fault(const ClusterTruth& cluster, const api::ChannelTurn& turn) const;
+  bool had_own_fault(const ClusterTruth& cluster, const api::ChannelTurn& turn, const std::string& blame) const;
+  MonoTime last_hindered(const std::string& host) const;
   void saw_set(const api::MachineSet* before, const api::MachineSet* after);
   bool has_failed_late(const ClusterTruth& cluster) const;
   std::optional<std::string> unfinished_in(const ClusterTruth& cluster, bool has_failed) const;
@@ -59,6 +61,7 @@ class ReleaseJudge {
   std::optional<Violation> violation_;
   std::map<std::pair<std::string, std::size_t>, Run> runs_;
   std::map<std::string, std::set<std::string>> hosts_;  // that each cluster has ever had
+  std::multimap<std::string, std::string> machines_;    // by host: the names of those that it has had
   std::map<std::string, MonoTime> got_;                 // by host: when it got its present release
   std::map<std::string, std::size_t> had_;              // by host: the release before that
   Decisions decided_, seen_;                            // seen_: without an edit that the channel hasn't observed yet
