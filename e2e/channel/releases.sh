@@ -115,7 +115,7 @@ as_the_manual_says() (
 )
 story_way_back() {
   refuses "an approver can't undo a release" "cannot patch" endstate_as bob release undo stable
-  check "a releaser undoes the rejected one, by the commands of 'Take a change back'" as_the_manual_says
+  check "a releaser undoes the rejected one, by the commands of 'Roll back a change'" as_the_manual_says
   check "the channel names the last complete versions" has '.spec.release.packages | map(.versionRef.name) | sort ==
     ["containerd-1.7.20", "kubelet-1.34.4"]' releasechannel stable
   check "which is complete" ends Complete
