@@ -13,6 +13,7 @@
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/refusals.hpp"
+#include "controllers/model/members.hpp"
 
 namespace endstate::machine {
 
@@ -145,7 +146,8 @@ void put_provider_id(const Pass& p, JsonPatch& patch) {
   const Node& node = *p.in.node;
   if (!node.spec.provider_id.empty() || !p.machine.spec.provider_id.empty()) return;
   if (has_taint(node, "node.cloudprovider.kubernetes.io/uninitialized")) return;
-  if (is_adopted(p) && has_kubeadm(p)) return;  // it may be given back
+  // It may be given back, also after its Node was deleted and has registered again.
+  if (has_kubeadm(p) && !adopted_node(p.machine, p.in.host.get()).empty()) return;
   const auto& meta = p.machine.metadata;
   patch.add("/spec/providerID",
             "endstate://" + meta.name_space.str() + "/" + node.metadata.name.str() + "/" + api::identity_of(meta).str());

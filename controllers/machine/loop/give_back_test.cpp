@@ -75,6 +75,15 @@ TEST_CASE_METHOD(TheirNode, "a node that is given back is as it was found, where
   check_is_theirs();
 }
 
+TEST_CASE_METHOD(TheirNode, "an adopted Node that registers again gets no providerID, which could never be removed", "[machine]") {
+  adopt();
+  REQUIRE(settle([&] { return running("m9", "rev1"); }, 20));
+  must({.verb = Verb::remove, .resource = &resource_of<Node>, .name = name});
+  must({.verb = Verb::create, .resource = &resource_of<Node>, .body = R"({"metadata":{"name":"h9.example.com"},"spec":{}})"});
+  REQUIRE(settle([&] { return running("m9", "rev1") && m("m9")->status.node_ref->uid != found->metadata.uid; }, 60));
+  CHECK(get<Node>(name)->spec.provider_id.empty());
+}
+
 TEST_CASE_METHOD(TheirNode, "an adoption that has failed is never followed by a wipe", "[machine]") {
   hosts_state["h9"].fails["k-1"] = "HookFailed";
   adopt();
