@@ -11,10 +11,10 @@ using reconcile::Type;
 
 namespace {
 
-constexpr std::array<std::string_view, 32> verbs{"is",       "are",      "has",    "holds", "lists",   "names", "says",       "sets",
-                                                 "limits",   "selects",  "counts", "tells", "decides", "gives", "controls",   "describes",
-                                                 "contains", "points",   "allows", "keeps", "enables", "maps",  "identifies", "records",
-                                                 "refers",   "requires", "shows",  "marks", "defines", "can",   "must",       "takes"};
+constexpr std::array<std::string_view, 33> verbs{
+    "is",         "are",     "has",    "holds",    "lists",     "names",    "says",    "sets",   "limits", "selects", "counts",
+    "tells",      "decides", "gives",  "controls", "describes", "contains", "points",  "allows", "keeps",  "enables", "maps",
+    "identifies", "records", "refers", "requires", "shows",     "marks",    "defines", "can",    "must",   "takes",   "makes"};
 
 bool is_sentence(std::string_view name, std::string_view text) {
   if (!text.starts_with(name) || !text.ends_with('.') || text.size() <= name.size() + 1 || text[name.size()] != ' ') return false;

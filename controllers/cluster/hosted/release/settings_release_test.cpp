@@ -73,8 +73,11 @@ TEST_CASE_METHOD(TunedCluster, "a flag that stops the API server is rolled back,
 TEST_CASE_METHOD(TunedCluster, "settings that fail in the middle of an upgrade take no API server down a minor version", "[hosted]") {
   broken.insert("v1.34.4/scheduler");
   upgrade();
-  settle(30);
+  settle(100);
+  REQUIRE(why("Stalled") == "ReleaseFailed");
   spoil();
+  settle(5);
+  REQUIRE(flag_of(part(), "--no-such"));
   for (int i = 0; i < 90; ++i) {
     settle(1);
     REQUIRE(part().metadata.annotations.get(api::annotation::package_version) == "v1.34.4");

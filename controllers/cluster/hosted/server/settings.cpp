@@ -74,8 +74,8 @@ OwnSettings running_settings(const HostedInput& in, const Site& site) {
 ChildObject released_workload(const HostedPass& pass, ControlPlanePart part, const v1alpha1::ClusterPackageVersion& package) {
   const auto own = own_part(pass.settings->target(part).components, part);
   const auto* there = pass.found(part);
-  auto version =
-      part_version(pass.in.facts, pass.site, part, package.metadata.name.str(), with_released_args(pass, package.spec.components));
+  const auto& target = pass.decision.targets[static_cast<std::size_t>(part)];
+  auto version = part_version(pass.in.facts, pass.site, part, target, with_released_args(pass, package.spec.components));
   version.own_resources = own.resources;
   auto out = workload_after(pass.site, part, version, there);
   if (own != v1alpha1::ComponentSettings{} || (there != nullptr && there->metadata.annotations.has(own_settings_note)))
