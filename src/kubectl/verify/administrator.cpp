@@ -19,7 +19,7 @@ Result<std::string> as_administrator(const Session& s, const std::string& cluste
   for (const auto& one : dig_items(config, "clusters"))
     trusted += reconcile::from_base64(dig_text(one, "cluster.certificate-authority-data")).value_or("");
   for (const auto& secret : *secrets) {
-    const auto keys = MemberKeys::among(std::vector<Json>(1, secret));
+    const MemberKeys keys(reconcile::from_base64(dig_text(secret, "data.keys")).value_or(""));
     const cluster::KeyPair ca{keys.pki("ca.crt"), keys.pki("ca.key")};
     if (!dig_text(secret, "metadata.name").starts_with(cluster + "-") || ca.key.empty() ||
         trusted.find(ca.certificate) == std::string::npos)
@@ -38,7 +38,7 @@ Result<std::string> as_administrator(const Session& s, const std::string& cluste
                         {"client-key-data", reconcile::to_base64(leaf->key)}};
     return config.dump();
   }
-  return reconcile::fail(reconcile::Code::not_found, "its control plane isn't adopted");
+  return reconcile::fail(reconcile::Code::not_found, "no Secret has the key of the cluster's CA");
 }
 
 }  // namespace endstate::kubectl

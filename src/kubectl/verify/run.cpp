@@ -255,8 +255,12 @@ int run_verify(const Session& s, const VerifyArgs& given, Interruption& interrup
   if (secret->is_null()) return s.fail(plain(why_no_kubeconfig(**cluster)), exit_code::no);
   auto kubeconfig = kubeconfig_of(secret->dump());
   if (!kubeconfig) return s.fail("Secret " + *secret_name + ": " + kubeconfig.error().message, exit_code::no);
-  if ((*cluster)->spec.control_plane.machine_set_ref)
-    kubeconfig = as_administrator(s, args.cluster, *kubeconfig, args.timeout + 1h).value_or(*kubeconfig);
+  if ((*cluster)->spec.control_plane.machine_set_ref) {
+    if (auto own = as_administrator(s, args.cluster, *kubeconfig, args.timeout + 1h))
+      kubeconfig = std::move(own);
+    else
+      s.err << "note: it signs in as the operator, because it can't as an administrator: " << plain(own.error().message) << "\n";
+  }
   // This refuses a kubeconfig that names programs or files, before kubectl gets it.
   auto credentials = reconcile::parse_kubeconfig(*kubeconfig, "", "", "Secret " + *secret_name);
   if (!credentials) return s.fail(credentials.error().message, exit_code::no);
