@@ -69,9 +69,10 @@ e2e-life: ## make one installation by the README's two commands, and live in it;
 	@hack/setup.sh
 	@e2e/kubeadm/life.sh
 
-e2e-adopt: ## take over a cluster of the real kubeadm, upgrade it and give it back (needs root)
+e2e-adopt: ## take over clusters of the real kubeadm with one member and with three, upgrade them, replace a member, give one back (needs root)
 	@hack/setup.sh
 	@e2e/kubeadm/adopt.sh
+	@[ -n "$$E2E_STORIES" ] || e2e/kubeadm/adopt_three.sh
 
 e2e-bootstrap: ## make a meta cluster of bare servers, upgrade it, destroy a member and cut the power (needs root)
 	@hack/setup.sh
@@ -123,7 +124,7 @@ release: ## write the files of a release to RELEASE_DIR=build/dist: .deb, image,
 hooks: ## let git check each commit: its format, its message, and who writes to the API ('git config --unset core.hooksPath' undoes it)
 	@git config core.hooksPath hack/hooks
 
-sim: ## play the whole operator against simulated faults and people; SIM_SEEDS=200 seeds of machines and 60 of releases, from SIM_SEED=1
+sim: ## play the whole operator against simulated faults and people; SIM_SEEDS=200 seeds of machines and 60 of each other kind, from SIM_SEED=1
 	@hack/setup.sh --packages
 	@e2e/sim/run.sh
 

@@ -29,16 +29,17 @@ gap_is_below() {
     END { printf "the longest gap between %d answers: %.1f s\n", NR - 1, gap; exit NR < 10 || gap >= most }' "$RUN_DIR/prober.log" |
     tee "$RUN_DIR/gap"
 }
-all_run() {
-  kubectl_admin get nodes,pods -A -o json | jq -e --arg version "$(version_in "$1")" '[.items[] | .status.nodeInfo.kubeletVersion //
-    (select(.metadata.labels.component == "kube-apiserver") | .spec.containers[0].image | sub(".*:"; ""))] |
-    length > 1 and all(. == $version)'
-}
 story_upgrade() {
   start_calls
+  plugin catalog add "$(version_in "$newer")" --layout kubeadm --mirror "$mirror" --ca-file "$site/trust/ca.crt" -o yaml |
+    kubectl_admin create -f - -o json | jq -s 'map({(.spec.packageName): .metadata.name}) | add' >"$site/versions.json"
+  check "a commit in Git gives the members the catalog's packages" kubectl_admin replace -f <(
+    kubectl_admin -n endstate-system get machineset meta-control-plane -o json | jq --slurpfile new "$site/versions.json" \
+      '.spec.template.spec.packages[] |= (.versionRef.name = ($new[0][.name] // .versionRef.name))'
+  )
   upgrade_version=$(version_in "$newer") \
     timed "the meta cluster upgrades itself" run_commands docs/tasks/bootstrap.md "Upgrade the meta cluster"
-  check "each API server and kubelet has the new version" all_run "$newer"
+  check "each API server and kubelet has the new version" all_run kubectl_admin "$newer"
   check "the Hosted cluster has answered meanwhile" gap_is_below 60
   say "$(<"$RUN_DIR/gap")"
   check "and has all its replicas" patiently 300 hosted_is_whole
@@ -66,12 +67,17 @@ story_member_leaves() {
   plugin maintenance end "$spare" "${in_system[@]}"
 }
 
+api_servers_are_spread() {
+  hosted_is_whole &&
+    kubectl_admin get pods -l endstate.dev/component=apiserver -o json | jq -e '[.items[].spec.nodeName] | unique | length == 3'
+}
+# It can be repeated.
 story_member_lost() {
   local lost machine left began=$SECONDS
   [[ -n $spare ]] || return 0
   lost=$(holder)
   machine=$(kubectl_admin -n endstate-system get hosts.endstate.dev "$lost" -o 'jsonpath={.spec.consumerRef.name}')
-  left=$(voters | tr , '\n' | sed "s/^$lost$/$spare/" | sort | paste -sd ,)
+  left=$(printf '%s\n' "${members[@]}" "$spare" | grep -vx "$lost" | paste -sd ,)
   start_calls
   host_off "$lost" && rm -rf "${hosts:?}/$lost"
   check "the address moves to another member" patiently 60 kubectl_admin get --raw /readyz --request-timeout 5s
@@ -84,6 +90,13 @@ story_member_lost() {
   say "that took $((SECONDS - began)) s"
   check "and has answered meanwhile" gap_is_below 120
   say "$(<"$RUN_DIR/gap")"
+  check "its API servers spread over the hosts again" patiently 300 api_servers_are_spread
+  check "no volume is left on the lost host" patiently 120 lacks "\"$lost\"" kubectl_admin get pvc -o json
+  check "it has a snapshot" kubectl_admin wait clusters.endstate.dev prod --for condition=EtcdBackedUp --timeout 180s
+  kubectl_admin -n endstate-system delete hosts.endstate.dev "$lost"
+  ssh-keygen -q -f "$site/known-hosts" -R "$(host_address "$lost")" >/dev/null
+  install_server "$lost" && boot_server "$lost"
+  check "the lost server is reinstalled, and becomes the spare" plugin "${bootstrap[@]}" "${as_here[@]}"
 }
 
 story_power() {

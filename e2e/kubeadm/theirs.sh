@@ -1,6 +1,5 @@
 # shellcheck shell=bash
-# A cluster as a team has it before it meets endstate: h2 is its control plane, h3 has a name with dots and a setting of its own, and h4 is
-# a plain worker. To be sourced after lib.sh.
+# A cluster as a team has it before it meets endstate. To be sourced after lib.sh.
 # shellcheck disable=SC2154 # variables of lib.sh
 
 dotted=h3.dc1.test
@@ -61,20 +60,26 @@ TOML
   in_host "$1" sh -c 'systemctl daemon-reload && systemctl -q enable kubelet && systemctl -q enable --now containerd'
 }
 
+# their_init HOST ENDPOINT [FLAG...]: sets `join` to the command for other nodes.
+their_init() {
+  nested_kubeadm_config | sed "/^kind: ClusterConfiguration/a kubernetesVersion: $(version_in "$older")\\
+imageRepository: $registry\\
+dns: {imageRepository: $registry/coredns}\\
+controlPlaneEndpoint: $2\\
+networking: {podSubnet: 10.250.0.0/16, serviceSubnet: 10.251.0.0/16}" >"$hosts/$1/root/kubeadm.yaml"
+  in_host "$1" kubeadm init --config /root/kubeadm.yaml "${nested[@]}" "${@:3}" >"$RUN_DIR/kubeadm-init.log" 2>&1 ||
+    fail "kubeadm init has failed; the end of $RUN_DIR/kubeadm-init.log, and of the kubelet's journal:
+$(tail -n 4 "$RUN_DIR/kubeadm-init.log" && in_host "$1" journalctl -q -u kubelet -n 4 -o cat)"
+  cp "$hosts/$1/etc/kubernetes/admin.conf" "$their_config"
+  read -ra join < <(in_host "$1" env KUBECONFIG=/etc/kubernetes/admin.conf kubeadm token create --print-join-command)
+}
+
+# h2 is its control plane, h3 has a name with dots and a setting of its own, and h4 is a plain worker.
 make_their_cluster() {
   local name join
   debs_of "$older"
   for name in "${servers[@]}"; do prepare_node "$name"; done
-  nested_kubeadm_config | sed "/^kind: ClusterConfiguration/a kubernetesVersion: $(version_in "$older")\\
-imageRepository: $registry\\
-dns: {imageRepository: $registry/coredns}\\
-controlPlaneEndpoint: $(host_address h2):6443\\
-networking: {podSubnet: 10.250.0.0/16, serviceSubnet: 10.251.0.0/16}" >"$hosts/h2/root/kubeadm.yaml"
-  in_host h2 kubeadm init --config /root/kubeadm.yaml "${nested[@]}" >"$RUN_DIR/kubeadm-init.log" 2>&1 ||
-    fail "kubeadm init has failed; the end of $RUN_DIR/kubeadm-init.log, and of the kubelet's journal:
-$(tail -n 4 "$RUN_DIR/kubeadm-init.log" && in_host h2 journalctl -q -u kubelet -n 4 -o cat)"
-  cp "$hosts/h2/etc/kubernetes/admin.conf" "$their_config"
-  read -ra join < <(in_host h2 env KUBECONFIG=/etc/kubernetes/admin.conf kubeadm token create --print-join-command)
+  their_init h2 "$(host_address h2):6443"
   in_host h3 "${join[@]}" --node-name "$dotted" "${nested[@]}" >"$RUN_DIR/kubeadm-join.log" 2>&1
   in_host h4 "${join[@]}" "${nested[@]}" >>"$RUN_DIR/kubeadm-join.log" 2>&1
   in_host h3 sh -c 'echo "maxPods: 77" >>/var/lib/kubelet/config.yaml && systemctl restart kubelet'
@@ -82,4 +87,12 @@ $(tail -n 4 "$RUN_DIR/kubeadm-init.log" && in_host h2 journalctl -q -u kubelet -
   kubectl_prod create deployment web --image "$registry/e2e-test-images/agnhost:2.56" --replicas 4 -- /agnhost netexec
   kubectl_prod rollout status deployment/web --timeout 180s
   kubectl_prod -n kube-system wait --for condition=Ready pods --all --timeout 180s
+}
+
+# processes HOST...: the containers, their shims, the runtime and the kubelet, each with its PID and the time of its start.
+processes() {
+  local name
+  for name in "$@"; do
+    in_host "$name" ps -eo pid,lstart,comm | grep -E 'agnhost|pause|coredns|etcd|kube|containerd' | sed "s/^/$name /"
+  done
 }

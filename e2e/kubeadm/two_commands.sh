@@ -53,6 +53,7 @@ story_refusals() {
   in_host "$worker" systemd-run -q --unit docker sleep 600
   refuses "a host that runs something" "$worker: ports: docker.service runs here" plugin "${bootstrap[@]}" "${as_here[@]}"
   in_host "$worker" systemctl stop docker
+  check "-o yaml prints the members' set, too" grep -x 'kind: MachineSet' <(plugin "${bootstrap[@]}" "${as_here[@]}" -o yaml)
   check "none of them has changed a host" is_untouched
 }
 
@@ -67,7 +68,7 @@ story_interrupted() {
 # Prints the names of etcd's voters, by the first host that answers.
 voters() {
   local name pki=/etc/kubernetes/pki/etcd
-  for name in "${servers[@]}"; do
+  for name in "${members[@]}" ${spare:+"$spare"}; do
     in_host "$name" curl -sf --max-time 5 --cacert "$pki/ca.crt" --cert "$pki/healthcheck-client.crt" \
       --key "$pki/healthcheck-client.key" https://127.0.0.1:2379/v3/cluster/member/list -d '{}' 2>/dev/null |
       jq -er '[.members[] | select(.isLearner | not) | .name] | sort | join(",")' && return
@@ -78,6 +79,21 @@ meta_set_is_ready() {
   kubectl_admin -n endstate-system get machinesets.endstate.dev meta-control-plane -o json --request-timeout 10s |
     jq -e '.status.conditions | any(.type == "Ready" and .status == "True")'
 }
+# all_run KUBECTL KUBERNETES-FOLDER
+all_run() {
+  "$1" get nodes,pods -A -o json | jq -e --arg version "$(version_in "$2")" '[.items[] | .status.nodeInfo.kubeletVersion //
+    (select(.metadata.labels.component == "kube-apiserver") | .spec.containers[0].image | sub(".*:"; ""))] |
+    length > 1 and all(. == $version)'
+}
+merge() { kubectl_admin patch "$1" --type merge -p "$(jq -cn "$2")"; }
+# release FIELDS: applies the ReleaseChannel `stable`, whose one wave has all subscribers.
+release() {
+  jq -n --arg me "$(kubectl_admin auth whoami -o 'jsonpath={.status.userInfo.username}')" '{apiVersion: "endstate.dev/v1alpha1",
+    kind: "ReleaseChannel", metadata: {name: "stable"}, spec: {release: {author: $me, '"$1"'},
+    waves: [{name: "all", clusterSelector: {}, soakSeconds: 0}]}}' | kubectl_admin apply -f -
+}
+prod_has() { kubectl_admin get clusters.endstate.dev prod -o json | jq -e ".status | $1"; }
+is_released() { prod_has ".channel | .release.id == \"$1\" and .result == \"Complete\""; }
 hosted_is_whole() {
   kubectl_admin get pods -l 'endstate.dev/component in (etcd,apiserver)' -o json --request-timeout 10s |
     jq -e --argjson wanted "$((${#members[@]} * 2))" \
