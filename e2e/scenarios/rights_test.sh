@@ -37,7 +37,7 @@ may $operator create events.events.k8s.io -n default
 may $operator get secrets -n default # by their names: kubeconfigs, tokens of metric sources
 may $operator create secrets -n default # copies of tokens; a policy bounds them
 may $operator watch secrets -n endstate-system
-for verb in list watch patch update; do may_not $operator $verb secrets -n default; done
+for verb in list watch update; do may_not $operator $verb secrets -n default; done
 may_not $operator list secrets -n kube-system
 # Hosted control planes are for who asks for them.
 secret_as_operator() { # NAME [TYPE]: dry, so that nothing is left
@@ -48,7 +48,7 @@ metadata: {name: $1, namespace: default, annotations: {kubernetes.io/service-acc
 type: ${2:-Opaque}
 YAML
 }
-hosted_rights=("list secrets" "patch secrets" "patch deployments.apps" "create statefulsets.apps" "patch services"
+hosted_rights=("list secrets" "patch deployments.apps" "create statefulsets.apps" "patch services"
   "create poddisruptionbudgets.policy" "create networkpolicies.networking.k8s.io" "create persistentvolumeclaims" "list jobs.batch"
   "patch pods" "get pods --subresource=log")
 for what in "${hosted_rights[@]}"; do
@@ -57,6 +57,15 @@ for what in "${hosted_rights[@]}"; do
 done
 check "the operator makes Secrets of enrolment" secret_as_operator endstate-host-uid-1
 refuses "and no others, without the rights to run Hosted control planes" "operator-hosted.yaml" secret_as_operator hz-a-ca
+patch_as_operator() { # COMPONENT: a Secret that has this label, or none
+  kubectl_admin create secret generic "of-${1:-a-user}" --from-literal value=old
+  [[ -z $1 ]] || kubectl_admin label secret "of-$1" "endstate.dev/component=$1"
+  kubectl_admin --as="$operator" --as-group=system:serviceaccounts --as-group=system:authenticated patch secret "of-${1:-a-user}" \
+    --type merge -p '{"metadata": {"labels": {"endstate.dev/component": "access"}}, "stringData": {"value": "new"}}'
+}
+check "it renews its token in the kubeconfig of an adopted cluster" patch_as_operator access
+refuses "but patches no Secret of a user, also not by giving it that label" "only Secrets with the label" patch_as_operator ''
+refuses "nor the keys of a control plane" "operator-hosted.yaml" patch_as_operator pki
 HOSTED_CONTROL_PLANES=1 hack/install.sh
 for what in "${hosted_rights[@]}"; do
   # shellcheck disable=SC2086 # two words
