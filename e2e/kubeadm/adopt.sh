@@ -37,13 +37,6 @@ kubectl() {
 }
 manual() { run_commands docs/tasks/adopt.md "$1"; }
 
-# processes HOST...: the containers, their shims, the runtime and the kubelet, each with its PID and the time of its start.
-processes() {
-  local name
-  for name in "$@"; do
-    in_host "$name" ps -eo pid,lstart,comm | grep -E 'agnhost|pause|coredns|etcd|kube|containerd' | sed "s/^/$name /"
-  done
-}
 files() {
   local name
   for name in "${servers[@]}"; do
@@ -63,6 +56,10 @@ story_refusals() {
   { files && objects; } >"$RUN_DIR/before"
   check "a dry run shows the sets, and a node's own setting" grep -F '"maxPods":77' <(manual "Look first")
   check "and has changed nothing, in the clusters or on a node" diff "$RUN_DIR/before" <(files && objects)
+  plugin "${adopt[@]}" --control-plane -o yaml >"$site/adoption.yaml"
+  check "-o yaml prints all kinds that it would make" answers "ChangeBudget Cluster Host MachinePackageVersion MachineSet RepairPolicy" \
+    xargs -a <(sed -n 's/^kind: //p' "$site/adoption.yaml" | sort -u)
+  check "which the API server would take" kubectl_admin create --dry-run=server -f "$site/adoption.yaml"
   cp "$manifest" "$RUN_DIR/scheduler.yaml"
   sed 's/^    - kube-scheduler$/&\n    - --v=3/' "$RUN_DIR/scheduler.yaml" >"$manifest"
   refuses "a manifest that was edited by hand" "kube-scheduler.yaml > - --v=3" plugin "${adopt[@]}" --control-plane
@@ -125,9 +122,10 @@ own_way_back() {
   done
   plugin "${adopt[@]}"
 }
+reopen() { plugin "${adopt[@]}" --control-plane; }
 story_slips() {
   refuses "the kubelet is no setting" "is no setting" plugin settings remove machineset/prod-control-plane kubelet
-  play_slips '^(unslot|scale|delete) Machine.*control-plane|^apply Cluster|^delete Secret default prod-k'
+  play_slips '^(unslot|scale|delete) Machine.*control-plane|^apply Cluster|^delete Secret default prod-k|^delete Namespace prod:'
 }
 
 story_one_back() {

@@ -12,10 +12,11 @@ source e2e/kubeadm/two_commands.sh
 source e2e/kubeadm/records.sh
 # shellcheck source=e2e/slips/play.sh
 source e2e/slips/play.sh
+# shellcheck source=e2e/cluster/bucket.sh
+source e2e/cluster/bucket.sh
 
 workers=machineset/prod-workers
 rolled_out() { plugin rollout status "$workers" --timeout 600s; }
-merge() { kubectl_admin patch "$1" --type merge -p "$(jq -cn "$2")"; }
 writers_needed() { in_shop patch pdb writers --type merge -p "{\"spec\": {\"minAvailable\": $1}}"; }
 writers() { in_shop get pods -o 'jsonpath={.items[*].metadata.uid}'; }
 
@@ -58,6 +59,24 @@ story_maintenance() {
   check "as its disk shows" in_host h7 grep h7 /etc/inventory
 }
 
+server_gets() { merge clusters.endstate.dev/prod "{spec: {controlPlane: {components: {kubeAPIServer: $1}}}}"; }
+server_has_its_own() {
+  prod_has '.phase == "Running"' && kubectl_admin get pods -l endstate.dev/component=apiserver -o json | jq -e '.items | length > 0 and
+    all(.spec.containers[0] | .resources.limits.memory == "3Gi" and any(.args[]; . == "--event-ttl=3h"))'
+}
+story_own_settings() {
+  merge clusters.endstate.dev/prod '{spec: {controlPlane: {rollout: {soakSeconds: 0, progressDeadlineSeconds: 60}}}}'
+  server_gets '{args: ["--event-ttl=3h"], resources: {limits: {memory: "3Gi"}}}'
+  check "the API server gets a flag and a memory limit" patiently 240 server_has_its_own
+  server_gets '{args: ["--no-such-flag"]}'
+  check "a flag that stops it is rejected" patiently 240 prod_has '.controlPlane.settings.message // "" | test("no-such-flag")'
+  check "and rolled back" patiently 120 server_has_its_own
+  merge clusters.endstate.dev/prod '{spec: {controlPlane: {rollout: {progressDeadlineSeconds: null}, components: {kubeAPIServer: {
+    args: ["--event-ttl=3h"]}, featureGates: [{name: "AllAlpha", enabled: false}, {name: "ContextualLogging", enabled: false}]}}}}'
+  check "a feature gate is turned off" patiently 240 has_gate_off
+}
+has_gate_off() { server_has_its_own && grep -E 'feature_enabled.name="ContextualLogging".* 0$' <(kubectl_prod get --raw /metrics); }
+
 # No Kubernetes after the README's is built, so the upgrade is that of an add-on.
 story_upgrade() {
   local version upgrade=(upgrade cluster prod --kubernetes "$(version_in "$newer")" "${from_this_site[@]}" --timeout 900s)
@@ -78,6 +97,32 @@ story_upgrade() {
   check "with the new image" grep -c v1.99.0 <(kubectl_prod -n kube-system get deployment/coredns -o wide)
   check "the team's add-on is kept" in_shop get configmap ours
   check "and its flag" grep -c -e --v=1 <(kubectl_admin get deployment prod-scheduler -o json)
+  check "and the Cluster's own settings" server_has_its_own
+}
+
+story_channel() {
+  local version
+  version=$(kubectl_admin get clusters.endstate.dev prod -o 'jsonpath={.spec.packageVersion.name}')
+  kubectl_admin get clusterpackageversion "$version" -o json | jq '.metadata |= {name: "next", labels, annotations} |
+    .spec.components.kubeAPIServer.args += ["--v=1", "--event-ttl=2h"]' | kubectl_admin create -f -
+  release 'id: "next", controlPlane: {packageVersion: {name: "next"}}'
+  merge clusters.endstate.dev/prod '{spec: {channelRef: {name: "stable"}, packageVersion: {name: null, fromChannel: true}}}'
+  timed "a channel upgrades the control plane" patiently 420 is_released next
+  check "whose API server has the new version's flag" grep -c -e --v=1 <(kubectl_admin get deployment prod-apiserver -o json)
+  check "and still its own settings" patiently 60 server_has_its_own
+}
+
+# With these, the installation has every kind that users write.
+story_other_kinds() {
+  start_bucket
+  timed "backups are set up, and proven" plugin backup setup "$bucket" "${at_bucket[@]}" --key "$site/backup.key" --timeout 10m
+  kubectl_admin apply -f - <<<'{apiVersion: endstate.dev/v1alpha1, kind: MetricSource, metadata: {name: prometheus},
+    spec: {prometheus: {address: "http://127.0.0.1:9090", timeoutSeconds: 5}}}'
+  remember_manifests
+  merge releasechannel/stable '{spec: {release: {id: "gated"},
+    waves: [{name: "all", clusterSelector: {}, soakSeconds: 0, approval: {before: true, after: true, group: "sre"}}]}}'
+  check "a release waits for its second approval" patiently 60 plugin release approve stable --release gated --as somebody \
+    --as-group sre --as-group system:masters
 }
 
 ground() {
@@ -85,7 +130,7 @@ ground() {
   kubectl_admin get secrets prod-{ca,etcd,proxy,sa} -o 'jsonpath={.items[*].data}' | sha256sum
   kubectl_admin get pvc data-prod-etcd-0 -o 'jsonpath={.metadata.uid} {.metadata.deletionTimestamp}'
 }
-is_whole() { all_are_ready && has_all_records; }
+is_whole() { all_are_ready && has_all_records && plugin backup list prod -o json | jq -e '.items | length > 0'; }
 
 story_second_cluster() {
   local write other=(create cluster other --kubernetes "$(version_in "$newer")" --workers 0 "${from_this_site[@]}")
@@ -101,7 +146,8 @@ story_second_cluster() {
 }
 
 story_slips() {
-  play_slips '^unslot .* kubelet$|^scale |^delete (MachineSet|Secret .*-(ca$|keys-)|Persistent|Custom.* machinesets|Namespace - endstate-s)'
+  local deleted='MachineSet|Secret .*-(ca$|keys-)|Persistent|Custom.* (machinesets|prod:- hostassignments)|Namespace .*- endstate-s'
+  play_slips "^unslot .* kubelet$|^scale |^delete ($deleted)"
 }
 
 story_records() {
@@ -110,4 +156,5 @@ story_records() {
   check "kubectl endstate verify passes" plugin verify prod
 }
 
-play set_up refusals interrupted commands workload held_drain maintenance upgrade second_cluster slips records
+play set_up refusals interrupted commands workload held_drain maintenance own_settings upgrade channel other_kinds second_cluster \
+  slips records

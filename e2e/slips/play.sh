@@ -6,7 +6,12 @@
 source "$ROOT/e2e/slips/table.sh"
 
 # These functions work on the row in act, kind, space, name and detail.
-on_object() { kubectl_admin "$1" "$kind" "$name" --namespace "${space/#-/default}" "${@:2}"; }
+is_inside() { [[ $space == prod:* ]]; }
+on_object() {
+  local kubectl=kubectl_admin namespace=${space#prod:}
+  ! is_inside || kubectl=kubectl_prod
+  "$kubectl" "$1" "$kind" "$name" --namespace "${namespace/#-/default}" "${@:2}"
+}
 set_spec() { on_object patch --type json -p "$(jq -c '[{op: "replace", path: "/spec", value: .spec}]')"; }
 remove_field() { on_object patch --type json -p "[{\"op\": \"remove\", \"path\": \"$1\"}]"; }
 slip() {
@@ -31,16 +36,41 @@ way_back() {
     own_way_back
     return
   fi
+  if is_inside; then
+    way_back_inside
+    return
+  fi
   case $act/$kind in
     delete/MachineSet) on_object delete --cascade=orphan --ignore-not-found --timeout 120s && create_again ;;
     delete/Cluster)
       on_object delete --cascade=orphan --wait=false && within 60 has_let_go && remove_field /metadata/finalizers && create_again
       ;;
-    delete/Machine | delete/Host | delete/*PackageVersion | delete/Lease | delete/GuardLedger | delete/HostAssignment) result=harmless ;;
+    delete/Machine | delete/Host | delete/*PackageVersion | delete/Lease | delete/GuardLedger | delete/HostAssignment | delete/Approval)
+      result=harmless
+      ;;
     delete/*) if within 5 on_object get; then result=harmless; else create_again; fi ;;
     *) within 60 set_spec_back ;;
   esac
 }
+machine_uids() { kubectl_admin get machines -A -o 'jsonpath={.items[*].metadata.uid}'; }
+is_back() { answers '' on_object get -o 'jsonpath={.metadata.deletionTimestamp}'; }
+is_back_or_gone() { is_back || ! on_object get; }
+# endstate makes its objects in a Hosted cluster again. A lane's `reopen` does that for an adopted one. No machine may be replaced.
+way_back_inside() {
+  local before
+  before=$(machine_uids)
+  if [[ $kind == Node ]]; then
+    in_host "${name%%.*}" systemctl restart kubelet && patiently 60 is_back || return 1
+    jq -r '.metadata.annotations | to_entries[] | select(.key | endswith("/cri-socket")) | "\(.key)=\(.value)"' <<<"$saved" |
+      while read -r socket; do on_object annotate "$socket"; done
+  elif declare -F reopen >/dev/null && ! within 15 is_back; then
+    patiently 120 is_back_or_gone && reopen || return 1
+  else
+    result=harmless
+  fi
+  patiently 180 is_back && patiently 240 machines_are_ready && answers "$before" machine_uids
+}
+machines_are_ready() { kubectl_admin wait machines --all --all-namespaces --for condition=Ready --timeout 1s; }
 set_spec_back() { set_spec <<<"$saved"; }
 
 # If every machine of a set is being deleted and holds a last pod, none of these pods has a place to go.
@@ -58,7 +88,8 @@ is_unharmed() {
 }
 # An earlier slip may have replaced the object by another of its kind.
 find_object() {
-  on_object get || name=$(deletions | awk -v row="delete $kind $space ${name::12}" 'index($0, row) == 1 { print $4; exit }')
+  on_object get ||
+    name=$({ inner_deletions && deletions; } | awk -v row="delete $kind $space ${name::12}" 'index($0, row) == 1 { print $4; exit }')
   saved=$(on_object get -o json)
 }
 play_slip() {

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Generates the slips, one a line: ACT KIND NAMESPACE NAME [DETAIL]. An object without a namespace has "-".
+# Generates the slips, one a line: ACT KIND NAMESPACE NAME [DETAIL]. An object without a namespace has "-". The namespace of an object
+# inside the cluster `prod` begins with "prod:".
 # shellcheck disable=SC2154 # variables of lib.sh
 
 edited_kinds=clusters.endstate.dev,machinesets.endstate.dev,changebudgets,repairpolicies,backuptargets,releasechannels,metricsources
@@ -35,4 +36,20 @@ deletions() {
     sort_by((.kind | test("^Host$|PackageVersion")), .kind == "Machine")[] | row("delete")'
 }
 
-all_slips() { edits && earlier_manifests && deletions; }
+# Inside the workload cluster: each CRD of endstate, and one of each other kind that it reads or makes there.
+inner_deletions() {
+  {
+    kubectl_prod get crds,ns,clusterroles,clusterrolebindings,validatingadmissionpolicies,validatingadmissionpolicybindings -o json |
+      jq '.items[] | select(.metadata.name | test("endstate"))'
+    kubectl_prod get hostassignments,leases,serviceaccounts,roles,rolebindings -n endstate-system -o json |
+      jq '.items[] | select(.metadata.name != "default")'
+    kubectl_prod get nodes -o json | jq '.items[-1]'
+  } | jq -rs "$as_row"'unique_by([.kind, (select(.kind | test("Definition")) | .metadata.name)])[] |
+    .metadata.namespace |= "prod:" + (. // "-") | row("delete")'
+}
+
+# An Approval comes first, because an edit of its release ends it.
+all_slips() {
+  { edits && earlier_manifests && inner_deletions && deletions; } |
+    awk '$2 == "Approval" { print; next } { rest = rest $0 "\n" } END { printf "%s", rest }'
+}
