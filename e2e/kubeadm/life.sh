@@ -119,8 +119,9 @@ story_other_kinds() {
   kubectl_admin apply -f - <<<'{apiVersion: endstate.dev/v1alpha1, kind: MetricSource, metadata: {name: prometheus},
     spec: {prometheus: {address: "http://127.0.0.1:9090", timeoutSeconds: 5}}}'
   remember_manifests
-  merge releasechannel/stable '{spec: {release: {id: "gated"},
-    waves: [{name: "all", clusterSelector: {}, soakSeconds: 0, approval: {before: true, after: true, group: "sre"}}]}}'
+  kubectl_admin get clusterpackageversion next -o json | jq '.metadata |= {name: "gated", labels, annotations}' | kubectl_admin create -f -
+  merge releasechannel/stable '{spec: {release: {id: "gated", controlPlane: {packageVersion: {name: "gated"}}},
+    waves: [{name: "all", clusterSelector: {}, soakSeconds: 0, approval: {before: true, count: 2, group: "sre"}}]}}'
   check "a release waits for its second approval" patiently 60 plugin release approve stable --release gated --as somebody \
     --as-group sre --as-group system:masters
 }

@@ -1,6 +1,7 @@
 #include "src/kubectl/backup/state.hpp"
 
 #include "apis/v1alpha1/all/kinds.hpp"
+#include "controllers/cluster/hosted/children/own_settings.hpp"
 #include "controllers/cluster/hosted/children/server_files.hpp"
 #include "controllers/pki/encryption.hpp"
 #include "reconcile/json/untrusted.hpp"
@@ -76,7 +77,7 @@ std::vector<StateReference> key_secrets(const Json& object) {
   for (const auto ca : cluster::all_cas) add(secret_suffix(ca));
   add(cluster::service_account_suffix);
   if (!dig(plane, "encryption").is_null()) add(cluster::encryption_suffix);
-  if (const auto id = dig_text(plane, "settings.current"); !id.empty()) add(std::string(cluster::settings_prefix) + id);
+  if (const auto id = cluster::files_in(dig_text(plane, "settings.current")); !id.empty()) add(std::string(cluster::settings_prefix) + id);
   return out;
 }
 

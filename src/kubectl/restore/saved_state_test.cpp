@@ -39,6 +39,13 @@ TEST_CASE("the state has what specs name, but not what the Jobs of probes do", "
   CHECK(names(saved("BackupTarget", "t", R"({"spec":{"drillKeyRef":{"name":"d"}}})")) == "Secret endstate-system/d");
   CHECK(names(saved("MachineSet", "s", R"({"spec":{"probes":[{"secretRef":{"name":"a"}}]}})")) == "Namespace ns");
   CHECK(names(saved("Cluster", "c", hosted)) == "Namespace ns, Secret ns/c-ca, Secret ns/c-etcd, Secret ns/c-proxy, Secret ns/c-sa");
+  const auto with_settings = [&](const char* id) {
+    auto cluster = saved("Cluster", "c", hosted);
+    cluster["status"]["controlPlane"]["settings"]["current"] = id;
+    return names(cluster);
+  };
+  CHECK(with_settings("components-x") == names(saved("Cluster", "c", hosted)));
+  CHECK_THAT(with_settings(GENERATE("audit-y", "audit-y-components-x")), Catch::EndsWith("Secret ns/c-settings-audit-y"));
 }
 
 TEST_CASE("a state isn't whole without a cluster's keys, but is without what a user had left out", "[kubectl][backup]") {

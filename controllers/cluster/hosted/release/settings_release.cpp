@@ -12,8 +12,7 @@
 namespace endstate::cluster {
 namespace {
 
-constexpr std::string_view of_components = "components-";  // in an id, between that of the files and a hash
-constexpr std::string_view no_settings = "none";           // in status.rejected: their removal has failed
+constexpr std::string_view no_settings = "none";  // in status.rejected: their removal has failed
 
 std::string with_settings(std::string_view package, std::string_view id) {
   return package.empty() || id.empty() ? std::string(package) : std::string(package).append(" with settings ").append(id);
@@ -62,11 +61,10 @@ SettingsRelease::SettingsRelease(v1alpha1::ServerSettingsStatus status, const st
 }
 
 OwnSettings SettingsRelease::named(const std::string& id) const {
-  const auto at = id.find(of_components);
-  if (at == std::string::npos) return {.files = id};
+  if (id.find(of_components) == std::string::npos) return {.files = id};
   if (wanted_ && wanted_->id() == id) return *wanted_;
   const auto stored = std::ranges::find(status_.revisions, reconcile::Text(id), &v1alpha1::SettingsRevision::id);
-  return {id.substr(0, at == 0 ? 0 : at - 1), stored != status_.revisions.end() ? stored->components : running_.components};
+  return {files_in(id), stored != status_.revisions.end() ? stored->components : running_.components};
 }
 
 // While the settings are unknown, a release goes on with those that it has. So does an upgrade that runs, which a bad edit mustn't fail.
