@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Bare servers, and the README's two commands on them. To be sourced after lib.sh.
-# shellcheck disable=SC2153,SC2154 # variables of lib.sh
+# shellcheck disable=SC2034,SC2153,SC2154 # variables of lib.sh, and for it
 
 members=(h2 h3 h4) spare=h5 worker=h6
 [[ ${META_MEMBERS:-3} == 3 ]] || members=(h2) spare=

@@ -16,6 +16,19 @@ using namespace std::chrono_literals;
 
 namespace {
 
+constexpr Resource service_accounts{"", "v1", "serviceaccounts", "ServiceAccount", true};
+
+Call token_request(const SecretRequest::Token& token) {
+  return {.cluster = token.cluster,
+          .verb = Verb::create,
+          .resource = &service_accounts,
+          .name_space = token.account.name_space.str(),
+          .name = token.account.name.str(),
+          .subresource = "token",
+          .body = R"({"apiVersion":"authentication.k8s.io/v1","kind":"TokenRequest","spec":{"expirationSeconds":)" +
+                  std::to_string(token.life.count()) + "}}"};
+}
+
 constexpr int max_reads = 6;             // limit for one object; the delays between them are 1, 2, 4, 8 and 16 s
 constexpr std::size_t max_logged = 512;  // limit for an API server's message: a 422 about many fields has thousands of characters
 
@@ -248,17 +261,7 @@ void Sender::write(const Action& a, const Result<std::string_view>& made) {
 }
 
 void Sender::request_token(const SecretRequest::Token& token, std::function<void(Result<void>, const std::string&)> then) {
-  static constexpr Resource accounts{"", "v1", "serviceaccounts", "ServiceAccount", true};
-  send(&accounts,
-       {.cluster = token.cluster,
-        .verb = Verb::create,
-        .resource = &accounts,
-        .name_space = token.account.name_space.str(),
-        .name = token.account.name.str(),
-        .subresource = "token",
-        .body = R"({"apiVersion":"authentication.k8s.io/v1","kind":"TokenRequest","spec":{"expirationSeconds":)" +
-                std::to_string(token.life.count()) + "}}"},
-       std::move(then));
+  send(&service_accounts, token_request(token), std::move(then));
 }
 
 Result<Call> Sender::call_for(const Action& a, std::string_view made) const {

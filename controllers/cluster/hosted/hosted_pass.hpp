@@ -65,6 +65,16 @@ void plan_writes(HostedPass& pass);
 // The same while the Cluster is paused: only what makes its pods stand still, or the rollback after an abort.
 void plan_paused_writes(HostedPass& pass);
 
+// server/settings.cpp: a Cluster's own settings.
+// Returns nullopt while they can't be read or used.
+std::optional<OwnSettings> read_own_settings(HostedPass& pass);
+// Returns what the workloads have. A part that is missing counts as having what the spec says.
+OwnSettings running_settings(const HostedInput& in, const Site& site);
+// Returns the workload of a part with this package, and with the settings that the release gives it now.
+ChildObject released_workload(const HostedPass& pass, ControlPlanePart part, const v1alpha1::ClusterPackageVersion& package);
+bool has_released_settings(const HostedPass& pass, ControlPlanePart part);
+v1alpha1::Components with_released_args(const HostedPass& pass, v1alpha1::Components package);
+
 // server/, for the first half: the condition Encrypted.
 std::optional<HostedLine> encryption_line(const HostedInput& input);
 

@@ -26,7 +26,6 @@
 #include "controllers/cluster/hosted/reach/tunnel.hpp"
 #include "controllers/cluster/hosted/release/abort.hpp"
 #include "controllers/cluster/hosted/release/release.hpp"
-#include "controllers/cluster/hosted/server/settings.hpp"
 #include "controllers/model/skew.hpp"
 
 namespace endstate::cluster {

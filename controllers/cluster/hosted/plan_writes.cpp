@@ -30,7 +30,6 @@
 #include "controllers/cluster/hosted/release/standstill.hpp"
 #include "controllers/cluster/hosted/replica_repair.hpp"
 #include "controllers/cluster/hosted/server/plan_encryption.hpp"
-#include "controllers/cluster/hosted/server/settings.hpp"
 #include "controllers/model/turn.hpp"
 #include "reconcile/base/time.hpp"
 

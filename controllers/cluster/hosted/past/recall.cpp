@@ -7,10 +7,10 @@
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "controllers/cluster/hosted/children/server_files.hpp"
 #include "controllers/cluster/hosted/hosted_facts.hpp"
+#include "controllers/cluster/hosted/hosted_pass.hpp"
 #include "controllers/cluster/hosted/past/omitted.hpp"
 #include "controllers/cluster/hosted/past/volume_notes.hpp"
 #include "controllers/cluster/hosted/release/release_state.hpp"
-#include "controllers/cluster/hosted/server/settings.hpp"
 
 namespace endstate::cluster {
 namespace {

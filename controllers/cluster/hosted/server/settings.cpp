@@ -1,10 +1,11 @@
-#include "controllers/cluster/hosted/server/settings.hpp"
-
+// Reads a Cluster's own settings for their release (release/settings_release.hpp), and keeps the Secrets with the API server's files
+// (children/server_files.hpp). Settings that can't be read or used change nothing. Pure; a part of plan_hosted.
 #include "apis/v1alpha1/reasons/api_server.hpp"
 #include "controllers/cluster/hosted/children/own_settings.hpp"
 #include "controllers/cluster/hosted/children/secret_requests.hpp"
 #include "controllers/cluster/hosted/children/server_files.hpp"
 #include "controllers/cluster/hosted/former.hpp"
+#include "controllers/cluster/hosted/hosted_pass.hpp"
 #include "controllers/cluster/hosted/plan_hosted.hpp"
 #include "controllers/cluster/hosted/reach/tunnel.hpp"
 #include "controllers/cluster/hosted/server/sources.hpp"
