@@ -151,7 +151,7 @@ Standing standing(const MachineFact& f, const Text& r, const Window& window) {
   const bool ignored = f.machine->metadata.annotations.get(api::annotation::was_unavailable) == r.view();
   if (const auto& last = status.last_operation;
       f.verdict.in_maintenance && !(last && last->revision == r && last->result == api::OperationResult::failed))
-    return status.revision == r ? Standing::ignored : Standing::pending;
+    return !(status.revision == r) ? Standing::pending : was_never_well(f) ? Standing::ignored : Standing::resting;
   if (!f.reachable) {
     const bool long_ago = f.verdict.ready != nullptr && f.verdict.since() < window.lost_since;
     return ignored ? Standing::ignored : long_ago ? Standing::unhealthy : Standing::lost;
@@ -189,6 +189,7 @@ RevisionTally tally_of(const Facts& facts, const Text& revision, const Window& w
     if (x == Standing::failed && !tally.failed) tally.failed = &f;
     if (x == Standing::lost && !tally.lost) tally.lost = &f;
     if (x == Standing::unhealthy && !tally.unhealthy) tally.unhealthy = &f;
+    if (x == Standing::resting && !tally.resting) tally.resting = &f;
   }
   return tally;
 }

@@ -63,6 +63,7 @@ enum class Standing : std::uint8_t {
   failed,     // it was available before, and the update failed: that speaks against the revision
   lost,       // its host was lost during the update: the rollout pauses, but the revision isn't rejected
   ignored,    // it was unavailable before, so it says nothing about the revision
+  resting,    // it has the revision, and its Host is in maintenance: it says nothing now, but keeps its place in the step
 };
 struct Window {
   WallTime since{};        // earlier failures don't count: they belong to another rollout, or the revision is tried again
@@ -74,15 +75,16 @@ Standing standing(const MachineFact& f, const Text& r, const Window& window);
 
 // A RevisionTally counts how the live machines that have a revision are doing with it.
 struct RevisionTally {
-  std::array<std::int64_t, 6> by_standing{};
+  std::array<std::int64_t, 7> by_standing{};
   std::int64_t at = 0;                  // machines that have it
   std::int64_t restarts = 0;            // of their hosts, since they got it
   std::int64_t were_unavailable = 0;    // when they got it
   const MachineFact* failed = nullptr;  // the first one, for messages
   const MachineFact* lost = nullptr;
   const MachineFact* unhealthy = nullptr;
+  const MachineFact* resting = nullptr;
   std::int64_t operator[](Standing x) const { return by_standing[static_cast<std::size_t>(x)]; }
-  std::int64_t counted() const { return at - (*this)[Standing::ignored]; }  // machines that say something about the revision
+  std::int64_t counted() const { return at - (*this)[Standing::ignored]; }  // machines that take a place in a step
 };
 RevisionTally tally_of(const Facts& facts, const Text& revision, const Window& window);
 

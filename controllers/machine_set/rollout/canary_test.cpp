@@ -101,6 +101,20 @@ TEST_CASE("steps that are edited under way neither take machines back nor jump o
   }
 }
 
+TEST_CASE("a canary whose Host goes into maintenance keeps its place, and proves nothing meanwhile", "[machine_set]") {
+  const auto canaries = GENERATE(1, 2);
+  auto scene = under_way({step_of("canary", {canaries, false})});
+  apply_edits(scene, scene.pass(), "v2");
+  for (auto& m : scene.machines)
+    if (m.status.revision == revision_for("v2"))
+      m.status.conditions.push_back({.type = api::condition::maintenance, .status = api::ConditionStatus::true_});
+  CHECK(run_on(scene) == canaries);
+  REQUIRE(scene.set.status.rollout->blocked_by);
+  CHECK(scene.set.status.rollout->blocked_by->reason == "InMaintenance");
+  for (auto& m : scene.machines) m.status.conditions.resize(1);
+  CHECK(run_on(scene) == 10);
+}
+
 TEST_CASE("machines that are deleted by hand in a step are replaced, within maxUnavailable", "[machine_set]") {
   auto scene = under_way({waiting_step("few", {3, false})});
   apply_edits(scene, scene.pass(), "v2");

@@ -144,6 +144,12 @@ const MachineFact* doubtful_canary(const RolloutState& r) {
   return has_better ? doubtful : nullptr;
 }
 
+Problem canary_in_maintenance(const MachineFact& f) {
+  const auto& host = f.machine->status.host_ref->name;
+  return {api::reason::in_maintenance, "Host " + host.str() + " is in maintenance, and no machine in service has the new revision", "Host",
+          host};
+}
+
 bool is_step_reached(const RolloutState& r, const ResolvedStep& step, const RevisionTally& tally) {
   const auto& plan = r.plan;
   if (step.last && r.is_creation_refused()) return false;
@@ -190,7 +196,7 @@ bool is_gate_open(RolloutState& r, const ResolvedStep& step) {
 void void_empty_pause(RolloutState& r, const ResolvedStep& step, const RevisionTally& tally) {
   const bool is_timed = step.spec && step.spec->pause && step.spec->pause->type != api::PauseType::promotion;
   if (is_timed && !has_begun(r.plan.status.analysis) && tally[Standing::good] == 0 &&
-      tally[Standing::unhealthy] + tally[Standing::lost] > 0)
+      tally[Standing::unhealthy] + tally[Standing::lost] + tally[Standing::resting] > 0)
     r.plan.status.pause_start_time = {};
 }
 
@@ -254,6 +260,8 @@ bool take_step(RolloutState& r, std::size_t index) {
                   "step " + step.name.str() + ": no machine with a host that answers is there to try revision " + r.update.str() + " on",
                   {},
                   {}};
+    if (tally.resting && tally[Standing::resting] == tally.counted() && plan.need == 0)
+      plan.waiting = canary_in_maintenance(*tally.resting);
     return false;
   }
   if (const auto* canary = doubtful_canary(r)) {
