@@ -73,6 +73,15 @@ TEST_CASE_METHOD(MembersInUpgrade, "members are upgraded only after a backup, or
   CHECK(control_plane_of(*cluster, set.get()).summary() == "runs v1.34.0");
 }
 
+TEST_CASE_METHOD(MembersInUpgrade, "members that are all being deleted are backed up before their successors get another version",
+                 "[cluster]") {
+  cluster->status.history.clear();
+  for (const auto& member : members) member->metadata.deletion_timestamp = reconcile::WallTime{std::chrono::seconds(1)};
+  s.hosted.backups.lacking = "bucket";
+  pass();
+  CHECK(pass() == "BackupPending");
+}
+
 TEST_CASE_METHOD(MembersInUpgrade, "members wait while a kubelet is too old for the next version, or unknown", "[cluster]") {
   s.hosted.nodes_known = false;
   pass();

@@ -65,7 +65,7 @@ reconcile::Text kubeadm_of(const v1alpha1::MachineSet& set) {
 bool is_upgraded_by(const v1alpha1::Machine& machine, const reconcile::Text& kubeadm) {
   auto has = kubeadm_of(machine).installed;
   if (has.empty()) has = v1alpha1::version_in(machine.spec.packages, reconcile::Text(v1alpha1::kubeadm::package));
-  return !kubeadm.empty() && !machine.metadata.deleting() && has != kubeadm;
+  return !kubeadm.empty() && has != kubeadm;
 }
 
 bool is_rejected(const v1alpha1::MachineSet& set) {

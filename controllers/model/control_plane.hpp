@@ -13,7 +13,7 @@ struct ControlPlaneState {
   std::string oldest, newest;  // the Kubernetes versions that its API servers run or are getting; empty: unknown
   std::string wanted{};        // that of the upgrade under way; empty: there is none
   bool is_changing = false;    // new kubelets wait for the end
-  bool has_failed = false;     // its members' set names a version that was rejected
+  bool has_failed = false;     // the wanted version was rejected
 
   bool is_between_minors() const;  // then it can only go on
   std::string summary() const;     // for people

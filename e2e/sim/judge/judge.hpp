@@ -1,5 +1,5 @@
-// Judge checks every write of the operators against the invariants of README.md. It sees the stored objects, the hosts as they really are,
-// and what people have said. It calls no code of the operator.
+// Judge checks every write of the operators against the invariants of docs/simulation.md. It sees the stored objects, the hosts as they
+// really are, and what people have said. It calls no code of the operator.
 #pragma once
 #include <map>
 #include <optional>

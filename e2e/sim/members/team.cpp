@@ -1,6 +1,7 @@
 #include "e2e/sim/members/team.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "apis/v1alpha1/backup.hpp"
 #include "controllers/backup/jobs.hpp"
@@ -92,7 +93,7 @@ void MemberTeam::apply_set(std::string_view name) {
   auto& spec = set["spec"];
   auto& packages = spec["template"]["spec"]["packages"];
   set["metadata"]["name"] = spec["selector"]["matchLabels"]["pool"] = spec["template"]["metadata"]["labels"]["pool"] = name;
-  spec["replicas"] = spec["rollout"]["maxUnavailable"] = name == the_members ? 3 : 2;
+  spec["replicas"] = spec["rollout"]["maxUnavailable"] = name == the_members ? members_ : 2;
   spec["rollout"].erase("steps");
   for (auto& slot : packages)
     if (stage_.setup.by_channel) slot = {{"name", slot["name"]}, {"fromChannel", true}};
@@ -197,6 +198,18 @@ void MemberTeam::mend() {
     site.remove(resource_of<api::Machine>, name);
   }
   if (is_behind && stage_.now() > quiet_ + std::chrono::minutes(15)) release(newest_minor());
+  replace_deleted_members();
+}
+
+// When the quorum rule holds the deletion of all members, docs/runbook/QuorumAtRisk.md has two more added until they are gone.
+void MemberTeam::replace_deleted_members() {
+  int deleted = 0;
+  for (const auto& [name, machine] : stage_.records.machines.all)
+    deleted += name.starts_with(the_members) && machine.metadata.deleting() ? 1 : 0;
+  const int wanted = deleted == 0 ? 3 : deleted == members_ ? 5 : members_;
+  if (std::exchange(members_, wanted) == wanted) return;
+  stage_.tell("a person scales the members' set to " + std::to_string(wanted));
+  apply_set(the_members);
 }
 
 }  // namespace endstate::sim

@@ -24,10 +24,11 @@ class MemberTeam {
   int newest_minor();
   void play_jobs();
   void mend();
+  void replace_deleted_members();
 
   Stage& stage_;
   std::vector<std::string> pushed_;  // versions, like 1.34.2
-  int releases_ = 0, bucket_down_ = 0;
+  int releases_ = 0, bucket_down_ = 0, members_ = 3;
   MonoTime quiet_{};  // when the last step has ended
 };
 
