@@ -9,10 +9,13 @@ MemberKeys::MemberKeys(std::string_view lines) {
     if (const auto words = split_at(line, ' '); words.size() == 3) files_[words[1]] = reconcile::from_base64(words[2]).value_or("");
 }
 
+MemberKeys MemberKeys::of_secret(const Json& secret) {
+  return MemberKeys(reconcile::from_base64(dig_text(secret, "data.keys")).value_or(""));
+}
+
 MemberKeys MemberKeys::among(const std::vector<Json>& objects) {
   for (const auto& object : objects)
-    if (dig_text(object, "kind") == "Secret" && dig(object, "data").contains("keys"))
-      return MemberKeys(reconcile::from_base64(dig_text(object, "data.keys")).value_or(""));
+    if (dig_text(object, "kind") == "Secret" && dig(object, "data").contains("keys")) return of_secret(object);
   return MemberKeys("");
 }
 

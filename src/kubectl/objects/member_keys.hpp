@@ -12,6 +12,7 @@ inline bool is_on_machines(const Json& cluster) { return dig_text(cluster, "spec
 class MemberKeys {
  public:
   explicit MemberKeys(std::string_view lines);
+  static MemberKeys of_secret(const Json& secret);
   static MemberKeys among(const std::vector<Json>& objects);  // of the first Secret that has them
 
   std::string pki(std::string_view name) const;                               // like "etcd/ca.key"; empty: there is none

@@ -19,7 +19,7 @@ Result<std::string> as_administrator(const Session& s, const std::string& cluste
   for (const auto& one : dig_items(config, "clusters"))
     trusted += reconcile::from_base64(dig_text(one, "cluster.certificate-authority-data")).value_or("");
   for (const auto& secret : *secrets) {
-    const MemberKeys keys(reconcile::from_base64(dig_text(secret, "data.keys")).value_or(""));
+    const auto keys = MemberKeys::of_secret(secret);
     const cluster::KeyPair ca{keys.pki("ca.crt"), keys.pki("ca.key")};
     if (!dig_text(secret, "metadata.name").starts_with(cluster + "-") || ca.key.empty() ||
         trusted.find(ca.certificate) == std::string::npos)
