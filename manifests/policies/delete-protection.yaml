@@ -125,8 +125,8 @@ spec:
       dyn(params.metadata).?annotations[?'endstate.dev/force-delete'].orValue('') != ''
     messageExpression: >-
       'the Hosted Cluster ' + string(params.metadata.name) + ' still has machines, which need its control plane to be drained and wiped: ' +
-      'delete its MachineSets first, or annotate it endstate.dev/force-delete'
-    message: "a Hosted Cluster in it still has machines: delete its MachineSets first, or annotate it endstate.dev/force-delete"
+      'delete that Cluster first, or annotate it endstate.dev/force-delete'
+    message: "a Hosted Cluster in it still has machines: delete that Cluster first, or annotate it endstate.dev/force-delete"
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
