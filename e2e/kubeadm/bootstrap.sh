@@ -11,15 +11,20 @@ source e2e/cluster/bucket.sh
 # shellcheck source=e2e/kubeadm/two_commands.sh
 source e2e/kubeadm/two_commands.sh
 
-# The Hosted cluster's API server must read from its etcd for each call.
-start_calls() {
+# Sets `call` to curl's arguments for the Hosted cluster. The last one is the URL of the namespace default.
+prepare_call() {
   local part
   for part in client-certificate client-key; do
     kubectl_prod config view --raw -o "jsonpath={.users[0].user.$part-data}" | base64 -d
   done >"$site/prod.pem"
+  call=(--cert "$site/prod.pem" "$(kubectl_prod config view -o 'jsonpath={.clusters[0].cluster.server}')/api/v1/namespaces/default")
+}
+# The Hosted cluster's API server must read from its etcd for each call.
+start_calls() {
+  prepare_call
   # shellcheck disable=SC2016 # the inner shell expands them
   start_process prober bash -c 'while sleep 0.25; do curl -fsk --max-time 3 -o /dev/null "$@" && echo "$EPOCHREALTIME"; done' prober \
-    --cert "$site/prod.pem" "$(kubectl_prod config view -o 'jsonpath={.clusters[0].cluster.server}')/api/v1/namespaces/default"
+    "${call[@]}"
 }
 # gap_is_below SECONDS: ends the calls, and says the longest time without an answer.
 gap_is_below() {
@@ -71,6 +76,15 @@ api_servers_are_spread() {
   hosted_is_whole &&
     kubectl_admin get pods -l endstate.dev/component=apiserver -o json | jq -e '[.items[].spec.nodeName] | unique | length == 3'
 }
+# etcd drops the beginning of its log after 10,000 entries. A new member then needs a snapshot, which the leader sends over a connection
+# that it opens itself.
+has_cut_its_log() { grep -c 'compacted Raft logs' <(kubectl_admin logs prod-etcd-0 && kubectl_admin logs prod-etcd-1); }
+fill_log() {
+  prepare_call
+  has_cut_its_log || curl -fsk --parallel --parallel-max 20 -H 'Content-Type: application/json' -d '{"metadata": {"generateName": "f-"}}' \
+    "${call[@]::2}" "${call[2]}/configmaps?fieldManager=[1-1000]" >/dev/null
+  has_cut_its_log
+}
 # It can be repeated.
 story_member_lost() {
   local lost machine left began=$SECONDS
@@ -78,6 +92,7 @@ story_member_lost() {
   lost=$(holder)
   machine=$(kubectl_admin -n endstate-system get hosts.endstate.dev "$lost" -o 'jsonpath={.spec.consumerRef.name}')
   left=$(printf '%s\n' "${members[@]}" "$spare" | grep -vx "$lost" | paste -sd ,)
+  check "the Hosted etcd has dropped old entries, as one in use has" patiently 400 fill_log
   start_calls
   host_off "$lost" && rm -rf "${hosts:?}/$lost"
   check "the address moves to another member" patiently 60 kubectl_admin get --raw /readyz --request-timeout 5s
