@@ -57,7 +57,8 @@ is_back() { answers '' on_object get -o 'jsonpath={.metadata.deletionTimestamp}'
 is_back_or_gone() { is_back || ! on_object get; }
 # endstate makes its objects in a Hosted cluster again. A lane's `reopen` does that for an adopted one. No machine may be replaced.
 way_back_inside() {
-  local before
+  local before limit=660 # docs/protection.md
+  [[ $kind != @(CustomResourceDefinition|Namespace|Node) ]] || limit=180
   before=$(machine_uids)
   if [[ $kind == Node ]]; then
     in_host "${name%%.*}" systemctl restart kubelet && patiently 60 is_back || return 1
@@ -68,7 +69,7 @@ way_back_inside() {
   else
     result=harmless
   fi
-  patiently 180 is_back && patiently 240 machines_are_ready && answers "$before" machine_uids
+  patiently "$limit" is_back && patiently 240 machines_are_ready && answers "$before" machine_uids
 }
 machines_are_ready() { kubectl_admin wait machines --all --all-namespaces --for condition=Ready --timeout 1s; }
 set_spec_back() { set_spec <<<"$saved"; }

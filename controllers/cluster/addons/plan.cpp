@@ -139,7 +139,10 @@ class AddonPlanner {
     return {place.resource->namespaced && o.name_space.empty() ? Text("default") : Text(o.name_space), o.name};
   }
   // The period differs a little between clusters, so that those created together aren't repaired together.
-  std::chrono::milliseconds own_period() const { return period - std::chrono::seconds(std::hash<std::string>{}(uid_) % 120); }
+  std::chrono::milliseconds period_of(const ParsedAddon& a) const {
+    if (a.name == api::builtin_addon && has_no_ready_machine(*s_.cluster)) return urgent_period;
+    return period - std::chrono::seconds(std::hash<std::string>{}(uid_) % 120);
+  }
 
   // ---- applying ----
 
@@ -175,8 +178,8 @@ class AddonPlanner {
       const auto done = applied(o);
       if (done && is_workload(o.api_version, o.kind)) workloads_changed_ = std::max(workloads_changed_, *done);
       if (const auto why = failure(o, *place); !why.empty()) failed(status, o.text() + ": " + why);
-      if (done && now_ < *done + own_period()) {
-        look_at(*done + own_period());
+      if (done && now_ < *done + period_of(a)) {
+        look_at(*done + period_of(a));
         continue;
       }
       if (o.phase > phase || !is_served(o)) continue;
@@ -391,6 +394,11 @@ Text package_of(const api::Cluster& cluster) {
   const auto last =
       std::find_if(history.rbegin(), history.rend(), [](const api::Release& r) { return r.result == api::ReleaseResult::complete; });
   return last == history.rend() ? now : last->package_version;
+}
+
+bool has_no_ready_machine(const api::Cluster& cluster) {
+  const auto& machines = cluster.status.machines;
+  return machines && machines->replicas > 0 && machines->ready_replicas == 0;
 }
 
 bool has_templates(const api::ClusterPackageVersion& version) {

@@ -33,7 +33,8 @@ bool reads_alike(const api::Cluster& a, const api::Cluster& b) {
   const auto &x = a.status.control_plane, &y = b.status.control_plane;
   return a.metadata.uid == b.metadata.uid && a.metadata.deleting() == b.metadata.deleting() && is_paused(a) == is_paused(b) &&
          a.metadata.generation == b.metadata.generation && package_of(a) == package_of(b) && a.status.addons == b.status.addons &&
-         x.addons == y.addons && x.endpoint == y.endpoint && x.tunnel == y.tunnel && awaits_next_ca(a) == awaits_next_ca(b);
+         x.addons == y.addons && x.endpoint == y.endpoint && x.tunnel == y.tunnel && awaits_next_ca(a) == awaits_next_ca(b) &&
+         has_no_ready_machine(a) == has_no_ready_machine(b);
 }
 
 void cluster_changed(const View&, std::string_view, const api::Cluster* before, const api::Cluster* after, const Enqueue& enqueue) {

@@ -137,6 +137,16 @@ TEST_CASE("objects that were changed or deleted in a hosted cluster are repaired
       11min));
 }
 
+TEST_CASE("while no machine is Ready, what agents need is repaired within half a minute", "[addons]") {
+  World w;
+  w.version("v1", {});
+  w.start();
+  REQUIRE(w.until("Ready"));
+  REQUIRE(w.business.request({.verb = Verb::remove, .resource = &crds, .name = "hostassignments.endstate.dev"}));
+  w.create<api::Machine>({{"metadata", {{"name", "m"}}}, {"spec", {{"clusterName", "hz-a"}}}});
+  CHECK(w.world.run_until([&] { return w.has(crds, "", "hostassignments.endstate.dev"); }, 45s));
+}
+
 TEST_CASE("the add-ons of a version to which a cluster goes back are applied at once", "[addons]") {
   World w;
   const auto replicas = [&](int n) {
