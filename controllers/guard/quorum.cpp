@@ -51,8 +51,9 @@ std::string quorum_problem(const Account& account, const Voter& subject, std::st
   if (operation == op::machine_delete || operation == op::machine_reinstall) {
     const auto stays = [&](const Voter* v) { return v->in_service && (v->wanted || is_broken); };
     if (subject.in_service && std::ranges::none_of(others, stays))
-      return "no other member would be left with etcd's data; add two to the set's replicas to replace it, or run kubectl endstate adopt "
-             "--undo to stop managing the control plane";
+      return std::string("no other member would be left with etcd's data; ") +
+             (others.size() < 3 ? "add two to the set's replicas to replace it, or " : "") +
+             "run kubectl endstate adopt --undo to stop managing the control plane";
   }
   if (is_broken) return {};
   for (const auto* v : others)

@@ -176,7 +176,8 @@ void leave_unresolved(Pass& p, std::string_view why, std::string message) {
 
 // Whether an abort, a revert or a channel asks for it: the host would refuse it, after its drain.
 void refuse_downgrade(Pass& p) {
-  if (!p.differs || !p.in_service || p.machine.metadata.deleting() || !is_member(p.machine, p.in.cluster.get())) return;
+  const bool has_joined = p.in_service || p.node_is == NodeIs::ours;
+  if (!p.differs || !has_joined || p.machine.metadata.deleting() || !is_member(p.machine, p.in.cluster.get())) return;
   for (const Package& wanted : p.in.packages)
     for (const auto& has : wanted.on_host)
       if (wanted.version && cluster::minor_of(wanted.version->spec.version) < cluster::minor_of(has->spec.version))

@@ -106,12 +106,17 @@ TEST_CASE("a canary whose Host goes into maintenance keeps its place, and proves
   auto scene = under_way({step_of("canary", {canaries, false})});
   apply_edits(scene, scene.pass(), "v2");
   for (auto& m : scene.machines)
-    if (m.status.revision == revision_for("v2"))
+    if (m.status.revision == revision_for("v2")) {
+      set_ready(m, api::ConditionStatus::false_, "SchedulingClosed", scene.now);
       m.status.conditions.push_back({.type = api::condition::maintenance, .status = api::ConditionStatus::true_});
+    }
   CHECK(run_on(scene) == canaries);
   REQUIRE(scene.set.status.rollout->blocked_by);
   CHECK(scene.set.status.rollout->blocked_by->reason == "InMaintenance");
-  for (auto& m : scene.machines) m.status.conditions.resize(1);
+  for (auto& m : scene.machines) {
+    m.status.conditions.resize(1);
+    set_ready(m, api::ConditionStatus::true_, api::reason::ready, epoch);
+  }
   CHECK(run_on(scene) == 10);
 }
 

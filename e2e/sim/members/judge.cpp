@@ -75,7 +75,8 @@ void MemberJudge::check_quorum(const std::string& host, const std::string& what)
 
 void MemberJudge::check_kubeadm(const std::string& host, const std::string& package, const std::string& what) {
   const auto has = installed_on(stage_, host, "kubeadm");
-  if (!has.empty() && minor_in(package) < minor_in(has)) fail("skew", what + ", but has " + has);
+  const bool has_joined = !installed_on(stage_, host, "kubelet").empty();  // as in voters_beside
+  if (has_joined && !has.empty() && minor_in(package) < minor_in(has)) fail("skew", what + ", but has " + has);
   const auto& truth = stage_.truth;
   if (truth.released.at(package) >= stage_.began && stage_.began != MonoTime{} && truth.backed_up + seconds(1) < truth.released.at(package))
     fail("backup-first", what + ", but no backup was taken since its release");

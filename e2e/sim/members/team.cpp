@@ -130,6 +130,7 @@ void MemberTeam::act(const Step& step) {
                  annotation(api::annotation::reject, stage_.records.sets.find(the_members)->status.update_revision.str()));
       return;
     case Move::delete_machine:
+      if (members_ > 3) return;  // five members that are all deleted can only be given back
       stage_.tell(step.how % 3 == 0 ? "all Machines are deleted" : name + " is deleted");
       for (const auto& [other, ignored] : std::map(all))
         if (other == name || step.how % 3 == 0) site.remove(resource_of<api::Machine>, other);
