@@ -152,7 +152,7 @@ void Judge::saw_operation(const api::Machine& before, const api::Machine& machin
       std::string(op.step ? reconcile::name_of(*op.step) : reconcile::name_of(op.type)) + " of " + named(machine) + " begins";
   stage_.tell("    " + what + (op.step || op.revision.empty() ? "" : ", to revision " + op.revision.str()));
   const bool deleted_by_person = truth_.deleted.contains(machine.metadata.uid.view());
-  check_pauses(what, deleted_by_person || goes_back(machine));
+  check_pauses(what, deleted_by_person || op.owner == "maintenance" || goes_back(machine));
   if (op.type != OperationType::rollback && !(op.type == OperationType::delete_ && is_taken_back(machine)) && holds("freeze"))
     fail("stop", what + " in a freeze");
   if (op.type == OperationType::update && holds("abort " + op.revision.str()) && records_.set().status.current_revision != op.revision)
