@@ -21,6 +21,10 @@ fail() {
   exit 1
 }
 
+# These read a file with lines "PASSED FAILED SKIPPED WHAT".
+totals() { awk '{ for (i = 1; i <= 3; i++) n[i] += $i } END { printf "%d passed, %d failed, %d skipped\n", n[1], n[2], n[3] }' "$1"; }
+failures_in() { awk '{ n += $2 } END { print n + 0 }' "$1"; }
+
 # complain_each TEXT < names: says TEXT of each name, and sets the caller's `status` to 1: a check goes on, and fails at its end.
 complain_each() {
   local name

@@ -61,16 +61,14 @@ run_sim() {
   local status=0 log=$RUN_DIR/sim.log percent=${RECONCILE_SEED_PERCENT:-100} tree stories seed
   mkdir -p "$RUN_DIR"
   SIM_STORIES=machines SIM_SEED=1 SIM_SEEDS=$((2 * percent)) e2e/sim/run.sh 2>&1 | tee "$log" || status=$?
-  SIM_STORIES=releases SIM_SEED=1 SIM_SEEDS=$(((6 * percent + 9) / 10)) e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
-  # Other seeds of these kinds have known failures (docs/performance.md).
-  SIM_STORIES="limits members" SIM_SEED=1 SIM_SEEDS=12 e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
+  SIM_STORIES="releases limits members" SIM_SEED=1 SIM_SEEDS=$(((6 * percent + 9) / 10)) e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
   while read -r stories seed; do
     SIM_STORIES=$stories SIM_SEED=$seed SIM_SEEDS=1 e2e/sim/run.sh 2>&1 </dev/null | tee -a "$log" || status=$?
   done < <(grep -v '^#' e2e/sim/failed_seeds.txt)
   if tree=$(git rev-parse --quiet --verify 'HEAD^{tree}' 2>/dev/null); then
     seed=$((16#${tree:0:10} + 1))
     say "the seeds of this commit: SIM_SEED=$seed SIM_SEEDS=5 make sim"
-    SIM_STORIES="machines releases" SIM_SEED=$seed SIM_SEEDS=5 e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
+    SIM_SEED=$seed SIM_SEEDS=5 e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
   fi
   build/release/whole_sim --check-itself 2>&1 | tee -a "$log" || status=$?
   record simulation "$status" "$(grep -c '^ok - ' "$log" || true)" "$(grep -c '^not ok - ' "$log" || true)"
@@ -126,10 +124,18 @@ if [[ ${1:-} == --stage ]]; then
   "run_$2"
   exit
 fi
-failed=()
+failed=() is_counted=${TEST_RESULTS:+by the caller}
 export TEST_RESULTS=$results
 for stage in $TEST_STAGES; do
   # A process of its own: `set -e` is off inside of an `if`, and the trap of one stage must not wait for the next.
-  "$0" --stage "$stage" || failed+=("$stage")
+  before=$(failures_in "$results")
+  "$0" --stage "$stage" && continue
+  failed+=("$stage")
+  (($(failures_in "$results") > before)) || echo "0 1 0 $stage" >>"$results" # it ended before its cases
 done
-((${#failed[@]} == 0)) || fail "failed: ${failed[*]}"
+((${#failed[@]} == 0)) || warn "failed: ${failed[*]}"
+if [[ -z $is_counted ]]; then
+  totals "$results"
+  rm -f "$results"
+fi
+((${#failed[@]} == 0))

@@ -1,0 +1,47 @@
+#!/usr/bin/env bash
+# Tests how .ci/run counts, continues and reports. It works on a copy whose stages only print cases, without a server.
+set -euo pipefail
+export RUN_DIR=.run/test-ci
+# shellcheck source=hack/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
+# shellcheck source=e2e/scenarios/cases.sh
+source "$ROOT/e2e/scenarios/cases.sh"
+
+rm -rf "$RUN_DIR"
+mkdir -p "$RUN_DIR"
+(cd "$ROOT" && cp -r --parents .ci .gitignore hack "$RUN_DIR")
+cd "$RUN_DIR"
+cat >stages.sh <<'SH'
+for name in $(compgen -A function prepare_); do unset -f "$name"; done
+for name in $(compgen -A function stage_); do eval "$name() { echo ${name#stage_} >>.run/played; }"; done
+stage_soak() {
+  echo soak >>.run/played
+  printf 'ok - a <b> & "c" \033[0m\377\n'
+  [[ -f .run/mended ]] || { printf 'not ok - second\n    its <output>\n' && false; }
+}
+SH
+sed -i '/== --call/i source stages.sh' .ci/run
+git init --quiet
+git add .
+git -c user.name=test -c user.email=test@example.com commit --quiet --message test
+
+ci() { rm -f .run/played && env -u E2E_STORIES -u SLIPS .ci/run "$@"; }
+played() { paste -sd ' ' .run/played; }
+in_junit() { xmllint --xpath "$1" .run/ci/junit.xml; }
+
+refuses "a lane that fails makes the run fail" "passed, 2 failed, 0 skipped" ci all
+check "JUnit has its case as it was printed" \
+  answers 'a <b> & "c" [0m' in_junit 'string(//testsuite[@name="soak"]/testcase[2]/@name)'
+check "and the output of the failed one" answers 'its <output>' in_junit 'normalize-space(//testcase[@name="second"]/failure)'
+touch .run/mended
+check "the next run passes" ci all
+check "and plays only what hasn't passed" answers "setup build soak" played
+check "a lane that is named is played again" ci soak
+check "by itself" answers soak played
+echo '# an edit' >>stages.sh
+ci all >/dev/null
+check "after an edit, everything is played" test "$(wc -l <.run/played)" = "$(in_junit 'count(//testsuite)')"
+CI_MINUTES=0 ci >/dev/null
+check "a run without 'all' remembers nothing" grep -x unit .run/played
+check "and its skipped lanes are marked" answers 1 in_junit 'count(//testsuite[@name="soak"]/testcase/skipped)'
+finish
