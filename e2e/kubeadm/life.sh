@@ -157,5 +157,5 @@ story_records() {
   check "kubectl endstate verify passes" plugin verify prod
 }
 
-play set_up refusals interrupted commands workload held_drain maintenance own_settings upgrade channel other_kinds second_cluster \
-  slips records
+chapters=(workload held_drain maintenance own_settings upgrade channel other_kinds second_cluster)
+play set_up refusals interrupted commands "${chapters[@]}" slips records
