@@ -58,7 +58,7 @@ is_back_or_gone() { is_back || ! on_object get; }
 # endstate makes its objects in a Hosted cluster again. A lane's `reopen` does that for an adopted one. No machine may be replaced.
 way_back_inside() {
   local before limit=660 # docs/protection.md
-  [[ $kind != @(CustomResourceDefinition|Namespace|Node) ]] || limit=180
+  [[ $kind != @(CustomResourceDefinition|Namespace|Node) ]] || limit=240 # a silent agent is noticed after 3 minutes
   before=$(machine_uids)
   if [[ $kind == Node ]]; then
     in_host "${name%%.*}" systemctl restart kubelet && patiently 60 is_back || return 1
