@@ -36,7 +36,7 @@ gap_is_below() {
 }
 story_upgrade() {
   start_calls
-  plugin catalog add "$(version_in "$newer")" --layout kubeadm --mirror "$mirror" --ca-file "$site/trust/ca.crt" -o yaml |
+  plugin catalog add "$(version_in "$newer")" --layout kubeadm "${from_this_site[@]}" -o yaml |
     kubectl_admin create -f - -o json | jq -s 'map({(.spec.packageName): .metadata.name}) | add' >"$site/versions.json"
   check "a commit in Git gives the members the catalog's packages" kubectl_admin replace -f <(
     kubectl_admin -n endstate-system get machineset meta-control-plane -o json | jq --slurpfile new "$site/versions.json" \
@@ -76,14 +76,14 @@ api_servers_are_spread() {
   hosted_is_whole &&
     kubectl_admin get pods -l endstate.dev/component=apiserver -o json | jq -e '[.items[].spec.nodeName] | unique | length == 3'
 }
-# etcd drops the beginning of its log after 10,000 entries. A new member then needs a snapshot, which the leader sends over a connection
-# that it opens itself.
-has_cut_its_log() { grep -c 'compacted Raft logs' <(kubectl_admin logs prod-etcd-0 && kubectl_admin logs prod-etcd-1); }
+# etcd keeps only the last 5,000 entries of its log. A new member then needs a snapshot, which the leader sends over a connection that it
+# opens itself.
+has_long_log() { (($(kubectl_prod get --raw /api/v1/namespaces | jq -r .metadata.resourceVersion) > 6000)); }
 fill_log() {
   prepare_call
-  has_cut_its_log || curl -fsk --parallel --parallel-max 20 -H 'Content-Type: application/json' -d '{"metadata": {"generateName": "f-"}}' \
+  has_long_log || curl -fsk --parallel --parallel-max 20 -H 'Content-Type: application/json' -d '{"metadata": {"generateName": "f-"}}' \
     "${call[@]::2}" "${call[2]}/configmaps?fieldManager=[1-1000]" >/dev/null
-  has_cut_its_log
+  has_long_log
 }
 # It can be repeated.
 story_member_lost() {

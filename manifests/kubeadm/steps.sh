@@ -23,7 +23,11 @@ is_member() { [ -f $kube/manifests/kube-apiserver.yaml ]; }
 minor_of() { printf '%s\n' "$1" | cut -d . -f 2; }
 # The agent reports only the end of the output, and kubeadm's is advice and a stack.
 run_kubeadm() {
-  kubeadm "$@" >$state/kubeadm.log 2>&1 && return
+  for _ in 1 2 3 4 5; do
+    kubeadm "$@" >$state/kubeadm.log 2>&1 && return
+    # Before an upgrade changes anything, a Job must end within 15 s. That is too short while the pods of a drained node start elsewhere.
+    grep -q '\[ERROR CreateJob\]' $state/kubeadm.log || break
+  done
   die "kubeadm $1 has failed (all of it: $state/kubeadm.log):" \
     "$({ grep -m 1 '\[ERROR' $state/kubeadm.log || grep -i error $state/kubeadm.log | grep -v 'stack trace' | tail -n 1; } | cut -c 1-360)"
 }
