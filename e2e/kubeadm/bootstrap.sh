@@ -85,6 +85,11 @@ fill_log() {
     "${call[@]::2}" "${call[2]}/configmaps?fieldManager=[1-1000]" >/dev/null
   has_long_log
 }
+# kube-router's lists of nodes are older than the last member. A packet that it masquerades doesn't pass etcd's NetworkPolicy.
+peers_reach_each_other() {
+  local pod
+  for pod in prod-etcd-{0,1,2}; do lacks 'dial tcp' kubectl_admin logs "$pod" --since 20s || return 1; done
+}
 # It can be repeated.
 story_member_lost() {
   local lost machine left began=$SECONDS
@@ -105,6 +110,7 @@ story_member_lost() {
   say "that took $((SECONDS - began)) s"
   check "and has answered meanwhile" gap_is_below 120
   say "$(<"$RUN_DIR/gap")"
+  check "each of its etcd members reaches the others" patiently 60 peers_reach_each_other
   check "its API servers spread over the hosts again" patiently 300 api_servers_are_spread
   check "no volume is left on the lost host" patiently 120 lacks "\"$lost\"" kubectl_admin get pvc -o json
   check "it has a snapshot" kubectl_admin wait clusters.endstate.dev prod --for condition=EtcdBackedUp --timeout 180s

@@ -58,6 +58,10 @@ manifest: |
         initContainers:
         # kube-router adds the node's range to this file, and never removes one. A host that is used again may have another range, so each
         # pod starts with a clean file. Running pods don't need it, and the kubelet repeats the start of one that falls into the gap.
+        #
+        # kube-router masquerades what goes to a node that isn't on its list yet, and NetworkPolicies then reject it. It renews the list only
+        # every 5 minutes, and some versions put the old one back. The rule exempts all traffic between pods, unless kube-proxy (0x4000) or
+        # portmap (0x2000) has marked it.
         - name: cni-config
           image: "${catalog.image.kube-router}"
           command:
@@ -71,6 +75,8 @@ manifest: |
             cd /etc/cni/net.d
             printf '%s\n' "$CONFIG" >.kuberouter.part
             mv .kuberouter.part 10-kuberouter.conflist
+            rule="POSTROUTING -s $POD_RANGE -d $POD_RANGE -m mark --mark 0/0x6000 -j RETURN"
+            iptables -w -t nat -C $rule 2>/dev/null || iptables -w -t nat -I $rule || echo "Traffic to new nodes may be masqueraded." >&2
           env:
           - {name: POD_RANGE, value: "${endstate.podCIDR}"}
           - name: CONFIG
@@ -82,7 +88,7 @@ manifest: |
           resources: {requests: {cpu: 10m, memory: 16Mi}}
           securityContext: {privileged: true}
           terminationMessagePolicy: FallbackToLogsOnError
-          volumeMounts: [{name: cni, mountPath: /etc/cni/net.d}]
+          volumeMounts: [{name: cni, mountPath: /etc/cni/net.d}, {name: xtables-lock, mountPath: /run/xtables.lock}]
         containers:
         - name: kube-router
           image: "${catalog.image.kube-router}"
