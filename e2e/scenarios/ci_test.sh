@@ -38,6 +38,10 @@ check "the next run passes" ci all
 check "and plays only what hasn't passed" answers "setup build soak" played
 check "a lane that is named is played again" ci soak
 check "by itself" answers soak played
+rm .run/mended
+refuses "it fails on the same files" "2 failed" ci soak
+refuses "and its earlier pass no longer counts" "2 failed" ci all
+touch .run/mended
 echo '# an edit' >>stages.sh
 ci all >/dev/null
 check "after an edit, everything is played" test "$(wc -l <.run/played)" = "$(in_junit 'count(//testsuite)')"
