@@ -57,8 +57,7 @@ is_back() { answers '' on_object get -o 'jsonpath={.metadata.deletionTimestamp}'
 is_back_or_gone() { is_back || ! on_object get; }
 # endstate makes its objects in a Hosted cluster again. A lane's `reopen` does that for an adopted one. No machine may be replaced.
 way_back_inside() {
-  local before limit=660 # docs/protection.md
-  [[ $kind != @(CustomResourceDefinition|Namespace|Node) ]] || limit=240 # a silent agent is noticed after 3 minutes
+  local before limit=180
   before=$(machine_uids)
   if [[ $kind == Node ]]; then
     in_host "${name%%.*}" systemctl restart kubelet && patiently 60 is_back || return 1
@@ -68,6 +67,11 @@ way_back_inside() {
     patiently 120 is_back_or_gone && reopen || return 1
   else
     result=harmless
+    case $kind/$name in
+      */hostassignments.*) ;;
+      Namespace/*) limit=240 ;; # a silent agent is noticed after 3 minutes
+      *) limit=660 ;;           # machines stay Ready without it, so it takes ten minutes (docs/protection.md)
+    esac
   fi
   patiently "$limit" is_back && patiently 240 machines_are_ready && answers "$before" machine_uids
 }
