@@ -33,11 +33,8 @@ std::optional<Problem> held_by_maintenance(const Facts& facts, const Text& goal)
     return x.verdict.in_maintenance && x.has_host && (goal.empty() ? !x.steady || x.cordoned : !(x.machine->status.revision == goal));
   });
   if (f == facts.live.end() || !facts.deleting.empty() || std::ranges::any_of(facts.live, &MachineFact::in_flight)) return std::nullopt;
-  const auto& host = f->machine->status.host_ref->name;
-  return Problem{api::reason::in_maintenance,
-                 "Host " + host.str() + " is in maintenance, and " +
-                     (goal.empty() ? "counts in rollout.maxUnavailable" : "gets the revision afterwards"),
-                 "Host", host};
+  return host_in_maintenance(f->machine->status.host_ref->name,
+                             goal.empty() ? "counts in rollout.maxUnavailable" : "gets the revision afterwards");
 }
 
 class MachineSetStatusWriter {

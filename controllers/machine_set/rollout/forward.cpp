@@ -144,12 +144,6 @@ const MachineFact* doubtful_canary(const RolloutState& r) {
   return has_better ? doubtful : nullptr;
 }
 
-Problem canary_in_maintenance(const MachineFact& f) {
-  const auto& host = f.machine->status.host_ref->name;
-  return {api::reason::in_maintenance, "Host " + host.str() + " is in maintenance, and no machine in service has the new revision", "Host",
-          host};
-}
-
 bool is_step_reached(const RolloutState& r, const ResolvedStep& step, const RevisionTally& tally) {
   const auto& plan = r.plan;
   if (step.last && r.is_creation_refused()) return false;
@@ -261,7 +255,7 @@ bool take_step(RolloutState& r, std::size_t index) {
                   {},
                   {}};
     if (tally.resting && tally[Standing::resting] == tally.counted() && plan.need == 0)
-      plan.waiting = canary_in_maintenance(*tally.resting);
+      plan.waiting = host_in_maintenance(tally.resting->machine->status.host_ref->name, "no machine in service has the new revision");
     return false;
   }
   if (const auto* canary = doubtful_canary(r)) {
