@@ -160,6 +160,34 @@ Gate agent_gate(const Pass& p) {
   return g;
 }
 
+// "v1.34.4+vendor" and "1.34.4-2" are both 1.34.4.
+std::string_view numbers_of(std::string_view version) {
+  if (version.starts_with('v')) version.remove_prefix(1);
+  return version.substr(0, version.find_first_not_of("0123456789."));
+}
+
+// Returns the version that the Node must report, or "" if that isn't known: only the catalog's packages are sure to name it.
+std::string_view promised_kubelet(const Pass& p) {
+  for (const Package& package : p.in.packages) {
+    if (!package.version || package.version->spec.package_name != "kubelet") continue;
+    const auto& labels = package.version->metadata.labels;
+    if (labels.has(api::label::catalog) || labels.has(api::kubeadm::layout_label)) return package.version->spec.version;
+  }
+  return {};
+}
+
+// A new kubelet is healthy on its host before it reaches the API server, and until then the Node shows the old one's Ready. So an update
+// doesn't end, and a failed one doesn't recover, before the Node has the new version.
+void await_new_kubelet(const Pass& p, Gate& packages) {
+  if (packages.status != ConditionStatus::true_ || p.differs || p.node_is != NodeIs::ours || !(p.updating() || has_failed(p))) return;
+  const std::string promised(promised_kubelet(p));
+  const auto& reported = p.in.node->status.node_info.kubelet_version;
+  if (promised.empty() || reported.empty() || numbers_of(reported) == numbers_of(promised)) return;
+  packages.status = p.updating() ? ConditionStatus::false_ : ConditionStatus::unknown;
+  packages.reason = reason::packages_pending;
+  packages.message = from("kubelet " + promised + " is installed, but the Node still reports another version", reported);
+}
+
 Gate packages_gate(const Pass& p) {
   Gate g{.type = api::condition::packages_ready, .status = ConditionStatus::false_, .reason = reason::packages_pending, .message = {}};
   const PackageFacts& f = p.packages;
@@ -185,6 +213,7 @@ Gate packages_gate(const Pass& p) {
     if (p.in_service && !p.machine.status.operation && !f.drifted) g.status = ConditionStatus::unknown;
   }
   judge_reboot(p, g);
+  await_new_kubelet(p, g);
   if (p.assignment && p.silent() && p.in.agent_silence) {
     g.status = ConditionStatus::unknown;
     g.reason = reason::agent_silent;

@@ -379,6 +379,41 @@ TEST_CASE("the status that ends an update lacks the signs that it has cured", "[
   CHECK(status.signs.empty());
 }
 
+TEST_CASE("an update to a kubelet of the catalog succeeds only when the Node reports its version", "[machine]") {
+  const std::string label = GENERATE("endstate.dev/catalog", "endstate.dev/layout");
+  auto in = in_service();
+  in.packages[0].version = changed<api::MachinePackageVersion>(in.packages[0].version, [&](auto& v) {
+    v.spec.version = "1.34.4";
+    v.metadata.labels.set(label, "x");
+  });
+  in.machine = changed<api::Machine>(in.machine, [&](api::Machine& m) {
+    m.status.operation = api::Operation{.id = "g", .type = api::OperationType::update, .revision = "rev1", .start_time = start};
+    m.status.operation->deadline = in.now.wall + 1min;
+  });
+  const auto after_report = [&](const char* version) {
+    in.node = changed<Node>(in.node, [&](Node& n) { n.status.node_info.kubelet_version = version; });
+    return status_after(in);
+  };
+  CHECK(after_report("v1.34.40").operation);
+  CHECK_FALSE(after_report("v1.34.4+vendor").operation);
+  CHECK(after_report("v1.33.9").operation);
+
+  SECTION("it fails at its deadline, and recovers with the report") {
+    in.now.wall += 2min;
+    for (int pass = 0; pass < 2; ++pass) {
+      const auto status = after_report("v1.33.9");
+      REQUIRE(has_timed_out(status));
+      CHECK_THAT(status.last_operation->message.str(), Catch::Contains("the Node still reports another version: v1.33.9"));
+      in.machine = changed<api::Machine>(in.machine, [&](api::Machine& m) { m.status = status; });
+    }
+    CHECK(after_report("v1.34.4").last_operation->reason == "Recovered");
+  }
+  SECTION("a user's own package may name its version in any way") {
+    in.packages[0].version = changed<api::MachinePackageVersion>(in.packages[0].version, [](auto& v) { v.metadata.labels = {}; });
+    CHECK_FALSE(after_report("v1.33.9").operation);
+  }
+}
+
 TEST_CASE("a machine hasn't reached a revision for which its host must still reboot", "[machine]") {
   auto in = in_service();
   const bool is_status_lost = GENERATE(false, true);
