@@ -1,7 +1,9 @@
 # Every target calls a script, whose header describes its environment variables. `make help` lists the targets.
 .DEFAULT_GOAL := help
 .PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts e2e-life e2e-adopt e2e-bootstrap e2e-restore e2e-vm e2e-console screenshots bench bench-scale bench-console bench-build bench-load image release hooks sim sim-trace fuzz docs lint format generate
-export SIM_SEED SIM_SEEDS SIM_STORIES SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
+export SIM_SEED SIM_SEEDS SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
+# E2E_STORIES selects the stories of any target. These are its older names.
+export E2E_STORIES ?= $(or $(SIM_STORIES),$(TROUBLE_STORIES),$(GITOPS_TESTS),$(CONSOLE_TESTS),$(FUZZ_TARGETS),$(UPGRADE_STORIES))
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -46,11 +48,11 @@ fleet: ## release to 40 clusters with 2,000 simulated machines: in waves, with a
 	@hack/setup.sh --without-helm
 	@e2e/fleet/run.sh
 
-trouble: ## test lost connections, overloaded clusters, damaged records and deletions; TROUBLE_STORIES="killed ledger" selects scenarios
+trouble: ## test lost connections, overloaded clusters, damaged records and deletions; E2E_STORIES="killed ledger" selects stories
 	@hack/setup.sh --without-helm
 	@e2e/trouble/run.sh
 
-gitops: build ## test endstate with Flux's code, Argo CD's health checks and cluster-autoscaler's requests; GITOPS_TESTS=REGEX
+gitops: build ## test endstate with Flux's code, Argo CD's health checks and cluster-autoscaler's requests
 	@e2e/gitops/run.sh
 
 e2e: ## run long scenarios on a real API server with E2E_HOSTS=1000 simulated hosts; E2E_LANES="rollouts hosted" selects them
@@ -80,13 +82,13 @@ e2e-bootstrap: ## make a meta cluster of bare servers, upgrade it, destroy a mem
 
 e2e-restore: ## back a real cluster up to an S3 server, restore it, then destroy its meta cluster and rebuild that (needs root)
 	@hack/setup.sh
-	@E2E_STORIES="backups rewind snapshot meta_lost lost_again" CLUSTER_ETCD_MEMBERS=3 e2e/cluster/run.sh
+	@E2E_STORIES="$${E2E_STORIES:-backups rewind snapshot meta_lost lost_again}" CLUSTER_ETCD_MEMBERS=3 e2e/cluster/run.sh
 
 e2e-vm: ## add a virtual machine with Debian 13 to a real cluster: behind a proxy, with a new kernel, used again, reinstalled (needs root)
 	@hack/setup.sh
-	@E2E_STORIES="vm_joins vm_kernel vm_reuse vm_power vm_reinstall" e2e/cluster/run.sh
+	@E2E_STORIES="$${E2E_STORIES:-vm_joins vm_kernel vm_reuse vm_power vm_reinstall}" e2e/cluster/run.sh
 
-e2e-console: build ## test the console in Chromium on a real API server; CONSOLE_TESTS="access pages" selects files
+e2e-console: build ## test the console in Chromium on a real API server; E2E_STORIES="access pages" selects files
 	@e2e/console/run.sh
 
 screenshots: build ## take the pictures of docs/console.md from a running console
@@ -128,7 +130,7 @@ sim: ## play the whole operator against simulated faults and people; SIM_SEEDS=2
 	@hack/setup.sh --packages
 	@e2e/sim/run.sh
 
-fuzz: ## run libFuzzer on the parsers, each for FUZZ_SECONDS=600; FUZZ_TARGETS="cron csv" selects them
+fuzz: ## run libFuzzer on the parsers, each for FUZZ_SECONDS=600; E2E_STORIES="cron csv" selects them
 	@e2e/fuzz/run.sh
 
 sim-trace: ## hash all API calls of the simulations with SIM_SEEDS=1000 random seeds, to check that a refactoring changes none

@@ -15,6 +15,7 @@ export RUN_DIR=.run/test PORT_BASE=${TEST_PORT_BASE:-17000}
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 cd "$ROOT"
+unset E2E_STORIES # every scenario plays all of its own
 TEST_STAGES=${TEST_STAGES:-unit sim integration scenarios}
 TEST_PRESET=${TEST_PRESET:-release}
 results=${TEST_RESULTS:-$(mktemp)}
@@ -60,10 +61,10 @@ run_unit() {
 run_sim() {
   local status=0 log=$RUN_DIR/sim.log percent=${RECONCILE_SEED_PERCENT:-100} tree stories seed
   mkdir -p "$RUN_DIR"
-  SIM_STORIES=machines SIM_SEED=1 SIM_SEEDS=$((2 * percent)) e2e/sim/run.sh 2>&1 | tee "$log" || status=$?
-  SIM_STORIES="releases limits members" SIM_SEED=1 SIM_SEEDS=$(((6 * percent + 9) / 10)) e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
+  E2E_STORIES=machines SIM_SEED=1 SIM_SEEDS=$((2 * percent)) e2e/sim/run.sh 2>&1 | tee "$log" || status=$?
+  E2E_STORIES="releases limits members" SIM_SEED=1 SIM_SEEDS=$(((6 * percent + 9) / 10)) e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
   while read -r stories seed; do
-    SIM_STORIES=$stories SIM_SEED=$seed SIM_SEEDS=1 e2e/sim/run.sh 2>&1 </dev/null | tee -a "$log" || status=$?
+    E2E_STORIES=$stories SIM_SEED=$seed SIM_SEEDS=1 e2e/sim/run.sh 2>&1 </dev/null | tee -a "$log" || status=$?
   done < <(grep -v '^#' e2e/sim/failed_seeds.txt)
   if tree=$(git rev-parse --quiet --verify 'HEAD^{tree}' 2>/dev/null); then
     seed=$((16#${tree:0:10} + 1))

@@ -127,6 +127,8 @@ story_rotation() {
   uses_it "with the new CA"
 }
 
+# shellcheck disable=SC2086 # a list
+require_stories ${E2E_STORIES:-}
 trap '[[ -n ${KEEP:-} ]] || e2e/cluster/down.sh' EXIT
 if [[ -z ${KEEP:-} ]] || ! is_running "${servers[0]}"; then
   [[ -n ${E2E_NO_BUILD:-} ]] || hack/build.sh release programs

@@ -2,7 +2,7 @@
 # run.sh [screenshots | bench] (`make e2e-console`): tests the console in Chromium, on a real API server with the operator and simulated
 # hosts. `screenshots` writes the pictures of docs/console.md instead, and `bench` measures it.
 #
-#   CONSOLE_TESTS   files of this folder, without _test.js (default: all)
+#   E2E_STORIES     files of this folder, without _test.js (default: all)
 #   CONSOLE_REUSE   not empty: uses the fleet that a run with KEEP has left
 #   KEEP            not empty: leaves it running (RUN_DIR=.run/console make down ends it, but for the fleet of the namespace shop)
 #

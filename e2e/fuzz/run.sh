@@ -2,7 +2,7 @@
 # run.sh (`make fuzz`): runs libFuzzer with sanitizers on the parsers that read what others send. Prints a line for each target, with the
 # share of its parser's lines that were reached.
 #
-#   FUZZ_TARGETS   default: all of "frames decoder bmc prometheus journal cron csv"
+#   E2E_STORIES    default: all of "frames decoder bmc prometheus journal cron csv"
 #   FUZZ_SECONDS   for each target (default 600)
 #
 # The first inputs are the strings in the parser's tests, and the lines of seeds.txt for what tests put together in code. What a run has
@@ -86,7 +86,7 @@ if [[ ${1:-} == --one ]]; then
   fuzz "$2"
   exit
 fi
-read -r -a targets <<<"${FUZZ_TARGETS:-frames decoder bmc prometheus journal cron csv}"
+read -r -a targets <<<"${E2E_STORIES:-frames decoder bmc prometheus journal cron csv}"
 for target in "${targets[@]}"; do [[ -n ${parser[$target]:-} ]] || fail "there is no target '$target': use some of ${!parser[*]}"; done
 hack/setup.sh --packages
 hack/setup.sh --packages e2e/fuzz/packages.txt

@@ -90,6 +90,8 @@ start_world() {
 # play SET-UP STORY...
 play() {
   local story
+  # shellcheck disable=SC2086 # a list
+  require_stories ${E2E_STORIES:-}
   trap '[[ -n ${KEEP:-} ]] || e2e/cluster/down.sh' EXIT
   if [[ -z ${KEEP:-} ]] || ! is_running "${servers[-1]}"; then "$1"; fi
   for story in ${E2E_STORIES:-${*:2}}; do "story_$story"; done

@@ -11,6 +11,12 @@ source "$ROOT/e2e/lib.sh"
 cases_failed=0
 cases_output=$(mktemp)
 
+# A mistyped story must not be noticed only after the lane's set-up.
+require_stories() {
+  local story
+  for story in "$@"; do declare -F "story_$story" >/dev/null || fail "there is no story '$story'"; done
+}
+
 report() {
   if (($1 == 0)); then
     printf 'ok - %s\n' "$2"

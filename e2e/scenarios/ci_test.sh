@@ -14,6 +14,7 @@ cd "$RUN_DIR"
 cat >stages.sh <<'SH'
 for name in $(compgen -A function prepare_); do unset -f "$name"; done
 for name in $(compgen -A function stage_); do eval "$name() { echo ${name#stage_} >>.run/played; }"; done
+stage_trouble() { echo "trouble${E2E_STORIES:+:$E2E_STORIES}" >>.run/played; }
 stage_soak() {
   echo soak >>.run/played
   printf 'ok - a <b> & "c" \033[0m\377\n'
@@ -25,7 +26,7 @@ git init --quiet
 git add .
 git -c user.name=test -c user.email=test@example.com commit --quiet --message test
 
-ci() { rm -f .run/played && env -u E2E_STORIES -u SLIPS .ci/run "$@"; }
+ci() { rm -f .run/played && .ci/run "$@"; }
 played() { paste -sd ' ' .run/played; }
 in_junit() { xmllint --xpath "$1" .run/ci/junit.xml; }
 
@@ -42,6 +43,15 @@ rm .run/mended
 refuses "it fails on the same files" "2 failed" ci soak
 refuses "and its earlier pass no longer counts" "2 failed" ci all
 touch .run/mended
+ci all >/dev/null
+check "stories can be selected" ci trouble:killed,ledger
+check "and the lane's script gets them" answers "trouble:killed ledger" played
+ci all >/dev/null
+check "that doesn't count as the lane's pass" answers "setup build trouble" played
+refuses "a lane without stories says so" "no stories to select" ci soak:first
+TEST_PRESET=debug ci members >/dev/null
+ci all >/dev/null
+check "nor does a pass count that had other variables" answers "setup build members" played
 echo '# an edit' >>stages.sh
 ci all >/dev/null
 check "after an edit, everything is played" test "$(wc -l <.run/played)" = "$(in_junit 'count(//testsuite)')"

@@ -2,7 +2,7 @@
 # Only one of two operators can write: the one that the Fence names (e2e/fence). The stories test each right of its roles, changes of the
 # leader, writes that arrive late, and a damaged fence. At the end the API server's audit log must show no write of a former leader.
 #
-#   FENCE_STORIES   of "hand_overs rights accounts frozen killed unfenced deleted restarted crowd cost" (default: all but the last two)
+#   E2E_STORIES     of "hand_overs rights accounts frozen killed unfenced deleted restarted crowd cost" (default: all but the last two)
 #   FENCE_LONG      not empty: all of them, with 30 hand-overs, 1,000 writes after each, and 5 freezes (`make trouble`). This takes more
 #                   than ten minutes. The last line says how many of the goals for times and costs were held; a missed one is no failure
 set -euo pipefail
@@ -31,11 +31,11 @@ source "$ROOT/e2e/fence/cost.sh"
 cd "$ROOT"
 # shellcheck disable=SC2034 # the stories'
 hand_overs=3 writes_at_once=100 freezes=1 cost_rounds=1 cost_writes=2000 cost_seconds=12 crowd=100
-stories=${FENCE_STORIES:-hand_overs rights accounts frozen killed unfenced deleted restarted}
+stories=${E2E_STORIES:-hand_overs rights accounts frozen killed unfenced deleted restarted}
 if [[ -n ${FENCE_LONG:-} ]]; then
   # shellcheck disable=SC2034
   hand_overs=30 writes_at_once=1000 freezes=5 cost_rounds=4
-  stories=${FENCE_STORIES:-$stories crowd cost}
+  stories=${E2E_STORIES:-$stories crowd cost}
 fi
 
 down() {
@@ -63,7 +63,7 @@ second_operator
 check "two machines are Ready" within 90 world_is_complete
 check "the first operator leads, the second stands by" leads operator
 for story in $stories; do
-  [[ $(type -t "story_$story") == function ]] || fail "FENCE_STORIES: there is no story $story"
+  require_stories "$story"
   began=$SECONDS
   "story_$story"
   say "$story: $((SECONDS - began)) s"

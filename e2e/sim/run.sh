@@ -3,7 +3,7 @@
 #
 #   SIM_SEEDS   how many (default: 200 of machines, 60 of each other kind)
 #   SIM_SEED    the first one (default 1). Without SIM_SEEDS, only this one is played, and its story is printed even if it is good
-#   SIM_STORIES of "machines releases limits members" (default: all)
+#   E2E_STORIES of "machines releases limits members" (default: all)
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
@@ -29,7 +29,7 @@ play() { # STORIES
   for pid in "${players[@]}"; do wait "$pid" || status=1; done
   players=()
   grep -hvE '^(played|excused) ' "$logs"/* || true
-  sed -n "s/^not ok - seed \([0-9]*\) .*/to play it again: SIM_STORIES=$1 SIM_SEED=\1 make sim/p" "$logs"/*
+  sed -n "s/^not ok - seed \([0-9]*\) .*/to play it again: E2E_STORIES=$1 SIM_SEED=\1 make sim/p" "$logs"/*
   awk -v count="$count" -v status="$status" -v stories="$1" '
     /^played / { played += $2; failed += $4; simulated += $6; cpu += $8 }
     /^excused / { if (!($2 in times)) names[++known] = $2; times[$2] += $3 }
@@ -43,8 +43,8 @@ play() { # STORIES
 }
 
 failed=0
-for stories in ${SIM_STORIES:-machines releases limits members}; do
-  [[ $stories == @(machines|releases|limits|members) ]] || fail "SIM_STORIES may have machines, releases, limits, members; not '$stories'"
+for stories in ${E2E_STORIES:-machines releases limits members}; do
+  [[ $stories == @(machines|releases|limits|members) ]] || fail "E2E_STORIES may have machines, releases, limits, members; not '$stories'"
   play "$stories" || failed=1
 done
 exit "$failed"

@@ -3,7 +3,7 @@
 # story runs on a real API server with a simulated fleet. chaos_recorder checks locks and HostAssignments from outside, with its own
 # identity.
 #
-#   TROUBLE_STORIES  of "blind frozen killed ledger namespaces lost_cluster lost_secret stubborn_pods quota neighbours" (default: all)
+#   E2E_STORIES      of "blind frozen killed ledger namespaces lost_cluster lost_secret stubborn_pods quota neighbours" (default: all)
 #   TROUBLE_SHORT    1: the short form for CI, with fewer and shorter outages, fewer deletions, and no neighbours
 #   TROUBLE_CUT      for how many seconds a cluster is disconnected (default 180; short form: 40)
 #   TROUBLE_SEED     random seed (default: a new one, which is printed)
@@ -35,7 +35,7 @@ short=${TROUBLE_SHORT:-}
 cut_seconds=${TROUBLE_CUT:-$([[ -n $short ]] && echo 40 || echo 180)}
 seed=${TROUBLE_SEED:-$((RANDOM * 32768 + RANDOM))}
 RANDOM=$seed
-stories=${TROUBLE_STORIES:-}
+stories=${E2E_STORIES:-}
 if [[ -z $stories ]]; then
   stories="blind frozen killed ledger namespaces lost_cluster lost_secret stubborn_pods quota neighbours"
   [[ -z $short ]] || stories="killed ledger namespaces lost_cluster stubborn_pods quota" # the cut once, with the kill in it
@@ -65,7 +65,7 @@ start_process recorder "$ROOT/build/release/chaos_recorder" --kubeconfig "$RUN_D
 await_process recorder 60 test -s "$RUN_DIR/recorder.tsv"
 
 for story in $stories; do
-  [[ $(type -t "story_$story") == function ]] || fail "TROUBLE_STORIES: there is no story $story"
+  require_stories "$story"
   story_began=$SECONDS
   say "== $story"
   "story_$story"
@@ -73,7 +73,7 @@ for story in $stories; do
 done
 say "seed $seed"
 # Only after the long form of all stories: of two operators only one can write; and the tests fail without the checks, which no story shows.
-if [[ -z $short && -z ${TROUBLE_STORIES:-} ]]; then
+if [[ -z $short && -z ${E2E_STORIES:-} ]]; then
   [[ -n ${KEEP:-} ]] || stop_all
   TEST_PORT_BASE=$((PORT_BASE + 2000)) FENCE_LONG=1 e2e/scenarios/fence_test.sh || cases_failed=$((cases_failed + 1))
   hack/mutation.sh || cases_failed=$((cases_failed + 1))

@@ -8,7 +8,7 @@
 #   UPGRADE_FROM      the folder of a release (written by `make release`), or a git reference, from which a release is built first
 #                     (default: all released formats, one after the other)
 #   UPGRADE_FORMATS   the git references that this default means
-#   UPGRADE_STORIES   which of the two (default: both)
+#   E2E_STORIES       which of the two (default: both)
 #   UPGRADE_HOSTS     number of machines (default 200, at least 20)
 #   UPGRADE_WATCH     for how many seconds the new operator is watched in `idle` (default 60)
 set -euo pipefail
@@ -145,8 +145,8 @@ story_rollout() {
 }
 
 trap hack/down.sh EXIT
-for story in ${UPGRADE_STORIES:-idle rollout}; do
-  declare -F "story_$story" >/dev/null || fail "UPGRADE_STORIES: there are idle and rollout, not '$story'"
+for story in ${E2E_STORIES:-idle rollout}; do
+  require_stories "$story"
   say "--- $story, from $UPGRADE_FROM"
   start_fleet
   "story_$story"
