@@ -92,13 +92,15 @@ peers_reach_each_other() {
 }
 # It can be repeated.
 story_member_lost() {
-  local lost machine left began=$SECONDS
+  local lost machine left began
   [[ -n $spare ]] || return 0
+  check "the Hosted etcd has dropped old entries, as one in use has" patiently 400 fill_log
+  check "all members are Ready" patiently 300 meta_set_is_ready
   lost=$(holder)
   machine=$(kubectl_admin -n endstate-system get hosts.endstate.dev "$lost" -o 'jsonpath={.spec.consumerRef.name}')
   left=$(printf '%s\n' "${members[@]}" "$spare" | grep -vx "$lost" | paste -sd ,)
-  check "the Hosted etcd has dropped old entries, as one in use has" patiently 400 fill_log
   start_calls
+  began=$SECONDS
   host_off "$lost" && rm -rf "${hosts:?}/$lost"
   check "the address moves to another member" patiently 60 kubectl_admin get --raw /readyz --request-timeout 5s
   # As docs/kubeadm.md says.
