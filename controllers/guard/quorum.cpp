@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/kubeadm.hpp"
+#include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/model/members.hpp"
 #include "controllers/model/verdict.hpp"
 
@@ -23,6 +24,13 @@ bool is_broken_voter(const v1alpha1::Machine& m) {
   const auto causes = verdict_of(m).causes;
   return reconcile::is_false(m.status.conditions, v1alpha1::kubeadm::member_healthy) ||
          (causes.has(MachineCause::unreachable) && causes.has(MachineCause::agent_silent));
+}
+
+// Also without a lock: it may have been lost with the status, and the agent repairs a damaged package by itself.
+bool is_installing(const v1alpha1::Machine& m) {
+  const auto* packages = reconcile::find_condition(m.status.conditions, v1alpha1::condition::packages_ready);
+  return packages != nullptr && packages->status == reconcile::ConditionStatus::unknown &&
+         packages->reason == v1alpha1::reason::packages_pending;
 }
 
 bool is_worked_on(const Account& account, const Voter& voter) {
@@ -58,6 +66,8 @@ std::string quorum_problem(const Account& account, const Voter& subject, std::st
   if (is_broken) return {};
   for (const auto* v : others)
     if (!is_healthy_voter(*v->machine)) return named(v) + " isn't known to be healthy: repair or delete it first";
+  for (const auto* v : others)
+    if (is_installing(*v->machine)) return named(v) + " is still installing packages, and only one may be changed at a time";
   for (const auto* v : others)
     if (reconcile::is_true(v->machine->status.conditions, v1alpha1::condition::maintenance))
       return named(v) + " is in maintenance, and may be switched off at any time";

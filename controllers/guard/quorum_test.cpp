@@ -74,6 +74,14 @@ TEST_CASE("beside a member that isn't healthy, only that one is worked on, and o
   CHECK(w.one(w.ask(w.at(2), op::machine_repair)) == (may_be_repaired ? "granted" : at_risk));
 }
 
+TEST_CASE("no member is changed while another one installs packages without a lock", "[guard]") {
+  Members w(3);
+  Members::says(w.at(1), "PackagesReady", ConditionStatus::unknown, "PackagesPending");
+  CHECK(w.one(w.ask(w.at(0))) == at_risk);
+  Members::says(w.at(1), "PackagesReady", ConditionStatus::true_);
+  CHECK(w.one(w.ask(w.at(0))) == "granted");
+}
+
 TEST_CASE("a permit for a member ends if another one breaks before it is used", "[guard]") {
   Members w(3);
   CHECK(w.one(w.ask(w.at(0))) == "granted");
