@@ -115,12 +115,12 @@ ReplicasPlan plan_replicas(const MachineSetSnapshot& s, const Revisions& revisio
   const auto marked = std::ranges::count_if(
       facts.live, [](const MachineFact& f) { return f.delete_first && !f.verdict.wants_replacement && !f.protected_; });
   out.surplus = std::max(out.surplus, std::min<std::int64_t>(marked, facts.live_count() - replicas));
-  if (out.surplus > 0)
+  if (out.surplus > 0) {
     remove(s, revisions, facts, rollout, room, out);
-  else if (may_be_made > facts.total() && s.fresh && !blocked)
-    create(s, revisions, facts, rollout, may_be_made, kept, room, out);
-  else if (s.fresh && !blocked)  // otherwise no machine could take their places
-    replace(facts, room, out);
+  } else if (s.fresh && !blocked) {  // otherwise no machine could take the place of one that is replaced
+    if (may_be_made > facts.total()) create(s, revisions, facts, rollout, may_be_made, kept, room, out);
+    if (out.actions.empty() && !out.problem) replace(facts, room, out);  // the room for a surge may stay unused
+  }
   return out;
 }
 
