@@ -166,10 +166,11 @@ std::string_view numbers_of(std::string_view version) {
   return version.substr(0, version.find_first_not_of("0123456789."));
 }
 
-// Returns the version that the Node must report, or "" if that isn't known: only the catalog's packages are sure to name it.
+// Returns the version that the Node must report, or "" if that isn't known: only the catalog's packages are sure to name it. One
+// that installs nothing names what an adoption found, and the host's administrator may have replaced that since.
 std::string_view promised_kubelet(const Pass& p) {
   for (const Package& package : p.in.packages) {
-    if (!package.version || package.version->spec.package_name != "kubelet") continue;
+    if (!package.version || package.version->spec.package_name != "kubelet" || !package.version->spec.install) continue;
     const auto& labels = package.version->metadata.labels;
     if (labels.has(api::label::catalog) || labels.has(api::kubeadm::layout_label)) return package.version->spec.version;
   }

@@ -384,6 +384,7 @@ TEST_CASE("an update to a kubelet of the catalog succeeds only when the Node rep
   auto in = in_service();
   in.packages[0].version = changed<api::MachinePackageVersion>(in.packages[0].version, [&](auto& v) {
     v.spec.version = "1.34.4";
+    v.spec.install.emplace();
     v.metadata.labels.set(label, "x");
   });
   in.machine = changed<api::Machine>(in.machine, [&](api::Machine& m) {
@@ -408,8 +409,11 @@ TEST_CASE("an update to a kubelet of the catalog succeeds only when the Node rep
     }
     CHECK(after_report("v1.34.4").last_operation->reason == "Recovered");
   }
-  SECTION("a user's own package may name its version in any way") {
-    in.packages[0].version = changed<api::MachinePackageVersion>(in.packages[0].version, [](auto& v) { v.metadata.labels = {}; });
+  SECTION("other packages promise no version") {
+    auto other = *in.packages[0].version;
+    SECTION("a user's own") { other.metadata.labels = {}; }
+    SECTION("what an adoption found") { other.spec.install.reset(); }
+    in.packages[0].version = std::make_shared<api::MachinePackageVersion>(other);
     CHECK_FALSE(after_report("v1.33.9").operation);
   }
 }
