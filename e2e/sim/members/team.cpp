@@ -200,6 +200,7 @@ void MemberTeam::mend() {
   }
   if (is_behind && stage_.now() > quiet_ + std::chrono::minutes(15)) release(newest_minor());
   replace_deleted_members();
+  let_members_join_in_upgrade();
 }
 
 // When the quorum rule holds the deletion of all members, docs/runbook/QuorumAtRisk.md has two more added until they are gone.
@@ -211,6 +212,17 @@ void MemberTeam::replace_deleted_members() {
   if (std::exchange(members_, wanted) == wanted) return;
   stage_.tell("a person scales the members' set to " + std::to_string(wanted));
   apply_set(the_members);
+}
+
+// The same page: deleted members aren't upgraded any more, so those that replace them in the middle of an upgrade need a check skipped.
+void MemberTeam::let_members_join_in_upgrade() {
+  const auto* set = stage_.records.sets.find(the_members);
+  const auto* stalled = set != nullptr ? reconcile::find_condition(set->status.conditions, api::condition::stalled) : nullptr;
+  const bool is_refused = stalled != nullptr && stalled->reason == "VersionSkew";
+  const bool skips = members_ == 5 && (skips_skew_ || is_refused) && minor_in("kubeadm-" + pushed_.back()) == newest_minor();
+  if (std::exchange(skips_skew_, skips) == skips) return;
+  stage_.tell(skips ? "a person skips the check VersionSkew" : "a person lets the check VersionSkew run again");
+  stage_.site.patch(resource_of<api::MachineSet>, the_members, annotation(api::annotation::skip_preflight, skips ? "VersionSkew" : ""));
 }
 
 }  // namespace endstate::sim
