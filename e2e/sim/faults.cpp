@@ -51,6 +51,21 @@ void harm_leader(Stage& stage, const Step& step) {
   stage.after(step.lasts, [&stage, replica = *leader] { stage.site.start_operator(replica); });
 }
 
+// A restore brings back cordons that a person has ended since. endstate leaves them, and names them; in the end somebody reads that.
+void end_restored_cordon(Stage& stage, const std::string& host) {
+  const auto is_forgotten = [&stage, host] {
+    const auto* node = stage.records.nodes.find(host);
+    return node != nullptr && node->spec.unschedulable.value_or(false) && !node->metadata.annotations.has(api::annotation::cordon) &&
+           !stage.truth.words.contains("cordon " + host);
+  };
+  stage.after(std::chrono::hours(2), [&stage, host, is_forgotten] {
+    if (!is_forgotten()) return;
+    stage.tell("a person uncordons " + host);
+    stage.truth.host(host)->last_uncordoned = stage.now();
+    stage.site.patch(reconcile::resource_of<reconcile::Node>, host, {{"spec", {{"unschedulable", nullptr}}}});
+  });
+}
+
 // As docs/restore-etcd.md does it, with revisions that go on growing. The Nodes are then written once, as their kubelets would.
 void restore(Stage& stage, const std::shared_ptr<const reconcile::SimApi::Saved>& snapshot, seconds age) {
   auto& server = stage.site.business();
@@ -64,6 +79,7 @@ void restore(Stage& stage, const std::shared_ptr<const reconcile::SimApi::Saved>
   std::erase_if(stage.truth.words, [](const auto& word) { return word.first.starts_with("cordon "); });
   for (auto& host : stage.truth.hosts) {
     host.last_harmed = stage.now();
+    if (host.last_uncordoned != never) end_restored_cordon(stage, host.name);
     stage.site.patch(reconcile::resource_of<reconcile::Node>, host.name,
                      {{"metadata", {{"annotations", {{"example.com/restored", std::to_string(version)}}}}}});
   }
