@@ -52,6 +52,7 @@ inline constexpr std::size_t max_conditions = 64;                 // the bound o
 inline constexpr std::string_view kubelet_query = "kubelet";      // Query::id: the kubelet's Lease
 inline constexpr std::chrono::seconds kubelet_look{40};           // between two reads of it
 inline constexpr std::size_t kubelet_reads = 5;                   // of all kubelets of a cluster, in a second
+inline constexpr std::string_view renewal_query = "renewal";      // Query::id: the kubelet's Lease, after an update
 
 struct Package {  // a package slot of the spec
   Text slot, name;
@@ -141,6 +142,9 @@ struct MachineInput {
   std::optional<std::chrono::nanoseconds> agent_silence;
   std::chrono::seconds agent_lasts = agent_fresh;
   std::optional<KubeletLease> kubelet_lease;  // from kubelet_query; nullopt: not known
+  // For how long renewal_query hasn't shown a renewal since the agent's last report of a package. nullopt: it has, or there is no Lease
+  // that the operator may read.
+  std::optional<std::chrono::nanoseconds> kubelet_unheard;
 
   // How the host should reach the cluster; null if that isn't known now, or if it is the meta cluster. The fields after it are set only
   // while the host does it another way.

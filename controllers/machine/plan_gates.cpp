@@ -177,16 +177,32 @@ std::string_view promised_kubelet(const Pass& p) {
   return {};
 }
 
-// A new kubelet is healthy on its host before it reaches the API server, and until then the Node shows the old one's Ready. So an update
-// doesn't end, and a failed one doesn't recover, before the Node has the new version.
-void await_new_kubelet(const Pass& p, Gate& packages) {
+reconcile::Query kubelet_lease_query(const Pass& p, std::string_view id, std::chrono::milliseconds max_age) {
+  return {.id = std::string(id),
+          .cluster = p.in.connection,
+          .resource = &reconcile::resource_of<reconcile::Lease>,
+          .name_space = "kube-node-lease",
+          .name = p.in.node->metadata.name.str(),
+          .max_age = max_age};
+}
+
+// A kubelet that was restarted is healthy on its host before it reaches the API server, and for almost a minute the Node shows the old
+// one's Ready. Any package can restart it. So an update doesn't end, and a failed one doesn't recover, before the Node has the new version
+// and the kubelet has renewed its Lease, which it does every 10 s.
+void await_kubelet(Pass& p, Gate& packages, const Gate& node) {
   if (packages.status != ConditionStatus::true_ || p.differs || p.node_is != NodeIs::ours || !(p.updating() || has_failed(p))) return;
+  const auto waits = [&](const std::string& message) {
+    packages = {packages.type, p.updating() ? ConditionStatus::false_ : ConditionStatus::unknown, reason::packages_pending, message};
+  };
   const std::string promised(promised_kubelet(p));
   const auto& reported = p.in.node->status.node_info.kubelet_version;
-  if (promised.empty() || reported.empty() || numbers_of(reported) == numbers_of(promised)) return;
-  packages.status = p.updating() ? ConditionStatus::false_ : ConditionStatus::unknown;
-  packages.reason = reason::packages_pending;
-  packages.message = from("kubelet " + promised + " is installed, but the Node still reports another version", reported);
+  if (!promised.empty() && !reported.empty() && numbers_of(reported) != numbers_of(promised))
+    return waits(from("kubelet " + promised + " is installed, but the Node still reports another version", reported));
+  if (!p.in.kubelet_unheard || node.status != ConditionStatus::true_) return;
+  const auto look = *p.in.kubelet_unheard < 2 * kubelet_look ? std::chrono::seconds(2) : kubelet_look;
+  p.out.queries.push_back(kubelet_lease_query(p, renewal_query, look - std::chrono::seconds(1)));
+  p.again(look);
+  waits("the packages are installed, but the kubelet hasn't renewed its Lease since");
 }
 
 Gate packages_gate(const Pass& p) {
@@ -214,7 +230,6 @@ Gate packages_gate(const Pass& p) {
     if (p.in_service && !p.machine.status.operation && !f.drifted) g.status = ConditionStatus::unknown;
   }
   judge_reboot(p, g);
-  await_new_kubelet(p, g);
   if (p.assignment && p.silent() && p.in.agent_silence) {
     g.status = ConditionStatus::unknown;
     g.reason = reason::agent_silent;
@@ -272,13 +287,7 @@ void check_kubelet_lease(Pass& p, Gate& node) {
       !verdict_of(p.machine).causes.has(MachineCause::agent_silent))
     return;
   const auto wait = until_turn(p);
-  if (wait == wait.zero())
-    p.out.queries.push_back({.id = std::string(kubelet_query),
-                             .cluster = p.in.connection,
-                             .resource = &reconcile::resource_of<reconcile::Lease>,
-                             .name_space = "kube-node-lease",
-                             .name = p.in.node->metadata.name.str(),
-                             .max_age = kubelet_look});
+  if (wait == wait.zero()) p.out.queries.push_back(kubelet_lease_query(p, kubelet_query, kubelet_look));
   p.again(wait > wait.zero() ? wait : kubelet_look);
   const auto& signs = p.machine.status.signs;
   const auto known =
@@ -304,7 +313,8 @@ void judge_gates(Pass& p) {
   read_node(p, required, reports);
   read_gate_pods(p, required, reports);
   p.gates = {agent_gate(p), packages_gate(p), node_gate(p)};
-  check_kubelet_lease(p, p.gates.back());
+  check_kubelet_lease(p, p.gates[2]);
+  await_kubelet(p, p.gates[1], p.gates[2]);
   for (const Text& type : required) {
     if (const Gate* g = reports.find(type))
       p.gates.push_back(*g);

@@ -112,8 +112,8 @@ rules:
 - apiGroups: [""]
   resources: [nodes]
   verbs: [get, list, watch, patch, delete]
-# If an agent is silent, the operator reads the Lease of its kubelet (in kube-node-lease). Without this right, only kube-controller-manager
-# notices that a kubelet is silent.
+# After an update, and if an agent is silent, the operator reads the Lease of its kubelet (in kube-node-lease). Without this right, only
+# kube-controller-manager notices that a kubelet is silent.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [get]

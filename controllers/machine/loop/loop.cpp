@@ -481,33 +481,6 @@ void MachineLoop::choose_host(const Snapshot& s, MachineInput& in) const {
         "other Machines are claiming the free Hosts that match the hostSelector " + std::string(cut(host_selector_text(*selector), 400));
 }
 
-namespace {
-constexpr std::chrono::seconds kubelet_lasts{40};  // the Lease of a kubelet, unless it says more
-}  // namespace
-
-// A kubelet lives if its Lease has changed between two reads. Nothing else proves it: the Lease has the time of the host's clock, and that
-// may be wrong or have been changed. kube-controller-manager decides in the same way (pkg/controller/nodelifecycle). While the API server
-// is away, no Lease can be renewed.
-void MachineLoop::read_kubelet_lease(const Snapshot& s, MachineInput& in) const {
-  const Key key = in.machine->metadata.key();
-  if (!in.agent_silence || *in.agent_silence <= in.agent_lasts) {
-    renewals_.erase(key);
-    return;
-  }
-  const auto fact = s.memory.facts.find(kubelet_query);
-  if (fact == s.memory.facts.end() || !fact->second.body) return;
-  reconcile::Pool pool;
-  const auto lease = decode<Lease>(*fact->second.body, pool);
-  if (!lease || lease->spec.renew_time.time == WallTime{}) return;
-  const Renewal read{.renewed = lease->spec.renew_time.time, .found = fact->second.at};
-  auto& last = renewals_.try_emplace(key, read).first->second;
-  if (last.renewed != read.renewed) last = read;
-  std::chrono::nanoseconds unchanged = read.found - last.found;
-  if (in.sight.since != WallTime{}) unchanged = std::min<std::chrono::nanoseconds>(unchanged, fact->second.time - in.sight.since);
-  const auto lasts = std::max(lease->spec.lease_duration.value_or(kubelet_lasts), kubelet_lasts);
-  in.kubelet_lease = {.renewed = read.renewed, .is_expired = unchanged >= 2 * lasts};
-}
-
 // The guard's refusal says when to ask again. If something else is wanted by now, such as a rollback or a deletion, that is asked for at
 // once.
 void MachineLoop::read_guard_refusal(const Snapshot& s, MachineInput& in) const {
@@ -610,6 +583,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   if (!in.machine) {
     refusals_.erase(key);
     renewals_.erase(key);
+    hearings_.erase(key);
     wishes_.erase(key);
     return observe_remains(s, key);
   }
@@ -624,6 +598,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   if (in.assignment && in.machine->metadata.deleting()) in.assignment_has_machine = has_machine(s, key.name_space, *in.assignment);
   read_node(s, in);
   read_kubelet_lease(s, in);
+  read_kubelet_after_update(s, in);
   read_packages(s, in);
   read_installed(s, in);
   read_config_maps(s, in);

@@ -117,6 +117,40 @@ TEST_CASE_METHOD(SignWorld, "a silent agent is a sign, which a new leader keeps 
   CHECK(writes == 2);
 }
 
+TEST_CASE_METHOD(SignWorld, "an update succeeds only when the kubelet has renewed its Lease after it", "[machine]") {
+  const std::string nodes = "kube-node-lease";
+  const std::chrono::seconds ahead(GENERATE(0, -3600, 3600));  // how much the host's clock is ahead of ours
+  const auto renewal = [&] { return R"("spec":{"renewTime":")" + reconcile::format_rfc3339_micro(world.wall() + ahead) + "\"}}"; };
+  must({.verb = Verb::create,
+        .resource = &resource_of<reconcile::Lease>,
+        .name_space = nodes,
+        .body = R"({"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"name":"h1"},)" + renewal()});
+  const auto renew = [&] { patch(resource_of<reconcile::Lease>, nodes, "h1", "", "{" + renewal()); };
+  package("k-2", "None");
+  update("m1", "k-2", "rev2");
+  step();
+  renew();  // by the kubelet from before the update
+  steps(25);
+  REQUIRE(m("m1")->status.operation);
+  CHECK(condition("m1", api::condition::node_ready) == "True/Ready");
+  CHECK(condition("m1", api::condition::packages_ready) == "False/PackagesPending");
+  SECTION("in time") {}
+  SECTION("for a new leader") {
+    restart();
+    steps(3);
+    CHECK(m("m1")->status.operation);
+  }
+  SECTION("after the update has failed at its deadline") {
+    REQUIRE(settle([&] { return !m("m1")->status.operation; }, 2000));
+    steps(10);
+    CHECK(m("m1")->status.last_operation->result == api::OperationResult::failed);
+    CHECK_THAT(m("m1")->status.last_operation->message.str(), Catch::Contains("the kubelet hasn't renewed its Lease since"));
+  }
+  renew();
+  REQUIRE(settle([&] { return running("m1", "rev2"); }, 60));
+  CHECK(m("m1")->status.last_operation->result == api::OperationResult::succeeded);
+}
+
 TEST_CASE_METHOD(SignWorld, "while kube-controller-manager is down, a dead host's Node is unreachable by its kubelet's Lease", "[repair]") {
   const std::string nodes = "kube-node-lease", id(kubelet_query);
   std::chrono::seconds ahead{0};  // how much the host's clock is ahead of ours

@@ -223,7 +223,13 @@ void HostModel::went_well(Topic topic, const Reply& reply, Now now) {
       enrolled_ = true;
       if (is_older(shown_version_, reply.resource_version)) awaited_version_ = reply.resource_version;
       break;
-    case Topic::report: agent_.report_written(flight(topic).sent); break;
+    case Topic::report:
+      agent_.report_written(flight(topic).sent);
+      if (kubelet_.lease.known && platform_.packages.all_ready()) {
+        kubelet_.lease.awaited = now.mono;
+        kubelet_.lease.due = std::min(kubelet_.lease.due, now.mono + 1s);
+      }
+      break;
     case Topic::node:
     case Topic::node_status:
       // The watch may have shown the Node's deletion before this reply.
@@ -237,6 +243,8 @@ void HostModel::went_well(Topic topic, const Reply& reply, Now now) {
       // The first renewal is at a random time in the second half of the period. Otherwise hosts that joined together would always renew
       // together.
       l.due = now.mono + (l.known ? random.between(period * 9 / 10, period * 11 / 10) : random.between(period / 2, period));
+      // A real kubelet renews every 10 s, and an update waits for that. The simulated ones are slower, except after their agent's report.
+      if (l.awaited != MonoTime{}) l.due = std::min(l.due, now.mono + std::max<std::chrono::nanoseconds>(2 * (now.mono - l.awaited), 1s));
       l.known = true;
       break;
     }

@@ -10,6 +10,7 @@ namespace endstate::fleet {
 struct HeldLease {
   bool known = false;  // the Lease exists, as far as is known
   MonoTime due{};      // when it must be renewed
+  MonoTime awaited{};  // since when the operator may wait for a renewal
 };
 
 struct LeaseNames {
