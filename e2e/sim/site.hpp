@@ -28,6 +28,7 @@ struct Troubles {
 class Site {
  public:
   Site(const Story& story, const Blindfold* blindfold, reconcile::Log log);
+  const Blindfold* blindfold() const { return blindfold_; }  // null: the operator reads the truth
   ~Site();
   Site(const Site&) = delete;
   Site& operator=(const Site&) = delete;

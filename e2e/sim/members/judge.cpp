@@ -21,6 +21,8 @@ MemberJudge::MemberJudge(Stage& stage) : stage_(stage) {
 }
 
 void MemberJudge::fail(std::string_view invariant, std::string text) {
+  // Without machineSetRef, the operator would break the order of an upgrade before it comes to the quorum.
+  if (const auto* blindfold = stage_.site.blindfold(); blindfold != nullptr && blindfold->invariant != invariant) return;
   if (!violation_) violation_ = Violation{std::string(invariant), std::move(text), stage_.time()};
 }
 
