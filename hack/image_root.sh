@@ -26,6 +26,8 @@ for program in "$@" "${helpers[@]}"; do
 done
 if ((${#held[@]} > 0)); then
   mkdir -p "$root/usr/share/doc/endstate"
+  # Debian's notice also stands for an rclone that isn't Debian's.
+  ((${#helpers[@]} == 0)) || held+=(rclone)
   notices "${held[@]}" >"$root/usr/share/doc/endstate/copyright"
 fi
 install -m 644 /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs/"

@@ -75,9 +75,11 @@ mapfile -t files < <(find "$folder" -maxdepth 1 -type f ! -name '*.spdx.json' ! 
 for file in "${files[@]}"; do relations_of "$file"; done >"$work/relations"
 mapfile -t packages < <(cut -f 3 "$work/relations" | LC_ALL=C sort -u)
 describe_packages "${packages[@]}" >"$work/packages"
+rclone=$(grep -qx rclone <(cut -f 3 "$work/relations") || "$("$ROOT/hack/rclone.sh")" version | sed -n '1s/^rclone \(v[0-9.]*\).*/\1/p')
 system=$(. /etc/os-release && printf '%s-%s' "$ID" "$VERSION_ID")
 
-jq -n --arg version "$version" --arg system "$system" --arg created "$(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)" \
+jq -n --arg version "$version" --arg system "$system" --arg rclone "$rclone" \
+  --arg created "$(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)" \
   --arg unique "$(sha256sum <"$work/sums" | cut -c 1-16)" \
   --argjson preact "$(jq '.packages["node_modules/preact"]' "$ROOT/package-lock.json")" \
   --rawfile sums "$work/sums" --rawfile relations "$work/relations" --rawfile packages "$work/packages" -f "$ROOT/hack/release/spdx.jq"
