@@ -5,7 +5,7 @@ set(fleet_plans channel common guard guard/schedule guard/windows model repair r
 set(cluster_plans cluster cluster/addons cluster/etcd cluster/hosted cluster/hosted/children cluster/hosted/past cluster/hosted/reach
   cluster/hosted/release cluster/hosted/server cluster_info metric_source package pki)
 set(other_plans bmc channel/preview enrolment host machine machine/outside machine/reboot machine/repair machine_set/preview observe)
-set(backup_plans backup restore)
+set(backup_plans backup rehearsal restore)
 set(plans ${set_plans} ${fleet_plans} ${cluster_plans} ${other_plans} ${backup_plans})
 set(loops bmc/loop channel/loop cluster/addons/loop cluster/loop enrolment/loop guard/loop host/loop machine/loop machine_set/loop
   metric_source/loop observe/loop package/loop repair/loop backup/loop restore/loop)
@@ -35,9 +35,13 @@ add_library(endstate_keys STATIC ${files})  # apart: the plugin makes a certific
 target_link_libraries(endstate_keys PUBLIC endstate_plans reconcile PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto)
 target_compile_definitions(endstate_keys PRIVATE OPENSSL_NO_FILENAMES)
 
+folder_sources(files cluster/addons/reader)
+add_library(endstate_addon_reader STATIC ${files})  # apart: a rehearsal's step in the plugin reads add-ons, too
+target_link_libraries(endstate_addon_reader PUBLIC endstate_plans reconcile PRIVATE nlohmann_json::nlohmann_json)
+
 folder_sources(files ${loops})
 add_library(endstate_loops STATIC ${files})
-target_link_libraries(endstate_loops PUBLIC endstate_plans endstate_zones endstate_keys endstate_builtin reconcile PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto)
+target_link_libraries(endstate_loops PUBLIC endstate_plans endstate_zones endstate_keys endstate_addon_reader endstate_builtin reconcile PRIVATE nlohmann_json::nlohmann_json OpenSSL::Crypto)
 target_compile_definitions(endstate_loops PRIVATE OPENSSL_NO_FILENAMES)  # with the clone's path in an object, ccache serves no other clone
 
 file(GLOB catalog_addons CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/manifests/catalog/addons/*.yaml)

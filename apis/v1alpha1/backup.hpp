@@ -10,6 +10,8 @@ inline constexpr std::string_view state_subject = "state";                      
 struct S3Bucket {
   Text endpoint, bucket, prefix, region;
   std::optional<NameRef> secret_ref{}, ca_ref{};
+  std::vector<Text> options{};
+  Text proxy{};
   friend bool operator==(const S3Bucket&, const S3Bucket&) = default;
 };
 consteval auto describe(const S3Bucket*) {
@@ -30,7 +32,13 @@ consteval auto describe(const S3Bucket*) {
                             {.required = true}),
       field<&S::ca_ref>("caRef",
                         "caRef refers to a ConfigMap in endstate-system that has CA certificates under the key `ca.crt`. If it is not "
-                        "set, the CA certificates of endstate's image are used."));
+                        "set, the CA certificates of endstate's image are used."),
+      field<&S::options>("options",
+                         "options lists options of rclone's S3 backend as NAME=VALUE, such as force_path_style=false or "
+                         "server_side_encryption=aws:kms. Everybody who can read the BackupTarget sees them.",
+                         {.max_length = 512, .max_items = 32, .pattern = "^[a-z0-9_]+=[ -~]*$", .atomic = true}),
+      field<&S::proxy>("proxy", "proxy is the URL of an HTTP proxy, through which endstate's Jobs reach the server.",
+                       {.max_length = 512, .pattern = "^https?://[^ /@]+/?$"}));
 }
 
 struct BackupRetention {
@@ -127,6 +135,7 @@ struct BackupSubject {
   WallTime proven_time{}, oldest_time{};
   Text note{};
   std::optional<BackupFailure> backup_failure{}, drill_failure{};
+  Text etcd_image{}, api_server_image{};
   friend bool operator==(const BackupSubject&, const BackupSubject&) = default;
 };
 consteval auto describe(const BackupSubject*) {
@@ -146,7 +155,10 @@ consteval auto describe(const BackupSubject*) {
                              "oldestTime is the time of the oldest backup. The cluster keeps its encryption keys since then."),
       field<&S::note>("note", "note says what the last backup couldn't do, such as a deletion that the bucket refused.", text(320)),
       field<&S::backup_failure>("backupFailure", "backupFailure says why the last backup failed."),
-      field<&S::drill_failure>("drillFailure", "drillFailure says why the last drill failed."));
+      field<&S::drill_failure>("drillFailure", "drillFailure says why the last drill failed."),
+      field<&S::etcd_image>("etcdImage", "etcdImage is the image of etcd that a control plane on machines ran at its newest backup.",
+                            text(512)),
+      field<&S::api_server_image>("apiServerImage", "apiServerImage is the image of its API server at that time.", text(512)));
 }
 
 struct BackupTargetStatus {

@@ -4,6 +4,7 @@
 #include "apis/v1alpha1/common.hpp"
 #include "apis/v1alpha1/exposure.hpp"
 #include "apis/v1alpha1/placement.hpp"
+#include "apis/v1alpha1/rehearsal.hpp"
 #include "apis/v1alpha1/subscription.hpp"
 
 namespace endstate::v1alpha1 {
@@ -236,6 +237,7 @@ struct ControlPlane {
   std::optional<Encryption> encryption{};
   std::optional<NameRef> machine_set_ref{};
   std::optional<ClusterComponents> components{};
+  std::optional<bool> rehearse_upgrades{};
   friend bool operator==(const ControlPlane&, const ControlPlane&) = default;
 };
 consteval auto describe(const ControlPlane*) {
@@ -307,6 +309,10 @@ consteval auto describe(const ControlPlane*) {
                  "components",
                  "components holds the cluster's own flags, feature gates and resources. They outlive upgrades. An edit is "
                  "released, and rolled back if it fails, as a version is. It is allowed for type Hosted only."),
+             field<&S::rehearse_upgrades>(
+                 "rehearseUpgrades",
+                 "rehearseUpgrades says whether each new minor version of Kubernetes is first tried on a copy of the cluster's newest "
+                 "backup. A finding holds the upgrade. It has no effect for type External. Defaults to false."),
              field<&S::encryption>("encryption",
                                    "encryption describes the encryption at rest; {} encrypts Secrets. It is allowed for type Hosted only. "
                                    "When it is left out, the cluster encrypts what it did before, and a new one nothing."))
@@ -620,6 +626,7 @@ struct ControlPlaneStatus {
   std::optional<EncryptionStatus> encryption{};
   std::vector<Text> member_versions{};
   Text wanted_version{};
+  std::optional<Rehearsal> rehearsal{};
   friend bool operator==(const ControlPlaneStatus&, const ControlPlaneStatus&) = default;
 };
 consteval auto describe(const ControlPlaneStatus*) {
@@ -645,6 +652,7 @@ consteval auto describe(const ControlPlaneStatus*) {
           {.max_length = 128, .max_items = 8, .atomic = true}),
       field<&S::wanted_version>("wantedVersion",
                                 "wantedVersion is the Kubernetes version of the upgrade that is under way, if there is one.", text(128)),
+      field<&S::rehearsal>("rehearsal", "rehearsal describes the last rehearsal of an upgrade.", whole()),
       field<&S::endpoint>("endpoint", "endpoint is the address at which clients reach the API server."),
       field<&S::upgrade_plan>("upgradePlan",
                               "upgradePlan lists the steps of the current release, or of the last one if no release is in progress.",

@@ -33,12 +33,15 @@ enum class RestorePhase : std::uint8_t {
   failed,
   stopping_again,
   swapping_back,
+  filling_again,
+  swapping_again,
   resuming,
   cancelled
 };
 consteval auto describe(const RestorePhase*) {
   return names("RestorePhase says what a restore is doing.", "Checking", "Filling", "Stopping", "Swapping", "Starting", "AwaitingNodes",
-               "Releasing", "Succeeded", "Failed", "StoppingAgain", "SwappingBack", "Resuming", "Cancelled");
+               "Releasing", "Succeeded", "Failed", "StoppingAgain", "SwappingBack", "FillingAgain", "SwappingAgain", "Resuming",
+               "Cancelled");
 }
 
 struct ClusterRestoreStatus {
@@ -49,6 +52,8 @@ struct ClusterRestoreStatus {
   std::int64_t members = 0, revision = 0, source_revision = 0;
   std::optional<bool> cleaned{};
   std::vector<Condition> conditions{};
+  std::optional<bool> served{};
+  std::optional<std::int64_t> source_member{};
   friend bool operator==(const ClusterRestoreStatus&, const ClusterRestoreStatus&) = default;
 };
 consteval auto describe(const ClusterRestoreStatus*) {
@@ -61,7 +66,7 @@ consteval auto describe(const ClusterRestoreStatus*) {
       field<&S::phase>("phase",
                        "phase is what the restore is doing: Checking, Filling, Stopping, Swapping, Starting, AwaitingNodes, Releasing, "
                        "and then Succeeded. Failed: nothing was stopped. If it is deleted before Releasing: StoppingAgain, SwappingBack, "
-                       "Resuming, Cancelled."),
+                       "FillingAgain, SwappingAgain, Resuming, Cancelled."),
       field<&S::phase_time>("phaseTime", "phaseTime is when that phase began."),
       field<&S::data_time>("dataTime", "dataTime is the time to which the cluster returns."),
       field<&S::message>("message", "message is what the restore waits for, or why it has failed.", text(1024)),
@@ -72,6 +77,10 @@ consteval auto describe(const ClusterRestoreStatus*) {
                           "clients have seen.",
                           counter),
       field<&S::source_revision>("sourceRevision", "sourceRevision is etcd's revision in the backup or snapshot.", counter),
+      field<&S::served>("served",
+                        "served says whether clients may have seen the restored data before the restore was deleted. The former data "
+                        "then gets a higher revision, too."),
+      field<&S::source_member>("sourceMember", "sourceMember is the member of etcd whose former data all members then get.", counter),
       field<&S::cleaned>("cleaned",
                          "cleaned says whether the restore's files are gone from the members' volumes. After a success, the data that "
                          "was replaced stays there for a day."),

@@ -1,7 +1,7 @@
 #include "controllers/backup/jobs.hpp"
 
 #include "apis/v1alpha1/names.hpp"
-#include "controllers/backup/pods.hpp"
+#include "controllers/backup/copy.hpp"
 #include "controllers/cluster/hosted/children/child_jobs.hpp"
 #include "reconcile/json/encode.hpp"
 
@@ -18,6 +18,10 @@ reconcile::ObjectMeta metadata_for(const JobOrder& o, const std::string& name) {
   out.annotations.set(identity_note, o.subject.identity);
   out.annotations.set(backup_note, o.backup);
   if (o.package && !o.package->metadata.name.empty()) out.annotations.set(v1alpha1::annotation::package_version, o.package->metadata.name);
+  if (o.package && o.package->metadata.name.empty()) {
+    out.annotations.set(etcd_image_note, o.package->spec.components.etcd.image);
+    out.annotations.set(api_server_image_note, o.package->spec.components.kube_api_server.image);
+  }
   out.owner_references = {{.api_version = "endstate.dev/v1alpha1",
                            .kind = "BackupTarget",
                            .name = o.target.metadata.name,
@@ -26,27 +30,11 @@ reconcile::ObjectMeta metadata_for(const JobOrder& o, const std::string& name) {
   return out;
 }
 
-// Both listen only inside the pod.
-Object drill_etcd(const v1alpha1::Components& components, const std::string& data) {
-  return as_sidecar(program_step(
-      "etcd", components.etcd.image.str(),
-      {"etcd", "--data-dir=" + data, "--listen-client-urls=http://127.0.0.1:2379", "--advertise-client-urls=http://127.0.0.1:2379",
-       "--listen-peer-urls=http://127.0.0.1:2380", "--quota-backend-bytes=17179869184", "--log-level=warn"}));
-}
-// The data names webhooks and APIServices. egress.json leads all calls of them to a socket that doesn't exist.
-Object drill_api_server(const v1alpha1::Components& components, const cluster::Site& site) {
-  using cluster::key_path;
-  auto out = program_step(
-      "kube-apiserver", components.kube_api_server.image.str(),
-      {"kube-apiserver", "--bind-address=127.0.0.1", "--secure-port=" + std::to_string(drill_port), "--cert-dir=" + key_path("drill"),
-       "--etcd-servers=http://127.0.0.1:2379", "--anonymous-auth=false", "--token-auth-file=" + key_path("tokens.csv"),
-       "--authorization-mode=AlwaysAllow", "--encryption-provider-config=" + key_path("encryption.json"),
-       "--egress-selector-config-file=" + key_path("egress.json"), "--endpoint-reconciler-type=none",
-       "--service-account-issuer=https://kubernetes.default.svc", "--service-account-key-file=" + key_path("sa.pub"),
-       "--service-account-signing-key-file=" + key_path("sa.key"), "--service-cluster-ip-range=" + site.service_range,
-       "--watch-cache=false", "--enable-priority-and-fairness=false"});
-  out["securityContext"]["capabilities"]["add"] = Object::array({"NET_BIND_SERVICE"});  // its file has this capability
-  return as_sidecar(std::move(out));
+// A restore needs them in the Cluster's namespace, too. So a drill looks for them there, and the state has them.
+std::vector<std::string> with_pull_secrets(const JobOrder& o, std::vector<std::string> words) {
+  for (const auto& name : pull_secrets(o.options)) words.push_back("--pull-secret=" + name);
+  words.push_back("--image=" + o.options.image);
+  return words;
 }
 
 }  // namespace
@@ -58,7 +46,7 @@ std::string backup_job_name(const v1alpha1::BackupTarget& target, std::string_vi
 std::string drill_job_name(const v1alpha1::BackupTarget& target) { return "drill-" + reconcile::hash_of(target.metadata.uid.str()); }
 
 cluster::ChildObject backup_job(const JobOrder& o, const ReadyMember& member) {
-  auto words = words_for(o);
+  auto words = with_pull_secrets(o, words_for(o));
   if (o.subject.proven) words.push_back("--proven=" + o.subject.proven->name.str());
   auto pod = system_pod(o.options, Object::array(), reading_step(o.options, "upload", words));
   if (o.cluster) {
@@ -68,8 +56,10 @@ cluster::ChildObject backup_job(const JobOrder& o, const ReadyMember& member) {
     const auto save =
         cluster::etcdctl_at(is_hosted ? site.client_url(member.ordinal) : https_url(member.address, 2379),
                             {"--dial-timeout=30s", "--command-timeout=1800s", "snapshot", "save", in_folder(work_folder, snapshot_file)});
+    auto asking = words_for(o);
+    asking.push_back("--url=" + https_url(member.address, 2379));
     pod["initContainers"] = Object::array(
-        {reading_step(o.options, "keys", words_for(o)), program_step("snapshot", o.package->spec.components.etcd.image.str(), save)});
+        {reading_step(o.options, "keys", asking), program_step("snapshot", o.package->spec.components.etcd.image.str(), save)});
     if (is_hosted) pod["hostAliases"] = Object::array({{{"ip", member.address}, {"hostnames", {site.member_host(member.ordinal)}}}});
   }
   return job_with(metadata_for(o, backup_job_name(o.target, o.subject.name.view())), pod);
@@ -78,12 +68,10 @@ cluster::ChildObject backup_job(const JobOrder& o, const ReadyMember& member) {
 cluster::ChildObject drill_job(const JobOrder& o) {
   const auto meta = metadata_for(o, drill_job_name(o.target));
   if (!o.cluster) return job_with(meta, system_pod(o.options, Object::array(), reading_step(o.options, "drill", words_for(o))));
-  const auto& components = o.package->spec.components;
-  const auto data = in_folder(work_folder, "data");
-  const auto restore = program_step("restore", etcdutl_image(o.options, components),
-                                    {"etcdutl", "snapshot", "restore", in_folder(work_folder, snapshot_file), "--data-dir=" + data});
-  const auto first = Object::array({reading_step(o.options, "drill", words_for(o)), restore, drill_etcd(components, data),
-                                    drill_api_server(components, cluster::site_of(*o.cluster))});
+  const auto first = copy_steps({.options = o.options,
+                                 .components = o.package->spec.components,
+                                 .service_range = cluster::site_of(*o.cluster).service_range,
+                                 .opening = reading_step(o.options, "drill", with_pull_secrets(o, words_for(o)))});
   return job_with(meta, system_pod(o.options, first, plugin_step(o.options, "read-secrets", {})));
 }
 

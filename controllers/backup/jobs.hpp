@@ -11,6 +11,8 @@ namespace endstate::backup {
 // Annotations of these Jobs: the subject with its identity, and the backup. They also have annotation::package_version.
 inline constexpr std::string_view subject_note = "endstate.dev/backup-subject", identity_note = "endstate.dev/backup-identity",
                                   backup_note = "endstate.dev/backup";
+// Those of a control plane on machines have its images instead.
+inline constexpr std::string_view etcd_image_note = "endstate.dev/etcd-image", api_server_image_note = "endstate.dev/api-server-image";
 
 std::string backup_job_name(const v1alpha1::BackupTarget& target, std::string_view subject);
 std::string drill_job_name(const v1alpha1::BackupTarget& target);  // one at a time

@@ -1,6 +1,7 @@
 // What the Jobs of backups and restores need from the operator's flags. Pure data.
 #pragma once
 #include <string>
+#include <vector>
 
 namespace endstate::backup {
 
@@ -12,5 +13,6 @@ struct JobOptions {
 
 // Returns what is wrong with JobOptions::pod, or "".
 std::string refusal(const JobOptions& options);
+std::vector<std::string> pull_secrets(const JobOptions& options);  // their names
 
 }  // namespace endstate::backup

@@ -21,8 +21,6 @@ using cluster::JobState;
 using reconcile::WallTime;
 using namespace std::chrono_literals;
 
-constexpr auto longest_start = 5min;  // a Job whose pod can't start for this long has failed
-
 class BackupPlanner {
  public:
   explicit BackupPlanner(const BackupSnapshot& s) : s_(s), target_(*s.target) { out_.status = target_.status; }
@@ -79,13 +77,10 @@ class BackupPlanner {
     const auto trouble = trouble_of(s_.facts, job);
     const auto began = job.metadata.creation_timestamp.value_or(s_.now);
     const bool runs = cluster::state_of(job) == JobState::running;
-    const bool cannot_start = runs && (!trouble.error.empty() || !cluster::pod_of(s_.facts, job)) && wake_at(began + longest_start);
+    const bool cannot_start = is_stuck(s_.facts, job) && wake_at(began + longest_start);
     if (runs && !cannot_start) return;
     if (cannot_start)
-      fail(*subject, is_drill,
-           {.error =
-                "its pod can't start: " + (trouble.error.empty() ? "see the events of Job " + job.metadata.key().str() : trouble.error)},
-           began + longest_start);
+      fail(*subject, is_drill, {.error = why_stuck(s_.facts, job)}, began + longest_start);
     else if (!trouble.error.empty())
       fail(*subject, is_drill, trouble, cluster::ended_at(job));
     else
@@ -120,6 +115,8 @@ class BackupPlanner {
       return;
     }
     if (report) subject.note = report->note;
+    subject.etcd_image = cut(job.metadata.annotations.get(etcd_image_note), 512);
+    subject.api_server_image = cut(job.metadata.annotations.get(api_server_image_note), 512);
     if (const auto oldest = report ? backup_time(report->oldest) : std::nullopt) subject.oldest_time = *oldest;
     if (subject.oldest_time == WallTime{}) subject.oldest_time = stored->time;
   }

@@ -39,6 +39,14 @@ std::string refusal(const JobOptions& options) {
   return {};
 }
 
+std::vector<std::string> pull_secrets(const JobOptions& options) {
+  std::vector<std::string> out;
+  const auto fields = reconcile::parse_untrusted(options.pod, deepest_pod_field);
+  if (fields.contains("imagePullSecrets"))
+    for (const auto& secret : fields["imagePullSecrets"]) out.push_back(reconcile::text_at(secret, "name"));
+  return out;
+}
+
 std::string in_folder(std::string_view folder, std::string_view file) { return std::string(folder).append("/").append(file); }
 
 Object mount(std::string_view volume, std::string_view path) { return {{"name", volume}, {"mountPath", path}}; }
@@ -71,6 +79,8 @@ Object as_sidecar(Object step) {
   step["restartPolicy"] = "Always";
   return step;
 }
+
+void allow_api_server(Object& step) { step["securityContext"]["capabilities"]["add"] = Object::array({"NET_BIND_SERVICE"}); }
 
 Object pod_of_steps(const Object& first, const Object& last, const Object& keys) {
   return {{"restartPolicy", "Never"},
@@ -117,6 +127,15 @@ std::string etcdutl_image(const JobOptions& options, const v1alpha1::Components&
   tag = tag.substr(0, tag.find('-'));
   const bool is_version = std::ranges::count(tag, '.') == 2 && tag.find_first_not_of("0123456789.") == std::string_view::npos;
   return is_version && !options.etcdutl.empty() ? options.etcdutl + ":v" + std::string(tag) : std::string(image);
+}
+
+bool is_stuck(const cluster::HostedFacts& facts, const reconcile::Job& job) {
+  return cluster::state_of(job) == cluster::JobState::running && (!cluster::pod_of(facts, job) || !trouble_of(facts, job).error.empty());
+}
+
+std::string why_stuck(const cluster::HostedFacts& facts, const reconcile::Job& job) {
+  const auto trouble = trouble_of(facts, job).error;
+  return "its pod can't start: " + (trouble.empty() ? "see the events of Job " + job.metadata.key().str() : trouble);
 }
 
 std::optional<StepReport> report_of(const cluster::HostedFacts& facts, const reconcile::Job& job, std::string_view step) {

@@ -13,7 +13,7 @@ namespace endstate::backup {
 
 using cluster::Object;
 
-inline constexpr std::chrono::seconds longest_job{3600};
+inline constexpr std::chrono::seconds longest_job{3600}, longest_start{300};
 
 std::string in_folder(std::string_view folder, std::string_view file);
 Object mount(std::string_view volume, std::string_view path);
@@ -24,6 +24,7 @@ Object plugin_step(const JobOptions& options, std::string_view name, const std::
 // The same with the rights of the ServiceAccount endstate-backup, which the other containers of its pod don't have.
 Object reading_step(const JobOptions& options, std::string_view name, const std::vector<std::string>& words);
 Object as_sidecar(Object step);
+void allow_api_server(Object& step);  // its file has a capability, without which Linux doesn't execute it
 
 // `first` run one after the other, and then `last`. `keys` is the volume with the keys.
 Object pod_of_steps(const Object& first, const Object& last, const Object& keys);
@@ -33,6 +34,10 @@ reconcile::ObjectMeta system_metadata(std::string_view name);
 cluster::ChildObject job_with(reconcile::ObjectMeta metadata, const Object& pod);
 
 std::string etcdutl_image(const JobOptions& options, const v1alpha1::Components& components);
+
+// Returns whether the Job runs, but its pod is missing or can't start. It has failed if that lasts for longest_start.
+bool is_stuck(const cluster::HostedFacts& facts, const reconcile::Job& job);
+std::string why_stuck(const cluster::HostedFacts& facts, const reconcile::Job& job);
 
 // Returns the report of one step of the Job's pod, if that step has ended. Only `jobs` and `pods` of the facts are used.
 std::optional<StepReport> report_of(const cluster::HostedFacts& facts, const reconcile::Job& job, std::string_view step);

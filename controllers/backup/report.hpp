@@ -14,7 +14,10 @@ inline constexpr std::string_view work_folder = "/work", member_folder = "/var/l
 inline constexpr std::string_view snapshot_file = "etcd.db";  // in an archive, and in the work folder
 inline constexpr int drill_port = 6443;                       // of a drill's API server, on the loopback address
 
+inline constexpr std::string_view member_database = "data/member/snap/db";  // in a member's volume
+
 // The names in a member's volume, for the restore with this id.
+inline std::string way_back(std::string_view id) { return std::string(id) + "-back"; }  // the id under which it is taken back
 inline std::string next_data(std::string_view id) { return "data-next-" + std::string(id); }
 inline std::string former_data(std::string_view id) { return "data-before-" + std::string(id); }
 inline std::string fetched_snapshot(std::string_view id) { return "restore-" + std::string(id) + ".db"; }
@@ -28,6 +31,7 @@ struct StepReport {
   std::int64_t bytes = 0;
   std::string oldest{};  // the name of the subject's oldest backup
   std::string kubernetes_version{}, note{};
+  std::int64_t revision = 0;  // of a member's data; 0: it has none that can be read
   friend bool operator==(const StepReport&, const StepReport&) = default;
 };
 std::string report_text(const StepReport& report);

@@ -8,6 +8,7 @@
 #include "controllers/model/control_plane.hpp"
 #include "controllers/model/members.hpp"
 #include "controllers/model/skew.hpp"
+#include "controllers/rehearsal/plan.hpp"
 
 namespace endstate::cluster {
 namespace {
@@ -89,6 +90,11 @@ class MemberUpgradePlanner {
       steps = {steps.back()};
     else if (auto problem = backup())
       return problem;
+    if (minor_of(plane_.wanted_version) > minor_of(control_plane_of(*s_.cluster).newest)) {
+      auto gate = rehearsal::pass_rehearsal(*s_.cluster, plane_.wanted_version.str(), s_.now, plane_);
+      if (gate.problem) gate.problem->serious = true;  // here it means Stalled, and leaves the Cluster Ready
+      if (!gate.is_open) return gate.problem;
+    }
     steps.front().state = api::PlanStepState::done;
     steps.back().state = api::PlanStepState::running;
     steps.back().start_time = s_.now;

@@ -26,6 +26,7 @@
 #include "controllers/model/control_plane.hpp"
 #include "controllers/model/verdict.hpp"
 #include "controllers/pki/certificates.hpp"
+#include "controllers/rehearsal/plan.hpp"
 #include "reconcile/cache/excess.hpp"
 #include "reconcile/json/encode.hpp"
 
@@ -467,7 +468,11 @@ ClusterPlan plan_in_full(const ClusterSnapshot& s) {
   auto glass = plan_break_glass(*s.cluster, s.now);
   for (auto& event : glass.events) out.plan.events.push_back(std::move(event));
   if (glass.again) reconcile::look_again(out.plan.again, *glass.again);
-  if (!deletion.done) write_status(s, ClusterStatusWriter(s, deletion, hosted ? &*hosted : nullptr, asked).run(), out);
+  if (!deletion.done) {
+    auto status = ClusterStatusWriter(s, deletion, hosted ? &*hosted : nullptr, asked).run();
+    if (!meta.deleting()) rehearsal::follow_rehearsal(*s.cluster, s.hosted, s.now, status.control_plane, out.plan);
+    write_status(s, std::move(status), out);
+  }
   if (const auto& ends = s.hosted.backups.ends)
     reconcile::look_again(out.plan.again, std::chrono::ceil<std::chrono::milliseconds>(*ends - s.now));
   look_for_gap(s, out);

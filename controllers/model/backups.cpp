@@ -42,6 +42,10 @@ void add_etcd(const BackupTarget& target, const v1alpha1::Cluster& cluster, Wall
   const auto *own = find_subject(target, cluster.metadata.key().str()), *state = find_subject(target, v1alpha1::state_subject);
   if (own) add_proof(target, *own, now, out);
   if (own && own->oldest_time != WallTime{}) out.oldest = std::min(own->oldest_time, out.oldest.value_or(own->oldest_time));
+  if (own && own->latest && own->latest->name.view() > out.newest) {
+    out.newest = own->latest->name.str();
+    out.newest_in = target.metadata.name.str();
+  }
   const auto has_it = [&](const BackupSubject* s) { return s && s->latest && s->latest->time >= own->change_time; };
   if (own && own->mark.view() == mark_of_cluster(target, cluster) && has_it(own) && has_it(state)) return;
   out.lacking = target.metadata.name.str();

@@ -37,6 +37,7 @@ struct BackupCover {
   std::string lacking{};                        // a target that has no backup of its present keys and release; empty: none
   bool is_failing = false;                      // and that is paused, has failed or takes too long
   std::optional<reconcile::WallTime> oldest{};  // of its backups
+  std::string newest{}, newest_in{};            // the name of its newest backup, and of that one's target; empty: it has none
 };
 BackupCover cover_of(const std::vector<reconcile::Ref<v1alpha1::BackupTarget>>& targets, const v1alpha1::Cluster& cluster,
                      reconcile::WallTime now);

@@ -11,7 +11,7 @@ namespace {
 using backup::in_folder;
 using cluster::key_path, cluster::Object;
 
-constexpr std::array<std::string_view, 4> work_names{"fill", "swap", "swap-back", "clean"};
+constexpr std::array<std::string_view, 6> work_names{"fill", "swap", "swap-back", "clean", "refill", "reswap"};
 std::string_view name_of_work(VolumeWork work) { return work_names.at(static_cast<std::size_t>(work)); }
 
 // They have no owner: a deletion in the foreground would remove those that swap back.
@@ -31,10 +31,14 @@ Object pod_with_claim(const RestoreOrder& o, Object first, Object last, const st
   auto out = backup::pod_of_steps(first, last, cluster::key_volume(o.site, files));
   out["volumes"].push_back({{"name", "claim"}, {"persistentVolumeClaim", {{"claimName", claim}}}});
   cluster::place(o.site, out);
+  for (const auto& name : backup::pull_secrets(o.options))  // the kubelet passes over those that the namespace lacks
+    if (const Object secret{{"name", name}}; std::ranges::count(out["imagePullSecrets"], secret) == 0)
+      out["imagePullSecrets"].push_back(secret);
   return out;
 }
 
 std::string source_file(const v1alpha1::ClusterRestore& r) {
+  if (r.status.source_member) return std::string(backup::member_database.substr(backup::member_database.rfind('/') + 1));
   return r.spec.backup.empty() ? r.spec.snapshot.str() + ".db" : std::string(backup::snapshot_file);
 }
 
@@ -52,30 +56,33 @@ Object serve_step(const RestoreOrder& o, std::string_view folder) {
   return out;
 }
 
-Object restore_step(const RestoreOrder& o, std::int64_t member) {
+// Unlike a snapshot, a member's own file doesn't end in a hash.
+Object restore_step(const RestoreOrder& o, const std::string& id, std::int64_t member) {
   const auto& status = o.restore.status;
-  const auto id = id_of(o.restore);
+  const bool is_back = status.source_member.has_value();
   std::string peers;
   for (std::int64_t i = 0; i < status.members; ++i) peers += (i > 0 ? "," : "") + o.site.member(i) + "=" + o.site.peer_url(i);
   return backup::program_step(
       "restore", o.etcdutl_image,
       {"etcdutl", "snapshot", "restore", in_folder(backup::member_folder, backup::fetched_snapshot(id)), "--name=" + o.site.member(member),
        "--data-dir=" + in_folder(backup::member_folder, backup::next_data(id)), "--initial-cluster=" + peers,
-       "--initial-cluster-token=" + o.restore.metadata.uid.str(), "--initial-advertise-peer-urls=" + o.site.peer_url(member),
+       "--initial-cluster-token=" + o.restore.metadata.uid.str() + (is_back ? "-back" : ""),
+       is_back ? "--skip-hash-check=true" : "--skip-hash-check=false", "--initial-advertise-peer-urls=" + o.site.peer_url(member),
        "--bump-revision=" + std::to_string(std::max<std::int64_t>(status.revision - status.source_revision, 1)), "--mark-compacted"});
 }
 
 // A volume that is in use can be mounted again only on the same node.
-Object beside_member(const cluster::Site& site, std::int64_t member) {
-  const Object term{{"labelSelector", {{"matchLabels", {{"statefulset.kubernetes.io/pod-name", site.member(member)}}}}},
-                    {"topologyKey", "kubernetes.io/hostname"}};
+Object beside_pod(const std::string& label, const std::string& value) {
+  const Object term{{"labelSelector", {{"matchLabels", {{label, value}}}}}, {"topologyKey", "kubernetes.io/hostname"}};
   return {{"podAffinity", {{"requiredDuringSchedulingIgnoredDuringExecution", Object::array({term})}}}};
 }
 
 }  // namespace
 
 std::string id_of(const v1alpha1::ClusterRestore& restore) { return reconcile::hash_of(restore.metadata.uid.str()); }
-std::string source_job_name(const v1alpha1::ClusterRestore& restore) { return "restore-" + id_of(restore) + "-source"; }
+std::string source_job_name(const v1alpha1::ClusterRestore& restore) {
+  return "restore-" + id_of(restore) + (restore.status.source_member ? "-former-source" : "-source");
+}
 std::string job_prefix(const v1alpha1::ClusterRestore& restore, VolumeWork work) {
   return "restore-" + id_of(restore) + "-" + std::string(name_of_work(work)) + "-";
 }
@@ -85,6 +92,12 @@ std::string volume_job_name(const v1alpha1::ClusterRestore& restore, VolumeWork 
 
 cluster::ChildObject source_job(const RestoreOrder& o) {
   const auto name = source_job_name(o.restore);
+  if (const auto& member = o.restore.status.source_member) {
+    const auto file = in_folder(backup::member_folder, backup::member_database);
+    return backup::job_with(beside_cluster(o, name),
+                            pod_with_claim(o, Object::array(), serve_step(o, file.substr(0, file.rfind('/'))),
+                                           "data-" + o.site.member(*member), backup::member_folder, "etcd-server", "etcd-server"));
+  }
   if (o.restore.spec.backup.empty()) {
     const auto folder = cluster::snapshot_folder;
     return backup::job_with(beside_cluster(o, name), pod_with_claim(o, Object::array({status_step(o, folder)}), serve_step(o, folder),
@@ -100,18 +113,23 @@ cluster::ChildObject source_job(const RestoreOrder& o) {
 }
 
 cluster::ChildObject volume_job(const RestoreOrder& o, VolumeWork work, std::int64_t member) {
-  const auto id = "--id=" + id_of(o.restore);
+  const bool is_again = work == VolumeWork::fill_again || work == VolumeWork::swap_again;
+  const auto step = !is_again ? work : work == VolumeWork::fill_again ? VolumeWork::fill : VolumeWork::swap;
+  const auto id = is_again ? backup::way_back(id_of(o.restore)) : id_of(o.restore);
   auto first = Object::array();
   // The source has the certificate of the members, so it is called by the name of one.
   const auto host = o.site.member_host(0);
-  if (work == VolumeWork::fill) {
+  if (step == VolumeWork::fill) {
     const auto url = "https://" + host + ":" + std::to_string(cluster::source_port) + "/" + source_file(o.restore);
-    first = Object::array({backup::plugin_step(o.options, "download", {id, "--url=" + url}), restore_step(o, member)});
+    first = Object::array({backup::plugin_step(o.options, "download", {"--id=" + id, "--url=" + url}), restore_step(o, id, member)});
   }
-  auto pod = pod_with_claim(o, first, backup::plugin_step(o.options, name_of_work(work), {id}), "data-" + o.site.member(member),
+  auto pod = pod_with_claim(o, first, backup::plugin_step(o.options, name_of_work(step), {"--id=" + id}), "data-" + o.site.member(member),
                             backup::member_folder, "apiserver-etcd-client", "etcd-client");
-  if (work == VolumeWork::fill) pod["hostAliases"] = Object::array({{{"ip", o.source_address}, {"hostnames", {host}}}});
-  if (work == VolumeWork::fill || work == VolumeWork::clean) pod["affinity"] = beside_member(o.site, member);
+  if (step == VolumeWork::fill) pod["hostAliases"] = Object::array({{{"ip", o.source_address}, {"hostnames", {host}}}});
+  if (work == VolumeWork::fill || work == VolumeWork::clean)
+    pod["affinity"] = beside_pod("statefulset.kubernetes.io/pod-name", o.site.member(member));
+  if (work == VolumeWork::fill_again && member == o.restore.status.source_member)
+    pod["affinity"] = beside_pod("batch.kubernetes.io/job-name", source_job_name(o.restore));
   return backup::job_with(beside_cluster(o, volume_job_name(o.restore, work, member)), pod);
 }
 

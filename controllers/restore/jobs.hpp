@@ -14,7 +14,7 @@ namespace endstate::restore {
 inline constexpr std::string_view restore_label = "endstate.dev/restore";
 std::string id_of(const v1alpha1::ClusterRestore& restore);
 
-enum class VolumeWork : std::uint8_t { fill, swap, swap_back, clean };
+enum class VolumeWork : std::uint8_t { fill, swap, swap_back, clean, fill_again, swap_again };
 std::string source_job_name(const v1alpha1::ClusterRestore& restore);
 std::string job_prefix(const v1alpha1::ClusterRestore& restore, VolumeWork work);  // also of their pods
 std::string volume_job_name(const v1alpha1::ClusterRestore& restore, VolumeWork work, std::int64_t member);
@@ -27,7 +27,8 @@ struct RestoreOrder {
   std::string target{};          // of a backup
   std::string source_address{};  // of the source's pod
 };
-// Its step "fetch" opens and checks a backup, and "status" prints the revision. For a backup it runs in endstate-system.
+// Its step "fetch" opens and checks a backup, and "status" prints the revision. For a backup it runs in endstate-system. When the restore
+// is taken back, it offers the data of status.sourceMember.
 cluster::ChildObject source_job(const RestoreOrder& order);
 cluster::ChildObject volume_job(const RestoreOrder& order, VolumeWork work, std::int64_t member);
 

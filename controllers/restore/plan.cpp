@@ -88,6 +88,7 @@ class RestorePlanner {
   bool turn_back() {
     const auto phase = status_.phase;
     if (phase >= RestorePhase::releasing) return false;
+    if (phase >= RestorePhase::starting) status_.served = true;
     enter(phase <= RestorePhase::filling    ? RestorePhase::cancelled
           : phase == RestorePhase::stopping ? RestorePhase::resuming
                                             : RestorePhase::stopping_again);
@@ -104,7 +105,9 @@ class RestorePlanner {
       case RestorePhase::awaiting_nodes: return await_nodes();
       case RestorePhase::releasing: return await_all_parts(RestorePhase::succeeded);
       case RestorePhase::stopping_again: return await_stop(RestorePhase::swapping_back);
-      case RestorePhase::swapping_back: return rename(VolumeWork::swap_back, RestorePhase::resuming);
+      case RestorePhase::swapping_back: return swap_back();
+      case RestorePhase::filling_again: return fill_again();
+      case RestorePhase::swapping_again: return swap_again();
       case RestorePhase::resuming: return await_all_parts(RestorePhase::cancelled);
       default: return;
     }
@@ -167,7 +170,9 @@ class RestorePlanner {
     status_.cluster_uid = s_.cluster->metadata.uid;
     const auto* snapshot = named_snapshot(s_);
     status_.data_time = snapshot ? snapshot->time : backup::backup_time(restore_.spec.backup.view()).value_or(reconcile::WallTime{});
-    if (const auto missing = what_is_missing(s_); !missing.empty()) return wait(missing + "; see the Cluster's conditions", true);
+    if (const auto missing = what_is_missing(s_); !missing.empty())
+      return is_paused(*s_.cluster) ? wait("the Cluster is paused, and " + missing)
+                                    : wait(missing + "; see the Cluster's conditions", true);
     const auto* job = keep_job(source_job_name(restore_));
     if (!job) out_.plan.actions.push_back(cluster::create_job(source_job(order()), "a restore needs its file"));
     const auto trouble = job ? backup::trouble_of(s_.facts, *job).error : std::string();
@@ -223,8 +228,49 @@ class RestorePlanner {
   }
   void rename(VolumeWork work, RestorePhase next) {
     const auto progress = on_each_volume(work, true);
-    if (progress.done) return enter(next);
+    progress.done ? enter(next) : await_renaming(progress);
+  }
+  void await_renaming(const VolumeProgress& progress) {
     wait(progress.trouble.empty() ? "the data of each member is being exchanged" : progress.trouble);
+  }
+
+  // ---- the way back ----
+
+  void swap_back() {
+    if (!status_.served) return rename(VolumeWork::swap_back, RestorePhase::resuming);
+    if (const auto progress = on_each_volume(VolumeWork::swap_back, true); !progress.done) return await_renaming(progress);
+    std::pair<std::int64_t, std::int64_t> highest{0, 0};  // the revision, and the member
+    for (std::int64_t i = 0; i < status_.members; ++i) {
+      const auto& job = *cluster::find_job(s_.facts, volume_job_name(restore_, VolumeWork::swap_back, i));
+      const auto report = backup::report_of(s_.facts, job, "swap-back");
+      if (!report && s_.now >= cluster::ended_at(job) + job_retry) wanted_.erase(job.metadata.name.str());  // its pod is gone
+      if (!report) return wait("the Job " + job.metadata.name.str() + " hasn't reported");
+      highest = std::max(highest, {report->revision, i});
+    }
+    if (highest.first == 0) return enter(RestorePhase::resuming);  // no member had data that can be read
+    status_.source_revision = highest.first;
+    status_.source_member = highest.second;
+    status_.revision = s_.now.time_since_epoch().count();
+    enter(RestorePhase::filling_again);
+  }
+
+  void fill_again() {
+    if (restore_.metadata.annotations.has(v1alpha1::annotation::keep_revision)) return await_stop(RestorePhase::resuming);
+    const auto name = source_job_name(restore_);
+    const auto* source = keep_job(name);
+    if (!source) out_.plan.actions.push_back(cluster::create_job(source_job(order()), "the former data needs a higher revision"));
+    if (source && cluster::state_of(*source) != JobState::running) wanted_.erase(name);
+    const auto progress = ready_source() ? on_each_volume(VolumeWork::fill_again, true)
+                                         : VolumeProgress{false, false, source ? backup::trouble_of(s_.facts, *source).error : ""};
+    if (progress.done) return enter(RestorePhase::swapping_again);
+    if (progress.trouble.empty()) return wait("the former data gets a revision that is new to all clients");
+    wait(progress.trouble + ". To go on with the former revision, and then restart all clients: kubectl annotate -n " + site_->name_space +
+         " clusterrestore " + restore_.metadata.name.str() + " " + std::string(v1alpha1::annotation::keep_revision) + "=true");
+  }
+  // The source may still have a member's volume on its node.
+  void swap_again() {
+    if (cluster::find_job(s_.facts, source_job_name(restore_))) return wait("the pod that has offered the data hasn't ended yet");
+    rename(VolumeWork::swap_again, RestorePhase::resuming);
   }
 
   // ---- starting again ----

@@ -8,7 +8,9 @@
 //   AwaitingNodes  until the kubelets are back
 //   Releasing      the controller manager and the scheduler
 //
-// A deletion before Releasing leads through StoppingAgain, SwappingBack and Resuming, as far as that is needed.
+// A deletion before Releasing leads through StoppingAgain, SwappingBack and Resuming, as far as that is needed. A client that has seen the
+// restored revision would silently ignore all changes below it. So if an API server may have run, the former data is restored with a
+// higher one before Resuming, in FillingAgain and SwappingAgain. All members get that of the one that has applied most.
 #pragma once
 #include "controllers/restore/snapshot.hpp"
 

@@ -21,7 +21,7 @@ metadata:
   namespace: ${catalog.namespace}
   labels: {endstate.dev/change-budget: "${catalog.budget}"}
 spec:
-  controlPlane: {type: Hosted}
+  controlPlane: {type: Hosted, rehearseUpgrades: true}
 ---
 apiVersion: endstate.dev/v1alpha1
 kind: MachineSet

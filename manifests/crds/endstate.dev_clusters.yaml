@@ -676,6 +676,9 @@ spec:
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - name
+                    rehearseUpgrades:
+                      description: "rehearseUpgrades says whether each new minor version of Kubernetes is first tried on a copy of the cluster's newest backup. A finding holds the upgrade. It has no effect for type External. Defaults to false."
+                      type: boolean
                     encryption:
                       description: "encryption describes the encryption at rest; {} encrypts Secrets. It is allowed for type Hosted only. When it is left out, the cluster encrypts what it did before, and a new one nothing."
                       type: object
@@ -821,6 +824,46 @@ spec:
                       description: wantedVersion is the Kubernetes version of the upgrade that is under way, if there is one.
                       type: string
                       maxLength: 128
+                    rehearsal:
+                      description: rehearsal describes the last rehearsal of an upgrade.
+                      type: object
+                      properties:
+                        version:
+                          description: version is the name of the ClusterPackageVersion that is tried, or for type Machines the version of Kubernetes.
+                          type: string
+                          maxLength: 253
+                        mark:
+                          description: "mark is a hash of the Cluster's own settings with which it is tried."
+                          type: string
+                          maxLength: 64
+                        request:
+                          description: request is the last value of the annotation endstate.dev/rehearse.
+                          type: string
+                          maxLength: 320
+                        backup:
+                          description: backup names the backup on which it is tried. It is not set if there is none.
+                          type: string
+                          maxLength: 15
+                        result:
+                          description: result is Running, Passed or Failed.
+                          type: string
+                          enum:
+                            - Running
+                            - Passed
+                            - Failed
+                        message:
+                          description: "message says what was found, or else what was checked and what wasn't."
+                          type: string
+                          maxLength: 1024
+                        startTime:
+                          description: startTime is when the rehearsal began.
+                          type: string
+                          format: date-time
+                        endTime:
+                          description: endTime is when it ended.
+                          type: string
+                          format: date-time
+                      x-kubernetes-map-type: atomic
                     endpoint:
                       description: endpoint is the address at which clients reach the API server.
                       type: object

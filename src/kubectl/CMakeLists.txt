@@ -27,18 +27,19 @@ add_library(endstate_kubectl_clusters STATIC ${files})
 target_link_libraries(endstate_kubectl_clusters PUBLIC endstate_kubectl_parts endstate_kubectl_catalog endstate_keys nlohmann_json::nlohmann_json
   PRIVATE PkgConfig::CURL OpenSSL::Crypto)
 
-set(backup_folders backup restore)
+set(backup_folders backup copy restore)
 folder_sources(files ${backup_folders})
 add_library(endstate_kubectl_backups STATIC ${files})
-target_link_libraries(endstate_kubectl_backups PUBLIC endstate_kubectl_clusters PRIVATE OpenSSL::Crypto)
+target_link_libraries(endstate_kubectl_backups PUBLIC endstate_kubectl_clusters endstate_addon_reader PRIVATE OpenSSL::Crypto)
 
 # The commands for clusters that kubeadm makes.
 set(business rbac/namespace.yaml crds/endstate.dev_hostassignments.yaml rbac/agent.yaml policies/agents.yaml policies/nodes.yaml
-  policies/operator.yaml rbac/operator.yaml kubeadm/token.yaml)
+  policies/operator.yaml rbac/operator.yaml kubeadm/token.yaml kubeadm/metrics.yaml)
 list(TRANSFORM business PREPEND ${manifests}/)
 embed(business.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::business_manifest ${business})
 embed(inspect.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::inspect_source ${CMAKE_CURRENT_SOURCE_DIR}/kubeadm/inspect.sh)
 embed(restore_member.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::restore_source ${CMAKE_CURRENT_SOURCE_DIR}/kubeadm/restore.sh)
+embed(revive_member.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::revive_source ${CMAKE_CURRENT_SOURCE_DIR}/kubeadm/revive.sh)
 set(embedded src/kubectl/bootstrap/embedded.hpp)
 file(GLOB crds CONFIGURE_DEPENDS ${manifests}/crds/*.yaml)
 embed(seed.cpp ${embedded} endstate::kubectl::seed_source ${CMAKE_CURRENT_SOURCE_DIR}/bootstrap/seed.sh)
@@ -46,8 +47,8 @@ embed(bootstrap_packages.cpp ${embedded} endstate::kubectl::bootstrap_packages_y
 embed(bootstrap_kubeadm.cpp ${embedded} endstate::kubectl::bootstrap_kubeadm_yaml ${manifests}/bootstrap/kubeadm.yaml)
 embed(bootstrap_objects.cpp ${embedded} endstate::kubectl::bootstrap_objects_yaml ${manifests}/bootstrap/storage.yaml
   ${manifests}/rbac/namespace.yaml ${crds} ${manifests}/bootstrap/operator.yaml)
-add_library(endstate_kubectl_ground_texts STATIC ${business.cpp} ${inspect.cpp} ${restore_member.cpp} ${seed.cpp} ${bootstrap_packages.cpp}
-  ${bootstrap_kubeadm.cpp} ${bootstrap_objects.cpp})
+add_library(endstate_kubectl_ground_texts STATIC ${business.cpp} ${inspect.cpp} ${restore_member.cpp} ${revive_member.cpp} ${seed.cpp}
+  ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_objects.cpp})
 set(ground_folders kubeadm bootstrap maintenance)
 folder_sources(files ${ground_folders})
 add_library(endstate_kubectl_ground STATIC ${files})

@@ -12,6 +12,7 @@
 #include "src/kubectl/commands/run.hpp"
 #include "src/kubectl/commands/run_top.hpp"
 #include "src/kubectl/complete.hpp"
+#include "src/kubectl/copy/open.hpp"
 #include "src/kubectl/create/run.hpp"
 #include "src/kubectl/hosts/run.hpp"
 #include "src/kubectl/kubeadm/run.hpp"
@@ -43,9 +44,14 @@ int run_in_session(const Session& session, const Args& args, const reconcile::Cr
   if (std::holds_alternative<DoctorArgs>(args.command)) return run_doctor(session);
   if (const auto* leader = std::get_if<LeaderArgs>(&args.command)) return run_leader(session, *leader);
   if (const auto* settings = std::get_if<SettingsArgs>(&args.command)) return run_settings(session, *settings, std::cin);
-  if (const auto* backup = std::get_if<BackupArgs>(&args.command)) return run_backup(session, *backup, credentials);
-  if (const auto* restore = std::get_if<RestoreClusterArgs>(&args.command))
-    return (restore->by_ssh ? run_restore_members : run_restore_cluster)(session, *restore, std::cin);
+  if (const auto* backup = std::get_if<BackupArgs>(&args.command)) {
+    if (backup->verb == BackupVerb::open) return run_backup_open(session, *backup, args.common);
+    return backup->verb == BackupVerb::close ? run_backup_close(session, *backup) : run_backup(session, *backup, credentials);
+  }
+  if (const auto* restore = std::get_if<RestoreClusterArgs>(&args.command)) {
+    if (restore->by_ssh) return run_restore_members(session, *restore, credentials, std::cin);
+    return restore->only_keys ? run_restore_keys(session, *restore) : run_restore_cluster(session, *restore, std::cin);
+  }
   if (const auto* restore = std::get_if<RestoreMetaArgs>(&args.command)) return run_restore_meta(session, *restore, credentials);
   if (const auto* versions = std::get_if<VersionArgs>(&args.command)) return run_version(&session.client, *versions, std::cout, std::cerr);
   if (const auto* catalog = std::get_if<CatalogArgs>(&args.command)) return run_catalog(&session.client, *catalog, std::cout, std::cerr);

@@ -59,7 +59,8 @@ struct Operator {
                 .resolve = addons::NameResolver(),
                 .change_log = change_writer(options.change_log),
                 .cache_limits = options.cache_limits,
-                .jobs = options.jobs},
+                .jobs = options.jobs,
+                .restoring = options.restoring},
                metrics, log) {
     metrics.set("build_info", "1: the version that runs.", {{"version", version}}, 1);
     metrics.set("memory_limit_bytes", "The memory that this process may use.", {}, static_cast<double>(options.memory));

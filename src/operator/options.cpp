@@ -86,6 +86,7 @@ std::variant<OperatorOptions, int> parse_options(int argc, const char* const* ar
       ->capture_default_str();
   app.add_option("--http-address", o.http_address, "host:port of /metrics, /healthz and /readyz")->capture_default_str();
   app.add_option("--log-level", level, "debug, info, warning or error")->capture_default_str();
+  app.add_flag("--restoring", o.restoring, "Manages only control planes; `kubectl endstate restore --from` sets this while it works");
   app.add_flag("--hosted-control-planes", o.hosted_control_planes,
                "Run the control planes of Clusters of type Hosted; needs rights to write Secrets and workloads in all namespaces");
   add_network(app, o.network);

@@ -27,6 +27,7 @@ struct OperatorOptions {
   // --bmc-ranges: the networks in which baseboard management controllers are, as CIDRs. Empty: no BMC is ever called.
   std::vector<std::string> bmc_ranges{};
   backup::JobOptions jobs{};
+  bool restoring = false;    // `restore --from` is still creating Machines and Hosts, so only control planes are looked after
   int workers = 1;           // number of threads that run plans
   std::string change_log{};  // a file; "": the standard output
   std::size_t memory = 0;    // in bytes: what this process may use

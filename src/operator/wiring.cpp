@@ -76,7 +76,7 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
       caches_(env, log, caches_options(options.cache_limits)),
       guard_(
           env, caches_, [&env, &leadership] { return leadership.may_act(env.now().mono); }, metrics, log),
-      cluster_({.hosted = options.hosted_control_planes, .network = options.network, .backups = !options.jobs.image.empty()}),
+      cluster_({.hosted = options.hosted_control_planes, .network = options.network, .jobs = options.jobs, .restoring = options.restoring}),
       kubernetes_service_(options.resolve),
       alerts_([this](const std::string& name_space, const std::string& name) { alerts_changed(name_space, name); }),
       bmc_(options.bmc_ranges),
@@ -108,6 +108,7 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
 }
 
 std::vector<const reconcile::Loop*> Wiring::loops(const WiringOptions& options) {
+  if (options.restoring) return {&cluster_, &restore_};
   std::vector<const reconcile::Loop*> all{
       &cluster_,         &addons_, &machine_set_, &machine_,       &repair_,    &repair_policy_,      &bmc_,  &package_,
       &cluster_package_, &budget_, &checks_,      &metric_source_, &enrolment_, &kubernetes_service_, &host_, &channel_};

@@ -49,6 +49,7 @@ struct WiringOptions {
   observe::WriteLine change_log{};        // null: changes go to the log
   reconcile::CacheLimits cache_limits{};
   backup::JobOptions jobs{};
+  bool restoring = false;  // as in OperatorOptions
 };
 
 // Returns the fence of the meta cluster, for LeaseOptions. `address` is where this process serves its metrics.

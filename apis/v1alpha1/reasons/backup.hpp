@@ -15,6 +15,7 @@ inline constexpr std::string_view backup_overdue = "BackupOverdue";
 inline constexpr std::string_view backup_failed = "BackupFailed";
 inline constexpr std::string_view drill_failed = "DrillFailed";
 inline constexpr std::string_view bucket_taken_over = "BucketTakenOver";
+inline constexpr std::string_view rehearsal_failed = "RehearsalFailed";
 inline constexpr std::string_view restoring = "Restoring";
 inline constexpr std::string_view restore_failed = "RestoreFailed";
 inline constexpr std::string_view restore_stuck = "RestoreStuck";
@@ -31,5 +32,10 @@ inline constexpr std::string_view meta_server = "endstate.dev/meta-server", rest
                                   key_verified = "endstate.dev/key-verified";
 // ClusterRestore: the controller manager and the scheduler start, however few nodes are back.
 inline constexpr std::string_view confirm_nodes = "endstate.dev/confirm-nodes";
+// ClusterRestore that is being deleted: the former data comes back with its own revision, however low that is.
+inline constexpr std::string_view keep_revision = "endstate.dev/keep-revision";
+// Cluster: a new value "VERSION TIME" asks for a rehearsal; and the version that may be released without one. Both name it as
+// status.controlPlane.rehearsal.version does.
+inline constexpr std::string_view rehearse = "endstate.dev/rehearse", skip_rehearsal = "endstate.dev/skip-rehearsal";
 
 }  // namespace endstate::v1alpha1::annotation

@@ -27,6 +27,7 @@
 #include "controllers/cluster/hosted/release/abort.hpp"
 #include "controllers/cluster/hosted/release/release.hpp"
 #include "controllers/model/skew.hpp"
+#include "controllers/rehearsal/plan.hpp"
 
 namespace endstate::cluster {
 namespace {
@@ -91,6 +92,20 @@ bool awaits_snapshot(HostedPass& pass, std::string_view hop) {
     return !in.facts.backups.lacking.empty() && !in.facts.backups.is_failing;
   pass.snapshot_before = hop;
   return true;
+}
+
+// Returns true if the release must wait for the rehearsal of a new minor version.
+bool awaits_rehearsal(HostedPass& pass, const std::string& hop) {
+  const auto& versions = pass.release.versions;
+  const auto from = versions.find(pass.release.current), to = versions.find(hop);
+  if (from == versions.end() || to == versions.end()) return false;
+  if (to->second.kubernetes <= from->second.kubernetes && behaves_as(to->second) <= behaves_as(from->second)) return false;
+  const auto gate = rehearsal::pass_rehearsal(pass.in.cluster, hop, pass.in.now, pass.out.status);
+  if (const auto& p = gate.problem) {
+    pass.problem(p->reason, p->kind, p->name, p->message, p->serious);
+    pass.look_again_after(30s);
+  }
+  return !gate.is_open;
 }
 
 // Stores the decision about the release in the status.
@@ -254,7 +269,7 @@ class HostedPlanner {
       no_tunnel_server_ = missing_tunnel_server(in_, hop);
       if (no_tunnel_server_) return true;
     }
-    return (pass_.awaits_settings && !pass_.settings_problem) || awaits_snapshot(pass_, hop);
+    return (pass_.awaits_settings && !pass_.settings_problem) || awaits_snapshot(pass_, hop) || awaits_rehearsal(pass_, std::string(hop));
   }
   void look_at_parts() {
     const auto& plane = in_.cluster.status.control_plane;

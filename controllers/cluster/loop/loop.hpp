@@ -1,5 +1,6 @@
 // The loop of Clusters: collects the input of their plan (plan.hpp).
 #pragma once
+#include "controllers/backup/options.hpp"
 #include "controllers/cluster/hosted/children/hosted_network.hpp"
 #include "reconcile/run/loop.hpp"
 
@@ -8,12 +9,13 @@ namespace endstate::cluster {
 struct ClusterLoopOptions {
   bool hosted = false;  // whether to run Hosted control planes, and so to watch and write their objects, including Secrets
   HostedNetwork network;
-  bool backups = false;  // whether the loops of BackupTargets and ClusterRestores run
+  backup::JobOptions jobs{};  // without an image, the loops of BackupTargets and ClusterRestores don't run
+  bool restoring = false;     // Machines and Hosts may still be missing (OperatorOptions::restoring)
 };
 
 class ClusterLoop final : public reconcile::Loop {
  public:
-  explicit ClusterLoop(ClusterLoopOptions options = {}) : options_(options) {}
+  explicit ClusterLoop(ClusterLoopOptions options = {}) : options_(std::move(options)) {}
   std::string_view name() const override { return "cluster"; }
   const reconcile::Kind& kind() const override;
   std::vector<reconcile::Source> sources() const override;

@@ -36,6 +36,9 @@ void add_bucket_flags(CLI::App& app, BucketArgs& args) {
   app.add_option("--endpoint", args.endpoint, "The URL of the S3 server; absent: Amazon S3");
   app.add_option("--region", args.region, "The bucket's region");
   app.add_option("--ca-file", args.ca_file, "CAs of that server, in PEM")->check(CLI::ExistingFile);
+  app.add_option("--option", args.options, "NAME=VALUE of rclone's S3 backend, like force_path_style=false; may be repeated")
+      ->allow_extra_args(false);
+  app.add_option("--proxy", args.proxy, "http://HOST:PORT, by which endstate's Jobs reach the server; this machine uses HTTPS_PROXY");
 }
 
 void add_backup_setup(CLI::App& parent, const CommandTools& tools) {
@@ -73,6 +76,38 @@ void add_backup_verb(CLI::App& parent, const CommandTools& tools, BackupVerb ver
   });
 }
 
+void add_backup_open(CLI::App& parent, const CommandTools& tools) {
+  const auto flags = std::make_shared<TimedFlags<BackupArgs>>();
+  flags->args.verb = BackupVerb::open;
+  flags->timeout = "10m";
+  flags->interval = "1h";
+  auto* app = tools.command(parent, "open", "Writes a kubeconfig for a read-only copy of a cluster as it was", codes_of_backups);
+  app->add_option("name", flags->args.cluster, "The Cluster");
+  app->add_option("--at", flags->args.at, "The newest backup up to this time: 09:00, '2026-01-31 09:00', RFC 3339, or a backup's name");
+  app->add_option("--for", flags->interval, "How long the copy runs")->capture_default_str();
+  app->add_option("--output", flags->args.output, "The file for the kubeconfig; absent: NAME-BACKUP.kubeconfig");
+  app->add_option("--target", flags->args.target, "The BackupTarget; absent: the only one");
+  app->add_option("--timeout", flags->timeout, "Longest wait for the copy")->capture_default_str();
+  finish_command(app, flags, tools, false, [flags, tools](BackupArgs& args) {
+    if (args.cluster.starts_with("cluster/")) args.cluster.erase(0, 8);
+    args.lasts = tools.seconds(flags->interval).value_or(std::chrono::seconds(0));
+    if (args.lasts.count() < 1 || args.lasts > std::chrono::hours(24)) return "--for: give a time like 30m, and at most 24h";
+    return args.cluster.empty() ? "name a cluster: backup open NAME" : "";
+  });
+}
+
+void add_backup_close(CLI::App& parent, const CommandTools& tools) {
+  const auto flags = std::make_shared<TimedFlags<BackupArgs>>();
+  flags->args.verb = BackupVerb::close;
+  auto* app = tools.command(parent, "close", "Ends the copies of a cluster that `backup open` has started", codes_of_backups);
+  app->add_option("name", flags->args.cluster, "The Cluster");
+  tools.add_dry_run(*app);
+  finish_command(app, flags, tools, false, [](BackupArgs& args) {
+    if (args.cluster.starts_with("cluster/")) args.cluster.erase(0, 8);
+    return args.cluster.empty() ? "name a cluster: backup close NAME" : "";
+  });
+}
+
 void add_backup_step(CLI::App& parent, const CommandTools& tools) {
   const auto args = std::make_shared<BackupStepArgs>();
   auto* app = tools.command(parent, "step", "What endstate's own Jobs run; not for people", codes_of_backups);
@@ -82,8 +117,14 @@ void add_backup_step(CLI::App& parent, const CommandTools& tools) {
                              {"--backup", &args->backup},
                              {"--proven", &args->proven},
                              {"--id", &args->id},
-                             {"--url", &args->url}})
+                             {"--url", &args->url},
+                             {"--image", &args->image},
+                             {"--kubernetes", &args->kubernetes},
+                             {"--package", &args->package},
+                             {"--reader-ca", &args->reader_ca}})
     app->add_option(flag, *value, "Set by the operator");
+  app->add_option("--pull-secret", args->pull_secrets, "Set by the operator")->allow_extra_args(false);
+  app->add_option("--seconds", args->seconds, "Set by the operator");
   tools.on_parsed(app, [args]() -> std::variant<Args, int> { return Args{{}, *args}; });
 }
 
@@ -97,15 +138,33 @@ void add_restore_cluster(CLI::App& parent, const CommandTools& tools) {
   app->add_flag("-y,--yes", flags->args.confirmed, "Doesn't ask first; without a terminal it is required");
   auto* ssh = app->add_flag("--ssh", flags->args.by_ssh, "For a control plane on machines, whose members are reached with your own ssh");
   ssh->excludes("--snapshot");
-  app->add_option("--ssh-user", flags->args.ssh.ssh_user, "Who logs in, with sudo that asks for no password")->needs(ssh);
-  app->add_option("--ssh-option", flags->args.ssh.ssh_options, "NAME=VALUE, as for ssh -o; may be repeated")
-      ->allow_extra_args(false)
+  app->add_flag("--take-back-changes", flags->args.takes_back_changes, "Restores the meta cluster although it has changed others since")
       ->needs(ssh);
-  finish_command(app, flags, tools, true, [](const RestoreClusterArgs& args) {
-    return args.cluster.empty() || args.backup.empty() == args.snapshot.empty()
-               ? "name a cluster and one source: restore cluster NAME --backup NAME, or --snapshot NAME"
-               : "";
+  auto* onto = app->add_option("--onto", flags->args.onto, "If all members are lost: the address of an empty server that becomes the first")
+                   ->needs(ssh)
+                   ->check(CLI::ValidIPV4);
+  app->add_option("--meta-server", flags->args.meta_server, "The meta cluster's API server as it reaches it; absent: as in the kubeconfig")
+      ->needs(onto);
+  add_ssh_options(*app, flags->args.ssh);
+  for (const char* name : {"--ssh-user", "--ssh-option"}) app->get_option(name)->needs(ssh);
+  finish_command(app, flags, tools, true, [app](RestoreClusterArgs& args) -> std::string {
+    if (args.cluster.empty() || args.backup.empty() == args.snapshot.empty())
+      return "name a cluster and one source: restore cluster NAME --backup NAME, or --snapshot NAME";
+    return args.onto.empty() ? "" : finish_ssh_options(*app, args.ssh);
   });
+}
+
+void add_restore_keys(CLI::App& parent, const CommandTools& tools) {
+  const auto flags = std::make_shared<TimedFlags<RestoreClusterArgs>>();
+  flags->args.only_keys = true;
+  auto* app =
+      tools.command(parent, "keys", "Brings back the Secrets with a cluster's keys that were deleted, and nothing else", codes_of_backups);
+  app->add_option("name", flags->args.cluster, "The Cluster");
+  app->add_option("--backup", flags->args.backup, "A name that `backup list` shows; absent: the newest");
+  app->add_option("--target", flags->args.target, "The BackupTarget; absent: the only one");
+  tools.add_dry_run(*app);
+  finish_command(app, flags, tools, false,
+                 [](const RestoreClusterArgs& args) { return args.cluster.empty() ? "name a cluster: restore keys NAME" : ""; });
 }
 
 void add_restore(CLI::App& root, const CommandTools& tools) {
@@ -115,12 +174,14 @@ void add_restore(CLI::App& root, const CommandTools& tools) {
                             "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
                             codes_of_backups);
   add_restore_cluster(*app, tools);  // first, because the first command that was parsed counts
+  add_restore_keys(*app, tools);
   auto& args = flags->args;
   app->add_option("--from", args.bucket.url, "s3://BUCKET/PREFIX");
   add_bucket_flags(*app, args.bucket);
   app->add_option("--key", args.key_file, "The file with the private key; it stays on this machine")->check(CLI::ExistingFile);
   app->add_option("--state", args.state, "Which backup of the state; absent: the newest");
   app->add_flag("--old-meta-is-off", args.old_meta_is_off, "Says that the old meta cluster's operator can't run again");
+  app->add_flag("--exercise", args.is_exercise, "Tries all of it on copies, writes to no bucket, reaches no host, and leaves nothing");
   app->add_option("--host-server", args.host_server, "This API server as hosts reach it, https://...; absent: the one in the kubeconfig");
   app->add_option("--host-tls-server-name", args.host_tls_server_name, "The name in its certificate, if that is another than the address");
   finish_command(app, flags, tools, true, [](const RestoreMetaArgs& given) {
@@ -138,6 +199,8 @@ void add_backup_commands(CLI::App& root, const CommandTools& tools) {
   add_backup_verb(*parent, tools, BackupVerb::now, "now", "Takes backups now, and waits for them");
   add_backup_verb(*parent, tools, BackupVerb::list, "list", "Lists the backups in the bucket");
   add_backup_verb(*parent, tools, BackupVerb::verify, "verify", "Downloads the newest backups, and opens them with your private key");
+  add_backup_open(*parent, tools);
+  add_backup_close(*parent, tools);
   add_backup_step(*parent, tools);
   add_restore(root, tools);
 }

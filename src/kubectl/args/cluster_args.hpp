@@ -57,6 +57,7 @@ struct UpgradeArgs {
   Delivery delivery = Delivery::create;  // never yaml
   bool wait = true;
   std::chrono::seconds timeout{0};  // 0: no limit
+  bool only_rehearses = false;
 };
 
 struct VerifyArgs {

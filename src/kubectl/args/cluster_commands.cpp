@@ -180,6 +180,7 @@ void add_upgrade_cluster(CLI::App& parent, const CommandTools& tools) {
   app->add_flag("--check", flags->args.source.check, "Compares the mirror and the registry with the lock; --check=false: trusts them");
   app->add_flag("--dry-run{client}", flags->dry_run, "Only says what would be changed")->check(CLI::IsMember({"none", "client"}));
   tools.add_dry_run(*app);
+  app->add_flag("--rehearse", flags->args.only_rehearses, "Only tries the version on a copy of the cluster's newest backup");
   app->add_flag("--wait,!--no-wait", flags->args.wait,
                 "Follows the upgrade to its end; without this, endstate carries it out all the same");
   app->add_option("--timeout", flags->timeout, "Longest wait for that; 0s: no limit")->capture_default_str();

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <filesystem>
 #include <memory>
+#include <set>
 
 #include "controllers/backup/report.hpp"
 #include "reconcile/json/untrusted.hpp"
@@ -61,7 +62,9 @@ Result<std::string> unpack(const BackupBucket& bucket, const BackupIndex& index,
                            std::vector<std::string> tar_words) {
   const auto nothing = OpenFile::in_memory(), printed = OpenFile::in_memory();
   auto fetched = make_pipe(), checked = make_pipe(), opened = make_pipe();
-  RunningProgram rclone(bucket.rclone("cat", path_of(index, archive_suffix)), nothing, fetched.into);
+  RunningProgram rclone(index.earlier_archive.empty() ? bucket.rclone("cat", path_of(index, archive_suffix))
+                                                      : bucket.reading(folder_of(index.subject), "/" + index.earlier_archive),
+                        nothing, fetched.into);
   RunningProgram age({{"age", "--decrypt", "--identity=" + key_file}}, checked.from, opened.into);
   RunningProgram tar({std::move(tar_words)}, opened.from, printed);
   for (auto* end : {&fetched.into, &checked.from, &opened.into, &opened.from}) end->close();
@@ -90,7 +93,13 @@ Result<std::string> take_file(const std::string& folder, const char* name) {
 }
 
 Result<std::string> texts_of(const BackupBucket& bucket, const BackupIndex& index, const std::string& key_file, const std::string& folder) {
-  if (folder.empty()) return unpack(bucket, index, key_file, {"tar", "-xOf", "-", manifest_file, objects_file});
+  if (folder.empty()) {
+    auto text = unpack(bucket, index, key_file, {"tar", "-xOf", "-", "--wildcards", manifest_file, std::string(objects_file) + "*"});
+    const auto objects = text ? text->find('\n') + 1 : 0;
+    if (!text || !std::string_view(*text).substr(objects).starts_with("\x1f\x8b")) return text;
+    const auto expanded = output_of({{"gzip", "-d"}}, std::string_view(*text).substr(objects));
+    return expanded ? text->substr(0, objects) + *expanded : expanded;
+  }
   const auto done =
       unpack(bucket, index, key_file,
              {"tar", "-xf", "-", "--no-same-owner", "-C", folder, manifest_file, objects_file, std::string(backup::snapshot_file)});
@@ -98,6 +107,26 @@ Result<std::string> texts_of(const BackupBucket& bucket, const BackupIndex& inde
   const auto manifest = take_file(folder, manifest_file), objects = take_file(folder, objects_file);
   if (!manifest || !objects) return fail((manifest ? objects : manifest).error());
   return *manifest + *objects;
+}
+
+// Returns "" if there is none.
+std::string first_version(const BackupBucket& bucket, const BackupIndex& index, std::string_view suffix) {
+  const auto dot = suffix.rfind('.');
+  const auto pattern = ("/" + index.name).append(suffix.substr(0, dot)).append("-v*").append(suffix.substr(dot));
+  const auto all = bucket.earlier_names(folder_of(index.subject), pattern);
+  return all.empty() ? "" : all.front();
+}
+
+// Returns nullopt if the bucket has no earlier version of the backup's index or archive.
+std::optional<BackupIndex> as_first_written(const BackupBucket& bucket, BackupIndex index) {
+  const auto own = first_version(bucket, index, index_suffix), archive = first_version(bucket, index, archive_suffix);
+  if (!own.empty()) {
+    const auto found = parse_indexes(bucket.read(folder_of(index.subject), "/" + own).value_or(""));
+    if (found.size() != 1 || found[0].name != index.name || found[0].subject != index.subject) return std::nullopt;
+    index = found[0];
+  }
+  index.earlier_archive = archive;
+  return index.bytes == 0 || (own.empty() && archive.empty()) ? std::nullopt : std::optional(std::move(index));
 }
 
 }  // namespace
@@ -146,19 +175,48 @@ Result<BackupIndex> find_backup(const BackupBucket& bucket, const std::string& s
   const auto text = backup::backup_time(name) ? bucket.read(folder_of(subject), "/" + name + std::string(index_suffix)) : std::string();
   if (!text) return fail(text.error());
   const auto where = bucket.url() + "/" + folder_of(subject);
-  if (text->empty())
-    return fail(Code::invalid, where + " has no backup " + name + ": `kubectl endstate backup list` shows those that exist");
   const auto found = parse_indexes(*text);
-  if (found.size() != 1 || found[0].name != name) return fail(Code::invalid, "the index of " + where + "/" + name + " is damaged");
+  if (found.size() != 1 || found[0].name != name) {
+    if (auto first = backup::backup_time(name) ? as_first_written(bucket, {subject, name}) : std::nullopt) return std::move(*first);
+    return fail(Code::invalid, text->empty() ? where + " has no backup " + name + ": `kubectl endstate backup list` shows those that exist"
+                                             : "the index of " + where + "/" + name + " is damaged");
+  }
   if (found[0].subject != subject)
     return fail(Code::invalid, where + "/" + name + " is another cluster's backup: that of " + found[0].subject);
   return found[0];
+}
+
+Result<std::vector<std::string>> backup_names(const BackupBucket& bucket, const std::string& subject) {
+  auto files = bucket.names(folder_of(subject));
+  if (!files) return files;
+  for (auto& earlier : bucket.earlier_names(folder_of(subject), "/*.json")) files->push_back(std::move(earlier));
+  std::set<std::string, std::greater<>> out;
+  for (const auto& file : *files)
+    if (const auto name = file.substr(0, backup::backup_name({}).size()); file.ends_with(index_suffix) && backup::backup_time(name))
+      out.insert(name);
+  return std::vector(out.begin(), out.end());
+}
+
+Result<std::optional<BackupIndex>> newest_backup(const BackupBucket& bucket, const std::string& subject, const std::string& identity,
+                                                 const std::string& latest) {
+  const auto names = backup_names(bucket, subject);
+  if (!names) return fail(names.error());
+  for (const auto& name : *names) {
+    if (name > latest) continue;
+    auto index = find_backup(bucket, subject, name);
+    if (!index && index.error().code != Code::invalid) return fail(index.error());
+    if (index && index->identity == identity) return std::optional(std::move(*index));
+  }
+  return std::optional<BackupIndex>();
 }
 
 Result<OpenedArchive> open_archive(const BackupBucket& bucket, const BackupIndex& index, const std::string& key_file,
                                    const std::string& folder) {
   if (const auto usable = public_key_of(key_file); !usable) return fail(usable.error());
   const auto text = texts_of(bucket, index, key_file, folder);
+  if (!text && text.error().code == Code::invalid && index.earlier_archive.empty())
+    if (const auto first = as_first_written(bucket, index); first && !(*first == index))
+      return open_archive(bucket, *first, key_file, folder);
   if (!text) return fail(text.error());
   const auto end = std::min(text->find('\n'), text->size());
   OpenedArchive out{.manifest = reconcile::parse_untrusted(std::string_view(*text).substr(0, end), 8),

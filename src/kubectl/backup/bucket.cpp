@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "apis/v1alpha1/reasons/backup.hpp"
+#include "reconcile/json/bounds.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/hosts/input.hpp"
@@ -21,11 +22,15 @@ std::string from_environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
+bool names_version(const std::string& name) {
+  return reconcile::matches_pattern("-v[0-9]{4}-[0-9]{2}-[0-9]{2}-[0-9]{6}-[0-9]{3}[.]", name);
+}
+
 struct KnownFailure {
   std::string_view sign, meaning;
 };
 // S3's error codes, MinIO's own, and those of Go's network.
-constexpr std::array<KnownFailure, 12> known_failures{{{"InvalidAccessKeyId", "the credentials are wrong"},
+constexpr std::array<KnownFailure, 15> known_failures{{{"InvalidAccessKeyId", "the credentials are wrong"},
                                                        {"SignatureDoesNotMatch", "the credentials are wrong"},
                                                        {"ExpiredToken", "the credentials have expired"},
                                                        {"AccessDenied", "the credentials don't permit this"},
@@ -35,6 +40,9 @@ constexpr std::array<KnownFailure, 12> known_failures{{{"InvalidAccessKeyId", "t
                                                        {"QuotaExceeded", "the bucket is full"},
                                                        {"no space left on device", "the bucket is full"},
                                                        {"x509:", "its server's certificate isn't trusted"},
+                                                       {"proxyconnect", "its proxy can't be reached"},
+                                                       {"unknown flag: --s3-", "this rclone doesn't know an option"},
+                                                       {"request send failed", "its server can't be reached"},
                                                        {"send request failed", "its server can't be reached"},
                                                        {"dial tcp", "its server can't be reached"}}};
 
@@ -49,12 +57,17 @@ Result<BucketAccess> access_from(const BucketArgs& args) {
   BucketAccess out{.place = {.endpoint = args.endpoint,
                              .bucket = path.substr(0, slash),
                              .prefix = slash == std::string::npos ? "" : path.substr(slash + 1),
-                             .region = args.region},
+                             .region = args.region,
+                             .options = {args.options.begin(), args.options.end()},
+                             .proxy = args.proxy},
                    .access_key = from_environment(access_key_name),
                    .secret_key = from_environment(secret_key_name),
                    .session_token = from_environment("AWS_SESSION_TOKEN")};
   if (out.access_key.empty() || out.secret_key.empty())
     return fail(Code::invalid, std::string("set the bucket's credentials in ") + access_key_name + " and " + secret_key_name);
+  for (const auto& option : args.options)
+    if (!reconcile::matches_pattern("^[a-z0-9_]+=[ -~]*$", option))
+      return fail(Code::invalid, "--option: give NAME=VALUE as in rclone's configuration, like force_path_style=false");
   if (args.ca_file.empty()) return out;
   auto ca = read_whole_file(args.ca_file);
   if (!ca) return fail(Code::invalid, "--ca-file: " + ca.error().message);
@@ -66,22 +79,40 @@ std::string BackupBucket::url() const {
   return "s3://" + access_.place.bucket.str() + (access_.place.prefix.empty() ? "" : "/") + access_.place.prefix.str();
 }
 
+// An upload isn't compared with its ETag, which is no MD5 with SSE-KMS, and needs more rights with versioning. The index has a SHA-256.
 ProgramCall BackupBucket::rclone(const std::string& verb, const std::string& path) const {
   const auto& place = access_.place;
-  ProgramCall out{.words = {"rclone", verb, ":s3:" + url().substr(5) + "/" + path, "--config=", "--log-format=", "--retries=1",
-                            "--low-level-retries=4", "--contimeout=15s", "--timeout=2m", "--s3-no-check-bucket"},
-                  .environment = {std::string("RCLONE_S3_PROVIDER=") + (place.endpoint.empty() ? "AWS" : "Other"),
-                                  "RCLONE_S3_ENDPOINT=" + place.endpoint.str(), "RCLONE_S3_REGION=" + place.region.str(),
-                                  "RCLONE_S3_ACCESS_KEY_ID=" + access_.access_key, "RCLONE_S3_SECRET_ACCESS_KEY=" + access_.secret_key,
-                                  "RCLONE_S3_SESSION_TOKEN=" + access_.session_token}};
+  ProgramCall out{
+      .words = {"rclone", verb, ":s3:" + url().substr(5) + "/" + path, "--config=", "--log-format=", "--retries=1", "--low-level-retries=4",
+                "--contimeout=15s", "--timeout=2m", "--s3-no-check-bucket", "--s3-no-head", "--ignore-checksum"},
+      .environment = {std::string("RCLONE_S3_PROVIDER=") + (place.endpoint.empty() ? "AWS" : "Other"),
+                      "RCLONE_S3_ENDPOINT=" + place.endpoint.str(), "RCLONE_S3_REGION=" + place.region.str(),
+                      "RCLONE_S3_ACCESS_KEY_ID=" + access_.access_key, "RCLONE_S3_SECRET_ACCESS_KEY=" + access_.secret_key,
+                      "RCLONE_S3_SESSION_TOKEN=" + access_.session_token, "RCLONE_S3_USE_MULTIPART_ETAG=false"}};
   if (!access_.ca.empty()) out.words.push_back("--ca-cert=" + ca_.path());
+  for (const auto& option : place.options) {  // as flags, because rclone ignores a variable that it doesn't know
+    auto flag = "--s3-" + option.str();
+    std::replace(flag.begin(), std::ranges::find(flag, '='), '_', '-');
+    out.words.push_back(std::move(flag));
+  }
+  if (access_.uses_proxy && !place.proxy.empty())
+    for (const char* name : {"HTTPS_PROXY=", "HTTP_PROXY="}) out.environment.push_back(name + place.proxy.str());
+  return out;
+}
+
+// By a listing, since rclone takes a single file that it can't ask for as an empty folder.
+ProgramCall BackupBucket::reading(const std::string& folder, const std::string& pattern) const {
+  auto out = rclone("cat", folder);
+  out.words.push_back("--include=" + pattern);
+  if (names_version(pattern)) out.words.emplace_back("--s3-versions");
   return out;
 }
 
 reconcile::Error BackupBucket::explained(const reconcile::Error& error) const {
   if (error.code == Code::not_found) return error;
   const auto& said = error.message;
-  const auto last = said.rfind("Failed to ");
+  auto last = said.rfind("Failed to ");
+  if (last == std::string::npos) last = said.rfind("unknown flag");
   auto words = last == std::string::npos ? said : said.substr(last);
   words = plain(words.substr(0, words.find("\n\tstatus code")));
   const auto known = std::ranges::find_if(known_failures, [&](const KnownFailure& f) { return said.find(f.sign) != std::string::npos; });
@@ -94,11 +125,8 @@ Result<std::string> BackupBucket::run(ProgramCall call, std::string_view input) 
   return out;
 }
 
-// By a listing, since rclone takes a single file that it can't ask for as an empty folder.
 Result<std::string> BackupBucket::read(const std::string& folder, const std::string& pattern) const {
-  auto call = rclone("cat", folder);
-  call.words.push_back("--include=" + pattern);
-  return run(std::move(call));
+  return run(reading(folder, pattern));
 }
 
 Result<std::vector<std::string>> BackupBucket::names(const std::string& folder) const {
@@ -107,6 +135,15 @@ Result<std::vector<std::string>> BackupBucket::names(const std::string& folder) 
   const auto lines = run(std::move(call));
   if (!lines) return fail(lines.error());
   return split_at(*lines, '\n');
+}
+
+std::vector<std::string> BackupBucket::earlier_names(const std::string& folder, const std::string& pattern) const {
+  auto call = rclone("lsf", folder);
+  call.words.insert(call.words.end(), {"--files-only", "--s3-versions", "--include=" + pattern});
+  auto out = split_at(run(std::move(call)).value_or(""), '\n');
+  std::erase_if(out, [](const std::string& name) { return !names_version(name) || !reconcile::matches_pattern("^[-a-z0-9.]+$", name); });
+  std::ranges::sort(out);
+  return out;
 }
 
 Result<void> BackupBucket::write(const std::string& path, std::string_view text) const {
@@ -139,7 +176,9 @@ Result<void> BackupBucket::claim(const std::string& meta, const std::string& pre
   if (now.meta == meta) return {};
   if (!now.meta.empty() && now.meta != predecessor) {
     if (std::ranges::count(now.former, meta) == 0)
-      return fail(Code::conflict, url() + " has the backups of another meta cluster: choose another prefix, or restore from it");
+      return fail(Code::conflict, url() +
+                                      " has the backups of another meta cluster. To take its place, run `kubectl endstate restore --from` "
+                                      "instead, which brings its BackupTarget back. Else choose another prefix");
     return fail({.code = Code::conflict,
                  .message = "another meta cluster was restored from " + url() + ", and manages these clusters now",
                  .reason = std::string(v1alpha1::reason::bucket_taken_over)});

@@ -15,6 +15,7 @@ inline constexpr const char *access_key_name = "AWS_ACCESS_KEY_ID", *secret_key_
 struct BucketAccess {
   v1alpha1::S3Bucket place;
   std::string access_key{}, secret_key{}, session_token{}, ca{};
+  bool uses_proxy = false;  // that of `place`, which is for Jobs
 };
 // Takes the credentials from the environment.
 Result<BucketAccess> access_from(const BucketArgs& args);
@@ -33,6 +34,9 @@ class BackupBucket {
   // Returns the files below a folder that match rclone's pattern, one after the other.
   Result<std::string> read(const std::string& folder, const std::string& pattern) const;
   Result<std::vector<std::string>> names(const std::string& folder) const;
+  // Those of the earlier versions of files that were deleted or overwritten, like "NAME-v2026-01-31-235900-000.json", the oldest of each
+  // first. They can be read by these names. It is empty if the bucket keeps no versions, or the credentials don't permit listing them.
+  std::vector<std::string> earlier_names(const std::string& folder, const std::string& pattern) const;
   Result<void> write(const std::string& path, std::string_view text) const;
   Result<void> remove(const std::string& path) const;
 
@@ -42,6 +46,7 @@ class BackupBucket {
   Result<void> claim(const std::string& meta, const std::string& predecessor) const;
 
   ProgramCall rclone(const std::string& verb, const std::string& path) const;
+  ProgramCall reading(const std::string& folder, const std::string& pattern) const;  // what read() runs
   reconcile::Error explained(const reconcile::Error& of_rclone) const;
 
  private:

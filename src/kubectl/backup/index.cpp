@@ -17,7 +17,8 @@ std::string index_text(const BackupIndex& i) {
               {"identity", i.identity},
               {"kubernetesVersion", i.kubernetes_version},
               {"bytes", i.bytes},
-              {"sha256", i.sha256}}
+              {"sha256", i.sha256},
+              {"target", i.target}}
              .dump() +
          "\n";
 }
@@ -32,7 +33,8 @@ std::vector<BackupIndex> parse_indexes(std::string_view lines) {
                       .identity = dig_text(read, "identity"),
                       .kubernetes_version = dig_text(read, "kubernetesVersion"),
                       .bytes = dig(read, "bytes").get<std::int64_t>(),
-                      .sha256 = dig_text(read, "sha256")};
+                      .sha256 = dig_text(read, "sha256"),
+                      .target = dig_text(read, "target")};
     // Both become parts of a path.
     const bool is_subject = reconcile::matches_pattern("^(state|[a-z0-9][-a-z0-9]*/[a-z0-9][-a-z0-9.]*)$", index.subject.substr(0, 320));
     if (is_subject && index.subject.size() < 320 && backup::backup_time(index.name)) out.push_back(std::move(index));

@@ -15,6 +15,8 @@ struct BackupIndex {
   std::string identity{}, kubernetes_version{};  // of a cluster
   std::int64_t bytes = 0;                        // of the encrypted archive, like its hash
   std::string sha256{};
+  std::string target{};           // the BackupTarget that has written it; empty in format 4
+  std::string earlier_archive{};  // not stored: the name of the archive's first version, if that is read instead of the present one
   friend bool operator==(const BackupIndex&, const BackupIndex&) = default;
 };
 std::string index_text(const BackupIndex& index);  // one line

@@ -19,7 +19,8 @@ constexpr reconcile::Resource endpoint_slice_resource{"discovery.k8s.io", "v1", 
 // Lists come first, and then what their objects refer to. So a Secret is never older than the status that records its keys.
 class StateExport {
  public:
-  StateExport(Client& client, std::ostream& out) : client_(client), out_(out) {}
+  StateExport(Client& client, const std::vector<std::string>& pull_secrets, std::ostream& out)
+      : client_(client), pull_secrets_(pull_secrets), out_(out) {}
 
   Result<Json> run() {
     for (const auto* resource : state_resources()) {
@@ -54,6 +55,9 @@ class StateExport {
   }
   std::set<StateReference> with_package_secrets() const {
     std::set<StateReference> out;
+    for (const auto& name_space : cluster_namespaces_)
+      for (const auto& name : name_space == v1alpha1::system_namespace ? std::vector<std::string>() : pull_secrets_)
+        out.insert({"Secret", name_space, name});
     for (const auto& one : named_) {
       if (one.kind != "Secret" || !one.name_space.empty())
         out.insert(one);
@@ -68,7 +72,8 @@ class StateExport {
     if (!object) return fail(object.error());
     const bool is_named = named_.contains(reference);
     if (object->is_null() && is_named) missing_.push_back(reference.str());
-    if (!object->is_null() && (is_named || dig(*object, "metadata.labels").contains(v1alpha1::secret_files::label)))
+    if (!object->is_null() && (is_named || std::ranges::count(pull_secrets_, reference.name) > 0 ||
+                               dig(*object, "metadata.labels").contains(v1alpha1::secret_files::label)))
       take(resource, std::move(*object));
     return {};
   }
@@ -87,6 +92,7 @@ class StateExport {
   }
 
   Client& client_;
+  const std::vector<std::string>& pull_secrets_;  // the Jobs of a restore look for them beside each Cluster
   std::ostream& out_;
   std::set<StateReference> named_;
   std::set<std::string> cluster_namespaces_, servers_;
@@ -158,7 +164,32 @@ Result<BucketAccess> access_of(Client& client, const v1alpha1::BackupTarget& tar
   return out;
 }
 
-Result<Json> export_state(Client& client, std::ostream& out) { return StateExport(client, out).run(); }
+Result<void> check_folder_is_free(Client& client, const v1alpha1::BackupTarget& target) {
+  const auto all = client.list<v1alpha1::BackupTarget>("");
+  if (!all) return fail(all.error());
+  const auto rank = [](const v1alpha1::BackupTarget& t) {
+    return std::pair(t.metadata.creation_timestamp.value_or(reconcile::WallTime::max()), t.metadata.name);
+  };
+  const auto folder = [](const v1alpha1::S3Bucket& s3) { return std::tie(s3.endpoint, s3.bucket, s3.prefix); };
+  for (const auto& other : *all)
+    if (other->metadata.name != target.metadata.name && folder(other->spec.s3) == folder(target.spec.s3) && rank(*other) < rank(target))
+      return fail(Code::conflict, "BackupTarget " + other->metadata.name.str() + " writes to the same folder: choose another prefix");
+  return {};
+}
+
+Result<OpenedTarget> open_target(Client& client, const std::string& name) {
+  auto target = named_target(client, name);
+  auto access = target ? access_of(client, **target) : fail(target.error());
+  const auto key = access
+                       ? read_secret_key(client, std::string(v1alpha1::system_namespace), (*target)->spec.drill_key_ref.name.str(), "key")
+                       : fail(access.error());
+  if (!key) return fail(key.error());
+  return OpenedTarget{std::move(*target), BackupBucket(std::move(*access)), OpenFile::in_memory(*key)};
+}
+
+Result<Json> export_state(Client& client, const std::vector<std::string>& pull_secrets, std::ostream& out) {
+  return StateExport(client, pull_secrets, out).run();
+}
 
 Result<Json> export_keys(Client& client, const Json& cluster, std::ostream& out) {
   out << cluster.dump() << "\n";

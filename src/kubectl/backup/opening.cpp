@@ -1,24 +1,19 @@
 // The steps that open a backup, for a drill or a restore.
 #include <algorithm>
-#include <random>
-#include <thread>
 
-#include "controllers/cluster/hosted/children/child_parts.hpp"
+#include "controllers/backup/pods.hpp"
 #include "controllers/pki/encryption.hpp"
+#include "reconcile/tls/base64.hpp"
+#include "src/kubectl/backup/etcd_file.hpp"
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/steps.hpp"
-#include "src/kubectl/client/secret.hpp"
-#include "src/kubectl/hosts/input.hpp"
-#include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/copy/steps.hpp"
 #include "src/kubectl/objects/member_keys.hpp"
-#include "src/kubectl/objects/resources.hpp"
 
 namespace endstate::kubectl {
 namespace {
 
 using reconcile::Code, reconcile::fail;
-
-constexpr std::chrono::minutes longest_drill_start{5};
 
 // Returns null if there is none.
 Json secret_among(const std::vector<Json>& objects, const std::string& cluster, std::string_view suffix) {
@@ -38,24 +33,9 @@ cluster::EncryptionState encryption_in(const Json& secret) {
       .value_or(cluster::EncryptionState{});
 }
 
-std::string encryption_for_drill(const Json& secret) {
-  if (!secret.is_null()) return secret_value(secret, config_file(encryption_in(secret)));
-  return R"({"apiVersion":"apiserver.config.k8s.io/v1","kind":"EncryptionConfiguration",)"
-         R"("resources":[{"resources":["secrets"],"providers":[{"identity":{}}]}]})";
-}
-std::string egress_to_nowhere() {
-  const Json nowhere{{"proxyProtocol", "HTTPConnect"}, {"transport", {{"uds", {{"udsName", "/nowhere"}}}}}};
-  return Json{{"apiVersion", "apiserver.k8s.io/v1beta1"},
-              {"kind", "EgressSelectorConfiguration"},
-              {"egressSelections",
-               Json::array({{{"name", "cluster"}, {"connection", nowhere}}, {{"name", "controlplane"}, {"connection", nowhere}}})}}
-      .dump();
-}
-std::string token_for_drill() {
-  std::random_device random;
-  std::string out;
-  for (int i = 0; i < 8; ++i) out += std::to_string(random());
-  return out + ",drill,drill,system:masters\n";
+std::string lacks_key(const std::string& key, const std::string& cluster) {
+  return "its objects are encrypted with " + key + ", which the Secret " + cluster +
+         "-encryption doesn't have any more. `kubectl endstate backup open` can still read them";
 }
 
 struct FetchedBackup {
@@ -71,64 +51,48 @@ Result<FetchedBackup> fetch_backup(const StepContext& step) {
   return FetchedBackup{std::move(*index), std::move(*archive)};
 }
 
-// The API server writes its certificate when it starts.
-Result<reconcile::Credentials> await_drill_server() {
-  const auto end = std::chrono::steady_clock::now() + longest_drill_start;
-  const auto tokens = read_whole_file(cluster::key_path("tokens.csv")).value_or("");
-  reconcile::Credentials out{.server = "https://127.0.0.1:" + std::to_string(backup::drill_port)};
-  out.token.text = tokens.substr(0, tokens.find(','));
-  std::string why = "it hasn't started";
-  for (; std::chrono::steady_clock::now() < end; std::this_thread::sleep_for(std::chrono::seconds(1))) {
-    out.ca.text = read_whole_file(cluster::key_path("drill/apiserver.crt")).value_or("");
-    if (out.ca.text.empty()) continue;
-    Client client(out, {.timeout = std::chrono::seconds(10)});
-    const auto system = client.send({.resource = &core_resource::name_space, .name = "kube-system"});
-    if (system) return out;
-    why = system.error().message;
-  }
-  return fail(Code::unavailable, "no API server runs with the restored data: " + why);
-}
-
 }  // namespace
 
-Result<backup::StepReport> prepare_drill(const StepContext& step) {
+Result<backup::StepReport> prepare_copy(const StepContext& step) {
   const auto fetched = fetch_backup(step);
   if (!fetched) return fail(fetched.error());
-  if (step.is_state()) {
-    const auto problem = check_state(fetched->archive.objects, fetched->archive.manifest);
-    if (!problem.empty()) return fail(Code::invalid, "the backup " + fetched->index.name + " isn't whole: " + problem);
-    return fetched->report();
-  }
   const auto objects = objects_of(fetched->archive);
   const auto signing = secret_among(objects, step.cluster(), cluster::service_account_suffix);
   const auto members = MemberKeys::among(objects);
   const auto encryption = secret_among(objects, step.cluster(), cluster::encryption_suffix);
-  const std::array<std::pair<const char*, std::string>, 5> files{
-      {{"encryption.json", members.encryption().empty() ? encryption_for_drill(encryption) : members.encryption()},
-       {"sa.key", signing.is_null() ? members.pki("sa.key") : secret_value(signing, "tls.key")},
-       {"sa.pub", signing.is_null() ? members.pki("sa.pub") : secret_value(signing, "tls.crt")},
-       {"egress.json", egress_to_nowhere()},
-       {"tokens.csv", token_for_drill()}}};
-  for (const auto& [name, text] : files) {
-    if (text.empty()) return fail(Code::invalid, "the backup " + fetched->index.name + " lacks the keys for " + name);
-    if (const auto written = write_private(cluster::key_path(name), text); !written) return fail(written.error());
-  }
+  const CopyKeys keys{
+      .encryption = encryption.is_null() ? members.encryption() : secret_value(encryption, config_file(encryption_in(encryption))),
+      .signing_key = signing.is_null() ? members.pki("sa.key") : secret_value(signing, "tls.key"),
+      .public_key = signing.is_null() ? members.pki("sa.pub") : secret_value(signing, "tls.crt"),
+      .reader_ca = reconcile::from_base64(step.args.reader_ca).value_or("")};
+  if (keys.signing_key.empty() || keys.public_key.empty() || (keys.encryption.empty() && !encryption.is_null()))
+    return fail(Code::invalid, "the backup " + fetched->index.name + " lacks the keys of its API server");
+  if (const auto written = write_copy_files(keys); !written) return fail(written.error());
   return fetched->report();
 }
 
-// It has no cache, so it decrypts each object that it lists.
-Result<backup::StepReport> read_drill_secrets() {
-  const auto credentials = await_drill_server();
-  if (!credentials) return fail(credentials.error());
-  Client client(*credentials, {.timeout = std::chrono::minutes(10)});
-  std::int64_t count = 0;
-  const auto listed =
-      client.each({.verb = reconcile::Verb::list, .resource = &core_resource::secret}, [&](std::string_view) -> Result<void> {
-        ++count;
-        return {};
-      });
-  if (!listed) return fail(Code::invalid, "the restored Secrets can't be read: " + listed.error().message);
-  return backup::StepReport{.note = std::to_string(count) + " Secrets were read"};
+Result<backup::StepReport> prepare_drill(const StepContext& step) {
+  if (!step.is_state()) {
+    auto out = prepare_copy(step);
+    if (const auto ready = out ? check_restore_jobs(step, out->bytes) : Result<void>(); !ready) return fail(ready.error());
+    return out;
+  }
+  const auto fetched = fetch_backup(step);
+  if (!fetched) return fail(fetched.error());
+  const auto problem = check_state(fetched->archive.objects, fetched->archive.manifest);
+  if (!problem.empty()) return fail(Code::invalid, "the backup " + fetched->index.name + " isn't whole: " + problem);
+  return fetched->report();
+}
+
+// A value begins with "k8s:enc:PROVIDER:v1:NAME:". The names of a KMS aren't those of keys.
+Result<std::set<std::string>> keys_in_use(const std::string& snapshot) {
+  std::set<std::string> out;
+  const auto read = EtcdFile(snapshot).each_value([&](std::string_view, std::string_view value) {
+    if (!value.starts_with("k8s:enc:") || value.starts_with("k8s:enc:kms:")) return;
+    if (const auto parts = split_at(value.substr(0, 300), ':'); parts.size() > 5) out.insert(parts[4]);
+  });
+  if (!read) return fail(read.error());
+  return out;
 }
 
 std::string why_foreign(const OpenedArchive& archive, const Json& cluster, const std::vector<Json>& keys) {
@@ -137,11 +101,12 @@ std::string why_foreign(const OpenedArchive& archive, const Json& cluster, const
   const auto ca_of = [&](const std::vector<Json>& all) { return secret_value(secret_among(all, name, "ca"), "tls.crt"); };
   // A Cluster that was deleted and created again with its keys is the same one.
   if (dig_text(archive.manifest, "identity") != identity_in(cluster) && ca_of(archived) != ca_of(keys))
-    return "it is another cluster's backup: that of an earlier Cluster " + name + ", with other keys";
+    return "it is another cluster's backup: that of an earlier Cluster " + name +
+           ", with other keys. Delete the present one and its Secrets, and restore again";
   const auto present = encryption_in(secret_among(keys, name, cluster::encryption_suffix)).keys;
   for (const auto& key : encryption_in(secret_among(archived, name, cluster::encryption_suffix)).keys)
     if (key.replaced == reconcile::WallTime{} && std::ranges::count(present, key.name, &cluster::EncryptionKey::name) == 0)
-      return "its objects are encrypted with " + key.name.str() + ", which the Secret " + name + "-encryption doesn't have any more";
+      return lacks_key(key.name.str(), name);
   return {};
 }
 
@@ -158,6 +123,13 @@ Result<backup::StepReport> fetch_for_restore(const StepContext& step) {
   }
   if (const auto why = why_foreign(fetched->archive, *cluster, keys); !why.empty())
     return fail(Code::invalid, "the backup " + fetched->index.name + " doesn't fit: " + why);
+  // After an earlier restore, objects may have a key that counts as replaced.
+  const auto present = encryption_in(secret_among(keys, step.cluster(), cluster::encryption_suffix)).keys;
+  const auto archived = encryption_in(secret_among(objects_of(fetched->archive), step.cluster(), cluster::encryption_suffix)).keys;
+  for (const auto& name : keys_in_use(backup::in_folder(backup::work_folder, backup::snapshot_file)).value_or(std::set<std::string>()))
+    if (const auto has_it = [&](const auto& key) { return key.name == name; };
+        std::ranges::any_of(archived, has_it) && std::ranges::none_of(present, has_it))
+      return fail(Code::invalid, "the backup " + fetched->index.name + " doesn't fit: " + lacks_key(name, step.cluster()));
   if (const auto written = write_etcd_keys(step, "etcd-server", "etcd-server"); !written) return fail(written.error());
   return fetched->report();
 }

@@ -74,7 +74,8 @@ RunningProgram::~RunningProgram() {
 
 Result<void> RunningProgram::wait() {
   using reconcile::Code, reconcile::fail;
-  if (start_error_ == ENOENT) return fail(Code::not_found, "there is no program " + name_ + " in the PATH: install tar, age and rclone");
+  if (start_error_ == ENOENT)
+    return fail(Code::not_found, "there is no program " + name_ + " in the PATH: install tar, gzip, age and rclone");
   if (start_error_ != 0) return fail(Code::unavailable, "can't start " + name_ + ": " + std::generic_category().message(start_error_));
   int status = 0;
   while (::waitpid(pid_, &status, 0) < 0)

@@ -1,4 +1,4 @@
-// Runs tar, age and rclone, and joins them by pipes.
+// Runs tar, gzip, age and rclone, and joins them by pipes.
 #pragma once
 #include <sys/types.h>
 

@@ -2,13 +2,16 @@
 #include <fstream>
 #include <thread>
 
-#include "controllers/cluster/hosted/children/child_parts.hpp"
+#include "controllers/backup/pods.hpp"
+#include "src/kubectl/backup/etcd_file.hpp"
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/run.hpp"
 #include "src/kubectl/backup/steps.hpp"
 #include "src/kubectl/backup/volume.hpp"
 #include "src/kubectl/client/kubeconfig.hpp"
 #include "src/kubectl/client/plain.hpp"
+#include "src/kubectl/client/then.hpp"
+#include "src/kubectl/copy/steps.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -43,19 +46,22 @@ Result<void> volume_step(const BackupStepArgs& args) {
   if (args.step == "download") return download_snapshot(volume, args.url);
   if (args.step == "fill") return volume.end_filling();
   if (args.step == "swap") return volume.swap();
-  if (args.step == "swap-back") return volume.swap_back();
-  if (args.step == "clean") return volume.clean();
+  if (args.step == "swap-back") return then(volume.swap_back(), [&] { return volume.drop_restored(); });
+  if (args.step == "clean")
+    return then(volume.clean(), [&] { return MemberVolume(backup::member_folder, backup::way_back(args.id)).clean(); });
   return fail(Code::invalid, "there is no step '" + args.step + "'");
 }
 
-Result<backup::StepReport> bucket_step(const BackupStepArgs& args, const Common& flags) {
+Result<backup::StepReport> reading_step(const BackupStepArgs& args, const Common& flags) {
   const auto credentials = user_credentials(flags, [](const char* name) { return std::getenv(name); });
   if (!credentials) return fail(credentials.error());
   Client client(*credentials, {.timeout = std::chrono::minutes(5)});
+  if (args.step == "rehearse") return examine_copy(client, *credentials, args);
   const auto target = client.get<v1alpha1::BackupTarget>("", args.target);
   if (!target) return fail(target.error());
   auto access = access_of(client, **target);
   if (!access) return fail(access.error());
+  access->uses_proxy = true;
   const auto key = read_secret_key(client, std::string(v1alpha1::system_namespace), (*target)->spec.drill_key_ref.name.str(), "key");
   if (!key) return fail(key.error());
   const auto key_file = OpenFile::in_memory(*key);
@@ -64,16 +70,20 @@ Result<backup::StepReport> bucket_step(const BackupStepArgs& args, const Common&
   if (args.step == "keys") return prepare_snapshot(step);
   if (args.step == "upload") return upload_backup(step);
   if (args.step == "drill") return prepare_drill(step);
+  if (args.step == "copy") return prepare_copy(step);
   if (args.step == "fetch") return fetch_for_restore(step);
   return fail(Code::invalid, "there is no step '" + args.step + "'");
 }
 
 Result<backup::StepReport> any_step(const BackupStepArgs& args, const Common& flags) {
   if (args.step == "read-secrets") return read_drill_secrets();
-  if (!args.target.empty()) return bucket_step(args, flags);
+  if (args.step == "empty") return prepare_empty_copy();
+  if (args.step == "hold") return hold_copy_open(std::chrono::seconds(args.seconds));
+  if (!args.target.empty() || args.step == "rehearse") return reading_step(args, flags);
   if (args.id.empty()) return fail(Code::invalid, "only endstate's own Jobs run steps");
   if (const auto done = volume_step(args); !done) return fail(done.error());
-  return backup::StepReport{};
+  if (args.step != "swap-back") return backup::StepReport{};
+  return backup::StepReport{.revision = EtcdFile(backup::in_folder(backup::member_folder, backup::member_database)).revision().value_or(0)};
 }
 
 }  // namespace

@@ -1,10 +1,14 @@
 // The steps that make a backup.
+#include <netdb.h>
+
 #include <algorithm>
 #include <fstream>
+#include <thread>
 
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "controllers/cluster/hosted/children/child_parts.hpp"
 #include "controllers/pki/keys/pki.hpp"
+#include "reconcile/tls/credentials.hpp"
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/steps.hpp"
 #include "src/kubectl/client/secret.hpp"
@@ -16,6 +20,7 @@ namespace {
 using reconcile::Code, reconcile::fail;
 
 Result<void> claim_bucket(const StepContext& step) {
+  if (auto alone = check_folder_is_free(step.client, step.target); !alone) return alone;
   const auto meta = meta_uid(step.client);
   if (!meta) return fail(meta.error());
   return step.bucket.claim(*meta, std::string(step.target.metadata.annotations.get(v1alpha1::annotation::restored_from)));
@@ -27,7 +32,8 @@ Result<backup::StepReport> apply_retention(const StepContext& step, const Backup
   if (!all) return fail(all.error());
   const auto files = step.bucket.names(folder_of(next.subject));
   if (!files) return fail(files.error());
-  std::erase_if(*all, [&](const BackupIndex& one) { return one.identity != next.identity; });
+  std::erase_if(
+      *all, [&](const BackupIndex& one) { return one.identity != next.identity || (!one.target.empty() && one.target != next.target); });
   const auto expired = expired_backups(*all, step.target.spec.keep.value_or(v1alpha1::BackupRetention{}), step.args.proven);
   backup::StepReport out{.oldest = next.name};
   const auto remove = [&](const std::string& name, std::string_view suffix) {
@@ -59,9 +65,13 @@ Result<void> write_objects(const StepContext& step, BackupIndex& index) {
   if (!cluster) return fail(cluster.error());
   index.identity = identity_in(*cluster);
   index.kubernetes_version = dig_text(*cluster, "status.controlPlane.version");
-  auto manifest = step.is_state() ? export_state(step.client, objects) : export_keys(step.client, *cluster, objects);
+  auto manifest =
+      step.is_state() ? export_state(step.client, step.args.pull_secrets, objects) : export_keys(step.client, *cluster, objects);
   if (!manifest) return fail(manifest.error());
   if (!objects.flush()) return fail(Code::unavailable, "the Job's node has no room for the objects");
+  objects.close();
+  if (const auto packed = step.is_state() ? output_of({{"gzip", "--force", folder + "/" + objects_file}}) : std::string(); !packed)
+    return fail(packed.error());
   manifest->update({{"format", archive_format}, {"subject", index.subject}, {"name", index.name}, {"identity", index.identity}});
   return write_private(folder + "/" + manifest_file, manifest->dump() + "\n");
 }
@@ -80,6 +90,24 @@ Result<void> write_member_client(Client& client, const Json& on_machines) {
        {std::pair{"etcd-ca.crt", ca.certificate}, {"etcd-client.crt", leaf->certificate}, {"etcd-client.key", leaf->key}})
     if (auto written = write_private(cluster::key_path(file), text); !written) return written;
   return {};
+}
+
+// etcdctl would wait for a member that doesn't answer until its Job ends. Any answer will do, also a refusal of the handshake. A new pod's
+// first connections are refused until its node has applied the NetworkPolicies.
+Result<void> await_member(const std::string& url) {
+  const auto server = reconcile::parse_server(url);
+  if (!server) return {};
+  const addrinfo hints{.ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_STREAM};
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(server->host.c_str(), "2379", &hints, &found) != 0) return {};
+  const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> address(found, ::freeaddrinfo);
+  for (const auto end = std::chrono::steady_clock::now() + std::chrono::minutes(1);; std::this_thread::sleep_for(std::chrono::seconds(1))) {
+    const OpenFile socket(::socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    const timeval patience{.tv_sec = 5, .tv_usec = 0};
+    ::setsockopt(socket.descriptor(), SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
+    if (::connect(socket.descriptor(), address->ai_addr, address->ai_addrlen) == 0) return {};
+    if (std::chrono::steady_clock::now() >= end) return fail(Code::unavailable, "the Job's pod can't reach etcd at " + url);
+  }
 }
 
 }  // namespace
@@ -103,6 +131,7 @@ Result<backup::StepReport> prepare_snapshot(const StepContext& step) {
   const auto written =
       is_on_machines(*cluster) ? write_member_client(step.client, *cluster) : write_etcd_keys(step, "apiserver-etcd-client", "etcd-client");
   if (!written) return fail(written.error());
+  if (const auto reached = await_member(step.args.url); !reached) return fail(reached.error());
   return backup::StepReport{};
 }
 
@@ -110,11 +139,11 @@ Result<backup::StepReport> upload_backup(const StepContext& step) {
   const auto for_drills = public_key_of(step.drill_key);
   if (!for_drills) return fail(Code::invalid, "drillKeyRef: " + for_drills.error().message);
   if (const auto claimed = claim_bucket(step); !claimed) return fail(claimed.error());
-  BackupIndex index{.subject = step.args.subject, .name = step.args.backup};
+  BackupIndex index{.subject = step.args.subject, .name = step.args.backup, .target = step.target.metadata.name.str()};
   if (const auto written = write_objects(step, index); !written) return fail(written.error());
   auto out = apply_retention(step, index);
   if (!out) return out;
-  std::vector<std::string> files{manifest_file, objects_file}, recipients{*for_drills};
+  std::vector<std::string> files{manifest_file, step.is_state() ? compressed_objects_file : objects_file}, recipients{*for_drills};
   if (!step.is_state()) files.emplace_back(backup::snapshot_file);
   for (const auto& recipient : step.target.spec.recipients) recipients.push_back(recipient.str());
   const auto stored = store_archive(step.bucket, index, std::string(backup::work_folder), files, recipients);

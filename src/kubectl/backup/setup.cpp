@@ -34,10 +34,24 @@ Result<std::string> recipient_in(const Session& s, const std::string& file) {
   }
   return public_key_of(file);
 }
-Result<void> make_drill_key(Client& client, const std::string& name) {
-  const auto key = output_of({{"age-keygen"}});
+// The backups in the bucket need the key that they were made for. If its Secret was lost, the state has it.
+Result<std::string> lost_drill_key(const BackupBucket& bucket, const std::string& name, const std::string& key_file) {
+  const auto state = newest_backup(bucket, std::string(v1alpha1::state_subject), "");
+  if (!state) return fail(state.error());
+  const auto archive = *state ? open_archive(bucket, **state, key_file) : OpenedArchive{};
+  if (!archive && archive.error().code == Code::unavailable) return fail(archive.error());
+  const StateReference wanted{"Secret", std::string(v1alpha1::system_namespace), name};
+  for (const auto& text : archive ? archive->objects : std::vector<std::string>())
+    if (const auto object = parse_head(text); reference_to(object) == wanted) return secret_value(object, "key");
+  return std::string();
+}
+Result<void> make_drill_key(Client& client, const BackupBucket& bucket, const std::string& name, const std::string& key_file) {
+  const auto there = get_json(client, core_resource::secret, std::string(v1alpha1::system_namespace), name);
+  if (!there || !there->is_null()) return there ? Result<void>() : fail(there.error());
+  auto key = lost_drill_key(bucket, name, key_file);
+  if (key && key->empty()) key = output_of({{"age-keygen"}});
   if (!key) return fail(key.error());
-  const auto made = create_json(client, core_resource::secret, in_system("Secret", name, {{"key", reconcile::to_base64(*key)}}));
+  const auto made = create_json(client, core_resource::secret, drill_key_secret(name, *key));
   if (!made && made.error().code != Code::exists) return fail(made.error());
   return {};
 }
@@ -54,6 +68,12 @@ Result<void> keep_place(const Session& s, const v1alpha1::BackupTarget& before, 
   }
   place.endpoint = was.endpoint;
   if (place.region.empty()) place.region = was.region;
+  if (place.proxy.empty()) place.proxy = was.proxy;
+  for (const auto& option : was.options) {
+    const auto name = option.view().substr(0, option.view().find('=') + 1);
+    if (std::ranges::none_of(place.options, [&](const auto& given) { return given.view().starts_with(name); }))
+      place.options.push_back(option);
+  }
   if (!access.ca.empty() || !was.ca_ref) return {};
   const auto cas = get_json(s.client, core_resource::config_map, std::string(v1alpha1::system_namespace), was.ca_ref->name.str());
   if (!cas) return fail(cas.error());
@@ -71,6 +91,23 @@ void warn_of_chosen_addresses(const Session& s) {
 
 }  // namespace
 
+std::vector<Json> access_objects_of(const std::string& target, const BucketAccess& access, v1alpha1::S3Bucket& place) {
+  const auto name = "endstate-backup-" + target;
+  std::vector<Json> out;
+  out.push_back(
+      in_system("Secret", name,
+                {{access_key_name, reconcile::to_base64(access.access_key)}, {secret_key_name, reconcile::to_base64(access.secret_key)}}));
+  place.secret_ref = {name};
+  if (access.ca.empty() || access.place.ca_ref) return out;
+  out.push_back(in_system("ConfigMap", name, {{"ca.crt", access.ca}}));
+  place.ca_ref = {name};
+  return out;
+}
+
+Json drill_key_secret(const std::string& name, const std::string& key) {
+  return in_system("Secret", name, {{"key", reconcile::to_base64(key)}});
+}
+
 Result<void> set_up_target(const Session& s, const BackupArgs& args, const std::string& server) {
   auto access = access_from(args.bucket);
   if (!access) return fail(access.error());
@@ -83,8 +120,8 @@ Result<void> set_up_target(const Session& s, const BackupArgs& args, const std::
   const auto name = "endstate-backup-" + args.target;
   v1alpha1::BackupTargetSpec spec{
       .s3 = access->place, .recipients = {*recipient}, .drill_key_ref = {name + "-drill"}, .interval = args.interval};
-  spec.s3.secret_ref = {name};
-  if (!args.bucket.ca_file.empty()) spec.s3.ca_ref = {name};
+  auto objects = access_objects_of(args.target, *access, spec.s3);
+  if (auto alone = check_folder_is_free(s.client, {.metadata = {.name = args.target}, .spec = spec, .status = {}}); !alone) return alone;
   // Other people's keys stay, and so does the key of the drills, for which the backups are encrypted.
   if (before) {
     if (const auto& own = (*before)->spec.s3.secret_ref; own && !(own->name == name))
@@ -107,12 +144,7 @@ Result<void> set_up_target(const Session& s, const BackupArgs& args, const std::
   if (!meta) return fail(meta.error());
   const BackupBucket bucket(*access);
   if (auto claimed = bucket.claim(*meta, {}); !claimed) return claimed;
-  if (auto made = make_drill_key(s.client, spec.drill_key_ref.name.str()); !made) return made;
-  std::vector<Json> objects;
-  objects.push_back(in_system(
-      "Secret", name,
-      {{access_key_name, reconcile::to_base64(access->access_key)}, {secret_key_name, reconcile::to_base64(access->secret_key)}}));
-  if (!args.bucket.ca_file.empty()) objects.push_back(in_system("ConfigMap", name, {{"ca.crt", access->ca}}));
+  if (auto made = make_drill_key(s.client, bucket, spec.drill_key_ref.name.str(), args.key_file); !made) return made;
   objects.push_back(target);
   for (const auto& object : objects)
     if (auto applied = apply_json(s.client, object); !applied) return applied;

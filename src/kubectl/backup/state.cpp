@@ -4,8 +4,10 @@
 #include "controllers/cluster/hosted/children/own_settings.hpp"
 #include "controllers/cluster/hosted/children/server_files.hpp"
 #include "controllers/pki/encryption.hpp"
+#include "reconcile/json/encode.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/kube/core.hpp"
+#include "reconcile/parse/decode.hpp"
 #include "reconcile/tls/base64.hpp"
 #include "src/kubectl/objects/resources.hpp"
 
@@ -35,6 +37,18 @@ constexpr std::array all_state_resources{&core_resource::name_space,
                                          &resource_of<v1alpha1::Host>,
                                          &resource_of<v1alpha1::Repair>,
                                          &resource_of<v1alpha1::BackupTarget>};
+
+struct ObjectHead {
+  reconcile::Text api_version, kind;
+  reconcile::ObjectMeta metadata;
+  reconcile::Json spec;
+};
+consteval auto describe(const ObjectHead*) {
+  using reconcile::field;
+  return reconcile::object("An object without its status.", field<&ObjectHead::api_version>("apiVersion", ""),
+                           field<&ObjectHead::kind>("kind", ""), field<&ObjectHead::metadata>("metadata", ""),
+                           field<&ObjectHead::spec>("spec", ""));
+}
 
 const char* kind_in_field(std::string_view field) {
   for (const auto* name : {"secretRef", "basicAuthRef", "webhookSecretRef", "kubeconfigSecret", "imagePullSecrets", "drillKeyRef"})
@@ -97,7 +111,7 @@ std::string check_state(const std::vector<std::string>& objects, const Json& man
   if (dig(manifest, "objects") != objects.size()) return "it has another number of objects than its manifest says";
   std::set<StateReference> present, named, keys;
   for (const auto& text : objects) {
-    const auto object = parse_object(text);
+    const auto object = parse_head(text);
     const auto own = reference_to(object);
     if (!state_resource(own.kind) || own.name.empty()) return "one of its objects can't be read";
     present.insert(own);
@@ -115,6 +129,12 @@ std::string check_state(const std::vector<std::string>& objects, const Json& man
 }
 
 Json parse_object(std::string_view text) { return reconcile::parse_untrusted(text, deepest_state_object); }
+
+Json parse_head(std::string_view text) {
+  reconcile::Pool pool;
+  const auto head = reconcile::decode<ObjectHead>(text, pool);
+  return parse_object(head && (head->kind == "Machine" || head->kind == "Host") ? std::string_view(reconcile::encode(*head)) : text);
+}
 
 std::string secret_value(const Json& secret, std::string_view key) {
   return reconcile::from_base64_lines(reconcile::text_at(dig(secret, "data"), key)).value_or("");

@@ -31,6 +31,8 @@ std::set<StateReference> references_of(const Json& object);
 std::string check_state(const std::vector<std::string>& objects, const Json& manifest);
 
 Json parse_object(std::string_view text);
+// The same, but much faster for Machines and Hosts, which lack their status and the owners of their fields then.
+Json parse_head(std::string_view text);
 std::string secret_value(const Json& secret, std::string_view key);  // decoded; empty if there is none
 
 }  // namespace endstate::kubectl

@@ -1,5 +1,7 @@
 // The steps of Jobs in endstate-system that work with a bucket (controllers/backup/jobs.hpp, controllers/restore/jobs.hpp).
 #pragma once
+#include <set>
+
 #include "controllers/backup/report.hpp"
 #include "src/kubectl/args/backup_args.hpp"
 #include "src/kubectl/backup/archive.hpp"
@@ -26,10 +28,15 @@ Result<backup::StepReport> upload_backup(const StepContext& step);
 Result<void> write_etcd_keys(const StepContext& step, const std::string& suffix, const std::string& as);
 
 // opening.cpp
-Result<backup::StepReport> prepare_drill(const StepContext& step);
-Result<backup::StepReport> read_drill_secrets();
+Result<backup::StepReport> prepare_copy(const StepContext& step);   // leaves the snapshot, and the files of its API server
+Result<backup::StepReport> prepare_drill(const StepContext& step);  // the same, if a restore could run; or it checks the state
 Result<backup::StepReport> fetch_for_restore(const StepContext& step);
 // Returns why a cluster can't take the archive, or "". `keys` are its present key Secrets. Pure.
 std::string why_foreign(const OpenedArchive& archive, const Json& cluster, const std::vector<Json>& keys);
+// Returns the names of the keys with which Kubernetes has encrypted the objects of a snapshot.
+Result<std::set<std::string>> keys_in_use(const std::string& snapshot);
+
+// readiness.cpp: fails if the Jobs that restore a snapshot of this size couldn't run beside a Hosted cluster.
+Result<void> check_restore_jobs(const StepContext& step, std::int64_t bytes);
 
 }  // namespace endstate::kubectl

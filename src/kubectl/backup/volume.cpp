@@ -11,8 +11,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::int64_t room_for_logs = std::int64_t{256} << 20U;  // two write-ahead logs of 64 MB for each of the two folders
-
 // `work` returns why it refuses, or "". What it has done is on the disk afterwards.
 template <class Work>
 Result<void> on_disk(const fs::path& root, const Work& work) {
@@ -39,7 +37,7 @@ Result<void> MemberVolume::make_room(std::int64_t bytes) const {
   return on_disk(root_, [&]() -> std::string {
     fs::remove_all(next_);
     fs::remove(download_);
-    const auto needed = 2 * bytes + room_for_logs, free = static_cast<std::int64_t>(fs::space(root_).available);
+    const auto needed = room_for_restore(bytes), free = static_cast<std::int64_t>(fs::space(root_).available);
     if (free >= needed) return {};
     return "its volume has " + std::to_string(free >> 20U) + " MiB free, and the restore needs " + std::to_string(needed >> 20U) +
            ": expand the claim, or delete an earlier ClusterRestore that still keeps data there";
@@ -69,6 +67,13 @@ Result<void> MemberVolume::swap_back() const {
     if (!fs::exists(former_)) return "";
     if (fs::exists(data_)) fs::rename(data_, next_);
     fs::rename(former_, data_);
+    return "";
+  });
+}
+
+Result<void> MemberVolume::drop_restored() const {
+  return on_disk(root_, [&] {
+    if (!fs::exists(former_)) fs::remove_all(next_);
     return "";
   });
 }

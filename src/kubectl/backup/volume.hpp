@@ -7,6 +7,9 @@
 
 namespace endstate::kubectl {
 
+// Returns what a restore needs beside the running member: the snapshot twice, and two write-ahead logs of 64 MB for each of two folders.
+inline std::int64_t room_for_restore(std::int64_t bytes) { return 2 * bytes + (std::int64_t{256} << 20U); }
+
 class MemberVolume {
  public:
   MemberVolume(std::filesystem::path root, const std::string& restore_id);
@@ -18,6 +21,8 @@ class MemberVolume {
   reconcile::Result<void> swap() const;
   reconcile::Result<void> swap_back() const;
   reconcile::Result<void> clean() const;
+  // Removes the restored data after swap_back(), which makes room for the former data's own restore.
+  reconcile::Result<void> drop_restored() const;
 
  private:
   std::filesystem::path root_, data_, next_, former_, download_;

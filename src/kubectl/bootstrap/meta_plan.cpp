@@ -188,6 +188,7 @@ std::vector<Json> member_objects(const MetaRequest& request, const MetaSources& 
   constexpr std::chrono::seconds member_drain = std::chrono::hours(24);
   auto objects = ground_objects(meta_cluster_name, std::string(v1alpha1::system_namespace), config);
   objects.cluster.merge_patch(naming_members(meta_set_name));
+  objects.cluster["spec"]["controlPlane"].erase("rehearseUpgrades");
   objects.cluster.merge_patch(annotating(node_port_address, request.address));
   const auto secret = keys_secret(objects.cluster, keys);
   auto out = member_packages(request, sources, keys.empty() ? "" : dig_text(secret, "metadata.name"));

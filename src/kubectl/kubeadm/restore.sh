@@ -19,6 +19,13 @@ look() {
   say "$(etcd_flag name)=$(etcd_flag initial-advertise-peer-urls)" | fact peer
   manifest etcd | sed -n 's/^ *image: //p' | fact image
   fact ca <"$kube"/pki/ca.crt
+  # The flag has its path in the pod, which may not be the host's.
+  encryption=$(manifest kube-apiserver | sed -n 's/.*- --encryption-provider-config=//p')
+  for path in "$encryption" $(manifest kube-apiserver | sed -n 's/^ *path: //p'); do
+    for file in "$path" "$path/${encryption##*/}"; do
+      [ -z "$encryption" ] || ! grep -qs EncryptionConfiguration "$file" || { fact encryption <"$file" && break 2; }
+    done
+  done
   say "endstate: done"
 }
 
@@ -70,12 +77,25 @@ stop_pod() { # NAME WORD
   die "$1 doesn't stop"
 }
 
+# A backup from before an upgrade names the old version, with which a new member would join. Each member tries, and the first wins.
+name_version() {
+  version=$(manifest kube-apiserver | sed -n 's/^ *image: .*:\(v[^@]*\).*/\1/p')
+  (umask 077 && sed -n 's/.*client-\(certificate\|key\)-data: //p' "$kube"/admin.conf | base64 -d >"$aside/admin.pem")
+  config() {
+    curl -sfk --noproxy '*' --max-time 15 --cert "$aside/admin.pem" "$@" \
+      "https://127.0.0.1:$port/api/v1/namespaces/kube-system/configmaps/kubeadm-config"
+  }
+  config | sed "s/kubernetesVersion: v[0-9][^\\]*/kubernetesVersion: $version/" |
+    config -X PUT -H 'Content-Type: application/json' -d @- >/dev/null
+  config | grep -qF "kubernetesVersion: $version"
+}
+
 # It goes on without the connection: if this is the meta cluster, the command can't be run again while no member answers.
 switch() {
   trap '' HUP PIPE
   data=$(etcd_flag data-dir)
   [ -d "$data/restore-$run/data/member" ] && mkdir -p "$aside" || die "another restore has taken its place"
-  trap 'mv $aside/*.yaml $kube/manifests/ 2>/dev/null; rmdir $aside 2>/dev/null' EXIT
+  trap 'mv $aside/*.yaml $kube/manifests/ 2>/dev/null; rm -f $aside/admin.pem; rmdir $aside 2>/dev/null' EXIT
   stop_pod kube-apiserver "$(manifest kube-apiserver | sed -n 's/.*- \(--etcd-servers=\)/\1/p')"
   stop_pod etcd "--data-dir=$data"
   [ ! -d "$data/member" ] || mv "$data/member" "$data/before-$run" || die "can't move $data/member"
@@ -85,9 +105,10 @@ switch() {
   port=$(manifest kube-apiserver | sed -n 's/.*- --secure-port=//p')
   for _ in $(seq 300); do
     case $(curl -sk --noproxy '*' --max-time 3 -o /dev/null -w '%{http_code}' "https://127.0.0.1:$port/readyz") in
-      200 | 401 | 403) say "$data/before-$run" | fact former && say "endstate: done" && return ;;
-      *) sleep 2 ;;
+      200 | 401 | 403) is_ready=yes && name_version && say "$data/before-$run" | fact former && say "endstate: done" && return ;;
     esac
+    sleep 2
   done
+  [ -z "${is_ready:-}" ] || die "it runs with the restored data, but its admin.conf can't set kubernetesVersion in the ConfigMap kubeadm-config"
   die "its API server isn't ready with the restored data; the former are in $data/before-$run"
 }

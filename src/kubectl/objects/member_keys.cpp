@@ -4,7 +4,7 @@
 
 namespace endstate::kubectl {
 
-MemberKeys::MemberKeys(std::string_view lines) {
+MemberKeys::MemberKeys(std::string_view lines) : lines_(lines) {
   for (const auto& line : split_at(lines, '\n'))
     if (const auto words = split_at(line, ' '); words.size() == 3) files_[words[1]] = reconcile::from_base64(words[2]).value_or("");
 }

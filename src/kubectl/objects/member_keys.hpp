@@ -18,8 +18,10 @@ class MemberKeys {
   std::string pki(std::string_view name) const;                               // like "etcd/ca.key"; empty: there is none
   std::string encryption() const;                                             // the API server's EncryptionConfiguration; the same
   const std::map<std::string, std::string>& files() const { return files_; }  // by their paths
+  const std::string& lines() const { return lines_; }
 
  private:
+  std::string lines_;
   std::map<std::string, std::string> files_;
 };
 

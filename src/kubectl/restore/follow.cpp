@@ -6,11 +6,12 @@
 
 namespace endstate::kubectl {
 
-Result<std::string> create_restore(Client& client, const std::string& name_space, const v1alpha1::ClusterRestoreSpec& spec) {
+Result<std::string> create_restore(Client& client, const std::string& name_space, const v1alpha1::ClusterRestoreSpec& spec, Json metadata) {
+  metadata.update({{"generateName", spec.cluster_name.str() + "-"}, {"namespace", name_space}});
   const auto made = create_json(client, reconcile::resource_of<v1alpha1::ClusterRestore>,
                                 {{"apiVersion", "endstate.dev/v1alpha1"},
                                  {"kind", "ClusterRestore"},
-                                 {"metadata", {{"generateName", spec.cluster_name.str() + "-"}, {"namespace", name_space}}},
+                                 {"metadata", metadata},
                                  {"spec", Json::parse(reconcile::encode(spec))}});
   if (!made) return reconcile::fail(made.error());
   return dig_text(*made, "metadata.name");

@@ -5,11 +5,13 @@
 
 #include "apis/v1alpha1/restore.hpp"
 #include "src/kubectl/client/session.hpp"
+#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 
 // Returns its name.
-Result<std::string> create_restore(Client& client, const std::string& name_space, const v1alpha1::ClusterRestoreSpec& spec);
+Result<std::string> create_restore(Client& client, const std::string& name_space, const v1alpha1::ClusterRestoreSpec& spec,
+                                   Json metadata = Json::object());
 
 // Returns the exit code for each: whether it has succeeded, has failed, or wasn't over at `end`.
 std::map<reconcile::Key, int> follow_restores(const Session& session, const std::vector<reconcile::Key>& restores, reconcile::MonoTime end);

@@ -20,16 +20,6 @@ using v1alpha1::HostAssignment, v1alpha1::identity_of;
 constexpr std::chrono::minutes wait_for_next_host{2};
 constexpr std::size_t hosts_at_once = 50;  // each restarts its kubelet
 
-Result<reconcile::Credentials> admin_of(const Session& s, const Json& saved) {
-  const auto cluster = s.client.read<v1alpha1::Cluster>(saved.dump());
-  if (!cluster) return fail(cluster.error());
-  const auto name = kubeconfig_secret(**cluster);
-  if (!name) return fail(name.error());
-  const auto text = read_secret_key(s.client, s.name_space, *name, "value");
-  if (!text) return fail(text.error());
-  return reconcile::parse_kubeconfig(*text, "", "", "Secret " + s.name_space + "/" + *name);
-}
-
 struct HostMove {
   Ref<v1alpha1::Host> host;  // as it was saved
   std::string request{};     // for a token; empty: none was made yet
@@ -54,25 +44,26 @@ class HostReturn {
   bool is_here(const Json& object) const {
     return dig_text(object, "metadata.namespace") == s_.name_space && dig_text(object, "spec.clusterName") == cluster_;
   }
+  template <class T>
+  Result<std::vector<Ref<T>>> saved() const {
+    std::vector<Ref<T>> out;
+    const auto own = s_.name_space + "/" + cluster_;
+    for (const auto& entry : state_.entries(resource_of<T>.kind)) {
+      if (entry.cluster != own) continue;
+      auto object = s_.client.read<T>(entry.text);
+      if (!object) return fail(object.error());
+      out.push_back(std::move(*object));
+    }
+    return out;
+  }
   Result<void> read_saved() {
-    std::set<std::string> own;
-    auto done = state_.each("Machine", [&](const Json& object) -> Result<void> {
-      known_machines_.insert(identity_in(object));
-      if (!is_here(object)) return {};
-      auto machine = s_.client.read<v1alpha1::Machine>(object.dump());
-      if (!machine) return fail(machine.error());
-      own.insert(identity_in(object));
-      machines_.push_back(std::move(*machine));
-      return {};
-    });
-    if (!done) return done;
-    return state_.each("Host", [&](const Json& object) -> Result<void> {
-      if (!own.contains(dig_text(object, "spec.consumerRef.uid"))) return {};
-      auto host = s_.client.read<v1alpha1::Host>(object.dump());
-      if (!host) return fail(host.error());
-      if (is_enrolled(**host)) waiting_.push_back({std::move(*host)});
-      return {};
-    });
+    auto machines = saved<v1alpha1::Machine>();
+    const auto hosts = machines ? saved<v1alpha1::Host>() : fail(machines.error());
+    if (!hosts) return fail(hosts.error());
+    machines_ = std::move(*machines);
+    for (const auto& host : *hosts)
+      if (is_enrolled(*host)) waiting_.push_back({host});
+    return {};
   }
   Result<void> read_assignments() {
     const auto all = there_.list<HostAssignment>("");
@@ -164,9 +155,10 @@ class HostReturn {
     }
     return out;
   }
+  // Several Clusters may share an API server.
   std::string stranger() const {
     for (const auto& [name, a] : assignments_)
-      if (a->spec.state == v1alpha1::AssignmentState::active && !known_machines_.contains(a->spec.machine_uid.str()))
+      if (a->spec.state == v1alpha1::AssignmentState::active && !state_.machines().contains(a->spec.machine_uid.str()))
         return "the host " + a->spec.node_name.str() + " runs a Machine that the backup doesn't know";
     return {};
   }
@@ -214,13 +206,22 @@ class HostReturn {
   Client& there_;
   const reconcile::WallTime began_;
   std::vector<Ref<v1alpha1::Machine>> machines_;  // as they were saved
-  std::set<std::string> known_machines_;          // of all Clusters, since several may share an API server
   std::map<reconcile::Text, Ref<HostAssignment>> assignments_;
   std::vector<HostMove> waiting_;
   std::vector<std::string> left_;
 };
 
 }  // namespace
+
+Result<reconcile::Credentials> admin_of(const Session& s, const Json& saved) {
+  const auto cluster = s.client.read<v1alpha1::Cluster>(saved.dump());
+  if (!cluster) return fail(cluster.error());
+  const auto name = kubeconfig_secret(**cluster);
+  if (!name) return fail(name.error());
+  const auto text = read_secret_key(s.client, s.name_space, *name, "value");
+  if (!text) return fail(text.error());
+  return reconcile::parse_kubeconfig(*text, "", "", "Secret " + s.name_space + "/" + *name);
+}
 
 Result<std::vector<std::string>> take_back_hosts(const Session& session, const SavedState& state, const Json& cluster,
                                                  const NewHome& home) {

@@ -17,6 +17,8 @@ struct NewHome {
 // How the line about the hosts that haven't answered begins. The restore isn't over then.
 inline constexpr const char* late_hosts = "these hosts haven't enrolled here, and work on until they are given back: ";
 
+Result<reconcile::Credentials> admin_of(const Session& session, const Json& cluster);  // in the session's namespace
+
 // Returns what is left for a person, one line each.
 Result<std::vector<std::string>> take_back_hosts(const Session& session, const SavedState& state, const Json& cluster, const NewHome& home);
 

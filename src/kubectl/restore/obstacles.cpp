@@ -9,7 +9,6 @@
 #include "src/kubectl/objects/resources.hpp"
 
 namespace endstate::kubectl {
-namespace {
 
 using reconcile::Code, reconcile::fail;
 
@@ -22,8 +21,6 @@ bool answers_with_ca(const std::string& server, const std::string& ca) {
   const auto version = client.send({.path = "/version"});
   return version || version.error().http_status != 0;
 }
-
-}  // namespace
 
 std::string endpoint_url(const Json& cluster) {
   const auto& endpoint = dig(cluster, "status.controlPlane.endpoint");
@@ -45,6 +42,19 @@ Result<std::int64_t> check_new_meta(Client& client, const SavedState& state) {
     if (!there->empty())
       return fail(Code::invalid, "this meta cluster isn't empty: it has the " + reference_to(there->front()).str() +
                                      ". Use a new one, and keep GitOps tools away from it until the restore is over");
+  }
+  const auto targets = list_json(client, *state_resource("BackupTarget"), "");
+  if (!targets) return fail(targets.error());
+  if (!targets->empty())
+    return fail(Code::invalid, "this meta cluster has the " + reference_to(targets->front()).str() +
+                                   ", and the restore brings its own. Its backups stay if you run: kubectl delete backuptarget " +
+                                   dig_text(targets->front(), "metadata.name"));
+  for (const auto& cluster : state.all("Cluster")) {
+    const auto name = dig_text(cluster, "spec.controlPlane.etcd.storage.storageClassName");
+    const auto there = name.empty() ? Result<Json>(tl::in_place, true) : get_json(client, core_resource::storage_class, "", name);
+    if (!there) return fail(there.error());
+    if (there->is_null())
+      return fail(Code::invalid, "the etcd of " + reference_to(cluster).str() + " needs the StorageClass " + name + ": create it first");
   }
   for (const auto& cluster : state.all("Cluster"))
     for (const auto& key : key_secrets(cluster)) {

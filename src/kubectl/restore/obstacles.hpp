@@ -12,4 +12,6 @@ Result<void> check_old_meta(const SavedState& state, const std::string& own_ca);
 
 std::string endpoint_url(const Json& cluster);  // that its hosts know; empty: none
 
+bool answers_with_ca(const std::string& server, const std::string& ca);  // whether an API server with that CA runs there
+
 }  // namespace endstate::kubectl

@@ -3,6 +3,8 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "controllers/backup/report.hpp"
 #include "controllers/model/restores.hpp"
+#include "src/kubectl/backup/run.hpp"
+#include "src/kubectl/restore/deleted.hpp"
 #include "src/kubectl/restore/follow.hpp"
 #include "src/kubectl/restore/run.hpp"
 #include "src/kubectl/text/text.hpp"
@@ -28,6 +30,17 @@ int await_restore(const Session& s, const RestoreClusterArgs& args, const std::s
       "not over yet. To take it back, but only while it isn't over: kubectl delete -n " + s.name_space + " clusterrestore " + name, code);
 }
 
+int restore_deleted(const Session& s, const RestoreClusterArgs& args, std::istream& answers) {
+  const auto time = backup::backup_time(args.backup);
+  if (!time) return s.fail("--backup: give a name like 20260131-235900, as `kubectl endstate backup list` shows it", exit_code::usage);
+  if (!is_restore_confirmed(s, args, *time, answers)) return s.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
+  const auto name = undelete_cluster(s, args);
+  if (!name || s.client.is_dry_run()) return name ? exit_code::good : fail_backup_work(s, name.error());
+  if (const int code = await_restore(s, args, *name); code != exit_code::good) return code;
+  const auto done = finish_undeleting(s, args);
+  return done ? exit_code::good : s.fail(done.error().message + "; run the same command again to go on", exit_code::server);
+}
+
 }  // namespace
 
 bool is_restore_confirmed(const Session& s, const RestoreClusterArgs& args, reconcile::WallTime time, std::istream& answers) {
@@ -42,6 +55,9 @@ bool is_restore_confirmed(const Session& s, const RestoreClusterArgs& args, reco
 
 int run_restore_cluster(const Session& s, const RestoreClusterArgs& args, std::istream& answers) {
   const auto cluster = s.client.get<v1alpha1::Cluster>(s.name_space, args.cluster);
+  const bool is_gone = !cluster && cluster.error().code == reconcile::Code::not_found && !cluster.error().reason.empty();
+  if (!args.backup.empty() && (cluster ? (*cluster)->metadata.annotations.get(undeleting_note) == args.backup : is_gone))
+    return restore_deleted(s, args, answers);
   if (!cluster) return s.fail(cluster.error());
   if ((*cluster)->spec.control_plane.type == v1alpha1::ControlPlaneType::machines)
     return s.fail("its control plane is on machines: add --ssh", exit_code::usage);

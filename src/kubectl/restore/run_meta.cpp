@@ -5,14 +5,16 @@
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/run.hpp"
 #include "src/kubectl/client/plain.hpp"
+#include "src/kubectl/client/then.hpp"
 #include "src/kubectl/hosts/enrol.hpp"
 #include "src/kubectl/objects/calls.hpp"
-#include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/objects/resources.hpp"
+#include "src/kubectl/restore/exercise.hpp"
 #include "src/kubectl/restore/follow.hpp"
 #include "src/kubectl/restore/hosts.hpp"
 #include "src/kubectl/restore/objects.hpp"
 #include "src/kubectl/restore/obstacles.hpp"
+#include "src/kubectl/restore/operator.hpp"
 #include "src/kubectl/restore/run.hpp"
 #include "src/kubectl/text/text.hpp"
 
@@ -22,16 +24,16 @@ namespace {
 using reconcile::Code, reconcile::fail;
 
 constexpr const char* record_name = "endstate-restore";
-constexpr std::chrono::minutes longest_operator_stop{2};
 
 class MetaRestore {
  public:
-  MetaRestore(const Session& s, const RestoreMetaArgs& args, const BackupBucket& bucket, const NewHome& home)
-      : s_(s), args_(args), bucket_(bucket), home_(home), end_(s.client.mono() + args.timeout) {}
+  MetaRestore(const Session& s, const RestoreMetaArgs& args, const BucketAccess& access, const NewHome& home)
+      : s_(s), args_(args), access_(access), bucket_(access), home_(home), end_(s.client.mono() + args.timeout) {}
 
   int run() {
-    for (const auto step : {&MetaRestore::open, &MetaRestore::begin})
-      if (const auto done = (this->*step)(); !done) return fail_backup_work(s_, done.error());
+    if (const auto opened = open(); !opened) return fail_backup_work(s_, opened.error());
+    if (args_.is_exercise) return exercise();
+    if (const auto begun = begin(); !begun) return fail_backup_work(s_, begun.error());
     if (s_.client.is_dry_run()) return tell_dry_run();
     if (const auto done = create(); !done) return fail_backup_work(s_, done.error());
     await_clusters();
@@ -45,6 +47,10 @@ class MetaRestore {
   }
 
  private:
+  int exercise() {
+    if (const auto empty = check_new_meta(s_.client, *state_); !empty) return fail_backup_work(s_, empty.error());
+    return s_.client.is_dry_run() ? tell_dry_run() : exercise_restore(s_, home_.credentials, *state_, *source_, access_, end_);
+  }
   int tell_dry_run() {
     s_.client.unstored().clear();
     for (const char* kind : {"Cluster", "MachineSet"})
@@ -67,14 +73,17 @@ class MetaRestore {
     if (!found) return fail(found.error());
     record_ = std::move(*found);
     auto name = record_.is_null() ? args_.state : recorded("state");
-    if (!record_.is_null() && (recorded("from") != bucket_.url() || (!args_.state.empty() && args_.state != name)))
+    if (!record_.is_null() && !args_.state.empty() && args_.state != name)
       return fail(Code::invalid, "this meta cluster was restored from the state " + name + " in " + recorded("from") + ": use a new one");
     if (name.empty()) {
-      const auto all = list_backups(bucket_, std::string(v1alpha1::state_subject));
+      const auto all = backup_names(bucket_, std::string(v1alpha1::state_subject));
       if (!all) return fail(all.error());
-      if (all->empty()) return fail(Code::invalid, bucket_.url() + " has no backup of endstate's state: is the prefix right?");
-      name = all->back().name;
-      if (all->size() > 1) other_state_ = ". The one before is --state " + (*all)[all->size() - 2].name;
+      if (all->empty())
+        return fail(Code::invalid, bucket_.url() +
+                                       " has no backup of endstate's state: is the prefix right? To find deleted ones, the credentials "
+                                       "need s3:ListBucketVersions");
+      name = all->front();
+      if (all->size() > 1) other_state_ = ". The one before is --state " + (*all)[1];
     }
     const auto index = find_backup(bucket_, std::string(v1alpha1::state_subject), name);
     if (!index) return fail(index.error());
@@ -86,7 +95,10 @@ class MetaRestore {
     state_.emplace(std::move(*archive));
     s_.out << "opened the state " << name << ", which is " << age(backup::backup_time(name).value(), s_.client.now()) << " old"
            << std::endl;
-    return {};
+    auto source = source_target(*state_, bucket_, *index);
+    if (!source) return fail(source.error());
+    source_ = std::move(*source);
+    return check_lasting(*source_, access_);
   }
 
   // From here on, an old operator that comes back pauses its Clusters at its next backup.
@@ -115,49 +127,51 @@ class MetaRestore {
     return bucket_.claim(*meta, owner->value_or(BucketOwner{}).meta);
   }
 
-  Result<void> scale_operator(std::int64_t replicas) {
-    const auto scaled =
-        patch_json(s_.client, core_resource::deployment, system_, operator_deployment, {{"spec", {{"replicas", replicas}}}});
-    if (!scaled) return fail(scaled.error());
-    std::vector<std::string> selector;
-    for (const auto& label : dig(*scaled, "spec.selector.matchLabels").items())
-      selector.push_back(label.key() + "=" + label.value().get<std::string>());
-    for (const auto end = s_.client.mono() + longest_operator_stop; replicas == 0; s_.client.sleep(std::chrono::milliseconds(500))) {
-      const auto pods = list_json(s_.client, core_resource::pod, system_, join_with(selector, ","));
-      if (!pods) return fail(pods.error());
-      if (pods->empty()) break;
-      if (s_.client.mono() >= end) return fail(Code::unavailable, "the operator's pods don't stop: does a GitOps tool scale it up again?");
-    }
-    return {};
+  // Does the work unless an earlier run has recorded it.
+  template <class Work>
+  Result<void> once(const char* key, const Work& work) {
+    return recorded(key).empty() ? then(work(), [&] { return record(key, "done"); }) : Result<void>();
+  }
+  Result<void> point() {
+    return std::exchange(has_pointed_, true) ? Result<void>() : point_target(s_, *state_, *source_, access_, home_.credentials.server);
   }
 
-  // The operator must see no object before all are there.
+  // The operator must see no object before all are there that it would look for. Control planes need no Machine, so they begin first.
   Result<void> create() {
-    if (recorded("objects").empty()) {
-      if (auto stopped = scale_operator(0); !stopped) return stopped;
-      s_.out << "the operator is stopped until all objects are there; if this is interrupted, run it again" << std::endl;
-      if (auto made = create_saved_objects(s_, *state_, home_.credentials.server); !made) return made;
-      if (auto noted = record("objects", "created"); !noted) return noted;
-    }
+    const auto replicas = std::stoll(recorded("replicas"));
+    const auto first = [&]() -> Result<void> {
+      if (auto stopped = stop_operator(s_.client); !stopped) return stopped;
+      s_.out << "the operator manages no machine until all objects are there; if this is interrupted, run it again" << std::endl;
+      if (auto made = create_saved_objects(s_, home_.credentials, *state_, StatePart::control_planes); !made) return made;
+      return then(point(), [&] { return pause_other_targets(s_.client, *state_, *source_, home_.credentials.server); });
+    };
+    const auto rest = [&]() -> Result<void> {
+      if (has_objects(*state_, StatePart::machines)) {
+        if (auto started = start_operator(s_.client, replicas, true); !started) return started;
+        if (auto made = create_saved_objects(s_, home_.credentials, *state_, StatePart::machines); !made) return made;
+      }
+      return resume_deletions(s_.client, *state_);
+    };
+    if (auto made = recorded("objects").empty() ? once("control-planes", first) : Result<void>(); !made) return made;
     for (const auto& cluster : state_->all("Cluster"))
       if (auto begun = restore_etcd(cluster); !begun) return begun;
-    if (!recorded("operator").empty()) return {};
-    if (auto started = scale_operator(std::stoll(recorded("replicas"))); !started) return started;
-    return record("operator", "started");
+    return then(once("objects", rest), [&] { return once("operator", [&] { return start_operator(s_.client, replicas, false); }); });
   }
 
-  std::string target_of_bucket() const {
-    for (const auto& target : state_->all("BackupTarget"))
-      if (const auto prefix = dig_text(target, "spec.s3.prefix");
-          bucket_.url() == "s3://" + dig_text(target, "spec.s3.bucket") + (prefix.empty() ? "" : "/") + prefix)
-        return dig_text(target, "metadata.name");
-    return {};
-  }
   // A cluster that has data again is never taken back a second time, also if its ClusterRestore was deleted since.
   Result<void> restore_etcd(const Json& cluster) {
     const auto own = reference_to(cluster);
+    const auto live = get_json(s_.client, *state_resource("Cluster"), own.name_space, own.name);
+    if (!live) return fail(live.error());
+    if (live->is_null() || !dig(*live, "metadata.deletionTimestamp").is_null()) {
+      s_.out << own.str() << " was deleted here, and is left out" << std::endl;
+      unusable_.insert(own);
+      return {};
+    }
     if (dig_text(cluster, "spec.controlPlane.type") != "Hosted" || !recorded(own.name_space + "." + own.name).empty()) return {};
     if (dig_text(cluster, "status.controlPlane.packageVersion").empty()) return {};  // it is created as a new one
+    if (dig(*live, "spec.paused") == true || dig(*live, "metadata.annotations").contains(v1alpha1::annotation::paused))
+      give_up(own, "it is paused, so its restore waits: end the pause, and run this again", exit_code::pending);
     const auto others = s_.client.list<v1alpha1::ClusterRestore>(own.name_space);
     if (!others) return fail(others.error());
     for (const auto& one : *others)
@@ -165,18 +179,20 @@ class MetaRestore {
         restores_[one->metadata.key()] = own;
         return {};
       }
-    const auto live = existing_object(s_.client, own);
-    if (!live) return fail(live.error());
     if (!recorded("operator").empty() && dig_text(dig_condition(*live, v1alpha1::condition::connected), "status") == "True") return {};
-    auto backups = list_backups(bucket_, own.name_space + "/" + own.name);
-    if (!backups) return fail(backups.error());
-    std::erase_if(*backups, [&](const BackupIndex& one) { return one.identity != identity_in(cluster); });
-    if (backups->empty()) return give_up(own, "this bucket has no backup of its etcd", exit_code::no), Result<void>();
+    const auto newest = newest_backup(bucket_, own.name_space + "/" + own.name, identity_in(cluster));
+    if (!newest) return fail(newest.error());
+    if (!*newest) {
+      give_up(own, "this bucket has no backup of its etcd. Restore it from another one with `restore cluster --target`, or delete it",
+              exit_code::no);
+      return {};
+    }
+    if (auto pointed = point(); !pointed) return pointed;
     const auto name = create_restore(s_.client, own.name_space,
-                                     {.cluster_name = own.name, .backup = backups->back().name, .target_name = target_of_bucket()});
+                                     {.cluster_name = own.name, .backup = (*newest)->name, .target_name = source_->saved.metadata.name});
     if (!name) return fail(name.error());
     restores_[{own.name_space, *name}] = own;
-    s_.out << own.str() << " gets the backup " << backups->back().name << ". Its hosts call " << endpoint_url(cluster)
+    s_.out << own.str() << " gets the backup " << (*newest)->name << ". Its hosts call " << endpoint_url(cluster)
            << ": that must lead to its API servers here" << std::endl;
     return {};
   }
@@ -189,7 +205,8 @@ class MetaRestore {
   void await_clusters() {
     std::vector<reconcile::Key> keys;
     keys.reserve(restores_.size());
-    for (const auto& entry : restores_) keys.push_back(entry.first);
+    for (const auto& [key, cluster] : restores_)
+      if (!unusable_.contains(cluster)) keys.push_back(key);
     for (const auto& [key, code] : follow_restores(s_, keys, end_)) {
       const auto& cluster = restores_[key];
       if (code == exit_code::pending) give_up(cluster, "its restore isn't over yet", code);
@@ -213,6 +230,11 @@ class MetaRestore {
     for (const auto& channel : list_json(s_.client, *state_resource("ReleaseChannel"), "").value_or(std::vector<Json>()))
       if (annotation_in(channel, v1alpha1::annotation::paused) == paused_for_person)
         left_.push_back(reference_to(channel).str() + " stays paused: a release was running, and its gates need their approvals again");
+    for (const auto& target : list_json(s_.client, *state_resource("BackupTarget"), "").value_or(std::vector<Json>()))
+      if (annotation_in(target, v1alpha1::annotation::paused) == paused_for_bucket)
+        left_.push_back(reference_to(target).str() + " stays paused: when you end that, it takes its bucket from the old meta cluster");
+    for (const auto& installer : state_->all("CronJob"))
+      left_.push_back(reference_to(installer).str() + " is restored without its ServiceAccount, rights and Secrets: apply them again");
     const auto hosts = s_.client.list<v1alpha1::Host>("").value_or(std::vector<Ref<v1alpha1::Host>>());
     if (const auto free = std::ranges::count_if(hosts, [](const auto& host) { return waits_for_enrolment(*host); }); free > 0)
       left_.push_back(counted(free, "free host") + " can't be reached from here: kubectl endstate enrol --all --ssh");
@@ -220,13 +242,16 @@ class MetaRestore {
 
   const Session& s_;
   const RestoreMetaArgs& args_;
-  const BackupBucket& bucket_;
+  const BucketAccess& access_;
+  const BackupBucket bucket_;
   const NewHome& home_;
   const reconcile::MonoTime end_;
   const std::string system_{v1alpha1::system_namespace};
   Json record_;              // null: nothing was changed yet
   std::string other_state_;  // a hint for errors
   std::optional<SavedState> state_;
+  std::optional<SourceTarget> source_;
+  bool has_pointed_ = false;                           // this run has given its bucket to the target
   std::map<reconcile::Key, StateReference> restores_;  // with their Clusters
   std::set<StateReference> unusable_;
   std::vector<std::string> left_;
@@ -241,13 +266,12 @@ int run_restore_meta(const Session& s, const RestoreMetaArgs& args, const reconc
   const auto loaded = reconcile::load_secrets(credentials);
   if (!loaded) return s.fail(loaded.error().message, exit_code::usage);
   const NewHome home{{.server = args.host_server, .tls_server_name = args.host_tls_server_name}, credentials, loaded->ca_pem};
-  if (const auto usable = enrolment_text({}, {.text = "-"}, home.address, credentials, home.ca); !usable) {
+  if (const auto usable = enrolment_text({}, {.text = "-"}, home.address, credentials, home.ca); !usable && !args.is_exercise) {
     auto why = usable.error().message;
     if (const auto flag = why.find("--server"); flag != std::string::npos) why.insert(flag + 2, "host-");
     return s.fail(why, exit_code::usage);
   }
-  const BackupBucket bucket(std::move(*access));
-  return MetaRestore(s, args, bucket, home).run();
+  return MetaRestore(s, args, *access, home).run();
 }
 
 }  // namespace endstate::kubectl

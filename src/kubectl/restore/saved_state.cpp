@@ -93,9 +93,10 @@ bool is_of_bootstrap(const Json& object) {
 }
 
 SavedState::SavedState(OpenedArchive archive) : manifest_(std::move(archive.manifest)) {
-  std::set<std::string> own_clusters, gone;  // `gone`: uids
-  for (auto& text : archive.objects) {       // Clusters come before what belongs to them
-    const auto object = parse_object(text);
+  std::set<std::string> own_clusters, gone;     // `gone`: uids
+  std::map<std::string, std::string> clusters;  // of Machines, by their identities
+  for (auto& text : archive.objects) {          // Clusters come before what belongs to them
+    const auto object = parse_head(text);
     const auto kind = dig_text(object, "kind");
     if (kind == "Cluster" && is_the_meta_cluster(object)) own_clusters.insert(cluster_of_object(object));
     const bool is_spare = kind == "Host" && is_of_bootstrap(object) && dig(object, "spec.consumerRef").is_null();
@@ -103,7 +104,11 @@ SavedState::SavedState(OpenedArchive archive) : manifest_(std::move(archive.mani
                         gone.contains(dig_text(object, "spec.consumerRef.uid")) ||
                         gone.contains(reconcile::text_at(dig(object, "metadata.labels"), v1alpha1::label::set_uid));
     if (!is_own && !(kind == "Repair" && is_open_repair(text))) {
-      by_kind_[kind].push_back(std::move(text));
+      if (kind == "Machine") clusters[*machines_.insert(identity_in(object)).first] = cluster_of_object(object);
+      by_kind_[kind].push_back(
+          {std::move(text), clusters[kind == "Machine" ? identity_in(object) : dig_text(object, "spec.consumerRef.uid")]});
+      if (dig_text(object, "apiVersion").starts_with(v1alpha1::group) && !dig(object, "metadata.deletionTimestamp").is_null())
+        deleted_.push_back(reference_to(object));
       continue;
     }
     gone.insert({dig_text(object, "metadata.uid"), identity_in(object)});
@@ -111,17 +116,15 @@ SavedState::SavedState(OpenedArchive archive) : manifest_(std::move(archive.mani
   }
 }
 
-Result<void> SavedState::each(std::string_view kind, const std::function<Result<void>(const Json&)>& take) const {
-  if (const auto found = by_kind_.find(kind); found != by_kind_.end())
-    for (const auto& text : found->second)
-      if (auto taken = take(parse_object(text)); !taken) return taken;
-  return {};
+const std::vector<SavedState::Entry>& SavedState::entries(std::string_view kind) const {
+  static const std::vector<Entry> none;
+  const auto found = by_kind_.find(kind);
+  return found == by_kind_.end() ? none : found->second;
 }
 
 std::vector<Json> SavedState::all(std::string_view kind) const {
   std::vector<Json> out;
-  if (const auto found = by_kind_.find(kind); found != by_kind_.end())
-    for (const auto& text : found->second) out.push_back(parse_object(text));
+  for (const auto& entry : entries(kind)) out.push_back(parse_object(entry.text));
   return out;
 }
 

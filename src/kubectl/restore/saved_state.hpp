@@ -25,9 +25,14 @@ class SavedState {
   explicit SavedState(OpenedArchive archive);
 
   const Json& manifest() const { return manifest_; }
-  // Calls `take` with each object of the kind that is restored, until it fails. They are kept as text, which needs a tenth of the memory.
-  Result<void> each(std::string_view kind, const std::function<Result<void>(const Json&)>& take) const;
+  // The objects of a kind that are restored. They are kept as text, which needs a tenth of the memory.
   std::vector<Json> all(std::string_view kind) const;
+  struct Entry {
+    std::string text, cluster;  // cluster: "<namespace>/<name>" of a Machine's or a claimed Host's
+  };
+  const std::vector<Entry>& entries(std::string_view kind) const;
+  const std::set<std::string>& machines() const { return machines_; }      // their identities
+  const std::vector<StateReference>& deleted() const { return deleted_; }  // endstate's objects whose deletion had begun
   // What belongs to the old meta cluster itself, and Repairs that were running.
   const std::vector<std::string>& left_out() const { return left_out_; }
 
@@ -36,7 +41,9 @@ class SavedState {
 
  private:
   Json manifest_;
-  std::map<std::string, std::vector<std::string>, std::less<>> by_kind_;
+  std::map<std::string, std::vector<Entry>, std::less<>> by_kind_;
+  std::set<std::string> machines_;
+  std::vector<StateReference> deleted_;
   std::vector<std::string> left_out_;
 };
 

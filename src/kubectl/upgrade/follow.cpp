@@ -1,5 +1,6 @@
 #include "src/kubectl/upgrade/follow.hpp"
 
+#include "apis/v1alpha1/reasons/backup.hpp"
 #include "controllers/model/run.hpp"
 #include "src/kubectl/text/progress_lines.hpp"
 
@@ -22,8 +23,22 @@ Progress progress_of_control_plane(const api::Cluster& c) {
   const auto* stalled = reconcile::find_condition(c.status.conditions, api::condition::stalled);
   if (stalled != nullptr && stalled->status == api::ConditionStatus::true_) return {Is::failed, stalled->message.str()};
   if (c.status.blocked_by) return {Is::going, "waits: " + c.status.blocked_by->message.str()};
+  if (plane.rehearsal && plane.rehearsal->result == api::RehearsalResult::running)
+    return {Is::going, "rehearses " + plane.rehearsal->version.str()};
   const auto step = std::ranges::find_if(plane.upgrade_plan, [](const auto& one) { return one.state != api::PlanStepState::done; });
   return {Is::going, step != plane.upgrade_plan.end() ? step->component.str() + " gets " + step->to.str() : "waits for the operator"};
+}
+
+// Returns the result of this upgrade's rehearsal. A Hosted cluster's own line has that of a failed one.
+std::optional<Progress> rehearsal_of(const api::Cluster& c, bool is_on_machines) {
+  const auto& rehearsal = c.status.control_plane.rehearsal;
+  if (const auto& by = c.status.blocked_by; is_on_machines && by && by->reason == api::reason::rehearsal_failed)
+    return Progress{Progress::Verdict::failed, by->message.str()};
+  const auto& wanted = c.status.control_plane.wanted_version;
+  if (!rehearsal || rehearsal->result != api::RehearsalResult::passed || wanted.empty() ||
+      rehearsal->version != (c.spec.package_version ? c.spec.package_version->name : wanted))
+    return std::nullopt;
+  return Progress{Progress::Verdict::complete, rehearsal->message.str()};
 }
 
 }  // namespace
@@ -78,6 +93,7 @@ int follow_upgrade(const Session& s, const UpgradeArgs& args) {
     const auto members = member_set_of(in->cluster->spec.control_plane);
     if (members.empty()) show("cluster/" + args.cluster, progress_of_control_plane(*in->cluster));
     const bool has_control_plane = is_complete;
+    if (const auto rehearsed = rehearsal_of(*in->cluster, !members.empty())) show("rehearsal", *rehearsed);
     for (const bool first : {true, false})
       if (is_complete)
         for (const auto& set : in->sets)

@@ -11,6 +11,7 @@
 #include "src/kubectl/upgrade/edits.hpp"
 #include "src/kubectl/upgrade/follow.hpp"
 #include "src/kubectl/upgrade/own_parts.hpp"
+#include "src/kubectl/upgrade/rehearse.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -167,6 +168,18 @@ Result<void> write_edit(const Session& s, const UpgradeEdit& edit) {
   return {};
 }
 
+// Of the package versions it creates only the control plane's.
+int only_rehearse(const Session& s, const UpgradeArgs& args, const UpgradeInput& in, const std::vector<Json>& targets) {
+  const auto type = in.cluster->spec.control_plane.type;
+  if (type == api::ControlPlaneType::external) return s.fail("endstate doesn't run this cluster's control plane", exit_code::no);
+  if (type == api::ControlPlaneType::machines)
+    return rehearse_upgrade(s, args, in.target ? in.target->spec.kubernetes_version.str() : in.version);
+  for (const auto& object : targets)
+    if (dig_text(object, "kind") == "ClusterPackageVersion")
+      if (const auto made = create_missing(s.client, object, args.delivery, s.out); !made) return s.fail(made.error());
+  return rehearse_upgrade(s, args, in.target->metadata.name.str());
+}
+
 }  // namespace
 
 int run_upgrade_cluster(const Session& s, const UpgradeArgs& args) {
@@ -180,6 +193,7 @@ int run_upgrade_cluster(const Session& s, const UpgradeArgs& args) {
   if (const auto read = read_versions(s.client, *in); !read) return s.fail(read.error());
   const auto targets = add_targets(s, *options, *stored, *in);
   if (!targets) return report_catalog_error(targets.error(), s.err);
+  if (args.only_rehearses) return only_rehearse(s, args, *in, *targets);
   const auto plan = upgrade_edits(*in);
   if (!plan) return s.fail(plain(plan.error().message), exit_code::no);
   for (const auto& note : plan->notes) s.err << "note: " << plain(note) << "\n";

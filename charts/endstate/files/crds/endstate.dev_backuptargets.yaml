@@ -113,6 +113,20 @@ spec:
                           pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                       required:
                         - name
+                    options:
+                      description: "options lists options of rclone's S3 backend as NAME=VALUE, such as force_path_style=false or server_side_encryption=aws:kms. Everybody who can read the BackupTarget sees them."
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 512
+                        pattern: "^[a-z0-9_]+=[ -~]*$"
+                      maxItems: 32
+                      x-kubernetes-list-type: atomic
+                    proxy:
+                      description: "proxy is the URL of an HTTP proxy, through which endstate's Jobs reach the server."
+                      type: string
+                      maxLength: 512
+                      pattern: "^https?://[^ /@]+/?$"
                   required:
                     - bucket
                     - secretRef
@@ -349,6 +363,14 @@ spec:
                             description: time is when the attempt ended.
                             type: string
                             format: date-time
+                      etcdImage:
+                        description: etcdImage is the image of etcd that a control plane on machines ran at its newest backup.
+                        type: string
+                        maxLength: 512
+                      apiServerImage:
+                        description: apiServerImage is the image of its API server at that time.
+                        type: string
+                        maxLength: 512
                     required:
                       - name
                     x-kubernetes-map-type: atomic

@@ -102,7 +102,7 @@ spec:
                   format: int64
                   minimum: -1
                 phase:
-                  description: "phase is what the restore is doing: Checking, Filling, Stopping, Swapping, Starting, AwaitingNodes, Releasing, and then Succeeded. Failed: nothing was stopped. If it is deleted before Releasing: StoppingAgain, SwappingBack, Resuming, Cancelled."
+                  description: "phase is what the restore is doing: Checking, Filling, Stopping, Swapping, Starting, AwaitingNodes, Releasing, and then Succeeded. Failed: nothing was stopped. If it is deleted before Releasing: StoppingAgain, SwappingBack, FillingAgain, SwappingAgain, Resuming, Cancelled."
                   type: string
                   enum:
                     - Checking
@@ -116,6 +116,8 @@ spec:
                     - Failed
                     - StoppingAgain
                     - SwappingBack
+                    - FillingAgain
+                    - SwappingAgain
                     - Resuming
                     - Cancelled
                 phaseTime:
@@ -146,6 +148,14 @@ spec:
                   minimum: 0
                 sourceRevision:
                   description: "sourceRevision is etcd's revision in the backup or snapshot."
+                  type: integer
+                  format: int64
+                  minimum: 0
+                served:
+                  description: served says whether clients may have seen the restored data before the restore was deleted. The former data then gets a higher revision, too.
+                  type: boolean
+                sourceMember:
+                  description: sourceMember is the member of etcd whose former data all members then get.
                   type: integer
                   format: int64
                   minimum: 0

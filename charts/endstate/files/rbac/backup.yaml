@@ -36,6 +36,13 @@ rules:
 - apiGroups: [batch]
   resources: [cronjobs]
   verbs: [get]
+# A drill looks whether a restore would fit into the volumes of etcd.
+- apiGroups: [""]
+  resources: [persistentvolumeclaims]
+  verbs: [get]
+# The rehearsal of this cluster's own upgrade asks which removed APIs are still called.
+- nonResourceURLs: [/metrics]
+  verbs: [get]
 # A backup has the addresses of this cluster, so that a restore can find out whether it still answers.
 - apiGroups: [discovery.k8s.io]
   resources: [endpointslices]

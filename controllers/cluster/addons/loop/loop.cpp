@@ -5,7 +5,7 @@
 #include "controllers/cluster/addons/conditions.hpp"
 #include "controllers/cluster/addons/loop/builtin.hpp"
 #include "controllers/cluster/addons/loop/in_hosted.hpp"
-#include "controllers/cluster/addons/loop/manifest.hpp"
+#include "controllers/cluster/addons/reader/manifest.hpp"
 #include "controllers/common/machine_state.hpp"
 
 namespace endstate::addons {

@@ -1,4 +1,4 @@
-#include "controllers/cluster/addons/loop/manifest.hpp"
+#include "controllers/cluster/addons/reader/manifest.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,0 +1,175 @@
+#include "controllers/rehearsal/plan.hpp"
+
+#include "apis/v1alpha1/reasons/backup.hpp"
+#include "controllers/backup/jobs.hpp"
+#include "controllers/backup/pods.hpp"
+#include "controllers/backup/static_pods.hpp"
+#include "controllers/cluster/etcd/job_facts.hpp"
+#include "controllers/common/cut.hpp"
+#include "controllers/rehearsal/job.hpp"
+#include "reconcile/json/encode.hpp"
+
+namespace endstate::rehearsal {
+namespace {
+
+using v1alpha1::RehearsalResult;
+
+constexpr std::chrono::seconds rehearsal_poll{2}, log_patience{20};
+
+std::string settings_mark(const v1alpha1::Cluster& cluster) {
+  return reconcile::hash_of(reconcile::encode(cluster.spec.control_plane.components.value_or(v1alpha1::ClusterComponents{})) +
+                            reconcile::encode(cluster.spec.addons));
+}
+
+void ask_for(const v1alpha1::Cluster& cluster, std::string_view version, reconcile::WallTime now, v1alpha1::ControlPlaneStatus& status) {
+  const auto before = status.rehearsal.value_or(v1alpha1::Rehearsal{});
+  status.rehearsal = {.version = cut(version, 253), .mark = settings_mark(cluster), .request = before.request, .start_time = now};
+}
+
+// Returns the step in which a program has refused its flags, or null.
+const reconcile::ContainerStatus* refusing_step(const reconcile::Pod* pod) {
+  if (!pod) return nullptr;
+  for (const auto& c : pod->status.init_container_statuses)
+    if (c.name.view().starts_with(flags_step) && c.state.terminated && c.state.terminated->exit_code != 0) return &c;
+  return nullptr;
+}
+
+// The programs print their usage, too, before or after the cause.
+std::string cause_in(std::string_view said) {
+  for (const std::string_view start : {"err=", "Error: ", "flag provided but", "invalid value"})
+    if (const auto at = said.rfind(start); at != std::string_view::npos) {
+      said.remove_prefix(at + (start.ends_with('=') || start.ends_with(' ') ? start.size() : 0));
+      return std::string(said.substr(0, said.find('\n')));
+    }
+  return cluster::last_line(said);
+}
+
+class RehearsalPlanner {
+ public:
+  RehearsalPlanner(const v1alpha1::Cluster& cluster, const cluster::HostedFacts& facts, reconcile::WallTime now,
+                   v1alpha1::ControlPlaneStatus& status, reconcile::Plan& plan)
+      : cluster_(cluster), facts_(facts), own_(facts.rehearsal), now_(now), status_(status), plan_(plan) {
+    jobs_.jobs = own_.jobs;
+    jobs_.pods = own_.pods;
+    jobs_.logs = own_.logs;
+  }
+
+  void run() {
+    const auto& stored = cluster_.status.control_plane.rehearsal;
+    const bool runs = stored && stored->result == RehearsalResult::running && status_.rehearsal == stored;
+    if (!status_.rehearsal || status_.rehearsal->result != RehearsalResult::running) take_request();
+    if (status_.rehearsal && status_.rehearsal->result == RehearsalResult::running) reconcile::look_again(plan_.again, rehearsal_poll);
+    if (!own_.are_known) return;
+    for (const auto& job : jobs_.jobs)
+      if (!job->metadata.deleting() && !(runs && job->metadata.name == job_name(cluster_, *stored)))
+        plan_.actions.push_back(cluster::remove_job(*job, "the status has the result of its rehearsal"));
+    if (!runs) return;
+    const auto* job = cluster::find_job(jobs_, job_name(cluster_, *stored));
+    job ? follow(*job) : begin();
+  }
+
+ private:
+  void take_request() {
+    const auto asked = cut(cluster_.metadata.annotations.get(v1alpha1::annotation::rehearse), 320);
+    if (asked.empty() || (status_.rehearsal && status_.rehearsal->request.view() == asked)) return;
+    ask_for(cluster_, asked.substr(0, asked.find(' ')), now_, status_);
+    status_.rehearsal->request = asked;
+  }
+
+  void end(RehearsalResult result, const std::string& message) {
+    auto& rehearsal = *status_.rehearsal;
+    rehearsal.result = result;
+    rehearsal.message = cut(message, 1024);
+    rehearsal.end_time = now_;
+    if (result == RehearsalResult::failed)
+      plan_.events.push_back({.warning = true,
+                              .reason = v1alpha1::reason::rehearsal_failed,
+                              .action = "Rehearse",
+                              .note = rehearsal.version.str() + ": " + rehearsal.message.str()});
+  }
+
+  void begin() {
+    const auto& rehearsal = *status_.rehearsal;
+    const auto type = cluster_.spec.control_plane.type;
+    if (type == v1alpha1::ControlPlaneType::external) return end(RehearsalResult::failed, "endstate doesn't run this control plane");
+    if (own_.options.image.empty()) return end(RehearsalResult::passed, "nothing was checked: the operator has no --job-image");
+    if (now_ >= rehearsal.start_time + backup::longest_start)
+      return end(RehearsalResult::failed, "its Job can't be created" + (own_.refused.empty() ? "" : ": " + own_.refused));
+    if (type == v1alpha1::ControlPlaneType::machines && !own_.members) {
+      plan_.queries.push_back(backup::static_pods_query(cluster_));
+      plan_.queries.back().id = members_query;
+      return;
+    }
+    const auto next = type == v1alpha1::ControlPlaneType::hosted ? next_of_hosted(cluster_, facts_, rehearsal.version.str())
+                                                                 : next_of_members(*own_.members, rehearsal.version.str());
+    if (!next) return end(RehearsalResult::failed, next.error().message);
+    plan_.actions.push_back(cluster::create_job(rehearsal_job(cluster_, facts_, *next), "an upgrade is rehearsed"));
+  }
+
+  void follow(const reconcile::Job& job) {
+    const auto state = cluster::state_of(job);
+    if (backup::is_stuck(jobs_, job) && now_ >= job.metadata.creation_timestamp.value_or(now_) + backup::longest_start)
+      end(RehearsalResult::failed, backup::why_stuck(jobs_, job));
+    else if (state == cluster::JobState::running)
+      return;
+    else if (state == cluster::JobState::complete)
+      end(RehearsalResult::passed, backup::report_of(jobs_, job, "rehearse").value_or(backup::StepReport{}).note);
+    else if (const auto* step = refusing_step(cluster::pod_of(jobs_, job)))
+      blame_flags(job, *step);
+    else
+      end(RehearsalResult::failed, backup::trouble_of(jobs_, job).error);
+    if (status_.rehearsal->result != RehearsalResult::running)
+      status_.rehearsal->backup = job.metadata.annotations.get(backup::backup_note);
+  }
+  // The pod's status has only the beginning of a long message.
+  void blame_flags(const reconcile::Job& job, const reconcile::ContainerStatus& step) {
+    const auto* log = cluster::log_of(jobs_, job, step.name.view(), plan_.queries);
+    if (!log && now_ < cluster::ended_at(job) + log_patience) return;
+    end(RehearsalResult::failed, step.name.str().substr(flags_step.size()) + " doesn't accept the cluster's flags: " +
+                                     cause_in(log ? std::string_view(*log) : step.state.terminated->message.view()));
+  }
+
+  const v1alpha1::Cluster& cluster_;
+  const cluster::HostedFacts& facts_;
+  const cluster::RehearsalFacts& own_;
+  const reconcile::WallTime now_;
+  v1alpha1::ControlPlaneStatus& status_;
+  reconcile::Plan& plan_;
+  cluster::HostedFacts jobs_;  // only with the Jobs and pods of rehearsals
+};
+
+}  // namespace
+
+std::string label_of(const v1alpha1::Cluster& cluster) { return reconcile::hash_of(cluster.metadata.uid.str()); }
+
+RehearsalGate pass_rehearsal(const v1alpha1::Cluster& cluster, const std::string& version, reconcile::WallTime now,
+                             v1alpha1::ControlPlaneStatus& status) {
+  namespace note = v1alpha1::annotation;
+  if (!cluster.spec.control_plane.rehearse_upgrades.value_or(false) || cluster.metadata.annotations.get(note::skip_rehearsal) == version)
+    return {};
+  const auto last = status.rehearsal;
+  const bool is_same = last && last->version == version && last->mark == settings_mark(cluster);
+  const bool has_passed = is_same && last->result == RehearsalResult::passed;
+  if (has_passed && now < last->end_time + pass_lasts) return {};
+  const bool has_failed = is_same && last->result == RehearsalResult::failed;
+  if (has_failed ? now >= last->end_time + failure_retry : !last || last->result != RehearsalResult::running) {
+    ask_for(cluster, version, now, status);
+    if (has_failed) status.rehearsal->message = last->message;  // it holds until this one has ended
+  }
+  if (!is_same || has_passed || last->message.empty()) return {.is_open = false};
+  const auto& meta = cluster.metadata;
+  return {false,
+          cluster::HostedProblem{v1alpha1::reason::rehearsal_failed, "Cluster", meta.name.str(),
+                                 "the rehearsal of " + version + " has failed, and nothing was changed: " + last->message.str() +
+                                     ". Mend that or, to upgrade all the same: kubectl annotate --overwrite -n " + meta.name_space.str() +
+                                     " cluster.endstate.dev " + meta.name.str() + " " + std::string(note::skip_rehearsal) + "=" + version,
+                                 false}};
+}
+
+void follow_rehearsal(const v1alpha1::Cluster& cluster, const cluster::HostedFacts& facts, reconcile::WallTime now,
+                      v1alpha1::ControlPlaneStatus& status, reconcile::Plan& plan) {
+  if (status.rehearsal || cluster.metadata.annotations.has(v1alpha1::annotation::rehearse))
+    RehearsalPlanner(cluster, facts, now, status, plan).run();
+}
+
+}  // namespace endstate::rehearsal

@@ -1,0 +1,45 @@
+// Restores the etcd of a control plane on machines. There may be no API to work through, so it goes by ssh. All members have the restored
+// data beside their own before the first one is stopped.
+#pragma once
+#include <set>
+
+#include "apis/v1alpha1/cluster.hpp"
+#include "src/kubectl/client/session.hpp"
+#include "src/kubectl/kubeadm/remote.hpp"
+#include "src/kubectl/objects/member_keys.hpp"
+
+namespace endstate::kubectl {
+
+// None but run() changes anything.
+class MemberRestore {
+ public:
+  MemberRestore(const Session& s, const RestoreClusterArgs& args, const v1alpha1::Cluster& cluster, std::vector<RemoteJob> members);
+  MemberRestore(const MemberRestore&) = delete;
+  MemberRestore& operator=(const MemberRestore&) = delete;
+  ~MemberRestore();
+
+  Result<void> fetch();  // to this machine
+  const MemberKeys& keys() const { return keys_; }
+  std::string snapshot() const;  // its path
+
+  Result<void> compare();  // the backup with the members
+  // Returns where they keep their former data.
+  Result<std::string> run() const;
+
+  // Runs a function of restore.sh on each. `more` comes before the call.
+  Result<std::vector<RemoteJob>> on_members(const char* step, const std::string& doing, const std::string& more = {}) const;
+
+ private:
+  const Session& s_;
+  const RestoreClusterArgs& args_;
+  const v1alpha1::Cluster& cluster_;
+  SetupArgs ssh_;
+  const std::vector<RemoteJob> members_;
+  MemberKeys keys_{""};
+  std::string folder_, values_;
+};
+
+// Returns the name of a key among `used` that the backup's EncryptionConfiguration has, and the member's lacks; or "". Pure.
+std::string missing_key(const std::set<std::string>& used, const std::string& of_backup, const std::string& of_member);
+
+}  // namespace endstate::kubectl

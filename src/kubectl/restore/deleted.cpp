@@ -1,0 +1,129 @@
+#include "src/kubectl/restore/deleted.hpp"
+
+#include "apis/v1alpha1/identity.hpp"
+#include "apis/v1alpha1/reasons/backup.hpp"
+#include "src/kubectl/backup/meta.hpp"
+#include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/resources.hpp"
+#include "src/kubectl/restore/follow.hpp"
+#include "src/kubectl/restore/hosts.hpp"
+#include "src/kubectl/restore/objects.hpp"
+#include "src/kubectl/text/text.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+using reconcile::Code, reconcile::fail;
+
+constexpr std::size_t most_states_opened = 8;
+
+// Returns the state that is nearest in time and has the Cluster, or an empty one.
+Result<SavedState> state_beside(const OpenedTarget& opened, const BackupIndex& index) {
+  auto names = backup_names(opened.bucket, std::string(v1alpha1::state_subject));
+  if (!names) return fail(names.error());
+  const auto time = backup::backup_time(index.name).value();
+  std::ranges::stable_sort(*names, {}, [&](const std::string& name) { return std::chrono::abs(backup::backup_time(name).value() - time); });
+  names->resize(std::min(names->size(), most_states_opened));
+  for (const auto& name : *names) {
+    const auto found = find_backup(opened.bucket, std::string(v1alpha1::state_subject), name);
+    auto archive = found ? open_archive(opened.bucket, *found, opened.key.path()) : fail(found.error());
+    if (!archive) continue;
+    SavedState state(std::move(*archive));
+    if (std::ranges::any_of(state.all("Cluster"), [&](const Json& c) { return identity_in(c) == index.identity; })) return state;
+  }
+  return SavedState({});
+}
+
+// Returns what must be created, in that order, and the Cluster last. The archive has its keys, and a state all else that it names.
+Result<std::vector<Json>> objects_to_undelete(Client& client, const OpenedArchive& archive, const SavedState& state) {
+  auto cluster = parse_object(archive.objects.front());
+  const auto& package = dig(cluster, "status.controlPlane.packageVersion");
+  // An upgrade that was under way doesn't go on by itself.
+  if (dig(cluster, "spec.packageVersion").contains("name")) cluster["spec"]["packageVersion"]["name"] = package;
+  auto named = references_of(cluster);
+  named.insert({"ClusterPackageVersion", "", dig_text(package, "")});
+  std::vector<Json> out;
+  for (const auto* resource : state_resources())
+    for (const auto& one : named) {
+      if (one.kind != resource->kind) continue;
+      const auto there = get_json(client, *resource, one.name_space, one.name);
+      if (!there) return fail(there.error());
+      if (!dig(*there, "metadata.deletionTimestamp").is_null())
+        return fail(Code::conflict, one.str() + " is being deleted: run this again when it is gone");
+      auto saved = state.all(one.kind);
+      for (const auto& text : archive.objects) saved.insert(saved.begin(), parse_object(text));
+      const auto found = std::ranges::find(saved, one, reference_to);
+      if (found != saved.end() && one.name == dig_text(cluster, "metadata.name") + "-ca" && !there->is_null() &&
+          dig(*there, "data") != dig(*found, "data") &&
+          dig(*there, "metadata.creationTimestamp") > dig(*found, "metadata.creationTimestamp"))
+        return fail(Code::conflict, "the " + one.str() + " is that of a later Cluster: delete that one's Secrets and volumes first");
+      if (!there->is_null()) continue;
+      if (found == saved.end()) return fail(Code::invalid, "the Cluster needs the " + one.str() + ", which no backup has: create it first");
+      out.push_back(state.restored(std::move(*found), {}));
+    }
+  out.push_back(state.restored(std::move(cluster), {}));
+  return out;
+}
+
+}  // namespace
+
+// It is paused until its ClusterRestore exists, as in a new meta cluster, where the operator is stopped meanwhile.
+Result<std::string> undelete_cluster(const Session& s, const RestoreClusterArgs& args) {
+  const auto opened = open_target(s.client, args.target);
+  const auto index = opened ? find_backup(opened->bucket, s.name_space + "/" + args.cluster, args.backup) : fail(opened.error());
+  const auto archive = index ? open_archive(opened->bucket, *index, opened->key.path()) : fail(index.error());
+  if (!archive) return fail(archive.error());
+  if (archive->objects.empty() || dig_text(parse_object(archive->objects.front()), "spec.controlPlane.type") != "Hosted")
+    return fail(Code::invalid, "its control plane was on machines, which a deletion leaves running: kubectl endstate adopt takes it again");
+  const auto state = state_beside(*opened, *index);
+  auto objects = state ? objects_to_undelete(s.client, *archive, *state) : fail(state.error());
+  if (!objects) return fail(objects.error());
+  objects->back().merge_patch(annotating(v1alpha1::annotation::paused, paused_for_hosts));
+  objects->back().merge_patch(annotating(undeleting_note, args.backup));
+  objects->back()["spec"].erase("paused");
+  for (const auto& object : *objects) {
+    if (const auto made = s.client.is_dry_run() ? std::string() : create_restored(s.client, object); !made) return made;
+    s.out << reference_to(object).str() << (s.client.is_dry_run() ? " would be restored (dry run)" : " is restored") << std::endl;
+  }
+  if (s.client.is_dry_run()) return std::string();
+  // Its nodes went with it, so none is waited for.
+  const auto name = args.cluster.substr(0, 200) + "-undeleted-" +
+                    reconcile::hash_of(dig_text(existing_object(s.client, reference_to(objects->back())).value_or(Json()), "metadata.uid"));
+  const auto made = create_restore(s.client, s.name_space,
+                                   {.cluster_name = args.cluster, .backup = args.backup, .target_name = opened->target->metadata.name},
+                                   {{"name", name}, {"annotations", {{std::string(v1alpha1::annotation::confirm_nodes), "true"}}}});
+  if (!made && made.error().code != Code::exists) return made;
+  const auto resumed =
+      patch_json(s.client, *state_resource("Cluster"), s.name_space, args.cluster, annotating(v1alpha1::annotation::paused, nullptr));
+  if (!resumed) return fail(resumed.error());
+  return name;
+}
+
+Result<void> finish_undeleting(const Session& s, const RestoreClusterArgs& args) {
+  const auto cluster = existing_object(s.client, {"Cluster", s.name_space, args.cluster});
+  const auto admin = cluster ? admin_of(s, *cluster) : fail(cluster.error());
+  if (!admin) return fail(admin.error());
+  Client there(*admin, {});
+  const auto assignments = there.list<v1alpha1::HostAssignment>("");
+  const auto machines = assignments ? s.client.list<v1alpha1::Machine>(s.name_space) : fail(assignments.error());
+  if (!machines) return fail(machines.error());
+  std::set<reconcile::Text> live;
+  for (const auto& machine : *machines) live.insert(v1alpha1::identity_of(machine->metadata));
+  for (const auto& a : *assignments) {
+    if (live.contains(a->spec.machine_uid)) continue;
+    for (const auto& [resource, name] : {std::pair{&core_resource::node, a->spec.node_name.str()},
+                                         {&reconcile::resource_of<v1alpha1::HostAssignment>, a->metadata.name.str()}})
+      if (const auto gone = there.send({.verb = reconcile::Verb::remove, .resource = resource, .name = name});
+          !gone && gone.error().code != Code::not_found)
+        return fail(gone.error());
+    s.out << "node/" << a->spec.node_name.view() << " deleted: its Machine is gone" << std::endl;
+  }
+  if (const auto done = patch_json(s.client, *state_resource("Cluster"), s.name_space, args.cluster, annotating(undeleting_note, nullptr));
+      !done)
+    return fail(done.error());
+  s.out << "Cluster " << args.cluster
+        << " is restored. Apply its MachineSets again, and its budget and RepairPolicy if they went with it\n";
+  return {};
+}
+
+}  // namespace endstate::kubectl

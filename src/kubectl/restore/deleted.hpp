@@ -1,0 +1,15 @@
+// Brings back what a Hosted Cluster had in the meta cluster before it was deleted, so that its etcd can be restored.
+#pragma once
+#include "src/kubectl/client/session.hpp"
+
+namespace endstate::kubectl {
+
+// Annotation of such a Cluster until all is done: the name of the backup.
+inline constexpr std::string_view undeleting_note = "endstate.dev/undeleting";
+
+// Returns the name of its ClusterRestore. It can be repeated. A dry run only opens the backups.
+Result<std::string> undelete_cluster(const Session& session, const RestoreClusterArgs& args);
+// After that restore: deletes the Nodes and HostAssignments of Machines that are gone, so that their Hosts can join again.
+Result<void> finish_undeleting(const Session& session, const RestoreClusterArgs& args);
+
+}  // namespace endstate::kubectl

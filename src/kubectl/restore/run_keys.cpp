@@ -1,0 +1,49 @@
+// `restore keys`: a cluster's backup has the Secrets with its keys. The operator accepts only those that the Cluster's status records.
+#include "src/kubectl/backup/meta.hpp"
+#include "src/kubectl/backup/run.hpp"
+#include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/resources.hpp"
+#include "src/kubectl/restore/objects.hpp"
+#include "src/kubectl/restore/run.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+using reconcile::Code, reconcile::fail;
+
+Result<BackupIndex> backup_with_keys(const BackupBucket& bucket, const std::string& subject, const Json& cluster, const std::string& name) {
+  auto index = name.empty() ? newest_backup(bucket, subject, identity_in(cluster))
+                            : find_backup(bucket, subject, name).map([](auto found) { return std::optional(std::move(found)); });
+  if (!index) return fail(index.error());
+  if (!*index || (*index)->identity != identity_in(cluster))
+    return fail(Code::invalid, bucket.url() + " has no such backup of this Cluster");
+  return std::move(**index);
+}
+
+Result<void> restore_keys(const Session& s, const RestoreClusterArgs& args) {
+  const auto cluster = existing_object(s.client, {"Cluster", s.name_space, args.cluster});
+  const auto opened = cluster ? open_target(s.client, args.target) : fail(cluster.error());
+  const auto index =
+      opened ? backup_with_keys(opened->bucket, s.name_space + "/" + args.cluster, *cluster, args.backup) : fail(opened.error());
+  auto archive = index ? open_archive(opened->bucket, *index, opened->key.path()) : fail(index.error());
+  if (!archive) return fail(archive.error());
+  const SavedState state(std::move(*archive));
+  NewUids owner;
+  for (const auto& saved : state.all("Cluster")) owner[dig_text(saved, "metadata.uid")] = dig_text(*cluster, "metadata.uid");
+  for (const auto& saved : state.all("Secret")) {
+    const auto made = create_json(s.client, core_resource::secret, state.restored(saved, owner));
+    if (!made && made.error().code != Code::exists) return fail(made.error());
+    s.out << kubectl_name(saved) << (made ? " created from the backup " + index->name : " unchanged")
+          << (s.client.is_dry_run() ? " (dry run)" : "") << "\n";
+  }
+  return {};
+}
+
+}  // namespace
+
+int run_restore_keys(const Session& s, const RestoreClusterArgs& args) {
+  const auto done = restore_keys(s, args);
+  return done ? exit_code::good : fail_backup_work(s, done.error());
+}
+
+}  // namespace endstate::kubectl
