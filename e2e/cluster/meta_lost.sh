@@ -103,7 +103,7 @@ interrupt_restore() {
 }
 
 story_meta_lost() {
-  local pids count machines began template rejected rejected_template specs
+  local pids count machines began template rejected rejected_template specs files
   add_other_kinds
   check "a revision is rolled out to one machine, and rejected" reject_a_revision
   kubectl_probes create secret generic last --from-literal a=last-word
@@ -113,6 +113,10 @@ story_meta_lost() {
 
   lose_meta_cluster
   refuses "a wrong key is named" "wrong key" restore_meta --old-meta-is-off --key "$site/other.key"
+  files=$(s3 lsl :s3:backups)
+  timed "the restore is practised" restore_meta --exercise
+  check "which writes to no bucket" answers "$files" s3 lsl :s3:backups
+  check "and leaves nothing" within 30 answers '' kubectl_admin get backuptargets,clusters.endstate.dev,hosts,jobs -A -o name
   refuses "a person must say that the old one is off" "add --old-meta-is-off" restore_meta
   began=$SECONDS
   check "the command is killed while it creates objects" interrupt_restore
@@ -143,12 +147,15 @@ story_meta_lost() {
   check "and nobody has logged in for any of that" answers "$count" logins
 }
 
-# Once more, with a host that is free.
+# Once more, with a host that is free, and from a replica with versions in which all was deleted.
 story_lost_again() {
   kubectl_admin scale machinesets.endstate.dev prod-workers --replicas 1
   check "a host is given back" within 180 free_host
   check "all is backed up" plugin backup now
   lose_meta_cluster
+  s3 mkdir :s3:replica && s3 backend versioning :s3:replica Enabled
+  s3 copy --ignore-checksum :s3:backups :s3:replica && s3 delete :s3:replica && s3 purge :s3:backups
+  bucket=s3://replica/site
   restore_meta --old-meta-is-off 2>&1 | tee "$RUN_DIR/restore.log" || true
   check "a meta cluster that was restored is restored again" grep -x restored "$RUN_DIR/restore.log"
   check "the free host is left to a person" grep 'left to you: 1 free host' "$RUN_DIR/restore.log"

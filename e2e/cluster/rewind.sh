@@ -43,12 +43,40 @@ restore_under_kills() {
 }
 restores_files() { find "$RUN_DIR"/volumes -maxdepth 2 \( -name 'data-*' -o -name 'restore-*' \) | wc -l; }
 
+# kubectl waits with an informer of client-go.
+watch_witness() { kubectl_probes wait configmap/witness --for "jsonpath={.data.a}=$1" --timeout 20m; }
+new_pod_runs() {
+  kubectl_probes run "$1" --image "$(kubectl_probes get deployment web -o 'jsonpath={..image}')" --restart Never \
+    --overrides "{\"spec\": {\"nodeName\": \"${servers[0]}\"}}" --command -- /agnhost --version &&
+    kubectl_probes wait "pod/$1" --for 'jsonpath={.status.phase}=Succeeded' --timeout 120s
+}
+# One kubelet stands still, so the restore waits for it while the other clients see the restored data.
+take_back() {
+  local informer revision
+  watch_witness undone >"$RUN_DIR/informer.log" 2>&1 &
+  informer=$!
+  in_host "${servers[1]}" systemctl kill --kill-whom main --signal STOP kubelet
+  begin_restore undone "backup: $1"
+  check "a second restore serves one node" within 300 restore_has undone '.status.message // "" | startswith("1 of 2 nodes")'
+  sleep 20
+  revision=$(prod_revision)
+  timed "and is deleted" kubectl_admin delete clusterrestores.endstate.dev undone --timeout 400s
+  in_host "${servers[1]}" systemctl kill --kill-whom main --signal CONT kubelet
+  check "the cluster has its own data again" within 120 shop_is_gone
+  check "with a revision above the restored one" test "$(prod_revision)" -gt "$revision"
+  kubectl_probes patch configmap witness -p '{"data": {"a": "undone"}}'
+  check "an informer that has run throughout sees a change" within 150 grep 'condition met' "$RUN_DIR/informer.log"
+  check "and so does the kubelet" new_pod_runs after-undone
+  pkill -P "$informer" || true
+}
+
 story_rewind() {
   local backup key pids machines revision members
   members=$(kubectl_admin get statefulset prod-etcd -o jsonpath='{.spec.replicas}')
   edit_control_plane '{"rollout":{"soakSeconds":0}}'
   kubectl_prod create namespace shop
   kubectl_prod -n shop create secret generic till --from-literal a=takings
+  kubectl_probes create configmap witness --from-literal a=before
   check "a backup is taken on demand" plugin backup now prod
   backup=$(newest_backup) key=$(newest_key)
   kubectl_admin annotate clusters.endstate.dev prod endstate.dev/rotate-ca=encryption
@@ -66,10 +94,7 @@ story_rewind() {
   check "the cluster is at rest" patiently 200 is_at_rest
 
   close_shop
-  begin_restore undone "backup: $backup"
-  check "a second restore gets as far as the start" within 300 restore_has undone '.status.phase == "Starting"'
-  timed "and is deleted" kubectl_admin delete clusterrestores.endstate.dev undone --timeout 300s
-  check "the cluster has its own data again" within 120 shop_is_gone
+  take_back "$backup"
   check "and is at rest" patiently 200 is_at_rest
 
   revision=$(prod_revision)

@@ -3,8 +3,8 @@
 # name as its endpoint. Then it is used, upgraded and given a new CA by the commands of the manual, and a host leaves it and joins again.
 #
 #   E2E_STORIES     of "works again upgrade rotation reuse settings encryption sign_on" (the default), and "tasks". `make e2e-vm` plays
-#                   "vm_joins vm_kernel vm_reuse vm_power vm_reinstall", and `make e2e-restore` "backups rewind snapshot meta_lost
-#                   lost_again". "bucket" only sets backups up, and "large" measures one of 1 GiB
+#                   "vm_joins vm_kernel vm_reuse vm_power vm_reinstall", and `make e2e-restore` "backups rewind snapshot lost_keys
+#                   meta_lost lost_again deleted". "bucket" only sets backups up, and "large" measures one of 1 GiB
 #   E2E_NEWEST      not empty: from the minor version before the newest to the newest, with three API servers behind a NodePort
 #   E2E_UPGRADE_BY  channel (default): the upgrade is one edit of a ReleaseChannel; command: it is `kubectl endstate upgrade cluster`
 #   E2E_NO_BUILD    not empty: uses the existing programs without building them
@@ -43,6 +43,8 @@ source e2e/cluster/backups.sh
 source e2e/cluster/rewind.sh
 # shellcheck source=e2e/cluster/meta_lost.sh
 source e2e/cluster/meta_lost.sh
+# shellcheck source=e2e/cluster/losses.sh
+source e2e/cluster/losses.sh
 # shellcheck source=e2e/cluster/tasks.sh
 source e2e/cluster/tasks.sh
 [[ ${E2E_UPGRADE_BY:-channel} =~ ^(channel|command)$ ]] || fail "E2E_UPGRADE_BY: channel or command, not '$E2E_UPGRADE_BY'"

@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "controllers/cluster/addons/loop/builtin.hpp"
-#include "controllers/cluster/addons/loop/manifest.hpp"
+#include "controllers/cluster/addons/reader/manifest.hpp"
 #include "e2e/conformance/cluster.hpp"
 #include "reconcile/transport/url.hpp"
 

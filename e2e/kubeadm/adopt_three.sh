@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # adopt_three.sh (`make e2e-adopt`, as root): the usual cluster of kubeadm, whose three members have joined with a certificate key and
-# stand behind HAProxy, is adopted, upgraded by a channel, and loses a member. A client writes to it throughout.
+# stand behind HAProxy, is adopted, upgraded by a channel, and loses a member while a client writes to it. Then it loses all.
 set -euo pipefail
 # shellcheck source=e2e/kubeadm/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -86,10 +86,14 @@ story_token() {
   check "it is renewed when that is due" patiently 150 token_is_after "$issued"
 }
 
-story_channel() {
-  local slots
+story_backups() {
   start_bucket
   check "backups are set up" plugin backup setup "$bucket" "${at_bucket[@]}" --key "$site/backup.key" --timeout 10m
+}
+
+story_channel() {
+  local slots
+  story_backups
   slots=$(kubectl_admin get machineset prod-workers -o json | jq -c '.spec.template.spec.packages[-2:]')
   release "id: \"found\", packages: $slots"
   merge clusters.endstate.dev/prod '{spec: {channelRef: {name: "stable"}}}'
@@ -103,7 +107,8 @@ story_channel() {
   check "without a backup, the next minor version waits" patiently 120 prod_has '.blockedBy.reason == "BackupFailed"'
   check "and no member is touched" holds 10 prod_has '.controlPlane.memberVersions | length == 1'
   kubectl_admin annotate backuptargets --all endstate.dev/paused-
-  check "with one, it begins" patiently 300 prod_has '.controlPlane | .upgradePlan[0].state == "Done" and (.memberVersions | length == 2)'
+  check "with one, it begins" patiently 480 prod_has '.controlPlane | .upgradePlan[0].state == "Done" and (.memberVersions | length == 2)'
+  check "after its rehearsal" prod_has '.controlPlane.rehearsal | .result == "Passed" and (.message | test("objects, calls of removed"))'
   refuses "an abort comes too late" "can't go back" plugin rollout abort cluster/prod
   timed "the channel's release is complete" patiently 1500 is_released next
   check "each API server and kubelet has the new version" all_run kubectl_prod "$newer"
@@ -135,4 +140,44 @@ story_writes() {
   say "acknowledged writes: $(wc -l <"$RUN_DIR/prober.log"), the last one $(tail -n 1 "$RUN_DIR/prober.log")"
 }
 
-play set_up_both adoption token channel member_lost writes
+newest_backup() { plugin backup list prod -o json | jq -er '.items[-1].name'; }
+prod_revision() { kubectl_prod get --raw '/api/v1/namespaces?limit=1' | jq -r .metadata.resourceVersion; }
+# reinstall HOST: with the runtime, kubeadm and the kubelet, as a spare has them.
+reinstall() {
+  ssh-keygen -q -f "$site/known-hosts" -R "$(host_address "$1")" >/dev/null
+  install_server "$1" && boot_server "$1" && prepare_node "$1"
+}
+# h4 is used again under its name.
+story_all_lost() {
+  local name backup revision informer restore=(restore cluster prod --yes --ssh "${by_ssh[@]}")
+  local onto=(--onto "$(host_address h4)" --mirror "$mirror" --timeout 10m)
+  kubectl_prod create configmap witness --from-literal a=before
+  check "the cluster is backed up" plugin backup now prod
+  backup=$(newest_backup)
+  processes "$worker" | grep -v kubelet >"$RUN_DIR/processes"
+  revision=$(prod_revision)
+  kubectl_prod wait configmap/witness --for 'jsonpath={.data.a}=after' --timeout 30m >"$RUN_DIR/informer.log" 2>&1 &
+  informer=$!
+  if prod_has '.controlPlane.version == "'"$(version_in "$newer")"'"'; then debs_of "$newer"; fi
+  host_off h4 && rm -rf "${hosts:?}/h4" && reinstall h4
+  refuses "no second control plane is made beside a living one" "still answers" plugin "${restore[@]}" --backup "$backup" "${onto[@]}"
+  for name in h3 h5 "$spare"; do ! is_running "$name" || host_off "$name"; done
+  check "all members are lost, and the restore onto an empty server is killed" killed_at "deleted" \
+    "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" "${restore[@]}" --backup "$backup" "${onto[@]}"
+  kubectl_prod create configmap meanwhile
+  timed "run again, it ends" plugin "${restore[@]}" --backup "$backup" "${onto[@]}"
+  check "and hasn't taken the data back a second time" kubectl_prod get configmap meanwhile
+  check "etcd has that one member" voters_are h4
+  check "and a higher revision" test "$(prod_revision)" -gt "$revision"
+  check "the worker is Ready" kubectl_prod wait "node/$worker" --for condition=Ready --timeout 120s
+  check "and has kept its pods" answers '' grep -vxFf <(processes "$worker") <(grep pause "$RUN_DIR/processes")
+  check "backups go on" patiently 300 plugin backup now prod
+  revision=$(prod_revision)
+  timed "a newer backup is restored on that member" plugin "${restore[@]}" --backup "$(newest_backup)"
+  check "whose revision rises, too" patiently 60 test "$(patiently 60 prod_revision >/dev/null && prod_revision)" -gt "$revision"
+  patiently 60 kubectl_prod patch configmap witness -p '{"data": {"a": "after"}}'
+  check "an informer that has run throughout sees a change" within 150 grep 'condition met' "$RUN_DIR/informer.log"
+  pkill -P "$informer" || true
+}
+
+play set_up_both adoption token channel member_lost writes all_lost

@@ -14,6 +14,8 @@ source e2e/kubeadm/records.sh
 source e2e/slips/play.sh
 # shellcheck source=e2e/cluster/bucket.sh
 source e2e/cluster/bucket.sh
+# shellcheck source=e2e/kubeadm/copies.sh
+source e2e/kubeadm/copies.sh
 
 workers=machineset/prod-workers
 rolled_out() { plugin rollout status "$workers" --timeout 600s; }
@@ -157,5 +159,5 @@ story_records() {
   check "kubectl endstate verify passes" plugin verify prod
 }
 
-chapters=(workload held_drain maintenance own_settings upgrade channel other_kinds second_cluster)
+chapters=(workload held_drain maintenance own_settings upgrade channel other_kinds opened_backup rehearsal second_cluster)
 play set_up refusals interrupted commands "${chapters[@]}" slips records
