@@ -8,7 +8,7 @@ set(other_plans bmc channel/preview enrolment host machine machine/outside machi
 set(backup_plans backup rehearsal restore)
 set(plans ${set_plans} ${fleet_plans} ${cluster_plans} ${other_plans} ${backup_plans})
 set(loops bmc/loop channel/loop cluster/addons/loop cluster/loop enrolment/loop guard/loop host/loop machine/loop machine_set/loop
-  metric_source/loop observe/loop package/loop repair/loop backup/loop restore/loop)
+  metric_source/loop observe/loop package/loop repair/loop backup/loop rehearsal/loop restore/loop)
 
 foreach(part set fleet cluster other backup)  # each is compiled as one group
   folder_sources(files ${${part}_plans})

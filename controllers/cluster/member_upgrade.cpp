@@ -7,8 +7,8 @@
 #include "apis/v1alpha1/reasons/release.hpp"
 #include "controllers/model/control_plane.hpp"
 #include "controllers/model/members.hpp"
+#include "controllers/model/rehearsal.hpp"
 #include "controllers/model/skew.hpp"
-#include "controllers/rehearsal/plan.hpp"
 
 namespace endstate::cluster {
 namespace {
@@ -91,9 +91,10 @@ class MemberUpgradePlanner {
     else if (auto problem = backup())
       return problem;
     if (minor_of(plane_.wanted_version) > minor_of(control_plane_of(*s_.cluster).newest)) {
-      auto gate = rehearsal::pass_rehearsal(*s_.cluster, plane_.wanted_version.str(), s_.now, plane_);
-      if (gate.problem) gate.problem->serious = true;  // here it means Stalled, and leaves the Cluster Ready
-      if (!gate.is_open) return gate.problem;
+      const auto gate = rehearsal::pass_rehearsal(*s_.cluster, plane_.wanted_version.str(), s_.now, plane_);
+      if (!gate.finding.empty())
+        return HostedProblem{api::reason::rehearsal_failed, "Cluster", s_.cluster->metadata.name.str(), gate.finding};
+      if (!gate.is_open) return std::nullopt;
     }
     steps.front().state = api::PlanStepState::done;
     steps.back().state = api::PlanStepState::running;

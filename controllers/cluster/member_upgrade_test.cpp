@@ -53,6 +53,21 @@ struct MembersInUpgrade {
 
 }  // namespace
 
+TEST_CASE_METHOD(MembersInUpgrade, "members get a new minor version only after its rehearsal", "[cluster]") {
+  cluster->spec.control_plane.rehearse_upgrades = true;
+  CHECK(pass() == "");
+  CHECK_FALSE(may_begin());
+  auto& rehearsal = cluster->status.control_plane.rehearsal.value();
+  CHECK(rehearsal.version == "v1.34.0");
+  rehearsal.result = v1alpha1::RehearsalResult::failed;
+  rehearsal.message = "a finding";
+  CHECK(pass() == "RehearsalFailed");
+  CHECK_FALSE(may_begin());
+  cluster->status.control_plane.rehearsal->result = v1alpha1::RehearsalResult::passed;
+  CHECK(pass() == "");
+  CHECK(may_begin());
+}
+
 TEST_CASE_METHOD(MembersInUpgrade, "members are upgraded only after a backup, or if a person does without", "[cluster]") {
   CHECK_FALSE(may_begin());
   s.hosted.backups.lacking = "bucket";

@@ -26,7 +26,6 @@
 #include "controllers/model/control_plane.hpp"
 #include "controllers/model/verdict.hpp"
 #include "controllers/pki/certificates.hpp"
-#include "controllers/rehearsal/plan.hpp"
 #include "reconcile/cache/excess.hpp"
 #include "reconcile/json/encode.hpp"
 
@@ -470,7 +469,7 @@ ClusterPlan plan_in_full(const ClusterSnapshot& s) {
   if (glass.again) reconcile::look_again(out.plan.again, *glass.again);
   if (!deletion.done) {
     auto status = ClusterStatusWriter(s, deletion, hosted ? &*hosted : nullptr, asked).run();
-    if (!meta.deleting()) rehearsal::follow_rehearsal(*s.cluster, s.hosted, s.now, status.control_plane, out.plan);
+    if (s.rehearse && !meta.deleting()) s.rehearse(s, status.control_plane, out.plan);
     write_status(s, std::move(status), out);
   }
   if (const auto& ends = s.hosted.backups.ends)

@@ -1,5 +1,6 @@
-// The input of the plan of a Cluster. Pure data.
+// The input of the plan of a Cluster. Pure.
 #pragma once
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -14,6 +15,10 @@ namespace endstate::cluster {
 
 using reconcile::Ref, reconcile::Text, reconcile::WallTime;
 namespace api = endstate::v1alpha1;
+
+struct ClusterSnapshot;
+// Adds to the status and to the plan what a rehearsal needs (controllers/rehearsal/plan.hpp, which builds on this folder).
+using PlanRehearsal = std::function<void(const ClusterSnapshot&, api::ControlPlaneStatus&, reconcile::Plan&)>;
 
 struct ClusterSnapshot {
   Ref<api::Cluster> cluster;
@@ -32,6 +37,7 @@ struct ClusterSnapshot {
   bool are_members_known = true;                                     // the caches of these, of sets, Machines and BackupTargets are live
   std::optional<reconcile::ObjectMeta> credentials{};  // of the Secret of its kubeconfig (credentials.hpp); nullopt: not known
   std::string renewal_failure{};                       // of the token in that Secret
+  PlanRehearsal rehearse{};
 };
 
 }  // namespace endstate::cluster

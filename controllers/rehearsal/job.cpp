@@ -3,7 +3,6 @@
 #include "controllers/backup/copy.hpp"
 #include "controllers/backup/jobs.hpp"
 #include "controllers/cluster/hosted/children/own_settings.hpp"
-#include "controllers/rehearsal/plan.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/untrusted.hpp"
 
@@ -87,9 +86,8 @@ std::string job_name(const v1alpha1::Cluster& cluster, const v1alpha1::Rehearsal
          reconcile::hash_of(cluster.metadata.uid.str() + r.version.str() + r.mark.str() + reconcile::format_rfc3339(r.start_time));
 }
 
-cluster::ChildObject rehearsal_job(const v1alpha1::Cluster& cluster, const cluster::HostedFacts& facts, const NextVersion& next) {
-  const auto& options = facts.rehearsal.options;
-  const auto& cover = facts.backups;
+cluster::ChildObject rehearsal_job(const v1alpha1::Cluster& cluster, const backup::JobOptions& options, const backup::BackupCover& cover,
+                                   const NextVersion& next) {
   auto first = Object::array();
   for (const auto& [name, program] : next.programs) {
     auto command = program.flags;

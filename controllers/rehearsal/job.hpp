@@ -3,7 +3,7 @@
 #pragma once
 #include <map>
 
-#include "controllers/cluster/hosted/children/found.hpp"
+#include "controllers/rehearsal/facts.hpp"
 
 namespace endstate::rehearsal {
 
@@ -23,6 +23,7 @@ reconcile::Result<NextVersion> next_of_hosted(const v1alpha1::Cluster& cluster, 
 reconcile::Result<NextVersion> next_of_members(const reconcile::Result<std::string>& pods, const std::string& version);
 
 std::string job_name(const v1alpha1::Cluster& cluster, const v1alpha1::Rehearsal& rehearsal);
-cluster::ChildObject rehearsal_job(const v1alpha1::Cluster& cluster, const cluster::HostedFacts& facts, const NextVersion& next);
+cluster::ChildObject rehearsal_job(const v1alpha1::Cluster& cluster, const backup::JobOptions& options, const backup::BackupCover& cover,
+                                   const NextVersion& next);
 
 }  // namespace endstate::rehearsal

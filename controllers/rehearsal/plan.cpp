@@ -6,8 +6,8 @@
 #include "controllers/backup/static_pods.hpp"
 #include "controllers/cluster/etcd/job_facts.hpp"
 #include "controllers/common/cut.hpp"
+#include "controllers/model/rehearsal.hpp"
 #include "controllers/rehearsal/job.hpp"
-#include "reconcile/json/encode.hpp"
 
 namespace endstate::rehearsal {
 namespace {
@@ -15,16 +15,6 @@ namespace {
 using v1alpha1::RehearsalResult;
 
 constexpr std::chrono::seconds rehearsal_poll{2}, log_patience{20};
-
-std::string settings_mark(const v1alpha1::Cluster& cluster) {
-  return reconcile::hash_of(reconcile::encode(cluster.spec.control_plane.components.value_or(v1alpha1::ClusterComponents{})) +
-                            reconcile::encode(cluster.spec.addons));
-}
-
-void ask_for(const v1alpha1::Cluster& cluster, std::string_view version, reconcile::WallTime now, v1alpha1::ControlPlaneStatus& status) {
-  const auto before = status.rehearsal.value_or(v1alpha1::Rehearsal{});
-  status.rehearsal = {.version = cut(version, 253), .mark = settings_mark(cluster), .request = before.request, .start_time = now};
-}
 
 // Returns the step in which a program has refused its flags, or null.
 const reconcile::ContainerStatus* refusing_step(const reconcile::Pod* pod) {
@@ -46,13 +36,9 @@ std::string cause_in(std::string_view said) {
 
 class RehearsalPlanner {
  public:
-  RehearsalPlanner(const v1alpha1::Cluster& cluster, const cluster::HostedFacts& facts, reconcile::WallTime now,
-                   v1alpha1::ControlPlaneStatus& status, reconcile::Plan& plan)
-      : cluster_(cluster), facts_(facts), own_(facts.rehearsal), now_(now), status_(status), plan_(plan) {
-    jobs_.jobs = own_.jobs;
-    jobs_.pods = own_.pods;
-    jobs_.logs = own_.logs;
-  }
+  RehearsalPlanner(const cluster::ClusterSnapshot& s, const RehearsalFacts& own, v1alpha1::ControlPlaneStatus& status,
+                   reconcile::Plan& plan)
+      : cluster_(*s.cluster), facts_(s.hosted), jobs_(own.jobs), own_(own), now_(s.now), status_(status), plan_(plan) {}
 
   void run() {
     const auto& stored = cluster_.status.control_plane.rehearsal;
@@ -103,7 +89,7 @@ class RehearsalPlanner {
     const auto next = type == v1alpha1::ControlPlaneType::hosted ? next_of_hosted(cluster_, facts_, rehearsal.version.str())
                                                                  : next_of_members(*own_.members, rehearsal.version.str());
     if (!next) return end(RehearsalResult::failed, next.error().message);
-    plan_.actions.push_back(cluster::create_job(rehearsal_job(cluster_, facts_, *next), "an upgrade is rehearsed"));
+    plan_.actions.push_back(cluster::create_job(rehearsal_job(cluster_, own_.options, facts_.backups, *next), "an upgrade is rehearsed"));
   }
 
   void follow(const reconcile::Job& job) {
@@ -130,46 +116,19 @@ class RehearsalPlanner {
   }
 
   const v1alpha1::Cluster& cluster_;
-  const cluster::HostedFacts& facts_;
-  const cluster::RehearsalFacts& own_;
+  const cluster::HostedFacts &facts_, &jobs_;
+  const RehearsalFacts& own_;
   const reconcile::WallTime now_;
   v1alpha1::ControlPlaneStatus& status_;
   reconcile::Plan& plan_;
-  cluster::HostedFacts jobs_;  // only with the Jobs and pods of rehearsals
 };
 
 }  // namespace
 
-std::string label_of(const v1alpha1::Cluster& cluster) { return reconcile::hash_of(cluster.metadata.uid.str()); }
-
-RehearsalGate pass_rehearsal(const v1alpha1::Cluster& cluster, const std::string& version, reconcile::WallTime now,
-                             v1alpha1::ControlPlaneStatus& status) {
-  namespace note = v1alpha1::annotation;
-  if (!cluster.spec.control_plane.rehearse_upgrades.value_or(false) || cluster.metadata.annotations.get(note::skip_rehearsal) == version)
-    return {};
-  const auto last = status.rehearsal;
-  const bool is_same = last && last->version == version && last->mark == settings_mark(cluster);
-  const bool has_passed = is_same && last->result == RehearsalResult::passed;
-  if (has_passed && now < last->end_time + pass_lasts) return {};
-  const bool has_failed = is_same && last->result == RehearsalResult::failed;
-  if (has_failed ? now >= last->end_time + failure_retry : !last || last->result != RehearsalResult::running) {
-    ask_for(cluster, version, now, status);
-    if (has_failed) status.rehearsal->message = last->message;  // it holds until this one has ended
-  }
-  if (!is_same || has_passed || last->message.empty()) return {.is_open = false};
-  const auto& meta = cluster.metadata;
-  return {false,
-          cluster::HostedProblem{v1alpha1::reason::rehearsal_failed, "Cluster", meta.name.str(),
-                                 "the rehearsal of " + version + " has failed, and nothing was changed: " + last->message.str() +
-                                     ". Mend that or, to upgrade all the same: kubectl annotate --overwrite -n " + meta.name_space.str() +
-                                     " cluster.endstate.dev " + meta.name.str() + " " + std::string(note::skip_rehearsal) + "=" + version,
-                                 false}};
-}
-
-void follow_rehearsal(const v1alpha1::Cluster& cluster, const cluster::HostedFacts& facts, reconcile::WallTime now,
-                      v1alpha1::ControlPlaneStatus& status, reconcile::Plan& plan) {
-  if (status.rehearsal || cluster.metadata.annotations.has(v1alpha1::annotation::rehearse))
-    RehearsalPlanner(cluster, facts, now, status, plan).run();
+void follow_rehearsal(const cluster::ClusterSnapshot& s, const RehearsalFacts& facts, v1alpha1::ControlPlaneStatus& status,
+                      reconcile::Plan& plan) {
+  if (status.rehearsal || s.cluster->metadata.annotations.has(v1alpha1::annotation::rehearse))
+    RehearsalPlanner(s, facts, status, plan).run();
 }
 
 }  // namespace endstate::rehearsal

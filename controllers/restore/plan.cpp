@@ -1,7 +1,6 @@
 #include "controllers/restore/plan.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "controllers/backup/pods.hpp"
@@ -14,7 +13,7 @@
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/summary.hpp"
 #include "controllers/restore/checks.hpp"
-#include "controllers/restore/jobs.hpp"
+#include "controllers/restore/running_jobs.hpp"
 
 namespace endstate::restore {
 namespace {
@@ -22,13 +21,7 @@ namespace {
 using cluster::ControlPlanePart, cluster::JobState;
 using v1alpha1::RestorePhase;
 
-constexpr std::chrono::seconds restore_poll{5}, job_retry{20};
-
-// What the Jobs of all members have done with one kind of work.
-struct VolumeProgress {
-  bool done = true, failed = false;
-  std::string trouble{};
-};
+constexpr std::chrono::seconds restore_poll{5};
 
 bool has_ended(const reconcile::Pod& pod) { return pod.status.phase == "Succeeded" || pod.status.phase == "Failed"; }
 
@@ -51,7 +44,7 @@ class RestorePlanner {
       clean();
     else if (!restore_.metadata.deleting() || !turn_back())
       go_on();
-    const bool has_jobs = remove_other_jobs();
+    const bool has_jobs = jobs_.remove_others(status_.phase != restore_.status.phase);
     if (restore_.metadata.deleting() && restore_.status.cleaned && !has_jobs) {
       out_.plan.actions.push_back(reconcile::write::remove_finalizer(reconcile::kind_of<v1alpha1::ClusterRestore>, restore_.metadata,
                                                                      restore_finalizer, "nothing of it is left"));
@@ -113,56 +106,6 @@ class RestorePlanner {
     }
   }
 
-  // ---- Jobs ----
-
-  RestoreOrder order() const {
-    RestoreOrder out{.options = s_.options, .restore = restore_, .site = *site_, .target = target_of(s_)};
-    const auto* etcd = workload(ControlPlanePart::etcd);
-    const auto package =
-        etcd ? s_.facts.packages.find(etcd->metadata.annotations.get(v1alpha1::annotation::package_version)) : s_.facts.packages.end();
-    if (package != s_.facts.packages.end()) out.etcdutl_image = backup::etcdutl_image(s_.options, package->second->spec.components);
-    if (const auto* pod = ready_source()) out.source_address = pod->status.pod_ip.str();
-    return out;
-  }
-  const reconcile::Job* keep_job(const std::string& name) {
-    wanted_.insert(name);
-    return cluster::find_job(s_.facts, name);
-  }
-  const reconcile::Pod* ready_source() const {
-    const auto* job = cluster::find_job(s_.facts, source_job_name(restore_));
-    const auto* pod = job ? cluster::pod_of(s_.facts, *job) : nullptr;
-    const bool serves = pod && !pod->status.container_statuses.empty() && pod->status.container_statuses.front().ready.value_or(false);
-    return serves ? pod : nullptr;
-  }
-  // Even the pod of a finished Job keeps its claim from being deleted. Returns whether the restore has any Job.
-  bool remove_other_jobs() {
-    bool any = false;
-    for (const auto& job : s_.facts.jobs) {
-      if (job->metadata.labels.get(restore_label) != id_) continue;
-      any = true;
-      if (status_.phase == restore_.status.phase && !wanted_.contains(job->metadata.name.str()) && !job->metadata.deleting())
-        out_.plan.actions.push_back(cluster::remove_job(*job, "the restore doesn't need it any more"));
-    }
-    return any;
-  }
-  // `retries`: a Job that has failed is made again.
-  VolumeProgress on_each_volume(VolumeWork work, bool retries) {
-    VolumeProgress out;
-    for (std::int64_t i = 0; i < status_.members; ++i) {
-      const auto* job = keep_job(volume_job_name(restore_, work, i));
-      if (!job) out_.plan.actions.push_back(cluster::create_job(volume_job(order(), work, i), "a restore works on this member's volume"));
-      if (job && cluster::state_of(*job) == JobState::complete) continue;
-      out.done = false;
-      if (!job) continue;
-      const bool failed = cluster::state_of(*job) == JobState::failed;
-      if (const auto trouble = backup::trouble_of(s_.facts, *job).error; !trouble.empty() && !out.failed)
-        out.trouble = site_->member(i) + ": " + trouble;
-      out.failed = out.failed || failed;
-      if (failed && retries && s_.now >= cluster::ended_at(*job) + job_retry) wanted_.erase(job->metadata.name.str());
-    }
-    return out;
-  }
-
   // ---- before anything is stopped ----
 
   void check() {
@@ -173,11 +116,11 @@ class RestorePlanner {
     if (const auto missing = what_is_missing(s_); !missing.empty())
       return is_paused(*s_.cluster) ? wait("the Cluster is paused, and " + missing)
                                     : wait(missing + "; see the Cluster's conditions", true);
-    const auto* job = keep_job(source_job_name(restore_));
-    if (!job) out_.plan.actions.push_back(cluster::create_job(source_job(order()), "a restore needs its file"));
+    const auto* job = jobs_.keep(source_job_name(restore_));
+    if (!job) out_.plan.actions.push_back(cluster::create_job(source_job(jobs_.order()), "a restore needs its file"));
     const auto trouble = job ? backup::trouble_of(s_.facts, *job).error : std::string();
     if (job && cluster::state_of(*job) != JobState::running) return enter(RestorePhase::failed, trouble);
-    const auto* log = ready_source() ? cluster::log_of(s_.facts, *job, "status", out_.plan.queries) : nullptr;
+    const auto* log = jobs_.ready_source() ? cluster::log_of(s_.facts, *job, "status", out_.plan.queries) : nullptr;
     if (!log) return wait(trouble.empty() ? "the file is being fetched and checked" : trouble, !trouble.empty() || !job);
     if (const auto why = why_unreadable(s_, written_by(*job)); !why.empty()) return enter(RestorePhase::failed, why);
     v1alpha1::EtcdSnapshot figures;
@@ -196,9 +139,9 @@ class RestorePlanner {
   }
 
   void fill() {
-    keep_job(source_job_name(restore_));
-    if (!ready_source()) return enter(RestorePhase::failed, "the pod that offers the file is gone");
-    const auto progress = on_each_volume(VolumeWork::fill, false);
+    jobs_.keep(source_job_name(restore_));
+    if (!jobs_.ready_source()) return enter(RestorePhase::failed, "the pod that offers the file is gone");
+    const auto progress = jobs_.on_each_volume(VolumeWork::fill, false);
     if (progress.failed) return enter(RestorePhase::failed, progress.trouble);
     if (progress.done) return enter(RestorePhase::stopping);
     wait(progress.trouble.empty() ? "each member's volume gets the data, beside what it has" : progress.trouble, !progress.trouble.empty());
@@ -227,7 +170,7 @@ class RestorePlanner {
     enter(next);
   }
   void rename(VolumeWork work, RestorePhase next) {
-    const auto progress = on_each_volume(work, true);
+    const auto progress = jobs_.on_each_volume(work, true);
     progress.done ? enter(next) : await_renaming(progress);
   }
   void await_renaming(const VolumeProgress& progress) {
@@ -238,12 +181,12 @@ class RestorePlanner {
 
   void swap_back() {
     if (!status_.served) return rename(VolumeWork::swap_back, RestorePhase::resuming);
-    if (const auto progress = on_each_volume(VolumeWork::swap_back, true); !progress.done) return await_renaming(progress);
+    if (const auto progress = jobs_.on_each_volume(VolumeWork::swap_back, true); !progress.done) return await_renaming(progress);
     std::pair<std::int64_t, std::int64_t> highest{0, 0};  // the revision, and the member
     for (std::int64_t i = 0; i < status_.members; ++i) {
       const auto& job = *cluster::find_job(s_.facts, volume_job_name(restore_, VolumeWork::swap_back, i));
       const auto report = backup::report_of(s_.facts, job, "swap-back");
-      if (!report && s_.now >= cluster::ended_at(job) + job_retry) wanted_.erase(job.metadata.name.str());  // its pod is gone
+      if (!report && s_.now >= cluster::ended_at(job) + job_retry) jobs_.drop(job.metadata.name.str());  // its pod is gone
       if (!report) return wait("the Job " + job.metadata.name.str() + " hasn't reported");
       highest = std::max(highest, {report->revision, i});
     }
@@ -257,11 +200,11 @@ class RestorePlanner {
   void fill_again() {
     if (restore_.metadata.annotations.has(v1alpha1::annotation::keep_revision)) return await_stop(RestorePhase::resuming);
     const auto name = source_job_name(restore_);
-    const auto* source = keep_job(name);
-    if (!source) out_.plan.actions.push_back(cluster::create_job(source_job(order()), "the former data needs a higher revision"));
-    if (source && cluster::state_of(*source) != JobState::running) wanted_.erase(name);
-    const auto progress = ready_source() ? on_each_volume(VolumeWork::fill_again, true)
-                                         : VolumeProgress{false, false, source ? backup::trouble_of(s_.facts, *source).error : ""};
+    const auto* source = jobs_.keep(name);
+    if (!source) out_.plan.actions.push_back(cluster::create_job(source_job(jobs_.order()), "the former data needs a higher revision"));
+    if (source && cluster::state_of(*source) != JobState::running) jobs_.drop(name);
+    const auto progress = jobs_.ready_source() ? jobs_.on_each_volume(VolumeWork::fill_again, true)
+                                               : VolumeProgress{false, false, source ? backup::trouble_of(s_.facts, *source).error : ""};
     if (progress.done) return enter(RestorePhase::swapping_again);
     if (progress.trouble.empty()) return wait("the former data gets a revision that is new to all clients");
     wait(progress.trouble + ". To go on with the former revision, and then restart all clients: kubectl annotate -n " + site_->name_space +
@@ -321,7 +264,7 @@ class RestorePlanner {
       return pod->metadata.name.view().starts_with(job_prefix(restore_, VolumeWork::fill)) && !has_ended(*pod);
     };
     if (s_.now < due || (s_.now < due + phase_patience && std::ranges::any_of(s_.facts.pods, still_fills))) return;
-    const auto progress = on_each_volume(VolumeWork::clean, true);
+    const auto progress = jobs_.on_each_volume(VolumeWork::clean, true);
     if (!progress.done && s_.now < due + phase_patience) return;
     if (!progress.done && progress.trouble.empty() && s_.refused.empty() && !deleted) return;
     status_.cleaned = progress.done;
@@ -351,7 +294,7 @@ class RestorePlanner {
   v1alpha1::ClusterRestoreStatus& status_;
   const std::string id_;
   std::optional<cluster::Site> site_;  // nullopt: the Cluster is gone
-  std::set<std::string> wanted_;       // the Jobs that this phase needs
+  RestoreJobs jobs_{s_, site_, out_.plan};
 };
 
 }  // namespace

@@ -25,6 +25,9 @@ struct Rewind {
   endstate::backup::StepReport fetched{.kubernetes_version = "v1.33.1"};
   std::string failing;                      // a part of the names of Jobs that fail
   std::array<bool, 3> filled{}, swapped{};  // by member
+  std::array<std::int64_t, 3> former_revisions{700, 702, 701};
+  std::map<std::string, std::string> refills;  // the specs of those Jobs, and of their source
+  std::array<bool, 3> raised{};
   std::size_t nodes_back = 10;
   bool is_gone = false;
 
@@ -60,6 +63,9 @@ struct Rewind {
   void work_on_volume(const std::string& name) {
     const auto member = static_cast<std::size_t>(name.back() - '0');
     const auto is = [&](const char* work) { return name.find(work) != std::string::npos; };
+    if (is("-refill-") || is("-reswap-")) REQUIRE(replicas("etcd") + replicas("apiserver") == 0);
+    if (is("-refill-")) refills[name.substr(name.size() - 1)] = played.specs[name].dump();
+    if (is("-reswap-")) raised.at(member) = refills.size() == 4;
     if (is("-swap-")) REQUIRE(replicas("etcd") + replicas("apiserver") == 0);
     if (is("-fill-")) filled.at(member) = true;
     if (is("-swap-") && !is("-back-")) REQUIRE(filled == std::array{true, true, true});
@@ -73,12 +79,13 @@ struct Rewind {
       if (!failing.empty() && name.find(failing) != std::string::npos) {
         played.end(name, "step", {.error = "it is broken"}, m.now);
       } else if (name.ends_with("source")) {
+        if (name.ends_with("former-source")) refills["source"] = played.specs[name].dump();
         played.report(name, "fetch", fetched);
         played.pod(name).status.container_statuses = {{.ready = true}};
         played.pod(name).status.phase = "Running";
       } else {
         work_on_volume(name);
-        played.end(name, "step", {}, m.now);
+        played.end(name, "swap-back", {.revision = former_revisions.at(static_cast<std::size_t>(name.back() - '0'))}, m.now);
       }
     }
   }
@@ -101,6 +108,7 @@ struct Rewind {
     m.tick();
     play_jobs();
     if (replicas("etcd") > 0) REQUIRE((swapped[0] == swapped[1] && swapped[1] == swapped[2]));
+    if (replicas("etcd") > 0) REQUIRE((raised[0] == raised[1] && raised[1] == raised[2]));
   }
   void run(int steps = 40) {
     for (int i = 0; i < steps; ++i) step();
@@ -156,8 +164,42 @@ TEST_CASE("a deletion before the release gives the cluster its data back", "[res
   r.run();
   CHECK(r.is_gone);
   CHECK(r.swapped == (when >= RestorePhase::releasing ? all_members : no_member));
+  CHECK(r.raised == (when == RestorePhase::starting || when == RestorePhase::awaiting_nodes ? all_members : no_member));
   CHECK(r.filled == no_member);
   CHECK(r.played.jobs.empty());
+  CHECK(r.runs());
+}
+
+TEST_CASE("after clients have seen the restored data, the former data of the newest member gets a higher revision", "[restore]") {
+  Rewind r;
+  r.nodes_back = 0;
+  r.run_to(RestorePhase::awaiting_nodes);
+  const auto seen = r.restore.status.revision;
+  r.restore.metadata.deletion_timestamp = r.m.now;
+  SECTION("wherever the operator dies") {
+    auto seed = GENERATE(1U, 2U, 3U);
+    for (int i = 0; i < 60; ++i) r.step((seed = seed * 1'103'515'245U + 12'345U) >> 29U);
+    r.run();
+    CHECK(r.raised == all_members);
+    CHECK(r.restore.status.revision > seen);
+    CHECK_THAT(r.refills["source"], Catch::Contains("data-hz-a-etcd-1"));
+    for (const char* member : {"0", "1", "2"})
+      CHECK_THAT(r.refills[member], Catch::Contains("--bump-revision=" + std::to_string(r.restore.status.revision - 702)));
+  }
+  SECTION("unless no member had any") {
+    r.former_revisions = {};
+    r.run();
+    CHECK(r.refills.empty());
+  }
+  SECTION("or a person does without") {
+    r.failing = "refill-2";
+    r.run();
+    CHECK_THAT(r.restore.status.message.str(), Catch::Contains("it is broken") && Catch::Contains("keep-revision"));
+    r.restore.metadata.annotations.set(api::annotation::keep_revision, "true");
+    r.run();
+    CHECK(r.raised == no_member);
+  }
+  CHECK(r.is_gone);
   CHECK(r.runs());
 }
 

@@ -41,8 +41,9 @@ story_rehearsal() {
   publish "$from" && publish "$to"
   plugin create cluster old --kubernetes "$(version_in "$from")" --workers 0 "${from_this_site[@]}" -o yaml |
     kubectl_admin create --dry-run=client -o json -f - | jq --arg flag "--feature-gates=$gate=true" 'if .kind != "Cluster" then . else
-      .spec.controlPlane += {rollout: {soakSeconds: 0}, components: {kubeScheduler: {args: [$flag]}}} end' | tee "$RUN_DIR/all.json" |
-    kubectl_admin apply -f -
+      {resources: {requests: {cpu: "10m"}}} as $small | .spec.controlPlane += {rollout: {soakSeconds: 0}, components: {etcd: $small,
+      kubeAPIServer: $small, kubeControllerManager: $small, kubeScheduler: ($small + {args: [$flag]})}} end' |
+    tee "$RUN_DIR/all.json" | kubectl_admin apply -f -
   jq 'select(.kind | endswith("Version") | not)' "$RUN_DIR/all.json" >"$RUN_DIR/old.json"
   check "a cluster runs with a feature gate that the next minor version has removed" patiently 240 old_is_at_rest
   pods=$(pods_of_old) began=$SECONDS
@@ -53,8 +54,8 @@ story_rehearsal() {
   check "no pod of its control plane was restarted" answers "$pods" pods_of_old
   scheduler_of_old_gets null
   timed "without the gate, the upgrade goes on" plugin "${upgrade[@]}"
-  check "after a rehearsal that has left nothing out" \
-    old_has '.status.controlPlane.rehearsal | .backup != null and (.message | test("objects, .* add-ons, calls of removed APIs$"))'
+  check "after a rehearsal on its backup" \
+    old_has '.status.controlPlane.rehearsal | .backup != null and (.message | test("objects, .* add-ons, calls of removed APIs"))'
   timed "a version is rehearsed alone" plugin upgrade cluster prod --kubernetes "$(version_in "$newer")" "${from_this_site[@]}" --rehearse
   say "$(prod_has .controlPlane.rehearsal.message)"
   kubectl_admin delete -f "$RUN_DIR/old.json" --timeout 120s

@@ -15,6 +15,7 @@
 #include "controllers/guard/loop/disruptive.hpp"
 #include "controllers/pki/keys/generate.hpp"
 #include "controllers/pki/keys/own_certificate.hpp"
+#include "controllers/rehearsal/loop/observe.hpp"
 #include "reconcile/kube/certificates.hpp"
 #include "reconcile/kube/core.hpp"
 #include "src/common/version.hpp"
@@ -76,7 +77,11 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
       caches_(env, log, caches_options(options.cache_limits)),
       guard_(
           env, caches_, [&env, &leadership] { return leadership.may_act(env.now().mono); }, metrics, log),
-      cluster_({.hosted = options.hosted_control_planes, .network = options.network, .jobs = options.jobs, .restoring = options.restoring}),
+      cluster_({.hosted = options.hosted_control_planes,
+                .network = options.network,
+                .backups = !options.jobs.image.empty(),
+                .rehearsal = rehearsal::observer(options.jobs),
+                .restoring = options.restoring}),
       kubernetes_service_(options.resolve),
       alerts_([this](const std::string& name_space, const std::string& name) { alerts_changed(name_space, name); }),
       bmc_(options.bmc_ranges),

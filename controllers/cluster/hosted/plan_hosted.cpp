@@ -6,6 +6,7 @@
 
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/api_server.hpp"
+#include "apis/v1alpha1/reasons/backup.hpp"
 #include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/exposure.hpp"
@@ -26,8 +27,8 @@
 #include "controllers/cluster/hosted/reach/tunnel.hpp"
 #include "controllers/cluster/hosted/release/abort.hpp"
 #include "controllers/cluster/hosted/release/release.hpp"
+#include "controllers/model/rehearsal.hpp"
 #include "controllers/model/skew.hpp"
-#include "controllers/rehearsal/plan.hpp"
 
 namespace endstate::cluster {
 namespace {
@@ -101,8 +102,8 @@ bool awaits_rehearsal(HostedPass& pass, const std::string& hop) {
   if (from == versions.end() || to == versions.end()) return false;
   if (to->second.kubernetes <= from->second.kubernetes && behaves_as(to->second) <= behaves_as(from->second)) return false;
   const auto gate = rehearsal::pass_rehearsal(pass.in.cluster, hop, pass.in.now, pass.out.status);
-  if (const auto& p = gate.problem) {
-    pass.problem(p->reason, p->kind, p->name, p->message, p->serious);
+  if (!gate.finding.empty()) {
+    pass.problem(reason::rehearsal_failed, "Cluster", pass.site.name, gate.finding, false);
     pass.look_again_after(30s);
   }
   return !gate.is_open;

@@ -318,6 +318,8 @@ struct MetaCluster : MetaObjects {
     facts.packages[version] = p;
   }
 
+  PlanRehearsal rehearse;
+
   ClusterPlan plan() const {
     ClusterSnapshot s;
     s.cluster = std::make_shared<api::Cluster>(cluster);
@@ -330,6 +332,7 @@ struct MetaCluster : MetaObjects {
     s.admins_binding = answer("endstate:cluster-admins");
     s.admins_record = answer("endstate-cluster-admins");
     s.now = now;
+    s.rehearse = rehearse;
     return plan_in_full(s);
   }
 

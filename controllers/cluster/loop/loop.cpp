@@ -1,6 +1,5 @@
 #include "controllers/cluster/loop/loop.hpp"
 
-#include "controllers/backup/loop/loop.hpp"
 #include "controllers/cluster/admins.hpp"
 #include "controllers/cluster/credentials.hpp"
 #include "controllers/cluster/loop/hosted.hpp"
@@ -14,7 +13,6 @@
 #include "controllers/model/restores.hpp"
 #include "controllers/model/turn.hpp"
 #include "controllers/model/verdict.hpp"
-#include "controllers/rehearsal/plan.hpp"
 #include "reconcile/parse/decode.hpp"
 
 namespace endstate::cluster {
@@ -80,23 +78,6 @@ void read_backups(const View& view, ClusterSnapshot& s) {
   s.hosted.restore = restore::running_restore(view.list<api::ClusterRestore>("", s.cluster->metadata.name_space), *s.cluster);
 }
 
-// The loop of ClusterRestores watches these Jobs and pods.
-void read_rehearsal(const reconcile::Snapshot& given, const api::Cluster& cluster, RehearsalFacts& out) {
-  if (!cluster.status.control_plane.rehearsal) return;
-  out.are_known = is_fresh<reconcile::Job, reconcile::Pod, api::BackupTarget>(given.view);
-  out.jobs = given.view.list<reconcile::Job>("", api::system_namespace);
-  out.pods = given.view.list<reconcile::Pod>("", api::system_namespace);
-  std::erase_if(out.jobs, [label = rehearsal::label_of(cluster)](const auto& job) {
-    return job->metadata.labels.get(rehearsal::rehearsal_label) != label;
-  });
-  const auto members = given.memory.facts.find(rehearsal::members_query);
-  if (members != given.memory.facts.end() && given.now.mono - members->second.at < std::chrono::seconds(30))
-    out.members = members->second.body;
-  for (const auto& [id, fact] : given.memory.facts)
-    if (fact.body && id.starts_with("log/")) out.logs[id] = *fact.body;
-  out.refused = backup::refused_job(given.memory);
-}
-
 // The kubelets matter only until an upgrade has begun.
 void read_members(const View& view, ClusterSnapshot& s) {
   s.packages = view.list<api::MachinePackageVersion>("");
@@ -154,11 +135,8 @@ std::function<reconcile::Plan()> ClusterLoop::observe(const reconcile::Snapshot&
     s.hosted.network = options_.network;
   }
   if (s.cluster->spec.control_plane.machine_set_ref) read_members(view, s);
-  s.hosted.rehearsal.options = options_.jobs;
-  if (!options_.jobs.image.empty()) {
-    read_backups(view, s);
-    read_rehearsal(given, *s.cluster, s.hosted.rehearsal);
-  }
+  if (options_.backups) read_backups(view, s);
+  if (options_.rehearsal) s.rehearse = options_.rehearsal(given, *s.cluster);
   if (options_.restoring) {  // no key is retired, no upgrade of members begins and no Cluster is deleted without knowing all machines
     s.hosted.users.reset();
     s.fresh = s.are_members_known = false;
@@ -180,7 +158,7 @@ std::vector<reconcile::Source> ClusterLoop::sources() const {
                                      reconcile::source<api::MachineSet>(set_changed),
                                      reconcile::source<api::ReleaseChannel>(channel_changed),
                                      reconcile::watched<api::MachinePackageVersion>()};
-  if (!options_.jobs.image.empty()) {
+  if (options_.backups) {
     all.push_back(reconcile::source<api::BackupTarget>(target_changed));
     all.push_back(reconcile::source<api::ClusterRestore>(restore_changed));
   }

@@ -1,16 +1,19 @@
 // The loop of Clusters: collects the input of their plan (plan.hpp).
 #pragma once
-#include "controllers/backup/options.hpp"
 #include "controllers/cluster/hosted/children/hosted_network.hpp"
+#include "controllers/cluster/snapshot.hpp"
 #include "reconcile/run/loop.hpp"
 
 namespace endstate::cluster {
 
+using ObserveRehearsal = std::function<PlanRehearsal(const reconcile::Snapshot&, const api::Cluster&)>;
+
 struct ClusterLoopOptions {
   bool hosted = false;  // whether to run Hosted control planes, and so to watch and write their objects, including Secrets
   HostedNetwork network;
-  backup::JobOptions jobs{};  // without an image, the loops of BackupTargets and ClusterRestores don't run
-  bool restoring = false;     // Machines and Hosts may still be missing (OperatorOptions::restoring)
+  bool backups = false;  // whether the loops of BackupTargets and ClusterRestores run
+  ObserveRehearsal rehearsal{};
+  bool restoring = false;  // Machines and Hosts may still be missing (OperatorOptions::restoring)
 };
 
 class ClusterLoop final : public reconcile::Loop {

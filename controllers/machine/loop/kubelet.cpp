@@ -1,10 +1,7 @@
-// Finds out from its Lease whether a kubelet reaches the API server.
-//
-// It does if the Lease has changed between two reads. Nothing else proves it: the Lease has the time of the host's clock, and that may be
-// wrong or have been changed. kube-controller-manager decides in the same way (pkg/controller/nodelifecycle).
+#include "controllers/machine/loop/kubelet.hpp"
+
 #include <algorithm>
 
-#include "controllers/machine/loop/loop.hpp"
 #include "reconcile/parse/decode.hpp"
 
 namespace endstate::machine {
@@ -32,7 +29,7 @@ bool shows_same_work(const api::HostAssignment& a, const api::HostAssignment& b)
 }  // namespace
 
 // While the API server is away, no Lease can be renewed.
-void MachineLoop::read_kubelet_lease(const reconcile::Snapshot& s, MachineInput& in) const {
+void KubeletLeases::read_beside_silent_agent(const reconcile::Snapshot& s, MachineInput& in) {
   const auto key = in.machine->metadata.key();
   if (!in.agent_silence || *in.agent_silence <= in.agent_lasts) {
     renewals_.erase(key);
@@ -51,7 +48,7 @@ void MachineLoop::read_kubelet_lease(const reconcile::Snapshot& s, MachineInput&
 }
 
 // Both reads must be younger than the agent's last report of a package, because the kubelet before the update has renewed the Lease, too.
-void MachineLoop::read_kubelet_after_update(const reconcile::Snapshot& s, MachineInput& in) const {
+void KubeletLeases::read_after_update(const reconcile::Snapshot& s, MachineInput& in) {
   const auto key = in.machine->metadata.key();
   const auto& status = in.machine->status;
   if (!in.assignment ||

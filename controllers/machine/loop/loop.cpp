@@ -582,8 +582,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   in.machine = s.view.get<api::Machine>("", key.name_space, key.name);
   if (!in.machine) {
     refusals_.erase(key);
-    renewals_.erase(key);
-    hearings_.erase(key);
+    kubelets_.forget(key);
     wishes_.erase(key);
     return observe_remains(s, key);
   }
@@ -597,8 +596,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   read_host(s, in);
   if (in.assignment && in.machine->metadata.deleting()) in.assignment_has_machine = has_machine(s, key.name_space, *in.assignment);
   read_node(s, in);
-  read_kubelet_lease(s, in);
-  read_kubelet_after_update(s, in);
+  kubelets_.read(s, in);
   read_packages(s, in);
   read_installed(s, in);
   read_config_maps(s, in);

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "controllers/machine/loop/host_pool.hpp"
+#include "controllers/machine/loop/kubelet.hpp"
 #include "controllers/machine/plan.hpp"
 #include "reconcile/run/loop.hpp"
 
@@ -64,22 +65,8 @@ class MachineLoop final : public reconcile::Loop {
   };
   mutable std::map<reconcile::Key, Wish> wishes_;
 
-  struct Renewal {
-    WallTime renewed;           // as the kubelet's Lease says
-    reconcile::MonoTime found;  // when that was read first
-  };
-  mutable std::map<reconcile::Key, Renewal> renewals_;  // only of machines whose agent is silent
+  mutable KubeletLeases kubelets_;
 
-  struct Hearing {                // the wait for a kubelet after an update
-    Ref<api::HostAssignment> of;  // with the report after which it began
-    reconcile::MonoTime since{};
-    std::optional<WallTime> first{};  // the renewal that was read first
-    bool is_over = false;
-  };
-  mutable std::map<reconcile::Key, Hearing> hearings_;  // only of machines that have an operation, or whose last one didn't succeed
-
-  void read_kubelet_lease(const reconcile::Snapshot& snapshot, MachineInput& in) const;
-  void read_kubelet_after_update(const reconcile::Snapshot& snapshot, MachineInput& in) const;
   void read_guard_refusal(const reconcile::Snapshot& snapshot, MachineInput& in) const;
   void read_refusals(const reconcile::Snapshot& snapshot, MachineInput& in) const;
   void read_info(const reconcile::Snapshot& snapshot, MachineInput& in) const;

@@ -11,7 +11,7 @@ namespace endstate::kubectl {
 
 // Its files, beside the snapshot of a cluster's. The first is one line of JSON, the second has one for each object.
 inline constexpr const char *manifest_file = "manifest.json", *objects_file = "objects.jsonl";
-inline constexpr const char* compressed_objects_file = "objects.jsonl.gz";  // instead of the second, in the state's since format 5
+inline constexpr const char* compressed_objects_file = "objects.jsonl.gz";  // instead of the second, in the state's; not in format 4
 
 Result<std::string> public_key_of(const std::string& key_file);
 

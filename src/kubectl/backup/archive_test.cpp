@@ -60,6 +60,16 @@ TEST_CASE("an archive opens with its key, and is listed by its index", "[kubectl
   CHECK(f.disk.get(std::string("out/") + objects_file) == "none");
 }
 
+TEST_CASE("compressed objects read as the plain ones of format 4", "[kubectl][backup]") {
+  const FolderBucket f;
+  f.disk.put(std::string("in/") + compressed_objects_file, output_of({{"gzip"}}, "{\"c\":3}\n").value());
+  const auto objects_in = [&](const char* file) {
+    return open_archive(f.bucket, f.store({manifest_file, file}).value(), f.key).value().objects;
+  };
+  CHECK(objects_in(compressed_objects_file) == std::vector<std::string>{"{\"c\":3}"});
+  CHECK(objects_in(objects_file).size() == 2);
+}
+
 TEST_CASE("each way in which an archive can be wrong has its own message", "[kubectl][backup]") {
   const FolderBucket f;
   auto index = f.store().value();

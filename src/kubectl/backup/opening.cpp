@@ -4,10 +4,10 @@
 #include "controllers/backup/pods.hpp"
 #include "controllers/pki/encryption.hpp"
 #include "reconcile/tls/base64.hpp"
+#include "src/kubectl/backup/copy_steps.hpp"
 #include "src/kubectl/backup/etcd_file.hpp"
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/steps.hpp"
-#include "src/kubectl/copy/steps.hpp"
 #include "src/kubectl/objects/member_keys.hpp"
 
 namespace endstate::kubectl {

@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "controllers/backup/pods.hpp"
+#include "src/kubectl/backup/copy_steps.hpp"
 #include "src/kubectl/backup/etcd_file.hpp"
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/run.hpp"
@@ -11,7 +12,6 @@
 #include "src/kubectl/client/kubeconfig.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/then.hpp"
-#include "src/kubectl/copy/steps.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -12,7 +12,6 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/packages.hpp"
 #include "apis/v1alpha1/restore.hpp"
-#include "controllers/backup/options.hpp"
 #include "controllers/cluster/hosted/children/child.hpp"
 #include "controllers/cluster/hosted/children/hosted_network.hpp"
 #include "controllers/model/backups.hpp"
@@ -48,17 +47,6 @@ struct RewriteFacts {
   std::string failure{};                                                                    // of a write of the last pass
 };
 
-// What a Cluster's rehearsals have in endstate-system (controllers/rehearsal/plan.hpp).
-struct RehearsalFacts {
-  backup::JobOptions options{};
-  bool are_known = true;  // the caches of Jobs and pods are live
-  std::vector<Ref<reconcile::Job>> jobs{};
-  std::vector<Ref<reconcile::Pod>> pods{};
-  std::map<std::string, std::string, std::less<>> logs{};   // as HostedFacts::logs
-  std::optional<reconcile::Result<std::string>> members{};  // the answer to members_query
-  std::string refused{};                                    // why the API server didn't create a Job in the last pass
-};
-
 // What the meta cluster has of a control plane. Secrets are read by the loop: here are only facts about them.
 struct HostedFacts {
   bool synced = false;  // every cache of these kinds has synced: what isn't here doesn't exist
@@ -91,7 +79,6 @@ struct HostedFacts {
   Ref<reconcile::PersistentVolumeClaim> lost_snapshots{};             // the same, of the snapshots, until it is gone
   backup::BackupCover backups{};                                      // also of an External Cluster
   Ref<v1alpha1::ClusterRestore> restore{};                            // the one that runs; null: none
-  RehearsalFacts rehearsal{};                                         // also of a control plane on machines
 };
 
 // Returns whether a restore decides which parts run. Nothing else is changed in the meantime.

@@ -5,8 +5,8 @@
 
 #include "controllers/cluster/hosted/children/child_parts.hpp"
 #include "controllers/pki/keys/pki.hpp"
+#include "src/kubectl/backup/copy_steps.hpp"
 #include "src/kubectl/client/secret.hpp"
-#include "src/kubectl/copy/steps.hpp"
 #include "src/kubectl/hosts/input.hpp"
 #include "src/kubectl/objects/fields.hpp"
 #include "src/kubectl/objects/resources.hpp"

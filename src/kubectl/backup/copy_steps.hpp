@@ -8,7 +8,7 @@ namespace endstate::kubectl {
 
 inline constexpr const char* reader_name = "endstate:reader";  // who may read a copy that `backup open` has started
 
-// server.cpp
+// copy_server.cpp
 struct CopyKeys {
   std::string encryption;  // the EncryptionConfiguration; empty: nothing is encrypted
   std::string signing_key, public_key;

@@ -1,0 +1,140 @@
+// Rehearsals within the cluster loop's plan.
+#include "controllers/rehearsal/plan.hpp"
+
+#include <catch2/catch.hpp>
+
+#include "apis/v1alpha1/reasons/backup.hpp"
+#include "controllers/backup/testing.hpp"
+#include "controllers/model/rehearsal.hpp"
+#include "controllers/rehearsal/job.hpp"
+
+using namespace endstate;
+using namespace std::chrono_literals;
+using Catch::Contains;
+
+namespace {
+
+// A Hosted cluster of 1.33 with a backup.
+struct Rehearsed {
+  cluster::meta_testing::MetaCluster m = cluster::meta_testing::running(1);
+  backup::job_testing::PlayedJobs played;
+  rehearsal::RehearsalFacts facts{.options = {.image = "endstate:1"}};
+  reconcile::Plan own;
+
+  Rehearsed() {
+    m.cluster.spec.control_plane.rehearse_upgrades = true;
+    m.rehearse = [this](const auto& s, auto& status, auto&) {
+      facts.jobs.jobs = played.jobs;
+      facts.jobs.pods = played.pods;
+      rehearsal::follow_rehearsal(s, facts, status, own);
+    };
+    m.facts.backups.newest = "20260101-000000";
+    m.facts.backups.newest_in = "default";
+  }
+  void run(int passes = 30) {
+    for (int i = 0; i < passes; ++i) {
+      own = {};
+      m.pass();
+      for (const auto& a : own.actions) played.write(a, m.now);
+      m.tick();
+    }
+  }
+  void upgrade(const char* version = "v1.34.4") {
+    m.cluster.spec.package_version->name = version;
+    run();
+  }
+  std::string job() const {
+    REQUIRE(played.jobs.size() == 1);
+    return played.jobs.front()->metadata.name.str();
+  }
+  bool is_untouched() const { return m.operations.empty() && m.cluster.status.control_plane.package_version == "v1.33.1"; }
+  const v1alpha1::Rehearsal& status() const { return m.cluster.status.control_plane.rehearsal.value(); }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(Rehearsed, "a new minor version waits for its rehearsal, and a finding holds it", "[rehearsal]") {
+  upgrade();
+  CHECK(is_untouched());
+  CHECK_THAT(played.specs[job()].dump(),
+             Contains("r/kube-apiserver:v1.34.4") && Contains("--backup=20260101-000000") && !Contains("v1.33.1"));
+  played.end(job(), "rehearse", {.error = "widgets can't be read"}, m.now);
+  run();
+  CHECK(is_untouched());
+  CHECK(played.jobs.empty());
+  CHECK(m.is("Ready", reconcile::ConditionStatus::true_));
+  CHECK(m.why("Stalled") == "RehearsalFailed");
+  CHECK_THAT(m.cluster.status.blocked_by->message.str(), Contains("widgets can't be read") && Contains("skip-rehearsal=v1.34.4"));
+  SECTION("it is tried again, and holds meanwhile") {
+    m.now += rehearsal::failure_retry;
+    run(3);
+    CHECK(m.why("Stalled") == "RehearsalFailed");
+    played.end(job(), "rehearse", {.note = "checked: all"}, m.now);
+  }
+  SECTION("other flags are tried at once") {
+    m.cluster.spec.control_plane.components.emplace().kube_scheduler.args = {"--v=3"};
+    run(3);
+    CHECK_THAT(played.specs[job()].dump(), Contains("--v=3"));
+    played.end(job(), "rehearse", {}, m.now);
+  }
+  SECTION("a person overrides it") { m.cluster.metadata.annotations.set(v1alpha1::annotation::skip_rehearsal, "v1.34.4"); }
+  run(80);
+  CHECK(m.cluster.status.control_plane.package_version == "v1.34.4");
+  CHECK(played.jobs.empty());
+}
+
+TEST_CASE_METHOD(Rehearsed, "a rehearsal names the flag that a program refuses", "[rehearsal]") {
+  upgrade();
+  facts.jobs.logs["log/played-1/flags-of-kube-scheduler"] = "Usage:\n  --version\n\nError: unknown flag: --gone\n";
+  played.end(job(), "flags-of-kube-scheduler", {.error = "Usage:"}, m.now);
+  run(3);
+  CHECK(status().message == "kube-scheduler doesn't accept the cluster's flags: unknown flag: --gone");
+}
+
+TEST_CASE_METHOD(Rehearsed, "a rehearsal whose pod never starts calls a person", "[rehearsal]") {
+  upgrade();
+  played.pods.clear();
+  run(70);
+  CHECK(is_untouched());
+  CHECK_THAT(status().message.str(), Contains("its pod can't start"));
+}
+
+TEST_CASE_METHOD(Rehearsed, "what needs no rehearsal gets none", "[rehearsal]") {
+  m.add_package("v1.33.2");
+  const auto* version = GENERATE("v1.33.2", "v1.34.4");
+  if (version == std::string_view("v1.34.4")) m.cluster.spec.control_plane.rehearse_upgrades.reset();
+  upgrade(version);
+  run(50);
+  CHECK(m.cluster.status.control_plane.package_version == version);
+  CHECK(played.made == 0);
+}
+
+TEST_CASE_METHOD(Rehearsed, "a user's request is rehearsed once, also without a backup, and changes nothing", "[rehearsal]") {
+  m.facts.backups = {};
+  m.cluster.metadata.annotations.set(v1alpha1::annotation::rehearse, "v1.34.4 now");
+  run(3);
+  CHECK_THAT(played.specs[job()].dump(), Contains("\"empty\"") && !Contains("--backup"));
+  played.end(job(), "rehearse", {.note = "Not checked: the cluster's objects"}, m.now);
+  run();
+  CHECK(status().result == v1alpha1::RehearsalResult::passed);
+  CHECK(status().message == "Not checked: the cluster's objects");
+  CHECK(played.made == 1);
+  CHECK(is_untouched());
+}
+
+TEST_CASE("members are rehearsed with the flags of their mirror pods", "[rehearsal]") {
+  const auto pod = [](const std::string& program, const std::string& image, const char* annotation = "kubernetes.io/config.mirror") {
+    nlohmann::json out;
+    out["metadata"]["annotations"][annotation] = "1";
+    out["spec"]["containers"][0] = {{"image", image}, {"command", {program, "--own=" + program}}};
+    return out;
+  };
+  const nlohmann::json pods{{"items",
+                             {pod("etcd", "r:5000/etcd:3.6.5-0"), pod("kube-apiserver", "r:5000/kube-apiserver:v1.33.4@sha256:a"),
+                              pod("kube-apiserver", "of-a-tenant", "other")}}};
+  const auto next = rehearsal::next_of_members(pods.dump(), "v1.34.3").value();
+  CHECK(next.programs.at("etcd").image == "r:5000/etcd:3.6.5-0");
+  CHECK(next.programs.at("kube-apiserver").image == "r:5000/kube-apiserver:v1.34.3");
+  CHECK(next.programs.at("kube-apiserver").flags == std::vector<std::string>{"--own=kube-apiserver"});
+  CHECK_FALSE(rehearsal::next_of_members(std::string("[]"), "v1.34.3"));
+}
