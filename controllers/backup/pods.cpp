@@ -71,6 +71,7 @@ Object plugin_step(const JobOptions& options, std::string_view name, const std::
 
 Object reading_step(const JobOptions& options, std::string_view name, const std::vector<std::string>& words) {
   auto out = plugin_step(options, name, words);
+  out["env"][0]["value"] = "/";  // of HOME. In a folder that other containers can write, a kubeconfig could name a program to run
   out["volumeMounts"].push_back(mount("api", "/var/run/secrets/kubernetes.io/serviceaccount"));
   return out;
 }

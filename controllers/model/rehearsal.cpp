@@ -7,6 +7,8 @@
 namespace endstate::rehearsal {
 namespace {
 
+constexpr std::chrono::seconds time_to_read{5};  // for a user who waits for the result of another rehearsal
+
 std::string settings_mark(const v1alpha1::Cluster& cluster) {
   return reconcile::hash_of(reconcile::encode(cluster.spec.control_plane.components.value_or(v1alpha1::ClusterComponents{})) +
                             reconcile::encode(cluster.spec.addons));
@@ -25,11 +27,14 @@ RehearsalGate pass_rehearsal(const v1alpha1::Cluster& cluster, const std::string
   const auto& meta = cluster.metadata;
   if (!cluster.spec.control_plane.rehearse_upgrades.value_or(false) || meta.annotations.get(skip_rehearsal) == version) return {};
   const auto last = status.rehearsal;
-  const bool is_same = last && last->version == version && last->mark == settings_mark(cluster);
+  const auto& history = cluster.status.history;
+  const auto began = !history.empty() && history.back().result == v1alpha1::ReleaseResult::none ? history.back().start_time : now;
+  const bool is_same = last && last->version == version && last->mark == settings_mark(cluster) && last->start_time >= began;
   const bool has_passed = is_same && last->result == RehearsalResult::passed;
   if (has_passed && now < last->end_time + pass_lasts) return {};
   const bool has_failed = is_same && last->result == RehearsalResult::failed;
-  if (has_failed ? now >= last->end_time + failure_retry : !last || last->result != RehearsalResult::running) {
+  const bool is_read = last && !is_same && !last->request.empty() && now < last->end_time + time_to_read;
+  if (has_failed ? now >= last->end_time + failure_retry : !last || (last->result != RehearsalResult::running && !is_read)) {
     ask_for(cluster, version, now, status);
     if (has_failed) status.rehearsal->message = last->message;  // it holds until this one has ended
   }

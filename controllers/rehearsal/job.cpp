@@ -90,14 +90,15 @@ cluster::ChildObject rehearsal_job(const v1alpha1::Cluster& cluster, const backu
                                    const NextVersion& next) {
   auto first = Object::array();
   for (const auto& [name, program] : next.programs) {
-    auto command = program.flags;
-    command.insert(command.begin(), name);
-    command.emplace_back("--version");  // it comes after the flags are checked, and before any file is opened
+    std::vector<std::string> command{name, "--version"};  // it ends them after all flags are checked, and before any file is opened
+    for (const auto& flag : program.flags)
+      if (!flag.starts_with("--version") && !flag.starts_with("-version")) command.push_back(flag);
     first.push_back(backup::program_step(std::string(flags_step) + name, program.image, command));
+    first.back().erase("volumeMounts");  // the next step has the token, and works in these folders
     if (name == "kube-apiserver") backup::allow_api_server(first.back());
   }
   const auto subject = "--subject=" + cluster.metadata.key().str();
-  const bool has_backup = !cover.newest.empty();
+  const bool has_backup = !cover.newest.empty() && !cover.is_failing;  // as for the backup itself, a bucket that is down holds nothing
   backup::CopyOrder copy{
       .options = options,
       .components = {},
@@ -117,7 +118,7 @@ cluster::ChildObject rehearsal_job(const v1alpha1::Cluster& cluster, const backu
   if (!next.package.empty()) words.push_back("--package=" + next.package);
   auto meta = backup::system_metadata(job_name(cluster, *cluster.status.control_plane.rehearsal));
   meta.labels.set(rehearsal_label, label_of(cluster));
-  meta.annotations.set(backup::backup_note, cover.newest);
+  if (has_backup) meta.annotations.set(backup::backup_note, cover.newest);
   return backup::job_with(std::move(meta), backup::system_pod(options, first, backup::reading_step(options, "rehearse", words)));
 }
 

@@ -79,8 +79,7 @@ class RehearsalPlanner {
     const auto type = cluster_.spec.control_plane.type;
     if (type == v1alpha1::ControlPlaneType::external) return end(RehearsalResult::failed, "endstate doesn't run this control plane");
     if (own_.options.image.empty()) return end(RehearsalResult::passed, "nothing was checked: the operator has no --job-image");
-    if (now_ >= rehearsal.start_time + backup::longest_start)
-      return end(RehearsalResult::failed, "its Job can't be created" + (own_.refused.empty() ? "" : ": " + own_.refused));
+    if (!own_.refused.empty()) return end(RehearsalResult::failed, "its Job can't be created: " + own_.refused);
     if (type == v1alpha1::ControlPlaneType::machines && !own_.members) {
       plan_.queries.push_back(backup::static_pods_query(cluster_));
       plan_.queries.back().id = members_query;

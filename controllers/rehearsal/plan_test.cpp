@@ -122,6 +122,32 @@ TEST_CASE_METHOD(Rehearsed, "a user's request is rehearsed once, also without a 
   CHECK(is_untouched());
 }
 
+TEST_CASE_METHOD(Rehearsed, "an upgrade doesn't rely on an earlier request, nor on a bucket that is down", "[rehearsal]") {
+  m.cluster.metadata.annotations.set(v1alpha1::annotation::rehearse, "v1.34.4 now");
+  run(3);
+  played.end(job(), "rehearse", {}, m.now);
+  run(3);
+  m.facts.backups.is_failing = true;
+  upgrade();
+  CHECK(is_untouched());
+  CHECK_THAT(played.specs[job()].dump(), !Contains("--backup"));
+}
+
+// The images of members and the flags are a tenant's, and the token reads the keys of all clusters.
+TEST_CASE_METHOD(Rehearsed, "a cluster's programs only parse their flags, and can leave nothing for the steps with the token",
+                 "[rehearsal]") {
+  m.cluster.spec.control_plane.components.emplace().kube_scheduler.args = {"--version=false", "--kubeconfig"};
+  upgrade();
+  auto steps = played.specs[job()]["initContainers"];
+  steps.push_back(played.specs[job()]["containers"][0]);
+  for (const auto& step : steps) {
+    if (step.dump().find("serviceaccount") != std::string::npos) CHECK(step["env"][0] == nlohmann::json{{"name", "HOME"}, {"value", "/"}});
+    if (!step["name"].get<std::string>().starts_with(rehearsal::flags_step)) continue;
+    CHECK(step["command"][1] == "--version");
+    CHECK_THAT(step.dump(), !Contains("--version=") && !Contains("volumeMounts"));
+  }
+}
+
 TEST_CASE("members are rehearsed with the flags of their mirror pods", "[rehearsal]") {
   const auto pod = [](const std::string& program, const std::string& image, const char* annotation = "kubernetes.io/config.mirror") {
     nlohmann::json out;

@@ -113,9 +113,11 @@ class RestorePlanner {
     status_.cluster_uid = s_.cluster->metadata.uid;
     const auto* snapshot = named_snapshot(s_);
     status_.data_time = snapshot ? snapshot->time : backup::backup_time(restore_.spec.backup.view()).value_or(reconcile::WallTime{});
-    if (const auto missing = what_is_missing(s_); !missing.empty())
-      return is_paused(*s_.cluster) ? wait("the Cluster is paused, and " + missing)
-                                    : wait(missing + "; see the Cluster's conditions", true);
+    if (const auto missing = what_is_missing(s_); !missing.empty()) {
+      if (!is_paused(*s_.cluster)) return wait(missing + "; see the Cluster's conditions", true);
+      if (s_.now - status_.phase_time >= std::chrono::minutes(1)) status_.phase_time = s_.now;  // the pause doesn't use up its patience
+      return wait("the Cluster is paused, and " + missing);
+    }
     const auto* job = jobs_.keep(source_job_name(restore_));
     if (!job) out_.plan.actions.push_back(cluster::create_job(source_job(jobs_.order()), "a restore needs its file"));
     const auto trouble = job ? backup::trouble_of(s_.facts, *job).error : std::string();

@@ -102,10 +102,8 @@ bool awaits_rehearsal(HostedPass& pass, const std::string& hop) {
   if (from == versions.end() || to == versions.end()) return false;
   if (to->second.kubernetes <= from->second.kubernetes && behaves_as(to->second) <= behaves_as(from->second)) return false;
   const auto gate = rehearsal::pass_rehearsal(pass.in.cluster, hop, pass.in.now, pass.out.status);
-  if (!gate.finding.empty()) {
-    pass.problem(reason::rehearsal_failed, "Cluster", pass.site.name, gate.finding, false);
-    pass.look_again_after(30s);
-  }
+  if (!gate.finding.empty()) pass.problem(reason::rehearsal_failed, "Cluster", pass.site.name, gate.finding, false);
+  if (!gate.is_open) pass.look_again_after(10s);
   return !gate.is_open;
 }
 

@@ -18,7 +18,7 @@ void read_jobs(const reconcile::Snapshot& given, const v1alpha1::Cluster& cluste
     if (id == members_query && given.now.mono - fact.at < members_age) out.members = fact.body;
     if (fact.body && id.starts_with("log/")) out.jobs.logs[id] = *fact.body;
   }
-  out.refused = backup::refused_job(given.memory);
+  if (auto refused = backup::refused_job(given.memory); refused.find("rehearsal-") != std::string::npos) out.refused = std::move(refused);
 }
 
 }  // namespace

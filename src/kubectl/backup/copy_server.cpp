@@ -84,6 +84,8 @@ Result<reconcile::Credentials> await_copy() {
   const auto tokens = read_whole_file(cluster::key_path("tokens.csv")).value_or("");
   reconcile::Credentials out{.server = "https://127.0.0.1:" + std::to_string(backup::drill_port)};
   out.token.text = tokens.substr(0, tokens.find(','));
+  // The copy's own containers can replace the file by a link to a token that only this one has.
+  if (out.token.text.find_first_not_of("0123456789") != std::string::npos) return fail(Code::invalid, "the copy's token was replaced");
   std::string why = "it hasn't started";
   for (; std::chrono::steady_clock::now() < end; std::this_thread::sleep_for(std::chrono::seconds(1))) {
     out.ca.text = read_whole_file(cluster::key_path("drill/apiserver.crt")).value_or("");

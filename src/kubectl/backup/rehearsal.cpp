@@ -37,7 +37,7 @@ class CopyExamination {
 
   Result<backup::StepReport> run() {
     if (args_.backup.empty())
-      unchecked_.emplace_back("the cluster's objects, since it has no backup");
+      unchecked_.emplace_back("the cluster's objects, since it has no backup, or its backups fail");
     else
       read_everything();
     if (!args_.package.empty()) try_addons();
@@ -134,6 +134,7 @@ class CopyExamination {
                                     .query = reconcile::apply_query("endstate-addons"),
                                     .body = object.body});
       if (done) return {};
+      if (done.error().message.find("conversion webhook") != std::string::npos) return unreadable_.push_back(object.text()), Result<void>();
       const bool is_starting = done.error().http_status >= 500 || (may_come && done.error().code == Code::not_found);
       if (!is_starting || copy_.mono() >= end) return fail(done.error());
     }

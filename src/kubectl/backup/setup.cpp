@@ -39,9 +39,11 @@ Result<std::string> lost_drill_key(const BackupBucket& bucket, const std::string
   const auto state = newest_backup(bucket, std::string(v1alpha1::state_subject), "");
   if (!state) return fail(state.error());
   const auto archive = *state ? open_archive(bucket, **state, key_file) : OpenedArchive{};
-  if (!archive && archive.error().code == Code::unavailable) return fail(archive.error());
+  if (!archive)
+    return fail(Code::invalid, "the folder's backups need the key of their drills, which is in the state: " + archive.error().message +
+                                   ". Give their key, or choose another prefix");
   const StateReference wanted{"Secret", std::string(v1alpha1::system_namespace), name};
-  for (const auto& text : archive ? archive->objects : std::vector<std::string>())
+  for (const auto& text : archive->objects)
     if (const auto object = parse_head(text); reference_to(object) == wanted) return secret_value(object, "key");
   return std::string();
 }

@@ -29,8 +29,11 @@ constexpr std::string_view opened_label = "endstate.dev/opened";  // a hash of t
 constexpr std::chrono::seconds longest_forwarding_start{30};
 
 // kubectl ends when one of its connections breaks.
-constexpr const char* forwarding_script = R"(exec >/dev/null 2>&1; pod=$1 ports=$2; shift 2
-while kubectl "$@" get pod "$pod"; do kubectl "$@" port-forward "$pod" "$ports"; sleep 1; done)";
+constexpr const char* forwarding_script = R"sh(exec >/dev/null 2>&1; pod=$1 ports=$2; shift 2
+while [ -n "$(kubectl "$@" get pod "$pod" --ignore-not-found -o name || echo unknown)" ]; do
+  kubectl "$@" port-forward "$pod" "$ports"
+  sleep 1
+done)sh";
 
 std::string opened_mark(const Session& s, const BackupArgs& args) { return reconcile::hash_of(s.name_space + "/" + args.cluster); }
 
@@ -52,7 +55,6 @@ std::vector<std::string> kubectl_flags(const Common& c) {
                                                                   {"--server=", c.server},
                                                                   {"--tls-server-name=", c.tls_server_name},
                                                                   {"--certificate-authority=", c.certificate_authority},
-                                                                  {"--token=", c.token},
                                                                   {"--client-certificate=", c.client_certificate},
                                                                   {"--client-key=", c.client_key},
                                                                   {"--as=", c.as},
@@ -213,6 +215,7 @@ std::optional<reconcile::WallTime> parse_moment(const std::string& text, reconci
 int run_backup_open(const Session& s, const BackupArgs& args, const Common& flags) {
   const auto at = parse_moment(args.at, s.client.now());
   if (!at) return s.fail("--at: give a time like 09:00 or '2026-01-31 09:00', or a name that `backup list` shows", exit_code::usage);
+  if (!flags.token.empty()) return s.fail("--token would stay in the list of processes: put it into a kubeconfig", exit_code::usage);
   const auto done = BackupOpener(s, args, flags).run(*at);
   if (!done && done.error().code == Code::cancelled) return s.fail(done.error().message, exit_code::pending);
   return done ? exit_code::good : fail_backup_work(s, done.error());

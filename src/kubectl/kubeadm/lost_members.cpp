@@ -1,6 +1,8 @@
 #include "src/kubectl/kubeadm/lost_members.hpp"
 
+#include "apis/v1alpha1/machine_set.hpp"
 #include "controllers/model/members.hpp"
+#include "src/kubectl/backup/state.hpp"
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/kubeadm/members.hpp"
 #include "src/kubectl/objects/calls.hpp"
@@ -11,6 +13,8 @@ namespace {
 
 namespace api = v1alpha1;
 using reconcile::Code, reconcile::fail, reconcile::resource_of;
+
+constexpr std::string_view host_note = "endstate.dev/revived-host";
 
 template <class Value>
 Result<void> unless_gone(const Result<Value>& done) {
@@ -28,51 +32,66 @@ Result<void> delete_at_once(Client& client, const reconcile::Resource& resource,
       });
 }
 
+// Returns the Host as it must be created, unless it exists. While it doesn't, the set keeps that in an annotation.
+Result<Json> renewed_host(const Session& s, const std::string& set, const RevivedServer& server) {
+  const auto host = get_json(s.client, resource_of<api::Host>, s.name_space, server.host);
+  if (!host) return host;
+  const bool is_older = reconcile::parse_rfc3339(dig_text(*host, "metadata.creationTimestamp")).value_or(server.time) < server.time;
+  if (is_older && (!server.has_agent || !dig(*host, "spec.consumerRef").is_null() || !dig(*host, "spec.maintenance").is_null())) {
+    Json kept{{"metadata", {{"labels", dig(*host, "metadata.labels")}}}, {"spec", dig(*host, "spec")}};
+    kept.merge_patch({{"metadata", {{"labels", {{api::label::cluster_name, nullptr}, {api::label::set_name, nullptr}}}}},
+                      {"spec", {{"consumerRef", nullptr}, {"maintenance", nullptr}}}});
+    const auto done =
+        then(unless_gone(patch_json(s.client, resource_of<api::MachineSet>, s.name_space, set, annotating(host_note, kept.dump()))),
+             [&] { return delete_at_once(s.client, resource_of<api::Host>, s.name_space, server.host); });
+    if (!done) return fail(done.error());
+  }
+  const auto noted = get_json(s.client, resource_of<api::MachineSet>, s.name_space, set);
+  if (!noted) return noted;
+  auto out = parse_object(annotation_in(*noted, host_note));
+  if (dig_text(out, "spec.address") != server.address) out = {{"spec", {{"address", server.address}}}};
+  out.merge_patch(
+      {{"apiVersion", "endstate.dev/v1alpha1"}, {"kind", "Host"}, {"metadata", {{"name", server.host}, {"namespace", s.name_space}}}});
+  if (server.host != server.node) out["spec"]["nodeName"] = server.node;
+  return Result<Json>(tl::in_place, std::move(out));
+}
+
 }  // namespace
 
-Result<Json> forget_lost_members(const Session& s, Client& there, const api::Cluster& cluster, const RevivedServer& server) {
+Result<void> forget_lost_members(const Session& s, Client& there, const api::Cluster& cluster, const RevivedServer& server) {
   const auto machines = s.client.list<api::Machine>(s.name_space);
   if (!machines) return fail(machines.error());
-  Json spec{{"address", server.address}};
+  const Json maintenance{
+      {"spec", {{"maintenance", {{"reason", "a lost member of Cluster " + cluster.metadata.name.str() + ": reinstall it"}}}}}};
   for (const auto& m : *machines) {
     if (!is_member(*m, &cluster) || m->metadata.creation_timestamp >= server.time || !m->status.host_ref) continue;
-    const auto& [name, uid] = *m->status.host_ref;
-    const auto host = get_json(s.client, resource_of<api::Host>, s.name_space, name.str());
-    if (!host) return host;
-    const bool is_reused = dig_text(*host, "spec.address") == server.address;
-    if (is_reused) spec = dig(*host, "spec");
-    const Json maintenance{
-        {"spec", {{"maintenance", {{"reason", "a lost member of Cluster " + cluster.metadata.name.str() + ": reinstall it"}}}}}};
-    const auto done = then(
-        unless_gone(patch_json(s.client, resource_of<api::Host>, s.name_space, name.str(), maintenance)),
-        [&] { return is_reused ? delete_at_once(s.client, resource_of<api::Host>, s.name_space, name.str()) : Result<void>(); },
+    const auto host = *m->status.host_ref;
+    auto done = then(
+        unless_gone(patch_json(s.client, resource_of<api::Host>, s.name_space, host.name.str(), maintenance)),
         [&] { return delete_at_once(s.client, resource_of<api::Machine>, s.name_space, m->metadata.name.str()); },
         [&] {
           return unless_gone(
-              there.send({.verb = reconcile::Verb::remove, .resource = &resource_of<api::HostAssignment>, .name = uid.str()}));
+              there.send({.verb = reconcile::Verb::remove, .resource = &resource_of<api::HostAssignment>, .name = host.uid.str()}));
         });
-    if (!done) return fail(done.error());
-    s.out << "machine/" << m->metadata.name.view() << " deleted" << (is_reused ? "" : ", and its Host " + name.str() + " is in maintenance")
-          << std::endl;
+    if (!done) return done;
+    s.out << "machine/" << m->metadata.name.view() << " deleted"
+          << (host.name == server.host ? "" : ", and its Host " + host.name.str() + " is in maintenance") << std::endl;
   }
-  for (const char* field : {"consumerRef", "maintenance"}) spec.erase(field);
-  return Result<Json>(tl::in_place, std::move(spec));
+  return {};
 }
 
-Result<void> offer_server(const Session& s, Client& there, const api::Cluster& cluster, const RevivedServer& server, const Json& spec) {
+Result<void> offer_server(const Session& s, Client& there, const api::Cluster& cluster, const RevivedServer& server) {
   const auto node = get_json(there, core_resource::node, "", server.node);
   if (!node) return fail(node.error());
   if (node->is_null()) return fail(Code::conflict, "the Node " + server.node + " hasn't registered");
-  auto host = reserving(member_set_of(cluster.spec.control_plane).str(), *node);
-  auto done = patch_json(s.client, resource_of<api::Host>, s.name_space, server.host, host);
-  if (!done && done.error().code == Code::not_found) {
-    host.merge_patch({{"apiVersion", "endstate.dev/v1alpha1"},
-                      {"kind", "Host"},
-                      {"metadata", {{"name", server.host}, {"namespace", s.name_space}}},
-                      {"spec", spec}});
-    if (server.host != server.node) host["spec"]["nodeName"] = server.node;
-    done = create_json(s.client, resource_of<api::Host>, host);
-  }
+  const auto set = member_set_of(cluster.spec.control_plane).str();
+  auto host = renewed_host(s, set, server);
+  if (!host) return fail(host.error());
+  host->merge_patch(reserving(set, *node));
+  auto done = create_json(s.client, resource_of<api::Host>, *host);
+  if (!done && done.error().code == Code::exists)
+    done = patch_json(s.client, resource_of<api::Host>, s.name_space, server.host, reserving(set, *node));
+  if (done) done = patch_json(s.client, resource_of<api::MachineSet>, s.name_space, set, annotating(host_note, nullptr));
   return done ? Result<void>() : fail(done.error());
 }
 

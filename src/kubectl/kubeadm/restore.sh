@@ -79,7 +79,7 @@ stop_pod() { # NAME WORD
 
 # A backup from before an upgrade names the old version, with which a new member would join. Each member tries, and the first wins.
 name_version() {
-  version=$(manifest kube-apiserver | sed -n 's/^ *image: .*:\(v[^@]*\).*/\1/p')
+  version=$(manifest kube-apiserver | sed -n 's/^ *image: .*:\(v[^@]*\).*/\1/p' | tr _ +)
   (umask 077 && sed -n 's/.*client-\(certificate\|key\)-data: //p' "$kube"/admin.conf | base64 -d >"$aside/admin.pem")
   config() {
     curl -sfk --noproxy '*' --max-time 15 --cert "$aside/admin.pem" "$@" \
@@ -88,6 +88,14 @@ name_version() {
   config | sed "s/kubernetesVersion: v[0-9][^\\]*/kubernetesVersion: $version/" |
     config -X PUT -H 'Content-Type: application/json' -d @- >/dev/null
   config | grep -qF "kubernetesVersion: $version"
+}
+
+try_naming_version() {
+  for _ in 1 2 3 4 5 6 7 8 9 10; do
+    ! name_version || return 0
+    sleep 2
+  done
+  say "$version" | fact unnamed
 }
 
 # It goes on without the connection: if this is the meta cluster, the command can't be run again while no member answers.
@@ -105,10 +113,9 @@ switch() {
   port=$(manifest kube-apiserver | sed -n 's/.*- --secure-port=//p')
   for _ in $(seq 300); do
     case $(curl -sk --noproxy '*' --max-time 3 -o /dev/null -w '%{http_code}' "https://127.0.0.1:$port/readyz") in
-      200 | 401 | 403) is_ready=yes && name_version && say "$data/before-$run" | fact former && say "endstate: done" && return ;;
+      200 | 401 | 403) try_naming_version && say "$data/before-$run" | fact former && say "endstate: done" && return ;;
     esac
     sleep 2
   done
-  [ -z "${is_ready:-}" ] || die "it runs with the restored data, but its admin.conf can't set kubernetesVersion in the ConfigMap kubeadm-config"
   die "its API server isn't ready with the restored data; the former are in $data/before-$run"
 }

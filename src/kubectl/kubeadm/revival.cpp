@@ -3,7 +3,6 @@
 #include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
 #include "controllers/common/minor.hpp"
-#include "controllers/common/network.hpp"
 #include "controllers/model/members.hpp"
 #include "controllers/model/verdict.hpp"
 #include "reconcile/parse/yaml.hpp"
@@ -53,11 +52,12 @@ class Revival {
     return then(
         restore_.fetch(), [&] { return read_settings(); }, [&] { return read_configs(); }, [&] { return look(); });
   }
-  bool has_data() const { return !admin_.empty(); }  // from an earlier run
+  bool has_data() const { return has_data_; }  // from an earlier run
 
   int run() {
     if (const auto done = then(
-            pause(true), [&] { return has_data() ? Result<void>() : revive(); }, [&] { return replace_members(); });
+            pause(true), [&] { return has_data() ? Result<void>() : revive(); }, [&] { return register_node(); },
+            [&] { return replace_members(); });
         !done)
       return s_.fail(done.error().message + "\nRun the same command again to go on", exit_code::no);
     EnrolArgs enrol{.host = {}, .server = args_.meta_server, .tls_server_name = {}, .setup = args_.ssh};
@@ -67,6 +67,7 @@ class Revival {
     if (const int code = run_enrol(s_, enrol, meta_); code != exit_code::good) return code;
     if (const auto resumed = pause(false); !resumed) return s_.fail(resumed.error());
     if (const int code = GroundWatch(s_, args_.timeout).until([&] { return progress(); }); code != exit_code::good) return code;
+    if (const auto ended = on_server("forget_revival", "is a member"); !ended) return s_.fail(ended.error().message, exit_code::no);
     s_.out << "Cluster " << args_.cluster << " is restored on " << server_.host
            << ". More members join when there are Hosts with the label " << api::kubeadm::reserved << "=" << set_
            << ". Never start a lost member again without reinstalling it.\n";
@@ -127,12 +128,14 @@ class Revival {
     server_.node = fact_of(*facts, "name");
     server_.host = server_.node.substr(0, server_.node.find('.'));
     server_.time = backup::backup_time(fact_of(*facts, "revived")).value_or(s_.client.now());
-    admin_ = fact_of(*facts, "admin");
-    return check_others(!fact_of(*facts, "begun").empty());
+    server_.has_agent = facts->contains("agent");
+    has_data_ = facts->contains("revived");
+    is_registered_ = has_data_ && facts->contains("registered");
+    return check_others(facts->contains("begun"), fact_of(*facts, "port"));
   }
 
   // Two control planes with the same keys would both be believed.
-  Result<void> check_others(bool has_begun) {
+  Result<void> check_others(bool has_begun, const std::string& port) {
     const auto hosts = s_.client.list<api::Host>(s_.name_space);
     if (!hosts) return fail(hosts.error());
     std::vector<std::string> servers;
@@ -141,7 +144,7 @@ class Revival {
     for (const auto& host : *hosts) {
       const bool is_member = host->spec.consumer_ref && host->metadata.labels.get(api::kubeadm::reserved) == set_;
       if (!(host->spec.address == server_.address)) {
-        if (is_member && !has_data()) servers.push_back(https_url(host->spec.address.view(), 6443));
+        if (is_member && !has_data()) servers.push_back("https://" + host->spec.address.str() + ":" + port);
         continue;
       }
       if (host->spec.consumer_ref && !is_member)
@@ -182,9 +185,14 @@ class Revival {
   Result<void> revive() {
     if (const auto laid = on_server("lay_out", "gets the keys"); !laid) return fail(laid.error());
     const auto former = then(restore_.compare(), [&] { return restore_.run(); });
-    const auto facts = former ? on_server("serve", "serves") : fail(former.error());
+    return former ? Result<void>() : fail(former.error());
+  }
+
+  Result<void> register_node() {
+    const auto facts = on_server("serve", "serves");
     if (!facts) return fail(facts.error());
     admin_ = fact_of(*facts, "admin");
+    if (is_registered_) return {};
     const auto credentials = await_endpoint();
     if (!credentials) return fail(credentials.error());
     Client there(*credentials, {});
@@ -202,8 +210,7 @@ class Revival {
     const auto credentials = await_endpoint();
     if (!credentials) return fail(credentials.error());
     Client there(*credentials, {});
-    const auto spec = forget_lost_members(s_, there, cluster_, server_);
-    return spec ? offer_server(s_, there, cluster_, server_, *spec) : fail(spec.error());
+    return then(forget_lost_members(s_, there, cluster_, server_), [&] { return offer_server(s_, there, cluster_, server_); });
   }
 
   Result<Awaited> progress() const {
@@ -226,7 +233,8 @@ class Revival {
   MemberRestore restore_;
   RevivedServer server_;
   std::string values_, endpoint_;
-  std::string admin_;  // the server's admin.conf, once it has the data
+  std::string admin_;                              // the server's admin.conf, once it has the data
+  bool has_data_ = false, is_registered_ = false;  // by an earlier run
 };
 
 }  // namespace

@@ -26,10 +26,15 @@ look_at_server() {
   systemctl -q is-active containerd.service || systemctl -q is-active crio.service || die "neither containerd nor CRI-O runs there"
   [ -d $init ] || { [ ! -e "$kube"/kubelet.conf ] && [ ! -d /var/lib/etcd/member ]; } ||
     die "it isn't empty: it has $kube/kubelet.conf, or the data of an etcd"
+  [ ! -f "$kube"/pki/ca.crt ] || [ "$(cat "$kube"/pki/ca.crt)" = "$(say "$keys" | sed -n "s|^[0-9]* $kube/pki/ca.crt ||p" | base64 -d)" ] ||
+    die "it isn't empty: it has the CA of another cluster"
+  say "$port" | fact port
+  [ ! -f /etc/systemd/system/endstate-agent.service ] || echo yes | fact agent
   kubeadm version -o short | fact kubeadm_version
   uname -n | tr '[:upper:]' '[:lower:]' | fact name
   [ ! -d $init ] || echo yes | fact begun
-  [ ! -f "$init/$backup" ] || { fact revived <"$init/$backup" && fact admin <"$kube"/admin.conf; }
+  [ ! -f "$init/$backup" ] || [ ! -f "$kube"/manifests/etcd.yaml ] || fact revived <"$init/$backup" # `switch` has put that there
+  [ ! -f $init/registered ] || echo yes | fact registered
   say "endstate: done"
 }
 
@@ -58,6 +63,7 @@ YAML
   init_phase control-plane all
   mv "$kube"/manifests/etcd.yaml "$kube"/manifests/kube-apiserver.yaml "$kube"/manifests/kube-controller-manager.yaml \
     "$kube"/manifests/kube-scheduler.yaml "$aside"/
+  say "$revived" >"$init/$backup" && sync
   init_phase kubelet-start
   systemctl -q enable kubelet.service
   say "endstate: done"
@@ -74,6 +80,12 @@ register() {
   systemctl restart kubelet.service
   init_phase mark-control-plane
   init_phase kubelet-finalize all
-  say "$revived" >"$init/$backup" && sync
+  : >$init/registered && sync
+  say "endstate: done"
+}
+
+# From here on it is a member like any other, and isn't taken for an empty server.
+forget_revival() {
+  rm -rf $init
   say "endstate: done"
 }

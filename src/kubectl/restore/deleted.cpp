@@ -3,6 +3,7 @@
 #include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "src/kubectl/backup/meta.hpp"
+#include "src/kubectl/copy/jobs.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/resources.hpp"
 #include "src/kubectl/restore/follow.hpp"
@@ -16,6 +17,7 @@ namespace {
 using reconcile::Code, reconcile::fail;
 
 constexpr std::size_t most_states_opened = 8;
+constexpr std::chrono::seconds kubelet_patience{40};
 
 // Returns the state that is nearest in time and has the Cluster, or an empty one.
 Result<SavedState> state_beside(const OpenedTarget& opened, const BackupIndex& index) {
@@ -61,7 +63,41 @@ Result<std::vector<Json>> objects_to_undelete(Client& client, const OpenedArchiv
       if (found == saved.end()) return fail(Code::invalid, "the Cluster needs the " + one.str() + ", which no backup has: create it first");
       out.push_back(state.restored(std::move(*found), {}));
     }
+  const auto pull_secrets = backup::pull_secrets(job_options(client).value_or(backup::JobOptions{}));
+  for (auto& secret : state.all("Secret"))
+    if (const auto own = reference_to(secret);
+        own.name_space == reference_to(cluster).name_space && std::ranges::count(pull_secrets, own.name) > 0)
+      out.push_back(state.restored(std::move(secret), {}));
   out.push_back(state.restored(std::move(cluster), {}));
+  return out;
+}
+
+// Returns the name of a ClusterRestore that hasn't failed. If the Cluster's Machines went with it, no node is waited for.
+Result<std::string> begin_undeleting(const Session& s, const RestoreClusterArgs& args, const reconcile::Text& target) {
+  const auto cluster = s.client.get<v1alpha1::Cluster>(s.name_space, args.cluster);
+  const auto restores = cluster ? s.client.list<v1alpha1::ClusterRestore>(s.name_space) : fail(cluster.error());
+  const auto machines = restores ? s.client.list<v1alpha1::Machine>(s.name_space) : fail(restores.error());
+  if (!machines) return fail(machines.error());
+  for (const auto& r : *restores)
+    if (r->spec.cluster_name == args.cluster && r->metadata.creation_timestamp >= (*cluster)->metadata.creation_timestamp &&
+        (!is_over(*r) || r->status.phase == v1alpha1::RestorePhase::succeeded))
+      return r->metadata.name.str();
+  const bool has_machines = std::ranges::any_of(*machines, [&](const auto& m) { return m->spec.cluster_name == args.cluster; });
+  return create_restore(s.client, s.name_space, {.cluster_name = args.cluster, .backup = args.backup, .target_name = target},
+                        has_machines ? Json::object() : annotating(v1alpha1::annotation::confirm_nodes, "true")["metadata"]);
+}
+
+// A machine that was given back, or deleted by force, may still run pods. Its kubelet renews its Lease every 10 s.
+Result<std::set<reconcile::Text>> living_nodes(Client& there) {
+  const auto before = there.list<reconcile::Lease>("kube-node-lease");
+  there.sleep(kubelet_patience);
+  const auto after = before ? there.list<reconcile::Lease>("kube-node-lease") : before;
+  if (!after) return fail(after.error());
+  std::set<std::pair<reconcile::Text, reconcile::WallTime>> known;
+  for (const auto& lease : *before) known.emplace(lease->metadata.name, lease->spec.renew_time.time);
+  std::set<reconcile::Text> out;
+  for (const auto& lease : *after)
+    if (!known.contains({lease->metadata.name, lease->spec.renew_time.time})) out.insert(lease->metadata.name);
   return out;
 }
 
@@ -86,13 +122,8 @@ Result<std::string> undelete_cluster(const Session& s, const RestoreClusterArgs&
     s.out << reference_to(object).str() << (s.client.is_dry_run() ? " would be restored (dry run)" : " is restored") << std::endl;
   }
   if (s.client.is_dry_run()) return std::string();
-  // Its nodes went with it, so none is waited for.
-  const auto name = args.cluster.substr(0, 200) + "-undeleted-" +
-                    reconcile::hash_of(dig_text(existing_object(s.client, reference_to(objects->back())).value_or(Json()), "metadata.uid"));
-  const auto made = create_restore(s.client, s.name_space,
-                                   {.cluster_name = args.cluster, .backup = args.backup, .target_name = opened->target->metadata.name},
-                                   {{"name", name}, {"annotations", {{std::string(v1alpha1::annotation::confirm_nodes), "true"}}}});
-  if (!made && made.error().code != Code::exists) return made;
+  auto name = begin_undeleting(s, args, opened->target->metadata.name);
+  if (!name) return name;
   const auto resumed =
       patch_json(s.client, *state_resource("Cluster"), s.name_space, args.cluster, annotating(v1alpha1::annotation::paused, nullptr));
   if (!resumed) return fail(resumed.error());
@@ -104,13 +135,19 @@ Result<void> finish_undeleting(const Session& s, const RestoreClusterArgs& args)
   const auto admin = cluster ? admin_of(s, *cluster) : fail(cluster.error());
   if (!admin) return fail(admin.error());
   Client there(*admin, {});
-  const auto assignments = there.list<v1alpha1::HostAssignment>("");
+  auto assignments = there.list<v1alpha1::HostAssignment>("");
   const auto machines = assignments ? s.client.list<v1alpha1::Machine>(s.name_space) : fail(assignments.error());
   if (!machines) return fail(machines.error());
   std::set<reconcile::Text> live;
   for (const auto& machine : *machines) live.insert(v1alpha1::identity_of(machine->metadata));
+  std::erase_if(*assignments, [&](const auto& a) { return live.contains(a->spec.machine_uid); });
+  const auto living = assignments->empty() ? std::set<reconcile::Text>() : living_nodes(there);
+  if (!living) return fail(living.error());
   for (const auto& a : *assignments) {
-    if (live.contains(a->spec.machine_uid)) continue;
+    if (living->contains(a->spec.node_name)) {
+      s.out << "node/" << a->spec.node_name.view() << " stays: it runs, but has no Machine" << std::endl;
+      continue;
+    }
     for (const auto& [resource, name] : {std::pair{&core_resource::node, a->spec.node_name.str()},
                                          {&reconcile::resource_of<v1alpha1::HostAssignment>, a->metadata.name.str()}})
       if (const auto gone = there.send({.verb = reconcile::Verb::remove, .resource = resource, .name = name});

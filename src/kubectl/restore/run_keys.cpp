@@ -20,6 +20,15 @@ Result<BackupIndex> backup_with_keys(const BackupBucket& bucket, const std::stri
   return std::move(**index);
 }
 
+// Returns what the status says of the keys in that Secret.
+Json recorded_keys(const Json& cluster, const std::string& secret) {
+  const auto suffix = secret.substr(secret.rfind('-') + 1);
+  if (suffix == "encryption") return dig(cluster, "status.controlPlane.encryption.key");
+  for (const auto& one : dig_items(cluster, "status.controlPlane.certificates"))
+    if (dig_text(one, "name") == suffix) return dig(one, "fingerprints");
+  return {};
+}
+
 Result<void> restore_keys(const Session& s, const RestoreClusterArgs& args) {
   const auto cluster = existing_object(s.client, {"Cluster", s.name_space, args.cluster});
   const auto opened = cluster ? open_target(s.client, args.target) : fail(cluster.error());
@@ -29,7 +38,14 @@ Result<void> restore_keys(const Session& s, const RestoreClusterArgs& args) {
   if (!archive) return fail(archive.error());
   const SavedState state(std::move(*archive));
   NewUids owner;
-  for (const auto& saved : state.all("Cluster")) owner[dig_text(saved, "metadata.uid")] = dig_text(*cluster, "metadata.uid");
+  for (const auto& was : state.all("Cluster")) {
+    owner[dig_text(was, "metadata.uid")] = dig_text(*cluster, "metadata.uid");
+    for (const auto& secret : key_secrets(was))
+      if (const auto now = recorded_keys(*cluster, secret.name);
+          !now.is_null() && now != recorded_keys(was, secret.name) && !existing_object(s.client, secret))
+        return fail(Code::invalid, "the keys of the " + secret.str() + " were replaced after the backup " + index->name +
+                                       "; see the runbook's page KeyLost");
+  }
   for (const auto& saved : state.all("Secret")) {
     const auto made = create_json(s.client, core_resource::secret, state.restored(saved, owner));
     if (!made && made.error().code != Code::exists) return fail(made.error());
