@@ -117,6 +117,7 @@ story_meta_lost() {
   timed "the restore is practised" restore_meta --exercise
   check "which writes to no bucket" answers "$files" s3 lsl :s3:backups
   check "and leaves nothing" within 30 answers '' kubectl_admin get backuptargets,clusters.endstate.dev,hosts,jobs -A -o name
+  check "not even a namespace" answers '' kubectl_admin get namespace team --ignore-not-found
   refuses "a person must say that the old one is off" "add --old-meta-is-off" restore_meta
   began=$SECONDS
   check "the command is killed while it creates objects" interrupt_restore

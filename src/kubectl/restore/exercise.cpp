@@ -34,15 +34,31 @@ class RestoreExercise {
       s_.out << reference_to(parse_object(entry.text)).str() << ": " << plain(said ? *said : said.error().message) << std::endl;
       if (!said && code != exit_code::no) code = said.error().code == Code::cancelled ? exit_code::pending : exit_code::no;
     }
-    for (const auto& [resource, name] : made_)
-      if (const auto gone = s_.client.send({.verb = reconcile::Verb::remove, .resource = resource, .name = name}); !gone)
-        code = s_.fail(gone.error());
+    const auto cleaned = clean_up();
+    if (!cleaned) (void)s_.fail(cleaned.error());
     if (code != exit_code::good) return s_.fail("a restore wouldn't bring everything back", code);
     s_.out << "a restore would bring everything back. No bucket was written to, and no host was reached\n";
-    return code;
+    return cleaned ? code : exit_code::pending;
   }
 
  private:
+  // The real restore may follow at once, and can create nothing in a namespace that is being deleted.
+  Result<void> clean_up() {
+    for (const auto& [resource, name] : made_)
+      if (const auto sent = s_.client.send({.verb = reconcile::Verb::remove, .resource = resource, .name = name}); !sent)
+        return fail(sent.error());
+    const auto end = s_.client.mono() + std::chrono::minutes(2);
+    for (const auto& [resource, name] : made_)
+      for (;; s_.client.sleep(std::chrono::seconds(1))) {
+        const auto left = get_json(s_.client, *resource, "", name);
+        if (!left) return fail(left.error());
+        if (left->is_null()) break;
+        if (s_.client.mono() >= end)
+          return fail(Code::cancelled, kubectl_name(*left) + " is still being deleted: wait for that before you restore");
+      }
+    return {};
+  }
+
   // Even a dry run needs the namespace.
   Result<void> try_objects() {
     for (const auto& saved : state_.all("Namespace")) {
