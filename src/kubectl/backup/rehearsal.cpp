@@ -69,7 +69,7 @@ class CopyExamination {
       const auto name = dig_text(resource, "name");
       const auto& verbs = dig_items(resource, "verbs");
       if (name.find('/') != std::string::npos || std::count(verbs.begin(), verbs.end(), "watch") == 0) continue;  // nothing is stored
-      const auto read = read_all(path + "/" + name);
+      const auto read = read_all(std::string(path).append("/").append(name));
       if (!read && read.error().message.find("conversion webhook") != std::string::npos)
         unreadable_.push_back(name);
       else if (!read)

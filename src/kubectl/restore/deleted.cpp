@@ -118,7 +118,7 @@ Result<std::string> undelete_cluster(const Session& s, const RestoreClusterArgs&
   objects->back().merge_patch(annotating(undeleting_note, args.backup));
   objects->back()["spec"].erase("paused");
   for (const auto& object : *objects) {
-    if (const auto made = s.client.is_dry_run() ? std::string() : create_restored(s.client, object); !made) return made;
+    if (auto made = s.client.is_dry_run() ? std::string() : create_restored(s.client, object); !made) return made;
     s.out << reference_to(object).str() << (s.client.is_dry_run() ? " would be restored (dry run)" : " is restored") << std::endl;
   }
   if (s.client.is_dry_run()) return std::string();
