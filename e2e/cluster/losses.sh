@@ -25,6 +25,7 @@ story_deleted() {
   kubectl_admin delete changebudgets.endstate.dev --all
   kubectl_admin patch machinesets.endstate.dev prod-workers --type merge \
     -p '{"spec": {"rollout": {"onDrainTimeout": null}, "template": {"spec": {"deletion": {"nodeDrainTimeoutSeconds": 10}}}}}'
+  kubectl_admin annotate clusters.endstate.dev prod --overwrite endstate.dev/delete-protection=Cascading
   timed "the Cluster is deleted" kubectl_admin delete clusters.endstate.dev prod --timeout 600s
   kubectl_admin delete secrets,pvc -l endstate.dev/cluster-name=prod
   check "with its keys" answers '' kubectl_admin get secret prod-ca --ignore-not-found
