@@ -35,7 +35,7 @@ Result<void> delete_at_once(Client& client, const reconcile::Resource& resource,
 // Returns the Host as it must be created, unless it exists. While it doesn't, the set keeps that in an annotation.
 Result<Json> renewed_host(const Session& s, const std::string& set, const RevivedServer& server) {
   const auto host = get_json(s.client, resource_of<api::Host>, s.name_space, server.host);
-  if (!host) return host;
+  if (!host) return fail(host.error());
   const bool is_older = reconcile::parse_rfc3339(dig_text(*host, "metadata.creationTimestamp")).value_or(server.time) < server.time;
   if (is_older && (!server.has_agent || !dig(*host, "spec.consumerRef").is_null() || !dig(*host, "spec.maintenance").is_null())) {
     Json kept{{"metadata", {{"labels", dig(*host, "metadata.labels")}}}, {"spec", dig(*host, "spec")}};
@@ -47,7 +47,7 @@ Result<Json> renewed_host(const Session& s, const std::string& set, const Revive
     if (!done) return fail(done.error());
   }
   const auto noted = get_json(s.client, resource_of<api::MachineSet>, s.name_space, set);
-  if (!noted) return noted;
+  if (!noted) return fail(noted.error());
   auto out = parse_object(annotation_in(*noted, host_note));
   if (dig_text(out, "spec.address") != server.address) out = {{"spec", {{"address", server.address}}}};
   out.merge_patch(
