@@ -75,8 +75,10 @@ story_seaweed() {
   mkdir -p "$RUN_DIR/seaweed"
   start_process seaweed "$servers/bin/weed" server -dir "$RUN_DIR/seaweed" -ip 127.0.0.1 -ip.bind 127.0.0.1 -master.telemetry=false \
     -master.volumeSizeLimitMB 64 -volume.max 64 -master.port "$base" -volume.port $((base + 1)) -filer.port $((base + 2)) \
-    -s3 -s3.port $((base + 3)) -s3.port.iceberg 0
-  await_process seaweed 90 env -u AWS_CA_BUNDLE rclone -q --config= --s3-provider Other --s3-env-auth --s3-endpoint "$endpoint" mkdir :s3:backups
+    -s3 -s3.port $((base + 3)) -s3.port.iceberg 0 -master.port.grpc $((base + 4)) -volume.port.grpc $((base + 5)) \
+    -filer.port.grpc $((base + 6)) -s3.port.grpc $((base + 7)) # their defaults are among the kernel's ephemeral ports
+  await_process seaweed 90 env -u AWS_CA_BUNDLE \
+    rclone -q --config= --s3-provider Other --s3-env-auth --s3-endpoint "$endpoint" mkdir :s3:backups
   check "SeaweedFS" works s3://backups/site
   stop_processes 2 seaweed
 }
