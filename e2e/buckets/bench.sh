@@ -23,7 +23,7 @@ write_state() {
   awk -v n="$machines" '{ for (i = 1; i <= n; i++) { line = $0; gsub(/NUMBER/, sprintf("%06d", i), line); print line } }' \
     e2e/buckets/machine.jsonl >>"$work/objects.jsonl"
   jq -c ".objects += 2 * $machines" "$work/manifest.json" >"$work/next" && mv "$work/next" "$work/manifest.json"
-  say "the state has $(($(stat -c %s "$work/objects.jsonl") >> 20)) MiB, and $(($(gzip <"$work/objects.jsonl" | wc -c) >> 10)) KiB compressed"
+  say "the state has $(($(wc -c <"$work/objects.jsonl") >> 20)) MiB; compressed $(($(gzip <"$work/objects.jsonl" | wc -c) >> 10)) KiB"
   tar -c -C "$work" manifest.json objects.jsonl | age -e -i "$key" >"$work/archive"
   mc cat "$stored.json" | jq -c --arg sum "$(sha256sum <"$work/archive" | cut -c -64)" \
     ".bytes = $(stat -c %s "$work/archive") | .sha256 = \$sum" >"$work/index"

@@ -42,7 +42,8 @@ empty_meta() {
   COMPONENTS='etcd apiserver' in_meta "$1" e2e/kubernetes/up.sh >/dev/null
   HOSTED_CONTROL_PLANES=1 in_meta "$1" hack/install.sh >/dev/null
   in_meta "$1" kubectl -n endstate-system create deployment endstate-operator --image none --dry-run=client -o json |
-    jq '.spec.template.spec.containers[0].args = ["--job-image=none", "--hosted-control-planes"]' | in_meta "$1" kubectl create -f - >/dev/null
+    jq '.spec.template.spec.containers[0].args = ["--job-image=none", "--hosted-control-planes"]' |
+    in_meta "$1" kubectl create -f - >/dev/null
 }
 
 make_image() {

@@ -121,7 +121,8 @@ story_readiness() {
 restore_from() {
   local status=0
   kill -STOP "$(in_meta old process_pid apiserver)"
-  plugin new restore --from "$1" --endpoint "$minio" --key "$key" --old-meta-is-off --host-server https://meta.test --timeout 1s || status=$?
+  plugin new restore --from "$1" --endpoint "$minio" --key "$key" --old-meta-is-off --host-server https://meta.test --timeout 1s ||
+    status=$?
   kill -CONT "$(in_meta old process_pid apiserver)"
   return "$status"
 }

@@ -28,7 +28,8 @@ story_opened_backup() {
 old_has() { kubectl_admin get clusters.endstate.dev old -o json | jq -e ".status.observedGeneration == .metadata.generation and ($1)"; }
 old_is_at_rest() { old_has '.status | .phase == "Running" and any(.conditions[]; .type == "Reconciling" and .status == "False")'; }
 pods_of_old() {
-  kubectl_admin get pods -l 'endstate.dev/cluster-name=old,endstate.dev/component in (etcd,apiserver,controller-manager,scheduler)' -o json |
+  kubectl_admin get pods -l 'endstate.dev/cluster-name=old,endstate.dev/component in (etcd,apiserver,controller-manager,scheduler)' \
+    -o json |
     jq -c '[.items[] | select(.metadata.deletionTimestamp == null) | [.metadata.uid, .status.containerStatuses[].restartCount]]'
 }
 scheduler_of_old_gets() { merge clusters.endstate.dev/old "{spec: {controlPlane: {components: {kubeScheduler: {args: $1}}}}}"; }

@@ -20,7 +20,9 @@ compiled_in() {
 }
 
 # programs_run_by PROGRAM: the paths of the programs that it starts in a container.
-programs_run_by() { [[ $(basename "$1") != kubectl-endstate ]] || printf '%s\n' /usr/bin/{tar,gzip,age,age-keygen} "$("$ROOT/hack/rclone.sh")"; }
+programs_run_by() {
+  [[ $(basename "$1") != kubectl-endstate ]] || printf '%s\n' /usr/bin/{tar,gzip,age,age-keygen} "$("$ROOT/hack/rclone.sh")"
+}
 
 # packages_of FILE...: the Debian packages that these files belong to. /lib is a link to /usr/lib by now, and a package may say either.
 packages_of() {
