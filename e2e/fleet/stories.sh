@@ -113,7 +113,7 @@ is_given_more() { # CLUSTER PACKAGE THAN
   (($(given "$2" "$1") > $3))
 }
 story_rough() {
-  local had
+  local had lost
   fault "$far" Slow # so that their turns last long enough for something to happen in the middle
   fault "$leaver" Slow
   release rough kubelet-next
@@ -123,11 +123,14 @@ story_rough() {
   relay_down far
   note_sight "$far" lost
   say "$far is out of sight"
+  lost=$SECONDS
   ((killed >= kills)) || kill_now # the next operator has never seen it
 
   reach is_given_more "$leaver" kubelet-next 0
   kubectl patch clusters.endstate.dev "$leaver" --type merge -p '{"spec": {"channelRef": null}}' >/dev/null
   say "$leaver has left"
+
+  while ((SECONDS - lost <= deadline)); do sleep 1; done # time out of sight must not count
 
   # Both want the only place of their wave.
   had=$(given kubelet-next "$far")

@@ -5,13 +5,14 @@
 # Prometheus scrapes as the job of that name. All others share the namespace default and its simulator.
 # shellcheck disable=SC2034 # the stories' variables
 
-# A wave is "NAME CLUSTERS MAX_CONCURRENT SOAK_SECONDS APPROVALS_BEFORE APPROVALS_AFTER".
+# A wave is "NAME CLUSTERS MAX_CONCURRENT SOAK_SECONDS APPROVALS_BEFORE APPROVALS_AFTER". An update ends when the kubelet has renewed its
+# Lease, and each new operator waits for that again, so `deadline` is a multiple of `lease`.
 if [[ -n ${FLEET_SHORT:-} ]]; then
   waves=("test 1 1 3 0 1" "canary 2 2 3 0 0" "early 3 1 3 1 0" "prod 4 50% 0 2 0")
-  machines=4 kills=${FLEET_KILLS:-5} deadline=15 gate_seconds=1
+  machines=4 kills=${FLEET_KILLS:-5} lease=5 deadline=25 gate_seconds=1
 else
   waves=("test 2 2 8 0 1" "canary 4 2 8 0 0" "early 6 1 8 1 0" "prod 28 25% 0 2 0")
-  machines=50 kills=${FLEET_KILLS:-30} deadline=45 gate_seconds=5
+  machines=50 kills=${FLEET_KILLS:-30} lease=60 deadline=120 gate_seconds=5
 fi
 readonly channel=stable far=early-1 joiner=early-2 leaver=prod-1 relay_port=$((PORT_BASE + 600))
 readonly batch=$((machines / 4)) # how many machines of $far and $leaver change at once; in the other clusters twice as many
@@ -123,7 +124,7 @@ all_ready() {
 world_up() {
   local name port=$((PORT_BASE + 700)) targets=''
   COMPONENTS="etcd apiserver controller-manager" SIM_HOSTS=$(((${#clusters[@]} - ${#measured[@]}) * machines)) FLEET_DELAY_SCALE=0 \
-    hack/up.sh >/dev/null # there is nothing to schedule
+    FLEET_ARGS="--lease-seconds $lease" hack/up.sh >/dev/null # there is nothing to schedule
   start_watching
   for name in "${measured[@]}"; do
     kubectl create namespace "$name" >/dev/null

@@ -42,7 +42,7 @@ story_held_drain() {
   check "its pods stay" answers "$before" writers
   check "and no host is changed" test ! -L "$hosts/h6/etc/driver" -a ! -L "$hosts/h7/etc/driver"
   writers_needed 1
-  check "when it allows one, the rollout ends" patiently 60 rolled_out
+  check "when it allows one, the rollout ends" patiently 180 rolled_out
   check "with the file on each host" test -L "$hosts/h6/etc/driver" -a -L "$hosts/h7/etc/driver"
 }
 
