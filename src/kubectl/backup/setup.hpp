@@ -2,6 +2,7 @@
 #pragma once
 #include "src/kubectl/backup/bucket.hpp"
 #include "src/kubectl/client/session.hpp"
+#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 
