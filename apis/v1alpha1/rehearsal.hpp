@@ -4,9 +4,9 @@
 
 namespace endstate::v1alpha1 {
 
-enum class RehearsalResult : std::uint8_t { running, passed, failed };
+enum class RehearsalResult : std::uint8_t { running, passed, failed, skipped };
 consteval auto describe(const RehearsalResult*) {
-  return names("RehearsalResult says how a rehearsal has ended.", "Running", "Passed", "Failed");
+  return names("RehearsalResult says how a rehearsal has ended.", "Running", "Passed", "Failed", "Skipped");
 }
 
 struct Rehearsal {
@@ -26,7 +26,7 @@ consteval auto describe(const Rehearsal*) {
                 field<&S::mark>("mark", "mark is a hash of the Cluster's own settings with which it is tried.", text(64)),
                 field<&S::request>("request", "request is the last value of the annotation endstate.dev/rehearse.", text(320)),
                 field<&S::backup>("backup", "backup names the backup on which it is tried. It is not set if there is none.", text(15)),
-                field<&S::result>("result", "result is Running, Passed or Failed."),
+                field<&S::result>("result", "result is Running, Passed, Failed or Skipped. Skipped means that nothing could be checked."),
                 field<&S::message>("message", "message says what was found, or else what was checked and what wasn't.", text(1024)),
                 field<&S::start_time>("startTime", "startTime is when the rehearsal began."),
                 field<&S::end_time>("endTime", "endTime is when it ended."));

@@ -31,7 +31,7 @@ struct StepReport {
   std::int64_t bytes = 0;
   std::string oldest{};  // the name of the subject's oldest backup
   std::string kubernetes_version{}, note{};
-  std::int64_t revision = 0;  // of a member's data; 0: it has none that can be read
+  std::int64_t revision = 0;  // of a member's data; 0: it has none or, with a note, that can't be read
   friend bool operator==(const StepReport&, const StepReport&) = default;
 };
 std::string report_text(const StepReport& report);

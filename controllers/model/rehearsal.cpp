@@ -30,7 +30,7 @@ RehearsalGate pass_rehearsal(const v1alpha1::Cluster& cluster, const std::string
   const auto& history = cluster.status.history;
   const auto began = !history.empty() && history.back().result == v1alpha1::ReleaseResult::none ? history.back().start_time : now;
   const bool is_same = last && last->version == version && last->mark == settings_mark(cluster) && last->start_time >= began;
-  const bool has_passed = is_same && last->result == RehearsalResult::passed;
+  const bool has_passed = is_same && (last->result == RehearsalResult::passed || last->result == RehearsalResult::skipped);
   if (has_passed && now < last->end_time + pass_lasts) return {};
   const bool has_failed = is_same && last->result == RehearsalResult::failed;
   const bool is_read = last && !is_same && !last->request.empty() && now < last->end_time + time_to_read;

@@ -78,7 +78,7 @@ class RehearsalPlanner {
     const auto& rehearsal = *status_.rehearsal;
     const auto type = cluster_.spec.control_plane.type;
     if (type == v1alpha1::ControlPlaneType::external) return end(RehearsalResult::failed, "endstate doesn't run this control plane");
-    if (own_.options.image.empty()) return end(RehearsalResult::passed, "nothing was checked: the operator has no --job-image");
+    if (own_.options.image.empty()) return end(RehearsalResult::skipped, "nothing was checked: the operator has no --job-image");
     if (!own_.refused.empty()) return end(RehearsalResult::failed, "its Job can't be created: " + own_.refused);
     if (type == v1alpha1::ControlPlaneType::machines && !own_.members) {
       plan_.queries.push_back(backup::static_pods_query(cluster_));

@@ -109,6 +109,13 @@ TEST_CASE_METHOD(Rehearsed, "what needs no rehearsal gets none", "[rehearsal]") 
   CHECK(played.made == 0);
 }
 
+TEST_CASE_METHOD(Rehearsed, "an operator that can run no Job doesn't call a rehearsal passed", "[rehearsal]") {
+  facts.options = {};
+  upgrade();
+  CHECK(status().result == v1alpha1::RehearsalResult::skipped);
+  CHECK(!is_untouched());
+}
+
 TEST_CASE_METHOD(Rehearsed, "a user's request is rehearsed once, also without a backup, and changes nothing", "[rehearsal]") {
   m.facts.backups = {};
   m.cluster.metadata.annotations.set(v1alpha1::annotation::rehearse, "v1.34.4 now");

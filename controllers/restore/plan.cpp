@@ -185,14 +185,17 @@ class RestorePlanner {
     if (!status_.served) return rename(VolumeWork::swap_back, RestorePhase::resuming);
     if (const auto progress = jobs_.on_each_volume(VolumeWork::swap_back, true); !progress.done) return await_renaming(progress);
     std::pair<std::int64_t, std::int64_t> highest{0, 0};  // the revision, and the member
+    std::string unreadable;
     for (std::int64_t i = 0; i < status_.members; ++i) {
       const auto& job = *cluster::find_job(s_.facts, volume_job_name(restore_, VolumeWork::swap_back, i));
       const auto report = backup::report_of(s_.facts, job, "swap-back");
       if (!report && s_.now >= cluster::ended_at(job) + job_retry) jobs_.drop(job.metadata.name.str());  // its pod is gone
       if (!report) return wait("the Job " + job.metadata.name.str() + " hasn't reported");
       highest = std::max(highest, {report->revision, i});
+      if (!report->note.empty()) unreadable = report->note;
     }
-    if (highest.first == 0) return enter(RestorePhase::resuming);  // no member had data that can be read
+    if (highest.first == 0 && (unreadable.empty() || keeps_revision())) return enter(RestorePhase::resuming);
+    if (highest.first == 0) return offer_former_revision("the revision of the former data is unknown: " + unreadable);
     status_.source_revision = highest.first;
     status_.source_member = highest.second;
     status_.revision = s_.now.time_since_epoch().count();
@@ -200,7 +203,7 @@ class RestorePlanner {
   }
 
   void fill_again() {
-    if (restore_.metadata.annotations.has(v1alpha1::annotation::keep_revision)) return await_stop(RestorePhase::resuming);
+    if (keeps_revision()) return await_stop(RestorePhase::resuming);
     const auto name = source_job_name(restore_);
     const auto* source = jobs_.keep(name);
     if (!source) out_.plan.actions.push_back(cluster::create_job(source_job(jobs_.order()), "the former data needs a higher revision"));
@@ -209,7 +212,11 @@ class RestorePlanner {
                                                : VolumeProgress{false, false, source ? backup::trouble_of(s_.facts, *source).error : ""};
     if (progress.done) return enter(RestorePhase::swapping_again);
     if (progress.trouble.empty()) return wait("the former data gets a revision that is new to all clients");
-    wait(progress.trouble + ". To go on with the former revision, and then restart all clients: kubectl annotate -n " + site_->name_space +
+    offer_former_revision(progress.trouble);
+  }
+  bool keeps_revision() const { return restore_.metadata.annotations.has(v1alpha1::annotation::keep_revision); }
+  void offer_former_revision(const std::string& trouble) {
+    wait(trouble + ". To go on with the former revision, and then restart all clients: kubectl annotate -n " + site_->name_space +
          " clusterrestore " + restore_.metadata.name.str() + " " + std::string(v1alpha1::annotation::keep_revision) + "=true");
   }
   // The source may still have a member's volume on its node.

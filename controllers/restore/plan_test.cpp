@@ -26,6 +26,7 @@ struct Rewind {
   std::string failing;                      // a part of the names of Jobs that fail
   std::array<bool, 3> filled{}, swapped{};  // by member
   std::array<std::int64_t, 3> former_revisions{700, 702, 701};
+  std::string former_damage;
   std::map<std::string, std::string> refills;  // the specs of those Jobs, and of their source
   std::array<bool, 3> raised{};
   std::size_t nodes_back = 10;
@@ -85,7 +86,8 @@ struct Rewind {
         played.pod(name).status.phase = "Running";
       } else {
         work_on_volume(name);
-        played.end(name, "swap-back", {.revision = former_revisions.at(static_cast<std::size_t>(name.back() - '0'))}, m.now);
+        played.end(name, "swap-back", {.note = former_damage, .revision = former_revisions.at(static_cast<std::size_t>(name.back() - '0'))},
+                   m.now);
       }
     }
   }
@@ -190,6 +192,15 @@ TEST_CASE("after clients have seen the restored data, the former data of the new
     r.former_revisions = {};
     r.run();
     CHECK(r.refills.empty());
+  }
+  SECTION("a revision that can't be read calls a person") {
+    r.former_revisions = {};
+    r.former_damage = "it is cut";
+    r.run();
+    CHECK(r.phase() == RestorePhase::swapping_back);
+    CHECK_THAT(r.restore.status.message.str(), Catch::Contains("unknown: it is cut") && Catch::Contains("keep-revision"));
+    r.restore.metadata.annotations.set(api::annotation::keep_revision, "true");
+    r.run();
   }
   SECTION("or a person does without") {
     r.failing = "refill-2";

@@ -102,6 +102,15 @@ interrupt_restore() {
   ! wait "$command"
 }
 
+interrupt_exercise() {
+  local command
+  restore_meta --exercise &
+  command=$!
+  within 60 kubectl_admin get backuptarget exercise || return 1
+  pkill -KILL -P "$command"
+  ! wait "$command"
+}
+
 story_meta_lost() {
   local pids count machines began template rejected rejected_template specs files
   add_other_kinds
@@ -114,6 +123,7 @@ story_meta_lost() {
   lose_meta_cluster
   refuses "a wrong key is named" "wrong key" restore_meta --old-meta-is-off --key "$site/other.key"
   files=$(s3 lsl :s3:backups)
+  check "an exercise is killed" interrupt_exercise
   timed "the restore is practised" restore_meta --exercise
   check "which writes to no bucket" answers "$files" s3 lsl :s3:backups
   check "and leaves nothing" within 30 answers '' kubectl_admin get backuptargets,clusters.endstate.dev,hosts,jobs -A -o name

@@ -181,7 +181,7 @@ void add_restore(CLI::App& root, const CommandTools& tools) {
   app->add_option("--key", args.key_file, "The file with the private key; it stays on this machine")->check(CLI::ExistingFile);
   app->add_option("--state", args.state, "Which backup of the state; absent: the newest");
   app->add_flag("--old-meta-is-off", args.old_meta_is_off, "Says that the old meta cluster's operator can't run again");
-  app->add_flag("--exercise", args.is_exercise, "Tries all of it on copies, writes to no bucket, reaches no host, and leaves nothing");
+  app->add_flag("--exercise", args.is_exercise, "Tries all of it on copies, writes to no bucket, reaches no host, and cleans up");
   app->add_option("--host-server", args.host_server, "This API server as hosts reach it, https://...; absent: the one in the kubeconfig");
   app->add_option("--host-tls-server-name", args.host_tls_server_name, "The name in its certificate, if that is another than the address");
   finish_command(app, flags, tools, true, [](const RestoreMetaArgs& given) {

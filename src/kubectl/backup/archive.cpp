@@ -110,23 +110,27 @@ Result<std::string> texts_of(const BackupBucket& bucket, const BackupIndex& inde
 }
 
 // Returns "" if there is none.
-std::string first_version(const BackupBucket& bucket, const BackupIndex& index, std::string_view suffix) {
+Result<std::string> first_version(const BackupBucket& bucket, const BackupIndex& index, std::string_view suffix) {
   const auto dot = suffix.rfind('.');
   const auto pattern = ("/" + index.name).append(suffix.substr(0, dot)).append("-v*").append(suffix.substr(dot));
   const auto all = bucket.earlier_names(folder_of(index.subject), pattern);
-  return all.empty() ? "" : all.front();
+  if (!all) return fail(all.error());
+  return all->empty() ? "" : all->front();
 }
 
 // Returns nullopt if the bucket has no earlier version of the backup's index or archive.
-std::optional<BackupIndex> as_first_written(const BackupBucket& bucket, BackupIndex index) {
-  const auto own = first_version(bucket, index, index_suffix), archive = first_version(bucket, index, archive_suffix);
-  if (!own.empty()) {
-    const auto found = parse_indexes(bucket.read(folder_of(index.subject), "/" + own).value_or(""));
+Result<std::optional<BackupIndex>> as_first_written(const BackupBucket& bucket, BackupIndex index) {
+  const auto own = first_version(bucket, index, index_suffix), archive = own ? first_version(bucket, index, archive_suffix) : own;
+  if (!archive) return fail(archive.error());
+  if (!own->empty()) {
+    const auto text = bucket.read(folder_of(index.subject), "/" + *own);
+    if (!text) return fail(text.error());
+    const auto found = parse_indexes(*text);
     if (found.size() != 1 || found[0].name != index.name || found[0].subject != index.subject) return std::nullopt;
     index = found[0];
   }
-  index.earlier_archive = archive;
-  return index.bytes == 0 || (own.empty() && archive.empty()) ? std::nullopt : std::optional(std::move(index));
+  index.earlier_archive = *archive;
+  return index.bytes == 0 || (own->empty() && archive->empty()) ? std::nullopt : std::optional(std::move(index));
 }
 
 }  // namespace
@@ -177,7 +181,9 @@ Result<BackupIndex> find_backup(const BackupBucket& bucket, const std::string& s
   const auto where = bucket.url() + "/" + folder_of(subject);
   const auto found = parse_indexes(*text);
   if (found.size() != 1 || found[0].name != name) {
-    if (auto first = backup::backup_time(name) ? as_first_written(bucket, {subject, name}) : std::nullopt) return std::move(*first);
+    auto first = backup::backup_time(name) ? as_first_written(bucket, {subject, name}) : std::nullopt;
+    if (!first) return fail(first.error());
+    if (*first) return std::move(**first);
     return fail(Code::invalid, text->empty() ? where + " has no backup " + name + ": `kubectl endstate backup list` shows those that exist"
                                              : "the index of " + where + "/" + name + " is damaged");
   }
@@ -189,7 +195,9 @@ Result<BackupIndex> find_backup(const BackupBucket& bucket, const std::string& s
 Result<std::vector<std::string>> backup_names(const BackupBucket& bucket, const std::string& subject) {
   auto files = bucket.names(folder_of(subject));
   if (!files) return files;
-  for (auto& earlier : bucket.earlier_names(folder_of(subject), "/*.json")) files->push_back(std::move(earlier));
+  auto earlier = bucket.earlier_names(folder_of(subject), "/*.json");
+  if (!earlier) return earlier;
+  files->insert(files->end(), earlier->begin(), earlier->end());
   std::set<std::string, std::greater<>> out;
   for (const auto& file : *files)
     if (const auto name = file.substr(0, backup::backup_name({}).size()); file.ends_with(index_suffix) && backup::backup_time(name))
@@ -214,9 +222,11 @@ Result<OpenedArchive> open_archive(const BackupBucket& bucket, const BackupIndex
                                    const std::string& folder) {
   if (const auto usable = public_key_of(key_file); !usable) return fail(usable.error());
   const auto text = texts_of(bucket, index, key_file, folder);
-  if (!text && text.error().code == Code::invalid && index.earlier_archive.empty())
-    if (const auto first = as_first_written(bucket, index); first && !(*first == index))
-      return open_archive(bucket, *first, key_file, folder);
+  if (!text && text.error().code == Code::invalid && index.earlier_archive.empty()) {
+    const auto first = as_first_written(bucket, index);
+    if (!first) return fail(first.error());
+    if (*first && !(**first == index)) return open_archive(bucket, **first, key_file, folder);
+  }
   if (!text) return fail(text.error());
   const auto end = std::min(text->find('\n'), text->size());
   OpenedArchive out{.manifest = reconcile::parse_untrusted(std::string_view(*text).substr(0, end), 8),

@@ -90,6 +90,16 @@ TEST_CASE("each way in which an archive can be wrong has its own message", "[kub
   CHECK_THAT(find_backup(f.bucket, "ns/c", "../d/20260101-000000").error().message, Contains("has no backup"));
 }
 
+TEST_CASE("an outage isn't taken for a bucket without earlier versions", "[kubectl][backup]") {
+  const FolderBucket f;
+  const auto versions_fail_with = [&](const std::string& words) {
+    f.play_rclone("case $* in *--s3-versions*) echo 'Failed to lsf: " + words + "' >&2; exit 1 ;; *) echo 20260101-000000.json ;; esac");
+    return backup_names(f.bucket, "state");
+  };
+  CHECK(versions_fail_with("AccessDenied").value().size() == 1);
+  CHECK_THAT(versions_fail_with("dial tcp: refused").error().message, Contains("can't be reached"));
+}
+
 TEST_CASE("no backup exists if a program of the pipe fails", "[kubectl][backup]") {
   const FolderBucket f;
   CHECK_THAT(f.store({manifest_file, "missing"}).error().message, Contains("missing"));

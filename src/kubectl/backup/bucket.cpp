@@ -45,6 +45,9 @@ constexpr std::array<KnownFailure, 15> known_failures{{{"InvalidAccessKeyId", "t
                                                        {"request send failed", "its server can't be reached"},
                                                        {"send request failed", "its server can't be reached"},
                                                        {"dial tcp", "its server can't be reached"}}};
+// A server, credentials or an rclone that never list versions say one of these.
+constexpr std::array<std::string_view, 5> no_versions{"AccessDenied", "NotImplemented", "MethodNotAllowed", "directory not found",
+                                                      "unknown flag: --s3-versions"};
 
 }  // namespace
 
@@ -137,10 +140,13 @@ Result<std::vector<std::string>> BackupBucket::names(const std::string& folder) 
   return split_at(*lines, '\n');
 }
 
-std::vector<std::string> BackupBucket::earlier_names(const std::string& folder, const std::string& pattern) const {
+Result<std::vector<std::string>> BackupBucket::earlier_names(const std::string& folder, const std::string& pattern) const {
   auto call = rclone("lsf", folder);
   call.words.insert(call.words.end(), {"--files-only", "--s3-versions", "--include=" + pattern});
-  auto out = split_at(run(std::move(call)).value_or(""), '\n');
+  const auto lines = output_of(std::move(call));
+  if (!lines && std::ranges::none_of(no_versions, [&](auto sign) { return lines.error().message.find(sign) != std::string::npos; }))
+    return fail(explained(lines.error()));
+  auto out = split_at(lines.value_or(""), '\n');
   std::erase_if(out, [](const std::string& name) { return !names_version(name) || !reconcile::matches_pattern("^[-a-z0-9.]+$", name); });
   std::ranges::sort(out);
   return out;

@@ -36,7 +36,7 @@ class BackupBucket {
   Result<std::vector<std::string>> names(const std::string& folder) const;
   // Those of the earlier versions of files that were deleted or overwritten, like "NAME-v2026-01-31-235900-000.json", the oldest of each
   // first. They can be read by these names. It is empty if the bucket keeps no versions, or the credentials don't permit listing them.
-  std::vector<std::string> earlier_names(const std::string& folder, const std::string& pattern) const;
+  Result<std::vector<std::string>> earlier_names(const std::string& folder, const std::string& pattern) const;
   Result<void> write(const std::string& path, std::string_view text) const;
   Result<void> remove(const std::string& path) const;
 

@@ -59,12 +59,22 @@ class CopyExamination {
     const auto groups = get_path("/apis");
     if (!groups) return findings_.push_back("its APIs can't be listed: " + groups.error().message);
     read_group("/api/v1");
-    for (const auto& group : dig_items(*groups, "groups")) read_group("/apis/" + dig_text(group, "preferredVersion.groupVersion"));
+    for (const auto& group : dig_items(*groups, "groups")) {
+      const auto name = dig_text(group, "name"), version = dig_text(group, "preferredVersion.version");
+      const auto served = get_path(std::string("/apis/apiregistration.k8s.io/v1/apiservices/").append(version).append(".").append(name));
+      if (served && dig(*served, "spec.service").is_object())
+        unreadable_.push_back(name);  // an aggregated API
+      else
+        read_group("/apis/" + dig_text(group, "preferredVersion.groupVersion"));
+    }
     checked_.push_back(counted(objects_, "object"));
   }
   void read_group(const std::string& path) {
-    const auto all = get_path(path);
-    if (!all) return unreadable_.push_back(path.substr(path.find('/', 1) + 1));  // an aggregated API
+    auto all = get_path(path);
+    for (const auto end = copy_.mono() + new_kind_patience; !all && copy_.mono() < end; all = get_path(path))
+      copy_.sleep(std::chrono::seconds(1));
+    if (!all && all.error().code == Code::not_found) return unchecked_.push_back(path + ", which isn't served");
+    if (!all) return findings_.push_back(path + " can't be read: " + all.error().message);
     for (const auto& resource : dig_items(*all, "resources")) {
       const auto name = dig_text(resource, "name");
       const auto& verbs = dig_items(resource, "verbs");

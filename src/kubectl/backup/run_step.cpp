@@ -52,6 +52,13 @@ Result<void> volume_step(const BackupStepArgs& args) {
   return fail(Code::invalid, "there is no step '" + args.step + "'");
 }
 
+backup::StepReport report_revision() {
+  const auto path = backup::in_folder(backup::member_folder, backup::member_database);
+  if (std::error_code error; !std::filesystem::exists(path, error) && !error) return {};
+  const auto revision = EtcdFile(path).revision();
+  return revision ? backup::StepReport{.revision = *revision} : backup::StepReport{.note = revision.error().message};
+}
+
 Result<backup::StepReport> reading_step(const BackupStepArgs& args, const Common& flags) {
   const auto credentials = user_credentials(flags, [](const char* name) { return std::getenv(name); });
   if (!credentials) return fail(credentials.error());
@@ -82,8 +89,7 @@ Result<backup::StepReport> any_step(const BackupStepArgs& args, const Common& fl
   if (!args.target.empty() || args.step == "rehearse") return reading_step(args, flags);
   if (args.id.empty()) return fail(Code::invalid, "only endstate's own Jobs run steps");
   if (const auto done = volume_step(args); !done) return fail(done.error());
-  if (args.step != "swap-back") return backup::StepReport{};
-  return backup::StepReport{.revision = EtcdFile(backup::in_folder(backup::member_folder, backup::member_database)).revision().value_or(0)};
+  return args.step == "swap-back" ? report_revision() : backup::StepReport{};
 }
 
 }  // namespace

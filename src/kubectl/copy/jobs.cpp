@@ -3,6 +3,7 @@
 #include "controllers/cluster/etcd/job_facts.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/transport/url.hpp"
+#include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/installation.hpp"
 
 namespace endstate::kubectl {
@@ -36,12 +37,7 @@ Json job_manifest(const cluster::ChildObject& job) {
 }
 
 Result<void> delete_job(Client& client, const std::string& name) {
-  const auto done = client.send({.verb = reconcile::Verb::remove,
-                                 .resource = &reconcile::resource_of<reconcile::Job>,
-                                 .name_space = std::string(v1alpha1::system_namespace),
-                                 .name = name,
-                                 .body = R"({"propagationPolicy":"Background"})"});
-  return done || done.error().code == Code::not_found ? Result<void>() : fail(done.error());
+  return delete_object(client, reconcile::resource_of<reconcile::Job>, std::string(v1alpha1::system_namespace), name);
 }
 
 Result<backup::StepReport> await_job(Client& client, const std::string& name, std::string_view last, reconcile::MonoTime end,

@@ -16,17 +16,14 @@ using reconcile::Code, reconcile::fail, reconcile::resource_of;
 
 constexpr std::string_view host_note = "endstate.dev/revived-host";
 
-template <class Value>
-Result<void> unless_gone(const Result<Value>& done) {
+Result<void> unless_gone(const Result<Json>& done) {
   return done || done.error().code == Code::not_found ? Result<void>() : fail(done.error());
 }
 
 Result<void> delete_at_once(Client& client, const reconcile::Resource& resource, const std::string& name_space, const std::string& name) {
   return then(
       unless_gone(patch_json(client, resource, name_space, name, annotating("endstate.dev/confirm-delete", "true"))),
-      [&] {
-        return unless_gone(client.send({.verb = reconcile::Verb::remove, .resource = &resource, .name_space = name_space, .name = name}));
-      },
+      [&] { return delete_object(client, resource, name_space, name); },
       [&] {
         return unless_gone(patch_json(client, resource, name_space, name, {{"metadata", {{"finalizers", nullptr}}}}));
       });
@@ -69,10 +66,7 @@ Result<void> forget_lost_members(const Session& s, Client& there, const api::Clu
     auto done = then(
         unless_gone(patch_json(s.client, resource_of<api::Host>, s.name_space, host.name.str(), maintenance)),
         [&] { return delete_at_once(s.client, resource_of<api::Machine>, s.name_space, m->metadata.name.str()); },
-        [&] {
-          return unless_gone(
-              there.send({.verb = reconcile::Verb::remove, .resource = &resource_of<api::HostAssignment>, .name = host.uid.str()}));
-        });
+        [&] { return delete_object(there, resource_of<api::HostAssignment>, "", host.uid.str()); });
     if (!done) return done;
     s.out << "machine/" << m->metadata.name.view() << " deleted"
           << (host.name == server.host ? "" : ", and its Host " + host.name.str() + " is in maintenance") << std::endl;

@@ -200,8 +200,7 @@ class Revival {
     if (!nodes) return fail(nodes.error());
     for (const auto& node : *nodes)
       if (const auto name = dig_text(node, "metadata.name"); is_control_plane_node(node) || name == server_.node)
-        if (const auto gone = there.send({.verb = reconcile::Verb::remove, .resource = &core_resource::node, .name = name}); !gone)
-          return fail(gone.error());
+        if (auto gone = delete_object(there, core_resource::node, "", name); !gone) return gone;
     const auto registered = on_server("register", "registers its Node");
     return registered ? Result<void>() : fail(registered.error());
   }

@@ -38,17 +38,22 @@ Result<void> check_others_unchanged(Client& client, const api::Cluster& meta, re
       clusters ? list_json(client, *state_resource("ControllerRevision"), "", std::string(api::label::set_uid)) : clusters;
   if (!revisions) return fail(revisions.error());
   const auto is_later = [&](const Json& object, std::string_view path) { return reconcile::parse_rfc3339(dig_text(object, path)) > since; };
+  const auto is_written_later = [&](const Json& object) {
+    return is_later(object, "metadata.creationTimestamp") ||
+           std::ranges::any_of(dig_items(object, "metadata.managedFields"), [&](const Json& write) { return is_later(write, "time"); });
+  };
   std::set<std::string> changed;
-  for (const auto& revision : *revisions)
+  for (const auto& revision : *revisions)  // a set that returns to an old revision writes to it
     for (const auto& set : dig_items(revision, "metadata.ownerReferences"))
-      if (is_later(revision, "metadata.creationTimestamp")) changed.insert("MachineSet " + dig_text(set, "name"));
+      if (is_written_later(revision)) changed.insert("MachineSet " + dig_text(set, "name"));
   for (const auto& cluster : *clusters) {
     bool is_changed =
         std::ranges::any_of(dig_items(cluster, "status.history"), [&](const Json& one) { return is_later(one, "startTime"); });
-    for (const auto& key : key_secrets(cluster))
-      for (const auto secret = existing_object(client, key).value_or(Json());
-           const auto& write : dig_items(secret, "metadata.managedFields"))
-        is_changed = is_changed || is_later(write, "time");
+    for (const auto& key : key_secrets(cluster)) {
+      const auto secret = get_json(client, *state_resource(key.kind), key.name_space, key.name);
+      if (!secret) return fail(secret.error());
+      is_changed = is_changed || is_written_later(*secret);
+    }
     if (is_changed && !(meta.metadata.uid == dig_text(cluster, "metadata.uid"))) changed.insert(reference_to(cluster).str());
   }
   if (changed.empty()) return {};

@@ -82,6 +82,15 @@ Result<Json> patch_json(Client& client, const reconcile::Resource& resource, con
                                        .body = merge_patch.dump()}));
 }
 
+Result<void> delete_object(Client& client, const reconcile::Resource& resource, const std::string& name_space, const std::string& name) {
+  const auto done = client.send({.verb = reconcile::Verb::remove,
+                                 .resource = &resource,
+                                 .name_space = name_space,
+                                 .name = name,
+                                 .body = R"({"propagationPolicy":"Background"})"});
+  return done || done.error().code == reconcile::Code::not_found ? Result<void>() : reconcile::fail(done.error());
+}
+
 Json annotating(std::string_view key, const Json& value) {
   Json out;
   out["metadata"]["annotations"][std::string(key)] = value;

@@ -19,6 +19,8 @@ Result<void> apply_json(Client& client, const Json& object, bool dry_run = false
 
 Result<Json> patch_json(Client& client, const reconcile::Resource& resource, const std::string& name_space, const std::string& name,
                         const Json& merge_patch);
+// An object that is gone already is no error. What it owns is deleted in the background.
+Result<void> delete_object(Client& client, const reconcile::Resource& resource, const std::string& name_space, const std::string& name);
 // A null value removes the annotation.
 Json annotating(std::string_view key, const Json& value);
 

@@ -150,9 +150,7 @@ Result<void> finish_undeleting(const Session& s, const RestoreClusterArgs& args)
     }
     for (const auto& [resource, name] : {std::pair{&core_resource::node, a->spec.node_name.str()},
                                          {&reconcile::resource_of<v1alpha1::HostAssignment>, a->metadata.name.str()}})
-      if (const auto gone = there.send({.verb = reconcile::Verb::remove, .resource = resource, .name = name});
-          !gone && gone.error().code != Code::not_found)
-        return fail(gone.error());
+      if (const auto gone = delete_object(there, *resource, "", name); !gone) return fail(gone.error());
     s.out << "node/" << a->spec.node_name.view() << " deleted: its Machine is gone" << std::endl;
   }
   if (const auto done = patch_json(s.client, *state_resource("Cluster"), s.name_space, args.cluster, annotating(undeleting_note, nullptr));

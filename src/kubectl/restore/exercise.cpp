@@ -8,7 +8,6 @@
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/copy/jobs.hpp"
 #include "src/kubectl/objects/calls.hpp"
-#include "src/kubectl/objects/resources.hpp"
 #include "src/kubectl/restore/objects.hpp"
 #include "src/kubectl/text/text.hpp"
 
@@ -17,7 +16,7 @@ namespace {
 
 using reconcile::Code, reconcile::fail;
 
-constexpr const char* exercise_name = "exercise";  // of its BackupTarget, which is paused, and owns all that it makes in endstate-system
+constexpr const char* exercise_name = "exercise";  // of its BackupTarget, which is paused, and owns all else that it makes
 
 class RestoreExercise {
  public:
@@ -34,7 +33,7 @@ class RestoreExercise {
       s_.out << reference_to(parse_object(entry.text)).str() << ": " << plain(said ? *said : said.error().message) << std::endl;
       if (!said && code != exit_code::no) code = said.error().code == Code::cancelled ? exit_code::pending : exit_code::no;
     }
-    const auto cleaned = clean_up();
+    const auto cleaned = remove_exercise(s_.client);
     if (!cleaned) (void)s_.fail(cleaned.error());
     if (code != exit_code::good) return s_.fail("a restore wouldn't bring everything back", code);
     s_.out << "a restore would bring everything back. No bucket was written to, and no host was reached\n";
@@ -42,31 +41,7 @@ class RestoreExercise {
   }
 
  private:
-  // The real restore may follow at once, and can create nothing in a namespace that is being deleted.
-  Result<void> clean_up() {
-    for (const auto& [resource, name] : made_)
-      if (const auto sent = s_.client.send({.verb = reconcile::Verb::remove, .resource = resource, .name = name}); !sent)
-        return fail(sent.error());
-    const auto end = s_.client.mono() + std::chrono::minutes(2);
-    for (const auto& [resource, name] : made_)
-      for (;; s_.client.sleep(std::chrono::seconds(1))) {
-        const auto left = get_json(s_.client, *resource, "", name);
-        if (!left) return fail(left.error());
-        if (left->is_null()) break;
-        if (s_.client.mono() >= end)
-          return fail(Code::cancelled, kubectl_name(*left) + " is still being deleted: wait for that before you restore");
-      }
-    return {};
-  }
-
-  // Even a dry run needs the namespace.
-  Result<void> try_objects() {
-    for (const auto& saved : state_.all("Namespace")) {
-      const auto name = dig_text(saved, "metadata.name");
-      const auto made = create_json(s_.client, core_resource::name_space, {{"metadata", {{"name", name}}}});
-      if (!made && made.error().code != Code::exists) return fail(made.error());
-      if (made) made_.emplace_back(&core_resource::name_space, name);
-    }
+  Result<void> try_objects() const {
     return then(create_saved_objects(s_, credentials_, state_, StatePart::control_planes, true),
                 [&] { return create_saved_objects(s_, credentials_, state_, StatePart::machines, true); });
   }
@@ -85,7 +60,6 @@ class RestoreExercise {
                         {"spec", Json::parse(reconcile::encode(spec))}});
     const auto made = create_json(s_.client, reconcile::resource_of<v1alpha1::BackupTarget>, target);
     if (!made) return fail(made.error());
-    made_.emplace_back(&reconcile::resource_of<v1alpha1::BackupTarget>, exercise_name);
     owners_ = Json::array(
         {{{"apiVersion", target["apiVersion"]}, {"kind", "BackupTarget"}, {"name", exercise_name}, {"uid", dig(*made, "metadata.uid")}}});
     for (auto& object : objects) {
@@ -142,11 +116,21 @@ class RestoreExercise {
   const BucketAccess& given_;
   const BackupBucket bucket_;
   const reconcile::MonoTime end_;
-  std::vector<std::pair<const reconcile::Resource*, std::string>> made_;
   Json owners_;
 };
 
 }  // namespace
+
+Result<void> remove_exercise(Client& client) {
+  const auto& targets = reconcile::resource_of<v1alpha1::BackupTarget>;
+  for (const auto end = client.mono() + std::chrono::minutes(2);; client.sleep(std::chrono::seconds(1))) {
+    const auto left = get_json(client, targets, "", exercise_name);
+    if (!left) return fail(left.error());
+    if (annotation_in(*left, v1alpha1::annotation::paused) != exercise_name || client.is_dry_run()) return {};
+    if (client.mono() >= end) return fail(Code::cancelled, kubectl_name(*left) + " is still being deleted");
+    if (auto sent = delete_object(client, targets, "", exercise_name); !sent) return sent;
+  }
+}
 
 int exercise_restore(const Session& session, const reconcile::Credentials& credentials, const SavedState& state, const SourceTarget& source,
                      const BucketAccess& given, reconcile::MonoTime end) {

@@ -5,6 +5,9 @@
 
 namespace endstate::kubectl {
 
+// Deletes what an exercise has made, also one that was interrupted.
+Result<void> remove_exercise(Client& client);
+
 // Returns the exit code. `credentials` are those of the session.
 int exercise_restore(const Session& session, const reconcile::Credentials& credentials, const SavedState& state, const SourceTarget& source,
                      const BucketAccess& given, reconcile::MonoTime end);

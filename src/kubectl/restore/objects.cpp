@@ -33,7 +33,9 @@ Result<void> give_status(Client& client, const reconcile::Resource& resource, co
   return {};
 }
 
-Result<std::string> try_restored(Client& client, const Json& wanted) {
+// Even a dry run needs a namespace that exists, and an exercise makes none.
+Result<std::string> try_restored(Client& client, Json wanted) {
+  if (wanted["metadata"].contains("namespace")) wanted["metadata"]["namespace"] = v1alpha1::system_namespace;
   const auto own = reference_to(wanted);
   const auto tried = client.send({.verb = Verb::create,
                                   .resource = state_resource(own.kind),
@@ -144,11 +146,8 @@ Result<void> create_saved_objects(const Session& session, const reconcile::Crede
 }
 
 Result<void> resume_deletions(Client& client, const SavedState& state) {
-  for (const auto& one : state.deleted()) {
-    const auto gone =
-        client.send({.verb = Verb::remove, .resource = state_resource(one.kind), .name_space = one.name_space, .name = one.name});
-    if (!gone && gone.error().code != reconcile::Code::not_found) return fail(gone.error());
-  }
+  for (const auto& one : state.deleted())
+    if (auto gone = delete_object(client, *state_resource(one.kind), one.name_space, one.name); !gone) return gone;
   return {};
 }
 

@@ -41,10 +41,13 @@ Result<void> restore_keys(const Session& s, const RestoreClusterArgs& args) {
   for (const auto& was : state.all("Cluster")) {
     owner[dig_text(was, "metadata.uid")] = dig_text(*cluster, "metadata.uid");
     for (const auto& secret : key_secrets(was))
-      if (const auto now = recorded_keys(*cluster, secret.name);
-          !now.is_null() && now != recorded_keys(was, secret.name) && !existing_object(s.client, secret))
-        return fail(Code::invalid, "the keys of the " + secret.str() + " were replaced after the backup " + index->name +
-                                       "; see the runbook's page KeyLost");
+      if (const auto now = recorded_keys(*cluster, secret.name); !now.is_null() && now != recorded_keys(was, secret.name)) {
+        const auto there = get_json(s.client, core_resource::secret, secret.name_space, secret.name);
+        if (!there) return fail(there.error());
+        if (there->is_null())
+          return fail(Code::invalid, "the keys of the " + secret.str() + " were replaced after the backup " + index->name +
+                                         "; see the runbook's page KeyLost");
+      }
   }
   for (const auto& saved : state.all("Secret")) {
     const auto made = create_json(s.client, core_resource::secret, state.restored(saved, owner));

@@ -31,7 +31,7 @@ class MetaRestore {
       : s_(s), args_(args), access_(access), bucket_(access), home_(home), end_(s.client.mono() + args.timeout) {}
 
   int run() {
-    if (const auto opened = open(); !opened) return fail_backup_work(s_, opened.error());
+    if (const auto opened = then(open(), [&] { return remove_exercise(s_.client); }); !opened) return fail_backup_work(s_, opened.error());
     if (args_.is_exercise) return exercise();
     if (const auto begun = begin(); !begun) return fail_backup_work(s_, begun.error());
     if (s_.client.is_dry_run()) return tell_dry_run();

@@ -35,8 +35,8 @@ std::optional<Progress> rehearsal_of(const api::Cluster& c, bool is_on_machines)
   if (const auto& by = c.status.blocked_by; is_on_machines && by && by->reason == api::reason::rehearsal_failed)
     return Progress{Progress::Verdict::failed, by->message.str()};
   const auto& wanted = c.status.control_plane.wanted_version;
-  if (!rehearsal || rehearsal->result != api::RehearsalResult::passed || wanted.empty() ||
-      rehearsal->version != (c.spec.package_version ? c.spec.package_version->name : wanted))
+  if (!rehearsal || rehearsal->result == api::RehearsalResult::running || rehearsal->result == api::RehearsalResult::failed ||
+      wanted.empty() || rehearsal->version != (c.spec.package_version ? c.spec.package_version->name : wanted))
     return std::nullopt;
   return Progress{Progress::Verdict::complete, rehearsal->message.str()};
 }

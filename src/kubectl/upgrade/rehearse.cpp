@@ -29,6 +29,7 @@ int rehearse_upgrade(const Session& s, const UpgradeArgs& args, const std::strin
     if ((*cluster)->metadata.annotations.get(v1alpha1::annotation::rehearse) != request || (has_begun && !(rehearsal.version == version)))
       return s.fail("another rehearsal has taken its place: run this again", exit_code::no);
     if (has_begun && rehearsal.result != RehearsalResult::running) {
+      if (rehearsal.result == RehearsalResult::skipped) return s.fail(plain(rehearsal.message.view()), exit_code::no);
       const auto on = rehearsal.backup.empty() ? "" : " on the backup " + rehearsal.backup.str();
       const bool has_passed = rehearsal.result == RehearsalResult::passed;
       shown.show_last({{what, (has_passed ? "passed" : "failed") + on + ": " + plain(rehearsal.message.view())}}, s.client.mono());

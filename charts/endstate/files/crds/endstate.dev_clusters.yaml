@@ -845,12 +845,13 @@ spec:
                           type: string
                           maxLength: 15
                         result:
-                          description: result is Running, Passed or Failed.
+                          description: result is Running, Passed, Failed or Skipped. Skipped means that nothing could be checked.
                           type: string
                           enum:
                             - Running
                             - Passed
                             - Failed
+                            - Skipped
                         message:
                           description: "message says what was found, or else what was checked and what wasn't."
                           type: string
