@@ -152,6 +152,7 @@ Result<void> read_cluster(const json& cluster, const MaterialReader& reader, Cre
   if (out.tls_server_name.find_first_of("/:@?# \t\r\n") != std::string::npos)
     return bad(reader.where, "tls-server-name", "must be a host name");
   out.proxy_url = credential_at(cluster, "proxy-url");
+  if (out.proxy_url.starts_with("socks5h://")) out.proxy_url.erase(out.proxy_url.find('h'), 1);  // the same, and what kubelets accept
   if (!out.proxy_url.empty() && out.proxy_url.rfind("http://", 0) != 0 && out.proxy_url.rfind("https://", 0) != 0 &&
       out.proxy_url.rfind("socks5://", 0) != 0)
     return bad(reader.where, "proxy-url", "must start with http://, https:// or socks5://");

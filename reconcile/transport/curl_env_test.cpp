@@ -499,6 +499,22 @@ TEST_CASE("a proxy is used when it is named", "[curl_env]") {
   CHECK(heard.find("secret-token") == std::string::npos);
 }
 
+TEST_CASE("a SOCKS proxy gets the server's name", "[curl_env]") {
+  std::string heard;
+  test::LoopbackServer proxy([&](int socket) {
+    char buffer[512];
+    recv(socket, buffer, sizeof buffer, 0);
+    send(socket, "\5\0", 2, MSG_NOSIGNAL);
+    const auto n = recv(socket, buffer, sizeof buffer, 0);
+    heard.assign(buffer, n > 0 ? static_cast<std::size_t>(n) : 0);
+  });
+  auto c = to("https://api.localhost:6443");
+  c.proxy_url = "socks5://127.0.0.1:" + std::to_string(proxy.port());
+  CurlEnv env({}, c);
+  CHECK(ask(env, create()).error().code == Code::unavailable);
+  CHECK_THAT(heard, Catch::Contains("api.localhost"));
+}
+
 TEST_CASE("a dropped handle's callbacks never run again", "[curl_env]") {
   ScriptedServer server(pki(), [](Peer& peer) {
     for (auto request = peer.request(); !request.empty(); request = peer.request()) {

@@ -108,8 +108,9 @@ void set_route(Transfer& t) {
   set(easy, CURLOPT_HTTP_VERSION, static_cast<long>(e.tls ? CURL_HTTP_VERSION_2TLS : CURL_HTTP_VERSION_1_1));
   t.connect_to.reset(renamed ? curl_slist_append(nullptr, (name + ":" + host).c_str()) : nullptr);
   if (renamed) set(easy, CURLOPT_CONNECT_TO, t.connect_to.get());
+  constexpr std::string_view socks = "socks5:";  // Go lets the proxy resolve the name, which libcurl calls socks5h
   if (!c.proxy_url.empty())
-    set(easy, CURLOPT_PROXY, c.proxy_url.c_str());
+    set(easy, CURLOPT_PROXY, (c.proxy_url.starts_with(socks) ? "socks5h:" + c.proxy_url.substr(socks.size()) : c.proxy_url).c_str());
   else if (e.loopback)
     set(easy, CURLOPT_PROXY, "");  // ignore the environment's proxy, as Go's http.ProxyFromEnvironment does for loopback
 }
