@@ -366,6 +366,10 @@ class Builder {
     auto* app = sub(app_, "kubeconfig", "The kubeconfig of a cluster's administrator, from its Secret", codes_of_one);
     add_target(*app, raw_, "NAME, or cluster/NAME");
     app->add_flag("--oidc", raw_.kubeconfig.oidc, "One for everybody instead: it has no credentials, and logs in with kubelogin");
+    app->add_option("--oidc-scope", raw_.kubeconfig.scopes, "The login also asks for this scope, like groups for Dex; may be repeated")
+        ->allow_extra_args(false)
+        ->delimiter(',')
+        ->needs("--oidc");
     app->add_option("--output", raw_.kubeconfig.output, "A file that only you can read (mode 0600); absent: the standard output");
     commands_.push_back({app, [this]() -> std::variant<Args, int> {
                            auto args = raw_.kubeconfig;

@@ -82,6 +82,7 @@ struct KubeconfigArgs {
   ObjectArg target;
   std::string output;  // a file; "": standard output
   bool oidc = false;
+  std::vector<std::string> scopes{};
 };
 struct EnrolArgs {
   std::string host;
@@ -109,6 +110,12 @@ struct MaintenanceArgs {
   std::string rack{}, selector{}, reason{}, owner{};
   bool drain = true, wait = true;
   std::chrono::seconds timeout{0};  // 0: no limit
+};
+struct SupportArgs {
+  std::vector<std::string> hosts{};
+  std::string output{};
+  std::chrono::seconds since{0};
+  SetupArgs ssh{};
 };
 struct RightsArgs {
   ObjectArg target;
@@ -139,7 +146,8 @@ struct Args {
   Common common;
   std::variant<RolloutArgs, DiffArgs, DescribeArgs, KubeconfigArgs, TopArgs, EnrolArgs, RepairArgs, RightsArgs, DoctorArgs, LeaderArgs,
                CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs, ConsoleArgs,
-               SettingsArgs, BackupArgs, BackupStepArgs, RestoreClusterArgs, RestoreMetaArgs, AdoptArgs, BootstrapArgs, MaintenanceArgs>
+               SettingsArgs, BackupArgs, BackupStepArgs, RestoreClusterArgs, RestoreMetaArgs, AdoptArgs, BootstrapArgs, MaintenanceArgs,
+               SupportArgs>
       command;
 };
 

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "apis/v1alpha1/api_server.hpp"
+#include "reconcile/json/bounds.hpp"
 #include "reconcile/json/pointer.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/parse/yaml.hpp"
@@ -32,11 +33,18 @@ reconcile::Result<OidcIssuer> first_issuer(std::string_view config_map) {
   const auto text = reconcile::text_at(data, data.is_object() && data.size() == 1 ? data.begin().key() : v1alpha1::authentication_key);
   const auto converted = reconcile::yaml_to_json(text);
   if (!converted) return reconcile::fail(converted.error());
-  const auto issuer = reconcile::value_at(reconcile::parse_untrusted(*converted, deepest_config), "/jwt/0/issuer");
+  const auto jwt = reconcile::value_at(reconcile::parse_untrusted(*converted, deepest_config), "/jwt/0");
+  const auto issuer = reconcile::value_at(jwt, "/issuer");
   const auto audience = reconcile::value_at(issuer, "/audiences/0");
   if (reconcile::text_at(issuer, "url").empty() || !audience.is_string())
     return reconcile::fail(reconcile::Code::invalid, "it has no issuer with a url and an audience");
-  return OidcIssuer{reconcile::text_at(issuer, "url"), audience.get<std::string>(), reconcile::text_at(issuer, "certificateAuthority")};
+  OidcIssuer out{reconcile::text_at(issuer, "url"), audience.get<std::string>(), reconcile::text_at(issuer, "certificateAuthority")};
+  // OpenID Connect Core 1.0, 5.4. `groups` is no standard scope, and many issuers refuse a login that asks for it.
+  const auto mappings = reconcile::value_at(jwt, "/claimMappings").dump();
+  if (reconcile::matches_pattern(R"re(("claim":"|claims[.])email)re", mappings)) out.scopes.emplace_back("email");
+  if (reconcile::matches_pattern(R"re(("claim":"|claims[.])(preferred_username|name|nickname))re", mappings))
+    out.scopes.emplace_back("profile");
+  return out;
 }
 
 reconcile::Result<std::string> oidc_kubeconfig(std::string_view administrators, const OidcIssuer& issuer) {
@@ -46,6 +54,7 @@ reconcile::Result<std::string> oidc_kubeconfig(std::string_view administrators, 
   const auto name = reconcile::text_at(cluster, "name"), user = name + "-oidc";
   if (name.empty()) return reconcile::fail(reconcile::Code::invalid, "the administrator's kubeconfig names no cluster");
   auto args = json::array({"oidc-login", "get-token", "--oidc-issuer-url=" + issuer.url, "--oidc-client-id=" + issuer.client_id});
+  for (const auto& scope : issuer.scopes) args.push_back("--oidc-extra-scope=" + scope);
   if (!issuer.ca.empty()) args.push_back("--certificate-authority-data=" + reconcile::to_base64(issuer.ca));
   const json exec{
       {"apiVersion", "client.authentication.k8s.io/v1"}, {"command", "kubectl"}, {"args", args}, {"interactiveMode", "IfAvailable"}};

@@ -7,14 +7,17 @@
 namespace endstate::kubectl {
 namespace {
 
-reconcile::Result<std::string> kubeconfig_for_users(const Session& s, const v1alpha1::Cluster& cluster, std::string_view administrators) {
+reconcile::Result<std::string> kubeconfig_for_users(const Session& s, const v1alpha1::Cluster& cluster, std::string_view administrators,
+                                                    const std::vector<std::string>& scopes) {
   const auto& authentication = cluster.spec.control_plane.authentication;
   if (!authentication) return reconcile::fail(reconcile::Code::invalid, "the Cluster has no spec.controlPlane.authentication");
   const auto name = authentication->config_ref.name.str();
   const auto map = s.client.send(
       {.verb = reconcile::Verb::get, .resource = &reconcile::resource_of<reconcile::ConfigMap>, .name_space = s.name_space, .name = name});
-  const auto issuer = map ? first_issuer(*map) : reconcile::Result<OidcIssuer>(reconcile::fail(map.error()));
+  auto issuer = map ? first_issuer(*map) : reconcile::Result<OidcIssuer>(reconcile::fail(map.error()));
   if (!issuer) return reconcile::fail(issuer.error().code, "ConfigMap " + name + ": " + issuer.error().message);
+  for (const auto& scope : scopes)
+    if (std::ranges::count(issuer->scopes, scope) == 0) issuer->scopes.push_back(scope);
   return oidc_kubeconfig(administrators, *issuer);
 }
 
@@ -33,7 +36,7 @@ int run_kubeconfig(const Session& s, const KubeconfigArgs& args) {
   if (!secret) return s.fail(secret.error());
   auto kubeconfig = kubeconfig_of(*secret);
   if (!kubeconfig) return s.fail("Secret " + *name + ": " + kubeconfig.error().message, exit_code::no);
-  if (args.oidc) kubeconfig = kubeconfig_for_users(s, **found, *kubeconfig);
+  if (args.oidc) kubeconfig = kubeconfig_for_users(s, **found, *kubeconfig, args.scopes);
   if (!kubeconfig) return s.fail("--oidc: " + kubeconfig.error().message, exit_code::no);
   if (args.output.empty()) {
     s.out << *kubeconfig;

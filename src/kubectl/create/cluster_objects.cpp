@@ -41,6 +41,13 @@ void set_unless_null(Json& object, const char* key, const Json& value) {
   if (!value.is_null()) object[key] = value;
 }
 
+// Kubernetes' own taints, such as that of a cordon, pass.
+bool is_meant_for_pods(const Json& node) {
+  return std::ranges::all_of(dig_items(node, "spec.taints"), [](const Json& t) {
+    return dig_text(t, "effect") == "PreferNoSchedule" || dig_text(t, "key").starts_with("node.kubernetes.io/");
+  });
+}
+
 }  // namespace
 
 std::int64_t open_nodes(const std::vector<Json>& nodes) {
@@ -76,7 +83,7 @@ ClusterChoices cluster_choices(const ClusterRequest& request, const MetaFacts& f
   if (!request.authentication.empty()) out.authentication["configRef"]["name"] = args.name + "-authentication";
   if (facts.cluster.is_null()) {
     out.ranges = chosen_ranges(out.ranges, args.workers, used_ranges(request, facts));
-    const bool is_small = facts.nodes && open_nodes(*facts.nodes) < available_replicas;
+    const bool is_small = facts.nodes && std::ranges::count_if(*facts.nodes, is_meant_for_pods) < available_replicas;
     out.replicas = args.control_plane_replicas.value_or(is_small ? 1 : available_replicas);
     out.etcd_members = args.etcd_replicas.value_or(out.replicas);
     return out;

@@ -279,5 +279,15 @@ TEST_CASE("a new cluster encrypts, an existing one stays as it is, and an issuer
   const auto issuer = first_issuer(objects.authentication.dump()).value();
   CHECK(issuer.client_id == args.oidc_client_id);
   const auto users = oidc_kubeconfig("{clusters: [{name: prod, cluster: {server: 'https://a'}}], users: [{user: {token: hush}}]}", issuer);
-  CHECK_THAT(users.value(), Contains("--oidc-issuer-url=https://sso.example.com/dex") && Contains("https://a") && !Contains("hush"));
+  CHECK_THAT(users.value(),
+             Contains("--oidc-issuer-url=https://sso.example.com/dex") && Contains("https://a") && !Contains("hush") && !Contains("scope"));
+  const Json by_email{{"data", {{"a", "jwt: [{issuer: {url: u, audiences: [a]}, claimMappings: {username: {claim: email}}}]"}}}};
+  CHECK_THAT(oidc_kubeconfig("clusters: [{name: a}]", first_issuer(by_email.dump()).value()).value(), Contains("--oidc-extra-scope=email"));
+}
+
+TEST_CASE("a meta cluster that lacks a node only for now doesn't make etcd a single member", "[kubectl][create]") {
+  auto facts = good_facts();
+  facts.nodes->back()["spec"] = yaml("{unschedulable: true, taints: [{key: node.kubernetes.io/unschedulable, effect: NoSchedule}]}");
+  CHECK(cluster_choices(request_of(usual()), facts).etcd_members == 3);
+  CHECK_THAT(obstacles(usual(), facts), Contains("2 of 3 are Ready"));
 }

@@ -55,7 +55,7 @@ void check_etcd_nodes(std::int64_t members, const std::vector<Json>& nodes, Obst
   const auto open = open_nodes(nodes);
   if (open >= members) return;
   out.push_back("etcd needs " + counted(members, "node") + " of the meta cluster, one for each member, and " + std::to_string(open) +
-                " of " + std::to_string(nodes.size()) + " are Ready and free of taints: add nodes" +
+                " of " + std::to_string(nodes.size()) + " are Ready and free of taints: uncordon or add nodes" +
                 (open > 0 ? ", or give --control-plane-replicas 1 --etcd-replicas 1" : ", or remove a taint"));
 }
 
