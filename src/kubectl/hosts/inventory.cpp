@@ -6,6 +6,7 @@
 
 #include "controllers/common/network.hpp"
 #include "reconcile/base/strings.hpp"
+#include "src/kubectl/hosts/ansible.hpp"
 #include "src/kubectl/hosts/cells.hpp"
 #include "src/kubectl/hosts/csv.hpp"
 #include "src/kubectl/text/text.hpp"
@@ -74,6 +75,7 @@ bool is_filled_cell(const std::string& cell) { return !cell.empty(); }
 struct InventoryTable {
   CsvRow header;
   std::vector<CsvRow> rows;  // below the header
+  bool is_of_ansible = false;
 };
 // The header is the first row that has the required titles, with any separator.
 std::optional<InventoryTable> find_table(std::string_view text) {
@@ -88,9 +90,24 @@ std::optional<InventoryTable> find_table(std::string_view text) {
   return found;
 }
 
+reconcile::Result<InventoryTable> table_in(std::string_view bytes) {
+  const auto text = table_text(bytes);
+  if (!text) return reconcile::fail(text.error());
+  if (text->empty()) return reconcile::fail(reconcile::Code::invalid, "it is empty");
+  if (!text->starts_with('{')) {
+    if (auto table = find_table(*text)) return std::move(*table);
+    return reconcile::fail(reconcile::Code::invalid,
+                           "no row has the titles \"name\" and \"address\": begin with a header like name,address,idc,rack");
+  }
+  const auto rows = ansible_rows(*text);
+  if (!rows) return reconcile::fail(rows.error());
+  if (rows->size() == 1) return reconcile::fail(reconcile::Code::invalid, "Ansible's inventory has no hosts");
+  return InventoryTable{rows->front(), {rows->begin() + 1, rows->end()}, true};
+}
+
 class InventoryReader {
  public:
-  InventoryReader(const CsvRow& header, InventoryFile& out) : header_(header), out_(out) {}
+  InventoryReader(const InventoryTable& table, InventoryFile& out) : table_(table), header_(table.header), out_(out) {}
 
   void read_header() {
     std::vector<bool> used(header_.cells.size());
@@ -143,7 +160,10 @@ class InventoryReader {
   }
 
  private:
-  static std::string at(const CsvRow& row) { return "row " + std::to_string(row.number) + ": "; }
+  std::string place(const CsvRow& row) const {
+    return table_.is_of_ansible ? "host " + shown_cell(row.cells.front()) : "row " + std::to_string(row.number);
+  }
+  std::string at(const CsvRow& row) const { return place(row) + ": "; }
   void problem(const CsvRow& row, const std::string& what) { out_.problems.push_back(at(row) + what); }
 
   // An empty row, the header again, a comment, or Markdown's fence. An error of a formula also begins with '#'.
@@ -180,33 +200,25 @@ class InventoryReader {
 
   void check_unique(const CsvRow& row, const std::string& title, const std::string& value, std::vector<std::string>& into) {
     if (value.empty()) return;
-    const auto [first, is_new] = seen_.try_emplace({title, value}, row.number);
-    if (!is_new)
-      into.push_back(at(row) + title + " " + shown_cell(value) + " is also in row " + std::to_string(first->second) +
-                     ": each host needs its own");
+    const auto [first, is_new] = seen_.try_emplace({title, value}, place(row));
+    if (!is_new) into.push_back(at(row) + title + " " + shown_cell(value) + " is also in " + first->second + ": each host needs its own");
   }
 
+  const InventoryTable& table_;
   const CsvRow& header_;
   InventoryFile& out_;
   std::array<std::optional<std::size_t>, inventory_columns.size()> places_{};
   bool has_secrets_ = false;
-  std::map<std::pair<std::string, std::string>, std::size_t> seen_;  // the first row with a title's value
+  std::map<std::pair<std::string, std::string>, std::string> seen_;  // the first row with a title's value
 };
 
 }  // namespace
 
 InventoryFile read_inventory(std::string_view bytes) {
   InventoryFile out;
-  const auto text = table_text(bytes);
-  const auto table = text ? find_table(*text) : std::nullopt;
-  if (!table) {
-    out.problems.push_back(!text ? text.error().message
-                           : text->empty()
-                               ? "it is empty"
-                               : "no row has the titles \"name\" and \"address\": begin with a header like name,address,idc,rack");
-    return out;
-  }
-  InventoryReader reader(table->header, out);
+  const auto table = table_in(bytes);
+  if (!table) return {.problems = {table.error().message}};
+  InventoryReader reader(*table, out);
   reader.read_header();
   if (!out.problems.empty()) return out;
   for (const auto& row : table->rows) reader.read_row(row);

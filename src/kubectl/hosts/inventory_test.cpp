@@ -40,6 +40,18 @@ ImportPlan plan_of(const std::string& file, const std::vector<std::string>& exis
 
 }  // namespace
 
+TEST_CASE("Ansible's inventory gives Hosts with their groups, and no other variable", "[hosts]") {
+  const std::string inventory = R"({"_meta": {"hostvars": {
+    "a.example.com": {"ansible_host": "203.0.113.1", "ip": "10.0.0.1", "rack": 7, "ansible_password": "hush"},
+    "b": {"ansible_host": {"__ansible_unsafe": "10.0.0.2"}, "bmc": {"__ansible_vault": "hush"}}}},
+    "all": {"children": ["ungrouped", "k8s"]}, "k8s": {"children": ["gpu", "k8s"]}, "gpu": {"hosts": ["a.example.com"]},
+    "ungrouped": {"hosts": ["b", "10.0.0.3"]}})";
+  CHECK(hosts_of(inventory) == hosts_of("name,address,rack,labels\nhost-10-0-0-3,10.0.0.3,,\n"
+                                        "a,10.0.0.1,7,ansible-group/gpu=true ansible-group/k8s=true\nb,10.0.0.2,,\n"));
+  CHECK_THAT(problems_of(inventory.substr(0, 200)), Contains("ansible-inventory --list"));
+  CHECK_THAT(problems_of(R"({"_meta": {"hostvars": {"b": {"ip": "{{ x }}"}}}, "g": {"hosts": ["b"]}})"), Contains("host \"b\": address"));
+}
+
 TEST_CASE("an inventory gives the same Hosts in each form that a spreadsheet saves", "[hosts]") {
   const auto expected = json::parse(R"([
     {"apiVersion":"endstate.dev/v1alpha1","kind":"Host","metadata":{"name":"h1","labels":{"a":"1","b":"2"}},
