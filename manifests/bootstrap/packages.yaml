@@ -2,7 +2,7 @@
 # ${catalog.X}.
 packageName: member-tools
 version: "1"
-install: {method: Distribution, packages: [{name: curl}, {name: keepalived}]}
+install: {method: Distribution, packages: [{name: curl}, {name: keepalived}, {name: tar}]}
 disruption: None
 ---
 # The plugin has copied the archive to the host. A pinned image is never collected as garbage.

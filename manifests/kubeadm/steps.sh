@@ -300,6 +300,9 @@ step_renew() {
 step_address() {
   interface=$(ip -o -4 address show to "$address" | awk '{ print $2; exit }')
   [ -n "$interface" ] || die "no interface has $address"
+  # A move is announced in the shared address's subnet, which may be another interface's.
+  links=$(ip -4 route show match "$shared" proto kernel | awk '{ print $3 }')
+  echo "$links" | grep -qxF "$interface" || interface=$(echo "${links:-$interface}" | tail -n 1)
   cat >/run/endstate-address.conf <<CONF
 global_defs {
   script_user root

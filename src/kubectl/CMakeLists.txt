@@ -1,7 +1,8 @@
 file(GLOB policy_manifests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/manifests/policies/*.yaml)  # what `kubectl endstate doctor` looks for
 embed(policies.cpp src/kubectl/commands/policies.hpp endstate::kubectl::policies_manifest ${policy_manifests})
 embed(setup.cpp src/kubectl/hosts/script.hpp endstate::kubectl::setup_source ${CMAKE_CURRENT_SOURCE_DIR}/hosts/setup.sh)
-add_library(endstate_kubectl_policies STATIC ${policies.cpp} ${setup.cpp})
+embed(settle.cpp src/kubectl/hosts/script.hpp endstate::kubectl::settle_source ${CMAKE_CURRENT_SOURCE_DIR}/hosts/settle.sh)
+add_library(endstate_kubectl_policies STATIC ${policies.cpp} ${setup.cpp} ${settle.cpp})
 
 set(folders . args client commands hosts input release repair rollout text)
 folder_sources(files ${folders})
@@ -55,6 +56,9 @@ add_library(endstate_kubectl_ground STATIC ${files})
 target_link_libraries(endstate_kubectl_ground PUBLIC endstate_kubectl_backups endstate_kubectl_ground_texts)
 
 program(kubectl-endstate endstate_kubectl_ground endstate_kubectl_backups endstate_console)
+# hack/release/tarball.sh puts its libraries there. DT_RPATH, not RUNPATH, because those that they need are there, too.
+target_link_options(kubectl-endstate PRIVATE -Wl,--disable-new-dtags)
+set_target_properties(kubectl-endstate PROPERTIES BUILD_RPATH "$ORIGIN/../lib/kubectl-endstate" BUILD_RPATH_USE_ORIGIN ON)
 configure_file(kubectl_complete-endstate ${ENDSTATE_BIN_DIR}/kubectl_complete-endstate COPYONLY)
 
 unit_test(kubectl_tests FOLDERS ${folders} ${cluster_folders} ${backup_folders} ${ground_folders}

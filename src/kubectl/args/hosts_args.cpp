@@ -34,7 +34,8 @@ std::string setup_urls_problem(const SetupArgs& args) {
 std::string setup_form_problem(const CLI::App& command, const SetupArgs& args) {
   const auto given = [&](const char* flag) { return command.count(flag) > 0; };
   if (args.form == EnrolForm::token)
-    for (const char* flag : {"--agent", "--agent-url", "--agent-sha256", "--mirror", "--allow-url", "--skip-check", "--proxy"})
+    for (const char* flag :
+         {"--agent", "--agent-url", "--agent-sha256", "--mirror", "--allow-url", "--skip-check", "--proxy", "--control-plane"})
       if (given(flag)) return std::string(flag) + " needs --ssh, --script or --cloud-init";
   if (args.form != EnrolForm::ssh)
     for (const char* flag : {"--ssh-user", "--ssh-option"})
@@ -55,7 +56,7 @@ std::string setup_form_problem(const CLI::App& command, const SetupArgs& args) {
 void add_import_options(CLI::App& command, ImportArgs& args) {
   command.add_option("file", args.file,
                      "A CSV file with the columns name, address, idc, room, rack, serialNumber, vendor, model, bmc and labels, of which "
-                     "the first two are required; -: the standard input");
+                     "the first two are required, or the JSON of ansible-inventory --list; -: the standard input");
   command.add_flag("--dry-run{client}", args.dry_run, "client: only says what would be done; server: the API server checks it, too")
       ->check(CLI::IsMember({"none", "client", "server"}));
   command.add_option("-o,--output", args.output, "yaml or json: prints the Hosts instead of writing them, and needs no cluster")
@@ -79,6 +80,7 @@ void add_setup_options(CLI::App& command, SetupArgs& args) {
   command.add_option("-l,--selector", args.selector, "Only those of them with these labels, as in kubectl");
   command.add_option("--output-dir", args.output_dir, "With --cloud-init or --script: a folder that gets one file for each Host");
   command.add_option("--token-file", args.token_file, "Uses the token that a Host's installer has got, which --ttl says the life of");
+  command.add_flag("--control-plane", args.for_control_plane, "A host's firewall also gets the ports of a control plane on machines");
   add_ssh_options(command, args);
 }
 
@@ -94,7 +96,7 @@ void add_ssh_options(CLI::App& command, SetupArgs& args) {
   repeated("--skip-check", args.skip_checks, "Leaves out a check of the host; may be repeated")
       ->delimiter(',')
       ->check(CLI::IsMember({"systemd", "architecture", "cgroups", "swap", "clock", "ports", "noexec", "server", "identity", "ca",
-                             "address", "selinux", "firewall", "nftables"}));
+                             "address", "selinux", "firewall", "nftables", "networkd"}));
   command.add_option("--proxy", args.proxy, "http://[USER:PASSWORD@]HOST:PORT, for the downloads of the agent, containerd, apt and dnf");
   command.add_option("--no-proxy", args.no_proxy, "Names, domains and ranges that hosts reach without it, with commas")->needs("--proxy");
   command.add_option("--ssh-user", args.ssh_user,
@@ -111,6 +113,12 @@ std::string proxy_problem(const std::string& flag, const std::string& url, const
   if (!reconcile::matches_pattern("^[-A-Za-z0-9._:/*,]*$", no_proxy))
     return "--no-proxy: give names, domains and ranges with commas and without blanks, like .example.com,10.0.0.0/8";
   return {};
+}
+
+std::string no_proxy_note(const std::string& no_proxy) {
+  return no_proxy.find('/') == std::string::npos
+             ? ""
+             : "apt and dnf may not know the ranges in --no-proxy: also list each of their repositories that is named by an address";
 }
 
 std::string finish_setup_options(const CLI::App& command, SetupArgs& args) {

@@ -36,6 +36,7 @@ struct SetupArgs {
   std::string ssh_user{};  // "": that of ssh's configuration, else root
   std::vector<std::string> ssh_options{};
   int parallel = 10;
+  bool for_control_plane = false;
 };
 void add_setup_options(CLI::App& command, SetupArgs& args);
 // Those of them that every command has which sets up hosts over ssh. The second returns what is wrong with them, or "".
@@ -43,6 +44,8 @@ void add_ssh_options(CLI::App& command, SetupArgs& args);
 std::string finish_ssh_options(const CLI::App& command, SetupArgs& args);
 // Returns what is wrong with a proxy's URL, which the flag has given, or with the list of --no-proxy; else "".
 std::string proxy_problem(const std::string& flag, const std::string& url, const std::string& no_proxy);
+// Returns a note if the list of --no-proxy has a range; else "".
+std::string no_proxy_note(const std::string& no_proxy);
 // Sets the form by the parsed flags. Returns what is wrong with the options, or "".
 std::string finish_setup_options(const CLI::App& command, SetupArgs& args);
 

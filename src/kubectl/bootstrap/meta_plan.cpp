@@ -159,8 +159,8 @@ std::vector<Json> member_packages(const MetaRequest& request, const MetaSources&
   const auto& args = request.args;
   auto out = sources.catalog.machine;
   std::erase_if(out, [](const Json& package) { return dig_text(package, "spec.packageName") == "kubelet"; });
-  const auto runtime_packages = std::ssize(out);
   out.push_back(kubeadm_package(templates.at(of_tools)));
+  const auto before_image = std::ssize(out);  // whose import needs tar
   out.push_back(kubeadm_settings({.folders = {"/usr/local/bin"},
                                   .ignored_checks = args.ignored_checks,
                                   .member = MemberSettings{request.endpoint(), "6443", Json::array(), keys_secret, args.address}}));
@@ -168,7 +168,7 @@ std::vector<Json> member_packages(const MetaRequest& request, const MetaSources&
   if (!args.address.empty()) out.push_back(kubeadm_package(templates.at(of_address)));
   out.push_back(kubeadm_program({"kubelet", "/usr/local/bin/kubelet", std::string(own_kubelet_unit())}, sources.programs, args.source));
   for (auto& package : out) package = only_for_meta(std::move(package));
-  out.insert(out.begin() + runtime_packages, image_package(sources.image));
+  out.insert(out.begin() + before_image, image_package(sources.image));
   return out;
 }
 

@@ -170,6 +170,7 @@ class Settler {
   int enrol(const Session& in) const {
     EnrolArgs args{.host = {}, .server = {}, .tls_server_name = {}, .setup = request_.args.setup};
     args.setup.skip_checks.emplace_back("ports");  // they were free before the first host got its kubelet
+    args.setup.for_control_plane = &in == &system_;
     return run_enrol(in, args, credentials_);
   }
 

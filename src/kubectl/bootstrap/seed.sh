@@ -54,7 +54,7 @@ check_shared() {
 }
 
 check_host() {
-  for check in systemd cgroups address selinux firewall identity ca shared; do "check_$check"; done
+  for check in systemd cgroups address selinux identity ca shared; do "check_$check"; done
   is_seed || { check_ports && check_empty; }
   [ -z "$failed" ] || exit 1
   uname -m | fact machine
@@ -70,8 +70,7 @@ seed() {
   make_work
   unpack
   [ -z "$failed" ] && [ -n "$agent" ] || die "the agent can't run here"
-  settle_nftables || die "nftables can't be installed"
-  settle_swap || die "swap can't be turned off"
+  settle_host
   write_proxy && install_agent && configure || die "can't install the agent"
   umask 077
   mkdir -p $state "$kube"/encryption && say "$endpoint" >$state/bootstrap || die "can't write to $state"

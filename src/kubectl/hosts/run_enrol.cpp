@@ -285,6 +285,7 @@ int run_enrol(const Session& s, const EnrolArgs& args, const reconcile::Credenti
                   exit_code::no);
   auto bundle = setup.form == EnrolForm::token ? Result<AgentBundle>() : load_agent_bundle(setup);
   if (!bundle) return s.fail(bundle.error().message, exit_code::usage);
+  if (const auto note = no_proxy_note(setup.no_proxy); !note.empty()) s.err << "note: " << note << "\n";
   if (s.client.is_dry_run()) {
     for (const auto& host : *hosts) {
       if (const auto asked = ask_for_token(s, *host, new_token_request(s, args)); !asked) return s.fail(asked.error());

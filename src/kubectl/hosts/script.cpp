@@ -25,7 +25,7 @@ std::string allowed_urls(const SetupArgs& args) {
 
 // Without comments, indentation and empty lines, to fit into user data.
 std::string compact_setup_source() {
-  std::istringstream lines{std::string(script_body(setup_source()))};
+  std::istringstream lines{std::string(script_body(setup_source())).append(script_body(settle_source()))};
   std::string out;
   for (std::string line; std::getline(lines, line);)
     if (const auto first = line.find_first_not_of(' '); first != std::string::npos && line[first] != '#') out.append(line, first) += '\n';
@@ -69,7 +69,7 @@ std::string setup_script(const SetupTarget& target, const SetupArgs& args, const
   out += sh_assignment("allowed", allowed_urls(args)) + sh_assignment("skipped", skipped);
   out += sh_assignment("patience", args.form == EnrolForm::cloud_init ? "180" : "0");
   out += sh_assignment("agent_url", args.agent_url) + sh_assignment("agent_sha256", bundle.sha256);
-  out += sh_assignment("address", target.address);
+  out += sh_assignment("address", target.address) + sh_assignment("is_member", args.for_control_plane ? "yes" : "");
   out += sh_assignment("proxy", args.proxy.empty() ? "" : v1alpha1::proxy_file_text(args.proxy, args.no_proxy));
   out += compact_setup_source();
   if (args.agent_url.empty()) out.append("bundle() {\ncat <<'END_OF_BUNDLE'\n").append(bundle.base64).append("END_OF_BUNDLE\n}\n");

@@ -28,6 +28,8 @@ std::string_view script_body(std::string_view embedded);  // from "#!" on
 std::string cloud_config(std::string_view script);
 inline constexpr std::size_t usual_user_data_bytes = 16'384;  // the limit of EC2, which is the lowest of the large clouds
 
-std::string_view setup_source();  // setup.sh, which the build embeds
+// The build embeds them.
+std::string_view setup_source();   // setup.sh
+std::string_view settle_source();  // settle.sh
 
 }  // namespace endstate::kubectl

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Checks a host, installs endstate-agent and enrols it. `kubectl endstate enrol` prints this file without its comments, in one pair of
-# braces, so that a script that is cut off does nothing (script.cpp). Before it come these values, and after it a call of main:
+# Checks a host, installs endstate-agent and enrols it. `kubectl endstate enrol` prints this file and settle.sh without their comments,
+# in one pair of braces, so that a script that is cut off does nothing (script.cpp). Before them come these values, and then a call of main:
 #
 #   host, host_uid    the Host's name and uid
 #   enrolment         the input of `endstate-agent --enrol`. It has the token, so it is only ever given to printf, which is built in
@@ -9,6 +9,7 @@
 #   keeps_allowed     not empty: no flag gave that value, so that of an earlier enrolment stays
 #   skipped           the names of checks, between blanks
 #   address           of the Host
+#   is_member         not empty if it may become a member of a control plane
 #   proxy             the text of proxy.env (apis/v1alpha1/proxy.hpp), or nothing
 #   patience          how many seconds the network and the clock may need after a boot
 #   agent_url, agent_sha256; without a URL, the function `bundle` prints the agent's bundle in Base64
@@ -65,30 +66,11 @@ check_address() {
   esac
 }
 
+# `setenforce 0` lasts only until the next boot.
 check_selinux() {
-  ! grep -qs 1 "$root/sys/fs/selinux/enforce" || problem selinux "it forbids the programs of packages: make it permissive"
-}
-
-check_firewall() {
-  [ ! -e "$root/run/firewalld/firewalld.pid" ] && [ ! -L "$root/run/systemd/units/invocation:firewalld.service" ] &&
-    ! grep -qs ^ENABLED=yes "$root/etc/ufw/ufw.conf" ||
-    problem firewall "turn firewalld or ufw off, or open TCP 179 and 10250, IP-in-IP and forwarding, and give --skip-check firewall"
-}
-
-# Without swap.target, no swap comes back at a boot: not from fstab, a GPT partition or zram.
-settle_swap() {
-  ! is_skipped swap && grep -qs -e '^/.* \(file\|partition\)' -e '^[^#]*\sswap\s' "$root/proc/swaps" "$root/etc/fstab" || return 0
-  swapoff -a && systemctl -q mask swap.target && say "note: swap is off for good; 'systemctl unmask swap.target' undoes that"
-}
-
-# Host ports of pods need it.
-settle_nftables() {
-  if is_skipped nftables || [ -x "$root/usr/sbin/nft" ] || [ -x "$root/usr/sbin/iptables" ]; then return; fi
-  tool=dnf
-  ! has apt-get || tool=apt-get
-  { [ $tool = dnf ] || proxied $tool update; } >/dev/null 2>&1
-  proxied $tool -y install nftables >/dev/null 2>&1 &&
-    say "note: nftables was installed"
+  [ -e "$root/sys/fs/selinux/enforce" ] || return 0
+  ! grep -qs -e ^1 -e ^SELINUX=enforcing "$root/sys/fs/selinux/enforce" "$root/etc/selinux/config" ||
+    problem selinux "it forbids the programs of packages: make it permissive, also in /etc/selinux/config"
 }
 
 # Those of the kubelet and kube-proxy. On a host that enrols again, they are its own.
@@ -247,15 +229,14 @@ main() {
   trap 'exit 1' INT TERM
   # If the connection is lost, the script goes on: a host that has enrolled must run its agent.
   trap '' HUP PIPE
-  for check in systemd cgroups address selinux firewall ports identity ca; do "check_$check"; done
+  for check in systemd cgroups address selinux ports identity ca; do "check_$check"; done
   make_work
   unpack
   check_server
   [ -z "$failed" ] || die "nothing was changed, and the token wasn't used"
   [ -n "$agent" ] || die "the agent can't run here"
 
-  settle_nftables || die "nftables: host ports need it, and it can't be installed; the token wasn't used"
-  settle_swap || die "swap: it can't be turned off; the token wasn't used"
+  settle_host
   write_proxy || die "can't write proxy.env"
   install_agent || die "can't install the agent into /usr/local"
   configure || die "can't write $conf"

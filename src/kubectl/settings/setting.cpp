@@ -62,6 +62,7 @@ reconcile::Result<void> set_proxy(const SettingsArgs& args, const SettingInput& 
   auto url = args.words.front();
   if (url.find('@') != std::string::npos) return wrong_setting("leave the login out of the URL, and give --username and --password-stdin");
   if (auto problem = proxy_problem("the proxy", url, args.no_proxy); !problem.empty()) return wrong_setting(std::move(problem));
+  if (auto note = no_proxy_note(args.no_proxy); !note.empty()) out.notes.push_back(std::move(note));
   if (!args.username.empty())
     url.insert(url.find("://") + 3, reconcile::percent_encode(args.username) + ":" + reconcile::percent_encode(in.password) + "@");
   add_setting_file(out, std::string(v1alpha1::proxy_file), v1alpha1::proxy_file_text(url, reached_directly(in.cluster, args.no_proxy)),

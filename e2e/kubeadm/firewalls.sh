@@ -1,0 +1,22 @@
+# shellcheck shell=bash
+# Chapters of life.sh: the servers have firewalls before endstate comes.
+# shellcheck disable=SC2154 # variables of lib.sh
+
+apt_in() { in_host "$1" sh -c "apt-get -q update && DEBIAN_FRONTEND=noninteractive apt-get -qy --no-install-recommends install $2"; }
+has_firewalld() { apt_in "$1" firewalld && in_host "$1" systemctl start dbus firewalld; }
+has_ufw() { apt_in "$1" ufw && in_host "$1" ufw allow 22/tcp && in_host "$1" ufw --force enable; }
+story_firewalls() {
+  check "the meta host runs firewalld" has_firewalld h2
+  check "so does a worker" has_firewalld h6
+  check "and the other has ufw" has_ufw h7
+}
+connects() { on_site timeout 3 bash -c ": </dev/tcp/$(host_address "$1")/$2"; }
+is_shut() { in_host "$1" systemd-run -q --unit "listens-$2" systemd-socket-activate -l "$2" true && sleep 1 && ! connects "$@"; }
+story_firewalls_hold() {
+  local name
+  for name in h6 h7; do
+    check "the kubelet of $name is reached" connects "$name" 10250
+    check "and a member's port isn't" is_shut "$name" 2379
+  done
+  check "the meta host lets no other port in" is_shut h2 8080
+}

@@ -1,0 +1,75 @@
+#!/bin/sh
+# Changes what stands in the way of Kubernetes on a server as it was installed. It follows setup.sh in one script. --skip-check leaves out
+# each settle_NAME by its name. A second run changes nothing.
+# shellcheck disable=SC2154 # the values and functions of setup.sh
+
+settle_host() {
+  # A new server's first unattended upgrade holds apt's lock for minutes, and a member's packages need apt at once.
+  [ -z "$is_member" ] || ! has apt-get || apt-get -o DPkg::Lock::Timeout=600 check >/dev/null 2>&1
+  for name in nftables swap firewall networkd; do
+    is_skipped $name || "settle_$name" || die "$name: it can't be set up. Do that, and give --skip-check $name; the token wasn't used"
+  done
+  ! grep -qs '^APT::Periodic::Unattended-Upgrade *"[1-9]' "$root"/etc/apt/apt.conf.d/* ||
+    say "warning: unattended-upgrades restarts services outside of all budgets: turn it off, and use 'settings patches'"
+}
+
+# Without swap.target, no swap comes back at a boot: not from fstab, a GPT partition or zram.
+settle_swap() {
+  grep -qs -e '^/.* \(file\|partition\)' -e '^[^#]*\sswap\s' "$root/proc/swaps" "$root/etc/fstab" || return 0
+  swapoff -a && systemctl -q mask swap.target && say "note: swap is off for good; 'systemctl unmask swap.target' undoes that"
+}
+
+# Host ports of pods need it.
+settle_nftables() {
+  if [ -x "$root/usr/sbin/nft" ] || [ -x "$root/usr/sbin/iptables" ]; then return; fi
+  if has apt-get; then
+    proxied apt-get update
+    proxied apt-get -y install nftables -o DPkg::Lock::Timeout=600
+  else
+    proxied dnf -y install nftables
+  fi >/dev/null 2>&1 && say "note: nftables was installed"
+}
+
+# At its start, systemd-networkd would remove the routes and rules of the pod network.
+settle_networkd() {
+  [ -f "$root/etc/systemd/networkd.conf" ] || [ -d "$root/run/systemd/netif" ] || return 0
+  mkdir -p "$root/etc/systemd/networkd.conf.d" &&
+    printf '[Network]\nManageForeignRoutes=no\nManageForeignRoutingPolicyRules=no\n' >"$root/etc/systemd/networkd.conf.d/50-endstate.conf"
+}
+
+# BGP, the kubelet, kube-proxy's health, node ports, and IP-in-IP; for a member also etcd, the API server and VRRP. They are opened where
+# the host has its address. The interfaces of pods are those of the catalog's network. A firewall that is only stopped comes back at a boot.
+settle_firewall() {
+  ports="179/tcp 10250/tcp 10256/tcp 30000-32767/tcp 30000-32767/udp${is_member:+ 2379-2380/tcp 6443/tcp}" protocols="4${is_member:+ 112}"
+  if [ -L "$root/run/systemd/units/invocation:firewalld.service" ]; then
+    open_firewalld firewall-cmd --permanent && firewall-cmd -q --reload
+  elif [ -L "$root/etc/systemd/system/multi-user.target.wants/firewalld.service" ]; then
+    open_firewalld firewall-offline-cmd
+  elif grep -qs ^ENABLED=yes "$root/etc/ufw/ufw.conf"; then
+    open_ufw >/dev/null
+  else
+    return 0
+  fi && say "note: the firewall now lets in $ports, and all of the pods"
+}
+own_link() { ip -o -4 address show to "$address" | awk '{ print $2; exit }'; }
+# shellcheck disable=SC2046,SC2086 # lists
+open_firewalld() {
+  zone=$("$1" --get-zone-of-interface "$(own_link)" 2>/dev/null) || zone=$("$1" --get-default-zone) || return
+  for rule in $(printf "zone=$zone,add-port=%s " $ports) $(printf "zone=$zone,add-protocol=%s " $protocols) \
+    zone=trusted,add-interface=kube-bridge zone=trusted,add-interface=tun-+ new-policy=endstate "policy=endstate,add-ingress-zone=$zone" \
+    policy=endstate,add-egress-zone=trusted policy=endstate,set-target=ACCEPT; do
+    [ "$rule" != new-policy=endstate ] || [ ! -f "$root/etc/firewalld/policies/endstate.xml" ] || continue
+    "$@" -q $(say "--$rule" | sed 's/,/ --/') || return
+  done
+}
+# Its commands know neither protocol.
+open_ufw() {
+  for port in $ports; do ufw allow in on "$(own_link)" proto "${port#*/}" to any port "$(say "${port%/*}" | tr - :)" || return; done
+  for number in $protocols; do
+    rule="-A ufw-before-input -i $(own_link) -p $number -j ACCEPT"
+    grep -qxFe "$rule" "$root/etc/ufw/before.rules" || sed -i "/^:ufw-not-local /a $rule" "$root/etc/ufw/before.rules" || return
+  done
+  for link in kube-bridge tun-+; do ufw allow in on $link || return; done
+  ufw route allow in on kube-bridge && ufw route allow out on kube-bridge && ufw route allow in on "$(own_link)" out on "$(own_link)" &&
+    ufw route allow in on "$(own_link)" out on tun-+ && ufw reload
+}
