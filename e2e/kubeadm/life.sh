@@ -16,6 +16,10 @@ source e2e/slips/play.sh
 source e2e/cluster/bucket.sh
 # shellcheck source=e2e/kubeadm/copies.sh
 source e2e/kubeadm/copies.sh
+# shellcheck source=e2e/kubeadm/firewalls.sh
+source e2e/kubeadm/firewalls.sh
+# shellcheck source=e2e/kubeadm/support.sh
+source e2e/kubeadm/support.sh
 
 workers=machineset/prod-workers
 rolled_out() { plugin rollout status "$workers" --timeout 600s; }
@@ -159,5 +163,5 @@ story_records() {
   check "kubectl endstate verify passes" plugin verify prod
 }
 
-chapters=(workload held_drain maintenance own_settings upgrade channel other_kinds opened_backup rehearsal second_cluster)
+chapters=(workload held_drain maintenance own_settings upgrade channel other_kinds opened_backup rehearsal support second_cluster)
 play set_up refusals interrupted commands "${chapters[@]}" slips records

@@ -79,8 +79,8 @@ h1=10.0.0.11 h2=10.0.0.12 h3=10.0.0.13 h4=h4.example.com
 for address in $h1 $h2 $h4; do machine "$address"; done
 mkdir "$work/$h1/etc/endstate"
 printf 'lease-seconds = 10\nallow-url = ["https://own.example.com/"]\n' >"$work/$h1/etc/endstate/agent.conf"
-install -D /dev/stdin "$work/$h2/sys/fs/selinux/enforce" <<<1
-install -D /dev/stdin "$work/$h2/etc/ufw/ufw.conf" <<<ENABLED=yes
+install -D /dev/stdin "$work/$h2/sys/fs/selinux/enforce" <<<0 # until its next boot
+install -D /dev/stdin "$work/$h2/etc/selinux/config" <<<SELINUX=enforcing
 sed -i "s/$h2/192.168.0.12/" "$work/$h2/proc/net/fib_trie" # behind NAT
 echo '0: 00000000:280A 00000000:0000 0A 0' >"$work/$h2/proc/net/tcp"
 echo 'cpu io' >"$work/$h2/sys/fs/cgroup/cgroup.controllers"
@@ -89,7 +89,7 @@ enrol_three() { enrol -l pool --ssh --ssh-option Port=2222 --mirror https://mirr
 refuses "hosts that fail make the command fail" "not done: 2 of 3 Hosts" enrol_three
 check "the good one is enrolled all the same" is_enrolled h1
 check "one that can't be reached is named" has out "h3: failed: ssh: connect to host $h3"
-for name in systemd cgroups address selinux firewall ports ca; do
+for name in systemd cgroups address selinux ports ca; do
   check "the check $name has its say" grep -E "^h2: failed:( .*;)? $name: " "$work/out"
 done
 check "and nothing on that host was changed" is_untouched $h2
@@ -115,17 +115,28 @@ rm -r "$work/$h3/var/lib/endstate"
 machine $h3
 printf 'Filename Type\n/dev/sda3 partition\n' >"$work/$h2/proc/swaps"
 rm "$work/$h2/usr/sbin/nft"
+mkdir "$work/$h2/run/systemd/netif"
 check "a second run does the rest" prints "left alone: 1 Host" enrol -l pool --ssh
 check "h2 is enrolled" is_enrolled h2
 check "its swap is turned off" has $h2/commands.log "swapoff -a"
 check "also for the next boot" has $h2/systemctl.log "mask swap.target"
 check "it gets nftables" has $h2/commands.log "apt-get -y install nftables"
+check "networkd leaves the routes of pods alone" has $h2/etc/systemd/networkd.conf.d/50-endstate.conf ManageForeignRoutes=no
 check "and h1 only once" is_enrolled h1
 check "without a mirror, the publishers are allowed" has $h2/etc/endstate/agent.conf '["https://dl.k8s.io/", '
 check "a Host that is named enrols again" prints "h1: enrolled" enrol h1 --ssh --mirror https://other.example.com/ \
   --proxy http://127.0.0.1:9 --no-proxy .example.com
 check "its proxy is stored, and wasn't asked for the API server" has $h1/etc/endstate/proxy.env "https_proxy='http://127.0.0.1:9'"
 check "and only its mirror has changed" options_are https://other.example.com/
+
+# --- support ---
+install /dev/stdin "$work/bin/journalctl" <<<$'#!/bin/sh\necho "a login with hush-hush at http://me:other@proxy:3128"'
+kubectl_admin create secret generic careless --from-literal password=hush-hush
+refuses "support names what it couldn't read" "missing: host h9: there is no such Host" endstate support h1 h9 --output "$work/support.tgz"
+in_archive() { tar -xOf "$work/support.tgz" --wildcards "*/$1" | grep -F "$2"; }
+check "and has the rest" in_archive objects/hosts.jsonl '"name":"h1"'
+check "without secrets" in_archive hosts/h1/kubelet.log "a login with REDACTED at http://REDACTED@proxy:3128"
+refuses "it overwrites no file" "exists" endstate support --output "$work/support.tgz"
 
 # --- scripts and user data ---
 run_on_h4() { ssh -- "$h4" sh; }

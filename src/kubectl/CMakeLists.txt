@@ -50,7 +50,7 @@ embed(bootstrap_objects.cpp ${embedded} endstate::kubectl::bootstrap_objects_yam
   ${manifests}/rbac/namespace.yaml ${crds} ${manifests}/bootstrap/operator.yaml)
 add_library(endstate_kubectl_ground_texts STATIC ${business.cpp} ${inspect.cpp} ${restore_member.cpp} ${revive_member.cpp} ${seed.cpp}
   ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_objects.cpp})
-set(ground_folders kubeadm bootstrap maintenance)
+set(ground_folders kubeadm bootstrap maintenance support)
 folder_sources(files ${ground_folders})
 add_library(endstate_kubectl_ground STATIC ${files})
 target_link_libraries(endstate_kubectl_ground PUBLIC endstate_kubectl_backups endstate_kubectl_ground_texts)

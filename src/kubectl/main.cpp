@@ -23,6 +23,7 @@
 #include "src/kubectl/restore/run.hpp"
 #include "src/kubectl/rollout/run.hpp"
 #include "src/kubectl/settings/run.hpp"
+#include "src/kubectl/support/run.hpp"
 #include "src/kubectl/upgrade/run.hpp"
 
 namespace endstate::kubectl {
@@ -58,6 +59,7 @@ int run_in_session(const Session& session, const Args& args, const reconcile::Cr
   if (const auto* create = std::get_if<CreateClusterArgs>(&args.command)) return run_create_cluster(session, *create, interruption);
   if (const auto* verify = std::get_if<VerifyArgs>(&args.command)) return run_verify(session, *verify, interruption);
   if (const auto* maintenance = std::get_if<MaintenanceArgs>(&args.command)) return run_maintenance(session, *maintenance);
+  if (const auto* support = std::get_if<SupportArgs>(&args.command)) return run_support(session, *support);
   return run_describe(session, std::get<DescribeArgs>(args.command));
 }
 

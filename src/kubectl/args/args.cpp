@@ -224,6 +224,7 @@ class Builder {
     add_settings_commands(app, tools);
     add_maintenance_commands(app, tools);
     add_backup_commands(app, tools);
+    add_support_command(app, tools);
     version_command();
     add_globals(app);
   }

@@ -43,5 +43,6 @@ void add_ground_commands(CLI::App& root, const CommandTools& tools);
 void add_maintenance_commands(CLI::App& root, const CommandTools& tools);
 void add_release_commands(CLI::App& root, const CommandTools& tools);
 void add_settings_commands(CLI::App& root, const CommandTools& tools);
+void add_support_command(CLI::App& root, const CommandTools& tools);
 
 }  // namespace endstate::kubectl
