@@ -1,6 +1,6 @@
 # Every target calls a script, whose header describes its environment variables. `make help` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts e2e-life e2e-adopt e2e-bootstrap e2e-restore e2e-buckets e2e-vm e2e-console screenshots bench bench-scale bench-console bench-build bench-load image release hooks sim sim-trace fuzz docs lint format generate
+.PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts e2e-life e2e-adopt e2e-bootstrap e2e-restore e2e-buckets e2e-install e2e-vm e2e-console screenshots bench bench-scale bench-console bench-build bench-load image release hooks sim sim-trace fuzz docs lint format generate
 export SIM_SEED SIM_SEEDS SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
 # E2E_STORIES selects the stories of any target. These are its older names.
 export E2E_STORIES ?= $(or $(SIM_STORIES),$(TROUBLE_STORIES),$(GITOPS_TESTS),$(CONSOLE_TESTS),$(FUZZ_TARGETS),$(UPGRADE_STORIES))
@@ -87,6 +87,10 @@ e2e-restore: ## back a real cluster up to an S3 server, restore it, then destroy
 e2e-buckets: ## take backups in MinIO and SeaweedFS, with SSE-KMS, object lock and a proxy, and restore from a replica (needs root)
 	@hack/setup.sh
 	@e2e/buckets/run.sh
+
+e2e-install: ## use the release's tarball in a bare Debian 12 and 13 (needs root)
+	@hack/setup.sh
+	@e2e/install/run.sh
 
 e2e-vm: ## add a virtual machine with Debian 13 to a real cluster: behind a proxy, with a new kernel, used again, reinstalled (needs root)
 	@hack/setup.sh

@@ -13,14 +13,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work" "$output.part"' EXIT
 mkdir -p "$work"/{bin,lib/endstate,lib/systemd/system,share/doc/endstate-agent}
 cp "$program" "$work/bin/endstate-agent"
-# Only glibc and GCC's libraries are the host's: Debian 12's libstdc++ and libgcc_s need a newer glibc than RHEL 9 has.
-# `e2e/hosts/systems.sh --symbols` checks that the oldest ones are enough.
-while read -r name path; do
-  case $name in
-    libc.so.* | libm.so.* | libpthread.so.* | libdl.so.* | librt.so.* | libresolv.so.* | ld-linux* | libstdc++.so.* | libgcc_s.so.*) ;;
-    *) cp "$path" "$work/lib/endstate/$name" ;;
-  esac
-done < <(ldd "$program" | awk '$2 == "=>" { print $1, $3 }')
+bring_libraries "$program" "$work/lib/endstate"
 strip --strip-unneeded "$work/bin/endstate-agent" # Debian's libraries are stripped
 chmod 755 "$work"/bin/* "$work"/lib/endstate/*
 install -m 644 "$ROOT/manifests/agent/endstate-agent.service" "$work/lib/systemd/system/"

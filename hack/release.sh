@@ -2,6 +2,8 @@
 # release.sh: writes the files of a release from the programs in build/bin (`make release`). Two runs on the same commit and machine write
 # identical files.
 #
+#   kubectl-endstate-V-linux-ARCH.tar.gz   the plugin with what it runs, the agent's bundle and the image: enough for `bootstrap`
+#   endstate-krew-V.yaml                   the manifest with which krew installs that
 #   endstate-operator-V-ARCH.oci.tar       the image of the operator and the console, an OCI layout
 #   endstate-V.tgz                         the Helm chart
 #   endstate-V.yaml                        CRDs, RBAC and admission policies, for `kubectl apply --server-side -f`
@@ -15,6 +17,7 @@
 #   RELEASE_DIR        the folder for the files (default build/dist). The files of an earlier release are deleted there
 #   VERSION            V (default: what `endstate-operator --version` says)
 #   RELEASE_KEY        a private key in PEM (RSA or EC) that signs the checksums. Without it, nothing is signed
+#   RELEASE_URL        where the files will be published, for krew. Without it, krew needs --archive
 #   SOURCE_DATE_EPOCH  the time of all packed files (default: that of the last commit)
 set -euo pipefail
 # shellcheck source=hack/lib.sh
@@ -65,6 +68,24 @@ make_packages() {
   "$ROOT/hack/agent_bundle.sh" "$files/endstate-agent-$version-$arch.tar.gz"
 }
 
+make_tarball() {
+  local name=kubectl-endstate-$version-linux-$arch.tar.gz
+  "$ROOT/hack/release/tarball.sh" "$files/endstate-operator-$version-$arch.oci.tar" "$files/$name"
+  cat >"$files/endstate-krew-$version.yaml" <<YAML
+apiVersion: krew.googlecontainertools.github.com/v1alpha2
+kind: Plugin
+metadata: {name: endstate}
+spec:
+  version: v$version
+  shortDescription: Create, upgrade and repair clusters on your own servers
+  platforms:
+  - selector: {matchLabels: {os: linux, arch: $arch}}
+    uri: ${RELEASE_URL:+${RELEASE_URL%/}/}$name
+    sha256: "$(sha256sum <"$files/$name" | cut -c -64)"
+    bin: bin/kubectl-endstate
+YAML
+}
+
 # Helm packs with the time of the day: packed again.
 make_chart() {
   "$(helm_binary)" package "$ROOT/charts/endstate" --version "$version" --app-version "$version" --destination "$work"
@@ -102,6 +123,7 @@ make_sbom() {
 "$ROOT/e2e/kubernetes/build.sh" helm
 with_progress "the operator's image" "$work/log" make_image
 with_progress "packages of the agent and of the kubectl plugin" "$work/log" make_packages
+with_progress "tarball" "$work/log" make_tarball
 with_progress "chart" "$work/log" make_chart
 make_manifests
 with_progress "SBOM" "$work/log" make_sbom

@@ -37,14 +37,16 @@ endstate-$version.yaml
 endstate-agent-$version-$arch.tar.gz
 endstate-agent_${version}_$arch.deb
 endstate-hosted-$version.yaml
+endstate-krew-$version.yaml
 endstate-operator-$version-$arch.oci.tar
+kubectl-endstate-$version-linux-$arch.tar.gz
 kubectl-endstate_${version}_$arch.deb
 NAMES
   )
 }
 check "all files are there, and no other" are_all_there
 sums_hold() { (cd "$1" && sha256sum --check "${@:2}" SHA256SUMS); }
-sums_name_all() { [[ $(wc -l <"$files/SHA256SUMS") == 8 ]]; }
+sums_name_all() { [[ $(wc -l <"$files/SHA256SUMS") == 10 ]]; }
 is_signed() { openssl dgst -sha256 -verify "$work/key.pub" -signature "$files/SHA256SUMS.sig" "$1"; }
 check "the checksums hold" sums_hold "$files" --strict
 check "and name each file" sums_name_all
@@ -90,6 +92,12 @@ refuses "the file of options can be read" "go together" \
 has_agent() { tar -tf "$files/endstate-agent-$version-$arch.tar.gz" | grep -x bin/endstate-agent; }
 check "agents can be upgraded by a package" has_agent
 check "the bundle needs nothing that the oldest supported system lacks" e2e/hosts/systems.sh --symbols "$files"/endstate-agent-*.tar.gz
+
+tarball=$files/kubectl-endstate-$version-linux-$arch.tar.gz
+mkdir "$work/tarball" && tar -C "$work/tarball" -xf "$tarball"
+check "the tarball's plugin takes its own libraries" grep -F "libcurl.so.4 => $work/tarball/" <(ldd "$work/tarball/bin/kubectl-endstate")
+check "it has the image" cmp "$work/tarball/share/endstate/endstate-operator.tar" "$image"
+check "krew gets its checksum" grep -F "$(sha256sum <"$tarball" | cut -c -64)" "$files/endstate-krew-$version.yaml"
 
 # --- image, chart, manifests ---
 image_name_is() { tar -xOf "$image" ./index.json | jq -e --arg name "$1" '.manifests[0].annotations["io.containerd.image.name"] == $name'; }

@@ -9,6 +9,18 @@ shared_libraries() {
     { grep -oE '/[^] ]+' || true; } | awk '!seen[$0]++'
 }
 
+# bring_libraries PROGRAM FOLDER: copies them. Only glibc and GCC's libraries are the system's: Debian 12's libstdc++ and libgcc_s need a
+# newer glibc than RHEL 9 has. `e2e/hosts/systems.sh --symbols` checks that the oldest ones are enough for the agent.
+bring_libraries() {
+  local name path
+  while read -r name path; do
+    case $name in
+      libc.so.* | libm.so.* | libpthread.so.* | libdl.so.* | librt.so.* | libresolv.so.* | ld-linux* | libstdc++.so.* | libgcc_s.so.*) ;;
+      *) install "$path" "$2/$name" ;;
+    esac
+  done < <(ldd "$1" | awk '$2 == "=>" { print $1, $3 }')
+}
+
 # compiled_in PROGRAM: the Debian packages whose code is a part of the program itself: headers, and static libraries
 # (src/agent/CMakeLists.txt).
 compiled_in() {
@@ -21,8 +33,10 @@ compiled_in() {
 
 # programs_run_by PROGRAM: the paths of the programs that it starts in a container.
 programs_run_by() {
-  [[ $(basename "$1") != kubectl-endstate ]] || printf '%s\n' /usr/bin/{tar,gzip,age,age-keygen} "$("$ROOT/hack/rclone.sh")"
+  [[ $(basename "$1") != kubectl-endstate ]] || { printf '%s\n' /usr/bin/{tar,gzip} && programs_brought; }
 }
+# Those of the plugin's that a workstation may lack.
+programs_brought() { printf '%s\n' /usr/bin/{age,age-keygen} "$("$ROOT/hack/rclone.sh")"; }
 
 # packages_of FILE...: the Debian packages that these files belong to. /lib is a link to /usr/lib by now, and a package may say either.
 packages_of() {

@@ -26,11 +26,11 @@ relate() { sed "s|^|$1\t$2\t|"; }
 
 # relations_of FILE: "<file> <relation> <package>" a line, with tabs.
 relations_of() {
-  local file=$1 program
+  local file=$1 program one
   case $file in
     endstate-agent[_-]*) program=$BUILD_BIN/endstate-agent ;;
     endstate-operator[_-]*) program=$BUILD_BIN/endstate-operator ;;
-    kubectl-endstate_*) program=$BUILD_BIN/kubectl-endstate ;;
+    kubectl-endstate[_-]*) program=$BUILD_BIN/kubectl-endstate ;;
     *) return 0 ;; # text
   esac
   local -a libraries helpers=() beside=()
@@ -50,11 +50,14 @@ relations_of() {
   compiled_in "$program" | relate "$file" STATIC_LINK
   [[ $file != *.oci.tar ]] || compiled_in "$BUILD_BIN/kubectl-endstate" | grep -vxFf <(compiled_in "$program") |
     relate "$file" STATIC_LINK || true
-  # The plugin's package has the agent's bundle.
-  [[ $file != kubectl-endstate_* ]] || relations_of "$(basename "$folder"/endstate-agent-*.tar.gz)" |
+  # The plugin's package has the agent's bundle, and its tarball the image, too.
+  local -a inner=()
+  [[ $file != kubectl-endstate* ]] || inner+=("$folder"/endstate-agent-*.tar.gz)
+  [[ $file != kubectl-endstate-* ]] || inner+=("$folder"/*.oci.tar)
+  for one in "${inner[@]}"; do relations_of "${one##*/}"; done |
     awk -F '\t' '$2 != "DYNAMIC_LINK" { print $3 }' | sort -u | relate "$file" CONTAINS
 }
-libraries_brought() { sed -n 's|.*lib/endstate/||p' | packages_behind "$1"; }
+libraries_brought() { sed -n -E 's,.*lib/(kubectl-)?endstate/,,p' | packages_behind "$1"; }
 
 # "License:" of the paragraph "Files: *".
 licence_of() {
@@ -72,7 +75,7 @@ describe_packages() { # tabs between: name, version, architecture, source, its v
 mapfile -t files < <(find "$folder" -maxdepth 1 -type f ! -name '*.spdx.json' ! -name 'SHA256SUMS*' -printf '%f\n' | LC_ALL=C sort)
 ((${#files[@]} > 0)) || fail "no files in $folder"
 (cd "$folder" && sha256sum -- "${files[@]}") >"$work/sums"
-for file in "${files[@]}"; do relations_of "$file"; done >"$work/relations"
+for file in "${files[@]}"; do relations_of "$file"; done | awk '!seen[$0]++' >"$work/relations"
 mapfile -t packages < <(cut -f 3 "$work/relations" | LC_ALL=C sort -u)
 describe_packages "${packages[@]}" >"$work/packages"
 rclone=$(grep -qx rclone <(cut -f 3 "$work/relations") || "$("$ROOT/hack/rclone.sh")" version | sed -n '1s/^rclone \(v[0-9.]*\).*/\1/p')

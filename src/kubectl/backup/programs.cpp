@@ -11,6 +11,8 @@
 #include <cerrno>
 #include <system_error>
 
+#include "src/kubectl/hosts/bundle.hpp"
+
 namespace endstate::kubectl {
 namespace {
 
@@ -61,7 +63,8 @@ RunningProgram::RunningProgram(ProgramCall call, const OpenFile& input, const Op
   posix_spawn_file_actions_adddup2(&files, output.descriptor(), STDOUT_FILENO);
   posix_spawn_file_actions_adddup2(&files, errors_.descriptor(), STDERR_FILENO);
   pid_t pid = -1;
-  start_error_ = ::posix_spawnp(&pid, name_.c_str(), &files, nullptr, pointers_to(call.words).data(), pointers_to(call.environment).data());
+  start_error_ = ::posix_spawnp(&pid, installed_program(name_).c_str(), &files, nullptr, pointers_to(call.words).data(),
+                                pointers_to(call.environment).data());
   posix_spawn_file_actions_destroy(&files);
   if (start_error_ == 0) pid_ = pid;
 }

@@ -12,6 +12,7 @@
 #include <stdexcept>
 #include <thread>
 
+#include "reconcile/tls/system_ca.hpp"
 #include "src/common/version.hpp"
 
 namespace endstate::kubectl {
@@ -119,7 +120,7 @@ Result<WebAnswer> Web::transfer(const std::string& url, const std::vector<std::s
   curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, why.data());
   curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, receive);
   curl_easy_setopt(curl, CURLOPT_WRITEDATA, &receiver);
-  if (!ca_file_.empty()) curl_easy_setopt(curl, CURLOPT_CAINFO, ca_file_.c_str());
+  curl_easy_setopt(curl, CURLOPT_CAINFO, ca_file_.empty() ? reconcile::system_ca_file() : ca_file_.c_str());
 
   const auto code = curl_easy_perform(curl);
   curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, nullptr);

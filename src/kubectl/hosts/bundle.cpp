@@ -36,12 +36,18 @@ std::string_view own_architecture() {
 #endif
 }
 
+std::string installed_program(const std::string& name) {
+  std::error_code ignored;
+  const auto path = plugin_folder().parent_path() / "libexec/endstate" / name;
+  return std::filesystem::is_regular_file(path, ignored) ? path.string() : name;
+}
+
 reconcile::Result<std::string> find_image_archive(const std::string& given) {
   if (!given.empty()) return given;
   const auto folder = plugin_folder();
   const std::string name = "endstate-operator.tar";
   const auto released = "endstate-operator-" + std::string(version) + "-" + std::string(own_architecture()) + ".oci.tar";
-  for (const auto& path : {folder / name, folder / released, folder.parent_path() / name})
+  for (const auto& path : {folder / name, folder / released, folder.parent_path() / name, folder.parent_path() / "share/endstate" / name})
     if (std::error_code ignored; std::filesystem::exists(path, ignored)) return path.string();
   return reconcile::fail(reconcile::Code::not_found, "endstate's image isn't in " + folder.string() +
                                                          ": run `make image`, or give --image " + released + " of a release");

@@ -1,4 +1,4 @@
-// Finds the agent's bundle (hack/agent_bundle.sh) that `enrol` brings to hosts.
+// Finds what is installed with the plugin: the agent's bundle (hack/agent_bundle.sh), the image, and the programs that it runs.
 #pragma once
 #include "reconcile/base/result.hpp"
 #include "src/kubectl/hosts/script.hpp"
@@ -10,6 +10,9 @@ reconcile::Result<AgentBundle> load_agent_bundle(const SetupArgs& args);
 
 // Returns the path of endstate's image as an archive: `given`, or the one that is installed with this plugin.
 reconcile::Result<std::string> find_image_archive(const std::string& given);
+// Returns the path of a program that is installed with this plugin, or else its name.
+std::string installed_program(const std::string& name);
+
 std::string_view own_architecture();  // a GOARCH
 
 }  // namespace endstate::kubectl
