@@ -32,8 +32,7 @@ Object pod_with_claim(const RestoreOrder& o, Object first, Object last, const st
   out["volumes"].push_back({{"name", "claim"}, {"persistentVolumeClaim", {{"claimName", claim}}}});
   cluster::place(o.site, out);
   for (const auto& name : backup::pull_secrets(o.options))  // the kubelet passes over those that the namespace lacks
-    if (const Object secret{{"name", name}}; std::ranges::count(out["imagePullSecrets"], secret) == 0)
-      out["imagePullSecrets"].push_back(secret);
+    if (const Object pull{{"name", name}}; std::ranges::count(out["imagePullSecrets"], pull) == 0) out["imagePullSecrets"].push_back(pull);
   return out;
 }
 

@@ -41,6 +41,10 @@ RemoteJob copying(const std::string& name, const std::string& address, const std
           file};
 }
 
+void skip_checks_of_bare_hosts(SetupArgs& args) {
+  args.skip_checks.insert(args.skip_checks.end(), {"ports", "swap", "nftables", "firewall", "networkd", "cgroups"});
+}
+
 void run_remotely(std::vector<RemoteJob>& jobs, const SetupArgs& args, const std::string& doing, std::ostream& out) {
   ProgressLines shown(out, terminal_of(out), steady_now());
   std::list<RemoteRun> running;

@@ -25,6 +25,9 @@ struct RemoteJob {
 RemoteJob copying(const std::string& name, const std::string& address, const std::string& file, const std::string& sha256,
                   const std::string& to);
 
+// A node that runs already stays as its owners have set it up.
+void skip_checks_of_bare_hosts(SetupArgs& args);
+
 // `doing` is shown for each host meanwhile.
 void run_remotely(std::vector<RemoteJob>& jobs, const SetupArgs& args, const std::string& doing, std::ostream& out);
 

@@ -63,7 +63,7 @@ class Revival {
     EnrolArgs enrol{.host = {}, .server = args_.meta_server, .tls_server_name = {}, .setup = args_.ssh};
     enrol.setup.all = true;
     enrol.setup.selector = std::string(api::kubeadm::reserved) + "=" + set_;
-    enrol.setup.skip_checks.insert(enrol.setup.skip_checks.end(), {"ports", "swap", "nftables", "firewall", "cgroups"});  // as for adopt
+    skip_checks_of_bare_hosts(enrol.setup);
     if (const int code = run_enrol(s_, enrol, meta_); code != exit_code::good) return code;
     if (const auto resumed = pause(false); !resumed) return s_.fail(resumed.error());
     if (const int code = GroundWatch(s_, args_.timeout).until([&] { return progress(); }); code != exit_code::good) return code;

@@ -54,7 +54,7 @@ class Adopter {
   Adopter(const Session& s, const AdoptArgs& args, const reconcile::Credentials& meta, const reconcile::Credentials& theirs)
       : s_(s), in_{args, s.name_space}, args_(in_.args), meta_(meta), theirs_(theirs), there_(theirs, {}), watch_(s, args.timeout) {
     // The node runs with what it has: its kubelet's ports, its swap and its packet filter.
-    args_.setup.skip_checks.insert(args_.setup.skip_checks.end(), {"ports", "swap", "nftables", "firewall", "cgroups"});
+    skip_checks_of_bare_hosts(args_.setup);
   }
 
   int run() {
