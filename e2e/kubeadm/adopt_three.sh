@@ -158,7 +158,7 @@ story_all_lost() {
   revision=$(prod_revision)
   kubectl_prod wait configmap/witness --for 'jsonpath={.data.a}=after' --timeout 30m >"$RUN_DIR/informer.log" 2>&1 &
   informer=$!
-  if prod_has '.controlPlane.version == "'"$(version_in "$newer")"'"'; then debs_of "$newer"; fi
+  if prod_has '.controlPlane.version == "'"$(version_in "$newer")"'"' >/dev/null; then debs_of "$newer"; fi
   host_off h4 && rm -rf "${hosts:?}/h4" && reinstall h4
   refuses "no second control plane is made beside a living one" "still answers" plugin "${restore[@]}" --backup "$backup" "${onto[@]}"
   for name in h3 h5 "$spare"; do ! is_running "$name" || host_off "$name"; done
@@ -170,7 +170,7 @@ story_all_lost() {
   check "etcd has that one member" voters_are h4
   check "and a higher revision" test "$(prod_revision)" -gt "$revision"
   check "the worker is Ready" kubectl_prod wait "node/$worker" --for condition=Ready --timeout 120s
-  check "and has kept its pods" answers '' grep -vxFf <(processes "$worker") <(grep pause "$RUN_DIR/processes")
+  check "and has kept its pods" answers '' comm -13 <(processes "$worker" | sort) <(grep pause "$RUN_DIR/processes" | sort)
   check "backups go on" patiently 300 plugin backup now prod
   revision=$(prod_revision)
   timed "a newer backup is restored on that member" plugin "${restore[@]}" --backup "$(newest_backup)"

@@ -56,7 +56,8 @@ void Redaction::learn(const Json& secret) {
     if (std::ranges::count(open_keys, key) > 0) continue;
     auto value = secret_value(secret, key);
     value.erase(value.find_last_not_of("\r\n") + 1);
-    if (value.size() < shortest_secret) continue;
+    // A short ID is a user's name, such as "endstate".
+    if (value.size() < (key == "AWS_ACCESS_KEY_ID" ? shortest_random_word : shortest_secret)) continue;
     add(dig_text(encoded, ""));
     if (value.find('\n') == std::string::npos) {
       const auto quoted = reconcile::quote(value);

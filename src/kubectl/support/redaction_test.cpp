@@ -10,6 +10,7 @@ TEST_CASE("a Secret's values are taken out of a text in each form, and its other
   Redaction redaction;
   redaction.learn({{"data",
                     {{"password", reconcile::to_base64("it's \"hush\"\n")},
+                     {"AWS_ACCESS_KEY_ID", reconcile::to_base64("default")},
                      {"namespace", reconcile::to_base64("default")},
                      {"file", reconcile::to_base64("kind: EncryptionConfiguration\nsecret: c2VjcmV0IG9mIDMyIGJ5dGVzIQ==\n")}}}});
   CHECK(redaction.cleaned(R"(a it's "hush" b it's \"hush\" c it%27s%20%22hush%22 d aXQncyAiaHVzaCIK)") ==
