@@ -36,8 +36,10 @@ measure() {
   local began first server etcd TIMEFORMAT='%0R %0U %0S' real user system
   empty_meta new
   began=$EPOCHSECONDS server=$(seconds_of apiserver) etcd=$(seconds_of etcd)
-  read -r real user system < <({ time plugin_program=$1 plugin new restore --from s3://backups/site --endpoint "$minio" --key "$key" \
-    --old-meta-is-off --host-server https://meta.test --timeout 1s &>"$RUN_DIR/restore.log"; } 2>&1)
+  # Without an operator, the command ends at its --timeout.
+  { time plugin_program=$1 plugin new restore --from s3://backups/site --endpoint "$minio" --key "$key" --old-meta-is-off \
+    --host-server https://meta.test --timeout 1s &>"$RUN_DIR/restore.log"; } 2>"$RUN_DIR/times" || true
+  read -r real user system <"$RUN_DIR/times"
   first=$(in_meta new kubectl get clusterrestores -o json | jq -e '.items[0].metadata.creationTimestamp | fromdate') ||
     fail "$(<"$RUN_DIR/restore.log")"
   [[ $(in_meta new kubectl get hosts -o name | wc -l) == "$machines" ]] || fail "$(<"$RUN_DIR/restore.log")"
