@@ -2,7 +2,13 @@
 # Chapters of life.sh: the servers have firewalls before endstate comes.
 # shellcheck disable=SC2154 # variables of lib.sh
 
-apt_in() { in_host "$1" sh -c "apt-get -q update && DEBIAN_FRONTEND=noninteractive apt-get -qy --no-install-recommends install $2"; }
+# apt_in HOST PACKAGE: the servers reach no mirror of Debian.
+apt_in() {
+  mkdir -p "$hosts/$1/var/tmp/$2/partial"
+  apt-get -qy -o "Dir::State::status=$hosts/$1/var/lib/dpkg/status" -o "Dir::Cache::archives=$hosts/$1/var/tmp/$2" \
+    -o Dir::Cache::pkgcache= --download-only --no-install-recommends install "$2" &&
+    in_host "$1" sh -c "DEBIAN_FRONTEND=noninteractive apt-get -qy --no-install-recommends install /var/tmp/$2/*.deb"
+}
 has_firewalld() { apt_in "$1" firewalld && in_host "$1" systemctl start dbus firewalld; }
 has_ufw() { apt_in "$1" ufw && in_host "$1" ufw allow 22/tcp && in_host "$1" ufw --force enable; }
 story_firewalls() {
