@@ -12,6 +12,7 @@
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/steps.hpp"
 #include "src/kubectl/client/secret.hpp"
+#include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/member_keys.hpp"
 
 namespace endstate::kubectl {
@@ -76,6 +77,13 @@ Result<void> write_objects(const StepContext& step, BackupIndex& index) {
   return write_private(folder + "/" + manifest_file, manifest->dump() + "\n");
 }
 
+Result<void> write_etcd_pair(const std::string& trusted, const cluster::KeyPair& pair, const std::string& as) {
+  for (const auto& [file, text] :
+       {std::pair{std::string("etcd-ca.crt"), trusted}, {as + ".crt", pair.certificate}, {as + ".key", pair.key}})
+    if (auto written = write_private(cluster::key_path(file), text); !written) return written;
+  return {};
+}
+
 // The certificate outlives the Job by little.
 Result<void> write_member_client(Client& client, const Json& on_machines) {
   const auto secret = member_keys_secret(client, on_machines);
@@ -86,10 +94,18 @@ Result<void> write_member_client(Client& client, const Json& on_machines) {
       ca, {.name = {}, .common_name = "endstate-backup", .organization = {}, .dns_names = {}, .addresses = {}, .client = true},
       cluster::KeyType::ecdsa, client.now(), std::chrono::hours(2));
   if (!leaf) return fail(Code::invalid, "etcd's CA in the " + reference_to(*secret).str() + ": " + leaf.error().message);
-  for (const auto& [file, text] :
-       {std::pair{"etcd-ca.crt", ca.certificate}, {"etcd-client.crt", leaf->certificate}, {"etcd-client.key", leaf->key}})
-    if (auto written = write_private(cluster::key_path(file), text); !written) return written;
-  return {};
+  return write_etcd_pair(ca.certificate, *leaf, "etcd-client");
+}
+
+// Makes what the operator would put into the Cluster's Secret with this suffix, for one day.
+Result<cluster::KeyPair> issue_etcd_pair(const StepContext& step, const Json& ca, const std::string& suffix) {
+  const auto found = step.client.get<v1alpha1::Cluster>(step.name_space(), step.cluster());
+  if (!found) return fail(found.error());
+  for (const auto& leaf : cluster::wanted_leaves(cluster::site_of(**found), ""))
+    if (leaf.spec.name == suffix)
+      return cluster::make_leaf({secret_value(ca, "tls.crt"), secret_value(ca, "tls.key")}, leaf.spec, cluster::KeyType::ecdsa,
+                                step.client.now(), std::chrono::hours(24));
+  return fail(Code::invalid, "a Cluster has no certificate " + suffix);
 }
 
 // etcdctl would wait for a member that doesn't answer until its Job ends. Any answer will do, also a refusal of the handshake. A new pod's
@@ -113,14 +129,13 @@ Result<void> await_member(const std::string& url) {
 }  // namespace
 
 Result<void> write_etcd_keys(const StepContext& step, const std::string& suffix, const std::string& as) {
-  const std::array<std::array<std::string, 3>, 3> files{
-      {{"etcd", "ca.crt", "etcd-ca.crt"}, {suffix, "tls.crt", as + ".crt"}, {suffix, "tls.key", as + ".key"}}};
-  for (const auto& [secret, key, file] : files) {
-    const auto text = read_secret_key(step.client, step.name_space(), step.cluster() + "-" + secret, key);
-    if (!text) return fail(text.error());
-    if (auto written = write_private(cluster::key_path(file), *text); !written) return written;
-  }
-  return {};
+  const auto ca = existing_object(step.client, {"Secret", step.name_space(), step.cluster() + "-etcd"});
+  const auto own = ca ? get_json(step.client, *state_resource("Secret"), step.name_space(), step.cluster() + "-" + suffix) : ca;
+  if (!own) return fail(own.error());
+  const auto pair =
+      own->is_null() ? issue_etcd_pair(step, *ca, suffix) : cluster::KeyPair{secret_value(*own, "tls.crt"), secret_value(*own, "tls.key")};
+  if (!pair) return fail(pair.error());
+  return write_etcd_pair(secret_value(*ca, "ca.crt"), *pair, as);
 }
 
 // etcd isn't asked for a snapshot that can't be stored.

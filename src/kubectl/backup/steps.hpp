@@ -24,7 +24,8 @@ struct StepContext {
 // saving.cpp
 Result<backup::StepReport> prepare_snapshot(const StepContext& step);
 Result<backup::StepReport> upload_backup(const StepContext& step);
-// Writes the certificate of the Cluster's Secret with this suffix as "<as>.crt" and "<as>.key", and etcd's CA.
+// Writes the certificate of the Cluster's Secret with this suffix as "<as>.crt" and "<as>.key", and etcd's CA. The state has no such
+// Secret, so it is issued here until the operator has made it again.
 Result<void> write_etcd_keys(const StepContext& step, const std::string& suffix, const std::string& as);
 
 // opening.cpp
