@@ -52,9 +52,11 @@ settle_firewall() {
   fi && say "note: the firewall now lets in $ports, and all of the pods"
 }
 own_link() { ip -o -4 address show to "$address" | awk '{ print $2; exit }'; }
+# A policy has no effect on an interface that is in its zone only by default.
 # shellcheck disable=SC2046,SC2086 # lists
 open_firewalld() {
-  zone=$("$1" --get-zone-of-interface "$(own_link)" 2>/dev/null) || zone=$("$1" --get-default-zone) || return
+  zone=$("$1" --get-zone-of-interface "$(own_link)" 2>/dev/null) ||
+    { zone=$("$1" --get-default-zone) && "$@" -q --zone="$zone" --add-interface="$(own_link)"; } || return
   for rule in $(printf "zone=$zone,add-port=%s " $ports) $(printf "zone=$zone,add-protocol=%s " $protocols) \
     zone=trusted,add-interface=kube-bridge zone=trusted,add-interface=tun-+ new-policy=endstate "policy=endstate,add-ingress-zone=$zone" \
     policy=endstate,add-egress-zone=trusted policy=endstate,set-target=ACCEPT; do
@@ -70,6 +72,5 @@ open_ufw() {
     grep -qxFe "$rule" "$root/etc/ufw/before.rules" || sed -i "/^:ufw-not-local /a $rule" "$root/etc/ufw/before.rules" || return
   done
   for link in kube-bridge tun-+; do ufw allow in on $link || return; done
-  ufw route allow in on kube-bridge && ufw route allow out on kube-bridge && ufw route allow in on "$(own_link)" out on "$(own_link)" &&
-    ufw route allow in on "$(own_link)" out on tun-+ && ufw reload
+  ufw route allow in on kube-bridge && ufw route allow out on kube-bridge && ufw reload
 }
