@@ -24,5 +24,7 @@ story_firewalls_hold() {
     check "the kubelet of $name is reached" connects "$name" 10250
     check "and a member's port isn't" is_shut "$name" 2379
   done
+  check "a node enrols again" plugin enrol h6 --ssh "${by_ssh[@]}"
+  check "and keeps the rules of its pods" in_host h6 sh -c 'iptables -t nat -S POSTROUTING | grep kube-router-pod-subnets'
   check "the meta host lets no other port in" is_shut h2 8080
 }

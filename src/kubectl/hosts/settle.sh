@@ -41,8 +41,14 @@ settle_networkd() {
 # the host has its address. The interfaces of pods are those of the catalog's network. A firewall that is only stopped comes back at a boot.
 settle_firewall() {
   ports="179/tcp 10250/tcp 10256/tcp 30000-32767/tcp 30000-32767/udp${is_member:+ 2379-2380/tcp 6443/tcp}" protocols="4${is_member:+ 112}"
+  policy=$root/etc/firewalld/policies/endstate.xml
   if [ -L "$root/run/systemd/units/invocation:firewalld.service" ]; then
-    open_firewalld firewall-cmd --permanent && firewall-cmd -q --reload
+    # A new policy needs a reload, which would remove the rules of a running node's pod network.
+    if [ -f "$policy" ]; then
+      open_firewalld firewall-cmd --permanent && open_zone firewall-cmd
+    else
+      ! systemctl -q is-active kubelet && open_firewalld firewall-cmd --permanent && firewall-cmd -q --reload
+    fi
   elif [ -L "$root/etc/systemd/system/multi-user.target.wants/firewalld.service" ]; then
     open_firewalld firewall-offline-cmd
   elif grep -qs ^ENABLED=yes "$root/etc/ufw/ufw.conf"; then
@@ -52,17 +58,18 @@ settle_firewall() {
   fi && say "note: the firewall now lets in $ports, and all of the pods"
 }
 own_link() { ip -o -4 address show to "$address" | awk '{ print $2; exit }'; }
-# A policy has no effect on an interface that is in its zone only by default.
 # shellcheck disable=SC2046,SC2086 # lists
+open_zone() {
+  "$@" -q --zone="$zone" $(printf ' --add-port=%s' $ports) && "$@" -q --zone="$zone" $(printf ' --add-protocol=%s' $protocols)
+}
+# A policy has no effect on an interface that is in its zone only by default.
 open_firewalld() {
   zone=$("$1" --get-zone-of-interface "$(own_link)" 2>/dev/null) ||
     { zone=$("$1" --get-default-zone) && "$@" -q --zone="$zone" --add-interface="$(own_link)"; } || return
-  for rule in $(printf "zone=$zone,add-port=%s " $ports) $(printf "zone=$zone,add-protocol=%s " $protocols) \
-    zone=trusted,add-interface=kube-bridge zone=trusted,add-interface=tun-+ new-policy=endstate "policy=endstate,add-ingress-zone=$zone" \
-    policy=endstate,add-egress-zone=trusted policy=endstate,set-target=ACCEPT; do
-    [ "$rule" != new-policy=endstate ] || [ ! -f "$root/etc/firewalld/policies/endstate.xml" ] || continue
-    "$@" -q $(say "--$rule" | sed 's/,/ --/') || return
-  done
+  open_zone "$@" || return
+  for link in kube-bridge tun-+; do "$@" -q --zone=trusted --add-interface=$link || return; done
+  [ -f "$policy" ] || "$@" -q --new-policy=endstate || return
+  for rule in add-ingress-zone="$zone" add-egress-zone=trusted set-target=ACCEPT; do "$@" -q --policy=endstate "--$rule" || return; done
 }
 # Its commands know neither protocol.
 open_ufw() {
