@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # run.sh (`make e2e-install`, as root): the release's tarball is used in a bare Debian 12 and 13, which have neither the checkout nor a
-# compiler, against a real API server.
+# compiler, against a real API server. With --prepare, it only makes these systems.
 set -euo pipefail
 export RUN_DIR=.run/install PORT_BASE=${PORT_BASE:-27000}
 # shellcheck source=hack/lib.sh
@@ -12,6 +12,10 @@ source "$ROOT/e2e/hosts/tree.sh"
 cd "$ROOT"
 ((EUID == 0)) || fail "root file systems are made and entered as root"
 hack/setup.sh --packages hack/packages-hosts.txt
+releases=(bookworm trixie)
+mkdir -p .cache/systems
+for release in "${releases[@]}"; do debian_tree "$ROOT/.cache/systems/workstation-$release" ca-certificates "$release"; done
+[[ ${1:-} != --prepare ]] || exit 0
 [[ -n ${E2E_NO_BUILD:-} ]] || hack/build.sh release programs
 
 e2e/kubernetes/down.sh
@@ -23,8 +27,6 @@ system=$RUN_DIR/system
 
 # krew, too, leaves only a link in the PATH.
 install_in() { # RELEASE
-  mkdir -p .cache/systems
-  debian_tree "$ROOT/.cache/systems/workstation-$1" ca-certificates "$1"
   rm -rf "$system" && cp -a --reflink=auto ".cache/systems/workstation-$1" "$system"
   mkdir "$system/opt/endstate" && tar -C "$system/opt/endstate" -xf "$RUN_DIR"/files/kubectl-endstate-*-linux-*.tar.gz
   ln -s /opt/endstate/bin/kubectl-endstate "$system/usr/local/bin/"
@@ -38,7 +40,7 @@ there() {
 plugin() { there kubectl-endstate "$@"; }
 nowhere=http://127.0.0.1:$((PORT_BASE + 9))
 
-for release in bookworm trixie; do
+for release in "${releases[@]}"; do
   install_in "$release"
   kubectl_admin create namespace "$release"
   refuses "$release: it has no age, rclone or compiler" "none" there sh -c 'which age rclone g++ || ! echo none'
