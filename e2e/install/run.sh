@@ -43,7 +43,7 @@ nowhere=http://127.0.0.1:$((PORT_BASE + 9))
 for release in "${releases[@]}"; do
   install_in "$release"
   kubectl_admin create namespace "$release"
-  refuses "$release: it has no age, rclone or compiler" "none" there sh -c 'which age rclone g++ || ! echo none'
+  check "$release: it has no age, rclone or compiler" there sh -c '! { command -v age || command -v rclone || command -v g++; }'
   check "$release: the plugin imports hosts" plugin hosts import -n "$release" /hosts.csv
   check "$release: which the API server has" kubectl_admin -n "$release" get host h1
   check "$release: enrol finds the agent's bundle" plugin enrol -n "$release" h1 --ssh --dry-run --server https://meta.test
