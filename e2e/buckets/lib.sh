@@ -76,6 +76,6 @@ start_lane() {
 stop_lane() {
   local name
   for name in old new; do [[ ! -d $RUN_DIR/$name ]] || in_meta "$name" e2e/kubernetes/down.sh >/dev/null; done
-  stop_processes 10 minio seaweed proxy
+  stop_processes 10 minio seaweed proxy data
   rm -rf "$RUN_DIR"
 }

@@ -56,6 +56,30 @@ story_policy() {
   AWS_ACCESS_KEY_ID=least AWS_SECRET_ACCESS_KEY=only-what-it-needs check "the manual's policy is enough" works s3://least/site
 }
 
+run_etcd() { # FOLDER
+  start_process data "$(kube_bin_dir)/etcd" --data-dir "$1" --listen-peer-urls "http://127.0.0.1:$((PORT_BASE + 7))" \
+    --{listen,advertise}-client-urls="$ETCDCTL_ENDPOINTS"
+  await_process data 30 "$(kube_bin_dir)/etcdctl" endpoint health
+}
+# Not among the usual stories: FORMER_PLUGIN is the program of commit 5bbda60c.
+story_former() {
+  local -x ETCDCTL_ENDPOINTS=http://127.0.0.1:$((PORT_BASE + 6))
+  local snapshot=$RUN_DIR/image/work/etcd.db
+  run_etcd "$RUN_DIR/written" && in_meta old etcdctl put record kept && in_meta old etcdctl snapshot save "$snapshot" 2>/dev/null
+  stop_processes 10 data
+  mc mb s3/former && old delete backuptargets --all
+  plugin_program=${FORMER_PLUGIN:?} make_image
+  plugin_program=$FORMER_PLUGIN set_up old s3://former/site
+  check "an earlier release writes a backup of etcd" back_up old default/prod
+  make_image && rm "$snapshot"
+  old create secret generic prod-etcd-server --from-literal={tls.crt,tls.key}="of prod"
+  check "a restore fetches it" step old fetch --target default --subject default/prod --backup "$name"
+  in_meta old etcdutl snapshot restore "$snapshot" --data-dir "$RUN_DIR/restored" 2>/dev/null && run_etcd "$RUN_DIR/restored"
+  check "and etcd starts with its data" answers kept in_meta old etcdctl get record --print-value-only
+  stop_processes 10 data
+  cp "$RUN_DIR/etcd.db" "$snapshot"
+}
+
 # Only the proxy knows where s3.test is.
 story_proxy() {
   local port=$((PORT_BASE + 2)) proxy

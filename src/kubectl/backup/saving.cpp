@@ -135,7 +135,10 @@ Result<void> write_etcd_keys(const StepContext& step, const std::string& suffix,
   const auto pair =
       own->is_null() ? issue_etcd_pair(step, *ca, suffix) : cluster::KeyPair{secret_value(*own, "tls.crt"), secret_value(*own, "tls.key")};
   if (!pair) return fail(pair.error());
-  return write_etcd_pair(secret_value(*ca, "ca.crt"), *pair, as);
+  if (pair->certificate.empty() || pair->key.empty())
+    return fail(Code::invalid, "the " + reference_to(*own).str() + " has no key `tls.crt` or `tls.key`");
+  const auto trusted = read_secret_key(step.client, step.name_space(), step.cluster() + "-etcd", "ca.crt");
+  return trusted ? write_etcd_pair(*trusted, *pair, as) : fail(trusted.error());
 }
 
 // etcd isn't asked for a snapshot that can't be stored.
