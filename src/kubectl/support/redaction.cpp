@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "reconcile/json/encode.hpp"
 #include "reconcile/tls/base64.hpp"
 #include "reconcile/transport/url.hpp"
+#include "src/kubectl/backup/bucket.hpp"
 #include "src/kubectl/backup/state.hpp"
 
 namespace endstate::kubectl {
@@ -44,6 +46,23 @@ std::size_t pattern_at(std::string_view before, std::string_view text) {
              : 0;
 }
 
+// A log may begin in the middle of a private key.
+std::size_t size_of_cut_key(std::string_view text) {
+  const auto first = text.find("PRIVATE KEY-----");
+  const auto mark = first == std::string_view::npos ? first : text.rfind("-----", first);
+  return mark != std::string_view::npos && text.substr(mark).starts_with("-----END") ? mark : 0;
+}
+
+// The names of a program and of its flags stay.
+void drop_arguments(Json& words, bool begins_with_program) {
+  for (auto& word : words) {
+    const auto text = dig_text(word, "");
+    const bool is_flag = text.starts_with("--") && text.find_first_of(" \n") >= text.find('=');
+    if (std::exchange(begins_with_program, false) || (is_flag && text.find('=') == std::string::npos)) continue;
+    word = (is_flag ? text.substr(0, text.find('=') + 1) : "").append(redacted_mark);
+  }
+}
+
 }  // namespace
 
 void Redaction::add(const std::string& value) {
@@ -57,7 +76,7 @@ void Redaction::learn(const Json& secret) {
     auto value = secret_value(secret, key);
     value.erase(value.find_last_not_of("\r\n") + 1);
     // A short ID is a user's name, such as "endstate".
-    if (value.size() < (key == "AWS_ACCESS_KEY_ID" ? shortest_random_word : shortest_secret)) continue;
+    if (value.size() < (key == access_key_name ? shortest_random_word : shortest_secret)) continue;
     add(dig_text(encoded, ""));
     if (value.find('\n') == std::string::npos) {
       const auto quoted = reconcile::quote(value);
@@ -82,8 +101,9 @@ std::size_t Redaction::known_at(std::string_view text) const {
 }
 
 std::string Redaction::cleaned(std::string_view text) const {
-  std::string out;
-  for (std::size_t at = 0; at < text.size();) {
+  const auto cut_key = size_of_cut_key(text);
+  std::string out(cut_key > 0 ? redacted_mark : "");
+  for (std::size_t at = cut_key; at < text.size();) {
     const auto size = std::max(known_at(text.substr(at)), pattern_at(text.substr(0, at), text.substr(at)));
     out.append(size > 0 ? redacted_mark : text.substr(at, 1));
     at += std::max<std::size_t>(size, 1);
@@ -95,8 +115,10 @@ void drop_free_text(Json& object) {
   if (object.is_object()) {
     object.erase("managedFields");
     object.erase("kubectl.kubernetes.io/last-applied-configuration");
-    for (const char* key : {"content", "manifest", "env", "values"})
+    for (const char* key : {"content", "manifest", "env", "values", "httpHeaders"})
       if (object.contains(key) && !(std::string_view(key) == "values" && object.contains("operator"))) object[key] = redacted_mark;
+    for (const std::string key : {"command", "args"})
+      if (object.contains(key)) drop_arguments(object[key], key == "command");
   }
   if (object.is_structured())
     for (auto& inner : object) drop_free_text(inner);

@@ -24,7 +24,7 @@ class Redaction {
   std::unordered_map<std::string, std::set<std::string>> by_beginning_;
 };
 
-// Removes the fields in which users may have written a secret without a Secret: files, manifests, values and variables of containers.
+// Removes the fields in which users may have written a secret without a Secret: files, manifests, values, arguments and headers.
 void drop_free_text(Json& object);
 
 }  // namespace endstate::kubectl

@@ -22,6 +22,7 @@ TEST_CASE("what looks like a secret is taken out without a Secret", "[kubectl][s
   const Redaction none;
   CHECK(none.cleaned("-----BEGIN EC PRIVATE KEY-----\nabc\n-----END EC PRIVATE KEY-----\nnext") ==
         "-----BEGIN EC PRIVATE KEY-----REDACTED-----END EC PRIVATE KEY-----\nnext");
+  CHECK(none.cleaned("abc\ndef\n-----END PRIVATE KEY-----\nnext") == "REDACTED-----END PRIVATE KEY-----\nnext");
   CHECK(none.cleaned("http://me:p@ss@proxy:3128/a@b") == "http://REDACTED@proxy:3128/a@b");
   CHECK(none.cleaned("--token abcdef.0123456789abcdef, eyJa.b-c.d, AGE-SECRET-KEY-1Q, Bearer x1") ==
         "--token REDACTED, REDACTED, REDACTED, REDACTED");
@@ -30,7 +31,9 @@ TEST_CASE("what looks like a secret is taken out without a Secret", "[kubectl][s
 
 TEST_CASE("objects lose the fields that may hold anything", "[kubectl][support]") {
   auto object = Json::parse(R"({"files": [{"path": "/a", "content": "hush"}], "addons": [{"values": {"a": "hush"}, "manifest": "hush"}],
+    "hooks": [{"command": ["login", "-p", "hush", "--password=hush", "--x hush=1"]}], "args": ["hush"], "httpHeaders": [{"value": "hush"}],
     "env": [{"value": "hush"}], "selector": [{"operator": "In", "values": ["kept"]}]})");
   drop_free_text(object);
   CHECK_THAT(object.dump(), !Catch::Contains("hush") && Catch::Contains("kept") && Catch::Contains("/a"));
+  CHECK_THAT(object.dump(), Catch::Contains("login") && Catch::Contains("--password=REDACTED"));
 }

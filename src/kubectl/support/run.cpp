@@ -24,17 +24,24 @@ constexpr reconcile::Resource support_restores{"endstate.dev", "v1alpha1", "clus
 constexpr reconcile::Resource support_sets{"apps", "v1", "statefulsets", "StatefulSet"};
 constexpr reconcile::Resource support_jobs{"batch", "v1", "jobs", "Job"};
 constexpr reconcile::Resource support_claims{"", "v1", "persistentvolumeclaims", "PersistentVolumeClaim"};
+constexpr const char* unknown_secrets = "the search for the values of Secrets, so read the archive before you pass it on";
 constexpr const char* most_log_lines = "5000";
 
 // For remote.hpp. Before it come the values `since`, in seconds, and `lines`. A host may print only 1 MiB.
 constexpr std::string_view journal_script = R"sh({
 fact() { printf 'fact %s %s\n' "$1" "$(gzip | base64 | tr -d '\n')"; }
-journal() { journalctl --quiet --no-pager --output short-iso --since "@$(($(date +%s) - since))" --lines "$lines" "$@" 2>&1; }
+journal() { # FILE MATCH
+  text=$(journalctl --quiet --no-pager --output short-iso --since "@$(($(date +%s) - since))" --lines "$lines" "$2" 2>&1) ||
+    failed="journalctl has failed: see $1"
+  printf '%s\n' "$text" | fact "$1"
+}
+failed=''
 command -v journalctl >/dev/null || { echo 'error: it has no journalctl' >&2; exit 1; }
-for unit in endstate-agent kubelet containerd endstate-address; do journal --unit $unit | fact $unit.log; done
-journal _TRANSPORT=kernel | fact kernel.log
+for unit in endstate-agent kubelet containerd endstate-address; do journal $unit.log --unit=$unit; done
+journal kernel.log _TRANSPORT=kernel
 { uname -a; cat /etc/os-release; uptime; df -h / /var/lib; free -m; systemctl --failed --no-pager; ip address; ip route; } 2>&1 |
   fact system.txt
+[ -z "$failed" ] || { echo "error: $failed" >&2; exit 1; }
 echo 'endstate: done'
 } </dev/null
 )sh";
@@ -48,7 +55,12 @@ class SupportArchive {
   std::vector<std::string> collect() {
     const auto server = s_.client.send({.path = "/version"});
     put("versions.txt", "kubectl-endstate " + std::string(version) + "\n" + server.value_or("") + "\n");
-    server ? read_meta_cluster() : miss("all of the meta cluster", server.error().message);
+    if (server) {
+      read_meta_cluster();
+    } else {
+      miss("all of the meta cluster", server.error().message);
+      miss(unknown_secrets, "the meta cluster doesn't answer");
+    }
     read_journals(server.has_value());
     if (!missing_.empty()) put("missing.txt", join_with(missing_, "\n") + "\n");
     return missing_;
@@ -84,7 +96,7 @@ class SupportArchive {
 
   void read_meta_cluster() {
     const auto secrets = list_json(s_.client, core_resource::secret, "");
-    if (!secrets) miss("the search for the values of Secrets, so read the archive before you pass it on", secrets.error().message);
+    if (!secrets) miss(unknown_secrets, secrets.error().message);
     for (const auto& secret : secrets.value_or(std::vector<Json>())) redaction_.learn(secret);
     for (const auto* resource : state_resources())
       if (resource->group == support_restores.group) put_objects(*resource, listed(*resource));
