@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "controllers/common/indexes.hpp"
+#include "controllers/model/members.hpp"
 #include "controllers/observe/family.hpp"
 
 namespace endstate::observe {
@@ -29,6 +30,9 @@ struct RepairFamilies {
                     {"namespace", "cluster", "reason"}};
   Family unacknowledged{"repairs_unacknowledged", "Repairs that need a person and that nobody has acknowledged.", {"namespace", "cluster"}};
   Family ill{"machines_with_signs", "Machines that something is wrong with.", {"namespace", "cluster"}};
+  Family full{"control_plane_disks_almost_full",
+              "Machines that hold the data of control planes, and whose disks are almost full.",
+              {"namespace", "cluster"}};
   Family suspected{"suspected_machines",
                    "Machines in groups that probably broke for a common cause, by what they have in common.",
                    {"namespace", "cluster", "scope"}};
@@ -94,6 +98,25 @@ void count_ill(const Records& in, RepairFamilies& out) {
   add(out.suspected, suspected);
 }
 
+// Hosted control planes have their volumes on any machine of the meta cluster.
+void count_full_disks(const Records& in, RepairFamilies& out) {
+  Tally<2> full;
+  std::map<std::array<std::string_view, 2>, const api::Cluster*> clusters;
+  for (const auto& c : in.clusters) {
+    full[{c->metadata.name_space, c->metadata.name}] = 0;
+    clusters[{c->metadata.name_space, c->metadata.name}] = c.get();
+  }
+  const auto is_of_disk = [](const auto& sign) { return sign.type == "DiskAlmostFull" || sign.type == "DiskPressure"; };
+  for (const auto& m : in.machines) {
+    if (std::ranges::none_of(m->status.signs, is_of_disk)) continue;
+    const auto its = clusters.find({m->metadata.name_space, m->spec.cluster_name});
+    if (its == clusters.end()) continue;
+    const auto& plane = its->second->spec.control_plane;
+    if (is_member(*m, its->second) || (plane.type != api::ControlPlaneType::hosted && !plane.kubeconfig_secret)) ++full[its->first];
+  }
+  add(out.full, full);
+}
+
 void count_quarantined(const Records& in, RepairFamilies& out) {
   Tally<1> quarantined;
   for (const auto& h : in.hosts) {
@@ -109,10 +132,11 @@ std::vector<GaugeFamily> repair_metrics(const Records& records) {
   RepairFamilies families;
   count_repairs(records, families);
   count_ill(records, families);
+  count_full_disks(records, families);
   count_quarantined(records, families);
   std::vector<GaugeFamily> out;
   for (auto* f : {&families.repairs, &families.held, &families.held_start, &families.unacknowledged, &families.ill, &families.suspected,
-                  &families.quarantined})
+                  &families.full, &families.quarantined})
     out.push_back(std::move(f->out));
   return out;
 }

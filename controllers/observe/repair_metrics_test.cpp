@@ -154,3 +154,27 @@ TEST_CASE("machines with signs, suspected groups and quarantined hosts", "[obser
   CHECK(got.at("hosts_quarantined{prod}") == 1);
   CHECK(got.at("hosts_quarantined{test}") == 0);
 }
+
+TEST_CASE("a full disk counts where control planes have their data", "[observe]") {
+  auto meta = named<api::Cluster>("meta"), adopted = named<api::Cluster>("adopted"), hosted = named<api::Cluster>("hosted");
+  meta.spec.control_plane.type = api::ControlPlaneType::external;
+  hosted.spec.control_plane.type = api::ControlPlaneType::hosted;
+  adopted.spec.control_plane.type = api::ControlPlaneType::machines;
+  adopted.spec.control_plane.kubeconfig_secret.emplace();
+  adopted.spec.control_plane.machine_set_ref = api::NameRef{.name = "members"};
+  const auto with = [](const char* sign, const char* cluster, const char* set) {
+    auto m = named<api::Machine>("m");
+    m.spec.cluster_name = cluster;
+    m.metadata.labels.set(api::label::set_name, set);
+    m.status.signs = {{.type = sign}};
+    return ref(m);
+  };
+  Records in;
+  in.clusters = {ref(meta), ref(adopted), ref(hosted)};
+  in.machines = {with("DiskAlmostFull", "meta", "any"), with("ClockOff", "meta", "any"), with("DiskPressure", "adopted", "members"),
+                 with("DiskPressure", "adopted", "workers"), with("DiskAlmostFull", "hosted", "workers")};
+  const auto got = flat(in);
+  CHECK(got.at("control_plane_disks_almost_full{prod,meta}") == 1);
+  CHECK(got.at("control_plane_disks_almost_full{prod,adopted}") == 1);
+  CHECK(got.at("control_plane_disks_almost_full{prod,hosted}") == 0);
+}

@@ -354,6 +354,15 @@ groups:
       description: They may still run pods, and nothing updates them. Their condition Orphaned says how to release them.
       runbook_url: docs/runbook/alerts/EndstateHostOrphaned.md
       console_url: "/hosts?namespace={{ $labels.namespace }}"
+  - alert: EndstateControlPlaneDiskFilling
+    expr: max by (namespace, cluster) (endstate_control_plane_disks_almost_full) > 0
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: "A disk is almost full on {{ $value }} machines of {{ $labels.namespace }}/{{ $labels.cluster }} that run control planes."
+      description: etcd stops when its disk is full. In the meta cluster, that also stops the Hosted control planes. Free or add space now.
+      runbook_url: docs/runbook/alerts/EndstateControlPlaneDiskFilling.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateClusterNotConnected
     expr: max by (namespace, cluster) (endstate_cluster_condition{condition="Connected",status!="True"}) == 1
     for: 5m

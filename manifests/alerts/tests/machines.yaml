@@ -76,6 +76,18 @@ tests:
   - {series: 'endstate_hosts_orphaned{namespace="prod",reason="ReleasingHost"}', values: '1x20 stale'}
   promql_expr_test:
   - {expr: 'count(ALERTS{alertname="EndstateHostOrphaned",alertstate="firing"})', eval_time: 20m, exp_samples: []}
+- name: 'EndstateControlPlaneDiskFilling fires'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_control_plane_disks_almost_full{namespace="endstate-system",cluster="meta"}', values: '0 1x20'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateControlPlaneDiskFilling",alertstate="firing"})', eval_time: 3m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateControlPlaneDiskFilling is silent: the space was freed'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_control_plane_disks_almost_full{namespace="endstate-system",cluster="meta"}', values: '1 0x20'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateControlPlaneDiskFilling",alertstate="firing"})', eval_time: 3m, exp_samples: []}
 - name: 'EndstateHostsExhausted fires'
   interval: 30s
   input_series:
