@@ -10,6 +10,7 @@ if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
 set(ENDSTATE_SANITIZE "" CACHE STRING "asan (address and undefined) or tsan; empty: none")
+option(BUILD_TESTING "the tools of e2e/, and the tests if Catch2 is installed" ON)
 set(ENDSTATE_BIN_DIR "${CMAKE_BINARY_DIR}/bin" CACHE PATH "where the programs go")
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})  # tests and tools; what users run goes to ENDSTATE_BIN_DIR
 
@@ -22,7 +23,7 @@ if(CCACHE)
   add_compile_options(-fpch-preprocess)
 endif()
 find_program(MOLD ld.mold)
-if(MOLD)
+if(MOLD AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)  # docs/contributing.md has what it saves
 endif()
 # -Wno-missing-field-initializers: designated initializers leave out what is absent. -Wno-restrict: false in g++ 12 (GCC bug 105651).
@@ -54,7 +55,6 @@ find_package(fmt REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(OpenSSL 3 REQUIRED)
 find_package(prometheus-cpp REQUIRED COMPONENTS core)
-find_package(Catch2 2 REQUIRED)
 find_package(date REQUIRED)  # date-tz: time zones over the system's tzdata
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
 pkg_check_modules(SIMDJSON REQUIRED IMPORTED_TARGET simdjson)
@@ -66,22 +66,23 @@ include(cmake/targets.cmake)
 
 # One CMakeLists.txt a library's folder. What is in which folder: README.md of each, and docs/design.md.
 enable_testing()
-add_library(catch_main STATIC reconcile/base/catch_main.cpp)  # Catch2's main is compiled once
-target_link_libraries(catch_main PUBLIC Catch2::Catch2)
-optimize(-Og catch_main)
-target_compile_definitions(catch_main PUBLIC CATCH_CONFIG_FAST_COMPILE)  # a sixth less time; an exception in CHECK() ends its test case
-# So are the headers that most tests include. They need a target with a source, and Catch2's main needs more of Catch2 than these have.
 file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/generated/empty.cpp CONTENT "")
-add_library(test_headers OBJECT ${CMAKE_BINARY_DIR}/generated/empty.cpp)
-target_link_libraries(test_headers PRIVATE catch_main)  # for its definitions, which a precompiled header must share with its users
-test_options(test_headers)
-target_precompile_headers(test_headers PRIVATE <algorithm> <chrono> <functional> <map> <memory> <optional> <set> <span> <string> <vector>
-  <catch2/catch.hpp> <nlohmann/json.hpp>)
+if(BUILD_TESTING)
+  find_package(Catch2 QUIET)
+endif()
+if(BUILD_TESTING AND Catch2_FOUND)
+  include(cmake/catch.cmake)
+else()
+  message(STATUS "The tests aren't built: they need BUILD_TESTING and Catch2")
+endif()
 add_custom_target(programs)    # what users run: `make up` needs no test
 add_custom_target(unit_tests)  # what ctest runs; no part of `all`, since `make test` and CI say with which preset they want them
 add_subdirectory(reconcile)
 add_subdirectory(apis)
 add_subdirectory(controllers)
 add_subdirectory(src)
-add_subdirectory(e2e)
-apply_optimization(. reconcile apis controllers src src/common src/operator src/agent src/fleet src/kubectl src/console src/generate e2e)
+apply_optimization(. reconcile apis controllers src src/common src/operator src/agent src/fleet src/kubectl src/console src/generate)
+if(BUILD_TESTING)
+  add_subdirectory(e2e)
+  apply_optimization(e2e)
+endif()

@@ -23,6 +23,7 @@ function(program name)
   target_link_libraries(${name} PRIVATE ${ARGN})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${ENDSTATE_BIN_DIR})
   add_dependencies(programs ${name})
+  install(PROGRAMS $<TARGET_FILE:${name}> TYPE BIN)  # install(TARGETS) would pad the RPATH of the build with empty entries
 endfunction()
 
 # group_tests(OUT NAME FILE...): sources that include twenty of these tests each (group_tests.cmake). Alone, each takes thrice the time, for headers.
@@ -54,6 +55,9 @@ endfunction()
 
 # unit_test(NAME FOLDERS FOLDER... LINK LIBRARY...): one executable of all *_test.cpp of these folders.
 function(unit_test name)
+  if(NOT TARGET catch_main)
+    return()
+  endif()
   cmake_parse_arguments(T "" "" "FOLDERS;LINK" ${ARGN})
   folder_files(files "*_test.cpp" ${T_FOLDERS})
   if(CMAKE_UNITY_BUILD)
@@ -75,6 +79,16 @@ function(embed out header function)
   add_custom_command(OUTPUT ${source}
     COMMAND ${CMAKE_COMMAND} -DOUT=${source} "-DFILES=${ARGN}" -DHEADER=${header} -DFUNCTION=${function} -P ${CMAKE_SOURCE_DIR}/cmake/embed.cmake
     DEPENDS ${ARGN} ${CMAKE_SOURCE_DIR}/cmake/embed.cmake VERBATIM)
+  set(${out} ${source} PARENT_SCOPE)
+endfunction()
+
+# embed_folder(OUT HEADER FUNCTION FOLDER): the same for all files below a folder, as a map from their paths to their contents.
+function(embed_folder out header function folder)
+  set(source ${CMAKE_BINARY_DIR}/generated/${out})
+  file(GLOB_RECURSE files CONFIGURE_DEPENDS ${folder}/*)
+  add_custom_command(OUTPUT ${source}
+    COMMAND ${CMAKE_COMMAND} -DOUT=${source} -DFOLDER=${folder} -DHEADER=${header} -DFUNCTION=${function} -P ${CMAKE_SOURCE_DIR}/cmake/embed_folder.cmake
+    DEPENDS ${files} ${CMAKE_SOURCE_DIR}/cmake/embed_folder.cmake VERBATIM)
   set(${out} ${source} PARENT_SCOPE)
 endfunction()
 

@@ -39,10 +39,13 @@ add_executable(plan_bench bench/plans.cpp bench/table_rows.cpp bench/table_world
 target_link_libraries(plan_bench PRIVATE endstate_plans reconcile nlohmann_json::nlohmann_json)
 
 # On a real kube-apiserver (ENDSTATE_TEST_KUBECONFIG): not part of ctest's default; `make test` starts one and calls it.
-file(GLOB integration CONFIGURE_DEPENDS conformance/*_test.cpp)
-add_executable(integration_tests ${integration})
-set_target_properties(integration_tests PROPERTIES UNITY_BUILD OFF)
-target_link_libraries(integration_tests PRIVATE catch_main reconcile reconcile_sim endstate_loops nlohmann_json::nlohmann_json)
+if(TARGET catch_main)
+  file(GLOB integration CONFIGURE_DEPENDS conformance/*_test.cpp)
+  add_executable(integration_tests ${integration})
+  set_target_properties(integration_tests PROPERTIES UNITY_BUILD OFF)
+  target_link_libraries(integration_tests PRIVATE catch_main reconcile reconcile_sim endstate_loops nlohmann_json::nlohmann_json)
+  optimize(-Og integration_tests)
+endif()
 
 optimize(-O2 plan_bench)
-optimize(-Og chaos_judge chaos_recorder soak_judge soak_recorder fuzz_targets trouble_flood integration_tests)
+optimize(-Og chaos_judge chaos_recorder soak_judge soak_recorder fuzz_targets trouble_flood)

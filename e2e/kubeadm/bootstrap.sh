@@ -144,6 +144,7 @@ story_restore() {
   local backup
   start_bucket
   add_map before
+  check "the chart gets a value" plugin "${bootstrap[@]}" "${as_here[@]}" --set logLevel=warning
   timed "all is backed up and proven, also the control plane on machines" plugin backup setup "$bucket" "${at_bucket[@]}" \
     --key "$site/backup.key" --timeout 15m
   backup=$(plugin backup list meta -n endstate-system -o json | jq -er '.items[-1].name')
@@ -173,6 +174,7 @@ story_all_lost() {
   began=$SECONDS
   check "all meta hosts are reinstalled, and get a new meta cluster" plugin "${bootstrap[@]/%hosts.csv/meta-hosts.csv}" "${as_here[@]}"
   check "which takes the backups" plugin restore --from "$bucket" "${at_bucket[@]}" --key "$site/backup.key" --old-meta-is-off
+  check "with the chart's values" grep -F -e --log-level=warning <(kubectl_admin -n endstate-system get deployments -o json)
   check "kubectl endstate verify passes" patiently 300 plugin verify prod
   say "that took $((SECONDS - began)) s"
   check "no container of the workload cluster was restarted" \

@@ -11,6 +11,7 @@ apt_in() {
 }
 has_firewalld() { apt_in "$1" firewalld && in_host "$1" systemctl start dbus firewalld; }
 has_ufw() { apt_in "$1" ufw && in_host "$1" ufw allow 22/tcp && in_host "$1" ufw --force enable; }
+story_one_firewall() { check "a worker runs firewalld" has_firewalld h6; }
 story_firewalls() {
   check "the meta host runs firewalld" has_firewalld h2
   check "so does a worker" has_firewalld h6
@@ -23,8 +24,8 @@ story_firewalls_hold() {
   for name in h6 h7; do
     check "the kubelet of $name is reached" connects "$name" 10250
     check "and a member's port isn't" is_shut "$name" 2379
+    check "it enrols again" plugin enrol "$name" --ssh "${by_ssh[@]}"
+    check "and keeps the rules of its pods" in_host "$name" sh -c 'iptables -t nat -S POSTROUTING | grep kube-router-pod-subnets'
   done
-  check "a node enrols again" plugin enrol h6 --ssh "${by_ssh[@]}"
-  check "and keeps the rules of its pods" in_host h6 sh -c 'iptables -t nat -S POSTROUTING | grep kube-router-pod-subnets'
   check "the meta host lets no other port in" is_shut h2 8080
 }

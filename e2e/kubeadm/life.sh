@@ -20,6 +20,10 @@ source e2e/kubeadm/copies.sh
 source e2e/kubeadm/firewalls.sh
 # shellcheck source=e2e/kubeadm/support.sh
 source e2e/kubeadm/support.sh
+# shellcheck source=e2e/kubeadm/values.sh
+source e2e/kubeadm/values.sh
+# shellcheck source=e2e/kubeadm/reset.sh
+source e2e/kubeadm/reset.sh
 
 workers=machineset/prod-workers
 rolled_out() { plugin rollout status "$workers" --timeout 600s; }
@@ -163,5 +167,5 @@ story_records() {
   check "kubectl endstate verify passes" plugin verify prod
 }
 
-chapters=(workload held_drain maintenance own_settings upgrade channel other_kinds opened_backup rehearsal support second_cluster)
-play set_up refusals interrupted commands "${chapters[@]}" slips records
+chapters=(workload held_drain maintenance own_settings values upgrade channel other_kinds opened_backup rehearsal support second_cluster)
+play set_up one_firewall refusals interrupted commands "${chapters[@]}" slips records reset

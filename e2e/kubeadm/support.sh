@@ -5,7 +5,7 @@
 # Each value of a Secret, as the API has it, and each of its lines that is long enough to be found only there.
 secret_texts() {
   kubectl_admin get secrets -A -o json | jq -r '.items[].data // {} | .[] | select(length > 24) |
-    ., (@base64d | split("\n")[] | select(test("^[A-Za-z0-9+/=._-]{20,}$")))'
+    ., (@base64d | split("\n")[] | select(test("^[A-Za-z0-9+/=._-]{20,}$"))) | .[:4000]'
   in_host h2 sh -c "sed -n 's/.*key-data: //p' /etc/kubernetes/*.conf; cat /etc/kubernetes/pki/*.key | grep -v -e ----- | grep -E '.{20}'"
 }
 has_no_secret() { secret_texts >"$RUN_DIR/secrets" && [[ -s $RUN_DIR/secrets ]] && ! grep -rlFf "$RUN_DIR/secrets" "$1"; }

@@ -129,6 +129,18 @@ check "a Host that is named enrols again" prints "h1: enrolled" enrol h1 --ssh -
 check "its proxy is stored, and wasn't asked for the API server" has $h1/etc/endstate/proxy.env "https_proxy='http://127.0.0.1:9'"
 check "and only its mirror has changed" options_are https://other.example.com/
 
+check "the Host has its architecture" field_is h1 '.metadata.labels.kubernetes\.io/arch' "$(published_architecture)"
+# The machine says that it has the other processor. Only the bundle with that name runs, and the plugin tries its own first.
+[[ $(uname -m) == x86_64 ]] && other=(arm64 aarch64) || other=(amd64 x86_64)
+mkdir "$work"/{plugin,broken}
+cp "$BUILD_BIN/kubectl-endstate" "$work/plugin/" && cp "$bundle" "$work/plugin/endstate-agent-linux-${other[0]}.tar.gz"
+tar -C "$work/broken" -xf "$bundle" && truncate -s 100 "$work/broken/bin/endstate-agent"
+tar -C "$work/broken" -czf "$work/plugin/${bundle##*/}" bin lib/systemd
+install /dev/stdin "$work/bin/uname" <<<$'#!/bin/sh\necho '"${other[1]}"
+BUILD_BIN=$work/plugin check "a host of another architecture gets its own agent" enrol h2 --ssh
+rm "$work/bin/uname"
+check "and that label" field_is h2 '.metadata.labels.kubernetes\.io/arch' "${other[0]}"
+
 # --- support ---
 install /dev/stdin "$work/bin/journalctl" <<<$'#!/bin/sh\necho "a login with hush-hush at http://me:other@proxy:3128"'
 kubectl_admin create secret generic careless --from-literal password=hush-hush
@@ -136,6 +148,8 @@ refuses "support names what it couldn't read" "missing: host h9: there is no suc
 in_archive() { tar -xOf "$work/support.tgz" --wildcards "*/$1" | grep -F "$2"; }
 check "and has the rest" in_archive objects/hosts.jsonl '"name":"h1"'
 check "without secrets" in_archive hosts/h1/kubelet.log "a login with REDACTED at http://REDACTED@proxy:3128"
+install /dev/stdin "$work/bin/journalctl" <<<$'#!/bin/sh\nexit 1'
+refuses "a journal that can't be read is missing" "journalctl has failed" endstate support h1 --output "$work/other.tgz"
 refuses "it overwrites no file" "exists" endstate support --output "$work/support.tgz"
 
 # --- scripts and user data ---
@@ -167,4 +181,16 @@ check "a check can be skipped, and an old script runs" edited 's/^skipped=.*/ski
 check "the swap that was skipped stays" test ! -e "$work/$h4/commands.log"
 check "h4 is enrolled" within 10 is_enrolled h4
 check "then nothing is left to do" prints "left alone: 4 Hosts" enrol --all --ssh
+
+# --- reset ---
+refuses "reset wants a confirmation" "nothing was changed" endstate reset "$sample" h1 </dev/null
+refuses "and a host that the file has" "has no host h9" endstate reset "$sample" h1 h9 --yes
+check "it undoes an enrolment" endstate reset "$sample" h1 --yes
+check "whose Host is deleted" is_absent kubectl_admin get host h1
+check "no file of the agent is left" answers '' find "$work/$h1"/{usr/local,var/lib,etc/systemd} -type f
+check "but the host's own options" has $h1/etc/endstate/agent.conf own.example.com
+check "a second run finds nothing" prints "h1 has nothing of endstate" endstate reset "$sample" h1
+kubectl_admin delete host h2
+refuses "a host that the meta cluster doesn't know needs --force" "add --force" endstate reset "$sample" h2 --yes
+check "and is reset with it" endstate reset "$sample" h2 --yes --force
 finish

@@ -1,7 +1,5 @@
-# The chart's values from which `make generate` writes operator.yaml.
-image: {repository: bootstrapped, tag: image}
+# The chart's values with which `kubectl endstate bootstrap` begins. It adds the image, and then the user's own.
 hostedControlPlanes: {enabled: true}
-crds: {install: false}
 # Only the members have the image.
 nodeSelector: {node-role.kubernetes.io/control-plane: ""}
 # Only the operator can take this taint off.

@@ -5,7 +5,9 @@ target_link_libraries(endstate_agent_parts PUBLIC endstate_apis reconcile endsta
   PRIVATE PkgConfig::CURL PkgConfig::SYSTEMD OpenSSL::Crypto CLI11::CLI11)
 target_compile_definitions(endstate_agent_parts PRIVATE OPENSSL_NO_FILENAMES)  # as for endstate_loops
 program(endstate-agent endstate_agent_parts)
-if(NOT ENDSTATE_SANITIZE)
+# The bundle is made of Debian's packages. Elsewhere the agent is linked with the system's libraries.
+find_library(STATIC_ARCHIVE libarchive.a)
+if(NOT ENDSTATE_SANITIZE AND STATIC_ARCHIVE AND EXISTS /etc/debian_version)
   # A host has next to nothing: libarchive, which is a part of Debian as a static library, too, is a part of the program (the shared one needs
   # libxml2 and 31 MB of ICU). hack/agent_bundle.sh puts the other libraries into ../lib/endstate.
   # Not libstdc++: shared libraries here have it, too, and exceptions go from them to us.
@@ -18,10 +20,12 @@ if(NOT ENDSTATE_SANITIZE)
   string(REPLACE x86_64 amd64 architecture ${CMAKE_SYSTEM_PROCESSOR})
   string(REPLACE aarch64 arm64 architecture ${architecture})
   set(bundle ${ENDSTATE_BIN_DIR}/endstate-agent-linux-${architecture}.tar.gz)
-  add_custom_command(OUTPUT ${bundle} COMMAND ${CMAKE_SOURCE_DIR}/hack/agent_bundle.sh ${bundle} $<TARGET_FILE:endstate-agent>
+  add_custom_command(OUTPUT ${bundle}
+    COMMAND ${CMAKE_COMMAND} -E env TARGET_ARCH=${architecture} ${CMAKE_SOURCE_DIR}/hack/agent_bundle.sh ${bundle} $<TARGET_FILE:endstate-agent>
     DEPENDS endstate-agent ${CMAKE_SOURCE_DIR}/hack/agent_bundle.sh ${CMAKE_SOURCE_DIR}/manifests/agent/endstate-agent.service VERBATIM)
   add_custom_target(agent_bundle ALL DEPENDS ${bundle})
   add_dependencies(programs agent_bundle)
+  install(FILES ${bundle} DESTINATION share/endstate)
 else()
   target_link_libraries(endstate-agent PRIVATE PkgConfig::ARCHIVE)
 endif()
@@ -31,8 +35,10 @@ unit_test(agent_tests FOLDERS ${folders}
   LINK endstate_agent_parts endstate_loops reconcile_sim PkgConfig::ARCHIVE PkgConfig::HTTPLIB nlohmann_json::nlohmann_json OpenSSL::Crypto)
 
 # The cases that need systemd, by themselves: the lane `hosts` runs them inside a machine.
-add_executable(systemd_tests EXCLUDE_FROM_ALL services/systemd_test.cpp world_test.cpp)
-target_link_libraries(systemd_tests PRIVATE catch_main endstate_agent_parts PkgConfig::ARCHIVE nlohmann_json::nlohmann_json OpenSSL::Crypto)
-test_options(systemd_tests)
+if(TARGET catch_main)
+  add_executable(systemd_tests EXCLUDE_FROM_ALL services/systemd_test.cpp world_test.cpp)
+  target_link_libraries(systemd_tests PRIVATE catch_main endstate_agent_parts PkgConfig::ARCHIVE nlohmann_json::nlohmann_json OpenSSL::Crypto)
+  test_options(systemd_tests)
+endif()
 
 optimize(-Og endstate_agent_parts endstate-agent)

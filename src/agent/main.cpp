@@ -11,8 +11,8 @@
 #include "src/agent/identity/enrolling.hpp"
 #include "src/agent/identity/enrolment.hpp"
 #include "src/agent/linux_host.hpp"
+#include "src/agent/lone_commands.hpp"
 #include "src/agent/options.hpp"
-#include "src/agent/seed_command.hpp"
 #include "src/agent/services/process_services.hpp"
 #include "src/agent/services/systemd.hpp"
 #include "src/agent/services/watchdog.hpp"
@@ -180,6 +180,7 @@ int run(const AgentCommandLine& options, bool& begins_again) {
   if (!options.enrol.empty()) return enrol_command(options, log);
   if (const auto& words = options.leave_etcd; !words.empty()) return leave_etcd_command(words[0], words[1], words[2]);
   if (!options.seed.empty()) return seed_command(options, log);
+  if (!options.reset.empty()) return reset_command(options, log);
   std::optional<reconcile::Credentials> credentials;
   if (!options.kubeconfig.empty()) {
     auto read = reconcile::default_credentials(options.kubeconfig, options.context);
@@ -199,7 +200,8 @@ int run(const AgentCommandLine& options, bool& begins_again) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  endstate::agent::become_current(argv);
+  // The installed version may be older than that command, and is about to be removed.
+  if (argc < 2 || std::string_view(argv[1]) != "--reset") endstate::agent::become_current(argv);
   endstate::keep_memory_small();
   endstate::block_stop_signals();
   const auto parsed = parse_command_line(argc, argv);

@@ -60,6 +60,9 @@ std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* con
   CLI::App app("Installs on this host what its HostAssignment says, repairs drift, and reports.", "endstate-agent");
   app.add_option("--seed", c.seed, "Installs the packages of the HostAssignment's spec in this file, for a new cluster, and exits")
       ->check(CLI::ExistingFile);
+  app.add_option("--reset", c.reset, "For 'kubectl endstate reset': removes all packages, or keeps them and stops managing them, and exits")
+      ->check(CLI::IsMember({"remove", "keep"}))
+      ->configurable(false);
   app.add_option("--leave-etcd", c.leave_etcd,
                  "For kubeadm's hooks: PEER-URL API-SERVER PEM-FILE. Removes that member and lost ones, and exits")
       ->expected(3);

@@ -13,6 +13,7 @@ struct AgentCommandLine {
   std::string kubeconfig, context;      // if kubeconfig is empty, the host enrols (enrolment.hpp)
   std::string enrol;                    // file with the output of `kubectl endstate enrol`, or "-" for stdin: enrol and exit
   std::string seed;                     // file with the spec of a HostAssignment: install it and exit
+  std::string reset;                    // "remove" or "keep": do that with all packages and exit
   std::vector<std::string> leave_etcd;  // the three arguments of etcd/command.hpp: do that and exit
   bool check_server = false;            // with `enrol`: only check that its API server answers
   std::chrono::seconds enrol_timeout{300};

@@ -28,10 +28,13 @@ add_library(endstate_kubectl_clusters STATIC ${files})
 target_link_libraries(endstate_kubectl_clusters PUBLIC endstate_kubectl_parts endstate_kubectl_catalog endstate_keys nlohmann_json::nlohmann_json
   PRIVATE PkgConfig::CURL OpenSSL::Crypto)
 
-set(backup_folders backup copy restore)
+embed_folder(chart.cpp src/kubectl/helm/embedded.hpp endstate::kubectl::chart_files ${CMAKE_SOURCE_DIR}/charts/endstate)
+embed(bootstrap_values.cpp src/kubectl/helm/embedded.hpp endstate::kubectl::bootstrap_values_yaml ${manifests}/bootstrap/values.yaml)
+add_library(endstate_kubectl_chart STATIC ${chart.cpp} ${bootstrap_values.cpp})
+set(backup_folders backup copy helm restore)
 folder_sources(files ${backup_folders})
 add_library(endstate_kubectl_backups STATIC ${files})
-target_link_libraries(endstate_kubectl_backups PUBLIC endstate_kubectl_clusters endstate_addon_reader PRIVATE OpenSSL::Crypto)
+target_link_libraries(endstate_kubectl_backups PUBLIC endstate_kubectl_clusters endstate_kubectl_chart endstate_addon_reader PRIVATE OpenSSL::Crypto)
 
 # The commands for clusters that kubeadm makes.
 set(business rbac/namespace.yaml crds/endstate.dev_hostassignments.yaml rbac/agent.yaml policies/agents.yaml policies/nodes.yaml
@@ -42,15 +45,15 @@ embed(inspect.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::inspect_so
 embed(restore_member.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::restore_source ${CMAKE_CURRENT_SOURCE_DIR}/kubeadm/restore.sh)
 embed(revive_member.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::revive_source ${CMAKE_CURRENT_SOURCE_DIR}/kubeadm/revive.sh)
 set(embedded src/kubectl/bootstrap/embedded.hpp)
-file(GLOB crds CONFIGURE_DEPENDS ${manifests}/crds/*.yaml)
 embed(seed.cpp ${embedded} endstate::kubectl::seed_source ${CMAKE_CURRENT_SOURCE_DIR}/bootstrap/seed.sh)
 embed(bootstrap_packages.cpp ${embedded} endstate::kubectl::bootstrap_packages_yaml ${manifests}/bootstrap/packages.yaml)
 embed(bootstrap_kubeadm.cpp ${embedded} endstate::kubectl::bootstrap_kubeadm_yaml ${manifests}/bootstrap/kubeadm.yaml)
 embed(bootstrap_objects.cpp ${embedded} endstate::kubectl::bootstrap_objects_yaml ${manifests}/bootstrap/storage.yaml
-  ${manifests}/rbac/namespace.yaml ${crds} ${manifests}/bootstrap/operator.yaml)
+  ${manifests}/rbac/namespace.yaml)
+embed(reset.cpp src/kubectl/reset/embedded.hpp endstate::kubectl::reset_source ${CMAKE_CURRENT_SOURCE_DIR}/reset/reset.sh)
 add_library(endstate_kubectl_ground_texts STATIC ${business.cpp} ${inspect.cpp} ${restore_member.cpp} ${revive_member.cpp} ${seed.cpp}
-  ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_objects.cpp})
-set(ground_folders kubeadm bootstrap maintenance support)
+  ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_objects.cpp} ${reset.cpp})
+set(ground_folders kubeadm bootstrap maintenance reset support)
 folder_sources(files ${ground_folders})
 add_library(endstate_kubectl_ground STATIC ${files})
 target_link_libraries(endstate_kubectl_ground PUBLIC endstate_kubectl_backups endstate_kubectl_ground_texts)
@@ -60,6 +63,11 @@ program(kubectl-endstate endstate_kubectl_ground endstate_kubectl_backups endsta
 target_link_options(kubectl-endstate PRIVATE -Wl,--disable-new-dtags)
 set_target_properties(kubectl-endstate PROPERTIES BUILD_RPATH "$ORIGIN/../lib/kubectl-endstate" BUILD_RPATH_USE_ORIGIN ON)
 configure_file(kubectl_complete-endstate ${ENDSTATE_BIN_DIR}/kubectl_complete-endstate COPYONLY)
+# The plugin looks there for the Helm that `make build` fetches.
+file(MAKE_DIRECTORY ${ENDSTATE_BIN_DIR}/../libexec/endstate)
+file(CREATE_LINK ${CMAKE_SOURCE_DIR}/.cache/kubernetes/bin/helm ${ENDSTATE_BIN_DIR}/../libexec/endstate/helm SYMBOLIC)
+install(PROGRAMS kubectl_complete-endstate TYPE BIN)
+install(DIRECTORY ${CMAKE_SOURCE_DIR}/charts/endstate/ DESTINATION share/endstate/chart)
 
 unit_test(kubectl_tests FOLDERS ${folders} ${cluster_folders} ${backup_folders} ${ground_folders}
   LINK endstate_kubectl_ground endstate_kubectl_backups endstate_loops PkgConfig::HTTPLIB)  # previews must agree with the loops

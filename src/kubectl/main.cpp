@@ -20,6 +20,7 @@
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/release/run.hpp"
 #include "src/kubectl/repair/run.hpp"
+#include "src/kubectl/reset/run.hpp"
 #include "src/kubectl/restore/run.hpp"
 #include "src/kubectl/rollout/run.hpp"
 #include "src/kubectl/settings/run.hpp"
@@ -74,6 +75,7 @@ int main(int argc, char** argv) {
   const auto& args = std::get<Args>(parsed);
   if (const auto* step = std::get_if<BackupStepArgs>(&args.command)) return run_backup_step(*step, args.common, std::cerr);
   if (const auto* first = std::get_if<BootstrapArgs>(&args.command)) return run_bootstrap(*first, args.common, std::cout, std::cerr);
+  if (const auto* reset = std::get_if<ResetArgs>(&args.command)) return run_reset(*reset, args.common, std::cin, std::cout, std::cerr);
   const auto* catalog = std::get_if<CatalogArgs>(&args.command);
   if (catalog != nullptr && !needs_cluster(*catalog)) return run_catalog(nullptr, *catalog, std::cout, std::cerr);
   const auto* create = std::get_if<CreateClusterArgs>(&args.command);

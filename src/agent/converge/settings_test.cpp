@@ -7,7 +7,7 @@
 using namespace endstate;
 using namespace endstate::agent;
 using namespace endstate::agent::testing;
-using Catch::Matchers::Contains;
+using Catch::Contains;
 
 namespace {
 

@@ -147,7 +147,7 @@ struct Args {
   std::variant<RolloutArgs, DiffArgs, DescribeArgs, KubeconfigArgs, TopArgs, EnrolArgs, RepairArgs, RightsArgs, DoctorArgs, LeaderArgs,
                CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs, ConsoleArgs,
                SettingsArgs, BackupArgs, BackupStepArgs, RestoreClusterArgs, RestoreMetaArgs, AdoptArgs, BootstrapArgs, MaintenanceArgs,
-               SupportArgs>
+               SupportArgs, ResetArgs>
       command;
 };
 

@@ -1,4 +1,4 @@
-// The arguments of the commands adopt and bootstrap.
+// The arguments of the commands adopt, bootstrap and reset.
 #pragma once
 #include <chrono>
 #include <string>
@@ -32,6 +32,15 @@ struct BootstrapArgs {
   bool dry_run = false;
   std::chrono::seconds timeout{1800};
   SetupArgs setup{.form = EnrolForm::ssh, .all = true};
+  std::vector<std::string> groups{};
+  std::vector<std::string> value_files{}, value_sets{};  // as Helm's --values and --set
+};
+
+struct ResetArgs {
+  std::string inventory;                       // a file
+  std::vector<std::string> groups{}, hosts{};  // no hosts: all
+  bool dry_run = false, confirmed = false, force = false;
+  SetupArgs setup{};
 };
 
 }  // namespace endstate::kubectl

@@ -1,4 +1,4 @@
-// The flags of the commands adopt and bootstrap.
+// The flags of the commands adopt, bootstrap and reset.
 #include <CLI/CLI.hpp>
 #include <memory>
 
@@ -94,6 +94,10 @@ void add_bootstrap_command(CLI::App& root, const CommandTools& tools) {
   auto& args = flags->args;
   auto* app = tools.command(root, "bootstrap", "Makes the meta cluster from bare servers, and enrols all others", codes_of_ground);
   app->add_option("file", args.inventory, "The servers, as for `hosts import`");
+  add_group_option(*app, args.groups);
+  app->add_option("-f,--values", args.value_files, "A file with values of endstate's chart, as for Helm; earlier values stay")
+      ->allow_extra_args(false);
+  app->add_option("--set", args.value_sets, "KEY=VALUE, as for Helm; may be repeated")->allow_extra_args(false);
   app->add_option("--meta", args.members, "The one or three hosts of the meta cluster")->allow_extra_args(false)->delimiter(',');
   app->add_option("--spare", args.spares, "Hosts that are kept to replace them")->allow_extra_args(false)->delimiter(',');
   app->add_option("--address", args.address, "A free IPv4 address in their subnet, for all control planes; with one host, absent: its own");
@@ -119,11 +123,34 @@ void add_bootstrap_command(CLI::App& root, const CommandTools& tools) {
   });
 }
 
+void add_reset_command(CLI::App& root, const CommandTools& tools) {
+  const auto args = std::make_shared<ResetArgs>();
+  const auto dry_run = std::make_shared<std::string>("none");
+  auto* app = tools.command(root, "reset", "Undoes a bootstrap or an enrolment, and destroys what that has made",
+                            "Exit codes: 0 done; 1 it is refused or not confirmed, and nothing was changed, or a host has failed;\n"
+                            "2 wrong command line or file; 5 the API server rejected a request. After 1 and 5 it can be run again.");
+  app->add_option("file", args->inventory, "The servers, as for `bootstrap`");
+  app->add_option("hosts", args->hosts, "Names of some of them; absent: all");
+  add_group_option(*app, args->groups);
+  app->add_flag("--yes", args->confirmed, "Doesn't ask");
+  app->add_flag("--force", args->force, "Also if no meta cluster can say whether clusters depend on these servers");
+  app->add_flag("--dry-run{client}", *dry_run, "Only checks, and says what would be destroyed")->check(CLI::IsMember({"none", "client"}));
+  app->add_option("--agent", args->setup.agent, "The agent's bundle; absent: the one that is installed with this plugin");
+  add_login_options(*app, args->setup);
+  tools.on_parsed(app, [args, dry_run, app, tools]() -> std::variant<Args, int> {
+    if (args->inventory.empty()) return tools.wrong("name the list of servers, as in: reset hosts.csv, or reset hosts.csv h4 h5");
+    if (const auto problem = finish_ssh_options(*app, args->setup); !problem.empty()) return tools.wrong(problem);
+    args->dry_run = *dry_run != "none";
+    return Args{{}, *args};
+  });
+}
+
 }  // namespace
 
 void add_ground_commands(CLI::App& root, const CommandTools& tools) {
   add_adopt_command(root, tools);
   add_bootstrap_command(root, tools);
+  add_reset_command(root, tools);
 }
 
 }  // namespace endstate::kubectl

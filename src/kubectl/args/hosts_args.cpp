@@ -53,6 +53,12 @@ std::string setup_form_problem(const CLI::App& command, const SetupArgs& args) {
 
 }  // namespace
 
+void add_group_option(CLI::App& command, std::vector<std::string>& groups) {
+  command.add_option("--group", groups, "With Ansible's inventory: the groups whose hosts are meant, with commas; all is one of them")
+      ->allow_extra_args(false)
+      ->delimiter(',');
+}
+
 void add_import_options(CLI::App& command, ImportArgs& args) {
   command.add_option("file", args.file,
                      "A CSV file with the columns name, address, idc, room, rack, serialNumber, vendor, model, bmc and labels, of which "
@@ -61,6 +67,7 @@ void add_import_options(CLI::App& command, ImportArgs& args) {
       ->check(CLI::IsMember({"none", "client", "server"}));
   command.add_option("-o,--output", args.output, "yaml or json: prints the Hosts instead of writing them, and needs no cluster")
       ->check(CLI::IsMember({"yaml", "json"}));
+  add_group_option(command, args.groups);
   command.add_option("--bmc-secret", args.bmc_secret, "The Secret with `username` and `password` for all BMCs of the file");
   command.add_flag("--overwrite", args.overwrite, "Also changes values that another program has set, and the address of a Host in use");
 }
@@ -84,7 +91,15 @@ void add_setup_options(CLI::App& command, SetupArgs& args) {
   add_ssh_options(command, args);
 }
 
+void add_login_options(CLI::App& command, SetupArgs& args) {
+  command.add_option("--ssh-user", args.ssh_user,
+                     "Who logs in, with sudo that asks for no password; absent: as ssh is configured, else root");
+  command.add_option("--ssh-option", args.ssh_options, "NAME=VALUE, as for ssh -o; may be repeated")->allow_extra_args(false);
+}
+
 void add_ssh_options(CLI::App& command, SetupArgs& args) {
+  command.add_option("--arch", args.arch, "The hosts' architecture; absent: that of each host over ssh, else this machine's")
+      ->check(CLI::IsMember({"amd64", "arm64"}));
   command.add_option("--agent", args.agent, "The agent's bundle; absent: the one that is installed with this plugin");
   command.add_option("--agent-url", args.agent_url, "Hosts download the bundle from there");
   command.add_option("--agent-sha256", args.agent_sha256, "The checksum of --agent-url; absent: that of --agent");
@@ -99,9 +114,7 @@ void add_ssh_options(CLI::App& command, SetupArgs& args) {
                              "address", "selinux", "firewall", "nftables", "networkd"}));
   command.add_option("--proxy", args.proxy, "http://[USER:PASSWORD@]HOST:PORT, for the downloads of the agent, containerd, apt and dnf");
   command.add_option("--no-proxy", args.no_proxy, "Names, domains and ranges that hosts reach without it, with commas")->needs("--proxy");
-  command.add_option("--ssh-user", args.ssh_user,
-                     "Who logs in, with sudo that asks for no password; absent: as ssh is configured, else root");
-  repeated("--ssh-option", args.ssh_options, "NAME=VALUE, as for ssh -o; may be repeated");
+  add_login_options(command, args);
   command.add_option("--parallel", args.parallel, "How many hosts are enrolled at a time")
       ->check(CLI::Range(1, 100))
       ->capture_default_str();
@@ -143,7 +156,7 @@ std::string finish_ssh_options(const CLI::App& command, SetupArgs& args) {
   }
   if (command.count("--ssh-user") > 0 && (args.ssh_user.empty() || args.ssh_user.starts_with('-')))
     return "--ssh-user: give the name of a user";
-  if (command.count("--proxy") > 0)
+  if (const auto* proxy = command.get_option_no_throw("--proxy"); proxy != nullptr && proxy->count() > 0)
     if (auto problem = proxy_problem("--proxy", args.proxy, args.no_proxy); !problem.empty()) return problem;
   for (const auto& option : args.ssh_options)
     if (option.starts_with('-') || option.find_first_of("= ") == std::string::npos)

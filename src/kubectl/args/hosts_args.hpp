@@ -17,7 +17,9 @@ struct ImportArgs {
   std::string dry_run = "none";  // none, client, server
   std::string bmc_secret;
   bool overwrite = false;  // also fields that others have set
+  std::vector<std::string> groups{};
 };
+void add_group_option(CLI::App& command, std::vector<std::string>& groups);
 void add_import_options(CLI::App& command, ImportArgs& args);
 // Returns what is wrong with the parsed options, or "".
 std::string check_import_options(const ImportArgs& args);
@@ -37,8 +39,11 @@ struct SetupArgs {
   std::vector<std::string> ssh_options{};
   int parallel = 10;
   bool for_control_plane = false;
+  std::string arch{};  // a GOARCH; "": that of each host over ssh, else this machine's
 };
 void add_setup_options(CLI::App& command, SetupArgs& args);
+// Only --ssh-user and --ssh-option. finish_ssh_options() checks them.
+void add_login_options(CLI::App& command, SetupArgs& args);
 // Those of them that every command has which sets up hosts over ssh. The second returns what is wrong with them, or "".
 void add_ssh_options(CLI::App& command, SetupArgs& args);
 std::string finish_ssh_options(const CLI::App& command, SetupArgs& args);

@@ -15,9 +15,9 @@ void add_support_command(CLI::App& root, const CommandTools& tools) {
   app->add_option("hosts", args->hosts, "Hosts whose journals are read over ssh; an address, if the meta cluster is down");
   app->add_option("--output", args->output, "A new file that only you can read; absent: endstate-support-TIME.tar.gz");
   app->add_option("--since", *since, "How far logs and journals go back")->capture_default_str();
-  app->add_option("--ssh-user", args->ssh.ssh_user, "Who logs in, with sudo that asks for no password; absent: as ssh is configured");
-  app->add_option("--ssh-option", args->ssh.ssh_options, "NAME=VALUE, as for ssh -o; may be repeated")->allow_extra_args(false);
-  tools.on_parsed(app, [args, since, tools]() -> std::variant<Args, int> {
+  add_login_options(*app, args->ssh);
+  tools.on_parsed(app, [args, app, since, tools]() -> std::variant<Args, int> {
+    if (const auto problem = finish_ssh_options(*app, args->ssh); !problem.empty()) return tools.wrong(problem);
     args->since = tools.seconds(*since).value_or(std::chrono::seconds(0));
     if (args->since.count() <= 0) return tools.wrong("--since: give a time like 30m or 24h");
     for (auto& host : args->hosts) {

@@ -6,6 +6,7 @@
 #include "controllers/common/network.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/objects/member_keys.hpp"
 #include "src/kubectl/objects/resources.hpp"
 
@@ -36,6 +37,9 @@ class StateExport {
     }
     for (const auto& reference : with_package_secrets())
       if (const auto done = follow(reference); !done) return fail(done.error());
+    auto values = get_json(client_, core_resource::secret, std::string(v1alpha1::system_namespace), values_secret);
+    if (!values) return values;
+    if (!values->is_null()) take(core_resource::secret, std::move(*values));
     auto meta = describe_meta();
     if (!meta) return meta;
     return Json{{"objects", count_}, {"missing", missing_}, {"meta", std::move(*meta)}};

@@ -56,7 +56,8 @@ PipeEnds make_pipe() {
 
 RunningProgram::RunningProgram(ProgramCall call, const OpenFile& input, const OpenFile& output) : name_(call.words.front()) {
   for (char** entry = environ; *entry != nullptr; ++entry)
-    if (const std::string_view one(*entry); !one.starts_with("AWS_") && !one.starts_with("RCLONE_")) call.environment.emplace_back(one);
+    if (const std::string_view one(*entry); !one.starts_with("AWS_") && !one.starts_with("RCLONE_") && !one.starts_with("HELM_"))
+      call.environment.emplace_back(one);
   posix_spawn_file_actions_t files;
   posix_spawn_file_actions_init(&files);
   posix_spawn_file_actions_adddup2(&files, input.descriptor(), STDIN_FILENO);
@@ -77,8 +78,7 @@ RunningProgram::~RunningProgram() {
 
 Result<void> RunningProgram::wait() {
   using reconcile::Code, reconcile::fail;
-  if (start_error_ == ENOENT)
-    return fail(Code::not_found, "there is no program " + name_ + " in the PATH: install tar, gzip, age and rclone");
+  if (start_error_ == ENOENT) return fail(Code::not_found, "there is no program " + name_ + " in the PATH: install it");
   if (start_error_ != 0) return fail(Code::unavailable, "can't start " + name_ + ": " + std::generic_category().message(start_error_));
   int status = 0;
   while (::waitpid(pid_, &status, 0) < 0)

@@ -1,4 +1,4 @@
-// Runs tar, gzip, age and rclone, and joins them by pipes.
+// Runs tar, gzip, age, rclone and Helm, and joins them by pipes.
 #pragma once
 #include <sys/types.h>
 
@@ -37,7 +37,7 @@ PipeEnds make_pipe();
 
 struct ProgramCall {
   std::vector<std::string> words;
-  // Added to this process's, which loses the variables AWS_* and RCLONE_*. Unlike words, other users can't read them.
+  // Added to this process's, which loses the variables AWS_*, HELM_* and RCLONE_*. Unlike words, other users can't read them.
   std::vector<std::string> environment{};
 };
 

@@ -7,6 +7,6 @@ namespace endstate::kubectl {
 std::string_view seed_source();
 std::string_view bootstrap_packages_yaml();
 std::string_view bootstrap_kubeadm_yaml();
-std::string_view bootstrap_objects_yaml();  // the storage, endstate's CRDs, and the operator
+std::string_view bootstrap_objects_yaml();  // the storage, and endstate's namespace
 
 }  // namespace endstate::kubectl

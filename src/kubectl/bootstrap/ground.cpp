@@ -15,15 +15,32 @@ using reconcile::fail, reconcile::Result;
 
 void take_probe(const RemoteJob& job, Probed& out) {
   if (job.facts.contains("seed")) out.seed = job.name;
+  if (out.arch.empty()) out.arch = architecture_of(fact_of(job.facts, "machine"));
   out.images[job.name] = fact_of(job.facts, "images");
   if (!job.failure.empty() || !job.facts.contains("admin") || !out.kubeconfig.empty()) return;
   out.kubeconfig = fact_of(job.facts, "admin") + "\n";
   out.keys = fact_of(job.facts, "keys") + "\n";
 }
 
+bool is_for_meta(const MetaRequest& request, const std::string& host) {
+  return std::ranges::count(request.args.members, host) + std::ranges::count(request.args.spares, host) > 0;
+}
+
+// Returns why the host can't get its agent and image, or "".
+std::string architecture_problem(const MetaRequest& request, const std::string& host, const std::string& arch) {
+  auto setup = request.args.setup;
+  const auto& of_members = request.args.source.archs.front();
+  if (arch == of_members) return {};
+  if (is_for_meta(request, host)) return "it is " + arch + ", and the meta cluster's hosts must all be " + of_members;
+  if (!setup.arch.empty() || !setup.agent.empty() || !setup.agent_url.empty())
+    return "it is " + arch + ", and the agent that you give is for " + of_members + ": enrol this host later";
+  setup.arch = arch;
+  const auto bundle = load_agent_bundle(setup);
+  return bundle ? "" : bundle.error().message;
+}
+
 std::string work_for(const MetaRequest& request, const InventoryHost& host, const std::string& work) {
-  const auto is_it = [&](const InventoryHost& other) { return other.name == host.name; };
-  const bool is_member = std::ranges::any_of(request.members, is_it) || std::ranges::any_of(request.spares, is_it);
+  const bool is_member = is_for_meta(request, host.name);
   return sh_assignment("endpoint", request.endpoint()) + sh_assignment("is_member", is_member ? "yes" : "") +
          sh_assignment("volumes", join_with(extra_volumes(init_configuration(request, host).at(1)), "\n"))
              .append(script_body(inspect_source()))
@@ -56,10 +73,8 @@ Result<void> Ground::check(const std::vector<InventoryHost>& hosts, const std::m
   jobs.reserve(hosts.size());
   for (const auto& host : hosts) jobs.push_back(job(host, work, uids.contains(host.name) ? uids.at(host.name) : "none"));
   run_remotely(jobs, request_.args.setup, "is checked", out_);
-  const auto* wanted = own_architecture() == "amd64" ? "x86_64" : "aarch64";
   for (auto& ended : jobs)
-    if (const auto machine = fact_of(ended.facts, "machine"); ended.failure.empty() && machine != wanted)
-      ended.failure = "it is " + machine + ", and this plugin's agent and image are for " + wanted;
+    if (ended.failure.empty()) ended.failure = architecture_problem(request_, ended.name, architecture_of(fact_of(ended.facts, "machine")));
   return all_ended(jobs);
 }
 
@@ -72,7 +87,8 @@ Result<void> Ground::copy_image(const std::vector<InventoryHost>& hosts, const O
 }
 
 Result<Probed> Ground::seed(const InventoryHost& first, const Json& assignment) const {
-  const auto& setup = request_.args.setup;
+  auto setup = request_.args.setup;
+  setup.arch = request_.args.source.archs.front();
   const auto bundle = load_agent_bundle(setup);
   if (!bundle) return fail(bundle.error());
   const auto work = sh_assignment("assignment", assignment.dump()) +

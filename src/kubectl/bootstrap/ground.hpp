@@ -9,6 +9,7 @@ namespace endstate::kubectl {
 struct Probed {
   std::string seed;                           // the host on which the cluster was begun
   std::string kubeconfig, keys;               // "": there is no cluster yet
+  std::string arch;                           // of the first that has answered
   std::map<std::string, std::string> images;  // by host: the archives that it has
 };
 

@@ -12,10 +12,10 @@
 #include "src/kubectl/catalog/kubeadm_packages.hpp"
 #include "src/kubectl/catalog/templates.hpp"
 #include "src/kubectl/create/node_ports.hpp"
+#include "src/kubectl/helm/values.hpp"
 #include "src/kubectl/hosts/import.hpp"
 #include "src/kubectl/kubeadm/members.hpp"
 #include "src/kubectl/objects/calls.hpp"
-#include "src/kubectl/objects/installation.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -210,12 +210,16 @@ Json seed_assignment(const std::vector<Json>& packages, const InventoryHost& fir
   return out;
 }
 
+ChartValues chart_values(const MetaRequest& request, const OwnImage& image, const Json& earlier) {
+  auto defaults = bootstrap_values();
+  defaults["backups"]["etcdutlRepository"] = image_name("gcr.io/etcd-development/etcd:-", request.args.source.registry).repository();
+  return {defaults, earlier, request.value_files, request.args.value_sets, image.name()};
+}
+
 std::vector<Json> meta_objects(const MetaRequest& request, const MetaSources& sources, const Json& config) {
   auto out = network_objects(request, sources.catalog, config);
   const auto& source = request.args.source;
-  const TemplateValues values{{"image", sources.image.name()},
-                              {"etcdutl", image_name("gcr.io/etcd-development/etcd:-", source.registry).repository()},
-                              {"provisioner", image_from("docker.io/rancher/local-path-provisioner:v0.0.37", source)},
+  const TemplateValues values{{"provisioner", image_from("docker.io/rancher/local-path-provisioner:v0.0.37", source)},
                               {"busybox", image_from("docker.io/library/busybox:1.37.0", source)}};
   for (auto& document : template_documents(bootstrap_objects_yaml())) out.push_back(filled(std::move(document), values));
   return out;

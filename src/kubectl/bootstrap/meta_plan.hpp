@@ -3,7 +3,9 @@
 #include "src/kubectl/args/ground_args.hpp"
 #include "src/kubectl/catalog/packages.hpp"
 #include "src/kubectl/create/ranges.hpp"
+#include "src/kubectl/helm/release.hpp"
 #include "src/kubectl/hosts/inventory.hpp"
+#include "src/kubectl/objects/installation.hpp"
 
 namespace endstate::kubectl {
 
@@ -14,7 +16,8 @@ struct MetaRequest {
   std::vector<InventoryHost> members{}, spares{}, others{};
   std::string address{};  // of all control planes
   ClusterRanges ranges{};
-  std::vector<Json> own_config{};  // the documents of --kubeadm-config
+  std::vector<Json> own_config{};          // the documents of --kubeadm-config
+  std::vector<std::string> value_files{};  // the contents of --values
 
   std::string endpoint() const { return address + ":6443"; }
 };
@@ -28,7 +31,7 @@ std::vector<Json> init_configuration(const MetaRequest& request, const Inventory
 // endstate's image, which is named by the checksum of its archive.
 struct OwnImage {
   std::string tag;
-  std::string name() const { return "localhost/endstate-operator:" + tag; }
+  std::string name() const { return bootstrap_repository + (":" + tag); }
   std::string archive() const { return "/var/lib/endstate-images/" + tag + ".tar"; }
 };
 Json image_package(const OwnImage& image);
@@ -43,7 +46,9 @@ std::vector<Json> member_packages(const MetaRequest& request, const MetaSources&
 // Returns the spec of a HostAssignment for `endstate-agent --seed`. A version that has failed is tried again with another `attempt`.
 Json seed_assignment(const std::vector<Json>& packages, const InventoryHost& first, const std::string& attempt);
 
-// The network, the storage and endstate itself, for a cluster with this ClusterConfiguration.
+// `earlier` are those of the release.
+ChartValues chart_values(const MetaRequest& request, const OwnImage& image, const Json& earlier);
+// The network and the storage, for a cluster with this ClusterConfiguration.
 std::vector<Json> meta_objects(const MetaRequest& request, const MetaSources& sources, const Json& config);
 // The Hosts of the inventory. Members and spares are reserved for that set, and the others are in that namespace.
 std::vector<Json> meta_hosts(const MetaRequest& request, const std::string& name_space, const std::string& reserved);

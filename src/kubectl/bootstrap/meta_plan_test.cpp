@@ -61,5 +61,7 @@ TEST_CASE_METHOD(Servers, "bootstrap: all templates are filled, and no other clu
   CHECK(std::ranges::all_of(packages, is_of_bootstrap));
   CHECK(std::ranges::count(packages, image_package(sources.image)) == 1);
   const auto all = Json(packages).dump() + Json(meta_objects(*request, sources, init_configuration(*request, hosts[0]).at(1))).dump();
-  CHECK_THAT(all, !Catch::Contains("${catalog.") && Catch::Contains("--etcdutl-repository=registry.example.com/etcd-development/etcd"));
+  CHECK_THAT(all, !Catch::Contains("${catalog."));
+  CHECK(dig_text(chart_values(*request, sources.image, {}).defaults, "backups.etcdutlRepository") ==
+        "registry.example.com/etcd-development/etcd");
 }

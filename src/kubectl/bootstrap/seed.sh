@@ -15,6 +15,7 @@ is_seed() { grep -qsxF "$endpoint" $state/bootstrap; }
 # What an earlier run has done here.
 probe() {
   ! is_seed || echo yes | fact seed
+  uname -m | fact machine
   find /var/lib/endstate-images -name '*.tar' 2>/dev/null | fact images
   if grep -qsxF "endpoint='$endpoint'" /etc/endstate/kubeadm/settings && [ -f "$kube"/admin.conf ] && [ ! -f $state/joining ]; then
     fact admin <"$kube"/admin.conf

@@ -1,5 +1,7 @@
 #include "src/kubectl/create/cluster_objects.hpp"
 
+#include <set>
+
 #include "apis/v1alpha1/api_server.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "reconcile/json/encode.hpp"
@@ -7,6 +9,8 @@
 #include "reconcile/parse/yaml.hpp"
 #include "src/kubectl/catalog/embedded.hpp"
 #include "src/kubectl/catalog/templates.hpp"
+#include "src/kubectl/hosts/bundle.hpp"
+#include "src/kubectl/objects/installation.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -86,6 +90,9 @@ ClusterChoices cluster_choices(const ClusterRequest& request, const MetaFacts& f
     const bool is_small = facts.nodes && std::ranges::count_if(*facts.nodes, is_meant_for_pods) < available_replicas;
     out.replicas = args.control_plane_replicas.value_or(is_small ? 1 : available_replicas);
     out.etcd_members = args.etcd_replicas.value_or(out.replicas);
+    // A kubelet evicts no critical pod when its disk fills. Others than bootstrap's meta clusters may have a quota for these.
+    if (facts.has_priority_class)
+      out.priority_class = is_bootstrapped(facts.operator_deployment.value_or(Json())) ? "system-cluster-critical" : plane_priority_class;
     return out;
   }
   if (out.ranges.pods.empty()) out.ranges.pods = first_cidr_block(facts.cluster, "pods");
@@ -96,17 +103,31 @@ ClusterChoices cluster_choices(const ClusterRequest& request, const MetaFacts& f
   return out;
 }
 
+std::vector<std::string> wanted_architectures(const ClusterRequest& request, const MetaFacts& facts) {
+  if (!request.args.source.archs.empty()) return request.args.source.archs;
+  std::set<std::string> out;
+  for (const auto& host : facts.hosts.value_or(std::vector<Ref<v1alpha1::Host>>()))
+    out.insert(host->metadata.labels.get(architecture_label) == "arm64" ? "arm64" : "amd64");
+  if (out.empty()) out.insert("amd64");
+  return {out.begin(), out.end()};
+}
+
 const StoredRelease* usable_release(const ClusterRequest& request, const MetaFacts& facts) {
   const auto& source = request.args.source;
   const bool says_source = kubectl::says_source(source);
-  const auto wanted = source_of(source, source.archs.empty() ? std::vector<std::string>{"amd64"} : source.archs);
+  const auto archs = wanted_architectures(request, facts);
+  const auto wanted = source_of(source, archs);
   const StoredRelease* out = nullptr;
   for (const auto& release : facts.releases) {
     if (!release.complete || release.version != source.version) continue;
+    const auto words = split_at(release.source, ' ');
+    const auto own = words.size() > 1 ? split_at(words[1], ',') : archs;
     if (dig(release.packages.cluster, "metadata.name") == dig(facts.cluster, "spec.packageVersion.name") &&
-        (!says_source || !source.lock.empty() || release.source == wanted))
+        (!says_source || !source.lock.empty() || release.source == (source.archs.empty() ? source_of(source, own) : wanted)))
       return &release;
-    if (out == nullptr && source.lock.empty() && (!says_source || release.source == wanted)) out = &release;
+    // The default says nothing of Hosts without the label.
+    const bool fits_hosts = archs == std::vector<std::string>{"amd64"} || std::ranges::includes(own, archs);
+    if (out == nullptr && source.lock.empty() && (says_source ? release.source == wanted : fits_hosts)) out = &release;
   }
   return out;
 }
@@ -138,6 +159,7 @@ ClusterObjects cluster_objects(const ClusterRequest& request, const ClusterChoic
   plane["replicas"] = choices.replicas;
   plane["etcd"]["replicas"] = choices.etcd_members;
   if (!args.storage_class.empty()) plane["etcd"]["storage"]["storageClassName"] = args.storage_class;
+  if (!choices.priority_class.empty()) plane["placement"]["priorityClassName"] = choices.priority_class;
   plane["exposure"]["type"] = args.expose;
   plane["tunnel"] = request.tunnel;
   set_unless_null(plane, "endpoint", request.endpoint);

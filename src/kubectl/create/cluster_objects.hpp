@@ -9,6 +9,7 @@ struct ClusterChoices {
   ClusterRanges ranges;
   std::int64_t replicas = 3, etcd_members = 3;
   Json encryption{}, audit{}, authentication{};  // as in the Cluster; null: it has none
+  std::string priority_class{};
 };
 
 // Takes what the flags don't say from the existing Cluster. For a new one, it chooses free ranges, and three replicas unless the meta
@@ -19,6 +20,8 @@ std::vector<UsedRange> used_ranges(const ClusterRequest& request, const MetaFact
 // Returns the number of the meta cluster's nodes that take a pod without tolerations.
 std::int64_t open_nodes(const std::vector<Json>& nodes);
 
+// Returns --arch, or else those of the namespace's Hosts. One without the label counts as amd64.
+std::vector<std::string> wanted_architectures(const ClusterRequest& request, const MetaFacts& facts);
 // Returns the release that needs no `catalog add`, or null: that of the existing Cluster, else the newest one that fits the flags.
 const StoredRelease* usable_release(const ClusterRequest& request, const MetaFacts& facts);
 

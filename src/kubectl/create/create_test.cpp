@@ -291,3 +291,27 @@ TEST_CASE("a meta cluster that lacks a node only for now doesn't make etcd a sin
   CHECK(cluster_choices(request_of(usual()), facts).etcd_members == 3);
   CHECK_THAT(obstacles(usual(), facts), Contains("2 of 3 are Ready"));
 }
+
+TEST_CASE("create cluster: the packages are for the Hosts' architectures", "[kubectl]") {
+  auto facts = good_facts();
+  const auto request = request_of(usual());
+  facts.releases.push_back({.version = request.args.source.version, .source = "--arch amd64", .complete = true});
+  facts.releases[0].packages.cluster = yaml("metadata: {name: stored}");
+  CHECK(usable_release(request, facts) != nullptr);
+  auto arm = host("h3", "10.129.0.6");
+  arm->metadata.labels.set("kubernetes.io/arch", "arm64");
+  facts.hosts->push_back(arm);
+  CHECK(wanted_architectures(request, facts) == std::vector<std::string>{"amd64", "arm64"});
+  CHECK(usable_release(request, facts) == nullptr);
+}
+
+TEST_CASE("create cluster: a new control plane gets a PriorityClass that exists", "[kubectl]") {
+  auto facts = good_facts();
+  const auto chosen = [&] { return dig_text(objects_of(usual(), facts).cluster, "spec.controlPlane.placement.priorityClassName"); };
+  CHECK(chosen().empty());
+  facts.has_priority_class = true;
+  CHECK(chosen() == "endstate-control-plane");
+  facts.operator_deployment.emplace(
+      yaml("spec: {template: {spec: {containers: [{args: ['--job-image=localhost/endstate-operator:1']}]}}}"));
+  CHECK(chosen() == "system-cluster-critical");
+}

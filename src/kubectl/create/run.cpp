@@ -63,7 +63,8 @@ Result<ClusterRequest> checked_cluster_request(CreateClusterArgs args, const std
 
 Result<CatalogPackages> packages_for_cluster(const ClusterRequest& request, const MetaFacts& facts, bool check, std::ostream& log) {
   if (const auto* stored = usable_release(request, facts)) return stored->packages;
-  const auto& source = request.args.source;
+  auto source = request.args.source;
+  if (source.lock.empty()) source.archs = wanted_architectures(request, facts);
   const auto lock = obtain_lock(source, log);
   if (!lock) return reconcile::fail(lock.error());
   if (check && source.check)

@@ -46,15 +46,29 @@ std::map<std::string, std::set<std::string>> groups_of_hosts(const nlohmann::jso
   return out;
 }
 
+std::string group_problem(const nlohmann::json& inventory, const std::vector<std::string>& chosen) {
+  std::string known;
+  for (const auto& [group, unused] : inventory.items())
+    if (group != "_meta") known.append(known.empty() ? "; it has " : ", ").append(plain(group));
+  if (chosen.empty()) return "give --group with the groups of Ansible whose servers are meant for Kubernetes" + known;
+  for (const auto& group : chosen)
+    if (group != "all" && !inventory.contains(group)) return "--group: the inventory has no hosts in " + plain(group).append(known);
+  return {};
+}
+
 }  // namespace
 
-reconcile::Result<std::vector<CsvRow>> ansible_rows(std::string_view json) {
+reconcile::Result<std::vector<CsvRow>> ansible_rows(std::string_view json, const std::vector<std::string>& chosen) {
   const auto inventory = reconcile::parse_untrusted(json, deepest_inventory);
   const auto& variables = member_of(member_of(inventory, "_meta"), "hostvars");
   if (!variables.is_object())
     return reconcile::fail(reconcile::Code::invalid, "it is neither a table nor the whole JSON of `ansible-inventory --list`");
+  if (const auto problem = group_problem(inventory, chosen); !problem.empty()) return reconcile::fail(reconcile::Code::invalid, problem);
   std::vector<CsvRow> rows{{.cells = {"name", "address", "idc", "room", "rack", "serialNumber", "vendor", "model", "bmc", "labels"}}};
   for (const auto& [name, groups] : groups_of_hosts(inventory)) {
+    bool is_chosen = false;
+    for (const auto& group : chosen) is_chosen = is_chosen || group == "all" || groups.contains(group);
+    if (!is_chosen) continue;
     const auto& own = member_of(variables, name);
     const auto variable = [&](std::initializer_list<const char*> names) { return first_variable(own, names); };
     std::string labels;

@@ -5,6 +5,7 @@
 namespace endstate::kubectl {
 
 // The first row is the header, and each other begins with a host's name. Only the variables that have a column are read.
-reconcile::Result<std::vector<CsvRow>> ansible_rows(std::string_view json);
+// An inventory often has servers that aren't meant for Kubernetes, so it fails if no group is chosen.
+reconcile::Result<std::vector<CsvRow>> ansible_rows(std::string_view json, const std::vector<std::string>& chosen);
 
 }  // namespace endstate::kubectl

@@ -14,10 +14,10 @@ std::filesystem::path plugin_folder() {
 }
 
 // Beside the program, as the build and a release name it, or where the plugin's Debian package has it.
-reconcile::Result<std::string> installed_bundle() {
+reconcile::Result<std::string> installed_bundle(std::string_view arch) {
   std::error_code ignored;
   const auto folder = plugin_folder();
-  const auto ending = std::string(own_architecture()) + ".tar.gz";
+  const auto ending = std::string(arch) + ".tar.gz";
   const auto name = "endstate-agent-linux-" + ending, released = "endstate-agent-" + std::string(version) + "-" + ending;
   for (const auto& path : {folder / name, folder / released, folder.parent_path() / "share/endstate" / name})
     if (std::filesystem::exists(path, ignored)) return path.string();
@@ -36,27 +36,32 @@ std::string_view own_architecture() {
 #endif
 }
 
+std::string architecture_of(const std::string& machine) { return machine == "x86_64" ? "amd64" : machine == "aarch64" ? "arm64" : machine; }
+
 std::string installed_program(const std::string& name) {
   std::error_code ignored;
   const auto path = plugin_folder().parent_path() / "libexec/endstate" / name;
   return std::filesystem::is_regular_file(path, ignored) ? path.string() : name;
 }
 
-reconcile::Result<std::string> find_image_archive(const std::string& given) {
+reconcile::Result<std::string> find_image_archive(const std::string& given, std::string_view arch) {
   if (!given.empty()) return given;
-  const auto folder = plugin_folder();
-  const std::string name = "endstate-operator.tar";
-  const auto released = "endstate-operator-" + std::string(version) + "-" + std::string(own_architecture()) + ".oci.tar";
-  for (const auto& path : {folder / name, folder / released, folder.parent_path() / name, folder.parent_path() / "share/endstate" / name})
+  const auto folder = plugin_folder(), shared = folder.parent_path() / "share/endstate";
+  const auto released = "endstate-operator-" + std::string(version) + "-" + std::string(arch) + ".oci.tar";
+  std::vector paths{shared / ("endstate-operator-" + std::string(arch) + ".tar"), folder / released};
+  if (arch == own_architecture())
+    for (const auto& place : {folder, folder.parent_path(), shared}) paths.push_back(place / "endstate-operator.tar");
+  for (const auto& path : paths)
     if (std::error_code ignored; std::filesystem::exists(path, ignored)) return path.string();
-  return reconcile::fail(reconcile::Code::not_found, "endstate's image isn't in " + folder.string() +
+  return reconcile::fail(reconcile::Code::not_found, "endstate's image for " + std::string(arch) + " isn't in " + folder.string() +
                                                          ": run `make image`, or give --image " + released + " of a release");
 }
 
 reconcile::Result<AgentBundle> load_agent_bundle(const SetupArgs& args) {
   using reconcile::Code, reconcile::fail;
   if (!args.agent_sha256.empty()) return AgentBundle{.sha256 = args.agent_sha256};
-  const auto path = args.agent.empty() ? installed_bundle() : reconcile::Result<std::string>(args.agent);
+  const auto path = args.agent.empty() ? installed_bundle(args.arch.empty() ? own_architecture() : args.arch)
+                                       : reconcile::Result<std::string>(args.agent);
   if (!path) return fail(path.error());
   const auto bytes = read_whole_file(*path);
   if (!bytes) return fail(Code::invalid, *path + ": " + bytes.error().message);

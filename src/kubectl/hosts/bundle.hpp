@@ -5,14 +5,16 @@
 
 namespace endstate::kubectl {
 
-// Reads --agent, or else the bundle that is installed with this program. With --agent-sha256, no file is needed.
+// Reads --agent, or else the bundle that is installed with this program for --arch. With --agent-sha256, no file is needed.
 reconcile::Result<AgentBundle> load_agent_bundle(const SetupArgs& args);
 
 // Returns the path of endstate's image as an archive: `given`, or the one that is installed with this plugin.
-reconcile::Result<std::string> find_image_archive(const std::string& given);
+reconcile::Result<std::string> find_image_archive(const std::string& given, std::string_view arch);
 // Returns the path of a program that is installed with this plugin, or else its name.
 std::string installed_program(const std::string& name);
 
-std::string_view own_architecture();  // a GOARCH
+std::string_view own_architecture();                                     // a GOARCH
+std::string architecture_of(const std::string& machine);                 // that for what `uname -m` prints
+inline constexpr const char* architecture_label = "kubernetes.io/arch";  // of a Host that was enrolled over ssh
 
 }  // namespace endstate::kubectl

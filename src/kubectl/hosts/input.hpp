@@ -4,11 +4,14 @@
 #include <string>
 
 #include "reconcile/base/result.hpp"
+#include "src/kubectl/hosts/inventory.hpp"
 
 namespace endstate::kubectl {
 
 // Both fail above 64 MiB. Errors don't name the file.
 reconcile::Result<std::string> read_whole_input(std::istream& in);
 reconcile::Result<std::string> read_whole_file(const std::string& path);
+// Fails with Code::invalid, and a line for each problem.
+reconcile::Result<std::vector<InventoryHost>> hosts_in_file(const std::string& path, const std::vector<std::string>& groups);
 
 }  // namespace endstate::kubectl

@@ -90,7 +90,7 @@ std::optional<InventoryTable> find_table(std::string_view text) {
   return found;
 }
 
-reconcile::Result<InventoryTable> table_in(std::string_view bytes) {
+reconcile::Result<InventoryTable> table_in(std::string_view bytes, const std::vector<std::string>& groups) {
   const auto text = table_text(bytes);
   if (!text) return reconcile::fail(text.error());
   if (text->empty()) return reconcile::fail(reconcile::Code::invalid, "it is empty");
@@ -99,7 +99,7 @@ reconcile::Result<InventoryTable> table_in(std::string_view bytes) {
     return reconcile::fail(reconcile::Code::invalid,
                            "no row has the titles \"name\" and \"address\": begin with a header like name,address,idc,rack");
   }
-  const auto rows = ansible_rows(*text);
+  const auto rows = ansible_rows(*text, groups);
   if (!rows) return reconcile::fail(rows.error());
   if (rows->size() == 1) return reconcile::fail(reconcile::Code::invalid, "Ansible's inventory has no hosts");
   return InventoryTable{rows->front(), {rows->begin() + 1, rows->end()}, true};
@@ -214,10 +214,11 @@ class InventoryReader {
 
 }  // namespace
 
-InventoryFile read_inventory(std::string_view bytes) {
+InventoryFile read_inventory(std::string_view bytes, const std::vector<std::string>& groups) {
   InventoryFile out;
-  const auto table = table_in(bytes);
+  const auto table = table_in(bytes, groups);
   if (!table) return {.problems = {table.error().message}};
+  if (!groups.empty() && !table->is_of_ansible) return {.problems = {"--group is for an inventory of Ansible, and this is a table"}};
   InventoryReader reader(*table, out);
   reader.read_header();
   if (!out.problems.empty()) return out;

@@ -19,7 +19,7 @@ struct InventoryFile {
   std::vector<std::string> notes;
   std::vector<std::string> problems;  // all that were found, each with its row, value and cause
 };
-// No text of the result contains a value of a column that isn't read.
-InventoryFile read_inventory(std::string_view bytes);
+// No text of the result contains a value of a column that isn't read. `groups` are those of Ansible.
+InventoryFile read_inventory(std::string_view bytes, const std::vector<std::string>& groups = {});
 
 }  // namespace endstate::kubectl

@@ -6,7 +6,7 @@
 #include "src/kubectl/hosts/import.hpp"
 
 using namespace endstate::kubectl;
-using Catch::Matchers::Contains;
+using Catch::Contains;
 using nlohmann::json;
 
 namespace {
@@ -16,14 +16,16 @@ std::string joined(const std::vector<std::string>& lines) {
   for (const auto& line : lines) out += line + "\n";
   return out;
 }
-json hosts_of(const std::string& file) {
-  const auto read = read_inventory(file);
+json hosts_of(const std::string& file, const std::vector<std::string>& groups = {}) {
+  const auto read = read_inventory(file, groups);
   REQUIRE(joined(read.problems).empty());
   auto out = json::array();
   for (const auto& host : read.hosts) out.push_back(json::parse(host_manifest(host, "", "")));
   return out;
 }
-std::string problems_of(const std::string& file) { return joined(read_inventory(file).problems); }
+std::string problems_of(const std::string& file, const std::vector<std::string>& groups = {}) {
+  return joined(read_inventory(file, groups).problems);
+}
 std::string wide(const std::string& latin1, bool little) {
   std::string out;
   for (const char c : latin1) out += little ? std::string{c, '\0'} : std::string{'\0', c};
@@ -46,10 +48,15 @@ TEST_CASE("Ansible's inventory gives Hosts with their groups, and no other varia
     "b": {"ansible_host": {"__ansible_unsafe": "10.0.0.2"}, "bmc": {"__ansible_vault": "hush"}}}},
     "all": {"children": ["ungrouped", "k8s"]}, "k8s": {"children": ["gpu", "k8s"]}, "gpu": {"hosts": ["a.example.com"]},
     "ungrouped": {"hosts": ["b", "10.0.0.3"]}})";
-  CHECK(hosts_of(inventory) == hosts_of("name,address,rack,labels\nhost-10-0-0-3,10.0.0.3,,\n"
-                                        "a,10.0.0.1,7,ansible-group/gpu=true ansible-group/k8s=true\nb,10.0.0.2,,\n"));
+  CHECK(hosts_of(inventory, {"all"}) == hosts_of("name,address,rack,labels\nhost-10-0-0-3,10.0.0.3,,\n"
+                                                 "a,10.0.0.1,7,ansible-group/gpu=true ansible-group/k8s=true\nb,10.0.0.2,,\n"));
   CHECK_THAT(problems_of(inventory.substr(0, 200)), Contains("ansible-inventory --list"));
-  CHECK_THAT(problems_of(R"({"_meta": {"hostvars": {"b": {"ip": "{{ x }}"}}}, "g": {"hosts": ["b"]}})"), Contains("host \"b\": address"));
+  CHECK_THAT(problems_of(R"({"_meta": {"hostvars": {"b": {"ip": "{{ x }}"}}}, "g": {"hosts": ["b"]}})", {"g"}),
+             Contains("host \"b\": address"));
+  CHECK(hosts_of(inventory, {"k8s"}).size() == 1);
+  CHECK_THAT(problems_of(inventory), Contains("give --group") && Contains("gpu, k8s"));
+  CHECK_THAT(problems_of(inventory, {"k8s", "gpus"}), Contains("no hosts in gpus"));
+  CHECK_THAT(problems_of("name,address\nh1,10.0.0.1\n", {"k8s"}), Contains("this is a table"));
 }
 
 TEST_CASE("an inventory gives the same Hosts in each form that a spreadsheet saves", "[hosts]") {

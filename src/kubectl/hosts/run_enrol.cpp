@@ -2,6 +2,7 @@
 
 #include <filesystem>
 #include <list>
+#include <map>
 #include <sstream>
 
 #include "apis/v1alpha1/enrolment.hpp"
@@ -32,13 +33,16 @@ std::string new_token_request(const Session& s, const EnrolArgs& args) {
   return args.ttl ? enrolment::with_token_life(now, *args.ttl) : now;
 }
 
-Result<std::string> ask_for_token(const Session& s, const v1alpha1::Host& host, const std::string& request) {
+Result<std::string> patch_host(const Session& s, const v1alpha1::Host& host, const std::string& body) {
   return s.client.send({.verb = reconcile::Verb::merge_patch,
                         .resource = &reconcile::resource_of<v1alpha1::Host>,
                         .name_space = s.name_space,
                         .name = host.metadata.name.str(),
                         .query = "fieldManager=" + std::string(field_manager),
-                        .body = request_token(host, request)});
+                        .body = body});
+}
+Result<std::string> ask_for_token(const Session& s, const v1alpha1::Host& host, const std::string& request) {
+  return patch_host(s, host, request_token(host, request));
 }
 
 // The way of one Host.
@@ -50,6 +54,9 @@ struct EnrolJob {
   std::int64_t identity = 0;  // of its token
   reconcile::MonoTime deadline{};
   std::unique_ptr<SshRun> ssh{};
+  Token token{};
+  std::string arch{};  // of the bundle that it is sent
+  bool has_switched = false;
 
   std::string name() const { return host->metadata.name.str(); }
 };
@@ -63,14 +70,16 @@ class Enroller {
         setup_(args.setup),
         credentials_(credentials),
         ca_pem_(std::move(ca_pem)),
-        bundle_(std::move(bundle)),
+        arch_(setup_.arch.empty() ? own_architecture() : setup_.arch),
+        bundles_{{arch_, std::move(bundle)}},
         shown_(s_.out, terminal_of(s_.out), s_.client.mono()) {}
 
   int run(const std::vector<Ref<v1alpha1::Host>>& hosts) {
     std::list<EnrolJob> jobs;
     auto next = hosts.begin();
     for (;;) {
-      for (; next != hosts.end() && !gives_up_ && std::ssize(jobs) < setup_.parallel; ++next) jobs.push_back({.host = *next});
+      for (; next != hosts.end() && !gives_up_ && std::ssize(jobs) < setup_.parallel; ++next)
+        jobs.push_back({.host = *next, .arch = arch_});
       if (jobs.empty()) break;
       for (auto& job : jobs) advance(job);
       if (jobs.remove_if([](const EnrolJob& job) { return job.stage == EnrolJob::ended; }) > 0) continue;
@@ -178,6 +187,7 @@ class Enroller {
     has_got_token_ = true;
     shown_.erase();
     job.identity = token.identity;
+    job.token = token;
     const auto now = s_.client.now();
     const auto expires = token.expires.value_or(now + v1alpha1::enrolment::token_life);
     const auto until = "valid until " + reconcile::format_rfc3339(expires);
@@ -186,7 +196,7 @@ class Enroller {
     auto text = enrolment_text(*job.host, token, args_, credentials_, ca_pem_).value();
     if (setup_.form != EnrolForm::token)
       text = setup_script({job.name(), v1alpha1::identity_of(job.host->metadata).str(), text, now, expires, job.host->spec.address.str()},
-                          setup_, bundle_);
+                          setup_, bundles_.at(job.arch));
     if (setup_.form == EnrolForm::ssh) return start_ssh(job, text);
     if (setup_.form == EnrolForm::cloud_init) {
       text = cloud_config(text);
@@ -218,13 +228,36 @@ class Enroller {
     const auto failure = job.ssh->ended();
     if (!failure && !is_late(job)) return;
     shown_.erase();
+    if (failure && switch_architecture(job, *failure)) return;
     std::istringstream said(job.ssh->output());
     for (std::string line; std::getline(said, line);)
       if (line.starts_with("warning: ") || line.starts_with("note: ")) s_.err << job.name() << ": " << clip(plain(line), 300) << "\n";
     job.ssh.reset();
     if (!failure) return refuse(job, "ssh hasn't ended within " + std::to_string(longest_ssh_run.count()) + " minutes");
     if (!failure->empty()) return refuse(job, *failure);
+    if (const auto labelled = label_architecture(job); !labelled)
+      s_.err << job.name() << ": warning: it lacks the label " << architecture_label << ": " << labelled.error().message << "\n";
     wait_for(job, EnrolJob::awaits_condition, args_.timeout);
+  }
+  bool has_given_bundle() const { return !setup_.agent.empty() || !setup_.agent_url.empty(); }
+  // A host that refuses the bundle hasn't used its token. The next hosts are probably like it.
+  bool switch_architecture(EnrolJob& job, const std::string& failure) {
+    auto other = setup_;
+    other.arch = architecture_of(machine_that_refused(failure));
+    if (other.arch.empty() || job.has_switched || has_given_bundle() || !setup_.arch.empty()) return false;
+    if (!bundles_.contains(other.arch)) {
+      auto bundle = load_agent_bundle(other);
+      if (!bundle) return false;
+      bundles_[other.arch] = std::move(*bundle);
+    }
+    arch_ = job.arch = other.arch;
+    job.has_switched = true;
+    deliver(job, Token(job.token));
+    return true;
+  }
+  Result<std::string> label_architecture(const EnrolJob& job) const {
+    if (has_given_bundle() && setup_.arch.empty()) return std::string();
+    return patch_host(s_, *job.host, R"({"metadata":{"labels":{")" + std::string(architecture_label) + R"(":")" + job.arch + R"("}}})");
   }
   // The next command, or this one again, must find the Host enrolled.
   void look_at_host(EnrolJob& job) {
@@ -238,7 +271,8 @@ class Enroller {
   const SetupArgs& setup_;
   const reconcile::Credentials& credentials_;
   const std::string ca_pem_;
-  const AgentBundle bundle_;
+  std::string arch_;  // that is tried first
+  std::map<std::string, AgentBundle> bundles_;
   ProgressLines shown_;
   std::size_t done_ = 0;
   int code_ = exit_code::good;

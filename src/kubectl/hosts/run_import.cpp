@@ -25,7 +25,7 @@ int refuse_inventory(const ImportArgs& args, const std::vector<std::string>& pro
 // Prints the notes, and the problems if there are any: then there is no result.
 std::optional<std::vector<InventoryHost>> load_inventory(const ImportArgs& args, std::istream& standard_input, std::ostream& err) {
   const auto bytes = args.file == "-" ? read_whole_input(standard_input) : read_whole_file(args.file);
-  auto file = bytes ? read_inventory(*bytes) : InventoryFile{.problems = {bytes.error().message}};
+  auto file = bytes ? read_inventory(*bytes, args.groups) : InventoryFile{.problems = {bytes.error().message}};
   for (const auto& note : file.notes) err << "note: " << note << "\n";
   if (file.problems.empty()) return std::move(file.hosts);
   refuse_inventory(args, file.problems, err);

@@ -76,6 +76,12 @@ std::string setup_script(const SetupTarget& target, const SetupArgs& args, const
   return out.append(work).append(" </dev/null\n}\n");
 }
 
+std::string machine_that_refused(std::string_view failure) {
+  for (const char* machine : {"x86_64", "aarch64"})
+    if (failure.find(std::string("architecture: the agent isn't built for ") + machine) != std::string_view::npos) return machine;
+  return {};
+}
+
 std::string cloud_config(std::string_view script) {
   std::string out = "#cloud-config\nwrite_files:\n- path: /run/endstate-enrol.sh\n  permissions: '0600'\n  content: |\n";
   std::istringstream lines{std::string(script)};

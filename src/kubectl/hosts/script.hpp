@@ -25,6 +25,9 @@ std::string setup_script(const SetupTarget& target, const SetupArgs& args, const
 std::string sh_assignment(std::string_view name, std::string_view value);
 std::string_view script_body(std::string_view embedded);  // from "#!" on
 
+// Returns what `uname -m` prints on a host whose script has failed because the bundle is for another processor; else "".
+std::string machine_that_refused(std::string_view failure);
+
 std::string cloud_config(std::string_view script);
 inline constexpr std::size_t usual_user_data_bytes = 16'384;  // the limit of EC2, which is the lowest of the large clouds
 

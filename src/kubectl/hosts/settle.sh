@@ -73,11 +73,12 @@ open_firewalld() {
 }
 # Its commands know neither protocol.
 open_ufw() {
+  rules=$root/etc/ufw/before.rules
   for port in $ports; do ufw allow in on "$(own_link)" proto "${port#*/}" to any port "$(say "${port%/*}" | tr - :)" || return; done
   for number in $protocols; do
     rule="-A ufw-before-input -i $(own_link) -p $number -j ACCEPT"
-    grep -qxFe "$rule" "$root/etc/ufw/before.rules" || sed -i "/^:ufw-not-local /a $rule" "$root/etc/ufw/before.rules" || return
+    grep -qxFe "$rule" "$rules" || { sed -i "/^:ufw-not-local /a $rule" "$rules" && ufw reload; } || return
   done
   for link in kube-bridge tun-+; do ufw allow in on $link || return; done
-  ufw route allow in on kube-bridge && ufw route allow out on kube-bridge && ufw reload
+  ufw route allow in on kube-bridge && ufw route allow out on kube-bridge
 }

@@ -111,7 +111,7 @@ Result<std::string> MemberRestore::run() const {
     return fail(Code::conflict, "etcd wasn't touched:\n" + filled.error().message);
   s_.out << "All members have the backup, and start again with it." << std::endl;
   const auto switched = on_members("switch", "starts with it");
-  if (!switched) return fail(Code::conflict, "run the same command again when this is mended:\n" + switched.error().message);
+  if (!switched) return fail(switched.error());
   if (std::ranges::all_of(*switched, [](const RemoteJob& member) { return member.facts.contains("unnamed"); }))
     s_.err << "warning: no member's admin.conf works. Make sure that the ConfigMap kube-system/kubeadm-config has kubernetesVersion: "
            << fact_of(switched->front().facts, "unnamed") << "\n";

@@ -10,6 +10,7 @@
 #include "src/kubectl/backup/etcd_file.hpp"
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/run.hpp"
+#include "src/kubectl/client/phases.hpp"
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/hosts/bundle.hpp"
 #include "src/kubectl/hosts/run.hpp"
@@ -44,7 +45,19 @@ class Revival {
         restore_(s, args, cluster, {{args.onto, args.onto, ""}}),
         server_{.host = {}, .node = {}, .address = args.onto} {}
 
-  // It changes nothing.
+  int run(std::istream& answers) {
+    const auto ended = [this](const Result<void>& done) { return end_phase(s_, done, exit_code::no); };
+    return run_phases(
+        {{"check", "reads the backup, and inspects " + args_.onto, [&] { return check(answers); }, false},
+         {"pause", "pauses the members' set", [&] { return ended(pause(true)); }},
+         {"etcd", "starts the only member with the backup's data", [&] { return ended(revive()); }, true, [this] { return has_data_; }},
+         {"node", "registers its Node", [&] { return ended(register_node()); }, true, [this] { return is_registered_; }},
+         {"members", "gives the lost members up", [&] { return ended(replace_members()); }},
+         {"adopt", "enrols the server, and takes it over", [this] { return adopt(); }}},
+        s_.client.is_dry_run(), s_.out, s_.err);
+  }
+
+ private:
   Result<void> prepare() {
     if (set_.empty() || !cluster_.spec.control_plane.kubeconfig_secret)
       return fail(Code::invalid, "--onto is for adopted control planes. The meta cluster is bootstrapped again, and gets `restore --from`");
@@ -52,14 +65,13 @@ class Revival {
     return then(
         restore_.fetch(), [&] { return read_settings(); }, [&] { return read_configs(); }, [&] { return look(); });
   }
-  bool has_data() const { return has_data_; }  // from an earlier run
+  int check(std::istream& answers) {
+    if (const auto prepared = prepare(); !prepared) return s_.fail("nothing was changed:\n" + prepared.error().message, exit_code::no);
+    if (has_data_ || is_restore_confirmed(s_, args_, backup::backup_time(args_.backup).value(), answers)) return exit_code::good;
+    return s_.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
+  }
 
-  int run() {
-    if (const auto done = then(
-            pause(true), [&] { return has_data() ? Result<void>() : revive(); }, [&] { return register_node(); },
-            [&] { return replace_members(); });
-        !done)
-      return s_.fail(done.error().message + "\nRun the same command again to go on", exit_code::no);
+  int adopt() {
     EnrolArgs enrol{.host = {}, .server = args_.meta_server, .tls_server_name = {}, .setup = args_.ssh};
     enrol.setup.all = true;
     enrol.setup.selector = std::string(api::kubeadm::reserved) + "=" + set_;
@@ -74,7 +86,6 @@ class Revival {
     return exit_code::good;
   }
 
- private:
   Result<void> read_settings() {
     const auto set = existing_object(s_.client, {"MachineSet", s_.name_space, set_});
     if (!set) return fail(set.error());
@@ -144,7 +155,7 @@ class Revival {
     for (const auto& host : *hosts) {
       const bool is_member = host->spec.consumer_ref && host->metadata.labels.get(api::kubeadm::reserved) == set_;
       if (!(host->spec.address == server_.address)) {
-        if (is_member && !has_data()) servers.push_back("https://" + host->spec.address.str() + ":" + port);
+        if (is_member && !has_data_) servers.push_back("https://" + host->spec.address.str() + ":" + port);
         continue;
       }
       if (host->spec.consumer_ref && !is_member)
@@ -192,7 +203,6 @@ class Revival {
     const auto facts = on_server("serve", "serves");
     if (!facts) return fail(facts.error());
     admin_ = fact_of(*facts, "admin");
-    if (is_registered_) return {};
     const auto credentials = await_endpoint();
     if (!credentials) return fail(credentials.error());
     Client there(*credentials, {});
@@ -240,13 +250,7 @@ class Revival {
 
 int revive_control_plane(const Session& s, const RestoreClusterArgs& args, const api::Cluster& cluster, const reconcile::Credentials& meta,
                          std::istream& answers) {
-  Revival revival(s, args, cluster, meta);
-  if (const auto prepared = revival.prepare(); !prepared) return s.fail("nothing was changed:\n" + prepared.error().message, exit_code::no);
-  if (!revival.has_data() && !is_restore_confirmed(s, args, backup::backup_time(args.backup).value(), answers))
-    return s.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
-  if (!s.client.is_dry_run()) return revival.run();
-  s.out << args.onto << " would become the only member (dry run)\n";
-  return exit_code::good;
+  return Revival(s, args, cluster, meta).run(answers);
 }
 
 }  // namespace endstate::kubectl

@@ -10,6 +10,7 @@
 #include "reconcile/tls/base64.hpp"
 #include "src/kubectl/catalog/run.hpp"
 #include "src/kubectl/client/kubeconfig.hpp"
+#include "src/kubectl/client/phases.hpp"
 #include "src/kubectl/hosts/bundle.hpp"
 #include "src/kubectl/hosts/input.hpp"
 #include "src/kubectl/hosts/run.hpp"
@@ -58,31 +59,37 @@ class Adopter {
   }
 
   int run() {
+    const int code =
+        run_phases({{"check", "inspects the cluster and its nodes", [this] { return check(); }, false},
+                    {"connect", "gives the cluster an account for the operator, and the agents' rules", [this] { return connect(); }},
+                    {"enrol", "installs the agent on each node", [this] { return enrol(); }},
+                    {"first", "takes one node of each set over", [this] { return take_first(); }},
+                    {"rest", "takes the other nodes over", [this] { return take_rest(); }}},
+                   args_.dry_run, s_.out, s_.err);
+    if (code == exit_code::good && !args_.dry_run)
+      s_.out << "Cluster " << args_.cluster << " is adopted" << (member_set_.empty() ? ", without its control plane" : "")
+             << ". `kubectl endstate adopt " << args_.cluster << " --undo` gives its nodes back.\n";
+    return code;
+  }
+
+ private:
+  int again(const reconcile::Error& error) const { return s_.fail(error.message, exit_code::server); }
+
+  int check() {
     if (const auto read = read_all(); !read)
       return read.error().code == Code::conflict || read.error().code == Code::invalid ? report_catalog_error(read.error(), s_.err)
                                                                                        : s_.fail(read.error());
     inspect();
-    auto plan = plan_adoption(in_);
-    plan.objects.cluster.merge_patch(annotating(adopted_cluster, uid_));
-    if (!is_meta_) plan.objects.cluster["spec"]["controlPlane"]["kubeconfigSecret"]["name"] = kubeconfig_name();
-    refusals_.insert(refusals_.end(), plan.refusals.begin(), plan.refusals.end());
-    s_.out << adoption_text(plan) << std::flush;
+    plan_ = plan_adoption(in_);
+    plan_.objects.cluster.merge_patch(annotating(adopted_cluster, uid_));
+    if (!is_meta_) plan_.objects.cluster["spec"]["controlPlane"]["kubeconfigSecret"]["name"] = kubeconfig_name();
+    refusals_.insert(refusals_.end(), plan_.refusals.begin(), plan_.refusals.end());
+    s_.out << adoption_text(plan_) << std::flush;
     if (!refusals_.empty())
       return report_catalog_error(
           {Code::conflict, "nothing was changed; --selector leaves workers out:\n- " + join_with(refusals_, "\n- ")}, s_.err);
-    if (args_.dry_run) {
-      note_plan(plan);
-      s_.out << "Without --dry-run, the cluster gets an account for the operator and the agents' rules, and each node an agent.\n";
-      return exit_code::good;
-    }
-    if (const auto made = connect(plan.objects); !made) return again(made.error());
-    if (const int code = watch_.until_connected(args_.cluster); code != exit_code::good) return code;
-    return adopt(plan);
-  }
-
- private:
-  int again(const reconcile::Error& error) const {
-    return s_.fail(error.message + "; run the same command again to go on", exit_code::server);
+    if (args_.dry_run) note_plan(plan_);
+    return exit_code::good;
   }
 
   std::string kubeconfig_name() const { return args_.cluster + "-kubeconfig"; }
@@ -213,16 +220,16 @@ class Adopter {
     return create_missing(s_.client, object, Delivery::create, nowhere);
   }
 
-  Result<void> connect(const GroundObjects& objects) {
+  int connect() {
     if (!is_meta_) {
       auto secret = open_cluster(there_, theirs_, s_.err);
-      if (!secret) return fail(secret.error());
+      if (!secret) return again(secret.error());
       (*secret)["metadata"].update({{"name", kubeconfig_name()}, {"namespace", s_.name_space}});
-      if (auto applied = apply_json(s_.client, *secret); !applied) return applied;
+      if (const auto applied = apply_json(s_.client, *secret); !applied) return again(applied.error());
     }
-    for (const auto* object : {&objects.budget, &objects.cluster, &objects.policy})
-      if (auto made = create(*object); !made) return made;
-    return {};
+    for (const auto* object : {&plan_.objects.budget, &plan_.objects.cluster, &plan_.objects.policy})
+      if (const auto made = create(*object); !made) return again(made.error());
+    return watch_.until_connected(args_.cluster);
   }
 
   // By an earlier run, whose Machine may be claiming it just now.
@@ -260,20 +267,27 @@ class Adopter {
     return patched ? Result<void>() : fail(patched.error());
   }
 
-  int adopt(const AdoptedSets& plan) {
-    for (const auto& set : plan.sets)
+  int enrol() {
+    for (const auto& set : plan_.sets)
       if (const auto prepared = prepare(set); !prepared) return again(prepared.error());
-    EnrolArgs enrol{.host = {}, .server = args_.meta_server, .tls_server_name = {}, .setup = args_.setup};
-    enrol.setup.selector = std::string(api::kubeadm::reserved) + " in (" + join_with(sets_, ",") + ")";
-    if (const int code = run_enrol(s_, enrol, meta_); code != exit_code::good) return code;
+    EnrolArgs nodes{.host = {}, .server = args_.meta_server, .tls_server_name = {}, .setup = args_.setup};
+    nodes.setup.selector = std::string(api::kubeadm::reserved) + " in (" + join_with(sets_, ",") + ")";
+    return run_enrol(s_, nodes, meta_);
+  }
+
+  // Each set begins with one node, and the next begins when that is well.
+  int take_first() {
     if (const auto retried = retry_failed(s_, sets_); !retried) return again(retried.error());
-    // Each set begins with one node, and the next begins when that is well.
-    for (const auto& set : plan.sets) {
+    for (const auto& set : plan_.sets) {
       auto marked = set.set;
       marked.merge_patch(annotating(unfinished_adoption, "true"));
       if (const auto made = create(marked); !made) return again(made.error());
       if (const int code = watch_.until_ready({dig_text(set.set, "metadata.name")}); code != exit_code::good) return code;
     }
+    return exit_code::good;
+  }
+
+  int take_rest() {
     for (const auto& name : sets_)
       if (const auto widened = widen(name); !widened) return again(widened.error());
     // The quorum rule doesn't wait for the workers.
@@ -288,8 +302,6 @@ class Adopter {
       if (const auto ended = patch_json(s_.client, resource_of<api::MachineSet>, s_.name_space, name, annotating(unfinished_adoption, {}));
           !ended)
         return again(ended.error());
-    s_.out << "Cluster " << args_.cluster << " is adopted" << (member_set_.empty() ? ", without its control plane" : "")
-           << ". `kubectl endstate adopt " << args_.cluster << " --undo` gives its nodes back.\n";
     return exit_code::good;
   }
 
@@ -299,6 +311,7 @@ class Adopter {
   const reconcile::Credentials &meta_, &theirs_;
   Client there_;
   const GroundWatch watch_;
+  AdoptedSets plan_;
   std::string uid_;
   bool is_meta_ = false;
   std::vector<Json> chosen_;       // the Nodes to inspect

@@ -3,12 +3,14 @@
 #include "reconcile/kube/core.hpp"
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/run.hpp"
+#include "src/kubectl/client/phases.hpp"
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/kubeadm/member_restore.hpp"
 #include "src/kubectl/kubeadm/revival.hpp"
 #include "src/kubectl/kubeadm/run.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/restore/run.hpp"
+#include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -75,18 +77,24 @@ int run_restore_members(const Session& s, const RestoreClusterArgs& args, const 
   if (!(*cluster)->spec.control_plane.kubeconfig_secret && !args.takes_back_changes)
     if (const auto unchanged = check_others_unchanged(s.client, **cluster, *time); !unchanged)
       return fail_backup_work(s, unchanged.error());
-  if (s.client.is_dry_run()) {
-    s.out << members->size() << " members would return to " << reconcile::format_rfc3339(*time) << " (dry run: the backup wasn't read)\n";
-    return exit_code::good;
-  }
+  s.out << counted(std::ssize(*members), "member") << " to return to " << reconcile::format_rfc3339(*time) << std::endl;
   MemberRestore restore(s, args, **cluster, std::move(*members));
-  if (const auto prepared = then(restore.fetch(), [&] { return restore.compare(); }); !prepared)
-    return s.fail("nothing was changed:\n" + prepared.error().message, exit_code::no);
-  if (!is_restore_confirmed(s, args, *time, answers)) return s.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
-  const auto former = restore.run();
-  if (!former) return s.fail(former.error().message, exit_code::no);
-  s.out << "Cluster " << args.cluster << " is restored. Each member keeps its former data in " << *former << " until you delete that.\n";
-  return exit_code::good;
+  const auto check = [&] {
+    if (const auto prepared = then(restore.fetch(), [&] { return restore.compare(); }); !prepared)
+      return s.fail("nothing was changed:\n" + prepared.error().message, exit_code::no);
+    return is_restore_confirmed(s, args, *time, answers) ? exit_code::good
+                                                         : s.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
+  };
+  const auto replace = [&] {
+    const auto former = restore.run();
+    if (!former) return s.fail(former.error().message, exit_code::no);
+    s.out << "Cluster " << args.cluster << " is restored. Each member keeps its former data in " << *former << " until you delete that.\n";
+    return exit_code::good;
+  };
+  // A dry run doesn't download the backup.
+  return run_phases({{"check", "reads the backup, and compares it with the members", check, s.client.is_dry_run()},
+                     {"etcd", "stops the members, and starts them with the backup's data", replace}},
+                    s.client.is_dry_run(), s.out, s.err);
 }
 
 }  // namespace endstate::kubectl

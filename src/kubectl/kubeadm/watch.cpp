@@ -75,8 +75,8 @@ int GroundWatch::until(const std::function<Result<Awaited>()>& look) const {
     }
     shown.show_last(seen->lines, now);
     if (seen->is_done) return exit_code::good;
-    if (needs_help) return s_.fail(plain(seen->trouble) + "; remove the cause, and run the same command again", exit_code::no);
-    return s_.fail("not over after " + reconcile::format_duration(timeout_) + " (--timeout); the same command goes on", exit_code::pending);
+    if (needs_help) return s_.fail(plain(seen->trouble) + "; remove the cause first", exit_code::no);
+    return s_.fail("not over after " + reconcile::format_duration(timeout_) + " (--timeout)", exit_code::pending);
   }
 }
 

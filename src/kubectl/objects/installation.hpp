@@ -9,8 +9,11 @@
 namespace endstate::kubectl {
 
 inline constexpr const char* operator_deployment = "endstate-operator";
-inline constexpr const char* meta_cluster_name = "meta";     // the Cluster that `bootstrap` makes
-inline constexpr const char* meta_package_prefix = "meta-";  // of its packages
+inline constexpr const char* meta_cluster_name = "meta";                            // the Cluster that `bootstrap` makes
+inline constexpr const char* meta_package_prefix = "meta-";                         // of its packages
+inline constexpr const char* bootstrap_repository = "localhost/endstate-operator";  // of the image that it copies to the members
+inline constexpr const char* values_secret = "endstate-values";                     // the chart writes its values into it
+inline constexpr const char* plane_priority_class = "endstate-control-plane";       // of the chart
 
 inline Result<Json> get_operator(Client& client) {
   return get_json(client, core_resource::deployment, std::string(v1alpha1::system_namespace), operator_deployment);
@@ -23,5 +26,8 @@ inline std::optional<std::string> operator_argument(const Json& deployment, std:
       if (const auto text = dig_text(argument, ""); text.starts_with(start)) return text.substr(start.size());
   return std::nullopt;
 }
+
+inline std::string operator_image(const Json& deployment) { return operator_argument(deployment, "--job-image=").value_or(""); }
+inline bool is_bootstrapped(const Json& deployment) { return operator_image(deployment).starts_with(bootstrap_repository); }
 
 }  // namespace endstate::kubectl

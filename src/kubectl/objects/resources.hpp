@@ -14,6 +14,7 @@ inline constexpr reconcile::Resource event{"", "v1", "events", "Event"};
 inline constexpr reconcile::Resource deployment{"apps", "v1", "deployments", "Deployment"};
 inline constexpr reconcile::Resource cluster_role{"rbac.authorization.k8s.io", "v1", "clusterroles", "ClusterRole", false};
 inline constexpr reconcile::Resource storage_class{"storage.k8s.io", "v1", "storageclasses", "StorageClass", false};
+inline constexpr reconcile::Resource priority_class{"scheduling.k8s.io", "v1", "priorityclasses", "PriorityClass", false};
 inline constexpr reconcile::Resource service_cidr{"networking.k8s.io", "v1", "servicecidrs", "ServiceCIDR", false};
 inline constexpr reconcile::Resource api_service{"apiregistration.k8s.io", "v1", "apiservices", "APIService", false};
 inline constexpr reconcile::Resource node_metrics{"metrics.k8s.io", "v1beta1", "nodes", "NodeMetrics", false};

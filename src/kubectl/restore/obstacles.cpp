@@ -55,6 +55,12 @@ Result<std::int64_t> check_new_meta(Client& client, const SavedState& state) {
     if (!there) return fail(there.error());
     if (there->is_null())
       return fail(Code::invalid, "the etcd of " + reference_to(cluster).str() + " needs the StorageClass " + name + ": create it first");
+    const auto priority = dig_text(cluster, "spec.controlPlane.placement.priorityClassName");
+    const auto known = priority.empty() ? there : get_json(client, core_resource::priority_class, "", priority);
+    if (!known) return fail(known.error());
+    if (known->is_null())
+      return fail(Code::invalid,
+                  "the pods of " + reference_to(cluster).str() + " need the PriorityClass " + priority + ": create it first");
   }
   for (const auto& cluster : state.all("Cluster"))
     for (const auto& key : key_secrets(cluster)) {

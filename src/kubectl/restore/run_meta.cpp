@@ -4,11 +4,11 @@
 #include "reconcile/json/untrusted.hpp"
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/backup/run.hpp"
+#include "src/kubectl/client/phases.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/hosts/enrol.hpp"
-#include "src/kubectl/objects/calls.hpp"
-#include "src/kubectl/objects/resources.hpp"
+#include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/restore/exercise.hpp"
 #include "src/kubectl/restore/follow.hpp"
 #include "src/kubectl/restore/hosts.hpp"
@@ -16,6 +16,7 @@
 #include "src/kubectl/restore/obstacles.hpp"
 #include "src/kubectl/restore/operator.hpp"
 #include "src/kubectl/restore/run.hpp"
+#include "src/kubectl/restore/values.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
@@ -31,25 +32,44 @@ class MetaRestore {
       : s_(s), args_(args), access_(access), bucket_(access), home_(home), end_(s.client.mono() + args.timeout) {}
 
   int run() {
-    if (const auto opened = then(open(), [&] { return remove_exercise(s_.client); }); !opened) return fail_backup_work(s_, opened.error());
-    if (args_.is_exercise) return exercise();
-    if (const auto begun = begin(); !begun) return fail_backup_work(s_, begun.error());
-    if (s_.client.is_dry_run()) return tell_dry_run();
-    if (const auto done = create(); !done) return fail_backup_work(s_, done.error());
+    std::vector<CommandPhase> phases{{"check", "opens the backup, and checks both meta clusters", [this] { return check(); }, false}};
+    const auto add = [&](const char* name, const char* what, const char* recorded_as, Result<void> (MetaRestore::*work)()) {
+      const auto is_done = [this, recorded_as] { return recorded_as != nullptr && !recorded(recorded_as).empty(); };
+      phases.push_back({name, what, [this, work] { return ended((this->*work)()); }, true, is_done});
+    };
+    if (args_.is_exercise) {
+      phases.push_back({"exercise", "tries the restore, and removes it again",
+                        [this] { return exercise_restore(s_, home_.credentials, *state_, *source_, access_, end_); }});
+    } else {
+      add("claim", "makes this meta cluster the owner of the bucket", "objects", &MetaRestore::claim);
+      add("values", "gives the chart its former values", "values", &MetaRestore::give_values);
+      add("objects", "creates all objects but those of machines", "control-planes", &MetaRestore::create_control_planes);
+      add("etcd", "begins the restore of each Hosted control plane", nullptr, &MetaRestore::restore_all_etcd);
+      add("machines", "creates the Machines and Hosts", "operator", &MetaRestore::create_machines);
+      phases.push_back({"hosts", "waits for the control planes, and enrols their hosts", [this] { return finish_all(); }});
+    }
+    const int code = run_phases(phases, s_.client.is_dry_run(), s_.out, s_.err);
+    return code == exit_code::good && s_.client.is_dry_run() ? tell_dry_run() : code;
+  }
+
+ private:
+  int ended(const Result<void>& done) const { return done ? exit_code::good : fail_backup_work(s_, done.error()); }
+
+  int check() {
+    if (const auto opened = then(open(), [&] { return remove_exercise(s_.client); }); !opened) return ended(opened);
+    if (!args_.is_exercise) return ended(check_both());
+    const auto empty = check_new_meta(s_.client, *state_);
+    return empty ? exit_code::good : fail_backup_work(s_, empty.error());
+  }
+  int finish_all() {
     await_clusters();
     for (const auto& cluster : state_->all("Cluster"))
       if (!unusable_.contains(reference_to(cluster))) finish(cluster);
     list_rest();
     for (const auto& line : left_) s_.out << "left to you: " << plain(line) << "\n";
-    if (code_ != exit_code::good) return s_.fail("not all is restored. Remove the causes and run the command again; it goes on", code_);
+    if (code_ != exit_code::good) return s_.fail("not all is restored: remove the causes", code_);
     s_.out << "restored\n";
     return code_;
-  }
-
- private:
-  int exercise() {
-    if (const auto empty = check_new_meta(s_.client, *state_); !empty) return fail_backup_work(s_, empty.error());
-    return s_.client.is_dry_run() ? tell_dry_run() : exercise_restore(s_, home_.credentials, *state_, *source_, access_, end_);
   }
   int tell_dry_run() {
     s_.client.unstored().clear();
@@ -101,61 +121,74 @@ class MetaRestore {
     return check_lasting(*source_, access_);
   }
 
-  // From here on, an old operator that comes back pauses its Clusters at its next backup.
-  Result<void> begin() {
+  Result<void> check_both() {
     const auto meta = meta_uid(s_.client);
     if (!meta) return fail(meta.error());
+    meta_ = *meta;
+    if (!record_.is_null()) return {};
+    if (meta_ == dig_text(state_->manifest(), "meta.uid"))
+      return fail(Code::conflict, "the old meta cluster is alive: it is this one. For one cluster, use `restore cluster`");
+    const auto replicas = check_new_meta(s_.client, *state_);
+    if (!replicas) return fail(replicas.error());
+    replicas_ = *replicas;
+    if (auto off = check_old_meta(*state_, home_.ca); !off || args_.old_meta_is_off) return off;
+    return fail(Code::invalid, "the old meta cluster doesn't answer here. Make sure that it can't come back, and add --old-meta-is-off");
+  }
+
+  // From here on, an old operator that comes back pauses its Clusters at its next backup.
+  Result<void> claim() {
     if (record_.is_null()) {
-      if (*meta == dig_text(state_->manifest(), "meta.uid"))
-        return fail(Code::conflict, "the old meta cluster is alive: it is this one. For one cluster, use `restore cluster`");
-      const auto replicas = check_new_meta(s_.client, *state_);
-      if (!replicas) return fail(replicas.error());
-      if (auto off = check_old_meta(*state_, home_.ca); !off) return off;
-      if (!args_.old_meta_is_off)
-        return fail(Code::invalid,
-                    "the old meta cluster doesn't answer here. Make sure that it can't come back, and add --old-meta-is-off");
       auto made = create_json(
           s_.client, core_resource::config_map,
           {{"metadata", {{"name", record_name}, {"namespace", system_}}},
-           {"data", {{"from", bucket_.url()}, {"state", dig_text(state_->manifest(), "name")}, {"replicas", std::to_string(*replicas)}}}});
+           {"data", {{"from", bucket_.url()}, {"state", dig_text(state_->manifest(), "name")}, {"replicas", std::to_string(replicas_)}}}});
       if (!made) return fail(made.error());
       record_ = std::move(*made);
     }
-    if (!recorded("objects").empty() || s_.client.is_dry_run()) return {};
     const auto owner = bucket_.owner();
     if (!owner) return fail(owner.error());
-    return bucket_.claim(*meta, owner->value_or(BucketOwner{}).meta);
+    return bucket_.claim(meta_, owner->value_or(BucketOwner{}).meta);
   }
 
-  // Does the work unless an earlier run has recorded it.
-  template <class Work>
-  Result<void> once(const char* key, const Work& work) {
-    return recorded(key).empty() ? then(work(), [&] { return record(key, "done"); }) : Result<void>();
+  // The clusters come back without the values, too, so a failure is only reported.
+  Result<void> give_values() {
+    if (const auto given = restore_values(s_.client, home_.credentials, *state_); !given)
+      left_.push_back("the chart's values can't be set: " + given.error().message);
+    const auto deployment = get_operator(s_.client);
+    if (!deployment) return fail(deployment.error());
+    const auto& replicas = dig(*deployment, "spec.replicas");
+    return then(replicas > 0 ? record("replicas", replicas.dump()) : Result<void>(), [&] { return record("values", "done"); });
   }
+
   Result<void> point() {
     return std::exchange(has_pointed_, true) ? Result<void>() : point_target(s_, *state_, *source_, access_, home_.credentials.server);
   }
 
   // The operator must see no object before all are there that it would look for. Control planes need no Machine, so they begin first.
-  Result<void> create() {
+  Result<void> create_control_planes() {
+    if (!recorded("objects").empty()) return {};  // by a plugin of format 4, which has created all objects at once
+    if (auto stopped = stop_operator(s_.client); !stopped) return stopped;
+    s_.out << "the operator manages no machine until all objects are there; if this is interrupted, run it again" << std::endl;
+    return then(
+        create_saved_objects(s_, home_.credentials, *state_, StatePart::control_planes), [&] { return point(); },
+        [&] { return pause_other_targets(s_.client, *state_, *source_, home_.credentials.server); },
+        [&] { return record("control-planes", "done"); });
+  }
+  Result<void> restore_all_etcd() {
+    for (const auto& cluster : state_->all("Cluster"))
+      if (auto begun = restore_etcd(cluster); !begun) return begun;
+    return {};
+  }
+  Result<void> create_machines() {
     const auto replicas = std::stoll(recorded("replicas"));
-    const auto first = [&]() -> Result<void> {
-      if (auto stopped = stop_operator(s_.client); !stopped) return stopped;
-      s_.out << "the operator manages no machine until all objects are there; if this is interrupted, run it again" << std::endl;
-      if (auto made = create_saved_objects(s_, home_.credentials, *state_, StatePart::control_planes); !made) return made;
-      return then(point(), [&] { return pause_other_targets(s_.client, *state_, *source_, home_.credentials.server); });
-    };
-    const auto rest = [&]() -> Result<void> {
+    if (recorded("objects").empty()) {
       if (has_objects(*state_, StatePart::machines)) {
         if (auto started = start_operator(s_.client, replicas, true); !started) return started;
         if (auto made = create_saved_objects(s_, home_.credentials, *state_, StatePart::machines); !made) return made;
       }
-      return resume_deletions(s_.client, *state_);
-    };
-    if (auto made = recorded("objects").empty() ? once("control-planes", first) : Result<void>(); !made) return made;
-    for (const auto& cluster : state_->all("Cluster"))
-      if (auto begun = restore_etcd(cluster); !begun) return begun;
-    return then(once("objects", rest), [&] { return once("operator", [&] { return start_operator(s_.client, replicas, false); }); });
+      if (auto done = then(resume_deletions(s_.client, *state_), [&] { return record("objects", "done"); }); !done) return done;
+    }
+    return then(start_operator(s_.client, replicas, false), [&] { return record("operator", "done"); });
   }
 
   // A cluster that has data again is never taken back a second time, also if its ClusterRestore was deleted since.
@@ -225,6 +258,7 @@ class MetaRestore {
   }
 
   void list_rest() {
+    if (auto values = values_left(s_.client, *state_); !values.empty()) left_.push_back(std::move(values));
     for (const auto& what : state_->left_out())
       left_.push_back(what + " isn't restored: it is the old meta cluster itself, or a repair that was running");
     for (const auto& channel : list_json(s_.client, *state_resource("ReleaseChannel"), "").value_or(std::vector<Json>()))
@@ -247,8 +281,10 @@ class MetaRestore {
   const NewHome& home_;
   const reconcile::MonoTime end_;
   const std::string system_{v1alpha1::system_namespace};
-  Json record_;              // null: nothing was changed yet
-  std::string other_state_;  // a hint for errors
+  Json record_;                // null: nothing was changed yet
+  std::string meta_;           // the uid of this meta cluster
+  std::int64_t replicas_ = 1;  // of the operator, before the restore
+  std::string other_state_;    // a hint for errors
   std::optional<SavedState> state_;
   std::optional<SourceTarget> source_;
   bool has_pointed_ = false;                           // this run has given its bucket to the target

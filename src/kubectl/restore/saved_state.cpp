@@ -132,6 +132,8 @@ Json SavedState::restored(Json object, const NewUids& uids) const {
   const auto identity = identity_in(object);
   const Json generation = dig(object, "metadata.generation");
   auto& meta = object["metadata"];
+  if (reference_to(object) == StateReference{"Secret", std::string(v1alpha1::system_namespace), values_secret})
+    meta = {{"name", restored_values_secret}, {"namespace", v1alpha1::system_namespace}};
   for (const char* field : {"uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"})
     meta.erase(field);
   rewrite_owners(meta, uids);

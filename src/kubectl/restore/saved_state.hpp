@@ -15,6 +15,9 @@ inline constexpr std::string_view paused_for_hosts = "restore", paused_for_perso
 // The object still lacks its status, or the owners of its fields.
 inline constexpr std::string_view restoring_note = "endstate.dev/restoring";
 
+// The name under which the chart's Secret of values is restored, beside that of the new installation.
+inline constexpr const char* restored_values_secret = "endstate-values-restored";
+
 // Returns whether it is one of the objects by which a meta cluster that `bootstrap` has made manages itself.
 bool is_of_bootstrap(const Json& object);
 

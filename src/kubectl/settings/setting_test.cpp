@@ -5,7 +5,7 @@
 #include "src/kubectl/settings/earlier.hpp"
 
 using namespace endstate::kubectl;
-using Catch::Matchers::Contains;
+using Catch::Contains;
 
 TEST_CASE("a password is only in the content of the Secret, and stays text there", "[settings]") {
   const SettingInput in{.password = "p\"a'ss @"};

@@ -21,12 +21,13 @@ using reconcile::resource_of;
 
 // Without flags about it, the new version comes from where the present one came from. `present` is a text of source_of().
 CatalogOptions with_present_source(CatalogOptions options, const std::string& present) {
-  if (!options.mirror.empty() || !options.registry.empty() || !options.archs.empty()) return options;
+  if (!options.archs.empty()) return options;
+  const bool says_place = !options.mirror.empty() || !options.registry.empty();
   const auto words = split_at(present, ' ');
   for (std::size_t i = 0; i + 1 < words.size(); i += 2) {
-    if (words[i] == "--arch") options.archs = split_at(words[i + 1], ',');
-    if (words[i] == "--mirror") options.mirror = words[i + 1];
-    if (words[i] == "--registry") options.registry = words[i + 1];
+    if (words[i] == "--arch" && (!says_place || options.lock.empty())) options.archs = split_at(words[i + 1], ',');
+    if (words[i] == "--mirror" && !says_place) options.mirror = words[i + 1];
+    if (words[i] == "--registry" && !says_place) options.registry = words[i + 1];
   }
   return options;
 }
@@ -99,8 +100,7 @@ Result<void> add_kubeadm_targets(CatalogOptions options, UpgradeInput& in, std::
     const auto& notes = present->metadata.annotations;
     if (!notes.has(program_annotation)) continue;
     const std::string source(notes.get(catalog_source_annotation));
-    auto own = with_present_source(options, source);
-    if (own.archs.empty() && own.lock.empty()) own.archs = with_present_source({}, source).archs;
+    const auto own = with_present_source(options, source);
     if (!locks.contains(source)) {
       auto lock = checked_lock(own, log);
       if (!lock) return reconcile::fail(lock.error());

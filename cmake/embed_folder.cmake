@@ -1,0 +1,10 @@
+# cmake -DOUT=FILE.cpp -DFOLDER=F -DHEADER=H -DFUNCTION=NAME -P embed_folder.cmake: the files below F as the map that the function returns.
+set(text "// Made by cmake/embed_folder.cmake.\n#include \"${HEADER}\"\n\n")
+string(APPEND text "std::map<std::string_view, std::string_view> ${FUNCTION}() {\n  return {")
+file(GLOB_RECURSE paths RELATIVE ${FOLDER} ${FOLDER}/*)
+foreach(path IN LISTS paths)
+  file(READ ${FOLDER}/${path} content)
+  string(APPEND text "\n      {\"${path}\", R\"manifest(${content})manifest\"},")
+endforeach()
+string(APPEND text "};\n}\n")
+file(WRITE ${OUT} "${text}")

@@ -1,0 +1,32 @@
+# shellcheck shell=bash
+# The last chapter of life.sh: the installation is removed, and the same servers get another one.
+# shellcheck disable=SC2154 # variables of lib.sh
+
+reset=(reset "$RUN_DIR/hosts.csv" "${by_ssh[@]}")
+has_leftovers() { # HOST
+  in_host "$1" sh -c 'ls -d /var/lib/endstate* /etc/endstate /usr/local/bin/* /var/lib/etcd /etc/kubernetes/pki /opt/cni/bin/* 2>/dev/null
+    ps -eo comm | grep -E "kube|etcd|containerd|endstate|pause|keepalived"; ip -o address | grep -E "kube-bridge|/32"' | grep .
+}
+is_bare() { ! has_leftovers "$1"; }
+is_freed() { answers '' kubectl_admin get host "$1" -o 'jsonpath={.spec.consumerRef}'; }
+
+story_reset() {
+  local name
+  refuses "reset spares the meta cluster of a live cluster" "Cluster default/prod depends" plugin "${reset[@]}" --yes --force
+  refuses "and a worker" "runs on it" plugin "${reset[@]}" "$worker" --yes --force
+  kubectl_prod delete namespace shop --ignore-not-found --wait=false
+  kubectl_admin delete changebudgets,backuptargets --all
+  check "the cluster is deleted" kubectl_admin delete machinesets.endstate.dev,clusters.endstate.dev --all --timeout 400s
+  check "a dry run shows what would be lost" grep -F "etcd and keys; the volumes" <(plugin "${reset[@]}" --dry-run)
+  refuses "it must be confirmed" "nothing was changed" plugin "${reset[@]}" </dev/null
+  check "a worker is free" patiently 60 is_freed "$worker"
+  check "and is reset by itself" plugin "${reset[@]}" "$worker" --yes
+  check "its Host is gone" is_absent kubectl_admin get host "$worker"
+  check "a reset of all is interrupted" killed_at "] remove: " "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" \
+    "${reset[@]}" --yes
+  timed "and run again" plugin "${reset[@]}" --yes
+  for name in "${servers[@]}"; do check "nothing is left on $name" is_bare "$name"; done
+  check "nor is the kubeconfig" test ! -e "$RUN_DIR/kubeconfig"
+  timed "the servers are bootstrapped with another address" plugin "${bootstrap[@]}" "${as_here[@]::2}" --address "$net.202"
+  check "at which the meta cluster answers" grep -F "$net.202:6443" <(kubectl_admin cluster-info)
+}

@@ -1,0 +1,13 @@
+// The commands that change a host's packages without a cluster. They return the exit code.
+#pragma once
+#include "src/agent/options.hpp"
+
+namespace endstate::agent {
+
+// `--seed FILE` installs the packages of a HostAssignment's spec on a host that has no cluster yet. The spec names no Machine, so the first
+// real HostAssignment inherits them.
+int seed_command(const AgentCommandLine& options, const reconcile::Log& log);
+// `--reset` ends the last HostAssignment, as Released or as Orphaned. The agent's service must have been stopped.
+int reset_command(const AgentCommandLine& options, const reconcile::Log& log);
+
+}  // namespace endstate::agent

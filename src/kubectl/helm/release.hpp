@@ -1,0 +1,25 @@
+// Installs and upgrades the Helm release `endstate` with the program helm, and with the chart that is a part of this plugin.
+#pragma once
+#include "src/kubectl/client/client.hpp"
+#include "src/kubectl/objects/fields.hpp"
+
+namespace endstate::kubectl {
+
+// Each has priority over those before it.
+struct ChartValues {
+  Json defaults = Json::object();
+  Json earlier = Json::object();
+  std::vector<std::string> files{};  // their contents
+  std::vector<std::string> sets{};   // as for --set
+  std::string image{};               // REPOSITORY:TAG
+};
+
+// Returns what the chart would install. It asks no cluster, and fails with Code::invalid if Helm is missing or refuses the values.
+Result<std::vector<Json>> render_chart(const ChartValues& values);
+
+// Returns the values that were given to the release's deployed revision; none if there is no such revision.
+Result<Json> deployed_values(Client& client, const reconcile::Credentials& credentials);
+// Takes over objects that exist, and doesn't wait for pods.
+Result<void> upgrade_release(Client& client, const reconcile::Credentials& credentials, const ChartValues& values);
+
+}  // namespace endstate::kubectl
