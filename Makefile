@@ -11,11 +11,14 @@ help: ## show this list
 setup: ## install what is missing: Debian packages and the official Kubernetes binaries, or build these if they can't be downloaded
 	@hack/setup.sh
 
-build: ## compile the programs into build/bin
+build: ## compile the programs into build/bin, and fetch the Helm that `bootstrap` runs
 	@hack/setup.sh --without-helm
+	@e2e/kubernetes/build.sh helm
 	@hack/build.sh release programs
 
-up: build ## start a Kubernetes control plane, the operator and SIM_HOSTS=200 simulated hosts on this machine
+up: ## start a Kubernetes control plane, the operator and SIM_HOSTS=200 simulated hosts on this machine
+	@hack/setup.sh --without-helm
+	@hack/build.sh release programs
 	@hack/up.sh
 
 down: ## stop everything that `make up`, `make demo` or `make cluster` started
@@ -88,7 +91,7 @@ e2e-buckets: ## take backups in MinIO and SeaweedFS, with SSE-KMS, object lock a
 	@hack/setup.sh
 	@e2e/buckets/run.sh
 
-e2e-install: ## use the release's tarball in a bare Debian 12 and 13 (needs root)
+e2e-install: ## use the release in a bare Debian 12 and 13 and on arm64, bootstrap with it, and play the demo on Debian 13 (needs root)
 	@hack/setup.sh
 	@e2e/install/run.sh
 
@@ -126,10 +129,10 @@ image: ## write the operator's container image to build/endstate-operator.tar (a
 	@hack/image.sh endstate/endstate-operator:$$(build/bin/endstate-operator --version) build/bin/endstate-operator build/bin/kubectl-endstate >build/endstate-operator.tar
 	@ls -sh build/endstate-operator.tar
 
-release: ## write the files of a release to RELEASE_DIR=build/dist: .deb, image, chart, manifests, SBOM; RELEASE_KEY=FILE signs them
+release: ## write the files of a release to RELEASE_DIR=build/dist: tarballs and images for amd64 and arm64, .deb, chart, manifests, SBOM; RELEASE_KEY=FILE signs them
 	@hack/setup.sh
 	@hack/build.sh release programs
-	@hack/release.sh
+	@RELEASE_ARM64=$${RELEASE_ARM64-yes} hack/release.sh
 
 hooks: ## let git check each commit: its format, its message, and who writes to the API ('git config --unset core.hooksPath' undoes it)
 	@git config core.hooksPath hack/hooks
@@ -150,9 +153,11 @@ docs: ## make a site with search from the manual, in build/site
 
 lint: ## check the format, the scripts, the documents, the chart and the generated files, and run clang-tidy
 	@hack/setup.sh
+	@hack/setup.sh --packages hack/packages-lint.txt
 	@hack/lint.sh
 
 format: ## format the sources in C++ and TypeScript
+	@hack/setup.sh --packages hack/packages-lint.txt
 	@hack/format.sh
 	@src/console/web/install.sh && npm run --silent format
 

@@ -6,7 +6,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 cd "$ROOT"
 # A later clang-format formats differently: Debian 12's is the one.
 formatter=clang-format-14
-command -v "$formatter" >/dev/null || fail "no $formatter: run 'make setup'"
+command -v "$formatter" >/dev/null || fail "no $formatter: run 'make format'"
 mapfile -d '' -t files < <(git ls-files -z --cached --others --exclude-standard -- '*.hpp' '*.cpp' | while IFS= read -r -d '' file; do
   [[ ! -f $file ]] || printf '%s\0' "$file" # deleted, and not yet committed
 done)

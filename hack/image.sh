@@ -2,6 +2,7 @@
 # image.sh NAME:TAG PROGRAM...: an image of these programs (hack/image_root.sh), the first of them its entry point, written as an OCI layout
 # (a tar) to standard output. No container engine is needed: the OCI image specification says what an image is (image-layout.md, config.md).
 # FILE_CAPABILITIES, e.g. cap_net_bind_service=+ep, gives these to the entry point; that needs root.
+# IMAGE_ADD is a folder whose files are added, IMAGE_SETTINGS replaces the user and the variables, and TARGET_ARCH is as in linked.sh.
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -22,6 +23,7 @@ size_of() { stat -c %s "$work/layout/blobs/sha256/$1"; }
 
 mkdir -p "$work/layout/blobs/sha256"
 "$ROOT/hack/image_root.sh" "$work/root" "$@"
+[[ -z ${IMAGE_ADD:-} ]] || cp -a "$IMAGE_ADD/." "$work/root/"
 keep=()
 if [[ -n ${FILE_CAPABILITIES:-} ]]; then
   setcap "$FILE_CAPABILITIES" "$work/root/usr/local/bin/$(basename "$1")"
@@ -29,9 +31,10 @@ if [[ -n ${FILE_CAPABILITIES:-} ]]; then
 fi
 tar "${keep[@]}" --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner -C "$work/root" -cf "$work/layer" .
 layer=$(blob "$work/layer")
-architecture=$(dpkg --print-architecture) entry_point=/usr/local/bin/$(basename "$1")
+architecture=${TARGET_ARCH:-$(published_architecture)} entry_point=/usr/local/bin/$(basename "$1")
+settings=${IMAGE_SETTINGS:-'"User":"65532:65532","Env":["PATH=/usr/local/bin"]'}
 cat >"$work/config" <<JSON
-{"architecture":"$architecture","os":"linux","config":{"User":"65532:65532","Env":["PATH=/usr/local/bin"],"Entrypoint":["$entry_point"]},
+{"architecture":"$architecture","os":"linux","config":{$settings,"Entrypoint":["$entry_point"]},
 "rootfs":{"type":"layers","diff_ids":["sha256:$layer"]}}
 JSON
 config=$(blob "$work/config")

@@ -1,12 +1,16 @@
 #!/usr/bin/env bash
 # rclone.sh: prints the path of the rclone that goes into endstate's image. Debian 12 has 1.60, which Cloudflare R2 and Google Cloud Storage
 # refuse. So it is ENDSTATE_RCLONE, else conda-forge's if micromamba is installed, and only else Debian's.
+# With TARGET_ARCH=arm64 on amd64, it is ENDSTATE_RCLONE_ARM64, else Debian's.
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 prefix=$ROOT/.cache/rclone
 
-if [[ -n ${ENDSTATE_RCLONE:-} ]]; then
+if [[ ${TARGET_ARCH:-$(published_architecture)} != "$(published_architecture)" ]]; then
+  [[ -n ${ENDSTATE_RCLONE_ARM64:-} ]] || echo "note: arm64 gets Debian's old rclone; set ENDSTATE_RCLONE_ARM64 to a current one" >&2
+  echo "${ENDSTATE_RCLONE_ARM64:-$ROOT/.cache/sysroot-arm64/usr/bin/rclone}"
+elif [[ -n ${ENDSTATE_RCLONE:-} ]]; then
   echo "$ENDSTATE_RCLONE"
 elif [[ -x $prefix/rclone ]] || type -P micromamba >/dev/null; then
   mkdir -p "$prefix"

@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# setup.sh [--without-helm | --packages [FILE]]: makes a bare Debian 12 able to build, test and run endstate. Does nothing if all is there.
+# setup.sh [--without-helm | --packages [FILE]]: makes a bare Debian 12 or 13 able to build, test and run endstate. Does nothing if all is
+# there. On a system without apt, it leaves the packages to the user.
 #
 # Debian packages first (hack/packages.txt), then the Kubernetes binaries (e2e/kubernetes/build.sh): those that their projects publish,
 # where they can be had (ENDSTATE_KUBE_URL and ENDSTATE_ETCD_URL name a mirror; empty: never), else conda-forge's if micromamba is
 # installed, else from Go modules; and nothing else.
+# --without-helm: neither Helm nor the test library.
 # --packages: Debian packages alone, which is enough to compile; those of FILE, if one is given.
 set -euo pipefail
 # shellcheck source=hack/lib.sh
@@ -62,9 +64,9 @@ keep_off_at_boot() {
 }
 
 install_packages() {
+  command -v apt-get >/dev/null || { warn "there is no apt: install what hack/packages.txt lists by your own means" && return; }
   find_missing
   ((${#missing[@]} > 0)) || return 0
-  command -v apt-get >/dev/null || fail "this is no Debian; install what hack/packages.txt lists by your own means"
   say "missing Debian packages: ${missing[*]}"
   ((EUID == 0)) || as_root true # asks for the password now, not under a progress line
   local had_prometheus=1
@@ -76,17 +78,20 @@ install_packages() {
     if ((attempt == 2)); then
       with_progress "apt-get update" "$ROOT/.cache/apt.log" apt update || fail "the package lists can't be fetched"
     fi
-    apt install -y --no-install-recommends --simulate "${missing[@]}" >/dev/null 2>&1 || continue
+    apt install -y --no-install-recommends --simulate "${missing[@]}" >"$ROOT/.cache/apt.log" 2>&1 || continue
     with_progress "installing ${#missing[@]} Debian packages" "$ROOT/.cache/apt.log" \
       apt install -y --no-install-recommends "${missing[@]}" && break
   done
   allow_service_starts
   [[ -n $had_prometheus ]] || keep_off_at_boot prometheus
+  touch -c "$ROOT"/build/*/CMakeCache.txt # CMake then looks for what it hasn't found before
   find_missing
-  ((${#missing[@]} == 0)) || fail "apt-get can't install: ${missing[*]} (log: .cache/apt.log)"
+  ((${#missing[@]} == 0)) || fail "apt-get can't install the packages (log: .cache/apt.log):"$'\n'"$(grep '^E: ' "$ROOT/.cache/apt.log")"
 }
 
-mapfile -t wanted < <(sed -e 's/#.*//' -e '/^[[:space:]]*$/d' "${2:-$ROOT/hack/packages.txt}")
+lists=("${2:-$ROOT/hack/packages.txt}")
+(($# > 0)) || lists+=("$ROOT/hack/packages-test.txt")
+mapfile -t wanted < <(sed -e 's/#.*//' -e '/^[[:space:]]*$/d' "${lists[@]}")
 # Debian's own Go is too old to build Kubernetes, but it can fetch one that isn't (e2e/kubernetes/go.sh). Only where there is no Go at all.
 if [[ ${1:-} != --packages && -z ${ENDSTATE_KUBE_BIN_DIR:-}${ENDSTATE_KUBECONFIG:-} ]] &&
   ! command -v go >/dev/null && [[ ! -x /usr/local/go/bin/go ]]; then

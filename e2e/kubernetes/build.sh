@@ -5,6 +5,7 @@
 #   etcd            etcd, etcdctl, etcdutl
 #   kubernetes      kube-apiserver, kube-controller-manager, kube-scheduler, kubectl
 #   helm
+#   helm-arm64      for a release, in .cache/kubernetes/bin/arm64; always built from Go modules
 #   node            kubelet and kube-proxy, for tests with real pods
 #   previous        the programs of the control plane in the minor version before, in .cache/kubernetes/bin/previous
 #   previous-node   kubelet and kube-proxy of that version
@@ -84,7 +85,8 @@ build() {
   } | sha256sum | cut -d ' ' -f 1)
   [[ ! -x $bin/$name || ! -f $bin/.$name.stamp || $(<"$bin/.$name.stamp") != "$stamp" ]] || return 0
   version=$(pinned "$directory" "$(module_of "$package")")
-  if fetch_official "$name" "$version" "$bin/$name.part" || fetch_conda_forge "$name" "$version" "$bin/$name.part" "$downloads"; then
+  if [[ -z ${GOARCH:-} ]] &&
+    { fetch_official "$name" "$version" "$bin/$name.part" || fetch_conda_forge "$name" "$version" "$bin/$name.part" "$downloads"; }; then
     finish_binary "$name" "$stamp"
     return 0
   fi
@@ -142,13 +144,19 @@ build_target() {
       ;;
     policy) build kube-router "$here/kube-router" github.com/cloudnativelabs/kube-router/v2/cmd/kube-router '' ;;
     helm) build helm "$here/helm" helm.sh/helm/v3/cmd/helm "$(helm_flags)" ;;
-    *) fail "build.sh knows etcd, kubernetes, helm, node, previous, previous-node, kubeadm, newest, readme and policy, not '$1'" ;;
+    helm-arm64)
+      mkdir -p "$bin/arm64"
+      go=$("$here/go.sh")
+      GOARCH=arm64 bin=$bin/arm64 build_target helm
+      ;;
+    *) fail "build.sh knows the targets that its header lists, not '$1'" ;;
   esac
 }
 
 # given_ready TARGET: whether the caller has taken care of it.
 given_ready() {
   local name
+  [[ $1 != helm-arm64 ]] || return 1
   [[ -z ${ENDSTATE_KUBECONFIG:-} ]] || return 0
   [[ -n ${ENDSTATE_KUBE_BIN_DIR:-} ]] || return 1
   case $1 in

@@ -8,7 +8,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
 # shellcheck source=e2e/scenarios/cases.sh
 source "$ROOT/e2e/scenarios/cases.sh"
 cd "$ROOT"
-unset VERSION RELEASE_DIR RELEASE_KEY SOURCE_DATE_EPOCH
+unset RELEASE_ARM64 VERSION RELEASE_DIR RELEASE_KEY SOURCE_DATE_EPOCH
 
 e2e/kubernetes/down.sh
 trap 'e2e/kubernetes/down.sh' EXIT
@@ -39,6 +39,7 @@ endstate-agent_${version}_$arch.deb
 endstate-hosted-$version.yaml
 endstate-krew-$version.yaml
 endstate-operator-$version-$arch.oci.tar
+endstate-toolbox-$version-$arch.oci.tar
 kubectl-endstate-$version-linux-$arch.tar.gz
 kubectl-endstate_${version}_$arch.deb
 NAMES
@@ -46,7 +47,7 @@ NAMES
 }
 check "all files are there, and no other" are_all_there
 sums_hold() { (cd "$1" && sha256sum --check "${@:2}" SHA256SUMS); }
-sums_name_all() { [[ $(wc -l <"$files/SHA256SUMS") == 10 ]]; }
+sums_name_all() { [[ $(wc -l <"$files/SHA256SUMS") == 11 ]]; }
 is_signed() { openssl dgst -sha256 -verify "$work/key.pub" -signature "$files/SHA256SUMS.sig" "$1"; }
 check "the checksums hold" sums_hold "$files" --strict
 check "and name each file" sums_name_all
@@ -96,7 +97,11 @@ check "the bundle needs nothing that the oldest supported system lacks" e2e/host
 tarball=$files/kubectl-endstate-$version-linux-$arch.tar.gz
 mkdir "$work/tarball" && tar -C "$work/tarball" -xf "$tarball"
 check "the tarball's plugin takes its own libraries" grep -F "libcurl.so.4 => $work/tarball/" <(ldd "$work/tarball/bin/kubectl-endstate")
-check "it has the image" cmp "$work/tarball/share/endstate/endstate-operator.tar" "$image"
+check "it has the image" cmp "$work/tarball/share/endstate/endstate-operator-$arch.tar" "$image"
+check "and Helm, which renders its chart" \
+  "$work/tarball/libexec/endstate/helm" template -n endstate-system "$work/tarball/share/endstate/chart"
+check "RHEL 9's libstdc++ is enough" lacks 'GLIBCXX_3.4.3[0-9]' readelf -V "$work"/tarball/{bin/kubectl-endstate,lib/*/*}
+check "and its own plugin runs" answers "$version" "$work/tarball/bin/kubectl-endstate" --version
 check "krew gets its checksum" grep -F "$(sha256sum <"$tarball" | cut -c -64)" "$files/endstate-krew-$version.yaml"
 
 # --- image, chart, manifests ---

@@ -26,7 +26,7 @@ if [[ ${1:-} == --one ]]; then # --one FILE KEY: called below, in parallel
   exit 1
 fi
 
-command -v clang-tidy-14 >/dev/null || fail "no clang-tidy-14: run 'make setup'"
+command -v clang-tidy-14 >/dev/null || fail "no clang-tidy-14: run 'make lint'"
 [[ -f $build/compile_commands.json ]] || cmake --preset release >/dev/null
 # CMake's own configuration of the day: files added since the last build are in.
 ninja -C "$build" build.ninja >/dev/null

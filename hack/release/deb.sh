@@ -3,7 +3,7 @@
 #
 #   endstate-agent     the files of agent_bundle.sh below /usr, the systemd unit, which isn't started, and the options as a conffile. It
 #                      needs only what a minimal Debian has
-#   kubectl-endstate   the plugin, its shell completion, and the agent's bundle for `enrol`. Its libraries are Debian packages
+#   kubectl-endstate   the plugin, its shell completion, Helm, and the agent's bundle. Its libraries are Debian packages
 #
 #   SOURCE_DATE_EPOCH   the time of all files in the package (default: that of the last commit)
 #   RELEASE_MAINTAINER  "NAME <ADDRESS>" for the field Maintainer
@@ -53,6 +53,7 @@ lay_out_plugin() {
   install -D -m 755 "$program" "$tree/usr/bin/kubectl-endstate"
   strip --strip-unneeded "$tree/usr/bin/kubectl-endstate"
   install -m 755 "$ROOT/src/kubectl/kubectl_complete-endstate" "$tree/usr/bin/"
+  install -D "$(helm_brought)" "$tree/usr/libexec/endstate/helm"
   mkdir -p "$tree/usr/share/endstate"
   "$ROOT/hack/agent_bundle.sh" "$tree/usr/share/endstate/endstate-agent-linux-$(published_architecture).tar.gz"
   description="kubectl plugin to preview, watch and control rollouts of machines
@@ -95,4 +96,4 @@ Description: $description
 CONTROL
 find "$tree" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
 # With several threads, the packed data would differ.
-dpkg-deb --root-owner-group --threads-max=1 -Zxz --build "$tree" "$output"
+dpkg-deb --root-owner-group --threads-max=1 -Zxz -z1 --build "$tree" "$output"

@@ -1,6 +1,18 @@
 # shellcheck shell=bash
 # Finds the Debian packages whose code a program uses, and their licences, for the files of a release (hack/image_root.sh, deb.sh, sbom.sh).
 # To be sourced after hack/lib.sh.
+#
+#   TARGET_ARCH   arm64 on amd64: the programs, libraries and packages are those of cross.sh. Paths of libraries are then below `sysroot`
+
+target_arch=${TARGET_ARCH:-$(published_architecture)} sysroot=''
+if [[ $target_arch != "$(published_architecture)" ]]; then
+  sysroot=$ROOT/.cache/sysroot-$target_arch
+  # shellcheck disable=SC2034 # the callers use it
+  BUILD_BIN=$ROOT/build/$target_arch/bin
+  ldd() { ! readelf --dynamic "$1" | grep -q NEEDED || qemu-aarch64-static -L "$sysroot" -E LD_TRACE_LOADED_OBJECTS=1 "$1"; }
+  strip() { aarch64-linux-gnu-strip "$@"; }
+  dpkg-query() { command dpkg-query --admindir "$sysroot/var/lib/dpkg" "$@"; }
+fi
 
 # shared_libraries PROGRAM: paths that ldd prints: "libx.so => /lib/libx.so (0x...)" and "/lib64/ld-linux-x86-64.so.2 (0x...)". A static
 # program has none. A position-independent Go program still needs the loader, which ldd doesn't print for it.
@@ -16,9 +28,22 @@ bring_libraries() {
   while read -r name path; do
     case $name in
       libc.so.* | libm.so.* | libpthread.so.* | libdl.so.* | librt.so.* | libresolv.so.* | ld-linux* | libstdc++.so.* | libgcc_s.so.*) ;;
-      *) install "$path" "$2/$name" ;;
+      *) install "$sysroot$path" "$2/$name" ;;
     esac
   done < <(ldd "$1" | awk '$2 == "=>" { print $1, $3 }')
+}
+
+# for_gcc_11 FILE...: GCC 12 gave std::condition_variable::wait a new version, which lets a waiting thread be cancelled. Nothing here does
+# that, and RHEL 9 has only the old one, so the files are made to ask for that: its name, and the ELF hash of the name.
+for_gcc_11() {
+  local file section entry new=GLIBCXX_3.4.30
+  for file; do
+    read -r section entry < <(readelf --version-info "$file" | awk -v new=$new '
+      /^Version needs/ { getline; section = $4 } section && $3 == new { print section, substr($1, 1, length($1) - 1) }') || continue
+    ! readelf --wide --dyn-syms "$file" | grep -F "@$new" | grep -v condition_variable4wait || fail "$file needs more of GCC 12"
+    printf '\x61\xf8\x97\x02' | dd of="$file" bs=1 seek=$((section + entry)) conv=notrunc status=none
+    LC_ALL=C sed -i "s/$new\\x00/GLIBCXX_3.4.11\\x00/" "$file"
+  done
 }
 
 # compiled_in PROGRAM: the Debian packages whose code is a part of the program itself: headers, and static libraries
@@ -33,15 +58,18 @@ compiled_in() {
 
 # programs_run_by PROGRAM: the paths of the programs that it starts in a container.
 programs_run_by() {
-  [[ $(basename "$1") != kubectl-endstate ]] || { printf '%s\n' /usr/bin/{tar,gzip} && programs_brought; }
+  [[ $(basename "$1") != kubectl-endstate ]] || { printf '%s\n' "$sysroot"/usr/bin/{tar,gzip} && programs_brought; }
 }
 # Those of the plugin's that a workstation may lack.
-programs_brought() { printf '%s\n' /usr/bin/{age,age-keygen} "$("$ROOT/hack/rclone.sh")"; }
+programs_brought() { printf '%s\n' "$sysroot"/usr/bin/{age,age-keygen} "$("$ROOT/hack/rclone.sh")"; }
+# Only workstations need it.
+helm_brought() { if [[ -z $sysroot ]]; then helm_binary; else printf '%s' "$ROOT/.cache/kubernetes/bin/$target_arch/helm"; fi; }
 
 # packages_of FILE...: the Debian packages that these files belong to. /lib is a link to /usr/lib by now, and a package may say either.
 packages_of() {
   (($# > 0)) || return 0
-  local -a paths=("${@#/usr}")
+  local -a paths=("${@#"$sysroot"}")
+  paths=("${paths[@]#/usr}")
   { dpkg-query -S "${paths[@]}" "${paths[@]/#//usr}" 2>/dev/null || true; } | sed -nE 's/^([a-z0-9.+-]+)(:[a-z0-9]+)?: .*/\1/p' | sort -u
 }
 
@@ -61,6 +89,6 @@ notices() {
   # shellcheck disable=SC2016 # dpkg-query's own variables
   dpkg-query -W -f '${source:Package} ${source:Version} ${Package}\n' "$@" | sort -u -k 1,1 | while read -r source version package; do
     printf '\n=== %s %s\n\n' "$source" "$version"
-    cat "/usr/share/doc/$package/copyright"
+    cat "$sysroot/usr/share/doc/$package/copyright"
   done
 }

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # sbom.sh VERSION FOLDER: prints the SBOM of the files of a release (hack/release.sh) in this folder, as SPDX 2.3 JSON.
+# Each architecture (TARGET_ARCH of linked.sh) has its own, which leaves out the files that are named after the other one.
 #
 # The document lists each file with its SHA-256, and each Debian package whose code a program in it uses. Their relationship says how to
 # fix an error in that package:
@@ -30,11 +31,12 @@ relations_of() {
   case $file in
     endstate-agent[_-]*) program=$BUILD_BIN/endstate-agent ;;
     endstate-operator[_-]*) program=$BUILD_BIN/endstate-operator ;;
-    kubectl-endstate[_-]*) program=$BUILD_BIN/kubectl-endstate ;;
+    endstate-toolbox-* | kubectl-endstate[_-]*) program=$BUILD_BIN/kubectl-endstate ;;
     *) return 0 ;; # text
   esac
   local -a libraries helpers=() beside=()
   [[ $file != *.oci.tar ]] || mapfile -t helpers < <(programs_run_by kubectl-endstate)
+  [[ $file != endstate-toolbox-* ]] || helpers+=("$sysroot"/usr/bin/{ssh,dash})
   [[ $file != *.oci.tar ]] || beside=("$BUILD_BIN/kubectl-endstate" "${helpers[@]}")
   mapfile -t libraries < <(for one in "$program" "${beside[@]}"; do shared_libraries "$one"; done)
   packages_of "${libraries[@]}" >"$work/runs"
@@ -52,9 +54,9 @@ relations_of() {
     relate "$file" STATIC_LINK || true
   # The plugin's package has the agent's bundle, and its tarball the image, too.
   local -a inner=()
-  [[ $file != kubectl-endstate* ]] || inner+=("$folder"/endstate-agent-*.tar.gz)
-  [[ $file != kubectl-endstate-* ]] || inner+=("$folder"/*.oci.tar)
-  for one in "${inner[@]}"; do relations_of "${one##*/}"; done |
+  [[ $file != @(kubectl-endstate|endstate-toolbox)* ]] || inner+=("endstate-agent-$version-$target_arch.tar.gz")
+  [[ $file != @(kubectl-endstate|endstate-toolbox)-* ]] || inner+=("endstate-operator-$version-$target_arch.oci.tar")
+  for one in "${inner[@]}"; do relations_of "$one"; done |
     awk -F '\t' '$2 != "DYNAMIC_LINK" { print $3 }' | sort -u | relate "$file" CONTAINS
 }
 libraries_brought() { sed -n -E 's,.*lib/(kubectl-)?endstate/,,p' | packages_behind "$1"; }
@@ -63,7 +65,7 @@ libraries_brought() { sed -n -E 's,.*lib/(kubectl-)?endstate/,,p' | packages_beh
 licence_of() {
   awk 'BEGIN { RS = ""; FS = "\n" }
     /(^|\n)Files: *\*[ \t]*(\n|$)/ { for (i = 1; i <= NF; i++) if (sub(/^License: */, "", $i)) { print $i; exit } }' \
-    "/usr/share/doc/$1/copyright"
+    "$sysroot/usr/share/doc/$1/copyright"
 }
 describe_packages() { # tabs between: name, version, architecture, source, its version, homepage, licence
   local line
@@ -72,16 +74,19 @@ describe_packages() { # tabs between: name, version, architecture, source, its v
     sort -u -t $'\t' -k 1,1 | while IFS= read -r line; do printf '%s\t%s\n' "$line" "$(licence_of "${line%%$'\t'*}")"; done
 }
 
-mapfile -t files < <(find "$folder" -maxdepth 1 -type f ! -name '*.spdx.json' ! -name 'SHA256SUMS*' -printf '%f\n' | LC_ALL=C sort)
+mapfile -t files < <(find "$folder" -maxdepth 1 -type f ! -name '*.spdx.json' ! -name 'SHA256SUMS*' \
+  \( -name "*$target_arch*" -o ! -name '*a[mr][dm]64*' \) -printf '%f\n' | LC_ALL=C sort)
 ((${#files[@]} > 0)) || fail "no files in $folder"
 (cd "$folder" && sha256sum -- "${files[@]}") >"$work/sums"
 for file in "${files[@]}"; do relations_of "$file"; done | awk '!seen[$0]++' >"$work/relations"
 mapfile -t packages < <(cut -f 3 "$work/relations" | LC_ALL=C sort -u)
 describe_packages "${packages[@]}" >"$work/packages"
-rclone=$(grep -qx rclone <(cut -f 3 "$work/relations") || "$("$ROOT/hack/rclone.sh")" version | sed -n '1s/^rclone \(v[0-9.]*\).*/\1/p')
+rclone=$(grep -qx rclone <(cut -f 3 "$work/relations") ||
+  ${sysroot:+qemu-aarch64-static} "$("$ROOT/hack/rclone.sh")" version | sed -n '1s/^rclone \(v[0-9.]*\).*/\1/p')
+helm=$(${sysroot:+qemu-aarch64-static} "$(helm_brought)" version --template '{{.Version}}')
 system=$(. /etc/os-release && printf '%s-%s' "$ID" "$VERSION_ID")
 
-jq -n --arg version "$version" --arg system "$system" --arg rclone "$rclone" \
+jq -n --arg version "$version" --arg system "$system" --arg rclone "$rclone" --arg helm "${helm%+*}" \
   --arg created "$(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)" \
   --arg unique "$(sha256sum <"$work/sums" | cut -c 1-16)" \
   --argjson preact "$(jq '.packages["node_modules/preact"]' "$ROOT/package-lock.json")" \

@@ -29,21 +29,24 @@ def preact: {
   name: "preact", SPDXID: "SPDXRef-preact", versionInfo: $preact.version, supplier: "NOASSERTION", downloadLocation: "NOASSERTION",
   filesAnalyzed: false, licenseConcluded: "NOASSERTION", licenseDeclared: $preact.license, copyrightText: "NOASSERTION",
   externalRefs: [{referenceCategory: "PACKAGE-MANAGER", referenceType: "purl", referenceLocator: "pkg:npm/preact@\($preact.version)"}]};
+def go_program($name; $modulepath; $version; $licence): {
+  name: $name, SPDXID: ($name | id), versionInfo: $version, supplier: "NOASSERTION", downloadLocation: "NOASSERTION",
+  filesAnalyzed: false, licenseConcluded: "NOASSERTION", licenseDeclared: $licence, copyrightText: "NOASSERTION",
+  externalRefs: [{referenceCategory: "PACKAGE-MANAGER", referenceType: "purl", referenceLocator: "pkg:golang/\($modulepath)@\($version)"}]};
 # The image's rclone, unless it is Debian's (hack/rclone.sh).
-def own_rclone: select($rclone != "") | {
-  name: "rclone", SPDXID: "SPDXRef-rclone", versionInfo: $rclone, supplier: "NOASSERTION", downloadLocation: "NOASSERTION",
-  filesAnalyzed: false, licenseConcluded: "NOASSERTION", licenseDeclared: "MIT", copyrightText: "NOASSERTION",
-  externalRefs: [{referenceCategory: "PACKAGE-MANAGER", referenceType: "purl",
-    referenceLocator: "pkg:golang/github.com/rclone/rclone@\($rclone)"}]};
+def own_rclone: select($rclone != "") | go_program("rclone"; "github.com/rclone/rclone"; $rclone; "MIT");
+def helm: go_program("helm"; "helm.sh/helm/v3"; $helm; "Apache-2.0");
 ($sums | lines | map(artifact)) as $artifacts | {
   spdxVersion: "SPDX-2.3", dataLicense: "CC0-1.0", SPDXID: "SPDXRef-DOCUMENT", name: "endstate-\($version)",
   documentNamespace: "https://endstate.dev/spdx/endstate-\($version)-\($unique)",
   creationInfo: {created: $created, creators: ["Organization: endstate", "Tool: endstate-sbom.sh-\($version)"]},
-  packages: ($artifacts + ($packages | lines | map(debian)) + [preact, own_rclone]),
+  packages: ($artifacts + ($packages | lines | map(debian)) + [preact, helm, own_rclone]),
   relationships: (
     [$artifacts[] | {spdxElementId: "SPDXRef-DOCUMENT", relationshipType: "DESCRIBES", relatedSpdxElement: .SPDXID}] +
     [$artifacts[] | select(.name | test("^kubectl-endstate|oci.tar$")) |
       {spdxElementId: .SPDXID, relationshipType: "STATIC_LINK", relatedSpdxElement: preact.SPDXID}] +
     [$artifacts[] | select(.name | endswith(".oci.tar")) |
       {spdxElementId: .SPDXID, relationshipType: "CONTAINS", relatedSpdxElement: own_rclone.SPDXID}] +
+    [$artifacts[] | select(.name | test("^kubectl-endstate|toolbox")) |
+      {spdxElementId: .SPDXID, relationshipType: "CONTAINS", relatedSpdxElement: helm.SPDXID}] +
     [$relations | lines[] | split("\t") | {spdxElementId: (.[0] | id), relationshipType: .[1], relatedSpdxElement: (.[2] | id)}])}

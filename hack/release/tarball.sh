@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# tarball.sh IMAGE.tar FILE.tar.gz: writes the one download that is enough for `bootstrap`, for the workstations of docs/systems.md.
+# tarball.sh SHARE FILE.tar.gz: writes the one download that is enough for `bootstrap`, for the workstations of docs/systems.md.
 #
 #   bin/                   the plugin and its completion
 #   lib/kubectl-endstate/  its libraries
-#   libexec/endstate/      age, age-keygen and rclone
-#   share/endstate/        the agent's bundle, and the image
+#   libexec/endstate/      age, age-keygen, rclone and helm
+#   share/endstate/        the folder SHARE: the agents' bundles, the images and the chart
 #
 #   SOURCE_DATE_EPOCH   the time of all files in it
 set -euo pipefail
@@ -12,20 +12,20 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 # shellcheck source=hack/release/linked.sh
 source "$ROOT/hack/release/linked.sh"
-(($# == 2)) || fail "tarball.sh IMAGE.tar FILE.tar.gz"
+(($# == 2)) || fail "tarball.sh SHARE FILE.tar.gz"
 program=$BUILD_BIN/kubectl-endstate
 umask 022
 tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
-mkdir -p "$tree"/{bin,lib/kubectl-endstate,libexec/endstate,share/endstate,share/doc/kubectl-endstate}
+mkdir -p "$tree"/{bin,lib/kubectl-endstate,libexec/endstate,share/doc/kubectl-endstate}
 install "$program" "$ROOT/src/kubectl/kubectl_complete-endstate" "$tree/bin/"
 strip --strip-unneeded "$tree/bin/kubectl-endstate"
 bring_libraries "$program" "$tree/lib/kubectl-endstate"
+for_gcc_11 "$tree/bin/kubectl-endstate" "$tree"/lib/kubectl-endstate/*
 mapfile -t helpers < <(programs_brought)
-install "${helpers[@]}" "$tree/libexec/endstate/"
+install "${helpers[@]}" "$(helm_brought)" "$tree/libexec/endstate/"
 [[ -x $tree/libexec/endstate/rclone ]] || fail "ENDSTATE_RCLONE must be a file with the name rclone"
-"$ROOT/hack/agent_bundle.sh" "$tree/share/endstate/endstate-agent-linux-$(published_architecture).tar.gz"
-install -m 644 "$1" "$tree/share/endstate/endstate-operator.tar"
+cp -r "$1" "$tree/share/endstate"
 mapfile -t packages < <(
   compiled_in "$program" && packages_of "${helpers[@]}" /usr/bin/rclone
   find "$tree/lib/kubectl-endstate" -type f -printf '%f\n' | packages_behind "$program"
