@@ -17,6 +17,7 @@ shown() { there "$@"; }
 
 story_tarball() {
   install_in workstation-trixie "$files"/kubectl-endstate-*-linux-"$(published_architecture)".tar.gz
+  echo 'deb http://127.0.0.1:9/ air gap' >"$hosts/h2/etc/apt/sources.list"
   install "$(kubectl_binary)" "$system/usr/local/bin/"
   timed "trixie: the README's two commands give a verified cluster" run_commands README.md "On real servers"
 }

@@ -1,9 +1,26 @@
 # The specs of the packages that a host of the meta cluster has besides the runtime and those of ../kubeadm. The plugin replaces
 # ${catalog.X}.
 packageName: member-tools
-version: "1"
-install: {method: Distribution, packages: [{name: curl}, {name: keepalived}, {name: tar}]}
+version: "2"
 disruption: None
+hooks:
+# Not the method Distribution, which needs the repositories even if nothing is missing. A new server's first unattended upgrade holds apt's
+# lock for minutes.
+- name: install-missing
+  point: PreInstall
+  timeoutSeconds: 1200
+  command:
+  - /bin/sh
+  - -eac
+  - |
+    PATH=$PATH:/usr/sbin:/sbin DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 missing=''
+    for name in curl keepalived tar; do command -v $name >/dev/null || missing="$missing $name"; done
+    [ -n "$missing" ] || exit 0
+    [ ! -f /etc/endstate/proxy.env ] || . /etc/endstate/proxy.env
+    command -v apt-get >/dev/null || exec dnf -y install $missing
+    apt-get -q -o DPkg::Lock::Timeout=600 check
+    apt-get -q update || true
+    apt-get -qy --no-remove --no-install-recommends -o DPkg::Lock::Timeout=300 install $missing
 ---
 # The plugin has copied the archive to the host. A pinned image is never collected as garbage.
 packageName: endstate-image

@@ -4,8 +4,6 @@
 # shellcheck disable=SC2154 # the values and functions of setup.sh
 
 settle_host() {
-  # A new server's first unattended upgrade holds apt's lock for minutes, and a member's packages need apt at once.
-  [ -z "$is_member" ] || ! has apt-get || apt-get -o DPkg::Lock::Timeout=600 check >/dev/null 2>&1
   for name in nftables swap firewall networkd; do
     is_skipped $name || "settle_$name" || die "$name: it can't be set up. Do that, and give --skip-check $name; the token wasn't used"
   done
