@@ -44,6 +44,14 @@ fill_a_disk() {
   losetup --detach "$device" # which takes effect with the unmount
 }
 
+helm_is_pending() { in_system get secrets -l owner=helm,status=pending-upgrade -o name | grep .; }
+killed_in_helm() { # WORD...
+  export -f on_site
+  site=$site start_process interrupted bash -c 'on_site "$@"' interrupted \
+    "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" "$@"
+  within 120 helm_is_pending && kill -KILL -- "-$(process_pid interrupted)" && helm_is_pending
+}
+
 story_values() {
   local configure=("${bootstrap[@]}" "${as_here[@]}")
   start_prometheus
@@ -68,7 +76,8 @@ story_values() {
   all_three_work
   check "the alert on the disk fires" patiently 240 prometheus_has 'ALERTS{alertname="EndstateControlPlaneDiskFilling",alertstate="firing"}'
   in_host h2 umount /mnt
-  check "bootstrap is run again without values" plugin "${configure[@]}"
+  check "a bootstrap is killed while Helm works" killed_in_helm "${configure[@]}"
+  check "and is run again, without values" plugin "${configure[@]}"
   all_three_work
   check "the control plane's pods are critical" answers system-cluster-critical \
     kubectl_admin get pod prod-etcd-0 -o 'jsonpath={.spec.priorityClassName}'
