@@ -105,8 +105,8 @@ story_demo() {
   check "trixie: a clone passes make demo" in_clone 'update-ca-certificates; apt-get update
     apt-get -y --no-install-recommends install git make; git clone "$GIT_URL" /endstate; cd /endstate; make demo; make down'
   check "without a linter or a test library" there sh -c '! { command -v shellcheck || test -e /usr/include/catch2; }'
-  check "cmake --install gives a plugin that runs" \
-    there sh -c 'cmake --install /endstate/build/release --prefix /opt/own && /opt/own/bin/kubectl-endstate version --client'
+  check "cmake --install gives a plugin that runs" in_clone 'cd /endstate; cmake --build --preset release --target programs
+    cmake --install build/release --prefix /opt/own; /opt/own/bin/kubectl-endstate version --client'
 }
 story_tests() { check "trixie: and make test" in_clone 'cd /endstate; make test'; }
 
