@@ -17,7 +17,8 @@ debian_tree() {
   rm -rf "$tree.part"
   with_progress "making a bare Debian (${tree##*/})" "$tree.log" debootstrap --variant=minbase "--include=$packages" \
     "${3:-bookworm}" "$tree.part" "$mirror" || fail "debootstrap failed"
-  rm -rf "$tree.part"/{var/cache/apt,var/lib/apt/lists,usr/share/doc,usr/share/man}
+  rm -rf "$tree.part"/{var/cache/apt,var/lib/apt/lists,usr/share/man}
+  find "$tree.part/usr/share/doc" -type f ! -name copyright -delete
   mkdir -p "$tree.part/var/cache/apt/archives/partial"
   # What a test host need not do: ask for a password.
   chroot "$tree.part" passwd -d root >/dev/null

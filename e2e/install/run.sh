@@ -51,9 +51,12 @@ story_workstations() {
   check "with RHEL 9's libraries, the plugin imports hosts" plugin hosts import hosts.csv
 }
 
+# The agent needs openat2(2), which Debian 12's QEMU lacks.
+emulator=$ROOT/.cache/systems/qemu
 on_arm64() { # NAME LIBRARIES PROGRAM
   # shellcheck disable=SC2016 # for the wrapper
-  printf '#!/bin/sh\nexec qemu-aarch64-static -L "%s" "%s" "$@"\n' "$2" "$3" | install -D /dev/stdin "$RUN_DIR/arm64/bin/$1"
+  printf '#!/bin/sh\nexec "%s" -L "%s" "%s" "$@"\n' "$emulator/usr/bin/qemu-aarch64" "$2" "$3" |
+    install -D /dev/stdin "$RUN_DIR/arm64/bin/$1"
 }
 story_arm64() {
   local arm=$RUN_DIR/arm64 libraries=$ROOT/.cache/sysroot-arm64
@@ -117,7 +120,11 @@ mkdir -p .cache/systems
 for release in bookworm trixie; do debian_tree "$ROOT/.cache/systems/workstation-$release" ca-certificates,openssh-client "$release"; done
 [[ $stories != *workstations* ]] || e2e/hosts/systems.sh --prepare
 [[ -n ${E2E_NO_BUILD:-} ]] || hack/build.sh release programs
-[[ $stories != *arm64* ]] || { export RELEASE_ARM64=yes && hack/release/cross.sh; }
+if [[ $stories == *arm64* ]]; then
+  export RELEASE_ARM64=yes
+  hack/release/cross.sh
+  debian_tree "$emulator" qemu-user trixie
+fi
 [[ $stories != *servers* ]] || e2e/cluster/build.sh kubeadm
 [[ ${1:-} != --prepare ]] || exit 0
 

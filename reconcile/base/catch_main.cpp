@@ -31,8 +31,8 @@ struct SkippedCase : CatchListener {
   void testCaseStarting(const Catch::TestCaseInfo& test) override { name = test.name; }
   AssertionHandled assertionEnded(const Catch::AssertionStats& stats) override {
     const auto& result = stats.assertionResult;
-    if (result.getResultType() == Catch::ResultWas::Warning && result.getMessage().ends_with("nothing was tested"))
-      why = result.getMessage();
+    const std::string message(result.getMessage());
+    if (result.getResultType() == Catch::ResultWas::Warning && message.ends_with("nothing was tested")) why = message;
     return static_cast<AssertionHandled>(true);
   }
   void testCaseEnded(const Catch::TestCaseStats& stats) override {
