@@ -79,11 +79,14 @@ class HelmCall {
     auto folder = (std::filesystem::temp_directory_path(ignored) / "endstate-chart-XXXXXX").string();
     if (::mkdtemp(folder.data()) == nullptr) return fail(Code::invalid, "no folder can be made like " + folder + ": set TMPDIR");
     folder_ = folder;
+    // In kubectl's cache, Helm would leave a list of resources from before the CRDs.
+    environment_.push_back("KUBECACHEDIR=" + folder + "/cache");
+    const auto chart = folder_ / "chart";
     for (const auto& [path, content] : chart_files()) {
-      std::filesystem::create_directories((folder_ / path).parent_path(), ignored);
-      if (auto written = write_private(folder_ / path, content); !written) return written;
+      std::filesystem::create_directories((chart / path).parent_path(), ignored);
+      if (auto written = write_private(chart / path, content); !written) return written;
     }
-    words_.push_back(folder);
+    words_.push_back(chart);
     for (const auto* layer : {&values.defaults, &values.earlier}) add_file("--values", layer->dump());
     for (const auto& content : values.files) add_file("--values", content);
     for (const auto& set : values.sets) words_.push_back("--set=" + set);
@@ -93,13 +96,13 @@ class HelmCall {
     return {};
   }
   Result<std::string> run() const {
-    auto out = output_of({words_});
+    auto out = output_of({words_, environment_});
     if (!out) out.error().message = "helm: " + out.error().message;
     return out;
   }
 
  private:
-  std::vector<std::string> words_;
+  std::vector<std::string> words_, environment_;
   std::vector<OpenFile> files_;
   std::filesystem::path folder_;
 };
