@@ -70,7 +70,7 @@ struct World : LoopWorld {
   void run_hosts() {
     for (const auto& m : all<api::Machine>()) {
       const auto& revision = m["metadata"]["labels"]["endstate.dev/revision"];
-      if (m.value("/status/revision"_json_pointer, "") == revision) continue;
+      if (revision == m.value("/status/revision"_json_pointer, "")) continue;
       const std::string name = m["metadata"]["name"];
       const json ref{{"name", "h-" + name}, {"uid", "h-" + name}};
       const json ready{{"type", "Ready"}, {"status", "True"}, {"reason", "Ready"}, {"lastTransitionTime", "2026-01-01T00:00:00Z"}};

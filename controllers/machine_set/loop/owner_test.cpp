@@ -114,7 +114,7 @@ TEST_CASE("orphaned and created again: every machine stays, and the new set adop
     w.make_set(3);
     const auto mine = [&] {
       const auto all = w.machines();
-      return std::all_of(all.begin(), all.end(), [&](const json& m) { return w.owner(m) == w.set()["metadata"]["uid"]; });
+      return std::all_of(all.begin(), all.end(), [&](const json& m) { return w.set()["metadata"]["uid"] == w.owner(m); });
     };
     REQUIRE(w.until(mine, 20s));
     w.world.run_for(5s);

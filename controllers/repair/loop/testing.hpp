@@ -88,7 +88,7 @@ struct RepairWorld : endstate::testing::LoopWorld {
       const auto machine = object<api::Machine>(name);
       const auto status = machine.value("status", json::object());
       if (!machine.contains("metadata") || status.contains("operation") ||
-          status.value("/lastOperation/revision"_json_pointer, "") == order["id"])
+          order["id"] == status.value("/lastOperation/revision"_json_pointer, ""))
         continue;
       out.emplace(name, order);
     }
