@@ -45,6 +45,7 @@ std::size_t on_header(char* data, std::size_t, std::size_t size, void* self) {
   t.heard = mono_now();
   const std::string_view line(data, size);
   if (line == "\r\n" && t.shape == Shape::watch && t.ok()) {  // end of the header: the server has accepted the watch
+    if (t.watch_began != nullptr) *t.watch_began = true;
     try {
       t.hand_out({});
     } catch (...) {

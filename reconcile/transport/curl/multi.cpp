@@ -65,6 +65,7 @@ void Multi::add(Transfer& t) {
   set(easy, CURLOPT_CLOSESOCKETFUNCTION, &Multi::on_close);
   set(easy, CURLOPT_CLOSESOCKETDATA, this);
   set_options(t, options_);
+  if (LIBCURL_VERSION_MAJOR >= 8) t.watch_began = &watch_began_;
   if (t.connection && !t.connection->id.empty() && t.shape != Shape::whole) t.pace = &pace_;  // the meta cluster is trusted
   if (const auto result = curl_multi_add_handle(multi_.get(), easy); result != CURLM_OK)
     throw std::logic_error(std::string("curl_multi_add_handle: ") + curl_multi_strerror(result));
@@ -105,6 +106,15 @@ void Multi::nudge() {
   }
 }
 
+// A transfer waits for a connection that is being opened (CURLOPT_PIPEWAIT). If that turns out to be HTTP/1.1, libcurl 8 wakes it only when
+// a transfer is removed, and a watch never is. So an empty one is added and removed.
+void Multi::wake_parked() {
+  const Easy empty(curl_easy_init());
+  if (!empty || curl_multi_add_handle(multi_.get(), empty.get()) != CURLM_OK) return;
+  curl_multi_remove_handle(multi_.get(), empty.get());
+  due_ = mono_now();
+}
+
 std::optional<MonoTime> Multi::due() const {
   if (!pace_.waiting.empty()) return MonoTime{};
   auto first = due_;
@@ -125,6 +135,7 @@ void Multi::drive() {
     due_.reset();
     curl_multi_socket_action(multi_.get(), CURL_SOCKET_TIMEOUT, 0, &running);
   }
+  if (std::exchange(watch_began_, false)) wake_parked();
 }
 
 std::optional<Multi::Done> Multi::next_done() {

@@ -48,6 +48,7 @@ class Multi {
   };
   void resume();
   void nudge();
+  void wake_parked();
   // Callbacks of libcurl. `self` is the Multi.
   static int on_socket(void* self, curl_socket_t socket, curlsocktype purpose);
   static int on_close(void* self, curl_socket_t socket);
@@ -59,6 +60,7 @@ class Multi {
   std::optional<MonoTime> due_;
   std::unordered_map<curl_socket_t, Nudge> nudges_;  // of the sockets that were ready lately
   StreamPace pace_;
+  bool watch_began_ = false;
   std::vector<Done> failed_;  // while they were resumed; libcurl doesn't report that
   std::vector<curl_socket_t> sockets_;
   std::vector<Easy> spares_;

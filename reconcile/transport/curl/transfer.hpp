@@ -73,6 +73,7 @@ struct Transfer {
   Ends ends;  // of the TCP connection
   std::uint64_t bytes = 0;
   StreamPace* pace = nullptr;              // null: it may read as much as comes
+  bool* watch_began = nullptr;             // is set when the server accepts this watch
   std::uint64_t turn = 0, turn_bytes = 0;  // what it has read in that turn
   std::string body;
   std::vector<HttpHeader> kept;  // as HttpCall::keep asks for
