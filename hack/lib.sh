@@ -71,6 +71,9 @@ published_architecture() {
   esac
 }
 
+# What is built on a newer system wouldn't start on older hosts.
+can_make_release() { grep -qsx VERSION_CODENAME=bookworm /etc/os-release; }
+
 # pinned FOLDER MODULE: the version of a Go module in the folder's go.mod.
 pinned() { awk -v module="$2" '{ for (i = 1; i < NF; i++) if ($i == module && $(i + 1) ~ /^v/) { print $(i + 1); exit } }' "$1/go.mod"; }
 

@@ -26,6 +26,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 export LC_ALL=C.UTF-8 # one order of names everywhere
 umask 022
+can_make_release || fail "a release is made on Debian 12, as in the devcontainer: programs of a newer system wouldn't start on older hosts"
 release_dir=${RELEASE_DIR:-build/dist}
 [[ $release_dir == /* ]] || release_dir=$ROOT/$release_dir
 for program in endstate-operator endstate-agent kubectl-endstate; do

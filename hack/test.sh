@@ -109,6 +109,11 @@ run_scenario() {
   local script=$1 name log status=0 began=$SECONDS
   name=$(basename "$script" .sh)
   log=$RUN_DIR/$name.log
+  if [[ $name == release_test ]] && ! can_make_release; then
+    warn "scenario $name is skipped: it needs Debian 12"
+    echo "0 0 1 scenario $name" >>"$results"
+    return
+  fi
   say "scenario $name began"
   TEST_PORT_BASE=$((PORT_BASE + 500 * TEST_SLOT)) timeout 1200 "$script" >"$log" 2>&1 || status=$?
   with_lock 9 output
