@@ -51,7 +51,7 @@ class Revival {
         {{"check", "reads the backup, and inspects " + args_.onto, [&] { return check(answers); }, false},
          {"pause", "pauses the members' set", [&] { return ended(pause(true)); }},
          {"etcd", "starts the only member with the backup's data", [&] { return ended(revive()); }, true, [this] { return has_data_; }},
-         {"node", "registers its Node", [&] { return ended(register_node()); }, true, [this] { return is_registered_; }},
+         {"node", "registers its Node", [&] { return ended(register_node()); }},
          {"members", "gives the lost members up", [&] { return ended(replace_members()); }},
          {"adopt", "enrols the server, and takes it over", [this] { return adopt(); }}},
         s_.client.is_dry_run(), s_.out, s_.err);
@@ -203,6 +203,7 @@ class Revival {
     const auto facts = on_server("serve", "serves");
     if (!facts) return fail(facts.error());
     admin_ = fact_of(*facts, "admin");
+    if (is_registered_) return {};
     const auto credentials = await_endpoint();
     if (!credentials) return fail(credentials.error());
     Client there(*credentials, {});
