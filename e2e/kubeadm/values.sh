@@ -76,6 +76,8 @@ story_values() {
   all_three_work
   check "the alert on the disk fires" patiently 240 prometheus_has 'ALERTS{alertname="EndstateControlPlaneDiskFilling",alertstate="firing"}'
   in_host h2 umount /mnt
+  in_system create configmap endstate-dashboard-fleet
+  refuses "another's object isn't taken" "invalid ownership" plugin "${configure[@]}" --set dashboards.enabled=true
   check "a bootstrap is killed while Helm works" killed_in_helm "${configure[@]}"
   check "and is run again, without values" plugin "${configure[@]}"
   all_three_work

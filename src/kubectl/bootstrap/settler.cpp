@@ -78,6 +78,7 @@ Result<void> Settler::install_objects() {
   auto rendered = earlier ? render_chart(chart_values(request_, sources_.image, *earlier)) : fail(earlier.error());
   if (!rendered) return fail(rendered.error());
   std::erase_if(*rendered, [](const Json& object) { return dig_text(object, "kind") != "CustomResourceDefinition"; });
+  std::ranges::for_each(*rendered, mark_for_release);
   return apply_all(s_.client, *rendered);
 }
 

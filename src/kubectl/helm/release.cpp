@@ -8,6 +8,7 @@
 #include "reconcile/tls/base64.hpp"
 #include "src/kubectl/backup/programs.hpp"
 #include "src/kubectl/backup/state.hpp"
+#include "src/kubectl/backup/temporary_folder.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/helm/embedded.hpp"
 #include "src/kubectl/objects/installation.hpp"
@@ -64,24 +65,19 @@ class HelmCall {
   explicit HelmCall(std::vector<std::string> words) : words_(std::move(words)) {
     words_.insert(words_.begin(), {"helm", "--namespace", std::string(v1alpha1::system_namespace)});
   }
-  HelmCall(const HelmCall&) = delete;
-  HelmCall& operator=(const HelmCall&) = delete;
-  ~HelmCall() {
-    if (std::error_code ignored; !folder_.empty()) std::filesystem::remove_all(folder_, ignored);
-  }
 
   void add_file(const char* flag, std::string_view content) {
     files_.push_back(OpenFile::in_memory(content));
     words_.insert(words_.end(), {flag, files_.back().path()});
   }
   Result<void> add_chart(const ChartValues& values) {
-    std::error_code ignored;  // the next step then fails
-    auto folder = (std::filesystem::temp_directory_path(ignored) / "endstate-chart-XXXXXX").string();
-    if (::mkdtemp(folder.data()) == nullptr) return fail(Code::invalid, "no folder can be made like " + folder + ": set TMPDIR");
-    folder_ = folder;
+    auto folder = TemporaryFolder::make();
+    if (!folder) return fail(folder.error());
+    folder_ = std::move(*folder);
     // In kubectl's cache, Helm would leave a list of resources from before the CRDs.
-    environment_.push_back("KUBECACHEDIR=" + folder + "/cache");
-    const auto chart = folder_ / "chart";
+    environment_.push_back("KUBECACHEDIR=" + (folder_.path() / "cache").string());
+    const auto chart = folder_.path() / "chart";
+    std::error_code ignored;  // the next step then fails
     for (const auto& [path, content] : chart_files()) {
       std::filesystem::create_directories((chart / path).parent_path(), ignored);
       if (auto written = write_private(chart / path, content); !written) return written;
@@ -104,36 +100,52 @@ class HelmCall {
  private:
   std::vector<std::string> words_, environment_;
   std::vector<OpenFile> files_;
-  std::filesystem::path folder_;
+  TemporaryFolder folder_;
 };
 
-// Helm keeps each revision in a Secret. Returns their statuses.
-Result<std::map<int, std::string>> release_revisions(Client& client) {
-  const auto secrets =
+// Helm keeps each revision in a Secret.
+using Revisions = std::map<int, Json>;
+Result<Revisions> release_revisions(Client& client) {
+  auto secrets =
       list_json(client, core_resource::secret, std::string(v1alpha1::system_namespace), std::string("owner=helm,name=") + release_name);
   if (!secrets) return fail(secrets.error());
-  std::map<int, std::string> out;
-  for (const auto& secret : *secrets)
-    out[number_at_start(dig_text(secret, "metadata.labels.version"))] = dig_text(secret, "metadata.labels.status");
+  Revisions out;
+  for (auto& secret : *secrets) out[number_at_start(dig_text(secret, "metadata.labels.version"))].swap(secret);
   return out;
 }
 
-// A Helm that was killed leaves a pending revision, and none starts after it. Only one that this plugin has begun is dropped.
-Result<void> begin_revision(Client& client) {
+int deployed_revision(const Revisions& revisions) {  // 0: none
+  int out = 0;
+  for (const auto& [number, secret] : revisions)
+    if (dig_text(secret, "metadata.labels.status") == "deployed") out = number;
+  return out;
+}
+
+// A Helm that was killed leaves a pending revision, and none starts after it. One that this plugin has begun is dropped, if it doesn't end
+// in the time that a living Helm needs.
+Result<void> drop_pending(Client& client, int number, const Json& secret) {
+  constexpr std::chrono::seconds longest_upgrade{120};
   const std::string system(v1alpha1::system_namespace);
-  const auto revisions = release_revisions(client);
-  const auto name_space = revisions ? get_json(client, core_resource::name_space, "", system) : fail(revisions.error());
+  const auto name_space = get_json(client, core_resource::name_space, "", system);
   if (!name_space) return fail(name_space.error());
-  int next = revisions->empty() ? 1 : revisions->rbegin()->first + 1;
-  if (!revisions->empty() && revisions->rbegin()->second.starts_with("pending")) {
-    const auto last = std::to_string(--next);
-    if (annotation_in(*name_space, begun_revision) != last)
-      return fail(Code::conflict, "Helm is at work on the release. If it was interrupted, run: helm rollback endstate -n " + system);
-    if (auto gone = delete_object(client, core_resource::secret, system, "sh.helm.release.v1." + std::string(release_name) + ".v" + last);
-        !gone)
-      return gone;
+  if (annotation_in(*name_space, begun_revision) != std::to_string(number))
+    return fail(Code::conflict, "Helm is at work on the release. If it was interrupted, run: helm rollback endstate -n " + system);
+  const auto another = [] { return fail(Code::conflict, "another command has changed the Helm release meanwhile"); };
+  for (const auto end = client.mono() + longest_upgrade; client.mono() < end; client.sleep(std::chrono::seconds(2))) {
+    const auto now = get_json(client, core_resource::secret, system, dig_text(secret, "metadata.name"));
+    if (!now) return fail(now.error());
+    if (dig(*now, "metadata.resourceVersion") != dig(secret, "metadata.resourceVersion")) return another();
   }
-  const auto noted = patch_json(client, core_resource::name_space, "", system, annotating(begun_revision, std::to_string(next)));
+  auto gone = delete_unchanged(client, core_resource::secret, secret);
+  return gone || gone.error().code != Code::conflict ? gone : another();
+}
+
+Result<void> begin_revision(Client& client, const Revisions& revisions) {
+  int next = revisions.empty() ? 1 : revisions.rbegin()->first + 1;
+  if (!revisions.empty() && dig_text(revisions.rbegin()->second, "metadata.labels.status").starts_with("pending"))
+    if (auto dropped = drop_pending(client, --next, revisions.rbegin()->second); !dropped) return dropped;
+  const auto noted = patch_json(client, core_resource::name_space, "", std::string(v1alpha1::system_namespace),
+                                annotating(begun_revision, std::to_string(next)));
   return noted ? Result<void>() : fail(noted.error());
 }
 
@@ -152,13 +164,17 @@ Result<std::vector<Json>> render_chart(const ChartValues& values) {
   return out;
 }
 
+void mark_for_release(Json& object) {
+  object["metadata"]["labels"]["app.kubernetes.io/managed-by"] = "Helm";
+  object["metadata"]["annotations"]["meta.helm.sh/release-name"] = release_name;
+  object["metadata"]["annotations"]["meta.helm.sh/release-namespace"] = v1alpha1::system_namespace;
+}
+
 Result<Json> deployed_values(Client& client, const reconcile::Credentials& credentials) {
   const auto revisions = release_revisions(client);
   const auto kubeconfig = revisions ? kubeconfig_for_helm(credentials) : fail(revisions.error());
   if (!kubeconfig) return fail(kubeconfig.error());
-  int deployed = 0;
-  for (const auto& [number, status] : *revisions)
-    if (status == "deployed") deployed = number;
+  const int deployed = deployed_revision(*revisions);
   if (deployed == 0) return Result<Json>(tl::in_place, Json::object());
   HelmCall call({"get", "values", release_name, "--output=json", "--revision=" + std::to_string(deployed)});
   call.add_file("--kubeconfig", *kubeconfig);
@@ -173,12 +189,15 @@ Result<void> upgrade_release(Client& client, const reconcile::Credentials& crede
   const auto major = usable_helm();
   const auto kubeconfig = major ? kubeconfig_for_helm(credentials) : fail(major.error());
   if (!kubeconfig) return fail(kubeconfig.error());
-  std::vector<std::string> words{"upgrade", "--install", "--take-ownership", "--reset-values", release_name};
+  const auto revisions = release_revisions(client);
+  if (!revisions) return fail(revisions.error());
+  std::vector<std::string> words{"upgrade", "--install", "--reset-values", release_name};
+  if (deployed_revision(*revisions) == 0) words.emplace_back("--take-ownership");
   if (*major > 3) words.emplace_back("--server-side=false");  // which would conflict with the fields that this plugin has applied
   HelmCall call(std::move(words));
   call.add_file("--kubeconfig", *kubeconfig);
   if (auto added = call.add_chart(values); !added) return added;
-  if (auto begun = begin_revision(client); !begun) return begun;
+  if (auto begun = begin_revision(client, *revisions); !begun) return begun;
   const auto done = call.run();
   return done ? Result<void>() : fail(done.error());
 }

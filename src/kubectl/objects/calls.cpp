@@ -91,6 +91,17 @@ Result<void> delete_object(Client& client, const reconcile::Resource& resource, 
   return done || done.error().code == reconcile::Code::not_found ? Result<void>() : reconcile::fail(done.error());
 }
 
+Result<void> delete_unchanged(Client& client, const reconcile::Resource& resource, const Json& object) {
+  const Json options{
+      {"preconditions", {{"uid", dig(object, "metadata.uid")}, {"resourceVersion", dig(object, "metadata.resourceVersion")}}}};
+  const auto done = client.send({.verb = reconcile::Verb::remove,
+                                 .resource = &resource,
+                                 .name_space = dig_text(object, "metadata.namespace"),
+                                 .name = dig_text(object, "metadata.name"),
+                                 .body = options.dump()});
+  return done || done.error().code == reconcile::Code::not_found ? Result<void>() : reconcile::fail(done.error());
+}
+
 Json annotating(std::string_view key, const Json& value) {
   Json out;
   out["metadata"]["annotations"][std::string(key)] = value;
