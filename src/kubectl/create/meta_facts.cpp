@@ -30,7 +30,8 @@ class MetaFactReader {
       f_.has_namespace = !found->is_null() && dig(*found, "metadata.deletionTimestamp").is_null();
     f_.storage_classes = known("the StorageClasses", list_json(client_, core_resource::storage_class, ""));
     f_.nodes = known("the nodes", list_json(client_, core_resource::node, ""));
-    f_.has_priority_class = !get_json(client_, core_resource::priority_class, "", plane_priority_class).value_or(Json()).is_null();
+    f_.has_priority_class =
+        !known("the PriorityClass", get_json(client_, core_resource::priority_class, "", plane_priority_class)).value_or(Json()).is_null();
     service_ranges();
     if (error_) return reconcile::fail(*error_);
     return std::move(f_);

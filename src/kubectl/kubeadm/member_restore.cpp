@@ -49,11 +49,7 @@ MemberRestore::MemberRestore(const Session& s, const RestoreClusterArgs& args, c
   ssh_.parallel = static_cast<int>(members_.size());  // each waits for a quorum
 }
 
-MemberRestore::~MemberRestore() {
-  if (std::error_code ignored; !folder_.empty()) std::filesystem::remove_all(folder_, ignored);
-}
-
-std::string MemberRestore::snapshot() const { return backup::in_folder(folder_, backup::snapshot_file); }
+std::string MemberRestore::snapshot() const { return backup::in_folder(folder_.path().string(), backup::snapshot_file); }
 
 Result<void> MemberRestore::fetch() {
   const auto opened = open_target(s_.client, args_.target);
@@ -63,10 +59,10 @@ Result<void> MemberRestore::fetch() {
   const auto was = cluster::minor_of(index->kubernetes_version), is = cluster::minor_of(version.view());
   if (was && is && (was->minor > is->minor || was->minor + 1 < is->minor))
     return fail(Code::invalid, "the backup is of Kubernetes " + index->kubernetes_version + ", which " + version.str() + " can't read");
-  auto folder = (std::filesystem::temp_directory_path() / "endstate-restore.XXXXXX").string();
-  if (::mkdtemp(folder.data()) == nullptr) return fail(Code::invalid, "can't make " + folder);
-  folder_ = std::move(folder);
-  const auto archive = open_archive(opened->bucket, *index, opened->key.path(), folder_);
+  auto folder = TemporaryFolder::make();
+  if (!folder) return fail(folder.error());
+  folder_ = std::move(*folder);
+  const auto archive = open_archive(opened->bucket, *index, opened->key.path(), folder_.path());
   if (!archive) return fail(archive.error());
   keys_ = MemberKeys::among({archive->objects.empty() ? Json() : parse_object(archive->objects.back())});
   return {};

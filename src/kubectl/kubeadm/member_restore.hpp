@@ -4,6 +4,7 @@
 #include <set>
 
 #include "apis/v1alpha1/cluster.hpp"
+#include "src/kubectl/backup/temporary_folder.hpp"
 #include "src/kubectl/client/session.hpp"
 #include "src/kubectl/kubeadm/remote.hpp"
 #include "src/kubectl/objects/member_keys.hpp"
@@ -14,9 +15,6 @@ namespace endstate::kubectl {
 class MemberRestore {
  public:
   MemberRestore(const Session& s, const RestoreClusterArgs& args, const v1alpha1::Cluster& cluster, std::vector<RemoteJob> members);
-  MemberRestore(const MemberRestore&) = delete;
-  MemberRestore& operator=(const MemberRestore&) = delete;
-  ~MemberRestore();
 
   Result<void> fetch();  // to this machine
   const MemberKeys& keys() const { return keys_; }
@@ -36,7 +34,8 @@ class MemberRestore {
   SetupArgs ssh_;
   const std::vector<RemoteJob> members_;
   MemberKeys keys_{""};
-  std::string folder_, values_;
+  TemporaryFolder folder_;
+  std::string values_;
 };
 
 // Returns the name of a key among `used` that the backup's EncryptionConfiguration has, and the member's lacks; or "". Pure.

@@ -53,13 +53,19 @@ std::size_t size_of_cut_key(std::string_view text) {
   return mark != std::string_view::npos && text.substr(mark).starts_with("-----END") ? mark : 0;
 }
 
-// The names of a program and of its flags stay.
+// The names of a program and of its flags stay. A word after a flag may be its value, however it begins.
 void drop_arguments(Json& words, bool begins_with_program) {
+  constexpr std::string_view flag_signs = "abcdefghijklmnopqrstuvwxyz0123456789-", path_signs = "abcdefghijklmnopqrstuvwxyz0123456789-_./";
+  bool may_be_value = false;
   for (auto& word : words) {
     const auto text = dig_text(word, "");
-    const bool is_flag = text.starts_with("--") && text.find_first_of(" \n") >= text.find('=');
-    if (std::exchange(begins_with_program, false) || (is_flag && text.find('=') == std::string::npos)) continue;
-    word = (is_flag ? text.substr(0, text.find('=') + 1) : "").append(redacted_mark);
+    if (std::exchange(begins_with_program, false) && run_of(text, path_signs) == text.size()) continue;
+    const auto name = text.substr(0, text.find('='));
+    const bool is_flag = text.starts_with("--") && run_of(name, flag_signs) == name.size(), is_bare = name == text;
+    if (std::exchange(may_be_value, is_bare && text.starts_with('-')) || !is_flag)
+      word = redacted_mark;
+    else if (!is_bare)
+      word = (name + "=").append(redacted_mark);
   }
 }
 

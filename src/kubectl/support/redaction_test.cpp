@@ -32,6 +32,7 @@ TEST_CASE("what looks like a secret is taken out without a Secret", "[kubectl][s
 TEST_CASE("objects lose the fields that may hold anything", "[kubectl][support]") {
   auto object = Json::parse(R"({"files": [{"path": "/a", "content": "hush"}], "addons": [{"values": {"a": "hush"}, "manifest": "hush"}],
     "hooks": [{"command": ["login", "-p", "hush", "--password=hush", "--x hush=1"]}], "args": ["hush"], "httpHeaders": [{"value": "hush"}],
+    "probes": [{"command": ["PASSWORD=hush login", "--token", "--hush", "x", "--hush!"]}, {"command": "login hush"}],
     "env": [{"value": "hush"}], "selector": [{"operator": "In", "values": ["kept"]}]})");
   drop_free_text(object);
   CHECK_THAT(object.dump(), !Catch::Contains("hush") && Catch::Contains("kept") && Catch::Contains("/a"));

@@ -10,6 +10,7 @@
 #include "src/common/version.hpp"
 #include "src/kubectl/backup/programs.hpp"
 #include "src/kubectl/backup/state.hpp"
+#include "src/kubectl/backup/temporary_folder.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/kubeadm/remote.hpp"
@@ -165,11 +166,10 @@ int run_support(const Session& s, const SupportArgs& args) {
   const auto file = args.output.empty() ? name + ".tar.gz" : args.output;
   std::error_code ignored;
   if (std::filesystem::exists(file, ignored)) return s.fail(file + " exists: give another --output", exit_code::usage);
-  auto work = (std::filesystem::temp_directory_path(ignored) / "endstate-support-XXXXXX").string();
-  if (::mkdtemp(work.data()) == nullptr) return s.fail("no folder can be made like " + work + ": set TMPDIR", exit_code::no);
-  const auto missing = SupportArchive(s, args, std::filesystem::path(work) / name).collect();
-  const auto packed = output_of({{"tar", "-czf", "-", "--owner=0", "--group=0", "-C", work, name}});
-  std::filesystem::remove_all(work, ignored);
+  const auto work = TemporaryFolder::make();
+  if (!work) return s.fail(work.error().message, exit_code::no);
+  const auto missing = SupportArchive(s, args, work->path() / name).collect();
+  const auto packed = output_of({{"tar", "-czf", "-", "--owner=0", "--group=0", "-C", work->path(), name}});
   if (const auto written = packed ? write_private(file, *packed) : reconcile::fail(packed.error()); !written)
     return s.fail(written.error().message, exit_code::no);
   for (const auto& line : missing) s.err << "missing: " << line << "\n";
