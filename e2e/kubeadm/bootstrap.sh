@@ -10,6 +10,8 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source e2e/cluster/bucket.sh
 # shellcheck source=e2e/kubeadm/two_commands.sh
 source e2e/kubeadm/two_commands.sh
+# shellcheck source=e2e/kubeadm/reset.sh
+source e2e/kubeadm/reset.sh
 
 # Sets `call` to curl's arguments for the Hosted cluster. The last one is the URL of the namespace default.
 prepare_call() {

@@ -1,10 +1,11 @@
 # shellcheck shell=bash
-# The last chapter of life.sh: the installation is removed, and the same servers get another one.
+# The last chapter of life.sh: the installation is removed, and the same servers get another one. And a story of bootstrap.sh.
 # shellcheck disable=SC2154 # variables of lib.sh
 
 reset=(reset "$RUN_DIR/hosts.csv" "${by_ssh[@]}")
 has_leftovers() { # HOST
-  in_host "$1" sh -c 'ls -d /var/lib/endstate* /etc/endstate /usr/local/bin/* /var/lib/etcd /etc/kubernetes/pki /opt/cni/bin/* 2>/dev/null
+  in_host "$1" sh -c 'ls -d /var/lib/endstate* /etc/endstate /usr/local/bin/* /var/lib/etcd /srv/etcd/member /etc/kubernetes/pki \
+      /opt/cni/bin/* 2>/dev/null
     ps -eo comm | grep -E "kube|etcd|containerd|endstate|pause|keepalived"; ip -o address | grep -E "kube-bridge|/32"' | grep .
 }
 is_bare() { ! has_leftovers "$1"; }
@@ -29,4 +30,21 @@ story_reset() {
   check "nor is the kubeconfig" test ! -e "$RUN_DIR/kubeconfig"
   timed "the servers are bootstrapped with another address" plugin "${bootstrap[@]}" "${as_here[@]::2}" --address "$net.202"
   check "at which the meta cluster answers" grep -F "$net.202:6443" <(kubectl_admin cluster-info)
+}
+
+# In the place of the story `commands`, with three members.
+story_reset_members() {
+  local name own=(--kubeadm-config "$RUN_DIR/own-folder.yaml")
+  sed 's,^  local:$,&\n    dataDir: /srv/etcd,' "$RUN_DIR/kubeadm.yaml" >"${own[1]}"
+  check "a meta cluster has etcd in a folder of its own" plugin "${bootstrap[@]/#*kubeadm.yaml/${own[1]}}" "${as_here[@]}"
+  in_host h2 sh -ec 'test -d /srv/etcd/member; mkdir -p /srv/theirs /var/lib/endstate-volumes/lent; touch /srv/theirs/file /srv/etcd/file
+    mount --bind /srv/theirs /var/lib/endstate-volumes/lent'
+  refuses "one member isn't reset" "its node h3 would stay" plugin "${reset[@]}" h2 --yes --force
+  for name in "${members[@]}"; do in_host "$name" mv /etc/kubernetes/manifests/kube-apiserver.yaml /root/; done
+  for name in "${members[@]}"; do check "the API server of $name stops" patiently 120 lacks kube-apiserver in_host "$name" ps -eo comm; done
+  refuses "nor is it then" "its node h3 would stay" plugin "${reset[@]}" h2 --yes --force
+  refuses "and all need --force" "add --force" plugin "${reset[@]}" --yes
+  timed "with which they are reset" plugin "${reset[@]}" --yes --force
+  for name in "${servers[@]}"; do check "nothing is left on $name" is_bare "$name"; done
+  check "others' files stay" in_host h2 ls /srv/theirs/file /srv/etcd/file
 }

@@ -192,5 +192,7 @@ check "but the host's own options" has $h1/etc/endstate/agent.conf own.example.c
 check "a second run finds nothing" prints "h1 has nothing of endstate" endstate reset "$sample" h1
 kubectl_admin delete host h2
 refuses "a host that the meta cluster doesn't know needs --force" "add --force" endstate reset "$sample" h2 --yes
+touch -d '2 hours ago' "$work/$h2/var/lib/endstate/reset-confirmed"
+refuses "also after a reset that was given up" "add --force" endstate reset "$sample" h2 --yes
 check "and is reset with it" endstate reset "$sample" h2 --yes --force
 finish

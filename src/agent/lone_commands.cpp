@@ -9,6 +9,7 @@
 #include "reconcile/parse/decode.hpp"
 #include "src/agent/linux_host.hpp"
 #include "src/agent/state/journal_file.hpp"
+#include "src/agent/types/reasons.hpp"
 
 namespace endstate::agent {
 namespace {
@@ -75,6 +76,8 @@ int reset_command(const AgentCommandLine& options, const reconcile::Log& log) {
   for (const auto end = present().mono + longest_reset; present().mono < end;) {
     const auto round = logged_round(engine, order, log);
     if (round.error) return refuse_lone_command(round.error->message);
+    for (const auto& event : round.events)  // a hook that has failed in several runs
+      if (event.warning && event.reason == reason::hook_failed) std::cout << "skipped: " << event.note << std::endl;
     if (engine.journal().slots.empty()) return 0;
     for (const auto& package : round.plan.packages)
       if (!package.message.empty()) why = "; package " + package.name.str() + ": " + package.message.str();

@@ -200,8 +200,7 @@ int run(const AgentCommandLine& options, bool& begins_again) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  // The installed version may be older than that command, and is about to be removed.
-  if (argc < 2 || std::string_view(argv[1]) != "--reset") endstate::agent::become_current(argv);
+  endstate::agent::become_current(argv);
   endstate::keep_memory_small();
   endstate::block_stop_signals();
   const auto parsed = parse_command_line(argc, argv);

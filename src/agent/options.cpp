@@ -6,6 +6,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "src/common/architecture.hpp"
 #include "src/common/command_line.hpp"
 #include "src/common/logging.hpp"
 #include "src/common/version.hpp"
@@ -41,12 +42,6 @@ class OptionsFile final : public CLI::ConfigBase {
 
 }  // namespace
 
-std::string goarch(const std::string& machine) {
-  if (machine == "x86_64") return "amd64";
-  if (machine == "aarch64") return "arm64";
-  return machine;
-}
-
 std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* const* argv) {
   AgentCommandLine c;
   std::string level = "info", services = "systemd", uid;
@@ -56,7 +51,7 @@ std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* con
   c.agent.version = std::string(version);
   c.agent.identity = host_name();
   utsname machine{};
-  if (::uname(&machine) == 0) c.engine.arch = goarch(machine.machine);
+  if (::uname(&machine) == 0) c.engine.arch = architecture_of(machine.machine);
   CLI::App app("Installs on this host what its HostAssignment says, repairs drift, and reports.", "endstate-agent");
   app.add_option("--seed", c.seed, "Installs the packages of the HostAssignment's spec in this file, for a new cluster, and exits")
       ->check(CLI::ExistingFile);

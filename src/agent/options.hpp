@@ -32,7 +32,4 @@ struct AgentCommandLine {
 // Returns the options, or an exit code if the program must end now: 0 after --help and --version, 2 after an error message on stderr.
 std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* const* argv);
 
-// Converts the machine name of uname(2) to a GOARCH: "x86_64" to "amd64".
-std::string goarch(const std::string& machine);
-
 }  // namespace endstate::agent

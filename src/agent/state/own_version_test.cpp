@@ -266,7 +266,7 @@ TEST_CASE("the first version starts the one on trial, and rolls it back if it ha
   SECTION("a command of a user is not counted as a start") {
     install("bad", "#!/bin/sh\nexit 1\n");
     put_on_trial("bad", "good");
-    for (const char* flag : {"--enrol", "--enrol=-", "--version"}) {
+    for (const char* flag : {"--enrol", "--enrol=-", "--reset", "--version"}) {
       const pid_t pid = ::fork();
       if (pid == 0) {
         const std::string root = "--root=" + folder.path();

@@ -8,6 +8,7 @@
 #include "src/agent/converge/attempt.hpp"
 #include "src/agent/options.hpp"
 #include "src/agent/testing.hpp"
+#include "src/common/architecture.hpp"
 
 using namespace endstate;
 using namespace endstate::agent;
@@ -187,7 +188,7 @@ TEST_CASE("the agent's command line is read, and refused if a flag is missing or
   CHECK(std::get<int>(parse({"--kubeconfig", "/k", "--host-uid", "u", "--mirror", "x"})) == 2);
   CHECK(std::get<int>(parse({"--kubeconfig", "/k", "--host-uid", "u", "--services", "x"})) == 2);
   CHECK(std::get<int>(parse({"--kubeconfig", "/k", "--host-uid", "u", "--netrc", "/not/there"})) == 2);
-  CHECK(goarch("x86_64") == "amd64");
+  CHECK(endstate::architecture_of("x86_64") == "amd64");
 }
 
 TEST_CASE("options in the file of --config that this version doesn't know are ignored, and returned by name", "[agent]") {

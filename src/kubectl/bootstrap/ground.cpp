@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "src/common/architecture.hpp"
 #include "src/kubectl/bootstrap/embedded.hpp"
 #include "src/kubectl/hosts/bundle.hpp"
 #include "src/kubectl/hosts/script.hpp"

@@ -53,6 +53,13 @@ std::string source_of(const CatalogOptions& options, const std::vector<std::stri
          (options.uses.empty() ? "" : " --use " + join_with(options.uses, ","));
 }
 
+std::string flag_in_source(const std::string& source, std::string_view flag) {
+  const auto words = split_at(source, ' ');
+  for (std::size_t i = 0; i + 1 < words.size(); i += 2)
+    if (words[i] == flag) return words[i + 1];
+  return {};
+}
+
 CatalogPackages catalog_packages(const CatalogRelease& lock, const CatalogOptions& options) {
   const auto values = values_of_lock(lock, options.registry);
   CatalogPackages out;

@@ -24,5 +24,6 @@ struct CatalogPackages {
 CatalogPackages catalog_packages(const CatalogRelease& lock, const CatalogOptions& options);
 // Returns the flags that change the objects, as in "--arch amd64 --mirror https://m.example.com".
 std::string source_of(const CatalogOptions& options, const std::vector<std::string>& archs);
+std::string flag_in_source(const std::string& source, std::string_view flag);  // its value in such a text, or ""
 
 }  // namespace endstate::kubectl

@@ -6,6 +6,7 @@
 
 #include "controllers/common/minor.hpp"
 #include "reconcile/base/strings.hpp"
+#include "src/common/architecture.hpp"
 #include "src/kubectl/catalog/embedded.hpp"
 #include "src/kubectl/catalog/templates.hpp"
 
@@ -43,7 +44,7 @@ Result<std::vector<std::string>> checked_archs(const std::vector<std::string>& g
   const auto known = catalog_data().at("architectures").get<std::vector<std::string>>();
   std::set<std::string> out;
   for (const auto& word : given) {
-    const auto arch = word == "x86_64" ? "amd64" : word == "aarch64" ? "arm64" : word;  // as uname calls them
+    const auto arch = architecture_of(word);
     if (std::find(known.begin(), known.end(), arch) == known.end())
       return fail(Code::invalid, "--arch: there are no files for '" + word + "'; give one of " + join_with(known, ", "));
     out.insert(arch);

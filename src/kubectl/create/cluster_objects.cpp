@@ -120,8 +120,8 @@ const StoredRelease* usable_release(const ClusterRequest& request, const MetaFac
   const StoredRelease* out = nullptr;
   for (const auto& release : facts.releases) {
     if (!release.complete || release.version != source.version) continue;
-    const auto words = split_at(release.source, ' ');
-    const auto own = words.size() > 1 ? split_at(words[1], ',') : archs;
+    auto own = split_at(flag_in_source(release.source, "--arch"), ',');
+    if (own.empty()) own = archs;
     if (dig(release.packages.cluster, "metadata.name") == dig(facts.cluster, "spec.packageVersion.name") &&
         (!says_source || !source.lock.empty() || release.source == (source.archs.empty() ? source_of(source, own) : wanted)))
       return &release;

@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "src/common/architecture.hpp"
 #include "src/common/version.hpp"
 #include "src/kubectl/hosts/input.hpp"
 
@@ -35,8 +36,6 @@ std::string_view own_architecture() {
   return "amd64";
 #endif
 }
-
-std::string architecture_of(const std::string& machine) { return machine == "x86_64" ? "amd64" : machine == "aarch64" ? "arm64" : machine; }
 
 std::string installed_program(const std::string& name) {
   std::error_code ignored;

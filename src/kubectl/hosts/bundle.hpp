@@ -14,7 +14,6 @@ reconcile::Result<std::string> find_image_archive(const std::string& given, std:
 std::string installed_program(const std::string& name);
 
 std::string_view own_architecture();                                     // a GOARCH
-std::string architecture_of(const std::string& machine);                 // that for what `uname -m` prints
 inline constexpr const char* architecture_label = "kubernetes.io/arch";  // of a Host that was enrolled over ssh
 
 }  // namespace endstate::kubectl

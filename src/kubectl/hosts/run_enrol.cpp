@@ -10,6 +10,7 @@
 #include "controllers/enrolment/token_life.hpp"
 #include "reconcile/json/bounds.hpp"
 #include "reconcile/transport/url.hpp"
+#include "src/common/architecture.hpp"
 #include "src/kubectl/client/decision.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/secret.hpp"

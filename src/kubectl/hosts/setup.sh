@@ -211,6 +211,7 @@ write_proxy() (
 )
 
 install_agent() {
+  rm -f "$root"/var/lib/endstate/resetting "$root"/var/lib/endstate/reset-confirmed # of a reset that was given up
   agent=$root/usr/bin/endstate-agent
   if [ -x "$agent" ] && [ ! -e "$root/usr/local/bin/endstate-agent" ]; then
     say "the agent of the installed package is kept"

@@ -44,16 +44,28 @@ class ResetPlanner {
     return found == meta_.hosts.end() ? nullptr : &*found;
   }
 
+  // A server that has lost its identity, or whose agent has a kubeconfig instead, may still be a node.
+  bool is_unused(const RemoteJob& server) const {
+    if (!fact_of(server.facts, "uid").empty()) return false;
+    if (!has_meta_data(server)) return fact_of(server.facts, "packages").empty();
+    return !server.facts.contains("joined") || (!meta_.nodes.empty() && may_be_node(server));
+  }
+  bool would_stay(const std::string& name) const {
+    const auto its = std::ranges::find(servers_, name, &RemoteJob::name);
+    return its == servers_.end() || fact_of(its->facts, "depth") == "agent";
+  }
+
   void judge(const RemoteJob& server) {
     const auto refuse = [&](const std::string& why) { out_.refusals.push_back(server.name + ": " + why); };
     if (!server.failure.empty()) return refuse(server.failure + ". To leave it out, name the other servers");
     out_.lines.push_back(server.name + " " + loss_of(server));
+    if (server.facts.contains("packaged"))
+      out_.lines.push_back(server.name + " keeps the Debian package endstate-agent, which is disabled");
     const auto enrolled_as = fact_of(server.facts, "host");
     if (!enrolled_as.empty() && enrolled_as != server.name) return refuse("the server at " + server.address + " is Host " + enrolled_as);
-    if (fact_of(server.facts, "uid").empty()) return;
-    const auto* host = host_of(server);
+    const auto* host = fact_of(server.facts, "uid").empty() ? nullptr : host_of(server);
     if (host == nullptr) {
-      if (force_ || server.facts.contains("begun")) return;
+      if (force_ || server.facts.contains("begun") || is_unused(server)) return;
       return refuse((meta_.silence.empty() ? "the meta cluster that was asked doesn't know it" : "no meta cluster can be asked about it") +
                     std::string(". If nothing depends on it, add --force"));
     }
@@ -74,14 +86,15 @@ class ResetPlanner {
     for (const auto& cluster : meta_.clusters)
       if (!is_of_bootstrap(cluster))
         out_.refusals.push_back(reference_to(cluster).str() + " depends on the meta cluster: delete it first, and wait until it is gone");
-    for (const auto& node : meta_.nodes) {
-      const auto its = std::ranges::find_if(servers_, [&](const RemoteJob& server) { return is_node(server, node); });
-      if (its != servers_.end() && fact_of(its->facts, "depth") != "agent") continue;
-      const bool is_dead = dig_text(dig_condition(node, "Ready"), "status") != "True";
-      if (!is_dead || !force_)
-        out_.refusals.push_back("the meta cluster is reset only as a whole, and its node " + dig_text(node, "metadata.name") +
-                                " would stay" + (is_dead ? ". If that server is lost, add --force" : ""));
-    }
+    std::map<std::string, bool> lives;  // by the word of Kubernetes or of etcd
+    for (const auto& node : meta_.nodes)
+      lives[dig_text(node, "metadata.name")] = dig_text(dig_condition(node, "Ready"), "status") == "True";
+    for (const auto& server : servers_)
+      for (const auto& member : split_at(fact_of(server.facts, "members"), '\n')) lives[member] = true;
+    for (const auto& [name, is_alive] : lives)
+      if (would_stay(name) && (is_alive || !force_))
+        out_.refusals.push_back("the meta cluster is reset only as a whole, and its node " + name + " would stay" +
+                                (is_alive ? "" : ". If that server is lost, add --force"));
     const auto left = std::ranges::count_if(meta_.hosts, [&](const Json& host) {
       return std::ranges::none_of(servers_, [&](const RemoteJob& server) { return server.name == dig_text(host, "metadata.name"); });
     });

@@ -44,6 +44,9 @@ TEST_CASE_METHOD(Installed, "reset: what a cluster depends on is refused, also w
   std::string text;
   SECTION("the meta cluster of another") { meta.clusters.push_back(cluster("team", "meta")), text = "Cluster team/meta depends"; }
   SECTION("one member") { only("m1"), text = "its node m2 would stay"; }
+  SECTION("one member, while only etcd answers") {
+    only("m1"), meta = {.silence = "refused"}, servers[0].facts["members"] = "m1\nm2\n", text = "its node m2 would stay";
+  }
   SECTION("a member that was given back") { servers[1].facts["depth"] = "agent", text = "its node m2 would stay"; }
   SECTION("a worker") { only("w"), text = "Machine default/machine-w runs on it"; }
   SECTION("another server at the address") { servers[2].facts["host"] = "db", text = "10.0.0.1 is Host db"; }
@@ -55,6 +58,10 @@ TEST_CASE_METHOD(Installed, "reset: what a cluster depends on is refused, also w
 TEST_CASE_METHOD(Installed, "reset: what can't be known needs --force", "[kubectl]") {
   SECTION("a meta cluster that is down") { meta = {.silence = "refused"}; }
   SECTION("a host of another meta cluster") { servers[3].facts["uid"] = "other"; }
+  SECTION("a worker without an identity") { only("w"), servers[0].facts = {{"depth", "packages"}, {"packages", "kubelet"}}; }
+  SECTION("a member without an identity") {
+    only("m1"), servers[0].facts = {{"depth", "cluster"}, {"joined", "yes"}}, meta = {.silence = "refused"};
+  }
   SECTION("a dead member") { meta.nodes.push_back(node("m3", "Unknown")); }
   CHECK_THAT(refusals(), Catch::Contains("add --force"));
   force = true;
@@ -67,6 +74,9 @@ TEST_CASE_METHOD(Installed, "reset: what needs no --force", "[kubectl]") {
   SECTION("a free host, whose Host is deleted") { only("s"), deleted = 1; }
   SECTION("a former member") { only("s"), servers[0].facts["depth"] = "cluster", deleted = 1; }
   SECTION("a bootstrap that has failed early") { only("m1"), servers[0].facts = {{"depth", "cluster"}}, meta = {.silence = "refused"}; }
+  SECTION("a bootstrap that has ended before the enrolment") {
+    only("m1"), servers[0].facts = {{"depth", "cluster"}, {"joined", "yes"}}, meta = {.nodes = {node("m1", "True")}};
+  }
   SECTION("the rest of an interrupted reset") {
     meta = {.silence = "refused"};
     for (auto& server : servers) server.facts["begun"] = "yes";

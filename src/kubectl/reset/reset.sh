@@ -5,7 +5,8 @@
 #
 # shellcheck disable=SC2154,SC2015 # the value above, and those of the other two files; what follows || ends the work
 own=$root/var/lib/endstate
-mark=$own/resetting
+mark=$own/resetting # the removal has begun, with this depth
+confirmed=$own/reset-confirmed
 
 # A node that kubeadm has made for somebody else stays one.
 find_depth() {
@@ -20,6 +21,18 @@ find_depth() {
   fi
 }
 enrolled_as() { sed -n "s/.*\"$1\": *\"\([^\"]*\)\".*/\1/p" "$identity/enrolment.json" 2>/dev/null; }
+etcd_flag() { sed -n "s/.*- --$1=\([^,]*\).*/\1/p" "$kube"/manifests/etcd.yaml 2>/dev/null; }
+ask_etcd() {
+  curl -sf --noproxy '*' --max-time 3 --cacert "$kube"/pki/etcd/ca.crt --cert "$kube"/pki/etcd/healthcheck-client.crt \
+    --key "$kube"/pki/etcd/healthcheck-client.key "$@"
+}
+# etcd lists its members also without a quorum, and without an API server.
+living_members() {
+  ask_etcd "$(etcd_flag advertise-client-urls)/v3/cluster/member/list" -d '{}' | tr '{' '\n' |
+    sed -n 's/.*"name": *"\([^"]*\)".*"clientURLs": *\["\([^"]*\)".*/\1 \2\n/p' | while read -r name url; do
+    [ -z "$url" ] || ! ask_etcd "$url/version" >/dev/null || say "$name"
+  done
+}
 
 look() {
   depth=$(find_depth)
@@ -27,37 +40,48 @@ look() {
   uname -m | fact machine
   enrolled_as host | fact host
   enrolled_as hostUID | fact uid
-  [ ! -s "$mark" ] || echo yes | fact begun
+  [ ! -s "$mark" ] && [ -z "$(find "$confirmed" -mmin -60 2>/dev/null)" ] || echo yes | fact begun
+  [ ! -x "$root/usr/bin/endstate-agent" ] || echo yes | fact packaged
   find "$own/current" -mindepth 1 -printf '%f\n' 2>/dev/null | sort | fact packages
   if [ "$depth" = cluster ]; then
     find "$own-volumes" -mindepth 1 -maxdepth 1 -printf '%f\n' 2>/dev/null | sort | fact volumes
     [ ! -f "$kube"/admin.conf ] || fact admin <"$kube"/admin.conf
+    [ ! -f "$kube"/kubelet.conf ] || [ -f "$own-kubeadm/joining" ] || echo yes | fact joined
+    living_members | fact members
     sed -n "s/^endpoint='\(.*\)'/\1/p" /etc/endstate/kubeadm/settings 2>/dev/null | fact endpoint
   fi
   say "endstate: done"
 }
 
-# The next run knows from it what was confirmed, also when the meta cluster is gone.
+# For an hour, the next run knows from it what was confirmed, also when the meta cluster is gone.
 begin() {
-  mkdir -p "$own" && say "$depth" >"$mark" && sync "$mark" || die "can't write $mark"
+  mkdir -p "$own" && say yes >"$confirmed" && sync "$confirmed" || die "can't write $confirmed"
   say "endstate: done"
 }
 
-# A folder may be a mount point.
+mounts_below() { findmnt -rn -o TARGET | awk -v folder="$(realpath -m "$1")/" 'index($0, folder) == 1'; }
+# What is mounted there belongs to others, and find's -xdev doesn't stop at a bind mount.
+unmount_below() {
+  mounts_below "$1" | sort -r | xargs -r -n 1 umount --lazy --no-canonicalize
+  [ -z "$(mounts_below "$1")" ] || die "$(mounts_below "$1" | head -n 1) can't be unmounted"
+}
+# A folder itself may be a mount point or a link.
 empty() {
   for folder; do
-    [ ! -d "$folder" ] || find "$folder" -xdev -mindepth 1 ! -path "$mark" -delete || die "can't empty $folder"
+    [ -d "$folder" ] || continue
+    unmount_below "$folder"
+    find "$folder/" -xdev -mindepth 1 ! -path "$mark" -delete || die "can't empty $folder"
     rmdir "$folder" 2>/dev/null || true
   done
 }
-pod_mounts() { findmnt -rn -o TARGET | grep '^/var/lib/kubelet/'; }
 # The hook that resets a member would first leave etcd, which the last one can't.
 end_control_plane() {
   systemctl stop kubelet.service 2>/dev/null
   systemctl kill --signal=SIGKILL kubepods.slice 2>/dev/null
   systemctl stop kubepods.slice 2>/dev/null
-  pod_mounts | sort -r | xargs -r -n 1 umount --lazy --no-canonicalize
-  ! pod_mounts >/dev/null || die "a volume of a pod is still mounted: $(pod_mounts | head -n 1)"
+  unmount_below /var/lib/kubelet
+  data=$(etcd_flag data-dir)
+  [ -z "$data" ] || empty "$data/member" # only the manifest knows this folder, in which others may have files
   rm -f "$kube"/admin.conf "$kube"/manifests/etcd.yaml "$kube"/manifests/kube-apiserver.yaml
   empty /var/lib/etcd "$kube"/pki "$kube"/encryption "$kube"/tmp
   mkdir -p "$own-kubeadm" && : >"$own-kubeadm/left"
@@ -67,6 +91,7 @@ remove_packages() {
   unpack
   [ -z "$failed" ] && [ -n "$agent" ] || die "the agent can't run here"
   "$agent" --reset "$1" --root "${root:-/}" >"$work/log" 2>&1 || die "$(tail -n 1 "$work/log" | sed 's/^endstate-agent: //')"
+  sed -n 's/^skipped: //p' "$work/log" | fact skipped
   rm -rf "$work"
 }
 # The host's own options stay.
@@ -87,6 +112,7 @@ reset_host() {
   # An earlier run or a bootstrap may still be at work, without its connection.
   exec 9>"$root/run/endstate-seed.lock"
   flock -w 1800 9 || die "an earlier command doesn't end on this host"
+  mkdir -p "$own" && say "$depth" >"$mark" && sync "$mark" || die "can't write $mark"
   systemctl disable -q endstate-agent.service 2>/dev/null
   systemctl stop endstate-agent.service 2>/dev/null
   [ -n "$root" ] || ! systemctl -q is-active endstate-agent.service || die "the agent doesn't stop"

@@ -7,6 +7,7 @@
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine.hpp"
+#include "src/common/architecture.hpp"
 #include "src/kubectl/bootstrap/kubeconfig_file.hpp"
 #include "src/kubectl/catalog/run.hpp"
 #include "src/kubectl/client/kubeconfig.hpp"
@@ -65,8 +66,9 @@ class Resetter {
                     {"forget", "deletes their Hosts, or the meta cluster's kubeconfig", [this] { return forget(); }},
                     {"remove", "removes all that endstate has installed", [this] { return ended(on_servers("reset_host")); }}},
                    args_.dry_run, out_, err_);
-    if (code == exit_code::good && !args_.dry_run) out_ << "endstate is removed from " << counted(std::ssize(servers_), "server") << ".\n";
-    return code;
+    if (code != exit_code::good || args_.dry_run) return code;
+    out_ << "endstate is removed from " << counted(std::ssize(servers_), "server") << (has_skipped_ ? ", except for the above.\n" : ".\n");
+    return has_skipped_ ? exit_code::no : exit_code::good;
   }
 
  private:
@@ -139,26 +141,35 @@ class Resetter {
     return std::getline(answers, answer) && answer == number;
   }
 
-  // A Host that a Machine has claimed meanwhile doesn't go.
+  // Returns the Host as it was before; null if it is gone. It is deleted only in a version in which it is free.
+  Result<Json> delete_if_free(const Json& host) const {
+    const auto& hosts = resource_of<api::Host>;
+    auto found = get_json(*client_, hosts, dig_text(host, "metadata.namespace"), dig_text(host, "metadata.name"));
+    if (!found) return found;
+    if (dig(*found, "metadata.uid") != dig(host, "metadata.uid")) return Result<Json>(tl::in_place);
+    if (!dig(*found, "spec.consumerRef").is_null()) return found;
+    const auto gone = delete_unchanged(*client_, hosts, *found);
+    return gone || gone.error().code == Code::conflict ? found : fail(gone.error());
+  }
   int forget() const {
     if (plan_.ends_meta) remove_kubeconfigs();
     if (plan_.hosts.empty()) return exit_code::good;
     const Session s{*client_, "", out_, err_};
-    const auto& hosts = resource_of<api::Host>;
-    for (const auto& host : plan_.hosts)
-      if (const auto gone = delete_object(s.client, hosts, dig_text(host, "metadata.namespace"), dig_text(host, "metadata.name")); !gone)
-        return s.fail(gone.error());
-    return GroundWatch(s, {}).until([&]() -> Result<Awaited> {
+    std::string claimed;
+    const int code = GroundWatch(s, {}).until([&]() -> Result<Awaited> {
+      Awaited out{{{"Hosts", "are deleted"}}, true};
       for (const auto& host : plan_.hosts) {
-        const auto name = dig_text(host, "metadata.name");
-        const auto found = get_json(s.client, hosts, dig_text(host, "metadata.namespace"), name);
+        const auto found = delete_if_free(host);
         if (!found) return fail(found.error());
-        if (dig(*found, "metadata.uid") == dig(host, "metadata.uid"))
-          return Awaited{
-              {{name, "its Host is being deleted"}}, false, "Host " + name + " stays: a Machine has claimed it, or no operator runs"};
+        if (!dig(*found, "spec.consumerRef").is_null()) {
+          claimed = dig_text(host, "metadata.name");
+          return Awaited{{{claimed, "is in use"}}, true};
+        }
+        if (!found->is_null()) out = {{{"Hosts", "are being deleted"}}, false, "the Hosts stay: does the operator run?"};
       }
-      return Awaited{{{"Hosts", "are deleted"}}, true};
+      return out;
     });
+    return claimed.empty() ? code : s.fail("a Machine has just claimed Host " + claimed + ", so no server was reset", exit_code::no);
   }
   // The next bootstrap would take it for another cluster's.
   void remove_kubeconfigs() const {
@@ -168,7 +179,7 @@ class Resetter {
   }
 
   // A script with the agent is large, so only those are made that run at once.
-  Result<void> on_servers(const std::string& step) const {
+  Result<void> on_servers(const std::string& step) {
     std::vector<RemoteJob> all;
     for (auto next = servers_.begin(); next != servers_.end();) {
       std::vector<RemoteJob> jobs;
@@ -177,7 +188,13 @@ class Resetter {
         jobs.push_back({next->name, next->address, script(*next, step.c_str(), bundle)});
       }
       run_remotely(jobs, args_.setup, "is reset", out_);
-      for (const auto& job : jobs) all.push_back({.name = job.name, .failure = job.failure});
+      for (const auto& job : jobs) {
+        all.push_back({.name = job.name, .failure = job.failure});
+        for (const auto& hook : split_at(fact_of(job.facts, "skipped"), '\n')) {
+          err_ << job.name << ": remove by hand what this hook hasn't: " << plain(hook) << "\n";
+          has_skipped_ = true;
+        }
+      }
     }
     return all_ended(all);
   }
@@ -188,6 +205,7 @@ class Resetter {
   std::ostream &out_, &err_;
   std::unique_ptr<Client> client_;
   ResetPlan plan_;
+  bool has_skipped_ = false;                    // an uninstall hook
   std::map<std::string, AgentBundle> bundles_;  // by what `uname -m` prints
 };
 

@@ -23,12 +23,10 @@ using reconcile::resource_of;
 CatalogOptions with_present_source(CatalogOptions options, const std::string& present) {
   if (!options.archs.empty()) return options;
   const bool says_place = !options.mirror.empty() || !options.registry.empty();
-  const auto words = split_at(present, ' ');
-  for (std::size_t i = 0; i + 1 < words.size(); i += 2) {
-    if (words[i] == "--arch" && (!says_place || options.lock.empty())) options.archs = split_at(words[i + 1], ',');
-    if (words[i] == "--mirror" && !says_place) options.mirror = words[i + 1];
-    if (words[i] == "--registry" && !says_place) options.registry = words[i + 1];
-  }
+  if (!says_place || options.lock.empty()) options.archs = split_at(flag_in_source(present, "--arch"), ',');
+  if (says_place) return options;
+  options.mirror = flag_in_source(present, "--mirror");
+  options.registry = flag_in_source(present, "--registry");
   return options;
 }
 
