@@ -27,11 +27,11 @@ api::BudgetOperation operation_of(const api::Operation& lock) {
 bool has_ended(const api::Machine& m, const Text& id) { return m.status.last_operation && m.status.last_operation->id == id; }
 
 // A change that has left a machine in doubt must be free to be taken back. A creation doesn't count: without a status, any claim looks like
-// one that is under way.
-bool is_free_to_change(const GuardedFleet::Member& member) {
+// one that is under way. And a doubt that comes only from a lost connection isn't that of an earlier change.
+bool is_free_to_change(const GuardedFleet::Member& member, const MachineVerdict& verdict) {
   const auto& last = member.machine->status.last_operation;
   return (member.lock && member.lock->operation != api::BudgetOperation::machine_create) ||
-         (last && last->result != api::OperationResult::succeeded);
+         (last && last->result != api::OperationResult::succeeded && !verdict.causes.are_within({MachineCause::out_of_sight}));
 }
 
 }  // namespace
@@ -141,7 +141,7 @@ void GuardedFleet::put(Ref<api::Machine> machine) {
   const auto verdict = verdict_of(m, lacks_status(m) && claimed_.contains(uid) && !assignment_of_.contains(uid));
   member.in_service = verdict.state != MachineState::never_opened;
   member.out = member.in_service && (member.lock || verdict.is_unavailable());
-  member.unknown = verdict.state == MachineState::unknown && !is_free_to_change(member);
+  member.unknown = verdict.state == MachineState::unknown && !is_free_to_change(member, verdict);
   name(member, true);
   count(member, 1);
   members_.emplace(uid, std::move(member));
