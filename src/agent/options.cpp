@@ -22,16 +22,18 @@ reconcile::Labels capacity() {
   return c;
 }
 
-// Reads the file of --config, and collects the names in it that are no options: CLI11 ignores them without a message.
+// Reads the file of --config, and takes out the names in it that are no options. CLI11 2.1 ignores them silently, and 2.4 fails.
 class OptionsFile final : public CLI::ConfigBase {
  public:
   OptionsFile(const CLI::App& app, std::vector<std::string>& unknown) : app_(app), unknown_(unknown) {}
   std::vector<CLI::ConfigItem> from_config(std::istream& file) const override {
     auto all = CLI::ConfigBase::from_config(file);
-    for (const auto& item : all) {
-      if (item.name == "++" || item.name == "--") continue;  // where a [section] begins and ends
-      if (!item.parents.empty() || app_.get_option_no_throw("--" + item.name) == nullptr) unknown_.push_back(item.fullname());
-    }
+    std::erase_if(all, [&](const CLI::ConfigItem& item) {
+      if (item.name == "++" || item.name == "--") return true;  // where a [section] begins and ends
+      if (item.parents.empty() && app_.get_option_no_throw("--" + item.name) != nullptr) return false;
+      unknown_.push_back(item.fullname());
+      return true;
+    });
     return all;
   }
 
