@@ -41,6 +41,8 @@ export ENDSTATE_KUBE_URL=https://localhost:$port ENDSTATE_ETCD_URL=https://local
 export GOPROXY=off GOMODCACHE=$RUN_DIR/no-modules GOFLAGS=-mod=mod
 await_process mirror 10 curl -sf --max-time 2 "$ENDSTATE_KUBE_URL/$binaries/kubectl"
 
+compiles="from Go modules" has_compiled="could not be built"
+e2e/kubernetes/go.sh >/dev/null 2>&1 || compiles="no Go found" has_compiled="no Go found" # it is installed only if it is needed
 runs() { [[ $("$KUBERNETES_CACHE/bin/$1") == "$1" ]]; }
 check "what is published is fetched" e2e/kubernetes/build.sh etcd kubernetes
 for name in "${programs[@]}" etcd etcdctl etcdutl; do check "$name is the published one" runs "$name"; done
@@ -52,7 +54,7 @@ refuses "a changed file is not taken" "is not what was published" e2e/kubernetes
 check "and left nowhere" answers '' find "$KUBERNETES_CACHE/bin" -type f -name 'kube*' -size +0 -not -name '*.log'
 
 stop_processes 5 mirror
-refuses "where nothing answers, they are compiled" "from Go modules" e2e/kubernetes/build.sh kubernetes
+refuses "where nothing answers, they are compiled" "$compiles" e2e/kubernetes/build.sh kubernetes
 
 # conda-forge has one package with the four programs, in an older patch version.
 packaged=$RUN_DIR/packaged package=kubernetes=$(cut -d . -f 1,2 <<<"${version#v}").0=build
@@ -70,9 +72,9 @@ SCRIPT
 chmod +x "$RUN_DIR/path/micromamba"
 PATH=$RUN_DIR/path:$PATH
 
-refuses "an empty address asks nobody" "could not be built" env ENDSTATE_KUBE_URL= e2e/kubernetes/build.sh kubernetes
+refuses "an empty address asks nobody" "$has_compiled" env ENDSTATE_KUBE_URL= e2e/kubernetes/build.sh kubernetes
 sed "s/=${package#*=}/=1.3.0=build/" "$CONDA_FORGE_SHA256" >"$RUN_DIR/other-minor.sha256"
-refuses "conda-forge's package of another minor version is not taken" "could not be built" \
+refuses "conda-forge's package of another minor version is not taken" "$has_compiled" \
   env CONDA_FORGE_SHA256="$RUN_DIR/other-minor.sha256" e2e/kubernetes/build.sh kubernetes
 check "where no release server answers, they come from conda-forge" e2e/kubernetes/build.sh kubernetes
 for name in "${programs[@]}"; do check "$name is conda-forge's" runs "$name"; done
@@ -83,5 +85,5 @@ rm -rf "$KUBERNETES_CACHE"
 echo "echo somebody else" >>"$packaged/bin/kube-apiserver"
 refuses "a changed file of conda-forge is not taken" "conda-forge is not what was published" e2e/kubernetes/build.sh kubernetes
 rm -rf "$packaged"
-refuses "where conda-forge fails, too, they are compiled" "from Go modules" e2e/kubernetes/build.sh kubernetes
+refuses "where conda-forge fails, too, they are compiled" "$compiles" e2e/kubernetes/build.sh kubernetes
 finish
