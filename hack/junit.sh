@@ -3,11 +3,11 @@
 # the lines "ok - CASE" and "not ok - CASE" of FOLDER/STAGE.log. A failed case has the indented lines that follow it.
 set -euo pipefail
 folder=${1:?usage: junit.sh FOLDER}
-# XML 1.0 can't hold control characters, or bytes that aren't UTF-8.
+# XML 1.0 can't hold control characters, or bytes that aren't UTF-8. A newer iconv fails when it has dropped some.
 while read -r stage seconds _ result; do
   printf 'stage %s %s %s\n' "$stage" "$seconds" "$result"
   [[ $result == skipped* || ! -f $folder/$stage.log ]] || grep -aE '^((not )?ok - |    )' "$folder/$stage.log" || true
-done <"$folder/table" | tr -d '\000-\010\013-\037' | iconv -c -f UTF-8 -t UTF-8 | awk '
+done <"$folder/table" | tr -d '\000-\010\013-\037' | { iconv -c -f UTF-8 -t UTF-8 || true; } | awk '
   function xml(text) {
     gsub(/&/, "\\&amp;", text); gsub(/</, "\\&lt;", text); gsub(/>/, "\\&gt;", text); gsub(/"/, "\\&quot;", text)
     return text
