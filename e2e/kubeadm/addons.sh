@@ -17,9 +17,10 @@ answers_outside() { curl -sf --noproxy '*' --max-time 3 "$(balancer_url)" | grep
 story_addons() {
   local metallb=(addon add metallb --chart "$cache/metallb-chart.tgz" --registry "$registry" --cluster prod --timeout 280s)
   check "the workload's claims have volumes" answers 'Bound Bound' in_shop get pvc -o 'jsonpath={.items[*].status.phase}'
-  in_shop create service loadbalancer writer --tcp 80:9376
+  in_shop create service loadbalancer writer --tcp 80:9376 --dry-run=client -o yaml | in_shop apply -f -
   check "it is called from outside, at an address of MetalLB" patiently 60 answers_outside
-  refuses "a range with a host's address is refused" "overlaps the address of Host" plugin "${metallb[@]}" --addresses "$net.6-$net.9"
+  refuses "a range with a host's address is refused" "overlaps the address of Host" \
+    plugin "${metallb[@]}" --addresses "$(host_address h6)-$(host_address h7)"
   kubectl_admin get clusters.endstate.dev prod -o json | jq '(.spec.addons[] | select(.name == "metallb")).progressDeadlineSeconds = 90' |
     kubectl_admin replace -f -
   start_prober -fs --noproxy '*' "$(balancer_url)"

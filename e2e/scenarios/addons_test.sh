@@ -161,11 +161,16 @@ story_waves() {
 }
 
 story_removal() {
+  echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: note}}' >"$work/note.yaml"
+  check "manifests become an add-on" endstate addon add note --manifests "$work/note.yaml" --target-namespace notes --cluster edge --wait=false
+  check "whose next version stays in its namespace" prints "namespace: notes" \
+    endstate addon add note --manifests "$work/note.yaml" --version 2 --cluster edge -o yaml
   refuses "an add-on isn't removed by leaving it out" "enabled: false" edit clusters.endstate.dev/edge '{spec: {addons: null}}'
   refuses "nor without a confirmation" "nothing was changed" endstate addon remove shop --cluster edge </dev/null
   check "with one, it is" endstate addon remove shop --cluster edge --yes --timeout 60s
   check "with its objects" is_absent edge -n shop get deployments,secrets,tills
   check "but not its CRD" edge get crd tills.example.com
+  endstate addon remove note --cluster edge --yes --wait=false
   check "and then its entry may go" edit clusters.endstate.dev/edge '{spec: {addons: null}}'
   kubectl_admin apply -f - <<<'{apiVersion: endstate.dev/v1alpha1, kind: Cluster, metadata: {name: tenant},
     spec: {controlPlane: {type: External}, addons: [{name: shop, versionRef: {name: shop-1}}]}}'

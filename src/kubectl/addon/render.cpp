@@ -9,6 +9,7 @@
 #include "reconcile/tls/base64.hpp"
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/helm/call.hpp"
+#include "src/kubectl/hosts/csv.hpp"
 #include "src/kubectl/hosts/input.hpp"
 
 namespace endstate::kubectl {
@@ -71,9 +72,10 @@ Result<RenderedAddon> read_manifest_files(const AddonSource& source) {
         paths.push_back(entry.path());
     if (no_folder) paths = {given};
     for (const auto& path : paths) {
-      auto text = read_whole_file(path);
+      const auto bytes = read_whole_file(path);
+      auto text = bytes ? table_text(*bytes) : bytes;  // PowerShell redirects as UTF-16
       if (!text) return fail(Code::invalid, path + ": " + text.error().message);
-      texts[path] = text->starts_with("\xEF\xBB\xBF") ? text->substr(3) : std::move(*text);
+      texts[path] = std::move(*text);
     }
   }
   RenderedAddon out{.version = source.version, .source = "manifests", .name_space = source.name_space};

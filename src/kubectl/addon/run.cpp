@@ -81,12 +81,27 @@ Result<void> check_addresses(const Session& s, const AddonArgs& args, const Json
   return conflict.empty() ? Result<void>() : fail(Code::conflict, "--addresses: " + conflict);
 }
 
+// An upgrade doesn't move an add-on, although its other flags must be repeated.
+Result<std::string> present_namespace(const Session& s, const Json& cluster, const std::string& addon) {
+  for (const auto& entry : dig_items(cluster, "spec.addons")) {
+    const auto name = dig_text(entry, "versionRef.name");
+    if (dig_text(entry, "name") != addon || name.empty()) continue;
+    const auto version = get_json(s.client, resource_of<api::AddonVersion>, "", name);
+    if (!version) return fail(version.error());
+    return dig_text(*version, "spec.namespace");
+  }
+  return std::string();
+}
+
 int add_addon(const Session& s, AddonArgs args) {
   if (!args.secrets_out.empty()) return s.fail("--secrets-out needs -o yaml, without --cluster", exit_code::usage);
   if (!args.source.addresses.empty() && args.cluster.empty()) return s.fail("--addresses needs --cluster", exit_code::usage);
   const auto cluster = args.cluster.empty() ? Result<Json>() : existing_cluster(s, args.cluster);
   if (!cluster) return report_addon_error(s, cluster.error());
   if (args.source.kubernetes.empty()) args.source.kubernetes = dig_text(*cluster, "status.controlPlane.version");
+  const auto name_space = args.source.name_space.empty() ? present_namespace(s, *cluster, args.source.name) : args.source.name_space;
+  if (!name_space) return s.fail(name_space.error());
+  args.source.name_space = *name_space;
   const auto made = made_with_notes(args.source, s.err);
   if (!made) return report_catalog_error(made.error(), s.err);
   auto done = check_addresses(s, args, *cluster);
