@@ -10,12 +10,12 @@
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "controllers/cluster/addons/conditions.hpp"
 #include "controllers/cluster/addons/ownership.hpp"
+#include "controllers/cluster/addons/pruner.hpp"
 #include "controllers/cluster/addons/settings.hpp"
 #include "controllers/cluster/addons/shared_fields.hpp"
 #include "controllers/cluster/addons/workloads.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/machine_state.hpp"
-#include "controllers/common/marks.hpp"
 #include "controllers/model/addons.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/untrusted.hpp"
@@ -27,14 +27,6 @@ namespace reason = api::reason;
 using nlohmann::json;
 using reconcile::MonoTime, reconcile::Text, reconcile::text_at;
 using namespace std::chrono_literals;
-
-std::string group_of(std::string_view api_version) {
-  const auto slash = api_version.find('/');
-  return slash == std::string_view::npos ? std::string() : std::string(api_version.substr(0, slash));
-}
-std::string id_of(const api::AddonObject& o) {
-  return group_of(o.api_version.view()) + "/" + o.kind.str() + "/" + o.name_space.str() + "/" + o.name.str();
-}
 
 // Returns what is wrong with settings that belong to no add-on of the version, or "".
 std::string unknown_addon(const AddonsSnapshot& s) {
@@ -107,13 +99,7 @@ class AddonPlanner {
  private:
   // ---- state ----
 
-  // Objects without a namespace have that of `default` here, because the manifest and the status may differ in that.
-  std::string mark_of_all(std::string_view group, std::string_view kind, std::string_view space, std::string_view name) const {
-    std::string out = std::string(connection_.empty() ? meta_addon_mark : addon_mark) + uid_ + "/";
-    for (const auto part : {group, kind, space.empty() ? std::string_view("default") : space, name}) out.append(part).append("/");
-    return out;
-  }
-  std::string mark_of_all(const WantedObject& o) const { return mark_of_all(o.group, o.kind, o.name_space, o.name); }
+  std::string mark_of_all(const WantedObject& o) const { return mark_of_object(*s_.cluster, o.group, o.kind, o.name_space, o.name); }
   std::string mark(const WantedObject& o) const { return mark_of_all(o) + o.hash; }
   // Returns when this version of the object was applied, or nullopt if it wasn't, or if it was replaced or pruned after that.
   std::optional<MonoTime> applied(const WantedObject& o) const {
@@ -353,75 +339,17 @@ class AddonPlanner {
         out_.addons.push_back({.name = old.name, .state = api::AddonState::pending, .hash = {}, .message = {}, .objects = old.objects});
     if (unread_) return;
     const bool all_applied = !pending_ && !grown_;
-    std::size_t asked = 0;
+    AddonPruner pruner(s_, out_.plan);
     for (auto& a : out_.addons)
       if (all_applied || full_.contains(a.name))
-        std::erase_if(a.objects, [&](const api::AddonObject& o) { return !wanted_.contains(id_of(o)) && is_gone(a, o, asked); });
+        std::erase_if(a.objects, [&](const api::AddonObject& o) { return !wanted_.contains(id_of(o)) && pruner.is_gone(a, o); });
     if (!all_applied) return;
     std::erase_if(out_.addons, [&](const api::AddonStatus& a) {
       return a.objects.empty() &&
              std::none_of(s_.addons->begin(), s_.addons->end(), [&](const ParsedAddon& x) { return a.name == x.name; });
     });
   }
-  // Returns whether an object can be removed from the status: it was deleted, or it must stay, or it has another owner now. Otherwise it is
-  // deleted.
-  bool is_gone(const api::AddonStatus& a, const api::AddonObject& o, std::size_t& asked) {
-    if (holds_data(o.kind.view())) {
-      out_.plan.events.push_back({.warning = false,
-                                  .reason = reason::applying_addons,
-                                  .action = "Prune",
-                                  .note = text_of(o) + " is no part of add-on " + a.name.str() +
-                                          " any more, but stays, because it may contain other data. Delete it yourself if it isn't needed",
-                                  .regarding = {}});
-      return true;
-    }
-    if (asked++ >= max_prunes) {
-      look_at(now_ + 1s);
-      return false;
-    }
-    const auto* kind = kind_of(o);
-    if (!kind) return false;
-    const auto id = "is there: " + id_of(o);
-    const auto fact = memory_.facts.find(id);
-    out_.plan.queries.push_back({.id = id,
-                                 .cluster = connection_,
-                                 .resource = kind->resource,
-                                 .name_space = o.name_space.str(),
-                                 .name = o.name.str(),
-                                 .max_age = 5s});
-    look_at(now_ + 6s);
-    if (fact == memory_.facts.end()) return false;
-    if (!fact->second.body) return fact->second.body.error().code == reconcile::Code::not_found;
-    const auto object = json::parse(*fact->second.body, nullptr, false);
-    const auto meta = object.is_object() ? object.value("metadata", json::object()) : json();
-    const auto uid = text_at(meta, "uid");
-    if (uid.empty()) return false;
-    const auto label = text_at(meta.value("labels", json::object()), api::label::addon);
-    if (label != a.name.view() && label != own_label_of(a.name.view())) return true;  // it has another owner now
-    if (text_at(meta.value("annotations", json::object()), "helm.sh/resource-policy") == "keep") return true;
-    if (!meta.contains("deletionTimestamp")) remove(o, *kind, uid);
-    return false;
-  }
-  const reconcile::Kind* kind_of(const api::AddonObject& o) const {
-    const auto group = group_of(o.api_version.view());
-    const auto version = group.empty() ? o.api_version.str() : o.api_version.str().substr(group.size() + 1);
-    return s_.kinds->get(group, version, o.kind.view(), {o.resource.str(), !o.name_space.empty()});
-  }
-  void remove(const api::AddonObject& o, const reconcile::Kind& kind, const std::string& uid) {
-    if (out_.plan.actions.size() >= max_actions) return;
-    out_.plan.actions.push_back({.operation = reconcile::write::Delete{},
-                                 .kind = &kind,
-                                 .cluster = connection_,
-                                 .name_space = o.name_space,
-                                 .name = o.name,
-                                 .uid = uid,
-                                 .why = "its package doesn't have it any more",
-                                 .mark = mark_of_all(kind.resource->group, o.kind.view(), o.name_space.view(), o.name.view()) + "gone"});
-  }
-
-  void look_at(MonoTime when) {
-    reconcile::look_again(out_.plan.again, std::max(std::chrono::ceil<std::chrono::milliseconds>(when - now_), 200ms));
-  }
+  void look_at(MonoTime when) { look_again_after(out_.plan, when - now_); }
 
   const AddonsSnapshot& s_;
   const reconcile::Memory& memory_;

@@ -5,6 +5,7 @@
 #include "src/kubectl/catalog/sources.hpp"
 #include "src/kubectl/catalog/templates.hpp"
 #include "src/kubectl/create/balancer.hpp"
+#include "src/kubectl/objects/addon_names.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "controllers/common/network.hpp"
+#include "src/kubectl/objects/addon_names.hpp"
 #include "src/kubectl/objects/calls.hpp"
 
 namespace endstate::kubectl {

@@ -5,8 +5,6 @@
 
 namespace endstate::kubectl {
 
-inline constexpr const char *storage_addon = "local-path", *balancer_addon = "metallb", *addresses_addon_name = "metallb-addresses";
-
 // These return "" if all is well.
 std::string balancer_range_fault(const std::string& range);
 std::string balancer_conflict(const std::string& range, const std::vector<UsedRange>& used);

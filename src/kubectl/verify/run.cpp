@@ -11,7 +11,7 @@
 #include "src/kubectl/catalog/sources.hpp"
 #include "src/kubectl/client/kubeconfig.hpp"
 #include "src/kubectl/client/secret.hpp"
-#include "src/kubectl/create/balancer.hpp"
+#include "src/kubectl/objects/addon_names.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/resources.hpp"
 #include "src/kubectl/text/text.hpp"

@@ -4,7 +4,7 @@
 
 #include "apis/v1alpha1/names.hpp"
 #include "reconcile/base/strings.hpp"
-#include "src/kubectl/create/balancer.hpp"
+#include "src/kubectl/objects/addon_names.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
