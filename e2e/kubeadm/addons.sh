@@ -8,7 +8,8 @@ create_flags=(--local-storage --load-balancer "$balancer_range" --load-balancer-
 publish_metallb() {
   local name
   for name in controller speaker; do
-    push_image "metallb/$name:v0.15.2" "{Entrypoint: [\"/$name\"]}" "$(layer distroless)" "$(layer program "$cache/bin/metallb-$name" "/$name")"
+    push_image "metallb/$name:v0.15.2" "{Entrypoint: [\"/$name\"]}" "$(layer distroless)" \
+      "$(layer program "$cache/bin/metallb-$name" "/$name")"
   done
 }
 balancer_url() { in_shop get service writer -o 'jsonpath=http://{.status.loadBalancer.ingress[0].ip}'; }

@@ -170,7 +170,8 @@ story_records() {
   check "kubectl endstate verify passes" plugin verify prod
 }
 
-chapters=(workload addons held_drain maintenance own_settings values upgrade channel other_kinds opened_backup rehearsal support second_cluster)
+chapters=(workload addons held_drain maintenance own_settings values upgrade channel other_kinds
+  opened_backup rehearsal support second_cluster)
 set_up_life() {
   set_up
   publish_metallb

@@ -24,7 +24,9 @@ edit() { meta patch "$1" --type merge -p "$(jq -cn "$2")"; }
 has() { meta get "$1" -o json | jq -e "$2"; }
 says() { has "clusters.endstate.dev/$1" "any(.status.conditions[]; .reason == \"$2\" and (.message // \"\" | contains(\"$3\")))"; }
 greets() { answers "$2" "$1" -n shop get configmap shop -o 'jsonpath={.data.greeting}'; } # meta|edge TEXT
-explain() { meta get clusters.endstate.dev -o json | jq -c '.items[].status | .conditions[], (.addons[]? | del(.objects)) | select(.status != "True")'; }
+explain() {
+  meta get clusters.endstate.dev -o json | jq -c '.items[].status | .conditions[], (.addons[]? | del(.objects)) | select(.status != "True")'
+}
 
 make_world() {
   local token components="etcd apiserver controller-manager"
@@ -38,7 +40,8 @@ make_world() {
   meta apply -f - <<'YAML'
 {apiVersion: endstate.dev/v1alpha1, kind: Cluster, metadata: {name: meta, labels: {tier: test}}, spec: {controlPlane: {type: External}}}
 ---
-{apiVersion: endstate.dev/v1alpha1, kind: Cluster, metadata: {name: edge}, spec: {controlPlane: {type: External, kubeconfigSecret: {name: edge}}}}
+{apiVersion: endstate.dev/v1alpha1, kind: Cluster, metadata: {name: edge},
+  spec: {controlPlane: {type: External, kubeconfigSecret: {name: edge}}}}
 YAML
 }
 
@@ -81,7 +84,8 @@ story_bad_input() {
   refuses "values against its schema" "replicas" add --set replicas=many
   refuses "a hook, by name" "Job migrate (pre-upgrade)" add --set hook=true
   check "which can be left out" prints "left out: Job migrate" add --set hook=true --skip-hooks --dry-run=server
-  head -c 900000 /dev/urandom | base64 -w 0 | jq -R '{apiVersion: "v1", kind: "ConfigMap", metadata: {name: "a"}, data: {a: .}}' >"$work/large.json"
+  head -c 900000 /dev/urandom | base64 -w 0 |
+    jq -R '{apiVersion: "v1", kind: "ConfigMap", metadata: {name: "a"}, data: {a: .}}' >"$work/large.json"
   refuses "an add-on above the stated size" "750 kB" endstate addon add large --manifests "$work/large.json"
   refuses "a mistyped Cluster" "there is no Cluster egde" add --cluster egde
   refuses "Secrets aren't printed" "--secrets-out" add -o yaml
@@ -117,7 +121,8 @@ freeze() {
 story_rollback() {
   add --version-name shop-bad --set replicas=1 --set greeting=broken
   check "diff shows the objects that would change" prints "~ Deployment shop/shop spec.replicas: 0 -> 1" endstate diff -f - < <(
-    meta get clusters.endstate.dev edge -o json | jq '{apiVersion, kind, metadata: {name: "edge"}, spec} | .spec.addons[0].versionRef.name = "shop-bad"'
+    meta get clusters.endstate.dev edge -o json |
+      jq '{apiVersion, kind, metadata: {name: "edge"}, spec} | .spec.addons[0].versionRef.name = "shop-bad"'
   )
   freeze
   refuses "a freeze holds a version" "schedule always" endstate addon set shop-bad --cluster edge --timeout 4s
@@ -129,7 +134,8 @@ story_rollback() {
   check "the Cluster says why" says edge AddonRejected "has 0 of 1 pods available"
   meta delete changebudget freeze
   check "and it isn't tried again" holds 5 greets edge hello
-  refuses "except by the command, which reports the failure" "is rolled back to shop-1" endstate addon set shop-bad --cluster edge --timeout 90s
+  refuses "except by the command, which reports the failure" "is rolled back to shop-1" \
+    endstate addon set shop-bad --cluster edge --timeout 90s
   check "the good version ends that" endstate addon set shop-1 --cluster edge --timeout 60s
   check "and the Cluster is current" within 20 has clusters.endstate.dev/edge \
     'all(.status.conditions[] | select(.type == "Stalled" or .type == "Reconciling"); .status == "False")'
@@ -146,7 +152,8 @@ story_waves() {
   meta apply --server-side --force-conflicts -f "$work/rights.yaml"
   add --version-name shop-2 --set greeting=welcome
   for name in meta edge; do
-    edit "clusters.endstate.dev/$name" '{spec: {channelRef: {name: "stable"}, addons: [{name: "shop", fromChannel: true, progressDeadlineSeconds: 10}]}}'
+    edit "clusters.endstate.dev/$name" \
+      '{spec: {channelRef: {name: "stable"}, addons: [{name: "shop", fromChannel: true, progressDeadlineSeconds: 10}]}}'
   done
   check "diff plays a release of an add-on" prints "prod" endstate diff -f - < <(release shop-2)
   release shop-2 | meta apply -f -
@@ -162,7 +169,8 @@ story_waves() {
 
 story_removal() {
   echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: note}}' >"$work/note.yaml"
-  check "manifests become an add-on" endstate addon add note --manifests "$work/note.yaml" --target-namespace notes --cluster edge --wait=false
+  check "manifests become an add-on" \
+    endstate addon add note --manifests "$work/note.yaml" --target-namespace notes --cluster edge --wait=false
   check "whose next version stays in its namespace" prints "namespace: notes" \
     endstate addon add note --manifests "$work/note.yaml" --version 2 --cluster edge -o yaml
   refuses "an add-on isn't removed by leaving it out" "enabled: false" edit clusters.endstate.dev/edge '{spec: {addons: null}}'
