@@ -16,7 +16,6 @@ rules:
   resources:
   - clusters
   - clusterpackageversions
-  - addonversions
   - machinesets
   - machines
   - machinepackageversions
@@ -35,7 +34,7 @@ rules:
 # The operator changes only metadata: it adds and removes finalizers, and removes annotations that it has carried out. It never writes a
 # user's spec, but RBAC can't express that.
 - apiGroups: [endstate.dev]
-  resources: [clusters, clusterpackageversions, addonversions, machinesets, machinepackageversions, changebudgets, clusterrestores]
+  resources: [clusters, clusterpackageversions, machinesets, machinepackageversions, changebudgets, clusterrestores]
   verbs: [patch]
 # If a Cluster with the annotation endstate.dev/delete-protection: Cascading is deleted, its MachineSets are deleted, too.
 - apiGroups: [endstate.dev]
@@ -57,7 +56,6 @@ rules:
   resources:
   - clusters/status
   - clusterpackageversions/status
-  - addonversions/status
   - machinesets/status
   - machines/status
   - machinepackageversions/status

@@ -7,7 +7,6 @@ namespace endstate::kubectl {
 std::string_view seed_source();
 std::string_view bootstrap_packages_yaml();
 std::string_view bootstrap_kubeadm_yaml();
-std::string_view bootstrap_storage_yaml();
-std::string_view system_namespace_yaml();
+std::string_view bootstrap_objects_yaml();  // the storage, and endstate's namespace
 
 }  // namespace endstate::kubectl

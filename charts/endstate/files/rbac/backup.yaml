@@ -14,7 +14,6 @@ metadata:
 rules:
 - apiGroups: [endstate.dev]
   resources:
-  - addonversions
   - backuptargets
   - changebudgets
   - clusterpackageversions
