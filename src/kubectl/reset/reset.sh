@@ -62,15 +62,16 @@ begin() {
 mounts_below() { findmnt -rn -o TARGET | awk -v folder="$(realpath -m "$1")/" 'index($0, folder) == 1'; }
 # What is mounted there belongs to others, and find's -xdev doesn't stop at a bind mount.
 unmount_below() {
+  [ ! -L "$1" ] || die "$1 is a link, and its target may have files of others: delete there what should go, and remove the link"
   mounts_below "$1" | sort -r | xargs -r -n 1 umount --lazy --no-canonicalize
   [ -z "$(mounts_below "$1")" ] || die "$(mounts_below "$1" | head -n 1) can't be unmounted"
 }
-# A folder itself may be a mount point or a link.
+# A folder itself may be a mount point.
 empty() {
   for folder; do
     [ -d "$folder" ] || continue
     unmount_below "$folder"
-    find "$folder/" -xdev -mindepth 1 ! -path "$mark" -delete || die "can't empty $folder"
+    find "$folder" -xdev -mindepth 1 ! -path "$mark" -delete || die "can't empty $folder"
     rmdir "$folder" 2>/dev/null || true
   done
 }
