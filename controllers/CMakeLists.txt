@@ -37,7 +37,7 @@ target_compile_definitions(endstate_keys PRIVATE OPENSSL_NO_FILENAMES)
 
 folder_sources(files cluster/addons/reader)
 add_library(endstate_addon_reader STATIC ${files})  # apart: a rehearsal's step in the plugin reads add-ons, too
-target_link_libraries(endstate_addon_reader PUBLIC endstate_plans reconcile PRIVATE nlohmann_json::nlohmann_json)
+target_link_libraries(endstate_addon_reader PUBLIC endstate_plans reconcile PRIVATE nlohmann_json::nlohmann_json PkgConfig::ZLIB)
 
 folder_sources(files ${loops})
 add_library(endstate_loops STATIC ${files})

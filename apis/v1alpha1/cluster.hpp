@@ -1,6 +1,7 @@
 // The kind Cluster describes a business cluster: its control plane, and how many of its Machines are in which state.
 #pragma once
 #include "apis/v1alpha1/api_server.hpp"
+#include "apis/v1alpha1/cluster_addons.hpp"
 #include "apis/v1alpha1/common.hpp"
 #include "apis/v1alpha1/exposure.hpp"
 #include "apis/v1alpha1/placement.hpp"
@@ -346,28 +347,6 @@ inline Text member_set_of(const ControlPlane& c) { return c.machine_set_ref ? c.
 inline std::int64_t replicas(const ControlPlane& c) { return c.replicas.value_or(3); }
 inline std::chrono::seconds trust(const ControlPlane& c) { return c.trust.value_or(std::chrono::hours(24)); }
 
-struct ClusterAddon {
-  Text name;
-  std::optional<bool> enabled;
-  Labels values;
-  friend bool operator==(const ClusterAddon&, const ClusterAddon&) = default;
-};
-consteval auto describe(const ClusterAddon*) {
-  using S = ClusterAddon;
-  return object(
-             "ClusterAddon holds the settings of one add-on in one cluster.",
-             field<&S::name>("name", "name is the name of the add-on in the ClusterPackageVersion.", slot_name),
-             field<&S::enabled>("enabled",
-                                "enabled says whether the cluster has the add-on. When it becomes false, the add-on's objects are deleted. "
-                                "Defaults to true."),
-             field<&S::values>(
-                 "values",
-                 "values maps the names of the add-on's values to what they are in this cluster. A value that is left out has its default.",
-                 {.max_length = 1024, .max_properties = 32}))
-      .check("self.name != 'endstate'", "the add-on endstate is endstate's own, and has no settings: leave it out");
-}
-inline bool enabled(const ClusterAddon& a) { return a.enabled.value_or(true); }
-
 struct PackageVersionRef {
   Text name;
   std::optional<bool> from_channel{};
@@ -414,12 +393,20 @@ consteval auto describe(const ClusterSpec*) {
                  "paused",
                  "paused says whether endstate makes no changes to the cluster, its MachineSets and its Machines. Defaults to false."),
              field<&S::addons>("addons",
-                               "addons lists the settings of the package version's add-ons for this cluster. An edit needs the permit "
-                               "ControlPlaneUpdate. It is allowed for type Hosted only. An add-on that isn't listed is enabled, with its "
-                               "default values, unless it was disabled: then it stays so until it is listed again.",
-                               list(16, "name")))
-      .check("self.controlPlane.type == 'Hosted' || !has(self.addons)",
-             "addons are for a Hosted control plane only: leave them out for External")
+                               "addons lists the AddonVersions of this cluster, and the settings of the package version's add-ons. An edit "
+                               "needs the permit ControlPlaneUpdate. An add-on of the package version that isn't listed is enabled, with "
+                               "its default values, unless it was disabled: then it stays so until it is listed again.",
+                               list(max_cluster_addons, "name")))
+      .check("self.controlPlane.type == 'Hosted' || !has(self.addons) || self.addons.all(a, has(a.versionRef) || has(a.fromChannel))",
+             "addons are for a Hosted control plane only, unless they have a versionRef or fromChannel")
+      .check("!has(self.addons) || self.addons.all(a, !has(a.versionRef) || !has(a.fromChannel) || !a.fromChannel)",
+             "give an add-on either versionRef or `fromChannel: true`")
+      .check("!has(self.addons) || self.addons.all(a, !has(a.fromChannel) || a.fromChannel || has(a.versionRef))",
+             "an add-on with `fromChannel: false` needs a versionRef")
+      .check(
+          "!has(oldSelf.addons) || oldSelf.addons.all(o, !(has(o.versionRef) || has(o.fromChannel)) || (has(o.enabled) && !o.enabled) || "
+          "(has(self.addons) && self.addons.exists(a, a.name == o.name && (has(a.versionRef) || has(a.fromChannel)))))",
+          "an add-on can lose its version only after it was given `enabled: false`, which deletes its objects")
       .check("self.controlPlane.type != 'Hosted' || has(self.packageVersion)",
              "a Hosted control plane needs packageVersion: name a ClusterPackageVersion")
       .check("self.controlPlane.type == 'Hosted' || !has(self.packageVersion)",
@@ -627,6 +614,7 @@ struct ControlPlaneStatus {
   std::vector<Text> member_versions{};
   Text wanted_version{};
   std::optional<Rehearsal> rehearsal{};
+  std::vector<AddonRollout> addon_rollouts{};
   friend bool operator==(const ControlPlaneStatus&, const ControlPlaneStatus&) = default;
 };
 consteval auto describe(const ControlPlaneStatus*) {
@@ -669,6 +657,8 @@ consteval auto describe(const ControlPlaneStatus*) {
           whole()),
       field<&S::addons>("addons", "addons lists the settings of the add-ons that are in force: spec.addons as the guard last permitted it.",
                         list(16, "name")),
+      field<&S::addon_rollouts>("addonRollouts", "addonRollouts lists what has worked and what has failed for add-ons with AddonVersions.",
+                                list(max_cluster_addons, "name")),
       field<&S::aborted_in_pause>("abortedInPause",
                                   "abortedInPause says whether the release was aborted while the Cluster was paused. Its rollback then "
                                   "runs in spite of the pause. It is not set otherwise."),
@@ -731,62 +721,6 @@ consteval auto describe(const Release*) {
                         "result says how the release ended: completed, rolled back, or superseded by another version. It is empty while "
                         "the release is in progress."),
       field<&S::message>("message", "message is a human-readable explanation of the result.", text(1024)));
-}
-
-enum class AddonState : std::uint8_t { pending, applied, failed };
-consteval auto describe(const AddonState*) {
-  return names("AddonState says whether the objects of an add-on are applied. Pending means that some are still to be applied or deleted.",
-               "Pending", "Applied", "Failed");
-}
-struct AddonObject {
-  Text api_version, kind, resource, name_space, name;
-  friend bool operator==(const AddonObject&, const AddonObject&) = default;
-};
-consteval auto describe(const AddonObject*) {
-  using O = AddonObject;
-  return object(
-      "AddonObject identifies an object that an add-on created in its cluster.",
-      field<&O::api_version>("apiVersion", "apiVersion is the API version of the object, e.g. apps/v1.",
-                             {.required = true, .min_length = 1, .max_length = 317}),
-      field<&O::kind>("kind", "kind is the kind of the object, e.g. Deployment.", {.required = true, .min_length = 1, .max_length = 63}),
-      field<&O::resource>("resource", "resource is the name of the object's kind in URLs, e.g. deployments.",
-                          {.required = true, .min_length = 1, .max_length = 63}),
-      field<&O::name_space>("namespace", "namespace is the namespace of the object. It is empty for cluster-scoped objects.", text(63)),
-      field<&O::name>("name", "name is the name of the object.", {.required = true, .min_length = 1, .max_length = 253}));
-}
-inline constexpr std::size_t max_addon_objects = 128;  // objects of one add-on
-struct AddonStatus {
-  Text name;
-  AddonState state{};
-  Text hash, message;
-  std::vector<AddonObject> objects;
-  Text package_version{};
-  HealthNote health{};
-  friend bool operator==(const AddonStatus&, const AddonStatus&) = default;
-};
-consteval auto describe(const AddonStatus*) {
-  using S = AddonStatus;
-  return object(
-      "AddonStatus describes the observed state of an add-on in its cluster.",
-      field<&S::name>(
-          "name",
-          "name is the name of the add-on. The built-in add-on endstate contains the objects that endstate itself needs in the cluster.",
-          slot_name),
-      field<&S::state>(
-          "state", "state says whether the objects of the add-on are applied. Pending means that some are still to be applied or deleted.",
-          {.required = true}),
-      field<&S::hash>("hash",
-                      "hash is the hash of the objects that were last applied completely. It is empty until all of them are applied for "
-                      "the first time.",
-                      text(63)),
-      field<&S::message>("message", "message is a human-readable explanation of why the add-on has failed.", text(1024)),
-      field<&S::objects>("objects",
-                         "objects lists the objects that the add-on created. Those that the package no longer contains are deleted, except "
-                         "Namespaces, CustomResourceDefinitions and volumes.",
-                         {.max_items = max_addon_objects, .atomic = true}),
-      field<&S::package_version>("packageVersion", "packageVersion is the ClusterPackageVersion that this status is about.", text(253)),
-      field<&S::health>("health",
-                        "health says whether the add-on is applied and has its pods. A DaemonSet may lack those of a few nodes."));
 }
 
 // While endstate can't observe the business cluster, the clocks of its Machines stand still: deadlines, pauses and the time for which an
@@ -909,7 +843,7 @@ consteval auto describe(const ClusterStatus*) {
       field<&S::break_glass>("breakGlass", "breakGlass describes the last use of the annotation endstate.dev/break-glass."),
       field<&S::blocked_by>("blockedBy",
                             "blockedBy describes what currently prevents the Cluster from making progress. It is empty when nothing does."),
-      field<&S::addons>("addons", "addons lists the add-ons in the cluster. It is set for type Hosted only.", list(34, "name")),
+      field<&S::addons>("addons", "addons lists the add-ons in the cluster.", list(66, "name")),
       field<&S::suspects>("suspects",
                           "suspects lists the groups of Machines that probably broke for a common cause, the widest first. It is empty if "
                           "there is none.",

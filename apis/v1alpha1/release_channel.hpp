@@ -23,6 +23,7 @@ struct ChannelRelease {
   std::vector<PackageSlot> packages;
   std::optional<std::int64_t> attempt;
   std::optional<bool> one_way;
+  std::vector<PackageSlot> addons{};
   friend bool operator==(const ChannelRelease&, const ChannelRelease&) = default;
 };
 consteval auto describe(const ChannelRelease*) {
@@ -37,13 +38,18 @@ consteval auto describe(const ChannelRelease*) {
                 field<&S::control_plane>("controlPlane", "controlPlane names the version of control planes that say fromChannel."),
                 field<&S::packages>("packages", "packages lists the versions for the slots of MachineSets that say fromChannel.",
                                     list(32, "name")),
+                field<&S::addons>("addons", "addons lists the AddonVersions for the add-ons of Clusters that say fromChannel.",
+                                  list(16, "name")),
                 field<&S::attempt>(
                     "attempt", "attempt is a number. Raising it tries versions again that have failed or were taken back. Defaults to 1.",
                     duration(1, 1'000'000)),
                 field<&S::one_way>("oneWay",
                                    "oneWay allows the release to take control planes to a minor version from which they can't go back. If "
                                    "it fails, they stay where they are. Defaults to false."))
-      .check("has(self.controlPlane) || (has(self.packages) && size(self.packages) > 0)", "a release needs controlPlane or packages")
+      .check("has(self.controlPlane) || (has(self.packages) && size(self.packages) > 0) || (has(self.addons) && size(self.addons) > 0)",
+             "a release needs controlPlane or packages, or addons")
+      .check("self.id != oldSelf.id || (has(self.addons) == has(oldSelf.addons) && (!has(self.addons) || self.addons == oldSelf.addons))",
+             "the add-ons have changed, so the release needs another id")
       .check(
           "self.id != oldSelf.id || (has(self.controlPlane) == has(oldSelf.controlPlane) && "
           "(!has(self.controlPlane) || self.controlPlane == oldSelf.controlPlane) && has(self.packages) == has(oldSelf.packages) && "

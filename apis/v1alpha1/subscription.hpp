@@ -7,20 +7,21 @@ namespace endstate::v1alpha1 {
 struct ReleaseContent {
   Text id, control_plane;
   std::vector<PackageSlot> packages;
+  std::vector<PackageSlot> addons{};
   friend bool operator==(const ReleaseContent&, const ReleaseContent&) = default;
 };
 consteval auto describe(const ReleaseContent*) {
   using S = ReleaseContent;
-  return object(
-      "ReleaseContent lists the versions of a release.",
-      field<&S::id>("id", "id is the id of the release. It is empty for what a Cluster ran before it subscribed.", text(63)),
-      field<&S::control_plane>("controlPlane", "controlPlane is the name of the ClusterPackageVersion.", text(253)),
-      field<&S::packages>("packages", "packages lists the MachinePackageVersions by the names of their slots.", list(32, "name")));
+  return object("ReleaseContent lists the versions of a release.",
+                field<&S::id>("id", "id is the id of the release. It is empty for what a Cluster ran before it subscribed.", text(63)),
+                field<&S::control_plane>("controlPlane", "controlPlane is the name of the ClusterPackageVersion.", text(253)),
+                field<&S::packages>("packages", "packages lists the MachinePackageVersions by the names of their slots.", list(32, "name")),
+                field<&S::addons>("addons", "addons lists the AddonVersions by the names of their add-ons.", list(16, "name")));
 }
-inline bool is_empty(const ReleaseContent& c) { return c.control_plane.empty() && c.packages.empty(); }
-// Ids don't count. The packages of a ReleaseContent are sorted by name.
+inline bool is_empty(const ReleaseContent& c) { return c.control_plane.empty() && c.packages.empty() && c.addons.empty(); }
+// Ids don't count. The packages and add-ons of a ReleaseContent are sorted by name.
 inline bool same_versions(const ReleaseContent& a, const ReleaseContent& b) {
-  return a.control_plane == b.control_plane && a.packages == b.packages;
+  return a.control_plane == b.control_plane && a.packages == b.packages && a.addons == b.addons;
 }
 
 enum class ControlPlaneOrder : std::uint8_t { first, last, stays };

@@ -2,20 +2,23 @@
 #include <algorithm>
 
 #include "controllers/channel/pass.hpp"
+#include "controllers/model/addons.hpp"
 
 namespace endstate::channel {
 namespace {
 
-// The control plane or one slot of the release.
+// The control plane, one slot or one add-on of the release.
 struct ReleasePart {
   const api::PackageSlot* slot = nullptr;  // null: the control plane
   bool is_new = true;                      // the last complete release has another version in it, or there is none
+  bool is_addon = false;
 
   bool is_followed_by(const api::MachineSet& set) const {
     return std::ranges::any_of(set.spec.template_.spec.packages,
                                [&](const auto& own) { return is_from_channel(own) && own.name == slot->name; });
   }
   bool would_change(const Subscriber& c, const api::ReleaseContent& release) const {
+    if (is_addon) return addons::follows_channel(*c.cluster, slot->name) && !addons::has_addon(*c.cluster, *slot);
     if (slot == nullptr) {
       const auto& has = c.cluster->status.control_plane.package_version;
       return follows(*c.cluster) && !has.empty() && !(has == release.control_plane);
@@ -35,6 +38,7 @@ class WaveEvidence {
     const auto& had = before_ != nullptr ? before_->release : none;
     if (!release.control_plane.empty()) parts_.push_back({nullptr, !(had.control_plane == release.control_plane)});
     for (const auto& slot : release.packages) parts_.push_back({&slot, std::ranges::count(had.packages, slot) == 0});
+    for (const auto& slot : release.addons) parts_.push_back({&slot, std::ranges::count(had.addons, slot) == 0, true});
     const auto is_news = [&](const ReleasePart& part) { return part.is_new && is_followed(part); };
     if (std::ranges::any_of(parts_, is_news)) std::erase_if(parts_, [](const ReleasePart& part) { return !part.is_new; });
   }
@@ -58,6 +62,7 @@ class WaveEvidence {
   bool is_followed(const ReleasePart& part) const {
     return std::ranges::any_of(p_.subscribers, [&](const Subscriber& c) {
       if (c.wave == nullptr || part.slot == nullptr) return c.wave != nullptr && follows(*c.cluster);
+      if (part.is_addon) return addons::follows_channel(*c.cluster, part.slot->name);
       return std::ranges::any_of(c.sets, [&](const auto* set) { return part.is_followed_by(*set); });
     });
   }
@@ -65,6 +70,7 @@ class WaveEvidence {
   bool is_tried(const ReleasePart& part, const WaveState& wave) const {
     return std::ranges::any_of(wave.clusters, [&](const Subscriber* c) {
       if (!p_.has_completed(*c)) return false;
+      if (part.is_addon) return is_witness(*c->cluster, *part.slot);
       if (part.slot == nullptr) return is_witness(*c->cluster, before_ != nullptr);
       return std::ranges::any_of(c->sets, [&](const auto* set) { return part.is_followed_by(*set) && is_witness(*set); });
     });

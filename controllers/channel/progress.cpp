@@ -8,6 +8,7 @@
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/addons.hpp"
 
 namespace endstate::channel {
 namespace {
@@ -58,6 +59,20 @@ void add_progress_of(const api::MachineSet& set, TurnProgress& out) {
   out.message = "MachineSet " + set.metadata.name.str() + (words.empty() ? "" : ": " + words.str());
 }
 
+// A rollout that is counted has a deadline of its own.
+void add_progress_of(const api::Cluster& cluster, const api::PackageSlot& addon, TurnProgress& out) {
+  const auto* status = addons::entry_named(cluster.status.addons, addon.name);
+  const bool has_begun = status != nullptr && status->rollout && status->rollout->version == addon.version_ref.name;
+  const auto* by = !has_begun && cluster.status.blocked_by ? &*cluster.status.blocked_by : nullptr;
+  if (by != nullptr) out.last = std::max(out.last, by->since);
+  out.excused = out.excused || (by != nullptr && is_planned(by->reason)) ||
+                (has_begun && status->rollout->result == api::AddonResult::none && status->rollout->progress_time != WallTime{});
+  if (!out.reason.empty()) return;
+  const auto why = by != nullptr ? by->message : has_begun ? status->health.problem : Text();
+  out.reason = by != nullptr ? by->reason : Text(reason::progressing);
+  out.message = "add-on " + addon.name.str() + " gets " + addon.version_ref.name.str() + (why.empty() ? "" : ": " + why.str());
+}
+
 }  // namespace
 
 std::string failure_in(const Subscriber& c) {
@@ -69,6 +84,10 @@ std::string failure_in(const Subscriber& c) {
     if (has_stopped || status.control_plane.rejected_package_version == turn.release.control_plane)
       return "the control plane failed with " + turn.release.control_plane.str() + ": " + status.history.back().message.str();
   }
+  for (const auto& rollout : status.control_plane.addon_rollouts)
+    if (rollout.rejected && addons::follows_channel(*c.cluster, rollout.name) && rollout.rejected_time >= turn.start_time &&
+        version_of(*rollout.rejected) == api::version_in(turn.release.addons, rollout.name))
+      return addons::rejection_text(rollout);
   for (const auto* set : c.sets) {
     if (has_turn(*c.cluster, *set) || !set->status.channel) continue;
     const auto is_of_turn = [&](const api::PackageSlot& slot) {
@@ -94,6 +113,7 @@ TurnProgress progress_in(const Subscriber& c) {
   } else {
     for (const auto* set : c.sets)
       if (!has_them(set)) add_progress_of(*set, out);
+    if (const auto* addon = addons::lacking_addon(*c.cluster, turn.release.addons)) add_progress_of(*c.cluster, *addon, out);
   }
   if (const auto pause = pause_in(c); !pause.empty())
     return {.last = out.last, .excused = true, .reason = reason::paused, .message = pause};

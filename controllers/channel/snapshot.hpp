@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "apis/v1alpha1/addon_version.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
 #include "apis/v1alpha1/packages.hpp"
 #include "controllers/model/turn.hpp"
@@ -26,6 +27,7 @@ struct ChannelSnapshot {
   std::vector<Ref<api::Approval>> approvals{};
   std::vector<Ref<api::MachinePackageVersion>> packages{};  // all, by name
   std::vector<Ref<api::ClusterPackageVersion>> control_planes{};
+  std::vector<Ref<api::AddonVersion>> addons{};
   std::vector<Ref<api::MetricSource>> metric_sources{};  // all, by key
   std::map<std::string, reconcile::Fact, std::less<>> facts{};
   std::optional<ChannelRecord> record{};  // a preview has none

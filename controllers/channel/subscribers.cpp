@@ -7,6 +7,7 @@
 #include "controllers/common/elapsed.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/walk.hpp"
+#include "controllers/model/addons.hpp"
 #include "controllers/model/consent.hpp"
 
 namespace endstate::channel {
@@ -34,8 +35,10 @@ void place(const ChannelSnapshot& s, Subscriber& c) {
   const auto& waves = s.channel->spec.waves;
   const auto wave = std::ranges::find_if(waves, [&](const api::Wave& w) { return api::matches(w.cluster_selector, meta.labels); });
   if (wave == waves.end()) return refuse(api::reason::no_wave, "has no wave that selects the Cluster's labels: it stays as it is");
-  if (!follows(*c.cluster) && std::ranges::none_of(c.sets, [](const auto* set) { return follows(*set); }))
-    return refuse(api::reason::nothing_follows, "has nothing to change here: neither packageVersion nor a set's package says fromChannel");
+  if (!follows(*c.cluster) && !addons::follows_channel(*c.cluster) &&
+      std::ranges::none_of(c.sets, [](const auto* set) { return follows(*set); }))
+    return refuse(api::reason::nothing_follows,
+                  "has nothing to change here: neither packageVersion nor an add-on or a set's package says fromChannel");
   c.wave = &*wave;
 }
 
@@ -142,7 +145,10 @@ api::ReleaseContent running_in(const Subscriber& c) {
     if (set->status.channel)
       for (const auto& slot : set->status.channel->current_packages)
         if (api::version_in(out.packages, slot.name).empty()) out.packages.push_back(slot);
-  std::ranges::sort(out.packages, {}, &api::PackageSlot::name);
+  for (const auto& addon : c.cluster->spec.addons)
+    if (auto version = addons::version_in_force(*c.cluster, addon.name); is_from_channel(addon) && !version.empty())
+      out.addons.push_back({addon.name, {std::move(version)}});
+  for (auto* slots : {&out.packages, &out.addons}) std::ranges::sort(*slots, {}, &api::PackageSlot::name);
   return out;
 }
 

@@ -13,6 +13,8 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/channel/pass.hpp"
+#include "controllers/common/machine_state.hpp"
+#include "controllers/model/addons.hpp"
 
 namespace endstate::channel {
 namespace {
@@ -102,6 +104,7 @@ bool changes_nothing(const Subscriber& c, const ReleaseContent& versions) {
   if (c.turn() != nullptr) return false;
   const auto& plane = c.cluster->status.control_plane.package_version;
   if (follows(*c.cluster) && !plane.empty() && !(plane == versions.control_plane)) return false;
+  if (addons::lacking_addon(*c.cluster, versions.addons) != nullptr && !has_no_nodes(*c.cluster)) return false;
   return std::ranges::all_of(c.sets, [&](const api::MachineSet* set) {
     const auto& has = set->status.channel;
     if (!has || set->status.replicas == 0) return true;

@@ -31,6 +31,9 @@ std::optional<ChannelProblem> lack_of(const Subscriber& c, const api::ReleaseCon
     for (const auto& slot : set->spec.template_.spec.packages)
       if (is_from_channel(slot) && api::version_in(release.packages, slot.name).empty())
         return lacks("package " + slot.name.str(), "MachineSet " + set->metadata.name.str());
+  for (const auto& addon : c.cluster->spec.addons)
+    if (is_from_channel(addon) && api::version_in(release.addons, addon.name).empty())
+      return lacks("add-on " + addon.name.str(), "the Cluster");
   return std::nullopt;
 }
 
@@ -41,6 +44,11 @@ VersionJudge::VersionJudge(const ChannelSnapshot& s) : s_(s) {
 const api::MachinePackageVersion* VersionJudge::package(const Text& name) const {
   const auto at = std::ranges::lower_bound(s_.packages, name.view(), {}, [](const auto& p) { return p->metadata.name.view(); });
   return at != s_.packages.end() && (*at)->metadata.name == name ? at->get() : nullptr;
+}
+
+const api::AddonVersion* VersionJudge::addon(const Text& name) const {
+  const auto at = std::ranges::find_if(s_.addons, [&](const auto& version) { return version->metadata.name == name; });
+  return at != s_.addons.end() ? at->get() : nullptr;
 }
 
 const VersionFacts* VersionJudge::control_plane(const Text& name) const {
@@ -66,6 +74,11 @@ std::optional<ChannelProblem> VersionJudge::problem_of(const api::ReleaseContent
   };
   if (!release.control_plane.empty() && !control_planes_.contains(release.control_plane.view()))
     return missing("ClusterPackageVersion " + release.control_plane.str());
+  for (const auto& slot : release.addons) {
+    const auto* found = addon(slot.version_ref.name);
+    if (found == nullptr || !(found->spec.addon_name == slot.name))
+      return missing("AddonVersion " + slot.version_ref.name.str() + " of the add-on " + slot.name.str());
+  }
   const auto* server = control_plane(release.control_plane);
   for (const auto& slot : release.packages) {
     if (package(slot.version_ref.name) == nullptr) return missing("MachinePackageVersion " + slot.version_ref.name.str());
@@ -152,6 +165,10 @@ std::string VersionJudge::ahead_of(const api::ReleaseContent& running, const api
   if (from != nullptr && to != nullptr && cluster::older(to->full, from->full)) return running.control_plane.str();
   for (const auto& slot : running.packages) {
     const auto *has = package(slot.version_ref.name), *gets = package(api::version_in(release.packages, slot.name));
+    if (has != nullptr && gets != nullptr && cluster::older(gets->spec.version, has->spec.version)) return slot.version_ref.name.str();
+  }
+  for (const auto& slot : running.addons) {
+    const auto *has = addon(slot.version_ref.name), *gets = addon(api::version_in(release.addons, slot.name));
     if (has != nullptr && gets != nullptr && cluster::older(gets->spec.version, has->spec.version)) return slot.version_ref.name.str();
   }
   return {};

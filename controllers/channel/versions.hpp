@@ -29,6 +29,7 @@ class VersionJudge {
     std::optional<cluster::VersionFacts> from{}, to{};
   };
   Move move_of(const Subscriber& c, const api::ReleaseContent& release) const;
+  const api::AddonVersion* addon(const Text& name) const;
   const api::MachinePackageVersion* package(const Text& name) const;
   const cluster::VersionFacts* control_plane(const Text& name) const;
   std::string skew(const Text& package_name, const cluster::VersionFacts& server) const;

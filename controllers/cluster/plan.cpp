@@ -97,8 +97,15 @@ RightsPlan rights(const ClusterSnapshot& s) {
 
 class ClusterStatusWriter {
  public:
-  ClusterStatusWriter(const ClusterSnapshot& s, const ClusterDeletionPlan& deletion, const HostedPlan* hosted, const RightsPlan& rights)
-      : s_(s), deletion_(deletion), hosted_(hosted), rights_(rights), admins_(plan_admins(s).line) {}
+  ClusterStatusWriter(const ClusterSnapshot& s, const ClusterDeletionPlan& deletion, const HostedPlan* hosted, const RightsPlan& rights,
+                      const addons::SettingsPlan* addons = nullptr, bool wants_permit = false)
+      : s_(s),
+        deletion_(deletion),
+        hosted_(hosted),
+        rights_(rights),
+        addons_(addons),
+        wants_permit_(wants_permit),
+        admins_(plan_admins(s).line) {}
 
   api::ClusterStatus run() {
     const auto link = connected(s_);
@@ -108,7 +115,7 @@ class ClusterStatusWriter {
     status_.suspects.clear();
     status_.channel.reset();
     status_.observed_generation = s_.cluster->metadata.generation;
-    if (hosted_) status_.operations = under_way(s_.cluster->status.operations, hosted_->unsettled, s_.now);
+    if (addons_) status_.operations = under_way(s_.cluster->status.operations, unsettled(), s_.now);
     status_.phase = phase(s_, link, hosted_);
     status_.break_glass = plan_break_glass(*s_.cluster, s_.now).status;
     if (hosted_) {
@@ -123,6 +130,10 @@ class ClusterStatusWriter {
     } else if (is_external(*s_.cluster)) {
       status_.control_plane.endpoint = s_.cluster->spec.control_plane.endpoint;
       hold_ = plan_member_upgrade(s_, status_);
+    }
+    if (addons_) {
+      status_.control_plane.addons = addons_->addons;
+      status_.control_plane.addon_rollouts = addons_->rollouts;
     }
     if (!s_.connection.version.empty()) status_.control_plane.version = s_.connection.version;
     status_.machines = count(s_);
@@ -141,6 +152,12 @@ class ClusterStatusWriter {
 
  private:
   bool deleting() const { return s_.cluster->metadata.deleting(); }
+
+  std::set<std::string, std::less<>> unsettled() const {
+    auto out = hosted_ ? hosted_->unsettled : std::set<std::string, std::less<>>();
+    if (addons::is_rolling_out(*s_.cluster)) out.emplace(addons::settings_component);
+    return out;
+  }
 
   std::optional<ConditionLine> stalled(const ConditionLine& link) const {
     if (deleting() && deletion_.stalled) return yes(deletion_.reason, deletion_.message);
@@ -169,11 +186,11 @@ class ClusterStatusWriter {
   bool is_edit_open() const {
     const auto& c = *s_.cluster;
     const auto* before = reconcile::find_condition(c.status.conditions, api::condition::reconciling);
-    if (!hosted_ || (c.status.observed_generation == c.metadata.generation && !(before && before->status == ConditionStatus::true_)))
+    if (!addons_ || (c.status.observed_generation == c.metadata.generation && !(before && before->status == ConditionStatus::true_)))
       return false;
     const auto* applied = reconcile::find_condition(c.status.conditions, api::condition::addons_ready);
     const bool applying = applied && applied->reason == api::reason::applying_addons;
-    return hosted_->differs || !hosted_->unsettled.empty() || !addons::settings_in_force(c) || applying;
+    return (hosted_ && hosted_->differs) || !unsettled().empty() || !addons::settings_in_force(c) || applying;
   }
 
   void machines() {
@@ -220,7 +237,10 @@ class ClusterStatusWriter {
     if ((edited || moving) && is_paused(*s_.cluster) && !status_.control_plane.aborted_in_pause)
       why = yes(api::reason::paused, "the Cluster is paused, and the control plane isn't yet as the spec says");
     set(api::condition::reconciling, works ? yes(why.reason, why.message) : no(ready ? Text(api::reason::ready) : why.reason));
-    set(api::condition::stalled, problem ? *problem : no(api::reason::not_stalled));
+    const bool has_rejected = addons_ && !addons_->rejection.empty();
+    set(api::condition::stalled, problem        ? *problem
+                                 : has_rejected ? yes(api::reason::addon_rejected, addons_->rejection)
+                                                : no(api::reason::not_stalled));
     if (deleting()) set(api::condition::deleting, yes(deletion_.reason, deletion_.message));
   }
 
@@ -237,7 +257,7 @@ class ClusterStatusWriter {
       out.name = s_.cluster->metadata.name;
       out.reason = api::reason::hosted_control_planes_off;
       out.message = off_text;
-    } else if (!deleting() && (hosted_ || hold_)) {
+    } else if (!deleting() && (hosted_ || hold_ || (wants_permit_ && s_.refused))) {
       if (!hosted_blocked(out)) return std::nullopt;
     } else if (!deleting() && (link.reason == api::reason::secret_not_found || link.reason == api::reason::secret_not_usable)) {
       out.kind = "Secret";
@@ -261,7 +281,7 @@ class ClusterStatusWriter {
       out.message = cut(p->message, 1024);
       return true;
     }
-    if (!s_.refused || !hosted_->permit) return false;
+    if (!s_.refused || !wants_permit_) return false;
     out.kind = s_.refused->kind;
     out.name = s_.refused->name;
     out.reason = s_.refused->reason;
@@ -284,6 +304,8 @@ class ClusterStatusWriter {
   const ClusterDeletionPlan& deletion_;
   const HostedPlan* hosted_;  // null: External, or it is deleted
   const RightsPlan& rights_;
+  const addons::SettingsPlan* addons_;  // null: it is deleted
+  const bool wants_permit_;
   const std::optional<HostedLine> admins_;
   std::optional<HostedProblem> hold_;  // of the members' upgrade
   api::ClusterStatus status_;
@@ -446,7 +468,6 @@ ClusterPlan plan_in_full(const ClusterSnapshot& s) {
   if (!meta.deleting() && !is_external(*s.cluster) && s.hosted_on) {
     hosted =
         plan_hosted({.cluster = *s.cluster, .facts = s.hosted, .paused = is_paused(*s.cluster), .connection = s.connection, .now = s.now});
-    addons::plan_settings(*s.cluster, *hosted);
     out.plan.actions = std::move(hosted->actions);
     out.plan.permit = hosted->permit;
     out.plan.events = std::move(hosted->events);
@@ -457,6 +478,9 @@ ClusterPlan plan_in_full(const ClusterSnapshot& s) {
     if (!admins.queries.empty()) reconcile::look_again(out.plan.again, is_paused(*s.cluster) ? hosted_poll : 1000ms);
     for (auto& query : admins.queries) out.plan.queries.push_back(std::move(query));
   }
+  std::optional<addons::SettingsPlan> settings;
+  if (!meta.deleting() && !is_off(s))
+    settings = addons::plan_settings(s, hosted ? hosted->status : s.cluster->status.control_plane, out.plan);
   if (!meta.deleting()) plan_credentials(s, out.plan);
   // No watch event reports changed kubelets, or that a cache is live again.
   if (s.cluster->spec.control_plane.machine_set_ref && (s.cluster->status.phase == api::ClusterPhase::updating || !s.are_members_known))
@@ -468,7 +492,9 @@ ClusterPlan plan_in_full(const ClusterSnapshot& s) {
   for (auto& event : glass.events) out.plan.events.push_back(std::move(event));
   if (glass.again) reconcile::look_again(out.plan.again, *glass.again);
   if (!deletion.done) {
-    auto status = ClusterStatusWriter(s, deletion, hosted ? &*hosted : nullptr, asked).run();
+    auto status =
+        ClusterStatusWriter(s, deletion, hosted ? &*hosted : nullptr, asked, settings ? &*settings : nullptr, out.plan.permit.has_value())
+            .run();
     if (s.rehearse && !meta.deleting()) s.rehearse(s, status.control_plane, out.plan);
     write_status(s, std::move(status), out);
   }

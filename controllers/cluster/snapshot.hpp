@@ -38,6 +38,7 @@ struct ClusterSnapshot {
   std::optional<reconcile::ObjectMeta> credentials{};  // of the Secret of its kubeconfig (credentials.hpp); nullopt: not known
   std::string renewal_failure{};                       // of the token in that Secret
   PlanRehearsal rehearse{};
+  std::vector<api::PackageSlot> channel_addons{};  // the versions that may begin now
 };
 
 }  // namespace endstate::cluster

@@ -26,6 +26,11 @@ inline bool takes_machines(const v1alpha1::Cluster& c) {
   return false;
 }
 
+// Returns whether no pod can run in the cluster. Only a Hosted one has no other nodes than its Machines.
+inline bool has_no_nodes(const v1alpha1::Cluster& c) {
+  return c.spec.control_plane.type == v1alpha1::ControlPlaneType::hosted && (!c.status.machines || c.status.machines->ready_replicas == 0);
+}
+
 // Returns the revision that a Machine should have: that of its MachineSet or, without a set, a hash of its packages.
 inline std::string desired_revision(const v1alpha1::Machine& m) {
   if (const auto given = m.metadata.labels.get(v1alpha1::label::revision); !given.empty()) return std::string(given);

@@ -6,6 +6,7 @@ namespace endstate {
 
 // The prefix of the marks of all writes by the add-on loop. The guard recognizes them by it (controllers/guard/loop/disruptive.cpp).
 inline constexpr std::string_view addon_mark = "addon/";
+inline constexpr std::string_view meta_addon_mark = "meta-addon/";  // the same, for an add-on of the meta cluster itself
 // The same for the requests to a BMC that undo what a permitted operation has left behind: its boot override, and its host's power being
 // off.
 inline constexpr std::string_view power_back_mark = "power back/";

@@ -52,9 +52,9 @@ void mark_undone(ReleaseHistory& history) {
 }  // namespace
 
 ReleaseContent content_of(const v1alpha1::ChannelRelease& release) {
-  ReleaseContent out{.id = release.id, .control_plane = {}, .packages = release.packages};
+  ReleaseContent out{.id = release.id, .control_plane = {}, .packages = release.packages, .addons = release.addons};
   if (release.control_plane) out.control_plane = release.control_plane->package_version.name;
-  std::ranges::sort(out.packages, {}, &v1alpha1::PackageSlot::name);
+  for (auto* slots : {&out.packages, &out.addons}) std::ranges::sort(*slots, {}, &v1alpha1::PackageSlot::name);
   return out;
 }
 

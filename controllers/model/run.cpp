@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "controllers/common/machine_state.hpp"
+#include "controllers/model/addons.hpp"
+
 namespace endstate::channel {
 namespace {
 
@@ -20,7 +23,10 @@ void add_addons(const api::Cluster& cluster, const api::ChannelTurn& turn, Clust
   const bool changes = follows(cluster) && !turn.release.control_plane.empty() && turn.control_plane != api::ControlPlaneOrder::stays;
   // The add-ons of a new cluster wait for its first machines.
   const bool had_versions = !is_empty(turn.previous) && !same_versions(turn.previous, turn.release);
+  if (addons::lacking_addon(cluster, turn.release.addons) != nullptr) out.reached = false;
   for (const auto& addon : cluster.status.addons) {
+    if (addon.rollout && addons::follows_channel(cluster, addon.name))
+      out.reached_time = std::max(out.reached_time, addon.rollout->progress_time);
     if (changes && is_behind(addon, turn.release.control_plane)) out.reached = false;
     if (had_versions) add_health("add-on ", addon.name, addon.health, turn, out);
   }
@@ -48,6 +54,11 @@ ClusterRun run_of(const api::Cluster& cluster, std::span<const api::MachineSet* 
 bool is_witness(const api::Cluster& cluster, bool with_addons) {
   const auto is_well = [](const api::AddonStatus& addon) { return addon.health.problem.empty(); };
   return follows(cluster) && (!with_addons || std::ranges::all_of(cluster.status.addons, is_well));
+}
+
+bool is_witness(const api::Cluster& cluster, const api::PackageSlot& addon) {
+  return addons::follows_channel(cluster, addon.name) && addons::has_addon(cluster, addon) &&
+         addons::entry_named(cluster.status.addons, addon.name)->health.problem.empty() && !has_no_nodes(cluster);
 }
 
 bool is_witness(const api::MachineSet& set) {

@@ -12,7 +12,9 @@ namespace endstate::channel {
 bool follows(const api::Cluster& cluster) {
   return cluster.spec.package_version && cluster.spec.package_version->from_channel.value_or(false);
 }
-bool follows(const api::MachineSet& set) { return std::ranges::any_of(set.spec.template_.spec.packages, api::is_from_channel); }
+bool follows(const api::MachineSet& set) {
+  return std::ranges::any_of(set.spec.template_.spec.packages, [](const auto& slot) { return is_from_channel(slot); });
+}
 
 const api::ChannelTurn* turn_of(const api::Cluster& cluster) {
   const auto& turn = cluster.status.channel;
@@ -110,6 +112,13 @@ Text wanted_control_plane(const api::Cluster& cluster, const api::ReleaseChannel
   const bool waits = turn->control_plane == api::ControlPlaneOrder::last && turn->result != api::TurnResult::complete &&
                      !std::ranges::all_of(sets, [&](const auto& set) { return has_packages(*set, turn->release); });
   return waits ? control_plane_heading(cluster) : turn->release.control_plane;
+}
+
+std::vector<api::PackageSlot> wanted_addons(const api::Cluster& cluster, const api::ReleaseChannel* channel) {
+  const auto* turn = turn_of(cluster);
+  if (turn == nullptr || why_held(cluster, channel)) return {};
+  const bool waits = turn->control_plane == api::ControlPlaneOrder::first && !turn->rollback.value_or(false) && !has_control_plane(cluster);
+  return waits ? std::vector<api::PackageSlot>() : turn->release.addons;
 }
 
 Ref<api::ReleaseChannel> channel_of(const reconcile::View& view, const api::Cluster& cluster) {

@@ -47,6 +47,8 @@ bool has_control_plane(const api::Cluster& cluster);
 Text control_plane_heading(const api::Cluster& cluster);
 // Returns the version that stands for fromChannel now. Empty: the control plane can't be created yet.
 Text wanted_control_plane(const api::Cluster& cluster, const api::ReleaseChannel* channel, const std::vector<Ref<api::MachineSet>>& sets);
+// Returns the AddonVersions that may begin now. They wait for a control plane that goes up.
+std::vector<api::PackageSlot> wanted_addons(const api::Cluster& cluster, const api::ReleaseChannel* channel);
 
 // ---- for loops ----
 

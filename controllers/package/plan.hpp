@@ -1,4 +1,4 @@
-// Keeps a MachinePackageVersion or a ClusterPackageVersion from being deleted while it is in use: its finalizer endstate.dev/in-use is only
+// Keeps a version of a machine's package, of a control plane or of an add-on while it is in use: its finalizer endstate.dev/in-use is only
 // removed when no machine or control plane needs the version any more, not even for a rollback. The status lists the users. Pure.
 #pragma once
 #include <optional>

@@ -61,10 +61,19 @@ build_conformance() {
   compile sample-apiserver k8s.io/sample-apiserver "$(kubernetes_flags)"
 }
 
+build_metallb() {
+  local name folder
+  for name in controller speaker; do compile "metallb-$name" "go.universe.tf/metallb/$name"; done
+  [[ $bin/../metallb-chart.tgz -nt $module/go.mod ]] && return
+  folder=$("${go[@]}" -C "$module" mod download -json go.universe.tf/metallb | jq -er .Dir)
+  tar -C "$folder/charts" -czf "$bin/../metallb-chart.part" metallb && mv "$bin"/../metallb-chart.{part,tgz}
+}
+
 build_kubeadm() {
   "$ROOT/e2e/kubernetes/build.sh" kubeadm
   debian_tree "$ROOT/.cache/cluster/member" "$bare,curl,keepalived"
   module=$ROOT/e2e/cluster/local-path unoptimized=k8s.io compile local-path-provisioner github.com/rancher/local-path-provisioner
+  module=$ROOT/e2e/cluster/metallb unoptimized=k8s.io build_metallb
 }
 
 bare=systemd,systemd-sysv,dbus,iproute2,iptables,kmod,procps,openssh-server,ca-certificates

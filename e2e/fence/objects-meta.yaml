@@ -28,6 +28,11 @@ metadata: {name: fence, namespace: default, labels: {e2e: fence}}
 spec: {clusterName: hz-a, subject: {kind: Machine, name: none, uid: none}}
 ---
 apiVersion: endstate.dev/v1alpha1
+kind: AddonVersion
+metadata: {name: fence, labels: {e2e: fence}}
+spec: {addonName: fence, manifest: "{apiVersion: v1, kind: ConfigMap, metadata: {name: fence}}"}
+---
+apiVersion: endstate.dev/v1alpha1
 kind: ClusterPackageVersion
 metadata: {name: fence, labels: {e2e: fence}}
 spec:

@@ -24,17 +24,7 @@ prepare_call() {
 # The Hosted cluster's API server must read from its etcd for each call.
 start_calls() {
   prepare_call
-  # shellcheck disable=SC2016 # the inner shell expands them
-  start_process prober bash -c 'while sleep 0.25; do curl -fsk --max-time 3 -o /dev/null "$@" && echo "$EPOCHREALTIME"; done' prober \
-    "${call[@]}"
-}
-# gap_is_below SECONDS: ends the calls, and says the longest time without an answer.
-gap_is_below() {
-  stop_processes 10 prober
-  echo "$EPOCHREALTIME" >>"$RUN_DIR/prober.log"
-  awk -v most="$1" 'NR > 1 && $1 - last > gap { gap = $1 - last } { last = $1 }
-    END { printf "the longest gap between %d answers: %.1f s\n", NR - 1, gap; exit NR < 10 || gap >= most }' "$RUN_DIR/prober.log" |
-    tee "$RUN_DIR/gap"
+  start_prober -fsk "${call[@]}"
 }
 story_upgrade() {
   start_calls

@@ -38,6 +38,19 @@ killed_at() {
 }
 said_or_ended() { grep -qF -- "$1" "$RUN_DIR/interrupted.log" || ! is_running interrupted; }
 
+start_prober() { # CURL-ARGUMENT...
+  # shellcheck disable=SC2016 # the inner shell expands them
+  start_process prober bash -c 'while sleep 0.25; do curl --max-time 3 -o /dev/null "$@" && echo "$EPOCHREALTIME"; done' prober "$@"
+}
+# gap_is_below SECONDS: ends the calls, and says the longest time without an answer.
+gap_is_below() {
+  stop_processes 10 prober
+  echo "$EPOCHREALTIME" >>"$RUN_DIR/prober.log"
+  awk -v most="$1" 'NR > 1 && $1 - last > gap { gap = $1 - last } { last = $1 }
+    END { printf "the longest gap between %d answers: %.1f s\n", NR - 1, gap; exit NR < 10 || gap >= most }' "$RUN_DIR/prober.log" |
+    tee "$RUN_DIR/gap"
+}
+
 # publish_programs KUBERNETES-FOLDER
 publish_programs() {
   local key url sums

@@ -22,6 +22,8 @@ source e2e/kubeadm/firewalls.sh
 source e2e/kubeadm/support.sh
 # shellcheck source=e2e/kubeadm/values.sh
 source e2e/kubeadm/values.sh
+# shellcheck source=e2e/kubeadm/addons.sh
+source e2e/kubeadm/addons.sh
 # shellcheck source=e2e/kubeadm/reset.sh
 source e2e/kubeadm/reset.sh
 
@@ -118,7 +120,8 @@ story_channel() {
   release 'id: "next", controlPlane: {packageVersion: {name: "next"}}'
   merge clusters.endstate.dev/prod '{spec: {channelRef: {name: "stable"}, packageVersion: {name: null, fromChannel: true}}}'
   timed "a channel upgrades the control plane" patiently 420 is_released next
-  check "whose API server has the new version's flag" grep -c -e --v=1 <(kubectl_admin get deployment prod-apiserver -o json)
+  check "the add-ons with versions of their own outlive that" patiently 60 answers_outside
+  check "the API server has the new version's flag" grep -c -e --v=1 <(kubectl_admin get deployment prod-apiserver -o json)
   check "and still its own settings" patiently 60 server_has_its_own
 }
 
@@ -167,5 +170,10 @@ story_records() {
   check "kubectl endstate verify passes" plugin verify prod
 }
 
-chapters=(workload held_drain maintenance own_settings values upgrade channel other_kinds opened_backup rehearsal support second_cluster)
-play set_up one_firewall refusals interrupted commands "${chapters[@]}" slips records reset
+chapters=(workload addons held_drain maintenance own_settings values upgrade channel other_kinds
+  opened_backup rehearsal support second_cluster)
+set_up_life() {
+  set_up
+  publish_metallb
+}
+play set_up_life one_firewall refusals interrupted commands "${chapters[@]}" slips records reset

@@ -16,6 +16,7 @@ spec:
   replicas: 2
   podManagementPolicy: Parallel
   selector: {matchLabels: {app: writer}}
+  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}]
   template:
     metadata: {labels: {app: writer}}
     spec:
@@ -27,10 +28,13 @@ spec:
       containers:
       - name: writer
         image: IMAGE
+        volumeMounts: [{name: data, mountPath: /data}]
         command:
         - bash
         - -c
         - |
+          date >>/data/starts || exit
+          /agnhost serve-hostname &
           cd /run/secrets/kubernetes.io/serviceaccount; run=$HOSTNAME-$EPOCHSECONDS n=1
           while sleep 3; do
             code=`curl -s -m 5 -o /dev/null -w '%{http_code}' --cacert ca.crt --oauth2-bearer "$(<token)" \

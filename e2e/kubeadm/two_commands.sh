@@ -40,7 +40,7 @@ kubectl() {
       ;;
     'endstate create cluster '*)
       [[ -n ${second_worker:-} ]] || set -- "${@/#2/1}" --set coredns.replicas=1
-      shown kubectl "$@" "${from_this_site[@]}" --set kube-proxy.conntrackMaxPerCore=0
+      shown kubectl "$@" "${from_this_site[@]}" --set kube-proxy.conntrackMaxPerCore=0 ${create_flags+"${create_flags[@]}"}
       ;;
   esac
 }

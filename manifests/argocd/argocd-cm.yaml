@@ -52,6 +52,7 @@ data:
     end
     return health("Progressing", ready)
   resource.customizations.health.endstate.dev_ClusterPackageVersion: *reported
+  resource.customizations.health.endstate.dev_AddonVersion: *reported
   resource.customizations.health.endstate.dev_MachineSet: *reported
   resource.customizations.health.endstate.dev_MachinePackageVersion: *reported
   resource.customizations.health.endstate.dev_Machine: *reported

@@ -1,4 +1,5 @@
-# Rancher's local-path-provisioner: each volume is a folder on one host of the meta cluster. The plugin replaces ${catalog.X}.
+# Rancher's local-path-provisioner: each volume is a folder on one host. Of the meta cluster, and the add-on local-path.
+# The plugin replaces ${catalog.X}.
 apiVersion: v1
 kind: Namespace
 metadata: {name: local-path-storage}

@@ -724,14 +724,14 @@ spec:
                   description: paused says whether endstate makes no changes to the cluster, its MachineSets and its Machines. Defaults to false.
                   type: boolean
                 addons:
-                  description: "addons lists the settings of the package version's add-ons for this cluster. An edit needs the permit ControlPlaneUpdate. It is allowed for type Hosted only. An add-on that isn't listed is enabled, with its default values, unless it was disabled: then it stays so until it is listed again."
+                  description: "addons lists the AddonVersions of this cluster, and the settings of the package version's add-ons. An edit needs the permit ControlPlaneUpdate. An add-on of the package version that isn't listed is enabled, with its default values, unless it was disabled: then it stays so until it is listed again."
                   type: array
                   items:
                     description: ClusterAddon holds the settings of one add-on in one cluster.
                     type: object
                     properties:
                       name:
-                        description: name is the name of the add-on in the ClusterPackageVersion.
+                        description: name is the addonName of its AddonVersions, or its name in the ClusterPackageVersion.
                         type: string
                         minLength: 1
                         maxLength: 63
@@ -746,6 +746,36 @@ spec:
                           type: string
                           maxLength: 1024
                         maxProperties: 32
+                      versionRef:
+                        description: versionRef refers to the AddonVersion that the cluster should have. It replaces an add-on of the same name in the ClusterPackageVersion.
+                        type: object
+                        properties:
+                          name:
+                            description: name is the name of the object that is referred to.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                        required:
+                          - name
+                      fromChannel:
+                        description: fromChannel says that the cluster has the AddonVersion that the ReleaseChannel in channelRef gives it. Defaults to false.
+                        type: boolean
+                      takeOwnership:
+                        description: takeOwnership lets an AddonVersion take over objects that belong to Helm, Flux or Argo CD. Defaults to false.
+                        type: boolean
+                      progressDeadlineSeconds:
+                        description: progressDeadlineSeconds is the time within which another pod of a new AddonVersion must become available, or it is rolled back. It must then stay healthy for a tenth of it. Defaults to 300.
+                        type: integer
+                        format: int64
+                        minimum: 10
+                        maximum: 86400
+                      attempt:
+                        description: attempt is a number. Raising it tries an AddonVersion again that was rolled back.
+                        type: integer
+                        format: int64
+                        minimum: 1
+                        maximum: 1000000
                     required:
                       - name
                     x-kubernetes-validations:
@@ -758,8 +788,14 @@ spec:
               required:
                 - controlPlane
               x-kubernetes-validations:
-                - rule: "self.controlPlane.type == 'Hosted' || !has(self.addons)"
-                  message: "addons are for a Hosted control plane only: leave them out for External"
+                - rule: "self.controlPlane.type == 'Hosted' || !has(self.addons) || self.addons.all(a, has(a.versionRef) || has(a.fromChannel))"
+                  message: addons are for a Hosted control plane only, unless they have a versionRef or fromChannel
+                - rule: "!has(self.addons) || self.addons.all(a, !has(a.versionRef) || !has(a.fromChannel) || !a.fromChannel)"
+                  message: "give an add-on either versionRef or `fromChannel: true`"
+                - rule: "!has(self.addons) || self.addons.all(a, !has(a.fromChannel) || a.fromChannel || has(a.versionRef))"
+                  message: "an add-on with `fromChannel: false` needs a versionRef"
+                - rule: "!has(oldSelf.addons) || oldSelf.addons.all(o, !(has(o.versionRef) || has(o.fromChannel)) || (has(o.enabled) && !o.enabled) || (has(self.addons) && self.addons.exists(a, a.name == o.name && (has(a.versionRef) || has(a.fromChannel)))))"
+                  message: "an add-on can lose its version only after it was given `enabled: false`, which deletes its objects"
                 - rule: "self.controlPlane.type != 'Hosted' || has(self.packageVersion)"
                   message: "a Hosted control plane needs packageVersion: name a ClusterPackageVersion"
                 - rule: "self.controlPlane.type == 'Hosted' || !has(self.packageVersion)"
@@ -1172,7 +1208,7 @@ spec:
                         type: object
                         properties:
                           name:
-                            description: name is the name of the add-on in the ClusterPackageVersion.
+                            description: name is the addonName of its AddonVersions, or its name in the ClusterPackageVersion.
                             type: string
                             minLength: 1
                             maxLength: 63
@@ -1187,11 +1223,178 @@ spec:
                               type: string
                               maxLength: 1024
                             maxProperties: 32
+                          versionRef:
+                            description: versionRef refers to the AddonVersion that the cluster should have. It replaces an add-on of the same name in the ClusterPackageVersion.
+                            type: object
+                            properties:
+                              name:
+                                description: name is the name of the object that is referred to.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                            required:
+                              - name
+                          fromChannel:
+                            description: fromChannel says that the cluster has the AddonVersion that the ReleaseChannel in channelRef gives it. Defaults to false.
+                            type: boolean
+                          takeOwnership:
+                            description: takeOwnership lets an AddonVersion take over objects that belong to Helm, Flux or Argo CD. Defaults to false.
+                            type: boolean
+                          progressDeadlineSeconds:
+                            description: progressDeadlineSeconds is the time within which another pod of a new AddonVersion must become available, or it is rolled back. It must then stay healthy for a tenth of it. Defaults to 300.
+                            type: integer
+                            format: int64
+                            minimum: 10
+                            maximum: 86400
+                          attempt:
+                            description: attempt is a number. Raising it tries an AddonVersion again that was rolled back.
+                            type: integer
+                            format: int64
+                            minimum: 1
+                            maximum: 1000000
                         required:
                           - name
                         x-kubernetes-validations:
                           - rule: "self.name != 'endstate'"
                             message: "the add-on endstate is endstate's own, and has no settings: leave it out"
+                      maxItems: 16
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                    addonRollouts:
+                      description: addonRollouts lists what has worked and what has failed for add-ons with AddonVersions.
+                      type: array
+                      items:
+                        description: AddonRollout describes what has worked and what has failed for an add-on with AddonVersions.
+                        type: object
+                        properties:
+                          name:
+                            description: name is the name of the add-on.
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                            pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                          lastGood:
+                            description: lastGood has the version and the values that were last rolled out completely.
+                            type: object
+                            properties:
+                              name:
+                                description: name is the addonName of its AddonVersions, or its name in the ClusterPackageVersion.
+                                type: string
+                                minLength: 1
+                                maxLength: 63
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                              enabled:
+                                description: "enabled says whether the cluster has the add-on. When it becomes false, the add-on's objects are deleted. Defaults to true."
+                                type: boolean
+                              values:
+                                description: "values maps the names of the add-on's values to what they are in this cluster. A value that is left out has its default."
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 1024
+                                maxProperties: 32
+                              versionRef:
+                                description: versionRef refers to the AddonVersion that the cluster should have. It replaces an add-on of the same name in the ClusterPackageVersion.
+                                type: object
+                                properties:
+                                  name:
+                                    description: name is the name of the object that is referred to.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 253
+                                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                                required:
+                                  - name
+                              fromChannel:
+                                description: fromChannel says that the cluster has the AddonVersion that the ReleaseChannel in channelRef gives it. Defaults to false.
+                                type: boolean
+                              takeOwnership:
+                                description: takeOwnership lets an AddonVersion take over objects that belong to Helm, Flux or Argo CD. Defaults to false.
+                                type: boolean
+                              progressDeadlineSeconds:
+                                description: progressDeadlineSeconds is the time within which another pod of a new AddonVersion must become available, or it is rolled back. It must then stay healthy for a tenth of it. Defaults to 300.
+                                type: integer
+                                format: int64
+                                minimum: 10
+                                maximum: 86400
+                              attempt:
+                                description: attempt is a number. Raising it tries an AddonVersion again that was rolled back.
+                                type: integer
+                                format: int64
+                                minimum: 1
+                                maximum: 1000000
+                            required:
+                              - name
+                            x-kubernetes-validations:
+                              - rule: "self.name != 'endstate'"
+                                message: "the add-on endstate is endstate's own, and has no settings: leave it out"
+                          rejected:
+                            description: rejected has the version and the values that have failed, while they are still wanted.
+                            type: object
+                            properties:
+                              name:
+                                description: name is the addonName of its AddonVersions, or its name in the ClusterPackageVersion.
+                                type: string
+                                minLength: 1
+                                maxLength: 63
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                              enabled:
+                                description: "enabled says whether the cluster has the add-on. When it becomes false, the add-on's objects are deleted. Defaults to true."
+                                type: boolean
+                              values:
+                                description: "values maps the names of the add-on's values to what they are in this cluster. A value that is left out has its default."
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 1024
+                                maxProperties: 32
+                              versionRef:
+                                description: versionRef refers to the AddonVersion that the cluster should have. It replaces an add-on of the same name in the ClusterPackageVersion.
+                                type: object
+                                properties:
+                                  name:
+                                    description: name is the name of the object that is referred to.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 253
+                                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                                required:
+                                  - name
+                              fromChannel:
+                                description: fromChannel says that the cluster has the AddonVersion that the ReleaseChannel in channelRef gives it. Defaults to false.
+                                type: boolean
+                              takeOwnership:
+                                description: takeOwnership lets an AddonVersion take over objects that belong to Helm, Flux or Argo CD. Defaults to false.
+                                type: boolean
+                              progressDeadlineSeconds:
+                                description: progressDeadlineSeconds is the time within which another pod of a new AddonVersion must become available, or it is rolled back. It must then stay healthy for a tenth of it. Defaults to 300.
+                                type: integer
+                                format: int64
+                                minimum: 10
+                                maximum: 86400
+                              attempt:
+                                description: attempt is a number. Raising it tries an AddonVersion again that was rolled back.
+                                type: integer
+                                format: int64
+                                minimum: 1
+                                maximum: 1000000
+                            required:
+                              - name
+                            x-kubernetes-validations:
+                              - rule: "self.name != 'endstate'"
+                                message: "the add-on endstate is endstate's own, and has no settings: leave it out"
+                          rejectedTime:
+                            description: rejectedTime is the time at which they failed.
+                            type: string
+                            format: date-time
+                          message:
+                            description: message is a human-readable explanation of the failure.
+                            type: string
+                            maxLength: 512
+                        required:
+                          - name
                       maxItems: 16
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
@@ -1560,7 +1763,7 @@ spec:
                       type: string
                       format: date-time
                 addons:
-                  description: addons lists the add-ons in the cluster. It is set for type Hosted only.
+                  description: addons lists the add-ons in the cluster.
                   type: array
                   items:
                     description: AddonStatus describes the observed state of an add-on in its cluster.
@@ -1641,10 +1844,37 @@ spec:
                             description: since is the time at which the problem began, or at which the last one ended.
                             type: string
                             format: date-time
+                      rollout:
+                        description: rollout describes the rollout of its AddonVersion. It is not set for other add-ons.
+                        type: object
+                        properties:
+                          version:
+                            description: version is the name of the AddonVersion.
+                            type: string
+                            maxLength: 253
+                          revision:
+                            description: "revision identifies that version with the Cluster's values."
+                            type: string
+                            maxLength: 63
+                          result:
+                            description: result says how the rollout has ended. It is empty while that lasts.
+                            type: string
+                            enum:
+                              - Complete
+                              - Failed
+                          pods:
+                            description: pods is the highest number of updated pods that were available.
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          progressTime:
+                            description: "progressTime is the time from which the deadline counts. It is empty while the cluster is paused or can't be reached."
+                            type: string
+                            format: date-time
                     required:
                       - name
                       - state
-                  maxItems: 34
+                  maxItems: 66
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -1759,6 +1989,38 @@ spec:
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - name
+                        addons:
+                          description: addons lists the AddonVersions by the names of their add-ons.
+                          type: array
+                          items:
+                            description: PackageSlot is a named place for one package on a host.
+                            type: object
+                            properties:
+                              name:
+                                description: name is the name of the slot and the key of the list. It stays the same when the package is upgraded; an upgrade changes versionRef.
+                                type: string
+                                minLength: 1
+                                maxLength: 63
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                              versionRef:
+                                description: versionRef refers to the MachinePackageVersion that is installed in the slot.
+                                type: object
+                                properties:
+                                  name:
+                                    description: name is the name of the object that is referred to.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 253
+                                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                                required:
+                                  - name
+                            required:
+                              - name
+                              - versionRef
+                          maxItems: 16
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
                     previous:
                       description: previous lists the versions to which the Cluster goes back if the release fails.
                       type: object
@@ -1800,6 +2062,38 @@ spec:
                               - name
                               - versionRef
                           maxItems: 32
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                        addons:
+                          description: addons lists the AddonVersions by the names of their add-ons.
+                          type: array
+                          items:
+                            description: PackageSlot is a named place for one package on a host.
+                            type: object
+                            properties:
+                              name:
+                                description: name is the name of the slot and the key of the list. It stays the same when the package is upgraded; an upgrade changes versionRef.
+                                type: string
+                                minLength: 1
+                                maxLength: 63
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                              versionRef:
+                                description: versionRef refers to the MachinePackageVersion that is installed in the slot.
+                                type: object
+                                properties:
+                                  name:
+                                    description: name is the name of the object that is referred to.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 253
+                                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                                required:
+                                  - name
+                            required:
+                              - name
+                              - versionRef
+                          maxItems: 16
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - name

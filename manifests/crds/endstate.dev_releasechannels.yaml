@@ -142,6 +142,38 @@ spec:
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
+                    addons:
+                      description: addons lists the AddonVersions for the add-ons of Clusters that say fromChannel.
+                      type: array
+                      items:
+                        description: PackageSlot is a named place for one package on a host.
+                        type: object
+                        properties:
+                          name:
+                            description: name is the name of the slot and the key of the list. It stays the same when the package is upgraded; an upgrade changes versionRef.
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                            pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                          versionRef:
+                            description: versionRef refers to the MachinePackageVersion that is installed in the slot.
+                            type: object
+                            properties:
+                              name:
+                                description: name is the name of the object that is referred to.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                            required:
+                              - name
+                        required:
+                          - name
+                          - versionRef
+                      maxItems: 16
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
                     attempt:
                       description: attempt is a number. Raising it tries versions again that have failed or were taken back. Defaults to 1.
                       type: integer
@@ -155,8 +187,10 @@ spec:
                     - id
                     - author
                   x-kubernetes-validations:
-                    - rule: "has(self.controlPlane) || (has(self.packages) && size(self.packages) > 0)"
-                      message: a release needs controlPlane or packages
+                    - rule: "has(self.controlPlane) || (has(self.packages) && size(self.packages) > 0) || (has(self.addons) && size(self.addons) > 0)"
+                      message: a release needs controlPlane or packages, or addons
+                    - rule: "self.id != oldSelf.id || (has(self.addons) == has(oldSelf.addons) && (!has(self.addons) || self.addons == oldSelf.addons))"
+                      message: the add-ons have changed, so the release needs another id
                     - rule: "self.id != oldSelf.id || (has(self.controlPlane) == has(oldSelf.controlPlane) && (!has(self.controlPlane) || self.controlPlane == oldSelf.controlPlane) && has(self.packages) == has(oldSelf.packages) && (!has(self.packages) || self.packages == oldSelf.packages))"
                       message: the versions have changed, so the release needs another id
                 waves:
@@ -696,6 +730,38 @@ spec:
                                 - name
                                 - versionRef
                             maxItems: 32
+                            x-kubernetes-list-type: map
+                            x-kubernetes-list-map-keys:
+                              - name
+                          addons:
+                            description: addons lists the AddonVersions by the names of their add-ons.
+                            type: array
+                            items:
+                              description: PackageSlot is a named place for one package on a host.
+                              type: object
+                              properties:
+                                name:
+                                  description: name is the name of the slot and the key of the list. It stays the same when the package is upgraded; an upgrade changes versionRef.
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 63
+                                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                                versionRef:
+                                  description: versionRef refers to the MachinePackageVersion that is installed in the slot.
+                                  type: object
+                                  properties:
+                                    name:
+                                      description: name is the name of the object that is referred to.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 253
+                                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                                  required:
+                                    - name
+                              required:
+                                - name
+                                - versionRef
+                            maxItems: 16
                             x-kubernetes-list-type: map
                             x-kubernetes-list-map-keys:
                               - name

@@ -14,6 +14,7 @@ metadata:
 rules:
 - apiGroups: [endstate.dev]
   resources:
+  - addonversions
   - backuptargets
   - changebudgets
   - clusterpackageversions

@@ -158,6 +158,7 @@ TEST_CASE("nothing has a default but the status that a loop will write", "[apis]
     "ReleaseChannel.status": {"observedGeneration": -1},
     "ClusterPackageVersion.status": {"observedGeneration": -1},
     "MachinePackageVersion.status": {"observedGeneration": -1},
+    "AddonVersion.status": {"observedGeneration": -1},
     "ChangeBudget.status": {"observedGeneration": -1},
     "MetricSource.status": {"observedGeneration": -1},
     "RepairPolicy.status": {"observedGeneration": -1}})"));

@@ -7,7 +7,8 @@ add_library(endstate_kubectl_policies STATIC ${policies.cpp} ${setup.cpp} ${sett
 set(folders . args client commands hosts input release repair rollout text)
 folder_sources(files ${folders})
 add_library(endstate_kubectl_parts STATIC ${files})
-target_link_libraries(endstate_kubectl_parts PUBLIC endstate_kubectl_policies endstate_plans endstate_zones reconcile endstate_common PRIVATE CLI11::CLI11 nlohmann_json::nlohmann_json OpenSSL::Crypto)
+target_link_libraries(endstate_kubectl_parts PUBLIC endstate_kubectl_policies endstate_plans endstate_addon_reader endstate_zones reconcile endstate_common
+  PRIVATE CLI11::CLI11 nlohmann_json::nlohmann_json OpenSSL::Crypto)
 
 # The commands that set up a cluster, with the files of manifests/catalog.
 set(catalog ${CMAKE_SOURCE_DIR}/manifests/catalog)
@@ -48,17 +49,25 @@ set(embedded src/kubectl/bootstrap/embedded.hpp)
 embed(seed.cpp ${embedded} endstate::kubectl::seed_source ${CMAKE_CURRENT_SOURCE_DIR}/bootstrap/seed.sh)
 embed(bootstrap_packages.cpp ${embedded} endstate::kubectl::bootstrap_packages_yaml ${manifests}/bootstrap/packages.yaml)
 embed(bootstrap_kubeadm.cpp ${embedded} endstate::kubectl::bootstrap_kubeadm_yaml ${manifests}/bootstrap/kubeadm.yaml)
-embed(bootstrap_objects.cpp ${embedded} endstate::kubectl::bootstrap_objects_yaml ${manifests}/bootstrap/storage.yaml
-  ${manifests}/rbac/namespace.yaml)
+embed(bootstrap_storage.cpp ${embedded} endstate::kubectl::bootstrap_storage_yaml ${manifests}/bootstrap/storage.yaml)
+embed(system_namespace.cpp ${embedded} endstate::kubectl::system_namespace_yaml ${manifests}/rbac/namespace.yaml)
 embed(reset.cpp src/kubectl/reset/embedded.hpp endstate::kubectl::reset_source ${CMAKE_CURRENT_SOURCE_DIR}/reset/reset.sh)
 add_library(endstate_kubectl_ground_texts STATIC ${business.cpp} ${inspect.cpp} ${restore_member.cpp} ${revive_member.cpp} ${seed.cpp}
-  ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_objects.cpp} ${reset.cpp})
+  ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_storage.cpp} ${system_namespace.cpp} ${reset.cpp})
 set(ground_folders kubeadm bootstrap maintenance reset support)
 folder_sources(files ${ground_folders})
 add_library(endstate_kubectl_ground STATIC ${files})
 target_link_libraries(endstate_kubectl_ground PUBLIC endstate_kubectl_backups endstate_kubectl_ground_texts)
 
-program(kubectl-endstate endstate_kubectl_ground endstate_kubectl_backups endstate_console)
+set(embedded src/kubectl/addon/embedded.hpp)
+embed(addon_addresses.cpp ${embedded} endstate::kubectl::addon_addresses_yaml ${manifests}/addons/metallb-addresses.yaml)
+embed(addon_rights.cpp ${embedded} endstate::kubectl::addon_rights_yaml ${manifests}/addons/rights.yaml)
+add_library(endstate_kubectl_addon_texts STATIC ${addon_addresses.cpp} ${addon_rights.cpp})
+folder_sources(files addon)
+add_library(endstate_kubectl_addons STATIC ${files})
+target_link_libraries(endstate_kubectl_addons PUBLIC endstate_kubectl_ground endstate_kubectl_addon_texts)
+
+program(kubectl-endstate endstate_kubectl_addons endstate_kubectl_ground endstate_kubectl_backups endstate_console)
 # hack/release/tarball.sh puts its libraries there. DT_RPATH, not RUNPATH, because those that they need are there, too.
 target_link_options(kubectl-endstate PRIVATE -Wl,--disable-new-dtags)
 set_target_properties(kubectl-endstate PROPERTIES BUILD_RPATH "$ORIGIN/../lib/kubectl-endstate" BUILD_RPATH_USE_ORIGIN ON)
@@ -69,7 +78,8 @@ file(CREATE_LINK ${CMAKE_SOURCE_DIR}/.cache/kubernetes/bin/helm ${ENDSTATE_BIN_D
 install(PROGRAMS kubectl_complete-endstate TYPE BIN)
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/charts/endstate/ DESTINATION share/endstate/chart)
 
-unit_test(kubectl_tests FOLDERS ${folders} ${cluster_folders} ${backup_folders} ${ground_folders}
-  LINK endstate_kubectl_ground endstate_kubectl_backups endstate_loops PkgConfig::HTTPLIB)  # previews must agree with the loops
+unit_test(kubectl_tests FOLDERS ${folders} ${cluster_folders} ${backup_folders} ${ground_folders} addon
+  LINK endstate_kubectl_addons endstate_kubectl_ground endstate_kubectl_backups endstate_loops PkgConfig::HTTPLIB)  # previews must agree with the loops
 
-optimize(-Og endstate_kubectl_parts endstate_kubectl_clusters endstate_kubectl_backups endstate_kubectl_ground kubectl-endstate)
+optimize(-Og endstate_kubectl_parts endstate_kubectl_clusters endstate_kubectl_backups endstate_kubectl_ground endstate_kubectl_addons
+  kubectl-endstate)

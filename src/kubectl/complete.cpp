@@ -5,6 +5,7 @@
 #include <iostream>
 #include <optional>
 
+#include "apis/v1alpha1/addon_version.hpp"
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
@@ -63,6 +64,7 @@ void add_objects(const std::string& typed, Completion& out) {
     if (kind == "RepairPolicy") add_names<api::RepairPolicy>(client, name_space, before, typed, out);
     if (kind == "BackupTarget") add_names<api::BackupTarget>(client, name_space, before, typed, out);
     if (kind == "ClusterRestore") add_names<api::ClusterRestore>(client, name_space, before, typed, out);
+    if (kind == "AddonVersion") add_names<api::AddonVersion>(client, name_space, before, typed, out);
     if (kind == "MetricSource") add_names<api::MetricSource>(client, name_space, before, typed, out);
     if (kind == "MachinePackageVersion") add_names<api::MachinePackageVersion>(client, name_space, before, typed, out);
     if (kind == "ClusterPackageVersion") add_names<api::ClusterPackageVersion>(client, name_space, before, typed, out);

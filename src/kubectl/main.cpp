@@ -4,6 +4,8 @@
 
 #include "src/common/signals.hpp"
 #include "src/console/run.hpp"
+#include "src/kubectl/addon/run.hpp"
+#include "src/kubectl/addon/standard.hpp"
 #include "src/kubectl/args/args.hpp"
 #include "src/kubectl/backup/run.hpp"
 #include "src/kubectl/bootstrap/run.hpp"
@@ -57,7 +59,7 @@ int run_in_session(const Session& session, const Args& args, const reconcile::Cr
   if (const auto* restore = std::get_if<RestoreMetaArgs>(&args.command)) return run_restore_meta(session, *restore, credentials);
   if (const auto* versions = std::get_if<VersionArgs>(&args.command)) return run_version(&session.client, *versions, std::cout, std::cerr);
   if (const auto* catalog = std::get_if<CatalogArgs>(&args.command)) return run_catalog(&session.client, *catalog, std::cout, std::cerr);
-  if (const auto* create = std::get_if<CreateClusterArgs>(&args.command)) return run_create_cluster(session, *create, interruption);
+  if (const auto* addon = std::get_if<AddonArgs>(&args.command)) return run_addon(session, *addon, std::cin);
   if (const auto* verify = std::get_if<VerifyArgs>(&args.command)) return run_verify(session, *verify, interruption);
   if (const auto* maintenance = std::get_if<MaintenanceArgs>(&args.command)) return run_maintenance(session, *maintenance);
   if (const auto* support = std::get_if<SupportArgs>(&args.command)) return run_support(session, *support);
@@ -79,6 +81,10 @@ int main(int argc, char** argv) {
   const auto* catalog = std::get_if<CatalogArgs>(&args.command);
   if (catalog != nullptr && !needs_cluster(*catalog)) return run_catalog(nullptr, *catalog, std::cout, std::cerr);
   const auto* create = std::get_if<CreateClusterArgs>(&args.command);
+  const auto own_addons = create != nullptr ? addons_for_creation(*create) : OwnAddons();
+  if (!own_addons) return report_catalog_error(own_addons.error(), std::cerr);
+  if (const auto* addon = std::get_if<AddonArgs>(&args.command); addon != nullptr && !needs_cluster(*addon, args.common))
+    return print_addon(*addon, std::cout, std::cerr);
   const auto* verify = std::get_if<VerifyArgs>(&args.command);
   const auto* inventory = std::get_if<ImportArgs>(&args.command);
   if (inventory != nullptr && !inventory->output.empty())
@@ -93,7 +99,8 @@ int main(int argc, char** argv) {
     return run_version(nullptr, *versions, std::cout, std::cerr);
   }
   if (is_offline && create != nullptr && create->delivery == Delivery::yaml)
-    return print_cluster_unchecked(*create, args.common.name_space.empty() ? "default" : args.common.name_space, std::cout, std::cerr);
+    return print_cluster_unchecked(*create, *own_addons, args.common.name_space.empty() ? "default" : args.common.name_space, std::cout,
+                                   std::cerr);
   if (!credentials) {
     std::cerr << "kubectl-endstate: " << credentials.error().message << "\n";
     return exit_code::usage;
@@ -117,7 +124,8 @@ int main(int argc, char** argv) {
   }
   Client client(*credentials, {.timeout = args.common.request_timeout, .is_dry_run = args.common.is_dry_run});
   const Session session{client, name_space, args.common.prints_yaml ? std::cerr : std::cout, std::cerr};
-  const int code = run_in_session(session, args, *credentials, interruption);
+  const int code = create != nullptr ? run_create_cluster(session, *create, *own_addons, interruption)
+                                     : run_in_session(session, args, *credentials, interruption);
   if (args.common.prints_yaml) print_unstored(client, std::cout);
   return code;
 }

@@ -96,6 +96,7 @@ class Wiring {
   host::HostLoop host_;
   package::PackageLoop package_;
   package::ClusterPackageLoop cluster_package_;
+  package::AddonVersionLoop addon_version_;
   guard::BudgetLoop budget_;
   guard::ChecksLoop checks_;
   metric_source::MetricSourceLoop metric_source_;

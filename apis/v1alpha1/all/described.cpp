@@ -7,6 +7,7 @@ namespace reconcile {
 
 using namespace endstate::v1alpha1;  // NOLINT(google-build-using-namespace): this file is about nothing else
 
+template struct TypeOf<AddonVersion>;
 template struct TypeOf<Approval>;
 template struct TypeOf<BackupTarget>;
 template struct TypeOf<ChangeBudget>;

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <type_traits>
 
+#include "apis/v1alpha1/addon_version.hpp"
 #include "apis/v1alpha1/approval.hpp"
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/cluster.hpp"
@@ -19,8 +20,9 @@
 namespace endstate::v1alpha1 {
 
 // In the order of the reference page.
-using Kinds = std::tuple<Cluster, ClusterPackageVersion, MachineSet, MachinePackageVersion, Machine, Host, HostAssignment, ChangeBudget,
-                         GuardLedger, MetricSource, RepairPolicy, Repair, ReleaseChannel, Approval, BackupTarget, ClusterRestore, Fence>;
+using Kinds =
+    std::tuple<Cluster, ClusterPackageVersion, AddonVersion, MachineSet, MachinePackageVersion, Machine, Host, HostAssignment, ChangeBudget,
+               GuardLedger, MetricSource, RepairPolicy, Repair, ReleaseChannel, Approval, BackupTarget, ClusterRestore, Fence>;
 
 template <class T>
 inline constexpr bool is_written_by_users =

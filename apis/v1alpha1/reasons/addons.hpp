@@ -1,4 +1,4 @@
-// Conditions and reasons of a Hosted cluster's add-ons and of its Service `kubernetes` (docs/addons.md).
+// Conditions and reasons of a cluster's add-ons, and of a Hosted one's Service `kubernetes` (docs/addons.md).
 #pragma once
 #include <string_view>
 
@@ -13,6 +13,7 @@ inline constexpr std::string_view kubernetes_service_ready = "KubernetesServiceR
 namespace endstate::v1alpha1::reason {
 
 inline constexpr std::string_view addon_settings_invalid = "AddonSettingsInvalid";
+inline constexpr std::string_view addon_rejected = "AddonRejected";
 inline constexpr std::string_view addon_pods_missing = "AddonPodsMissing";
 inline constexpr std::string_view waiting_for_addons = "WaitingForAddons";
 inline constexpr std::string_view endpoint_not_resolved = "EndpointNotResolved";

@@ -86,10 +86,11 @@ std::function<reconcile::Plan()> ChannelLoop::observe(const reconcile::Snapshot&
   s.sets = view.list<api::MachineSet>("");
   s.packages = view.list<api::MachinePackageVersion>("");
   s.control_planes = view.list<api::ClusterPackageVersion>("");
+  s.addons = view.list<api::AddonVersion>("");
   s.metric_sources = view.list<api::MetricSource>("");
   s.facts = given.memory.facts;
   s.fresh = is_fresh<api::ReleaseChannel, api::Approval, api::Cluster, api::MachineSet, api::MachinePackageVersion,
-                     api::ClusterPackageVersion, api::MetricSource, reconcile::ControllerRevision>(view);
+                     api::ClusterPackageVersion, api::AddonVersion, api::MetricSource, reconcile::ControllerRevision>(view);
   s.caught_up = given.memory.done.contains(caught_up);
   s.now = std::chrono::floor<std::chrono::seconds>(given.now.wall);
   const auto sight = view.sight("");
@@ -110,6 +111,7 @@ std::vector<reconcile::Source> ChannelLoop::sources() const {
           source<reconcile::ControllerRevision>(record_changed, {.selector = "labelSelector=endstate.dev%2Fset-uid"}),
           source<api::MachinePackageVersion>(came_or_went<api::MachinePackageVersion>),
           source<api::ClusterPackageVersion>(came_or_went<api::ClusterPackageVersion>),
+          source<api::AddonVersion>(came_or_went<api::AddonVersion>),
           source<api::MetricSource>(came_or_went<api::MetricSource>)};
 }
 

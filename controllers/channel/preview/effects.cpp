@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <memory>
 
+#include "controllers/model/addons.hpp"
+
 namespace endstate::channel {
 namespace {
 
@@ -20,6 +22,19 @@ Ref<api::Cluster>& cluster_in(ChannelSnapshot& s, const reconcile::Key& key) {
 
 bool is_set_of(const api::MachineSet& set, const reconcile::Key& cluster) {
   return set.spec.cluster_name == cluster.name && set.metadata.name_space == cluster.name_space;
+}
+
+void reach_addon(const api::PackageSlot& slot, WallTime now, api::Cluster& cluster) {
+  const auto is_it = [&](const auto& entry) { return entry.name == slot.name; };
+  auto addon = *addons::entry_named(cluster.spec.addons, slot.name);
+  addon.version_ref = slot.version_ref;
+  api::AddonStatus status;
+  status.name = slot.name;
+  status.rollout = {slot.version_ref.name, addons::revision_of(addon), api::AddonResult::complete, 0, now};
+  std::erase_if(cluster.status.addons, is_it);
+  std::erase_if(cluster.status.control_plane.addons, is_it);
+  cluster.status.addons.push_back(std::move(status));
+  cluster.status.control_plane.addons.push_back(std::move(addon));
 }
 
 }  // namespace
@@ -57,9 +72,11 @@ void reach_turn(const reconcile::Key& key, ChannelSnapshot& s) {
     auto& plane = cluster.status.control_plane;
     plane.package_version = release.control_plane;
     plane.upgrade_plan.clear();
-    cluster.status.addons.clear();
+    std::erase_if(cluster.status.addons, [](const api::AddonStatus& addon) { return !addon.rollout; });
+    for (auto& addon : cluster.status.addons) addon.package_version = release.control_plane;
     cluster.status.history.push_back({.package_version = release.control_plane, .end_time = s.now, .result = api::ReleaseResult::complete});
   }
+  while (const auto* slot = addons::lacking_addon(cluster, release.addons)) reach_addon(*slot, s.now, cluster);
   for (auto& set : s.sets) {
     if (!is_set_of(*set, key) || has_packages(*set, release)) continue;
     api::ChannelPackages has{.reached = true, .reached_time = s.now};

@@ -20,9 +20,11 @@ struct WantedObject {
   std::string api_version, group, version, kind, name_space, name;  // from the manifest; name_space may be empty
   const reconcile::Kind* place = nullptr;                           // null: neither Kubernetes nor a CRD in the add-ons defines the kind
   AddonPhase phase{};
-  std::string body;     // JSON, with the add-on's label
-  std::string hash;     // of the body
-  GroupKind defines{};  // of a CRD
+  std::string body;              // JSON, with the add-on's label
+  std::string hash;              // of the body
+  GroupKind defines{};           // of a CRD
+  std::string home = "default";  // its namespace, if it names none and turns out to need one
+  bool is_implied = false;       // the add-on's namespace: it only has to exist
 
   GroupKind group_kind() const { return {group, kind}; }
   // Identifies the object in its cluster. Doesn't contain the API version, because that may change.
@@ -33,13 +35,20 @@ struct WantedObject {
   std::string text() const { return kind + " " + (name_space.empty() ? "" : name_space + "/") + name; }
 };
 
+// The label of an AddonVersion's objects isn't the add-on's name, or an operator of format 4 would prune them.
+inline std::string own_label_of(std::string_view addon) {
+  constexpr std::size_t longest_name = 59;
+  return std::string(addon.substr(0, longest_name)) + ".own";
+}
+
 struct ParsedAddon {
   std::string name, hash;
   std::vector<WantedObject> objects;
   std::string error;            // why the add-on can't be used, with the document and its line; such an add-on has no objects
   bool settings_error = false;  // the error is in the Cluster's settings, not in the package version
-  std::string waits{};          // the variable that the cluster doesn't have yet; such an add-on has no objects
+  std::string waits{};          // what it waits for, to follow the word "waits"; such an add-on has no objects
   bool uses_trust = false;      // its pods are replaced when the cluster's CAs change
+  bool spares_others = false;   // it takes no object that another tool owns
 };
 
 }  // namespace endstate::addons

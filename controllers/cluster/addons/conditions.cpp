@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
+#include "controllers/cluster/addons/progress.hpp"
 #include "controllers/cluster/addons/workloads.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/machine_state.hpp"
@@ -112,11 +113,17 @@ bool awaits_next_ca(const api::Cluster& c) {
 std::vector<api::Condition> pod_conditions(const AddonsSnapshot& s, std::vector<api::AddonStatus>& addons, reconcile::MonoTime changed,
                                            reconcile::Plan& plan) {
   PodConditionWriter writer(s, addons);
-  if (s.connection.reachable != api::ConditionStatus::true_) return writer.out_of_sight(s.connection.message);
+  if (s.connection.reachable != api::ConditionStatus::true_) {
+    for (auto& addon : addons) note_progress(s, nullptr, addon, plan);
+    return writer.out_of_sight(s.connection.message);
+  }
   const auto report = judge_workloads(addons, connection_of(*s.cluster), *s.memory, changed);
   plan.queries.insert(plan.queries.begin(), report.queries.begin(), report.queries.end());  // those of pruning may reach the limit
   if (!report.queries.empty()) reconcile::look_again(plan.again, report.again);
-  for (auto& addon : addons) note_health(s, report, addon);
+  for (auto& addon : addons) {
+    note_health(s, report, addon);
+    note_progress(s, &report, addon, plan);
+  }
   return report.error.empty() ? writer.seen(report) : writer.out_of_sight(report.error);
 }
 

@@ -9,12 +9,14 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "controllers/cluster/addons/conditions.hpp"
+#include "controllers/cluster/addons/ownership.hpp"
+#include "controllers/cluster/addons/pruner.hpp"
 #include "controllers/cluster/addons/settings.hpp"
 #include "controllers/cluster/addons/shared_fields.hpp"
 #include "controllers/cluster/addons/workloads.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/machine_state.hpp"
-#include "controllers/common/marks.hpp"
+#include "controllers/model/addons.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/untrusted.hpp"
 
@@ -26,25 +28,12 @@ using nlohmann::json;
 using reconcile::MonoTime, reconcile::Text, reconcile::text_at;
 using namespace std::chrono_literals;
 
-// These objects are never deleted, because that would delete other people's objects and data, too.
-bool holds_data(const api::AddonObject& o) {
-  return o.kind == "Namespace" || o.kind == "CustomResourceDefinition" || o.kind == "PersistentVolumeClaim" || o.kind == "PersistentVolume";
-}
-std::string group_of(std::string_view api_version) {
-  const auto slash = api_version.find('/');
-  return slash == std::string_view::npos ? std::string() : std::string(api_version.substr(0, slash));
-}
-std::string id_of(const api::AddonObject& o) {
-  return group_of(o.api_version.view()) + "/" + o.kind.str() + "/" + o.name_space.str() + "/" + o.name.str();
-}
-std::string text_of(const api::AddonObject& o) {
-  return o.kind.str() + " " + (o.name_space.empty() ? "" : o.name_space.str() + "/") + o.name.str();
-}
-
 // Returns what is wrong with settings that belong to no add-on of the version, or "".
 std::string unknown_addon(const AddonsSnapshot& s) {
+  if (!s.version) return {};
   const auto& all = s.version->spec.addons;
   for (const auto& set : s.cluster->status.control_plane.addons) {
+    if (set.version_ref || set.from_channel) continue;
     if (std::any_of(all.begin(), all.end(), [&](const api::Addon& a) { return a.name == set.name; })) continue;
     const auto& listed = s.cluster->spec.addons;  // the status also has disabled add-ons that the spec no longer names
     if (std::none_of(listed.begin(), listed.end(), [&](const api::ClusterAddon& a) { return a.name == set.name; })) continue;
@@ -96,9 +85,11 @@ class AddonPlanner {
       : s_(s), memory_(*s.memory), now_(s.now.mono), connection_(connection_of(*s.cluster)), uid_(s.cluster->metadata.uid.str()) {}
 
   AddonsPlan run() {
+    out_.plan.queries = s_.secrets;
     for (const auto& a : *s_.addons) addon(a);
     prune();
-    for (auto& a : out_.addons) a.package_version = s_.version->metadata.name;
+    if (s_.version)
+      for (auto& a : out_.addons) a.package_version = s_.version->metadata.name;
     out_.conditions = {addons_ready(s_, out_.addons)};
     write_addons_status(s_, workloads_changed_, out_);
     out_.plan.status->first = out_.plan.status->changed && grown_;
@@ -108,13 +99,7 @@ class AddonPlanner {
  private:
   // ---- state ----
 
-  // Objects without a namespace have that of `default` here, because the manifest and the status may differ in that.
-  std::string mark_of_all(std::string_view group, std::string_view kind, std::string_view space, std::string_view name) const {
-    std::string out = std::string(addon_mark) + uid_ + "/";
-    for (const auto part : {group, kind, space.empty() ? std::string_view("default") : space, name}) out.append(part).append("/");
-    return out;
-  }
-  std::string mark_of_all(const WantedObject& o) const { return mark_of_all(o.group, o.kind, o.name_space, o.name); }
+  std::string mark_of_all(const WantedObject& o) const { return mark_of_object(*s_.cluster, o.group, o.kind, o.name_space, o.name); }
   std::string mark(const WantedObject& o) const { return mark_of_all(o) + o.hash; }
   // Returns when this version of the object was applied, or nullopt if it wasn't, or if it was replaced or pruned after that.
   std::optional<MonoTime> applied(const WantedObject& o) const {
@@ -132,11 +117,16 @@ class AddonPlanner {
   // Returns the error of the last pass for this object, or "" if there was none.
   std::string failure(const WantedObject& o, const reconcile::Kind& place) const {
     for (const auto& f : memory_.failures)
-      if (f.resource == place.resource && f.verb == reconcile::Verb::apply && f.key == key(o, place)) return f.error.message;
+      if (f.resource == place.resource && f.verb == reconcile::Verb::apply && f.key == key(o, place)) return explained(f.error);
     return {};
   }
+  std::string explained(const reconcile::Error& error) const {
+    const bool lacks_rights = error.code == reconcile::Code::forbidden && !s_.version;
+    return (lacks_rights ? "if endstate lacks rights, apply the output of `kubectl endstate addon rights` to that cluster: " : "") +
+           error.message;
+  }
   static reconcile::Key key(const WantedObject& o, const reconcile::Kind& place) {
-    return {place.resource->namespaced && o.name_space.empty() ? Text("default") : Text(o.name_space), o.name};
+    return {place.resource->namespaced && o.name_space.empty() ? Text(o.home) : Text(o.name_space), o.name};
   }
   // The period differs a little between clusters, so that those created together aren't repaired together.
   std::chrono::milliseconds period_of(const ParsedAddon& a) const {
@@ -149,24 +139,86 @@ class AddonPlanner {
   void addon(const ParsedAddon& a) {
     for (const auto& o : a.objects) {
       wanted_.insert(o.id());
-      if (!o.place && o.name_space.empty()) wanted_.insert(o.id("default"));  // in case its kind turns out to be namespaced
+      if (!o.place && o.name_space.empty()) wanted_.insert(o.id(o.home));  // in case its kind turns out to be namespaced
     }
     api::AddonStatus status{.name = a.name, .state = api::AddonState::applied, .hash = {}, .message = {}, .objects = {}};
     const auto* old = before(a.name);
     if (old) status.hash = old->hash, status.objects = old->objects, status.health = old->health;
+    status.rollout = rollout_of(a, old);
     if (!a.error.empty()) {
       failed(status, a.error);
       unread_ = true;
     } else if (!a.waits.empty()) {
       status.state = api::AddonState::pending;
-      status.message = "waits until the cluster has a value for ${endstate." + a.waits + "}";
+      status.message = "waits " + a.waits;
       unread_ = true;
+      if (status.rollout) look_at(now_ + 5s);
+    } else if (!claim(a, status)) {
+      if (status.state == api::AddonState::applied) status.state = api::AddonState::pending;
+      pending_ = true;
     } else {
-      const bool reported = old && old->hash == a.hash;  // an earlier operator has applied it completely
+      // An earlier operator has applied it completely. The hash leaves out an AddonVersion's Secrets, so there its rollout says so.
+      const bool reported = old && old->hash == a.hash && (!status.rollout || status.rollout->result == api::AddonResult::complete);
       apply(a, status, reported);
     }
     out_.addons.push_back(std::move(status));
   }
+  std::optional<api::AddonProgress> rollout_of(const ParsedAddon& a, const api::AddonStatus* old) const {
+    const auto* settings = in_force(*s_.cluster, a.name);
+    if (settings == nullptr || version_of(*settings).empty()) return std::nullopt;
+    const api::AddonProgress begun{.version = version_of(*settings), .revision = revision_of(*settings)};
+    return old && old->rollout && old->rollout->revision == begun.revision ? *old->rollout : begun;
+  }
+
+  static bool is_listed(const WantedObject& o, const reconcile::Kind& place, const api::AddonStatus& status) {
+    const auto id = o.id(key(o, place).name_space.view());
+    return std::ranges::any_of(status.objects, [&](const auto& x) { return id_of(x) == id; });
+  }
+  bool has_room(const api::AddonStatus& status) {  // if not, then after another object was pruned
+    if (status.objects.size() >= api::max_addon_objects) full_.insert(status.name);
+    return status.objects.size() < api::max_addon_objects;
+  }
+  void list(const WantedObject& o, const reconcile::Kind& place, api::AddonStatus& status) {
+    status.objects.push_back({o.api_version, o.kind, place.resource->plural, key(o, place).name_space, o.name});
+    grown_ = true;
+  }
+  // Lists the new objects that are free, and returns whether all are listed. Those of unknown kinds are checked when they are written.
+  bool claim(const ParsedAddon& a, api::AddonStatus& status) {
+    bool all = true;
+    for (const auto& o : a.objects) {
+      if (!a.spares_others || !o.place || is_listed(o, *o.place, status)) continue;
+      if (has_room(status) && is_free(o, *o.place, status))
+        list(o, *o.place, status);
+      else
+        all = false;
+    }
+    return all;
+  }
+  bool is_free(const WantedObject& o, const reconcile::Kind& place, api::AddonStatus& status) {
+    if (o.is_implied) return true;
+    const auto id = "owner of " + o.id();
+    const auto fact = memory_.facts.find(id);
+    const bool is_known = fact != memory_.facts.end();
+    const bool is_absent = is_known && !fact->second.body && fact->second.body.error().code == reconcile::Code::not_found;
+    const auto owner = is_known && fact->second.body ? other_owner_of(*fact->second.body) : "";
+    if (is_absent || (is_known && fact->second.body && owner.empty())) {
+      look_at(now_ + 200ms);
+      return true;
+    }
+    if (owner_checks_++ >= max_owner_checks) return false;
+    out_.plan.queries.push_back({.id = id,
+                                 .cluster = connection_,
+                                 .resource = place.resource,
+                                 .name_space = key(o, place).name_space.str(),
+                                 .name = o.name,
+                                 .max_age = 10s});
+    look_at(now_ + (is_known ? 11s : 200ms));
+    if (is_known)
+      failed(status, o.text() + (owner.empty() ? ": " + explained(fact->second.body.error())
+                                               : " belongs to " + owner + ": remove it there, or give the add-on `takeOwnership: true`"));
+    return false;
+  }
+
   void apply(const ParsedAddon& a, api::AddonStatus& status, bool reported) {
     bool all = true;
     auto phase = AddonPhase::admission;  // the first one that isn't complete
@@ -175,7 +227,7 @@ class AddonPlanner {
     for (const auto& o : a.objects) {
       const auto* place = o.place ? o.place : query_kind(o, status);
       if (!place) continue;
-      const auto done = applied(o);
+      const auto done = o.place || is_listed(o, *place, status) ? applied(o) : std::nullopt;
       if (done && is_workload(o.api_version, o.kind)) workloads_changed_ = std::max(workloads_changed_, *done);
       if (const auto why = failure(o, *place); !why.empty()) failed(status, o.text() + ": " + why);
       if (done && now_ < *done + period_of(a)) {
@@ -183,7 +235,7 @@ class AddonPlanner {
         continue;
       }
       if (o.phase > phase || !is_served(o)) continue;
-      write(o, *place, status);
+      if (!a.spares_others || is_listed(o, *place, status) || is_free(o, *place, status)) write(o, *place, status);
     }
     if (all && status.state == api::AddonState::applied) {
       status.hash = a.hash;
@@ -243,23 +295,15 @@ class AddonPlanner {
   }
   void write(const WantedObject& o, const reconcile::Kind& place, api::AddonStatus& status) {
     const auto space = key(o, place).name_space;
-    const auto id = o.id(space.view());
-    const bool there = std::any_of(status.objects.begin(), status.objects.end(), [&](const auto& x) { return id_of(x) == id; });
-    if (!there && status.objects.size() >= api::max_addon_objects) {  // until another object was pruned
-      full_.insert(status.name);
-      return;
-    }
+    const bool there = is_listed(o, place, status);
+    if (!there && !has_room(status)) return;
     if (out_.plan.actions.size() >= max_actions) {
       look_at(now_ + 200ms);
       return;
     }
     const auto body = there && may_be_shared(o) ? own_part(o, place) : std::optional(o.body);
     if (!body) return;
-    if (!there) {
-      status.objects.push_back(
-          {.api_version = o.api_version, .kind = o.kind, .resource = place.resource->plural, .name_space = space, .name = o.name});
-      grown_ = true;
-    }
+    if (!there) list(o, place, status);
     out_.plan.actions.push_back({.operation = reconcile::write::Apply{reconcile::Value::raw(*body)},
                                  .kind = &place,
                                  .cluster = connection_,
@@ -295,73 +339,17 @@ class AddonPlanner {
         out_.addons.push_back({.name = old.name, .state = api::AddonState::pending, .hash = {}, .message = {}, .objects = old.objects});
     if (unread_) return;
     const bool all_applied = !pending_ && !grown_;
-    std::size_t asked = 0;
+    AddonPruner pruner(s_, out_.plan);
     for (auto& a : out_.addons)
       if (all_applied || full_.contains(a.name))
-        std::erase_if(a.objects, [&](const api::AddonObject& o) { return !wanted_.contains(id_of(o)) && is_gone(a, o, asked); });
+        std::erase_if(a.objects, [&](const api::AddonObject& o) { return !wanted_.contains(id_of(o)) && pruner.is_gone(a, o); });
     if (!all_applied) return;
     std::erase_if(out_.addons, [&](const api::AddonStatus& a) {
       return a.objects.empty() &&
              std::none_of(s_.addons->begin(), s_.addons->end(), [&](const ParsedAddon& x) { return a.name == x.name; });
     });
   }
-  // Returns whether an object can be removed from the status: it was deleted, or it must stay, or it has another owner now. Otherwise it is
-  // deleted.
-  bool is_gone(const api::AddonStatus& a, const api::AddonObject& o, std::size_t& asked) {
-    if (holds_data(o)) {
-      out_.plan.events.push_back({.warning = false,
-                                  .reason = reason::applying_addons,
-                                  .action = "Prune",
-                                  .note = text_of(o) + " is no part of add-on " + a.name.str() +
-                                          " any more, but stays, because it may contain other data. Delete it yourself if it isn't needed",
-                                  .regarding = {}});
-      return true;
-    }
-    if (asked++ >= max_prunes) {
-      look_at(now_ + 1s);
-      return false;
-    }
-    const auto* kind = kind_of(o);
-    if (!kind) return false;
-    const auto id = "is there: " + id_of(o);
-    const auto fact = memory_.facts.find(id);
-    out_.plan.queries.push_back({.id = id,
-                                 .cluster = connection_,
-                                 .resource = kind->resource,
-                                 .name_space = o.name_space.str(),
-                                 .name = o.name.str(),
-                                 .max_age = 5s});
-    look_at(now_ + 6s);
-    if (fact == memory_.facts.end()) return false;
-    if (!fact->second.body) return fact->second.body.error().code == reconcile::Code::not_found;
-    const auto object = json::parse(*fact->second.body, nullptr, false);
-    const auto meta = object.is_object() ? object.value("metadata", json::object()) : json();
-    const auto uid = text_at(meta, "uid");
-    if (uid.empty()) return false;
-    if (text_at(meta.value("labels", json::object()), api::label::addon) != a.name.view()) return true;  // it has another owner now
-    if (!meta.contains("deletionTimestamp")) remove(o, *kind, uid);
-    return false;
-  }
-  const reconcile::Kind* kind_of(const api::AddonObject& o) const {
-    const auto group = group_of(o.api_version.view());
-    const auto version = group.empty() ? o.api_version.str() : o.api_version.str().substr(group.size() + 1);
-    return s_.kinds->get(group, version, o.kind.view(), {o.resource.str(), !o.name_space.empty()});
-  }
-  void remove(const api::AddonObject& o, const reconcile::Kind& kind, const std::string& uid) {
-    if (out_.plan.actions.size() >= max_actions) return;
-    out_.plan.actions.push_back({.operation = reconcile::write::Delete{},
-                                 .kind = &kind,
-                                 .cluster = connection_,
-                                 .name_space = o.name_space,
-                                 .name = o.name,
-                                 .uid = uid,
-                                 .why = "its package doesn't have it any more",
-                                 .mark = mark_of_all(kind.resource->group, o.kind.view(), o.name_space.view(), o.name.view()) + "gone"});
-  }
-
-  void look_at(MonoTime when) {
-    reconcile::look_again(out_.plan.again, std::max(std::chrono::ceil<std::chrono::milliseconds>(when - now_), 200ms));
-  }
+  void look_at(MonoTime when) { look_again_after(out_.plan, when - now_); }
 
   const AddonsSnapshot& s_;
   const reconcile::Memory& memory_;
@@ -371,6 +359,7 @@ class AddonPlanner {
   std::set<std::string> wanted_;
   std::set<Text> full_;  // add-ons whose lists in the status have no place for another object
   MonoTime workloads_changed_{};
+  std::size_t owner_checks_ = 0;
   bool unread_ = false;  // the objects of some add-on are unknown
   bool pending_ = false, grown_ = false;
 };
@@ -381,6 +370,7 @@ AddonsPlan only_report(const AddonsSnapshot& s) {
   const bool connecting = s.connection.reachable == api::ConditionStatus::unknown && s.connection.message.empty();  // after a start
   if (!ready || connecting) return {};
   AddonsPlan out{.plan = {}, .addons = s.cluster->status.addons, .conditions = {*ready}};
+  out.plan.queries = s.secrets;
   write_addons_status(s, {}, out);
   return out;
 }

@@ -3,49 +3,140 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/names.hpp"
+#include "apis/v1alpha1/reasons/addons.hpp"
 #include "controllers/cluster/operations.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/addons.hpp"
+#include "controllers/model/turn.hpp"
+#include "reconcile/json/encode.hpp"
 
 namespace endstate::addons {
 
 namespace {
 
-// A disabled add-on may have been replaced by the user's own, which its objects would overwrite.
-std::vector<v1alpha1::ClusterAddon> wanted_settings(const v1alpha1::Cluster& cluster) {
-  constexpr std::size_t most = 16;  // as the CRD says
+using reconcile::Text;
+using v1alpha1::AddonResult, v1alpha1::AddonRollout, v1alpha1::ClusterAddon;
+using AddonList = std::vector<ClusterAddon>;
+
+bool is_same_list(const AddonList& a, const AddonList& b) { return std::is_permutation(a.begin(), a.end(), b.begin(), b.end()); }
+bool is_revision(const std::optional<ClusterAddon>& a, const ClusterAddon& b) { return a && revision_of(*a) == revision_of(b); }
+
+// Returns the spec's list with the versions of the channel. If that gives none now, an add-on keeps its own, or the one that it has lost.
+AddonList requested_addons(const v1alpha1::Cluster& cluster, const std::vector<v1alpha1::PackageSlot>& of_channel) {
+  const auto& plane = cluster.status.control_plane;
   auto out = cluster.spec.addons;
-  for (const auto& had : cluster.status.control_plane.addons) {
-    const bool listed = std::any_of(out.begin(), out.end(), [&](const auto& one) { return one.name == had.name; });
-    if (!listed && !v1alpha1::enabled(had) && out.size() < most) out.push_back(had);
+  for (auto& addon : out) {
+    if (!is_from_channel(addon)) continue;
+    auto version = v1alpha1::version_in(of_channel, addon.name);
+    const auto* rollout = entry_named(plane.addon_rollouts, addon.name);
+    if (version.empty()) version = rollout != nullptr && rollout->rejected ? version_of(*rollout->rejected) : Text();
+    if (version.empty()) version = version_in_force(cluster, addon.name);
+    if (!version.empty()) addon.version_ref = {version};
   }
+  // A disabled add-on may have been replaced by the user's own, which its objects would overwrite. One with versions goes only on request.
+  for (const auto& had : plane.addons)
+    if (entry_named(out, had.name) == nullptr && (!enabled(had) || has_own_versions(had)) && out.size() < v1alpha1::max_cluster_addons)
+      out.push_back(had);
   return out;
+}
+
+AddonList without_rejected(AddonList addons, const std::vector<AddonRollout>& rollouts) {
+  for (auto& addon : addons)
+    if (const auto* rollout = entry_named(rollouts, addon.name); rollout && rollout->last_good && is_revision(rollout->rejected, addon))
+      addon = *rollout->last_good;
+  return addons;
+}
+
+// A later turn with the same version is the channel's next attempt.
+bool is_tried_again(const v1alpha1::Cluster& cluster, const ClusterAddon& requested, const AddonRollout& rollout) {
+  const auto* turn = channel::turn_of(cluster);
+  return is_from_channel(requested) && turn != nullptr && turn->start_time > rollout.rejected_time;
+}
+
+AddonRollout judge_rollout(const cluster::ClusterSnapshot& s, const ClusterAddon& requested, reconcile::Plan& plan) {
+  const auto& cluster = *s.cluster;
+  const auto* stored = entry_named(cluster.status.control_plane.addon_rollouts, requested.name);
+  auto out = stored != nullptr ? *stored : AddonRollout{.name = requested.name};
+  const auto* present = in_force(cluster, requested.name);
+  const bool has_version = present != nullptr && !version_of(*present).empty();
+  const auto result = has_version ? result_of(cluster, *present) : AddonResult::none;
+  const bool runs_rejected = has_version && is_revision(out.rejected, *present);
+  if (result == AddonResult::complete) out.last_good = *present;
+  if (!is_revision(out.rejected, requested) || (runs_rejected ? result == AddonResult::complete : is_tried_again(cluster, requested, out)))
+    out = {.name = out.name, .last_good = out.last_good};
+  if (result != AddonResult::failed || out.rejected || !is_revision(*present, requested) || is_revision(out.last_good, requested))
+    return out;
+  out.rejected = *present;
+  out.rejected_time = s.now;
+  out.message = entry_named(cluster.status.addons, requested.name)->health.problem;
+  plan.events.push_back({.warning = true, .reason = v1alpha1::reason::addon_rejected, .action = "Reject", .note = rejection_text(out)});
+  return out;
+}
+
+// Returns the list in force with only those changes that take something back: no freeze holds them, and no other edit comes with them.
+AddonList with_rollbacks(const v1alpha1::Cluster& cluster, AddonList present, const AddonList& wanted,
+                         const std::vector<AddonRollout>& rollouts) {
+  for (auto& addon : present) {
+    const auto* next = entry_named(wanted, addon.name);
+    if (next == nullptr || version_of(addon).empty() || version_of(*next).empty() || is_revision(addon, *next)) continue;
+    const auto* rollout = entry_named(rollouts, addon.name);
+    const bool can_go_back = rollout != nullptr && rollout->last_good && !is_revision(rollout->last_good, addon);
+    if (can_go_back && (is_revision(rollout->last_good, *next) || result_of(cluster, addon) == AddonResult::failed))
+      addon = *rollout->last_good;
+    else if (is_from_channel(*next) && channel::goes_back(cluster))
+      addon.version_ref = next->version_ref;
+  }
+  return present;
 }
 
 }  // namespace
 
 bool settings_in_force(const v1alpha1::Cluster& cluster) {
-  const auto wanted = wanted_settings(cluster);
-  const auto& in_force = cluster.status.control_plane.addons;
-  return std::is_permutation(wanted.begin(), wanted.end(), in_force.begin(), in_force.end());
+  const auto& plane = cluster.status.control_plane;
+  return is_same_list(without_rejected(requested_addons(cluster, {}), plane.addon_rollouts), plane.addons);
 }
 
-void plan_settings(const v1alpha1::Cluster& cluster, cluster::HostedPlan& plan) {
-  const auto& running = cluster.status.operations;
-  if (std::any_of(running.begin(), running.end(), [](const auto& op) { return op.component == settings_component; }))
+bool is_rolling_out(const v1alpha1::Cluster& cluster) {
+  return std::ranges::any_of(cluster.status.control_plane.addons, [&](const ClusterAddon& addon) {
+    return !version_of(addon).empty() && result_of(cluster, addon) == AddonResult::none;
+  });
+}
+
+SettingsPlan plan_settings(const cluster::ClusterSnapshot& s, const v1alpha1::ControlPlaneStatus& status, reconcile::Plan& plan) {
+  const auto& cluster = *s.cluster;
+  if (std::ranges::any_of(cluster.status.operations, [](const auto& op) { return op.component == settings_component; }))
     reconcile::look_again(plan.again, cluster::lock_shortest);  // nothing else ends the lock
-  if (is_paused(cluster) || settings_in_force(cluster)) return;
-  const bool exists = !cluster.status.control_plane.package_version.empty();
-  if (exists && plan.permit) return;
-  plan.status.addons = wanted_settings(cluster);
-  if (!exists) return;
+  SettingsPlan out{.addons = status.addons};
+  const auto requested = requested_addons(cluster, s.channel_addons);
+  for (const auto& addon : requested) {
+    if (!has_own_versions(addon)) continue;
+    auto rollout = judge_rollout(s, addon, plan);
+    if (out.rejection.empty()) out.rejection = rejection_text(rollout);
+    if (rollout.last_good || rollout.rejected) out.rollouts.push_back(std::move(rollout));
+  }
+  const auto wanted = without_rejected(requested, out.rollouts);
+  const auto& present = cluster.status.control_plane.addons;
+  if (is_paused(cluster) || is_same_list(wanted, present)) return out;
+  const bool exists =
+      cluster.spec.control_plane.type != v1alpha1::ControlPlaneType::hosted || !cluster.status.control_plane.package_version.empty();
+  if (exists && plan.permit) return out;
+  const auto taken_back = with_rollbacks(cluster, present, wanted, out.rollouts);
+  const bool is_rollback = taken_back != present;
+  out.addons = is_rollback ? taken_back : wanted;
+  if (!exists) return out;
   const auto& meta = cluster.metadata;
+  const auto* turn = channel::turn_of(cluster);
+  auto change = turn != nullptr ? reconcile::format_rfc3339(turn->start_time) : "";
+  for (const auto& addon : out.addons) change += revision_of(addon);
   plan.permit = {.cluster = meta.key(),
-                 .operation = v1alpha1::operation::control_plane_update,
+                 .operation = is_rollback ? v1alpha1::operation::control_plane_rollback : v1alpha1::operation::control_plane_update,
                  .subject = meta.key(),
                  .subject_uid = meta.uid,
-                 .revision = settings_component,
+                 .revision = reconcile::hash_of(change),
                  .attempt = meta.generation.value_or(0),
-                 .component = settings_component};
+                 .component = settings_component,
+                 .lasts = std::chrono::seconds(60)};  // its lock may end before the guard has seen it
+  return out;
 }
 
 }  // namespace endstate::addons

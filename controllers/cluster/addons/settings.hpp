@@ -3,19 +3,27 @@
 //
 // An edit can replace or delete the pods of every node, and no release's permit covers it. So it needs the permit ControlPlaneUpdate, and
 // is stored together with that operation's lock (controllers/cluster/operations.hpp). A cluster that is being created needs none.
+//
+// If the add-ons' loop reports that an AddonVersion has failed, the last good one is put back, with the permit ControlPlaneRollback. The
+// failed one stays rejected for as long as it is wanted.
 #pragma once
 #include <string_view>
 
-#include "apis/v1alpha1/cluster.hpp"
-#include "controllers/cluster/hosted/plan_hosted.hpp"
+#include "controllers/cluster/snapshot.hpp"
 
 namespace endstate::addons {
 
 inline constexpr std::string_view settings_component = "addons";  // of the permit and the lock
 
 bool settings_in_force(const v1alpha1::Cluster& cluster);  // another order of the list is no edit
+bool is_rolling_out(const v1alpha1::Cluster& cluster);     // an AddonVersion that is in force has no result yet
 
-// If the plan requests another permit already, the edit waits for a later pass.
-void plan_settings(const v1alpha1::Cluster& cluster, cluster::HostedPlan& plan);
+struct SettingsPlan {
+  std::vector<v1alpha1::ClusterAddon> addons{};  // in force; with a permit, only after that is granted
+  std::vector<v1alpha1::AddonRollout> rollouts{};
+  std::string rejection{};  // for the condition Stalled
+};
+// Adds its permit to `plan`. If that requests another one already, the edit waits for a later pass. `status` is the one to be written.
+SettingsPlan plan_settings(const cluster::ClusterSnapshot& s, const v1alpha1::ControlPlaneStatus& status, reconcile::Plan& plan);
 
 }  // namespace endstate::addons

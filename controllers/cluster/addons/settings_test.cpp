@@ -4,7 +4,9 @@
 #include <nlohmann/json.hpp>
 
 #include "apis/v1alpha1/names.hpp"
+#include "controllers/cluster/addons/progress.hpp"
 #include "controllers/cluster/plan.hpp"
+#include "controllers/model/addons.hpp"
 
 using namespace endstate;
 namespace api = v1alpha1;
@@ -75,10 +77,85 @@ TEST_CASE("an edit of the settings of add-ons is stored only with the lock of a 
     CHECK_FALSE(w.settle().permit);
   }
   SECTION("another permit goes first") {
-    cluster::HostedPlan plan;
+    reconcile::Plan plan;
     plan.permit = {.operation = api::operation::certificate_rotation};
-    addons::plan_settings(w.cluster, plan);
+    const auto out = addons::plan_settings({.cluster = std::make_shared<api::Cluster>(w.cluster)}, w.cluster.status.control_plane, plan);
     CHECK(plan.permit->operation == api::operation::certificate_rotation);
-    CHECK(plan.status.addons.empty());
+    CHECK(out.addons.empty());
   }
+}
+
+namespace {
+
+// Version 2 is in force after version 1.
+struct Updating {
+  api::Cluster cluster;
+  reconcile::Plan plan;
+  reconcile::WallTime now = std::chrono::sys_days(std::chrono::year(2026) / 3 / 1);
+  addons::WorkloadsReport report;
+
+  static api::ClusterAddon version(const char* name) { return {.name = "lb", .version_ref = api::NameRef{name}}; }
+  Updating() {
+    cluster.spec.control_plane.type = api::ControlPlaneType::external;
+    cluster.spec.addons = cluster.status.control_plane.addons = {version("2")};
+    cluster.status.control_plane.addon_rollouts = {{.name = "lb", .last_good = version("1")}};
+    cluster.status.addons = {{.name = "lb", .state = api::AddonState::applied}};
+    status().rollout = {.version = "2", .revision = addons::revision_of(version("2"))};
+  }
+  api::AddonStatus& status() { return cluster.status.addons[0]; }
+  api::AddonResult look_after(int seconds, const char* problem, std::int64_t pods = 0, bool is_reachable = true) {
+    now += std::chrono::seconds(seconds);
+    status().health = api::noted(status().health, problem, now);
+    report.updated_pods["lb"] = pods;
+    addons::AddonsSnapshot s{.cluster = std::make_shared<api::Cluster>(cluster)};
+    s.now.wall = now;
+    addons::note_progress(s, is_reachable ? &report : nullptr, status(), plan);
+    return status().rollout->result;
+  }
+  addons::SettingsPlan settings() {
+    return addons::plan_settings({.cluster = std::make_shared<api::Cluster>(cluster), .now = now}, cluster.status.control_plane, plan);
+  }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(Updating, "the deadline of an AddonVersion counts from its last new pod, while that can be seen", "[addons]") {
+  using api::AddonResult;
+  REQUIRE(look_after(0, "pods are missing") == AddonResult::none);
+  SECTION("a slow rollout goes on") { CHECK(look_after(400, "pods are missing", 1) == AddonResult::none); }
+  SECTION("a lost connection") { CHECK(look_after(400, "pods are missing", 0, false) == AddonResult::none); }
+  SECTION("a pause") {
+    cluster.spec.paused = true;
+    CHECK(look_after(400, "pods are missing") == AddonResult::none);
+    cluster.spec.paused = false;
+  }
+  SECTION("a pod that crashes after a moment") { CHECK(look_after(10, "", 1) == AddonResult::none); }
+  SECTION("a version that has taken all nodes down") { cluster.spec.control_plane.type = api::ControlPlaneType::hosted; }
+  CHECK(look_after(20, "pods are missing") == AddonResult::none);
+  CHECK(look_after(300, "pods are missing") == AddonResult::failed);
+  CHECK(look_after(1, "") == AddonResult::failed);
+  CHECK(look_after(30, "") == AddonResult::complete);
+  CHECK(look_after(900, "a node has died") == AddonResult::complete);
+}
+
+TEST_CASE_METHOD(Updating, "a failed AddonVersion is rolled back, and no other edit comes with that permit", "[addons][guard]") {
+  status().rollout->result = api::AddonResult::failed;
+  SECTION("while it is wanted") {}
+  SECTION("while the next one waits") { cluster.spec.addons = {version("3")}; }
+  SECTION("while another add-on waits") { cluster.spec.addons.push_back({.name = "dns", .version_ref = api::NameRef{"dns-1"}}); }
+  const auto out = settings();
+  CHECK(out.addons == std::vector{version("1")});
+  REQUIRE(plan.permit);
+  CHECK(plan.permit->operation == api::operation::control_plane_rollback);
+}
+
+TEST_CASE_METHOD(Updating, "an add-on with versions isn't removed by a failure, nor by a spec that lacks it", "[addons]") {
+  SECTION("its first version has failed") {
+    status().rollout->result = api::AddonResult::failed;
+    cluster.status.control_plane.addon_rollouts.clear();
+    CHECK_THAT(settings().rejection, Catch::StartsWith("add-on lb failed with 2: "));
+  }
+  SECTION("it is left out") { cluster.spec.addons.clear(); }
+  CHECK(settings().addons == std::vector{version("2")});
+  CHECK_FALSE(plan.permit);
 }

@@ -16,8 +16,9 @@ namespace api = v1alpha1;
 
 struct AddonsSnapshot {
   Ref<api::Cluster> cluster;
-  Ref<api::ClusterPackageVersion> version;
-  std::size_t root_cas = 0;  // the number of CAs that the cluster's pods get
+  Ref<api::ClusterPackageVersion> version;  // null: the cluster isn't Hosted
+  std::vector<reconcile::Query> secrets{};  // for those of its AddonVersions
+  std::size_t root_cas = 0;                 // the number of CAs that the cluster's pods get
   reconcile::ConnectionState connection;
   std::shared_ptr<const std::vector<ParsedAddon>> addons;  // of the version, without those that the cluster doesn't get
   std::shared_ptr<const reconcile::Memory> memory;

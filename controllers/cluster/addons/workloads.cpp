@@ -44,7 +44,8 @@ constexpr std::array<reconcile::Resource, 3> workload_resources{{{"apps", "v1", 
                                                                  {"apps", "v1", "deployments", "Deployment"},
                                                                  {"apps", "v1", "statefulsets", "StatefulSet"}}};
 
-std::optional<WorkloadFault> workload_fault(const reconcile::Text& addon, const v1alpha1::AddonObject& o, const reconcile::Fact& list) {
+std::optional<WorkloadFault> workload_fault(const reconcile::Text& addon, const v1alpha1::AddonObject& o, const reconcile::Fact& list,
+                                            std::int64_t& updated_pods) {
   std::int64_t nodes = 0, lacking = 0;
   const auto fault = [&](const std::string& what, bool outdated) {
     return WorkloadFault{addon, o.kind.str() + " " + o.name_space.str() + "/" + o.name.str() + " " + what, outdated, nodes, lacking};
@@ -61,6 +62,7 @@ std::optional<WorkloadFault> workload_fault(const reconcile::Text& addon, const 
   const auto updated = daemons ? w.status.nodes_updated : w.status.updated;
   const auto available = daemons ? w.status.nodes_available : w.status.available;
   const auto old = daemons ? wanted - updated : w.status.replicas - updated;
+  updated_pods += std::max<std::int64_t>(0, available - old);
   if (daemons) nodes = wanted, lacking = (wanted - updated) + (wanted - available);
   const auto count = [&](std::int64_t n) { return "has " + std::to_string(n) + " of " + std::to_string(wanted) + " pods"; };
   if (updated < wanted) return fault(count(updated) + " updated", old > 0);
@@ -90,7 +92,7 @@ WorkloadsReport judge_workloads(const std::vector<v1alpha1::AddonStatus>& addons
         if (!is_workload(o.api_version.view(), o.kind.view()) || o.kind != r.kind) continue;
         ++out.count;
         if (!fresh || !fact->second.body) continue;
-        if (auto fault = workload_fault(a.name, o, fact->second)) out.faults.push_back(std::move(*fault));
+        if (auto fault = workload_fault(a.name, o, fact->second, out.updated_pods[a.name])) out.faults.push_back(std::move(*fault));
       }
     if (out.count == before) continue;
     stale = stale || !fresh;
@@ -106,7 +108,9 @@ WorkloadsReport judge_workloads(const std::vector<v1alpha1::AddonStatus>& addons
   using namespace std::chrono_literals;
   const bool refused = std::any_of(memory.failures.begin(), memory.failures.end(),
                                    [](const reconcile::Outcome& f) { return f.error.code != reconcile::Code::conflict; });
-  const auto usual = out.known && out.faults.empty() ? workloads_period : workloads_soon;
+  const bool is_rolling =
+      std::ranges::any_of(addons, [](const auto& a) { return a.rollout && a.rollout->result == v1alpha1::AddonResult::none; });
+  const auto usual = out.known && out.faults.empty() && !is_rolling ? workloads_period : workloads_soon;
   out.again = stale ? 600ms : refused ? workloads_refused : usual;
   // An answer comes a moment after its pass, and must count as old in the next one.
   for (auto& q : out.queries) q.max_age = out.again * 3 / 4;

@@ -2,6 +2,7 @@
 // cached: each kind that an add-on has is listed by a query. Pure.
 #pragma once
 #include <chrono>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,7 +32,8 @@ struct WorkloadsReport {
   std::string error;  // of a list that has failed
   std::size_t count = 0;
   std::vector<WorkloadFault> faults;
-  std::chrono::milliseconds again{};  // when the lists are due; zero: there are none
+  std::map<reconcile::Text, std::int64_t> updated_pods;  // by add-on: at least so many of the present templates are available
+  std::chrono::milliseconds again{};                     // when the lists are due; zero: there are none
 };
 
 bool is_workload(std::string_view api_version, std::string_view kind);

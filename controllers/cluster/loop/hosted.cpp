@@ -29,7 +29,7 @@ constexpr reconcile::Index children_by_cluster = reconcile::index<T>("hosted-clu
 
 // Reads the certificates of a Secret from base64-encoded PEM. The first one is the leaf.
 reconcile::Result<std::vector<CertificateFacts>> read(const reconcile::Text& base64_pem) {
-  const auto pem = from_base64(base64_pem);
+  const auto pem = cluster::from_base64(base64_pem);
   if (!pem) return reconcile::fail(pem.error());
   return read_certificates(*pem);
 }
@@ -52,7 +52,7 @@ CaState read_ca(const reconcile::Secret& secret) {
 SigningKeysState read_signing_keys(const reconcile::Secret& secret) {
   SigningKeysState out{.exists = true, .error = {}, .fingerprint = {}};
   const auto read_keys = [&](const reconcile::Text& base64_pem) {
-    const auto pem = from_base64(base64_pem);
+    const auto pem = cluster::from_base64(base64_pem);
     auto found = pem ? read_public_keys(*pem) : reconcile::Result<std::vector<std::string>>(reconcile::fail(pem.error()));
     if (!found) out.error = found.error().message;
     return found ? std::move(*found) : std::vector<std::string>{{}};

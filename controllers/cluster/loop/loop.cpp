@@ -9,6 +9,7 @@
 #include "controllers/common/fresh.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/addons.hpp"
 #include "controllers/model/control_plane.hpp"
 #include "controllers/model/restores.hpp"
 #include "controllers/model/turn.hpp"
@@ -50,7 +51,7 @@ void set_changed(const View&, std::string_view, const api::MachineSet* before, c
 void channel_changed(const View& view, std::string_view, const api::ReleaseChannel* before, const api::ReleaseChannel* after,
                      const Enqueue& enqueue) {
   for (const auto& cluster : channel::clusters_to_wake(view, before, after))
-    if (channel::follows(*cluster)) enqueue(cluster->metadata.key());
+    if (channel::follows(*cluster) || addons::follows_channel(*cluster)) enqueue(cluster->metadata.key());
 }
 
 void target_changed(const View& view, std::string_view, const api::BackupTarget* before, const api::BackupTarget* after,
@@ -134,6 +135,8 @@ std::function<reconcile::Plan()> ClusterLoop::observe(const reconcile::Snapshot&
     if (!follows || is_fresh<api::ReleaseChannel, api::MachineSet>(view)) s.hosted = observe_hosted(given, *s.cluster);
     s.hosted.network = options_.network;
   }
+  if (addons::follows_channel(*s.cluster) && is_fresh<api::ReleaseChannel>(view))
+    s.channel_addons = channel::wanted_addons(*s.cluster, channel::channel_of(view, *s.cluster).get());
   if (s.cluster->spec.control_plane.machine_set_ref) read_members(view, s);
   if (options_.backups) read_backups(view, s);
   if (options_.rehearsal) s.rehearse = options_.rehearsal(given, *s.cluster);

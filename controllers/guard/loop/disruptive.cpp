@@ -17,7 +17,8 @@ namespace write = reconcile::write;
 namespace {
 
 // Desired states, records, and objects that only their own loop uses.
-constexpr std::array<std::string_view, 14> harmless{"machines",
+constexpr std::array<std::string_view, 15> harmless{"machines",
+                                                    "addonversions",
                                                     "clusterrestores",
                                                     "approvals",
                                                     "machinesets",
@@ -121,9 +122,9 @@ bool disruptive(const Action& a) {
   if (kind == "hosts") return a.get<write::Delete>();
   // A host gets back the power that a permitted operation has taken, also when that operation and its Machine are gone.
   if (a.get<write::HttpRequest>()) return !a.mark.starts_with(power_back_mark);
-  // Objects of add-ons in a Hosted cluster, which may have any kind. The release of their package had permits, so they need none of their
-  // own (docs/decisions/0012-add-ons.md).
-  if (!a.cluster.empty() && a.mark.starts_with(addon_mark)) return !a.get<write::Apply>() && !a.get<write::Delete>();
+  // Objects of add-ons, which may have any kind. Their version was put into force with a permit, so they need none of their own
+  // (docs/decisions/0012-add-ons.md).
+  if (a.mark.starts_with(a.cluster.empty() ? meta_addon_mark : addon_mark)) return !a.get<write::Apply>() && !a.get<write::Delete>();
   if (const auto* patch = a.get<write::Patch>(); patch && a.mark.starts_with(rewrite_mark)) return !patch->changes.empty();
   if (kind == "secrets" && a.mark == unused_settings_mark) return a.name.view().find("-settings-") == std::string_view::npos;
   // Children of a Hosted control plane. Their creation disrupts nothing. Their deletion does, and so do changes that restart pods.

@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "apis/v1alpha1/addon_version.hpp"
 #include "controllers/model/history.hpp"
 
 namespace endstate::package {
@@ -13,6 +14,8 @@ std::set<Text> versions_used_by(const api::ReleaseChannel* c, const reconcile::K
   const auto add = [&](const api::ReleaseContent& content) {
     if (&kind == &reconcile::kind_of<api::MachinePackageVersion>)
       for (const auto& slot : content.packages) names.insert(slot.version_ref.name);
+    else if (&kind == &reconcile::kind_of<api::AddonVersion>)
+      for (const auto& slot : content.addons) names.insert(slot.version_ref.name);
     else if (!content.control_plane.empty())
       names.insert(content.control_plane);
   };

@@ -1,4 +1,4 @@
-// ReleaseChannels as users of package versions of both kinds: a channel uses those of its release, and those of its way back.
+// ReleaseChannels as users of package versions of all kinds: a channel uses those of its release, and those of its way back.
 #pragma once
 #include "controllers/package/plan.hpp"
 #include "reconcile/run/loop.hpp"

@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "controllers/common/fresh.hpp"
+#include "controllers/model/addons.hpp"
 #include "controllers/model/turn.hpp"
 #include "controllers/package/loop/channels.hpp"
 #include "controllers/package/plan.hpp"
@@ -31,13 +32,37 @@ std::set<std::string> versions_of(const api::Cluster& c) {
   return names;
 }
 
-constexpr reconcile::Index clusters_by_version = reconcile::index<api::Cluster>("cluster-package", [](const api::Cluster& c, auto& emit) {
-  for (const auto& name : versions_of(c)) emit(name);
-});
+std::set<std::string> addon_versions_of(const api::Cluster& c) {
+  std::set<std::string> names;
+  for (const auto* list : {&c.spec.addons, &c.status.control_plane.addons})
+    for (const auto& addon : *list) names.insert(version_of(addon).str());
+  for (const auto& rollout : c.status.control_plane.addon_rollouts)
+    if (rollout.last_good) names.insert(version_of(*rollout.last_good).str());
+  if (const auto* turn = channel::turn_of(c))
+    for (const auto* content : {&turn->release, &turn->previous})
+      for (const auto& slot : content->addons)
+        if (addons::follows_channel(c, slot.name)) names.insert(slot.version_ref.name.str());
+  names.erase("");
+  return names;
+}
 
+template <class Version>
+constexpr bool is_addon = std::is_same_v<Version, api::AddonVersion>;
+
+template <class Version>
+std::set<std::string> used_by(const api::Cluster* c) {
+  return c == nullptr ? std::set<std::string>() : is_addon<Version> ? addon_versions_of(*c) : versions_of(*c);
+}
+
+template <class Version>
+constexpr reconcile::Index clusters_by_version = reconcile::index<api::Cluster>(is_addon<Version> ? "addon-version" : "cluster-package",
+                                                                                [](const api::Cluster& c, auto& emit) {
+                                                                                  for (const auto& name : used_by<Version>(&c)) emit(name);
+                                                                                });
+
+template <class Version>
 void cluster_changed(const View&, std::string_view, const api::Cluster* before, const api::Cluster* after, const Enqueue& enqueue) {
-  const auto names = [](const api::Cluster* c) { return c ? versions_of(*c) : std::set<std::string>(); };
-  const auto old_names = names(before), new_names = names(after);
+  const auto old_names = used_by<Version>(before), new_names = used_by<Version>(after);
   for (const auto& n : old_names)
     if (!new_names.contains(n)) enqueue({{}, n});
   for (const auto& n : new_names)
@@ -46,13 +71,22 @@ void cluster_changed(const View&, std::string_view, const api::Cluster* before, 
 
 }  // namespace
 
-const reconcile::Kind& ClusterPackageLoop::kind() const { return kind_of<api::ClusterPackageVersion>; }
+template <class Version>
+std::string_view ClusterVersionLoop<Version>::name() const {
+  return is_addon<Version> ? "addon_version" : "cluster_package";
+}
 
-std::function<reconcile::Plan()> ClusterPackageLoop::observe(const reconcile::Snapshot& given, const Key& key) const {
-  const auto version = given.view.get<api::ClusterPackageVersion>("", {}, key.name);
+template <class Version>
+const reconcile::Kind& ClusterVersionLoop<Version>::kind() const {
+  return kind_of<Version>;
+}
+
+template <class Version>
+std::function<reconcile::Plan()> ClusterVersionLoop<Version>::observe(const reconcile::Snapshot& given, const Key& key) const {
+  const auto version = given.view.get<Version>("", {}, key.name);
   if (!version) return nullptr;
   auto s = snapshot_of(version, std::chrono::floor<std::chrono::seconds>(given.now.wall));
-  for (const auto& c : given.view.by_index<api::Cluster>("", clusters_by_version, key.name)) {
+  for (const auto& c : given.view.by_index<api::Cluster>("", clusters_by_version<Version>, key.name)) {
     ++s.users;
     if (s.first_users.size() < max_users)
       s.first_users.push_back({.kind = "Cluster", .name_space = c->metadata.name_space, .name = c->metadata.name});
@@ -63,8 +97,12 @@ std::function<reconcile::Plan()> ClusterPackageLoop::observe(const reconcile::Sn
   return [s = std::move(s)] { return plan(s); };
 }
 
-std::vector<reconcile::Source> ClusterPackageLoop::sources() const {
-  return {reconcile::own_kind<api::ClusterPackageVersion>(), reconcile::source<api::Cluster>(cluster_changed), channel_source(kind())};
+template <class Version>
+std::vector<reconcile::Source> ClusterVersionLoop<Version>::sources() const {
+  return {reconcile::own_kind<Version>(), reconcile::source<api::Cluster>(cluster_changed<Version>), channel_source(kind())};
 }
+
+template class ClusterVersionLoop<api::ClusterPackageVersion>;
+template class ClusterVersionLoop<api::AddonVersion>;
 
 }  // namespace endstate::package

@@ -37,7 +37,8 @@ json changes_under(const FleetPicture& p, const api::ChangeBudget& budget, const
     const bool holds_plane =
         is_about(schedule, api::BudgetOperation::control_plane_update) && !cluster->status.control_plane.package_version.empty();
     if (is_in_flight &&
-        ((holds_machines && !channel->spec.release.packages.empty()) || (holds_plane && channel->spec.release.control_plane)))
+        ((holds_machines && !channel->spec.release.packages.empty()) || (holds_plane && channel->spec.release.control_plane) ||
+         (is_about(schedule, api::BudgetOperation::control_plane_update) && !channel->spec.release.addons.empty())))
       out.insert(json{{"kind", "ReleaseChannel"}, {"namespace", ""}, {"name", channel->metadata.name.view()}});
     for (const auto& set : holds_machines ? p.of_cluster<api::MachineSet>(cluster->metadata.key()) : Refs<api::MachineSet>())
       if (const auto& r = set->status.rollout; r && (r->phase == api::RolloutPhase::progressing || r->phase == api::RolloutPhase::paused))

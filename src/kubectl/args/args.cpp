@@ -222,6 +222,7 @@ class Builder {
     add_cluster_commands(app, tools);
     add_ground_commands(app, tools);
     add_settings_commands(app, tools);
+    add_addon_commands(app, tools);
     add_maintenance_commands(app, tools);
     add_backup_commands(app, tools);
     add_support_command(app, tools);

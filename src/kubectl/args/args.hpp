@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "src/kubectl/args/addon_args.hpp"
 #include "src/kubectl/args/backup_args.hpp"
 #include "src/kubectl/args/cluster_args.hpp"
 #include "src/kubectl/args/global_flags.hpp"
@@ -147,7 +148,7 @@ struct Args {
   std::variant<RolloutArgs, DiffArgs, DescribeArgs, KubeconfigArgs, TopArgs, EnrolArgs, RepairArgs, RightsArgs, DoctorArgs, LeaderArgs,
                CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs, ConsoleArgs,
                SettingsArgs, BackupArgs, BackupStepArgs, RestoreClusterArgs, RestoreMetaArgs, AdoptArgs, BootstrapArgs, MaintenanceArgs,
-               SupportArgs, ResetArgs>
+               SupportArgs, ResetArgs, AddonArgs>
       command;
 };
 

@@ -49,6 +49,8 @@ struct CreateClusterArgs {
   Delivery delivery = Delivery::create;
   bool encryption = true, audit = false;
   std::string oidc_issuer{}, oidc_client_id{}, oidc_ca{};  // oidc_ca: a file
+  bool local_storage = false;
+  std::string load_balancer{}, load_balancer_chart{};  // its addresses; where MetalLB's chart is
 };
 
 struct UpgradeArgs {

@@ -158,6 +158,11 @@ void add_create_cluster(CLI::App& parent, const CommandTools& tools) {
   app->add_option("--oidc-issuer", args.oidc_issuer, "The https URL of an issuer whose tokens the cluster accepts");
   app->add_option("--oidc-client-id", args.oidc_client_id, "The audience of these tokens");
   app->add_option("--oidc-ca", args.oidc_ca, "A file with the issuer's CA; absent: a public one");
+  app->add_flag("--local-storage", args.local_storage, "Volume claims get a folder on their pod's node, by local-path");
+  auto* balancer =
+      app->add_option("--load-balancer", args.load_balancer, "FIRST-LAST: Services of type LoadBalancer get these addresses, by MetalLB");
+  app->add_option("--load-balancer-chart", args.load_balancer_chart, "A copy of MetalLB's chart, as a file or a URL; absent: its makers'")
+      ->needs(balancer);
   app->add_option("--addon", args.addons, "NAME=off leaves out an add-on; may be repeated")->allow_extra_args(false)->delimiter(',');
   app->add_option("--set", args.values, "ADDON.VALUE=TEXT sets a value of an add-on; may be repeated")->allow_extra_args(false);
   add_creation_flags(*app, *flags);

@@ -36,6 +36,7 @@ struct CommandTools {
   std::function<void(CLI::App& command)> add_dry_run;
 };
 
+void add_addon_commands(CLI::App& root, const CommandTools& tools);
 void add_backup_commands(CLI::App& root, const CommandTools& tools);
 void add_cluster_commands(CLI::App& root, const CommandTools& tools);
 void add_console_command(CLI::App& root, const CommandTools& tools);

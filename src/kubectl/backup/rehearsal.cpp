@@ -110,7 +110,7 @@ class CopyExamination {
     for (const auto& addon : (*package)->spec.addons) {
       const auto& all = cluster_.spec.addons;
       const auto own = std::ranges::find(all, addon.name, &v1alpha1::ClusterAddon::name);
-      if (own != all.end() && !v1alpha1::enabled(*own)) continue;
+      if (own != all.end() && (!v1alpha1::enabled(*own) || has_own_versions(*own))) continue;
       manifests.push_back({.name = addon.name.str(),
                            .yaml = addon.manifest.str(),
                            .templated = addon.templated.value_or(false),
@@ -122,7 +122,7 @@ class CopyExamination {
     std::vector<std::pair<const addons::WantedObject*, std::string>> objects;
     for (const auto& addon : parsed) {
       if (!addon.error.empty()) findings_.push_back("add-on " + addon.name + ": " + addon.error);
-      if (!addon.waits.empty()) unchecked_.push_back("the add-on " + addon.name + ", which waits for " + addon.waits);
+      if (!addon.waits.empty()) unchecked_.push_back("the add-on " + addon.name + ", which waits " + addon.waits);
       for (const auto& object : addon.objects) objects.emplace_back(&object, addon.name);
     }
     std::ranges::stable_sort(objects, {}, [](const auto& one) { return one.first->phase; });

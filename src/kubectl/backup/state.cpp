@@ -1,5 +1,6 @@
 #include "src/kubectl/backup/state.hpp"
 
+#include "apis/v1alpha1/addon_version.hpp"
 #include "apis/v1alpha1/all/kinds.hpp"
 #include "controllers/cluster/hosted/children/own_settings.hpp"
 #include "controllers/cluster/hosted/children/server_files.hpp"
@@ -26,6 +27,7 @@ constexpr std::array all_state_resources{&core_resource::name_space,
                                          &cron_job_resource,
                                          &resource_of<v1alpha1::ClusterPackageVersion>,
                                          &resource_of<v1alpha1::MachinePackageVersion>,
+                                         &resource_of<v1alpha1::AddonVersion>,
                                          &resource_of<v1alpha1::ChangeBudget>,
                                          &resource_of<v1alpha1::MetricSource>,
                                          &resource_of<v1alpha1::RepairPolicy>,

@@ -216,12 +216,20 @@ ChartValues chart_values(const MetaRequest& request, const OwnImage& image, cons
   return {defaults, earlier, request.value_files, request.args.value_sets, image.name()};
 }
 
-std::vector<Json> meta_objects(const MetaRequest& request, const MetaSources& sources, const Json& config) {
-  auto out = network_objects(request, sources.catalog, config);
-  const auto& source = request.args.source;
+std::vector<Json> storage_objects(const std::string& registry) {
+  CatalogOptions source;
+  source.registry = registry;
   const TemplateValues values{{"provisioner", image_from("docker.io/rancher/local-path-provisioner:v0.0.37", source)},
                               {"busybox", image_from("docker.io/library/busybox:1.37.0", source)}};
-  for (auto& document : template_documents(bootstrap_objects_yaml())) out.push_back(filled(std::move(document), values));
+  auto out = template_documents(bootstrap_storage_yaml());
+  for (auto& document : out) document = filled(std::move(document), values);
+  return out;
+}
+
+std::vector<Json> meta_objects(const MetaRequest& request, const MetaSources& sources, const Json& config) {
+  auto out = network_objects(request, sources.catalog, config);
+  for (auto& object : storage_objects(request.args.source.registry)) out.push_back(std::move(object));
+  out.push_back(template_documents(system_namespace_yaml()).at(0));
   return out;
 }
 

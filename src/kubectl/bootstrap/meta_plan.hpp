@@ -54,5 +54,6 @@ std::vector<Json> meta_objects(const MetaRequest& request, const MetaSources& so
 std::vector<Json> meta_hosts(const MetaRequest& request, const std::string& name_space, const std::string& reserved);
 // What makes the meta cluster a Cluster of its own operator. The last one is the set of its members, with one replica.
 std::vector<Json> member_objects(const MetaRequest& request, const MetaSources& sources, const Json& config, const std::string& keys);
+std::vector<Json> storage_objects(const std::string& registry);  // local-path, as the default StorageClass
 
 }  // namespace endstate::kubectl

@@ -1,7 +1,6 @@
 #include "src/kubectl/bootstrap/run.hpp"
 
 #include "apis/v1alpha1/machine.hpp"
-#include "reconcile/parse/yaml.hpp"
 #include "src/kubectl/bootstrap/image.hpp"
 #include "src/kubectl/bootstrap/kubeconfig_file.hpp"
 #include "src/kubectl/bootstrap/settler.hpp"
@@ -10,6 +9,7 @@
 #include "src/kubectl/catalog/web.hpp"
 #include "src/kubectl/client/phases.hpp"
 #include "src/kubectl/client/then.hpp"
+#include "src/kubectl/helm/call.hpp"
 #include "src/kubectl/hosts/bundle.hpp"
 #include "src/kubectl/hosts/input.hpp"
 #include "src/kubectl/text/text.hpp"
@@ -21,14 +21,6 @@ namespace api = v1alpha1;
 using reconcile::Code, reconcile::fail, reconcile::resource_of;
 
 constexpr std::size_t image_tag_digits = 16;
-
-// Helm reads them more than once, which a pipe wouldn't allow, and would name no file in its errors.
-Result<std::string> read_value_file(const std::string& path) {
-  auto text = read_whole_file(path);
-  const auto json = text ? reconcile::yaml_config_to_json(*text) : text;
-  if (json && (json->starts_with('{') || *json == "null")) return text;
-  return fail(Code::invalid, "--values " + path + ": " + (json ? "it must have lines like 'replicas: 2'" : json.error().message));
-}
 
 Result<MetaRequest> load_request(BootstrapArgs args) {
   auto source = checked_options(args.source);

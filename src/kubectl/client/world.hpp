@@ -8,6 +8,7 @@
 #include <tuple>
 #include <vector>
 
+#include "apis/v1alpha1/addon_version.hpp"
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
@@ -25,7 +26,8 @@ struct Overrides {
   template <class... T>
   using Lists = std::tuple<std::vector<Ref<T>>...>;
   Lists<v1alpha1::ChangeBudget, v1alpha1::MachinePackageVersion, v1alpha1::Cluster, v1alpha1::MetricSource, v1alpha1::MachineSet,
-        v1alpha1::Machine, v1alpha1::Host, v1alpha1::RepairPolicy, v1alpha1::ReleaseChannel, v1alpha1::ClusterPackageVersion>
+        v1alpha1::Machine, v1alpha1::Host, v1alpha1::RepairPolicy, v1alpha1::ReleaseChannel, v1alpha1::ClusterPackageVersion,
+        v1alpha1::AddonVersion>
       lists{};
 
   template <class T>

@@ -122,6 +122,7 @@ int describe_object(const Session& s, World& world, const ScopedObject& o) {
   if (o.kind == "Approval") return describe_alone<api::Approval>(s, o.name);
   if (o.kind == "BackupTarget") return describe_alone<api::BackupTarget>(s, o.name);
   if (o.kind == "ClusterRestore") return describe_alone<api::ClusterRestore>(s, o.name);
+  if (o.kind == "AddonVersion") return describe_alone<api::AddonVersion>(s, o.name);
   if (o.kind == "MetricSource") return describe_alone<api::MetricSource>(s, o.name);
   if (o.kind == "MachinePackageVersion") return describe_alone<api::MachinePackageVersion>(s, o.name);
   return describe_alone<api::ClusterPackageVersion>(s, o.name);

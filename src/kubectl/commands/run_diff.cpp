@@ -10,6 +10,7 @@
 #include "src/kubectl/client/decision.hpp"
 #include "src/kubectl/client/recorded.hpp"
 #include "src/kubectl/client/world.hpp"
+#include "src/kubectl/commands/addon_changes.hpp"
 #include "src/kubectl/commands/run.hpp"
 #include "src/kubectl/input/kinds.hpp"
 #include "src/kubectl/input/manifests.hpp"
@@ -90,6 +91,7 @@ struct DiffReport {
   std::vector<RepairReport> repairs;
   std::vector<std::string> notes;
   std::vector<channel::ChannelPreview> releases{};
+  std::vector<AddonChange> addons{};
 };
 consteval auto describe(const DiffReport*) {
   using S = DiffReport;
@@ -97,6 +99,7 @@ consteval auto describe(const DiffReport*) {
                            reconcile::field<&S::previews>("previews", "The rollouts.", {.required = true}),
                            reconcile::field<&S::repairs>("repairs", "What the RepairPolicies change now.", {.required = true}),
                            reconcile::field<&S::releases>("releases", "The releases of the ReleaseChannels; absent: none."),
+                           reconcile::field<&S::addons>("addons", "The add-ons that get another version; absent: none."),
                            reconcile::field<&S::notes>("notes", "What was not checked, and why.", {.required = true}));
 }
 
@@ -136,6 +139,7 @@ class Differ {
     if (auto error = preview_sets()) return s_.fail(*error);
     if (auto error = preview_channels()) return s_.fail(*error);
     preview_policies();
+    addons_ = addon_changes(s_.client, files_, notes_);
     print();
     return std::any_of(wanted_.begin(), wanted_.end(), [](const ObjectToApply& w) { return w.is_change(); }) ? exit_code::no
                                                                                                              : exit_code::good;
@@ -377,13 +381,14 @@ class Differ {
       const bool unchanged = (w == nullptr || !w->is_change()) && p.result.end == machine_set::PreviewEnd::nothing;
       if (!unchanged) s_.out << "\n" << preview_text(p.result, args_.all, p.offset);
     }
+    for (const auto& a : addons_) s_.out << "\n" << addon_change_text(a, args_.all);
     for (const auto& r : releases_) s_.out << "\n" << release_preview_text(r, args_.all);
     for (const auto& p : policies_) s_.out << "\n" << policy_preview_text(p.names, p.changes, args_.all);
     for (const auto& n : notes_) s_.err << "note: " << plain(n) << "\n";
   }
 
   void print_json() const {
-    DiffReport out{.notes = notes_, .releases = releases_};
+    DiffReport out{.notes = notes_, .releases = releases_, .addons = addons_};
     for (const auto& w : wanted_) out.objects.push_back({w.kind->resource->kind, w.name_space, w.name, w.before.empty(), w.changes});
     for (const auto& p : previews_) {
       auto& preview = out.previews.emplace_back(p.result);
@@ -419,6 +424,7 @@ class Differ {
   std::vector<OffsetPreview> previews_;
   std::vector<PolicyPreview> policies_;
   std::vector<channel::ChannelPreview> releases_;
+  std::vector<AddonChange> addons_;
   std::map<reconcile::Key, Done> done_;
   std::vector<std::string> notes_;
 };

@@ -50,12 +50,21 @@ std::string new_machine_state(const Json& machine) {
   return phase;
 }
 
+// These may need a webhook of their own, and so a node.
+bool lacks_only_own_addons(const Json& cluster) {
+  const auto& all = dig_items(cluster, "status.addons");
+  const auto is_own = [](const Json& addon) { return addon.contains("rollout"); };
+  return std::ranges::any_of(all, is_own) &&
+         std::ranges::all_of(all, [&](const Json& addon) { return is_own(addon) || dig_text(addon, "state") == "Applied"; });
+}
+
 }  // namespace
 
 CreationProgress creation_progress(const Json& cluster, const Json& set, const std::vector<Json>& machines) {
   CreationProgress out;
   const auto wanted = count_at(set, "spec.replicas"), ready = count_at(set, "status.readyReplicas");
-  out.control_plane_ready = condition_holds(cluster, condition::control_plane_ready) && condition_holds(cluster, condition::addons_ready);
+  out.control_plane_ready = condition_holds(cluster, condition::control_plane_ready) &&
+                            (condition_holds(cluster, condition::addons_ready) || (ready == 0 && lacks_only_own_addons(cluster)));
   out.workers_ready = ready >= wanted;
   out.lines["control plane"] = control_plane_state(cluster);
   out.waits_for_balancer = dig_text(cluster, "spec.controlPlane.exposure.type") == "LoadBalancer" &&

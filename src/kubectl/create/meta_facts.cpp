@@ -3,6 +3,7 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/names.hpp"
+#include "src/kubectl/create/balancer.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/objects/resources.hpp"
@@ -33,6 +34,9 @@ class MetaFactReader {
     f_.has_priority_class =
         !known("the PriorityClass", get_json(client_, core_resource::priority_class, "", plane_priority_class)).value_or(Json()).is_null();
     service_ranges();
+    if (!request_.args.load_balancer.empty())
+      f_.balancer_ranges =
+          known("the Clusters", ranges_of_balancers(client_, name_space, request_.args.name)).value_or(std::vector<UsedRange>());
     if (error_) return reconcile::fail(*error_);
     return std::move(f_);
   }

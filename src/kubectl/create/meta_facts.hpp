@@ -18,8 +18,9 @@ struct MetaFacts {
   Json cluster, set;           // the objects with the names that the command would create, or null
   std::vector<Json> machines;  // of that set
   std::vector<StoredRelease> releases;
-  bool has_priority_class = false;  // the chart's
-  std::vector<std::string> unread;  // "the nodes"
+  bool has_priority_class = false;           // the chart's
+  std::vector<std::string> unread;           // "the nodes"
+  std::vector<UsedRange> balancer_ranges{};  // of other Clusters
 };
 
 // Fails if the API server doesn't answer.

@@ -6,6 +6,7 @@
 #include "controllers/common/host_selector.hpp"
 #include "controllers/common/indexes.hpp"
 #include "reconcile/json/untrusted.hpp"
+#include "src/kubectl/create/balancer.hpp"
 #include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/text/text.hpp"
 
@@ -158,6 +159,12 @@ Obstacles meta_obstacles(const ClusterRequest& request, const ClusterChoices& ch
   } else {
     for (auto& line : wrong_ranges(choices.ranges, request.args.workers)) out.push_back(std::move(line));
   }
+  auto used = used_ranges(request, facts);
+  used.insert(used.end(), facts.balancer_ranges.begin(), facts.balancer_ranges.end());
+  used.insert(used.end(),
+              {{choices.ranges.pods, "the range of the cluster's pods"}, {choices.ranges.services, "the range of its Services"}});
+  if (const auto conflict = balancer_conflict(request.args.load_balancer, used); !conflict.empty())
+    out.push_back("--load-balancer: " + conflict);
   if (facts.hosts) check_hosts(request, facts, *facts.hosts, out);
   return out;
 }
@@ -178,7 +185,7 @@ Obstacles existing_differences(const ClusterObjects& wanted, const MetaFacts& fa
                     {"spec.clusterNetwork.services.cidrBlocks", "--service-cidr"},
                     {"spec.controlPlane.audit", "--audit"},
                     {"spec.controlPlane.authentication.configRef.name", "--oidc-issuer"},
-                    {"spec.addons", "--addon, --set"}},
+                    {"spec.addons", "--addon, --set, --local-storage, --load-balancer"}},
                    out);
   compare_existing(wanted.set, facts.set,
                    {{"spec.clusterName", "it belongs to another cluster"},

@@ -6,12 +6,18 @@
 
 namespace endstate::kubectl {
 
+// The AddonVersions of a new cluster, and their entries in its spec.addons.
+struct OwnAddons {
+  std::vector<Json> versions{}, entries{};
+};
+
 struct ClusterRequest {
   CreateClusterArgs args;
   std::string name_space;
   // As in the objects; null if the flags don't give them.
   Json endpoint{}, tunnel{}, host_selector{}, addons{};
   std::string authentication{};  // the configuration for the issuer of the flags; empty: they name none
+  std::vector<Json> addon_versions{};
 };
 
 // Returns Code::invalid with a line for each wrong flag.

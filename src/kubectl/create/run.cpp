@@ -39,7 +39,7 @@ struct CreationPlan {
   std::optional<reconcile::Error> no_packages;
 };
 
-Result<ClusterRequest> checked_cluster_request(CreateClusterArgs args, const std::string& name_space) {
+Result<ClusterRequest> checked_cluster_request(CreateClusterArgs args, const OwnAddons& own, const std::string& name_space) {
   const auto source = checked_options(args.source);
   if (!source) return reconcile::fail(source.error());
   args.source = *source;
@@ -58,6 +58,8 @@ Result<ClusterRequest> checked_cluster_request(CreateClusterArgs args, const std
   // The add-ons' values don't depend on the checksums, so they are checked before the network is used.
   const auto wrong = wrong_addons(request->addons, catalog_packages(catalog_sources(args.source.version, {}), args.source).cluster);
   if (!wrong.empty()) return reconcile::fail(Code::invalid, join_with(wrong, "\n"));
+  for (const auto& entry : own.entries) request->addons.push_back(entry);
+  request->addon_versions = own.versions;
   return request;
 }
 
@@ -89,6 +91,7 @@ CreationPlan plan_creation(const ClusterRequest& request, const MetaFacts& facts
   if (differences.empty() && !facts.cluster.is_null()) objects.cluster["spec"] = dig(facts.cluster, "spec");
   if (differences.empty() && !facts.set.is_null()) objects.set["spec"] = dig(facts.set, "spec");
   plan.objects = packages->objects();
+  plan.objects.insert(plan.objects.end(), request.addon_versions.begin(), request.addon_versions.end());
   for (auto& object : objects.all()) plan.objects.push_back(std::move(object));
   return plan;
 }
@@ -222,17 +225,18 @@ int finish_creation(const Session& s, const ClusterRequest& request, Interruptio
 
 }  // namespace
 
-int print_cluster_unchecked(const CreateClusterArgs& args, const std::string& name_space, std::ostream& out, std::ostream& err) {
+int print_cluster_unchecked(const CreateClusterArgs& args, const OwnAddons& own, const std::string& name_space, std::ostream& out,
+                            std::ostream& err) {
   if (args.expose.empty()) return report_catalog_error({Code::invalid, add_expose}, err);
-  const auto request = checked_cluster_request(args, name_space);
+  const auto request = checked_cluster_request(args, own, name_space);
   if (!request) return report_catalog_error(request.error(), err);
   err << "Warning: there is no kubeconfig, so nothing was checked against a meta cluster, not even the ranges of pods and Services.\n";
   return print_creation_plan(*request, {}, out, err);
 }
 
-int run_create_cluster(const Session& s, const CreateClusterArgs& args, Interruption& interruption) {
+int run_create_cluster(const Session& s, const CreateClusterArgs& args, const OwnAddons& own, Interruption& interruption) {
   const auto exposed = with_node_ports(s.client, s.name_space, args);
-  const auto request = exposed ? checked_cluster_request(*exposed, s.name_space) : reconcile::fail(exposed.error());
+  const auto request = exposed ? checked_cluster_request(*exposed, own, s.name_space) : reconcile::fail(exposed.error());
   if (!request) return report_catalog_error(request.error(), s.err);
   const auto facts = read_meta_facts(s.client, *request);
   if (!facts) return s.fail(facts.error());

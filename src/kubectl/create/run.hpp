@@ -1,12 +1,14 @@
 // The command `create cluster`.
 #pragma once
 #include "src/kubectl/client/session.hpp"
+#include "src/kubectl/create/request.hpp"
 #include "src/kubectl/verify/run.hpp"
 
 namespace endstate::kubectl {
 
-int run_create_cluster(const Session& session, const CreateClusterArgs& args, Interruption& interruption);
+int run_create_cluster(const Session& session, const CreateClusterArgs& args, const OwnAddons& own, Interruption& interruption);
 // Prints the objects for -o yaml where there is no kubeconfig. Nothing is checked that needs a meta cluster.
-int print_cluster_unchecked(const CreateClusterArgs& args, const std::string& name_space, std::ostream& out, std::ostream& err);
+int print_cluster_unchecked(const CreateClusterArgs& args, const OwnAddons& own, const std::string& name_space, std::ostream& out,
+                            std::ostream& err);
 
 }  // namespace endstate::kubectl

@@ -1,15 +1,9 @@
 #include "src/kubectl/helm/release.hpp"
 
-#include <charconv>
-#include <cstdlib>
-#include <filesystem>
-
 #include "reconcile/parse/yaml.hpp"
 #include "reconcile/tls/base64.hpp"
-#include "src/kubectl/backup/programs.hpp"
 #include "src/kubectl/backup/state.hpp"
-#include "src/kubectl/backup/temporary_folder.hpp"
-#include "src/kubectl/client/secret.hpp"
+#include "src/kubectl/helm/call.hpp"
 #include "src/kubectl/helm/embedded.hpp"
 #include "src/kubectl/objects/installation.hpp"
 
@@ -21,23 +15,6 @@ using reconcile::Code, reconcile::fail;
 constexpr const char* release_name = "endstate";
 // Of the system namespace: the revision that this plugin has last begun.
 constexpr std::string_view begun_revision = "endstate.dev/helm-revision";
-
-int number_at_start(std::string_view text) {
-  int out = 0;
-  std::from_chars(text.data(), text.data() + text.size(), out);
-  return out;
-}
-
-// Returns the major version.
-Result<int> usable_helm() {
-  constexpr int oldest_minor = 17;  // has --take-ownership
-  const auto version = output_of({{"helm", "version", "--template", "{{.Version}}"}});
-  const auto parts = split_at(version.value_or("v").substr(1), '.');
-  const int major = parts.size() < 2 ? 0 : number_at_start(parts[0]);
-  if (major > 3 || (major == 3 && number_at_start(parts[1]) >= oldest_minor)) return major;
-  return fail(Code::invalid, "this needs Helm 3.17 or newer, which the plugin's tarball has: " +
-                                 (version ? "the program helm is " + *version : version.error().message));
-}
 
 Result<std::string> kubeconfig_for_helm(const reconcile::Credentials& credentials) {
   const auto secrets = reconcile::load_secrets(credentials);
@@ -59,49 +36,16 @@ Result<std::string> kubeconfig_for_helm(const reconcile::Credentials& credential
   return config.dump();
 }
 
-// One call of helm. Values and credentials are files in memory.
-class HelmCall {
- public:
-  explicit HelmCall(std::vector<std::string> words) : words_(std::move(words)) {
-    words_.insert(words_.begin(), {"helm", "--namespace", std::string(v1alpha1::system_namespace)});
-  }
-
-  void add_file(const char* flag, std::string_view content) {
-    files_.push_back(OpenFile::in_memory(content));
-    words_.insert(words_.end(), {flag, files_.back().path()});
-  }
-  Result<void> add_chart(const ChartValues& values) {
-    auto folder = TemporaryFolder::make();
-    if (!folder) return fail(folder.error());
-    folder_ = std::move(*folder);
-    // In kubectl's cache, Helm would leave a list of resources from before the CRDs.
-    environment_.push_back("KUBECACHEDIR=" + (folder_.path() / "cache").string());
-    const auto chart = folder_.path() / "chart";
-    std::error_code ignored;  // the next step then fails
-    for (const auto& [path, content] : chart_files()) {
-      std::filesystem::create_directories((chart / path).parent_path(), ignored);
-      if (auto written = write_private(chart / path, content); !written) return written;
-    }
-    words_.push_back(chart);
-    for (const auto* layer : {&values.defaults, &values.earlier}) add_file("--values", layer->dump());
-    for (const auto& content : values.files) add_file("--values", content);
-    for (const auto& set : values.sets) words_.push_back("--set=" + set);
-    const auto tag = values.image.rfind(':');
-    words_.push_back("--set-string=image.digest=,image.repository=" + values.image.substr(0, tag) +
-                     ",image.tag=" + values.image.substr(tag + 1));
-    return {};
-  }
-  Result<std::string> run() const {
-    auto out = output_of({words_, environment_});
-    if (!out) out.error().message = "helm: " + out.error().message;
-    return out;
-  }
-
- private:
-  std::vector<std::string> words_, environment_;
-  std::vector<OpenFile> files_;
-  TemporaryFolder folder_;
-};
+Result<void> add_own_chart(HelmCall& call, const ChartValues& values) {
+  if (auto added = call.add_chart(chart_files()); !added) return added;
+  for (const auto* layer : {&values.defaults, &values.earlier}) call.add_file("--values", layer->dump());
+  for (const auto& content : values.files) call.add_file("--values", content);
+  for (const auto& set : values.sets) call.add_word("--set=" + set);
+  const auto tag = values.image.rfind(':');
+  call.add_word("--set-string=image.digest=,image.repository=" + values.image.substr(0, tag) +
+                ",image.tag=" + values.image.substr(tag + 1));
+  return {};
+}
 
 // Helm keeps each revision in a Secret.
 using Revisions = std::map<int, Json>;
@@ -110,7 +54,7 @@ Result<Revisions> release_revisions(Client& client) {
       list_json(client, core_resource::secret, std::string(v1alpha1::system_namespace), std::string("owner=helm,name=") + release_name);
   if (!secrets) return fail(secrets.error());
   Revisions out;
-  for (auto& secret : *secrets) out[number_at_start(dig_text(secret, "metadata.labels.version"))].swap(secret);
+  for (auto& secret : *secrets) out[leading_number(dig_text(secret, "metadata.labels.version"))].swap(secret);
   return out;
 }
 
@@ -153,8 +97,8 @@ Result<void> begin_revision(Client& client, const Revisions& revisions) {
 
 Result<std::vector<Json>> render_chart(const ChartValues& values) {
   if (const auto helm = usable_helm(); !helm) return fail(helm.error());
-  HelmCall call({"template", release_name});
-  if (const auto added = call.add_chart(values); !added) return fail(added.error());
+  HelmCall call(v1alpha1::system_namespace, {"template", release_name});
+  if (const auto added = add_own_chart(call, values); !added) return fail(added.error());
   const auto text = call.run();
   const auto documents = text ? reconcile::yaml_documents_to_json(*text) : fail(text.error());
   if (!documents) return fail(Code::invalid, documents.error().message);
@@ -176,7 +120,7 @@ Result<Json> deployed_values(Client& client, const reconcile::Credentials& crede
   if (!kubeconfig) return fail(kubeconfig.error());
   const int deployed = deployed_revision(*revisions);
   if (deployed == 0) return Result<Json>(tl::in_place, Json::object());
-  HelmCall call({"get", "values", release_name, "--output=json", "--revision=" + std::to_string(deployed)});
+  HelmCall call(v1alpha1::system_namespace, {"get", "values", release_name, "--output=json", "--revision=" + std::to_string(deployed)});
   call.add_file("--kubeconfig", *kubeconfig);
   const auto text = call.run();
   if (!text) return fail(text.error());
@@ -194,9 +138,9 @@ Result<void> upgrade_release(Client& client, const reconcile::Credentials& crede
   std::vector<std::string> words{"upgrade", "--install", "--reset-values", release_name};
   if (deployed_revision(*revisions) == 0) words.emplace_back("--take-ownership");
   if (*major > 3) words.emplace_back("--server-side=false");  // which would conflict with the fields that this plugin has applied
-  HelmCall call(std::move(words));
+  HelmCall call(v1alpha1::system_namespace, std::move(words));
   call.add_file("--kubeconfig", *kubeconfig);
-  if (auto added = call.add_chart(values); !added) return added;
+  if (auto added = add_own_chart(call, values); !added) return added;
   if (auto begun = begin_revision(client, *revisions); !begun) return begun;
   const auto done = call.run();
   return done ? Result<void>() : fail(done.error());

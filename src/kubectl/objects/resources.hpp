@@ -10,6 +10,7 @@ inline constexpr reconcile::Resource pod{"", "v1", "pods", "Pod"};
 inline constexpr reconcile::Resource service{"", "v1", "services", "Service"};
 inline constexpr reconcile::Resource secret{"", "v1", "secrets", "Secret"};
 inline constexpr reconcile::Resource config_map{"", "v1", "configmaps", "ConfigMap"};
+inline constexpr reconcile::Resource volume_claim{"", "v1", "persistentvolumeclaims", "PersistentVolumeClaim"};
 inline constexpr reconcile::Resource event{"", "v1", "events", "Event"};
 inline constexpr reconcile::Resource deployment{"apps", "v1", "deployments", "Deployment"};
 inline constexpr reconcile::Resource cluster_role{"rbac.authorization.k8s.io", "v1", "clusterroles", "ClusterRole", false};

@@ -117,7 +117,8 @@ Result<channel::ChannelPreview> preview_release(Client& client, const Ref<api::R
                                                 std::optional<seconds> machine_time, std::vector<std::string>& notes) {
   channel::ChannelSnapshot s{.name = wanted->metadata.name, .channel = wanted, .now = std::chrono::floor<seconds>(client.now())};
   for (const auto& read : {read_all(client, files, s.clusters), read_all(client, files, s.sets), read_all(client, files, s.packages),
-                           read_all(client, files, s.control_planes)})
+                           read_all(client, files, s.control_planes),
+                           wanted->spec.release.addons.empty() ? Result<void>() : read_all(client, files, s.addons)})
     if (!read) return reconcile::fail(read.error());
   std::erase_if(s.clusters, [&](const auto& c) { return !c->spec.channel_ref || !(c->spec.channel_ref->name == s.name); });
   World observer(client, files), world(client, files);

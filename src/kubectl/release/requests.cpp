@@ -129,6 +129,7 @@ api::ChannelRelease restoring_release(const api::ReleaseChannel& channel, const 
   api::ChannelRelease release{.id = id == channel.spec.release.id ? std::string(reconcile::cut(id, 58)) + "-back" : id.str(),
                               .author = user,
                               .packages = to.release.packages};
+  release.addons = to.release.addons;
   if (!to.release.control_plane.empty()) release.control_plane = {{to.release.control_plane}};
   return release;
 }

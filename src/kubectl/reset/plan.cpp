@@ -17,7 +17,7 @@ std::string loss_of(const RemoteJob& server) {
   const auto listed = [&](const char* fact) { return join_with(split_at(fact_of(server.facts, fact), '\n'), ", "); };
   const auto packages = listed("packages"), volumes = listed("volumes");
   if (depth.empty()) return "has nothing of endstate";
-  if (depth == "agent") return packages.empty() ? "loses the agent" : "loses the agent, and goes on running as a node of kubeadm";
+  if (depth == "agent" && !packages.empty()) return "loses the agent, and goes on running as a node of kubeadm";
   return "loses the agent" + (packages.empty() ? "" : ", all pods, and the packages " + packages) +
          (depth == "cluster" ? "; the meta cluster's etcd and keys" : "") + (volumes.empty() ? "" : "; the volumes " + volumes);
 }

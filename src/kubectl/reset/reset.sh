@@ -20,6 +20,7 @@ find_depth() {
     say agent
   fi
 }
+loses_volumes() { [ "$depth" = cluster ] || { [ ! -f "$root$kube/kubelet.conf" ] && [ ! -d "$root/var/lib/etcd/member" ]; }; }
 enrolled_as() { sed -n "s/.*\"$1\": *\"\([^\"]*\)\".*/\1/p" "$identity/enrolment.json" 2>/dev/null; }
 etcd_flag() { sed -n "s/.*- --$1=\([^,]*\).*/\1/p" "$kube"/manifests/etcd.yaml 2>/dev/null; }
 ask_etcd() {
@@ -43,8 +44,8 @@ look() {
   [ ! -s "$mark" ] && [ -z "$(find "$confirmed" -mmin -60 2>/dev/null)" ] || echo yes | fact begun
   [ ! -x "$root/usr/bin/endstate-agent" ] || echo yes | fact packaged
   find "$own/current" -mindepth 1 -printf '%f\n' 2>/dev/null | sort | fact packages
+  ! loses_volumes || find "$own-volumes" -mindepth 1 -maxdepth 1 -printf '%f\n' 2>/dev/null | sort | fact volumes
   if [ "$depth" = cluster ]; then
-    find "$own-volumes" -mindepth 1 -maxdepth 1 -printf '%f\n' 2>/dev/null | sort | fact volumes
     [ ! -f "$kube"/admin.conf ] || fact admin <"$kube"/admin.conf
     [ ! -f "$kube"/kubelet.conf ] || [ -f "$own-kubeadm/joining" ] || echo yes | fact joined
     living_members | fact members
@@ -126,9 +127,10 @@ reset_host() {
     remove_packages keep
   fi
   if [ "$depth" = cluster ]; then
-    empty /var/lib/kubelet "$kube"/manifests "$own-kubeadm" "$own-volumes" /etc/endstate/kubeadm
+    empty /var/lib/kubelet "$kube"/manifests "$own-kubeadm" /etc/endstate/kubeadm
     for name in kubelet bootstrap-kubelet controller-manager scheduler super-admin; do rm -f "$kube/$name.conf"; done
   fi
+  ! loses_volumes || empty "$own-volumes"
   remove_agent
   empty "$own-images" "$own"
   rm -f "$mark"

@@ -44,6 +44,12 @@ Result<std::vector<Json>> objects_to_undelete(Client& client, const OpenedArchiv
   if (dig(cluster, "spec.packageVersion").contains("name")) cluster["spec"]["packageVersion"]["name"] = package;
   auto named = references_of(cluster);
   named.insert({"ClusterPackageVersion", "", dig_text(package, "")});
+  for (const auto& version : state.all("AddonVersion"))
+    for (const auto& addon : dig_items(cluster, "spec.addons"))
+      if (dig(addon, "versionRef.name") == dig(version, "metadata.name")) {
+        named.insert(reference_to(version));
+        named.merge(references_of(version));
+      }
   std::vector<Json> out;
   for (const auto* resource : state_resources())
     for (const auto& one : named) {

@@ -121,7 +121,7 @@ void drop_free_text(Json& object) {
   if (object.is_object()) {
     object.erase("managedFields");
     object.erase("kubectl.kubernetes.io/last-applied-configuration");
-    for (const char* key : {"content", "manifest", "env", "values", "httpHeaders"})
+    for (const char* key : {"content", "manifest", "compressedManifest", "env", "values", "httpHeaders"})
       if (object.contains(key) && !(std::string_view(key) == "values" && object.contains("operator"))) object[key] = redacted_mark;
     for (const std::string key : {"command", "args"})
       if (object.contains(key)) drop_arguments(object[key], key == "command");

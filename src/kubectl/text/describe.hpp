@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "apis/v1alpha1/addon_version.hpp"
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/fence.hpp"
@@ -42,6 +43,7 @@ TextTree tree_of(const v1alpha1::BackupTarget& target, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::ClusterRestore& restore, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::MetricSource& source, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::MachinePackageVersion& package, reconcile::WallTime now);
+TextTree tree_of(const v1alpha1::AddonVersion& version, reconcile::WallTime now);
 TextTree tree_of(const v1alpha1::ClusterPackageVersion& package, reconcile::WallTime now);
 
 // Returns a budget's usage by a cluster, its breaker and its schedules.

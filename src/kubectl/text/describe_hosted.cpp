@@ -102,7 +102,7 @@ void add_addons(const api::Cluster& cluster, TextTree& root) {
   auto& node = root.add("add-ons");
   for (const auto& a : cluster.status.addons)
     node.add(a.name.str() + ": " + std::string(name_of(a.state)) + ", " + counted(static_cast<std::int64_t>(a.objects.size()), "object") +
-             (a.message.empty() ? "" : ": " + a.message.str()));
+             (a.rollout ? ", " + a.rollout->version.str() : "") + (a.message.empty() ? "" : ": " + a.message.str()));
 }
 
 void add_releases(const api::Cluster& cluster, WallTime now, TextTree& root) {
@@ -128,7 +128,7 @@ void add_control_plane(const api::Cluster& cluster, const std::vector<reconcile:
     add_release(cluster, now, root);
     add_releases(cluster, now, root);
   }
-  if (cluster.spec.control_plane.type != api::ControlPlaneType::hosted) return;
+  if (cluster.spec.control_plane.type != api::ControlPlaneType::hosted) return add_addons(cluster, root);
   const auto& plane = cluster.status.control_plane;
   std::string line =
       "control plane " + (plane.package_version.empty() ? std::string("(none went through yet)") : plane.package_version.str());

@@ -157,6 +157,12 @@ TextTree tree_of(const api::MachinePackageVersion& package, WallTime now) {
   return tree_of_package(package, package.spec.package_name.str() + " " + package.spec.version.str(), now);
 }
 
+TextTree tree_of(const api::AddonVersion& version, WallTime now) {
+  auto shown = version;
+  shown.spec.manifest = shown.spec.compressed_manifest = {};
+  return tree_of_package(shown, "add-on " + version.spec.addon_name.str(), now);
+}
+
 TextTree tree_of(const api::ClusterPackageVersion& package, WallTime now) {
   return tree_of_package(package, "Kubernetes " + package.spec.kubernetes_version.str(), now);
 }

@@ -1,5 +1,6 @@
 #include "src/kubectl/upgrade/follow.hpp"
 
+#include "apis/v1alpha1/reasons/addons.hpp"
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "controllers/model/run.hpp"
 #include "src/kubectl/text/progress_lines.hpp"
@@ -21,7 +22,8 @@ Progress progress_of_control_plane(const api::Cluster& c) {
   if (!c.spec.package_version || (plane.package_version == c.spec.package_version->name && c.status.phase == api::ClusterPhase::running))
     return {Is::complete, "has Kubernetes " + plane.version.str()};
   const auto* stalled = reconcile::find_condition(c.status.conditions, api::condition::stalled);
-  if (stalled != nullptr && stalled->status == api::ConditionStatus::true_) return {Is::failed, stalled->message.str()};
+  if (stalled != nullptr && stalled->status == api::ConditionStatus::true_ && !(stalled->reason == api::reason::addon_rejected))
+    return {Is::failed, stalled->message.str()};
   if (c.status.blocked_by) return {Is::going, "waits: " + c.status.blocked_by->message.str()};
   if (plane.rehearsal && plane.rehearsal->result == api::RehearsalResult::running)
     return {Is::going, "rehearses " + plane.rehearsal->version.str()};

@@ -133,6 +133,36 @@ Json probe_webhook_configuration(const VerifySite& site, const std::string& name
   return out;
 }
 
+Json probe_claim(const VerifySite& site) {
+  auto out = probe_object(site, "PersistentVolumeClaim", "storage");
+  out["spec"] =
+      Json::parse(R"({"storageClassName": "local-path", "accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}})");
+  return out;
+}
+
+Json probe_storage_pod(const VerifySite& site) {
+  auto pod = probe_pod(site, "storage", site.nodes.front());
+  pod["spec"]["volumes"].push_back({{"name", "data"}, {"persistentVolumeClaim", {{"claimName", "storage"}}}});
+  auto& container = add_probe_container(pod, site, "storage", {"pause"});
+  container["volumeMounts"].push_back({{"name", "data"}, {"mountPath", "/data"}});
+  container["startupProbe"] = {{"periodSeconds", 2}, {"timeoutSeconds", 30}, {"failureThreshold", probe_lifetime_seconds}};
+  container["startupProbe"]["exec"]["command"] = Json::array({"/agnhost", "mounttest", "--new_file_0644=/data/probe"});
+  return pod;
+}
+
+Json probe_balancer(const VerifySite& site) {
+  auto out = probe_service(site, probe_server_name(0));
+  out["metadata"]["name"] = "balancer";
+  out["spec"]["type"] = "LoadBalancer";
+  return out;
+}
+
+Json probe_balancer_client(const VerifySite& site, const std::string& address) {
+  auto pod = probe_pod(site, "balancer", site.nodes.back());
+  connect_at_startup(add_probe_container(pod, site, "balancer", {"pause"}), host_and_port(address, probe_port));
+  return pod;
+}
+
 Json probe_config_map(const VerifySite& site) { return probe_object(site, "ConfigMap", "denied"); }
 
 }  // namespace endstate::kubectl

@@ -35,6 +35,12 @@ Json probe_webhook_pod(const VerifySite& site);
 Json probe_webhook_configuration(const VerifySite& site, const std::string& namespace_uid, const std::string& ca);
 Json probe_config_map(const VerifySite& site);
 
+// For the add-ons local-path and metallb-addresses.
+Json probe_claim(const VerifySite& site);
+Json probe_storage_pod(const VerifySite& site);
+Json probe_balancer(const VerifySite& site);
+Json probe_balancer_client(const VerifySite& site, const std::string& address);
+
 // Returns "10.0.0.1:80" or "[fd00::1]:80".
 std::string host_and_port(const std::string& host, int port);
 

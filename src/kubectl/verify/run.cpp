@@ -11,6 +11,7 @@
 #include "src/kubectl/catalog/sources.hpp"
 #include "src/kubectl/client/kubeconfig.hpp"
 #include "src/kubectl/client/secret.hpp"
+#include "src/kubectl/objects/addon_names.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/resources.hpp"
 #include "src/kubectl/text/text.hpp"
@@ -55,6 +56,7 @@ class ClusterProber {
     sight_.refusal.clear();
     servers_and_clients();
     webhook();
+    storage_and_balancer();
     logs_and_exec();
     sight_.metrics.emplace(list_json(client_, core_resource::node_metrics, ""));
     return {};
@@ -89,6 +91,16 @@ class ClusterProber {
       if (!pod_ip.empty() && !service_ip.empty() && !api_.empty())
         ensure(core_resource::pod, probe_client(site, i, pod_ip, service_ip, api_));
     }
+  }
+
+  void storage_and_balancer() {
+    const auto& site = sight_.site;
+    if (has_own_addon(sight_.cluster, storage_addon) && !ensure(core_resource::volume_claim, probe_claim(site)).is_null())
+      ensure(core_resource::pod, probe_storage_pod(site));
+    if (!has_own_addon(sight_.cluster, addresses_addon_name) || ensure(core_resource::service, probe_balancer(site)).is_null()) return;
+    const auto service = get_json(client_, core_resource::service, site.name_space, "balancer").value_or(Json());
+    for (const auto& ingress : dig_items(service, "status.loadBalancer.ingress")) sight_.balancer_address = dig_text(ingress, "ip");
+    if (!sight_.balancer_address.empty()) ensure(core_resource::pod, probe_balancer_client(site, sight_.balancer_address));
   }
 
   Result<void> make_certificates() {

@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/names.hpp"
 #include "reconcile/base/strings.hpp"
+#include "src/kubectl/objects/addon_names.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
@@ -38,17 +39,21 @@ class ClusterJudge {
     auto measured = metrics();
     if (!s_.has_metrics && (is_off("metrics-server") || !is_hosted()))
       measured = skipped(measured, "the cluster has no metrics API: the add-on metrics-server is off");
-    return {nodes(),
-            addons(),
-            pods(),
-            pod,
-            service,
-            dns,
-            api(),
-            by_tunnel(logs(), true),
-            by_tunnel(exec(), true),
-            by_tunnel(webhook(), false),
-            by_tunnel(measured, false)};
+    std::vector<ClusterCheck> out{nodes(),
+                                  addons(),
+                                  pods(),
+                                  pod,
+                                  service,
+                                  dns,
+                                  api(),
+                                  by_tunnel(logs(), true),
+                                  by_tunnel(exec(), true),
+                                  by_tunnel(webhook(), false),
+                                  by_tunnel(measured, false)};
+    if (has_own_addon(s_.cluster, storage_addon))
+      out.push_back(by_own_pod("storage", "storage", "a pod wrote to a new volume", "see the pods in local-path-storage"));
+    if (has_own_addon(s_.cluster, addresses_addon_name)) out.push_back(balancer());
+    return out;
   }
 
  private:
@@ -118,7 +123,7 @@ class ClusterJudge {
   }
 
   ClusterCheck addons() const {
-    if (!is_hosted()) return {"add-ons", CheckOutcome::skipped, "an External cluster has none"};
+    if (!is_hosted() && dig_items(s_.cluster, "spec.addons").empty()) return {"add-ons", CheckOutcome::skipped, "the cluster has none"};
     std::vector<std::string> faults;
     for (const auto type : {v1alpha1::condition::addons_ready, v1alpha1::condition::addons_available}) {
       const auto& found = dig_condition(s_.cluster, type);
@@ -171,6 +176,20 @@ class ClusterJudge {
     if (faults.empty() && !all_run) return untried(name);
     return verdict(name, faults, site_.nodes.size() == 1 ? "within the only node" : "across " + counted(std::ssize(site_.nodes), "node"),
                    cause);
+  }
+
+  // The pod and its container have that name, and its startup probe does the check.
+  ClusterCheck by_own_pod(const char* check, const std::string& name, const std::string& good, const std::string& cause) const {
+    const auto& pod = probe_named(s_.pods, name);
+    if (dig(probe_container_status(pod, name), "started") == true) return {check, CheckOutcome::passed, good};
+    const auto why = last_warning(name);
+    return verdict(check, {why.empty() ? "its pod hasn't got so far" : why}, good, cause);
+  }
+
+  ClusterCheck balancer() const {
+    const std::string cause = "see MetalLB's pods, and whether one of its addresses is free";
+    if (s_.balancer_address.empty()) return verdict("load-balancer", {"a Service has got no address"}, "", cause);
+    return by_own_pod("load-balancer", "balancer", "a Service got " + s_.balancer_address + ", at which a pod reaches it", cause);
   }
 
   ClusterCheck api() const {
@@ -262,6 +281,13 @@ bool shows_api_call(std::string_view log) {
 }
 
 std::vector<ClusterCheck> judge_cluster(const ClusterSight& sight) { return ClusterJudge(sight).run(); }
+
+bool has_own_addon(const Json& cluster, std::string_view name) {
+  return std::ranges::any_of(dig_items(cluster, "spec.addons"), [&](const Json& addon) {
+    return dig_text(addon, "name") == name && dig(addon, "enabled") != false &&
+           (addon.contains("versionRef") || addon.contains("fromChannel"));
+  });
+}
 
 std::string check_text(const ClusterCheck& check) {
   const auto* result = check.result == CheckOutcome::passed    ? "ok       "

@@ -29,10 +29,13 @@ struct ClusterSight {
   Answer exec, webhook;                     // webhook: to the creation of probe_config_map()
   bool can_exec = true;                     // kubectl is installed
   std::optional<reconcile::Result<std::vector<Json>>> metrics;
+  std::string balancer_address{};  // of probe_balancer()
 };
 
 // Returns all checks, always in the same order. One that has failed may still pass later.
 std::vector<ClusterCheck> judge_cluster(const ClusterSight& sight);
+
+bool has_own_addon(const Json& cluster, std::string_view name);  // it is enabled, and has AddonVersions
 
 // Returns the pod with this name, or null.
 const Json& probe_named(const std::vector<Json>& pods, const std::string& name);

@@ -15,6 +15,10 @@ spec:
   matchConditions:
   - name: operator-only
     expression: "request.userInfo.username == 'system:serviceaccount:endstate-system:endstate-operator'"
+  - name: not-of-add-ons  # in a cluster that has given it the rights of `kubectl endstate addon rights`
+    expression: >-
+      !(object == null ? oldObject : object).metadata.?labels[?'endstate.dev/addon'].hasValue() ||
+      !authorizer.group('rbac.authorization.k8s.io').resource('clusterroles').check('escalate').allowed()
   variables:
   - name: name
     expression: "object == null ? oldObject.metadata.name : object.metadata.name"
@@ -66,6 +70,10 @@ spec:
   matchConditions:
   - name: operator-only
     expression: "request.userInfo.username == 'system:serviceaccount:endstate-system:endstate-operator'"
+  - name: not-of-add-ons
+    expression: >-
+      !(object == null ? oldObject : object).metadata.?labels[?'endstate.dev/addon'].hasValue() ||
+      !authorizer.group('rbac.authorization.k8s.io').resource('clusterroles').check('escalate').allowed()
   variables:
   - name: secret
     expression: "object == null ? oldObject : object"

@@ -16,6 +16,7 @@ rules:
   resources:
   - clusters
   - clusterpackageversions
+  - addonversions
   - machinesets
   - machines
   - machinepackageversions
@@ -34,7 +35,7 @@ rules:
 # The operator changes only metadata: it adds and removes finalizers, and removes annotations that it has carried out. It never writes a
 # user's spec, but RBAC can't express that.
 - apiGroups: [endstate.dev]
-  resources: [clusters, clusterpackageversions, machinesets, machinepackageversions, changebudgets, clusterrestores]
+  resources: [clusters, clusterpackageversions, addonversions, machinesets, machinepackageversions, changebudgets, clusterrestores]
   verbs: [patch]
 # If a Cluster with the annotation endstate.dev/delete-protection: Cascading is deleted, its MachineSets are deleted, too.
 - apiGroups: [endstate.dev]
@@ -56,6 +57,7 @@ rules:
   resources:
   - clusters/status
   - clusterpackageversions/status
+  - addonversions/status
   - machinesets/status
   - machines/status
   - machinepackageversions/status

@@ -23,6 +23,7 @@ rules:
   resources:
   - clusters
   - clusterpackageversions
+  - addonversions
   - machinesets
   - machines
   - machinepackageversions
@@ -73,7 +74,7 @@ metadata:
   name: endstate-policy-admin
 rules:
 - apiGroups: [endstate.dev]
-  resources: [changebudgets, clusterpackageversions, machinepackageversions]
+  resources: [addonversions, changebudgets, clusterpackageversions, machinepackageversions]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 ---
 # To use the meta cluster itself as a business cluster (a Cluster of type External without a kubeconfigSecret). This needs a

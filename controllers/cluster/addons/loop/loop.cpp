@@ -7,6 +7,7 @@
 #include "controllers/cluster/addons/loop/in_hosted.hpp"
 #include "controllers/cluster/addons/reader/manifest.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/addons.hpp"
 
 namespace endstate::addons {
 namespace {
@@ -27,6 +28,9 @@ consteval auto describe(const RootCaMap*) {
 constexpr reconcile::Resource resource(const RootCaMap*) { return {"", "v1", "configmaps", "ConfigMap", true, "root-ca"}; }
 
 bool is_hosted(const api::Cluster& c) { return c.spec.control_plane.type == api::ControlPlaneType::hosted; }
+bool has_addons(const api::Cluster& c) {
+  return is_hosted(c) || !c.spec.addons.empty() || !c.status.control_plane.addons.empty() || !c.status.addons.empty();
+}
 
 // Returns whether both are equal for this loop. Other parts of a Cluster, such as counters, change often.
 bool reads_alike(const api::Cluster& a, const api::Cluster& b) {
@@ -34,11 +38,11 @@ bool reads_alike(const api::Cluster& a, const api::Cluster& b) {
   return a.metadata.uid == b.metadata.uid && a.metadata.deleting() == b.metadata.deleting() && is_paused(a) == is_paused(b) &&
          a.metadata.generation == b.metadata.generation && package_of(a) == package_of(b) && a.status.addons == b.status.addons &&
          x.addons == y.addons && x.endpoint == y.endpoint && x.tunnel == y.tunnel && awaits_next_ca(a) == awaits_next_ca(b) &&
-         has_no_ready_machine(a) == has_no_ready_machine(b);
+         has_no_ready_machine(a) == has_no_ready_machine(b) && has_no_nodes(a) == has_no_nodes(b) && x.addon_rollouts == y.addon_rollouts;
 }
 
 void cluster_changed(const View&, std::string_view, const api::Cluster* before, const api::Cluster* after, const Enqueue& enqueue) {
-  if (!is_hosted(after ? *after : *before) || (before && after && reads_alike(*before, *after))) return;
+  if (!has_addons(after ? *after : *before) || (before && after && reads_alike(*before, *after))) return;
   enqueue((after ? after : before)->metadata.key());
 }
 
@@ -51,27 +55,39 @@ void version_changed(const View& view, std::string_view, const api::ClusterPacka
     if (is_hosted(*c) && package_of(*c) == name) enqueue(c->metadata.key());
 }
 
+void addon_version_changed(const View& view, std::string_view, const api::AddonVersion* before, const api::AddonVersion* after,
+                           const Enqueue& enqueue) {
+  if (after == nullptr || (before != nullptr && before->metadata.uid == after->metadata.uid)) return;
+  for (const auto& c : view.list<api::Cluster>(""))
+    if (version_in_force(*c, after->spec.addon_name) == after->metadata.name) enqueue(c->metadata.key());
+}
+
+bool is_templated(const VersionInForce& own) { return own.version && own.version->spec.templated.value_or(false); }
+
 }  // namespace
 
 struct AddonsLoop::Read {
   Ref<api::ClusterPackageVersion> version;
   std::vector<api::ClusterAddon> settings;
+  std::vector<VersionInForce> own;
   AddonVariables variables;  // empty if no add-on is templated
   std::once_flag once{};
   std::vector<ParsedAddon> addons{};
 
   const std::vector<ParsedAddon>& get(Kinds& kinds) {
     std::call_once(once, [&] {
-      std::vector<AddonManifest> manifests{{std::string(api::builtin_addon), std::string(builtin_manifest()), true}};
-      for (const auto& a : version->spec.addons) {
+      std::vector<AddonManifest> manifests;
+      if (version) manifests.push_back({std::string(api::builtin_addon), std::string(builtin_manifest()), true});
+      for (const auto& a : version ? version->spec.addons : std::vector<api::Addon>()) {
         const auto set = std::find_if(settings.begin(), settings.end(), [&](const api::ClusterAddon& x) { return x.name == a.name; });
-        if (set != settings.end() && !api::enabled(*set)) continue;
+        if (set != settings.end() && (!api::enabled(*set) || has_own_versions(*set))) continue;
         manifests.push_back({.name = a.name.str(),
                              .yaml = a.manifest.str(),
                              .templated = a.templated.value_or(false),
                              .declared = a.values,
                              .values = set == settings.end() ? reconcile::Labels() : set->values});
       }
+      for (const auto& one : own) manifests.push_back(one.manifest());
       addons = read_manifests(manifests, kinds, variables);
     });
     return addons;
@@ -79,11 +95,13 @@ struct AddonsLoop::Read {
 };
 
 std::shared_ptr<AddonsLoop::Read> AddonsLoop::of(const api::Cluster& cluster, const Ref<api::ClusterPackageVersion>& version,
-                                                 std::string_view root_ca) const {
+                                                 std::vector<VersionInForce> own, std::string_view root_ca) const {
   const auto& settings = cluster.status.control_plane.addons;
-  auto variables = has_templates(*version) ? variables_of(cluster, root_ca) : AddonVariables();
+  const bool has_variables = (version && has_templates(*version)) || std::ranges::any_of(own, is_templated);
+  auto variables = has_variables ? variables_of(cluster, root_ca) : AddonVariables();
   const auto fits = [&](const std::shared_ptr<Read>& r) {  // a version's spec never changes
-    return r && r->version->metadata.uid == version->metadata.uid && r->settings == settings && r->variables == variables;
+    return r && (r->version && version ? r->version->metadata.uid == version->metadata.uid : r->version == version) &&
+           r->settings == settings && r->variables == variables && std::ranges::equal(r->own, own, &VersionInForce::is_same);
   };
   auto& entry = read_[cluster.metadata.key()];
   if (fits(entry)) return entry;
@@ -92,6 +110,7 @@ std::shared_ptr<AddonsLoop::Read> AddonsLoop::of(const api::Cluster& cluster, co
   entry = std::make_shared<Read>();
   entry->version = version;
   entry->settings = settings;
+  entry->own = std::move(own);
   entry->variables = std::move(variables);
   return entry;
 }
@@ -102,20 +121,26 @@ std::function<reconcile::Plan()> AddonsLoop::observe(const reconcile::Snapshot& 
   AddonsSnapshot s;
   s.cluster = given.view.get<api::Cluster>("", key.name_space, key.name);
   if (!s.cluster) read_.erase(key);
-  if (!s.cluster || !is_hosted(*s.cluster)) return nullptr;
+  if (!s.cluster || !has_addons(*s.cluster)) return nullptr;
   const auto connection = connection_of(*s.cluster);
-  s.version = given.view.get<api::ClusterPackageVersion>("", {}, package_of(*s.cluster));
+  if (is_hosted(*s.cluster)) s.version = given.view.get<api::ClusterPackageVersion>("", {}, package_of(*s.cluster));
   s.connection = given.connection(connection);
-  if (!s.version) return nullptr;  // no version was released yet, so the cluster doesn't exist
+  if (is_hosted(*s.cluster) && !s.version) return nullptr;  // no version was released yet, so the cluster doesn't exist
+  auto own = versions_in_force(given, s);
+  const bool needs_ca = s.version && (has_templates(*s.version) || std::ranges::any_of(own, is_templated));
   // The first list causes no event if it is empty.
-  if (s.connection.reachable == api::ConditionStatus::true_ && has_templates(*s.version) && !given.view.synced<RootCaMap>(connection))
+  if ((s.connection.reachable == api::ConditionStatus::true_ && needs_ca && !given.view.synced<RootCaMap>(connection)) ||
+      (!own.empty() && !given.view.synced<api::AddonVersion>("")))
     return [] { return reconcile::Plan{.again = std::chrono::seconds(1)}; };
-  const auto published = given.view.get<RootCaMap>(connection, "kube-system", root_ca_map);
+  const auto published = s.version ? given.view.get<RootCaMap>(connection, "kube-system", root_ca_map) : nullptr;
   const auto root_ca = published ? published->data.get("ca.crt") : std::string_view();
   for (auto at = root_ca.find(pem_start); at != std::string_view::npos; at = root_ca.find(pem_start, at + 1)) ++s.root_cas;
+  // After a start, nothing is reported before the Secrets were asked for.
+  if (std::ranges::any_of(s.secrets, [&](const auto& query) { return !given.memory.facts.contains(query.id); }))
+    return [queries = s.secrets] { return reconcile::Plan{.queries = queries, .again = std::chrono::milliseconds(200)}; };
   s.memory = std::make_shared<reconcile::Memory>(given.memory);
   s.now = given.now;
-  auto read = of(*s.cluster, s.version, root_ca);
+  auto read = of(*s.cluster, s.version, std::move(own), root_ca);
   return [s = std::move(s), read = std::move(read), kinds = kinds_]() mutable {
     s.kinds = kinds.get();
     s.addons = std::shared_ptr<const std::vector<ParsedAddon>>(read, &read->get(*kinds));
@@ -125,6 +150,7 @@ std::function<reconcile::Plan()> AddonsLoop::observe(const reconcile::Snapshot& 
 
 std::vector<reconcile::Source> AddonsLoop::sources() const {
   return {reconcile::source<api::Cluster>(cluster_changed), reconcile::source<api::ClusterPackageVersion>(version_changed),
+          reconcile::source<api::AddonVersion>(addon_version_changed),
           in_hosted_clusters<RootCaMap>("kube-system", std::string(root_ca_map))};
 }
 

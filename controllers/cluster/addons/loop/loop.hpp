@@ -1,11 +1,12 @@
-// AddonsLoop observes a Hosted cluster for the plan of its add-ons (plan.hpp). It writes into the hosted cluster. In the meta cluster it
-// only needs the right to write a Cluster's status.
+// AddonsLoop observes a cluster for the plan of its add-ons (plan.hpp). It writes into that cluster. In the meta cluster it only needs the
+// rights to write a Cluster's status, and to read the Secrets of AddonVersions.
 #pragma once
 #include <map>
 #include <memory>
 #include <mutex>
 
 #include "apis/v1alpha1/packages.hpp"
+#include "controllers/cluster/addons/loop/versions.hpp"
 #include "controllers/cluster/addons/plan.hpp"
 #include "reconcile/run/loop.hpp"
 
@@ -22,7 +23,8 @@ class AddonsLoop final : public reconcile::Loop {
 
  private:
   struct Read;  // the add-ons of one version with one cluster's settings, parsed by the first plan that needs them
-  std::shared_ptr<Read> of(const api::Cluster& cluster, const Ref<api::ClusterPackageVersion>& version, std::string_view root_ca) const;
+  std::shared_ptr<Read> of(const api::Cluster& cluster, const Ref<api::ClusterPackageVersion>& version, std::vector<VersionInForce> own,
+                           std::string_view root_ca) const;
 
   // By Cluster. Those with the same input share one. To be used on the Env's thread only, unlike the kinds.
   mutable std::map<reconcile::Key, std::shared_ptr<Read>> read_;

@@ -9,6 +9,7 @@
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/names.hpp"
+#include "controllers/cluster/addons/reader/documents.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/parse/yaml.hpp"
 
@@ -17,52 +18,6 @@ namespace {
 
 namespace api = v1alpha1;
 using json = nlohmann::ordered_json;
-
-struct Document {
-  std::size_t number = 0, line = 0;  // both count from 1; line: the first line with content
-  std::string text;                  // begins with empty lines, so that errors contain the line numbers of the manifest
-};
-
-// `---` in the first column always ends a document, also inside of a block scalar (YAML 1.2, 9.1.2 Document Markers).
-bool is_marker(std::string_view line) {
-  return line.starts_with("---") && (line.size() == 3 || line[3] == ' ' || line[3] == '\t' || line[3] == '\r');
-}
-bool has_content(std::string_view line) {
-  const auto at = line.find_first_not_of(" \t\r");
-  return at != std::string_view::npos && line[at] != '#';
-}
-std::vector<Document> split(std::string_view yaml) {
-  std::vector<Document> out;
-  Document now;
-  bool content = false;
-  std::size_t number = 1, line_number = 0;
-  const auto end = [&] {
-    if (content) {
-      now.number = number++;
-      out.push_back(std::move(now));
-    }
-    now = {};
-    content = false;
-  };
-  while (!yaml.empty()) {
-    const auto length = std::min(yaml.find('\n'), yaml.size());
-    auto line = yaml.substr(0, length);
-    yaml.remove_prefix(std::min(length + 1, yaml.size()));
-    ++line_number;
-    if (is_marker(line)) {
-      end();
-      line.remove_prefix(3);  // the rest of the line belongs to the new document
-    }
-    if (!content && has_content(line)) {
-      content = true;
-      now.line = line_number;
-    }
-    if (now.text.empty()) now.text.assign(line_number - 1, '\n');
-    now.text.append(line).append("\n");
-  }
-  end();
-  return out;
-}
 
 std::string text_of(const json& object, const char* field) {
   const auto it = object.is_object() ? object.find(field) : object.end();
@@ -120,7 +75,13 @@ class ManifestReader {
   // Returns nullopt if the cluster doesn't get the add-on.
   std::optional<ParsedAddon> read(const AddonManifest& manifest) {
     ParsedAddon out{.name = manifest.name, .hash = reconcile::hash_of(manifest.yaml), .objects = {}, .error = {}};
-    const auto documents = split(manifest.yaml);
+    out.spares_others = manifest.spares_others;
+    out.error = manifest.error;
+    out.waits = manifest.waits;
+    if (!out.error.empty() || !out.waits.empty()) return out;
+    home_ = manifest.name_space;
+    label_ = manifest.is_own ? own_label_of(manifest.name) : manifest.name;
+    const auto documents = split_documents(manifest.yaml);
     auto values = values_of(manifest.declared, manifest.values);
     if (manifest.templated) {
       const auto used = variables_used(documents);
@@ -128,7 +89,7 @@ class ManifestReader {
       for (const auto& [name, value] : variables_) {
         if (value || !used.contains(name)) continue;
         if (name == tunnel_variable) return std::nullopt;
-        out.waits = name;
+        out.waits = "until the cluster has a value for ${endstate." + name + "}";
       }
       values.variables.insert(variables_.begin(), variables_.end());
     }
@@ -143,24 +104,41 @@ class ManifestReader {
       if (auto why = text ? take(*text, out) : text.error().message; !why.empty())
         out.error = "document " + std::to_string(document.number) + " (from line " + std::to_string(document.line) + "): " + why;
     }
-    if (out.error.empty() && out.objects.empty()) out.error = "it has no objects";
-    if (!out.error.empty()) out.objects.clear();
     if (manifest.templated)
       for (const auto& o : out.objects) out.hash = reconcile::hash_of(out.hash + o.hash);
+    if (out.error.empty()) out.error = take_secrets(manifest.secrets, out);  // the hash is public, so it isn't made from them
+    if (out.error.empty() && out.objects.empty()) out.error = "it has no objects";
+    if (!out.error.empty()) out.objects.clear();
     return out;
   }
 
  private:
-  std::string take(const std::string& text, ParsedAddon& addon) {
+  // No error quotes them.
+  std::string take_secrets(const std::string& yaml, ParsedAddon& addon) {
+    for (const auto& document : split_documents(yaml)) {
+      const auto text = reconcile::yaml_to_json(document.text);
+      const auto why = text ? take(*text, addon, true) : "it is no YAML";
+      if (!why.empty()) return "document " + std::to_string(document.number) + " of its secretRef: " + why;
+    }
+    return {};
+  }
+  std::string take(const std::string& text, ParsedAddon& addon, bool is_secret = false) {
     auto object = json::parse(text, nullptr, false);
     if (!object.is_object()) return "it is no object with apiVersion, kind and metadata";
     WantedObject o;
     if (auto why = identify(object, o); !why.empty()) return why;
+    if (!home_.empty()) o.home = home_;
+    const auto filled = [&](const char* field) { return object.contains(field) && !object[field].empty(); };
+    const bool is_of_secrets = o.group.empty() && o.kind == "Secret";
+    if (is_secret && !is_of_secrets) return o.text() + " is no Secret";
+    if (!is_secret && is_of_secrets && (filled("data") || filled("stringData")))
+      return o.text() + " has data, which everyone who can read packages could read. Create the Secret in the cluster itself, or use an " +
+             "AddonVersion's secretRef";
     if (!seen_.insert(o.id()).second) return o.text() + " is there twice: leave one out";
-    if (addon.objects.size() >= api::max_addon_objects)
+    if (addon.objects.size() + (home_.empty() ? 0 : 1) >= api::max_addon_objects)
       return "more than " + std::to_string(api::max_addon_objects) + " objects: make two add-ons of it";
     object.erase("status");
-    object["metadata"]["labels"][std::string(api::label::addon)] = addon.name;
+    object["metadata"]["labels"][std::string(api::label::addon)] = label_;
     o.body = object.dump();
     o.hash = reconcile::hash_of(o.body);
     o.phase = phase_of(o);
@@ -184,9 +162,6 @@ class ManifestReader {
     o.version = slash == std::string::npos ? o.api_version : o.api_version.substr(slash + 1);
     for (const auto& r : refusals)
       if (r.group == o.group && r.kind == o.kind) return o.text() + ": " + std::string(r.why);
-    const auto filled = [&](const char* field) { return object.contains(field) && !object[field].empty(); };
-    if (o.group.empty() && o.kind == "Secret" && (filled("data") || filled("stringData")))
-      return o.text() + " has data, which everyone who can read packages could read. Create the Secret in the cluster itself";
     return {};
   }
   // Finds the URL of the object's kind. If the object is a CRD, also remembers the URL of the kind that it defines.
@@ -205,22 +180,55 @@ class ManifestReader {
       if (!o.place)
         if (const auto it = defined_.find(o.group_kind()); it != defined_.end())
           o.place = kinds_.get(o.group, o.version, o.kind, it->second);
-      if (o.place && o.place->resource->namespaced && o.name_space.empty()) o.name_space = "default";
+      if (o.place && o.place->resource->namespaced && o.name_space.empty()) o.name_space = o.home;
       if (!o.place || o.place->resource->namespaced || o.name_space.empty()) continue;
       addon.error = o.text() + ": a " + o.kind + " has no namespace: leave it out";
       break;
     }
     if (!addon.error.empty()) addon.objects.clear();
+    if (!addon.objects.empty()) imply_namespace(std::string(addon.objects.front().home), addon);
   }
 
  private:
+  // Several add-ons may share it, so it gets no field.
+  void imply_namespace(const std::string& name, ParsedAddon& addon) {
+    WantedObject o;
+    const json object{{"apiVersion", "v1"}, {"kind", "Namespace"}, {"metadata", {{"name", name}}}};
+    if (!identify(object, o).empty() || name == "default" || name == "kube-system" || seen_.contains(o.id())) return;
+    o.body = object.dump();
+    o.hash = reconcile::hash_of(o.body);
+    o.is_implied = true;
+    learn(object, o);
+    addon.objects.insert(addon.objects.begin(), std::move(o));
+  }
+
   Kinds& kinds_;
   const AddonVariables& variables_;
   std::set<std::string> seen_;
+  std::string home_, label_;  // of the manifest that is being read
   std::map<GroupKind, KindLocation> defined_;
 };
 
 }  // namespace
+
+AddonManifest manifest_of(const api::AddonVersion& version, const api::ClusterAddon& settings) {
+  const auto& spec = version.spec;
+  AddonManifest out{.name = settings.name.str(),
+                    .yaml = {},
+                    .templated = spec.templated.value_or(false),
+                    .declared = spec.values,
+                    .values = settings.values,
+                    .name_space = spec.name_space.str(),
+                    .is_own = true,
+                    .spares_others = !settings.take_ownership.value_or(false)};
+  if (auto yaml = manifest_of(spec))
+    out.yaml = std::move(*yaml);
+  else
+    out.error = "AddonVersion " + version.metadata.name.str() + ": " + yaml.error().message;
+  if (!(spec.addon_name == settings.name))
+    out.error = "AddonVersion " + version.metadata.name.str() + " is one of the add-on " + spec.addon_name.str();
+  return out;
+}
 
 std::vector<ParsedAddon> read_manifests(const std::vector<AddonManifest>& manifests, Kinds& kinds, const AddonVariables& variables) {
   ManifestReader reader(kinds, variables);

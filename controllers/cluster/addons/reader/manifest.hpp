@@ -17,6 +17,7 @@
 #include <string_view>
 #include <vector>
 
+#include "apis/v1alpha1/addon_version.hpp"
 #include "controllers/cluster/addons/addon.hpp"
 #include "controllers/cluster/addons/variables.hpp"
 
@@ -27,7 +28,13 @@ struct AddonManifest {
   bool builtin = false, templated = false;
   std::vector<v1alpha1::AddonValue> declared{};
   reconcile::Labels values{};  // of the Cluster
+  // Of an AddonVersion:
+  std::string name_space{}, secrets{};  // secrets: the documents of its secretRef
+  bool is_own = false, spares_others = false;
+  std::string error{}, waits{};  // as in ParsedAddon
 };
+AddonManifest manifest_of(const v1alpha1::AddonVersion& version, const v1alpha1::ClusterAddon& settings);  // without its Secrets
+
 // Returns the add-ons in the same order. A CRD in one of them defines the URL of its kind for all of them. An add-on that uses
 // tunnelPort is left out if the cluster has no tunnel.
 std::vector<ParsedAddon> read_manifests(const std::vector<AddonManifest>& manifests, Kinds& kinds, const AddonVariables& variables = {});

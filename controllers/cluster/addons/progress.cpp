@@ -1,0 +1,35 @@
+#include "controllers/cluster/addons/progress.hpp"
+
+#include "controllers/common/machine_state.hpp"
+#include "controllers/model/addons.hpp"
+
+namespace endstate::addons {
+
+void note_progress(const AddonsSnapshot& s, const WorkloadsReport* report, api::AddonStatus& addon, reconcile::Plan& plan) {
+  const auto* settings = in_force(*s.cluster, addon.name);
+  if (!addon.rollout || settings == nullptr || addon.rollout->result == api::AddonResult::complete) return;
+  auto& rollout = *addon.rollout;
+  // The first version of a new cluster waits for nodes. A later one may be the reason why none is Ready.
+  const auto* before = entry_named(s.cluster->status.control_plane.addon_rollouts, addon.name);
+  const bool awaits_nodes = has_no_nodes(*s.cluster) && (before == nullptr || !before->last_good) && !addon.health.problem.empty();
+  if (report == nullptr || !report->error.empty() || is_paused(*s.cluster) || awaits_nodes) {
+    rollout.progress_time = {};
+    return;
+  }
+  reconcile::look_again(plan.again, rollout.result == api::AddonResult::none ? workloads_soon : workloads_period);
+  const reconcile::WallTime now = std::chrono::floor<std::chrono::seconds>(s.now.wall);
+  const auto counted = report->updated_pods.find(addon.name);
+  const auto pods = report->known && counted != report->updated_pods.end() && addon.state == api::AddonState::applied ? counted->second : 0;
+  if (pods > rollout.pods || rollout.progress_time == reconcile::WallTime{}) rollout.progress_time = now;
+  rollout.pods = std::max(rollout.pods, pods);
+  const auto deadline = api::progress_deadline(*settings);
+  const bool is_judged = report->known || addon.state == api::AddonState::failed;
+  if (!is_judged) return;
+  if (!addon.health.problem.empty()) {
+    if (now - rollout.progress_time >= deadline) rollout.result = api::AddonResult::failed;
+  } else if (now - std::max(rollout.progress_time, addon.health.since) >= deadline / 10) {
+    rollout.result = api::AddonResult::complete;
+  }
+}
+
+}  // namespace endstate::addons

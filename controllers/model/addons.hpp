@@ -1,0 +1,44 @@
+// What a Cluster says about its add-ons that have AddonVersions: which one is in force, and how its rollout has ended. Pure.
+#pragma once
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "apis/v1alpha1/cluster.hpp"
+
+namespace endstate::addons {
+
+// Returns null if the list has no such entry.
+template <class Entry>
+const Entry* entry_named(const std::vector<Entry>& list, std::string_view name) {
+  const auto found = std::ranges::find_if(list, [&](const Entry& entry) { return entry.name.view() == name; });
+  return found == list.end() ? nullptr : &*found;
+}
+
+// Identifies what is rolled out: the version, the values and the attempt.
+std::string revision_of(const v1alpha1::ClusterAddon& addon);
+
+bool follows_channel(const v1alpha1::Cluster& cluster);
+bool follows_channel(const v1alpha1::Cluster& cluster, std::string_view addon);
+
+const v1alpha1::ClusterAddon* in_force(const v1alpha1::Cluster& cluster, std::string_view addon);
+reconcile::Text version_in_force(const v1alpha1::Cluster& cluster, std::string_view addon);
+// Returns how the rollout of exactly this revision has ended.
+v1alpha1::AddonResult result_of(const v1alpha1::Cluster& cluster, const v1alpha1::ClusterAddon& addon);
+// Says whether the rollout of this version is complete.
+bool has_addon(const v1alpha1::Cluster& cluster, const v1alpha1::PackageSlot& slot);
+// Returns the first of these that the Cluster follows and doesn't have yet, or null.
+const v1alpha1::PackageSlot* lacking_addon(const v1alpha1::Cluster& cluster, const std::vector<v1alpha1::PackageSlot>& release);
+
+// These objects are never deleted, because that would delete other people's objects and data, too.
+inline bool holds_data(std::string_view kind) {
+  return kind == "Namespace" || kind == "CustomResourceDefinition" || kind == "PersistentVolumeClaim" || kind == "PersistentVolume";
+}
+inline std::string text_of(const v1alpha1::AddonObject& o) {
+  return o.kind.str() + " " + (o.name_space.empty() ? "" : o.name_space.str() + "/") + o.name.str();
+}
+
+// Returns "" if nothing is rejected.
+std::string rejection_text(const v1alpha1::AddonRollout& rollout);
+
+}  // namespace endstate::addons

@@ -1,0 +1,34 @@
+# shellcheck shell=bash
+# A chapter of life.sh: the workload has volumes of local-path, and is called from outside through MetalLB, of which a version is broken.
+# shellcheck disable=SC2034,SC2153,SC2154 # variables of lib.sh and two_commands.sh
+
+balancer_range=$net.210-$net.215
+create_flags=(--local-storage --load-balancer "$balancer_range" --load-balancer-chart "$cache/metallb-chart.tgz")
+
+publish_metallb() {
+  local name
+  for name in controller speaker; do
+    push_image "metallb/$name:v0.15.2" "{Entrypoint: [\"/$name\"]}" "$(layer distroless)" \
+      "$(layer program "$cache/bin/metallb-$name" "/$name")"
+  done
+}
+balancer_url() { in_shop get service writer -o 'jsonpath=http://{.status.loadBalancer.ingress[0].ip}'; }
+answers_outside() { curl -sf --noproxy '*' --max-time 3 "$(balancer_url)" | grep writer-; }
+
+story_addons() {
+  local metallb=(addon add metallb --chart "$cache/metallb-chart.tgz" --registry "$registry" --cluster prod --timeout 280s)
+  check "the workload's claims have volumes" answers 'Bound Bound' in_shop get pvc -o 'jsonpath={.items[*].status.phase}'
+  in_shop create service loadbalancer writer --tcp 80:9376 --dry-run=client -o yaml | in_shop apply -f -
+  check "it is called from outside, at an address of MetalLB" patiently 60 answers_outside
+  refuses "a range with a host's address is refused" "overlaps the address of Host" \
+    plugin "${metallb[@]}" --addresses "$(host_address h6)-$(host_address h7)"
+  kubectl_admin get clusters.endstate.dev prod -o json | jq '(.spec.addons[] | select(.name == "metallb")).progressDeadlineSeconds = 90' |
+    kubectl_admin replace -f -
+  start_prober -fs --noproxy '*' "$(balancer_url)"
+  refuses "a broken version of MetalLB is rolled back" "is rolled back to metallb-0.15.2" \
+    plugin "${metallb[@]}" --addresses "$balancer_range" --set speaker.image.tag=none
+  check "its pods run again" kubectl_prod -n metallb-system rollout status daemonset/metallb-speaker --timeout 5s
+  check "and the address has answered meanwhile" gap_is_below 30
+  say "$(<"$RUN_DIR/gap")"
+  check "the good version is wanted again" plugin "${metallb[@]}" --addresses "$balancer_range"
+}

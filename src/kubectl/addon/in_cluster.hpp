@@ -1,0 +1,17 @@
+// Edits a Cluster's spec.addons, and follows the operator's work.
+#pragma once
+#include <istream>
+
+#include "src/kubectl/client/session.hpp"
+#include "src/kubectl/objects/fields.hpp"
+
+namespace endstate::kubectl {
+
+Result<Json> existing_cluster(const Session& s, const std::string& name);
+int report_addon_error(const Session& s, const reconcile::Error& error);  // returns the exit code
+
+// Each entry is merged into the one with its name.
+int set_addons(const Session& s, const AddonArgs& args, const std::vector<Json>& entries);
+int remove_addon(const Session& s, const AddonArgs& args, std::istream& answers);
+
+}  // namespace endstate::kubectl

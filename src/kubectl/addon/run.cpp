@@ -1,0 +1,153 @@
+#include "src/kubectl/addon/run.hpp"
+
+#include "apis/v1alpha1/addon_version.hpp"
+#include "controllers/cluster/addons/reader/documents.hpp"
+#include "src/kubectl/addon/embedded.hpp"
+#include "src/kubectl/addon/in_cluster.hpp"
+#include "src/kubectl/addon/standard.hpp"
+#include "src/kubectl/catalog/run.hpp"
+#include "src/kubectl/catalog/templates.hpp"
+#include "src/kubectl/client/plain.hpp"
+#include "src/kubectl/client/secret.hpp"
+#include "src/kubectl/client/then.hpp"
+#include "src/kubectl/commands/policies.hpp"
+#include "src/kubectl/create/balancer.hpp"
+#include "src/kubectl/objects/calls.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+namespace api = v1alpha1;
+using reconcile::Code, reconcile::fail, reconcile::resource_of;
+
+Result<std::vector<MadeAddon>> made_with_notes(const AddonSource& source, std::ostream& err) {
+  auto made = make_addons(source);
+  if (made)
+    for (const auto& note : made->front().notes) err << "note: " << plain(note) << "\n";
+  return made;
+}
+
+// A cluster that was adopted earlier has policies that know no add-ons.
+std::vector<Json> rights_for_addons() {
+  auto out = template_documents(addon_rights_yaml());
+  for (auto& policy : template_documents(policies_manifest()))
+    if (const auto name = dig_text(policy, "metadata.name"); dig_text(policy, "kind") == "ValidatingAdmissionPolicy" &&
+                                                             (name == "operator.endstate.dev" || name == "operator-secrets.endstate.dev"))
+      out.push_back(std::move(policy));
+  return out;
+}
+
+// Another zlib may compress the same manifest otherwise.
+Json expanded_spec(const Json& version) {
+  auto out = dig(version, "spec");
+  const auto compressed = dig_text(out, "compressedManifest");
+  if (compressed.empty()) return out;
+  out.erase("compressedManifest");
+  out["manifest"] = addons::manifest_of({.addon_name = {}, .compressed_manifest = compressed}).value_or(compressed);
+  return out;
+}
+
+// What exists under these names is never changed, so it must be the same.
+Result<void> check_stored(const Session& s, const MadeAddon& made) {
+  const auto name = dig_text(made.version, "metadata.name");
+  const auto version = get_json(s.client, resource_of<api::AddonVersion>, "", name);
+  if (!version) return fail(version.error());
+  if (!version->is_null() && expanded_spec(*version) != expanded_spec(made.version))
+    return fail(Code::conflict, "the AddonVersion " + name + " exists with other objects: give another --version-name");
+  if (made.secret.is_null()) return {};
+  const auto secret =
+      get_json(s.client, resource_of_manifest(made.secret), std::string(api::system_namespace), dig_text(made.secret, "metadata.name"));
+  if (!secret) return fail(secret.error());
+  if (secret->is_null() || dig(*secret, "data") == dig(made.secret, "data")) return {};
+  const auto advice = "the AddonVersion " + name + " keeps the Secrets that it was made with. For new ones, give another --version-name";
+  if (!made.has_random_secrets) return fail(Code::conflict, advice);
+  s.err << "note: " << advice << "\n";
+  return {};
+}
+
+Result<void> check_addresses(const Session& s, const AddonArgs& args, const Json& cluster) {
+  if (args.source.addresses.empty()) return {};
+  auto used = ranges_of_balancers(s.client, s.name_space, args.cluster);
+  const auto hosts = used ? list_json(s.client, resource_of<api::Host>, s.name_space) : fail(used.error());
+  if (!hosts) return fail(hosts.error());
+  for (const auto& host : *hosts)
+    used->push_back({range_of_address(dig_text(host, "spec.address")), "the address of Host " + dig_text(host, "metadata.name")});
+  for (const std::string of : {"pods", "services"})
+    for (const auto& range : dig_items(cluster, "spec.clusterNetwork." + of + ".cidrBlocks"))
+      used->push_back({dig_text(range, ""), "the range of the cluster's " + of});
+  for (const char* path : {"spec.controlPlane.endpoint.host", "status.controlPlane.endpoint.host"})
+    used->push_back({range_of_address(dig_text(cluster, path)), "the cluster's endpoint"});
+  const auto conflict = balancer_conflict(args.source.addresses, *used);
+  return conflict.empty() ? Result<void>() : fail(Code::conflict, "--addresses: " + conflict);
+}
+
+// An upgrade doesn't move an add-on, although its other flags must be repeated.
+Result<std::string> present_namespace(const Session& s, const Json& cluster, const std::string& addon) {
+  for (const auto& entry : dig_items(cluster, "spec.addons")) {
+    const auto name = dig_text(entry, "versionRef.name");
+    if (dig_text(entry, "name") != addon || name.empty()) continue;
+    const auto version = get_json(s.client, resource_of<api::AddonVersion>, "", name);
+    if (!version) return fail(version.error());
+    return dig_text(*version, "spec.namespace");
+  }
+  return std::string();
+}
+
+int add_addon(const Session& s, AddonArgs args) {
+  if (!args.secrets_out.empty()) return s.fail("--secrets-out needs -o yaml, without --cluster", exit_code::usage);
+  if (!args.source.addresses.empty() && args.cluster.empty()) return s.fail("--addresses needs --cluster", exit_code::usage);
+  const auto cluster = args.cluster.empty() ? Result<Json>() : existing_cluster(s, args.cluster);
+  if (!cluster) return report_addon_error(s, cluster.error());
+  if (args.source.kubernetes.empty()) args.source.kubernetes = dig_text(*cluster, "status.controlPlane.version");
+  const auto name_space = args.source.name_space.empty() ? present_namespace(s, *cluster, args.source.name) : args.source.name_space;
+  if (!name_space) return s.fail(name_space.error());
+  args.source.name_space = *name_space;
+  const auto made = made_with_notes(args.source, s.err);
+  if (!made) return report_catalog_error(made.error(), s.err);
+  auto done = check_addresses(s, args, *cluster);
+  for (const auto& one : *made) done = then(done, [&] { return check_stored(s, one); });
+  std::vector<Json> entries;
+  const auto delivery = s.client.is_dry_run() ? Delivery::dry_run_server : Delivery::create;
+  for (const auto& one : *made) {
+    for (const auto* object : {&one.secret, &one.version})
+      if (done && !object->is_null()) done = create_missing(s.client, *object, delivery, s.out);
+    entries.push_back(addon_entry(one.version, one.values));
+  }
+  if (!done) return report_addon_error(s, done.error());
+  return args.cluster.empty() ? exit_code::good : set_addons(s, args, entries);
+}
+
+}  // namespace
+
+bool needs_cluster(const AddonArgs& args, const Common& common) {
+  return args.verb != AddonVerb::rights && (args.verb != AddonVerb::add || !common.prints_yaml || !args.cluster.empty());
+}
+
+int print_addon(const AddonArgs& args, std::ostream& out, std::ostream& err) {
+  if (args.verb == AddonVerb::rights) {
+    out << yaml_stream(rights_for_addons());
+    return exit_code::good;
+  }
+  const auto made = made_with_notes(args.source, err);
+  if (!made) return report_catalog_error(made.error(), err);
+  if (const auto& secret = made->front().secret; !secret.is_null()) {
+    const auto written = args.secrets_out.empty()
+                             ? fail(Code::invalid, "the add-on has Secrets, which don't belong into Git: name a file with --secrets-out")
+                             : write_private(args.secrets_out, yaml_stream(std::vector<Json>(1, secret)));
+    if (!written) return report_catalog_error(written.error(), err);
+  }
+  for (const auto& one : *made) out << yaml_stream(std::vector<Json>(1, one.version));
+  return exit_code::good;
+}
+
+int run_addon(const Session& s, const AddonArgs& args, std::istream& answers) {
+  if (args.verb == AddonVerb::add) return add_addon(s, args);
+  if (args.verb == AddonVerb::remove) return remove_addon(s, args, answers);
+  const auto version = get_json(s.client, resource_of<api::AddonVersion>, "", args.source.name);
+  if (!version) return s.fail(version.error());
+  if (version->is_null())
+    return s.fail("there is no AddonVersion " + args.source.name + ": kubectl get addonversions lists them", exit_code::no);
+  return set_addons(s, args, std::vector<Json>(1, addon_entry(*version, nullptr)));
+}
+
+}  // namespace endstate::kubectl

@@ -1,0 +1,83 @@
+#include "src/kubectl/addon/standard.hpp"
+
+#include "src/kubectl/addon/embedded.hpp"
+#include "src/kubectl/bootstrap/meta_plan.hpp"
+#include "src/kubectl/catalog/sources.hpp"
+#include "src/kubectl/catalog/templates.hpp"
+#include "src/kubectl/create/balancer.hpp"
+#include "src/kubectl/objects/addon_names.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+using reconcile::Code, reconcile::fail, reconcile::Result;
+
+// Without FRR, which only BGP needs.
+void as_metallb(AddonSource& source) {
+  if (source.chart.empty()) source.chart = "metallb";
+  if (source.chart == "metallb" && source.repository.empty()) source.repository = "https://metallb.github.io/metallb";
+  if (source.version.empty()) source.version = "0.15.2";
+  if (source.name_space.empty()) source.name_space = "metallb-system";
+  std::vector<std::string> sets{"speaker.frr.enabled=false", "frrk8s.enabled=false"};
+  for (const std::string part : {"controller", "speaker"})
+    sets.push_back(part + ".image.repository=" + image_name("quay.io/metallb/" + part + ":-", source.registry).repository());
+  source.value_sets.insert(source.value_sets.begin(), sets.begin(), sets.end());
+}
+
+MadeAddon addresses_addon(const AddonSource& metallb) {
+  auto spec = template_documents(addon_addresses_yaml()).at(0);
+  spec["namespace"] = metallb.name_space;
+  return {.version = addon_version_object(std::move(spec)), .values = {{"addresses", metallb.addresses}}};
+}
+
+}  // namespace
+
+Result<std::vector<MadeAddon>> make_addons(AddonSource source) {
+  const bool has_source = !source.chart.empty() || !source.manifests.empty();
+  const bool is_metallb = source.name == balancer_addon && source.manifests.empty() && (!has_source || !source.addresses.empty());
+  const bool is_storage = source.name == storage_addon && !has_source;
+  if (!has_source && !is_metallb && !is_storage)
+    return fail(Code::invalid, "give --chart or --manifests; only local-path and metallb need neither");
+  if (!source.addresses.empty() && !is_metallb) return fail(Code::invalid, "--addresses is for the add-on metallb");
+  if (!source.registry.empty() && !is_metallb && !is_storage) return fail(Code::invalid, "--registry is for local-path and metallb");
+  if (const auto fault = source.addresses.empty() ? "" : balancer_range_fault(source.addresses); !fault.empty())
+    return fail(Code::invalid, fault);
+  if (is_metallb) as_metallb(source);
+  auto rendered =
+      is_storage ? RenderedAddon{.objects = storage_objects(source.registry), .source = "endstate's manifests"} : render_addon(source);
+  auto made = rendered ? make_addon(source, std::move(*rendered)) : fail(rendered.error());
+  if (!made) return fail(made.error());
+  std::vector<MadeAddon> out{std::move(*made)};
+  if (!source.addresses.empty()) out.push_back(addresses_addon(source));
+  return out;
+}
+
+Json addon_entry(const Json& version, const Json& values) {
+  Json out{{"name", dig(version, "spec.addonName")}, {"versionRef", {{"name", dig(version, "metadata.name")}}}};
+  if (!values.is_null()) out["values"] = values;
+  return out;
+}
+
+Result<OwnAddons> addons_for_creation(const CreateClusterArgs& args) {
+  std::vector<AddonSource> sources;
+  if (args.local_storage) sources.push_back({.name = storage_addon, .registry = args.source.registry});
+  if (!args.load_balancer.empty())
+    sources.push_back({.name = balancer_addon,
+                       .chart = args.load_balancer_chart,
+                       .ca_file = args.load_balancer_chart.empty() ? "" : args.source.ca_file,
+                       .registry = args.source.registry,
+                       .addresses = args.load_balancer});
+  OwnAddons out;
+  for (const auto& source : sources) {
+    const auto made = make_addons(source);
+    if (!made) return fail(Code::invalid, "the add-on " + source.name + ": " + made.error().message);
+    for (const auto& one : *made) {
+      if (!one.secret.is_null()) return fail(Code::invalid, "that chart of MetalLB has Secrets: use `kubectl endstate addon add`");
+      out.versions.push_back(one.version);
+      out.entries.push_back(addon_entry(one.version, one.values));
+    }
+  }
+  return out;
+}
+
+}  // namespace endstate::kubectl

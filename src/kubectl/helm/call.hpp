@@ -1,0 +1,41 @@
+// One call of the program helm. Values and credentials are files in memory.
+#pragma once
+#include "src/kubectl/backup/programs.hpp"
+#include "src/kubectl/backup/temporary_folder.hpp"
+
+namespace endstate::kubectl {
+
+int leading_number(std::string_view text);  // 0: there is none
+
+// Returns its major version. Fails with Code::invalid if it is missing or too old.
+Result<int> usable_helm();
+
+class HelmCall {
+ public:
+  HelmCall(std::string_view name_space, std::vector<std::string> words);
+
+  void add_word(std::string word) { words_.push_back(std::move(word)); }
+  void add_file(const char* flag, std::string_view content);
+  // Adds a chart that has these files, by their paths.
+  template <class Files>
+  Result<void> add_chart(const Files& files) {
+    auto made = begin_chart();
+    for (const auto& [path, content] : files)
+      if (made) made = write_chart_file(path, content);
+    return made;
+  }
+  Result<std::string> run() const;
+
+ private:
+  Result<void> begin_chart();
+  Result<void> write_chart_file(std::string_view path, std::string_view content) const;
+
+  std::vector<std::string> words_, environment_;
+  std::vector<OpenFile> files_;
+  TemporaryFolder folder_;
+};
+
+// Helm reads such a file more than once, which a pipe wouldn't allow, and would name no file in its errors.
+Result<std::string> read_value_file(const std::string& path);
+
+}  // namespace endstate::kubectl
