@@ -127,7 +127,7 @@ void add_reset_command(CLI::App& root, const CommandTools& tools) {
   const auto args = std::make_shared<ResetArgs>();
   const auto dry_run = std::make_shared<std::string>("none");
   auto* app = tools.command(root, "reset", "Undoes a bootstrap or an enrolment, and destroys what that has made",
-                            "Exit codes: 0 done; 1 it is refused or not confirmed, and nothing was changed, or a host has failed;\n"
+                            "Exit codes: 0 done; 1 it is refused or not confirmed, a host has failed, or an uninstall hook was skipped;\n"
                             "2 wrong command line or file; 5 the API server rejected a request. After 1 and 5 it can be run again.");
   app->add_option("file", args->inventory, "The servers, as for `bootstrap`");
   app->add_option("hosts", args->hosts, "Names of some of them; absent: all");

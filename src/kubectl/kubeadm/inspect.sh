@@ -8,8 +8,11 @@
 #   patches           the patches that kubeadm was given, as lines "NAME BASE64"
 # shellcheck disable=SC2154 # the values above, and those of setup.sh
 kube=/etc/kubernetes
+aside=$kube/endstate-restore # has the manifests while a restore is under way
 
 fact() { printf 'fact %s %s\n' "$1" "$(base64 | tr -d '\n')"; }
+manifest() { cat "$kube/manifests/$1.yaml" 2>/dev/null || cat "$aside/$1.yaml" 2>/dev/null; }
+etcd_flag() { manifest etcd | sed -n "s/.*- --$1=\([^,]*\).*/\1/p"; }
 
 inspect_kubelet() {
   pid=$(systemctl show -p MainPID --value kubelet.service)

@@ -8,10 +8,6 @@
 #   run         the name of this run; members of different runs don't accept each other
 #   bump        by how much the revision rises, so that all watchers list again
 # shellcheck disable=SC2154,SC2015 # the values above, and those of the other two files; what follows || ends the work
-aside=$kube/endstate-restore
-
-manifest() { cat "$kube/manifests/$1.yaml" 2>/dev/null || cat "$aside/$1.yaml"; }
-etcd_flag() { manifest etcd | sed -n "s/.*- --$1=//p"; }
 
 look() {
   manifest etcd >/dev/null 2>&1 || die "it has no manifest of etcd"

@@ -82,24 +82,16 @@ Result<Json> patch_json(Client& client, const reconcile::Resource& resource, con
                                        .body = merge_patch.dump()}));
 }
 
-Result<void> delete_object(Client& client, const reconcile::Resource& resource, const std::string& name_space, const std::string& name) {
-  const auto done = client.send({.verb = reconcile::Verb::remove,
-                                 .resource = &resource,
-                                 .name_space = name_space,
-                                 .name = name,
-                                 .body = R"({"propagationPolicy":"Background"})"});
+Result<void> delete_object(Client& client, const reconcile::Resource& resource, const std::string& name_space, const std::string& name,
+                           const Json& options) {
+  const auto done =
+      client.send({.verb = reconcile::Verb::remove, .resource = &resource, .name_space = name_space, .name = name, .body = options.dump()});
   return done || done.error().code == reconcile::Code::not_found ? Result<void>() : reconcile::fail(done.error());
 }
 
 Result<void> delete_unchanged(Client& client, const reconcile::Resource& resource, const Json& object) {
-  const Json options{
-      {"preconditions", {{"uid", dig(object, "metadata.uid")}, {"resourceVersion", dig(object, "metadata.resourceVersion")}}}};
-  const auto done = client.send({.verb = reconcile::Verb::remove,
-                                 .resource = &resource,
-                                 .name_space = dig_text(object, "metadata.namespace"),
-                                 .name = dig_text(object, "metadata.name"),
-                                 .body = options.dump()});
-  return done || done.error().code == reconcile::Code::not_found ? Result<void>() : reconcile::fail(done.error());
+  return delete_object(client, resource, dig_text(object, "metadata.namespace"), dig_text(object, "metadata.name"),
+                       {{"preconditions", {{"uid", dig(object, "metadata.uid")}, {"resourceVersion", dig(object, "metadata.resourceVersion")}}}});
 }
 
 Json annotating(std::string_view key, const Json& value) {

@@ -20,7 +20,8 @@ Result<void> apply_json(Client& client, const Json& object, bool dry_run = false
 Result<Json> patch_json(Client& client, const reconcile::Resource& resource, const std::string& name_space, const std::string& name,
                         const Json& merge_patch);
 // An object that is gone already is no error. What it owns is deleted in the background.
-Result<void> delete_object(Client& client, const reconcile::Resource& resource, const std::string& name_space, const std::string& name);
+Result<void> delete_object(Client& client, const reconcile::Resource& resource, const std::string& name_space, const std::string& name,
+                           const Json& options = {{"propagationPolicy", "Background"}});
 // Fails with Code::conflict if the object has changed since it was read.
 Result<void> delete_unchanged(Client& client, const reconcile::Resource& resource, const Json& object);
 // A null value removes the annotation.

@@ -61,6 +61,8 @@ class ResetPlanner {
     out_.lines.push_back(server.name + " " + loss_of(server));
     if (server.facts.contains("packaged"))
       out_.lines.push_back(server.name + " keeps the Debian package endstate-agent, which is disabled");
+    for (const auto& link : split_at(fact_of(server.facts, "links"), '\n'))
+      refuse(link + " is a link, and its target may have files of others. If all of them may go, replace the link by a bind mount");
     const auto enrolled_as = fact_of(server.facts, "host");
     if (!enrolled_as.empty() && enrolled_as != server.name) return refuse("the server at " + server.address + " is Host " + enrolled_as);
     const auto* host = fact_of(server.facts, "uid").empty() ? nullptr : host_of(server);

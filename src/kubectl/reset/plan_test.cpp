@@ -51,6 +51,7 @@ TEST_CASE_METHOD(Installed, "reset: what a cluster depends on is refused, also w
   SECTION("a worker") { only("w"), text = "Machine default/machine-w runs on it"; }
   SECTION("another server at the address") { servers[2].facts["host"] = "db", text = "10.0.0.1 is Host db"; }
   SECTION("a server that is silent") { servers[2].failure = "no route", text = "s: no route"; }
+  SECTION("a folder that is a link") { servers[0].facts["links"] = "/var/lib/etcd\n", text = "m1: /var/lib/etcd is a link"; }
   SECTION("two meta clusters") { servers[0].facts["endpoint"] = "a", servers[1].facts["endpoint"] = "b", text = "at a and b"; }
   CHECK_THAT(refusals(), Catch::Contains(text));
 }

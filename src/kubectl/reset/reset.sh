@@ -7,6 +7,7 @@
 own=$root/var/lib/endstate
 mark=$own/resetting # the removal has begun, with this depth
 confirmed=$own/reset-confirmed
+skipped=$own/reset-skipped # the agent's lines about hooks that it has given up
 
 # A node that kubeadm has made for somebody else stays one.
 find_depth() {
@@ -22,7 +23,6 @@ find_depth() {
 }
 loses_volumes() { [ "$depth" = cluster ] || { [ ! -f "$root$kube/kubelet.conf" ] && [ ! -d "$root/var/lib/etcd/member" ]; }; }
 enrolled_as() { sed -n "s/.*\"$1\": *\"\([^\"]*\)\".*/\1/p" "$identity/enrolment.json" 2>/dev/null; }
-etcd_flag() { sed -n "s/.*- --$1=\([^,]*\).*/\1/p" "$kube"/manifests/etcd.yaml 2>/dev/null; }
 ask_etcd() {
   curl -sf --noproxy '*' --max-time 3 --cacert "$kube"/pki/etcd/ca.crt --cert "$kube"/pki/etcd/healthcheck-client.crt \
     --key "$kube"/pki/etcd/healthcheck-client.key "$@"
@@ -35,16 +35,36 @@ living_members() {
   done
 }
 
+names_in() { find "$1" -mindepth 1 -maxdepth 1 -printf '%f\n' 2>/dev/null | sort; }
+# A confirmation holds for an hour, and only while the host has what it had then: a Machine or a cluster may have come since.
+belongings() { say "$depth" && names_in "$own/current" && names_in "$own-volumes"; }
+is_confirmed() {
+  [ -f "$confirmed" ] && [ "$(cat "$confirmed")" = "$(belongings)" ] || return 1
+  age=$(($(date +%s) - $(stat -c %Y "$confirmed")))
+  [ "$age" -ge 0 ] && [ "$age" -lt 3600 ]
+}
+# The folders that reset_host empties.
+folders_to_empty() {
+  printf '%s\n' "$own" "$own-images"
+  ! loses_volumes || say "$own-volumes"
+  [ "$depth" = agent ] || printf '%s\n' "$root"/etc/endstate/kubelet "$root"/var/lib/kubelet/pki
+  [ "$depth" = cluster ] || return 0
+  printf '%s\n' /var/lib/kubelet /var/lib/etcd "$kube"/pki "$kube"/encryption "$kube"/tmp "$kube"/manifests "$own-kubeadm" \
+    "$aside" /etc/endstate/kubeadm
+  etcd_flag data-dir | sed 's,$,/member,'
+}
+
 look() {
   depth=$(find_depth)
   say "$depth" | fact depth
   uname -m | fact machine
   enrolled_as host | fact host
   enrolled_as hostUID | fact uid
-  [ ! -s "$mark" ] && [ -z "$(find "$confirmed" -mmin -60 2>/dev/null)" ] || echo yes | fact begun
+  [ ! -s "$mark" ] && ! is_confirmed || echo yes | fact begun
+  [ -z "$depth" ] || folders_to_empty | while read -r folder; do [ ! -L "$folder" ] || say "${folder#"$root"}"; done | fact links
   [ ! -x "$root/usr/bin/endstate-agent" ] || echo yes | fact packaged
-  find "$own/current" -mindepth 1 -printf '%f\n' 2>/dev/null | sort | fact packages
-  ! loses_volumes || find "$own-volumes" -mindepth 1 -maxdepth 1 -printf '%f\n' 2>/dev/null | sort | fact volumes
+  names_in "$own/current" | fact packages
+  ! loses_volumes || names_in "$own-volumes" | fact volumes
   if [ "$depth" = cluster ]; then
     [ ! -f "$kube"/admin.conf ] || fact admin <"$kube"/admin.conf
     [ ! -f "$kube"/kubelet.conf ] || [ -f "$own-kubeadm/joining" ] || echo yes | fact joined
@@ -54,16 +74,16 @@ look() {
   say "endstate: done"
 }
 
-# For an hour, the next run knows from it what was confirmed, also when the meta cluster is gone.
+# The next run knows from it what was confirmed, also when the meta cluster is gone.
 begin() {
-  mkdir -p "$own" && say yes >"$confirmed" && sync "$confirmed" || die "can't write $confirmed"
+  mkdir -p "$own" && belongings >"$confirmed" && sync "$confirmed" || die "can't write $confirmed"
   say "endstate: done"
 }
 
 mounts_below() { findmnt -rn -o TARGET | awk -v folder="$(realpath -m "$1")/" 'index($0, folder) == 1'; }
 # What is mounted there belongs to others, and find's -xdev doesn't stop at a bind mount.
 unmount_below() {
-  [ ! -L "$1" ] || die "$1 is a link, and its target may have files of others: delete there what should go, and remove the link"
+  [ ! -L "$1" ] || die "$1 is a link, and its target may have files of others"
   mounts_below "$1" | sort -r | xargs -r -n 1 umount --lazy --no-canonicalize
   [ -z "$(mounts_below "$1")" ] || die "$(mounts_below "$1" | head -n 1) can't be unmounted"
 }
@@ -72,7 +92,7 @@ empty() {
   for folder; do
     [ -d "$folder" ] || continue
     unmount_below "$folder"
-    find "$folder" -xdev -mindepth 1 ! -path "$mark" -delete || die "can't empty $folder"
+    find "$folder" -xdev -mindepth 1 ! -path "$mark" ! -path "$skipped" -delete || die "can't empty $folder"
     rmdir "$folder" 2>/dev/null || true
   done
 }
@@ -85,15 +105,14 @@ end_control_plane() {
   data=$(etcd_flag data-dir)
   [ -z "$data" ] || empty "$data/member" # only the manifest knows this folder, in which others may have files
   rm -f "$kube"/admin.conf "$kube"/manifests/etcd.yaml "$kube"/manifests/kube-apiserver.yaml
-  empty /var/lib/etcd "$kube"/pki "$kube"/encryption "$kube"/tmp
+  empty /var/lib/etcd "$kube"/pki "$kube"/encryption "$kube"/tmp "$aside"
   mkdir -p "$own-kubeadm" && : >"$own-kubeadm/left"
 }
 remove_packages() {
   make_work
   unpack
   [ -z "$failed" ] && [ -n "$agent" ] || die "the agent can't run here"
-  "$agent" --reset "$1" --root "${root:-/}" >"$work/log" 2>&1 || die "$(tail -n 1 "$work/log" | sed 's/^endstate-agent: //')"
-  sed -n 's/^skipped: //p' "$work/log" | fact skipped
+  "$agent" --reset "$1" --root "${root:-/}" >>"$skipped" 2>"$work/log" || die "$(tail -n 1 "$work/log" | sed 's/^endstate-agent: //')"
   rm -rf "$work"
 }
 # The host's own options stay.
@@ -133,7 +152,9 @@ reset_host() {
   ! loses_volumes || empty "$own-volumes"
   remove_agent
   empty "$own-images" "$own"
-  rm -f "$mark"
+  # If the connection is lost, this fails, and the next run reports them.
+  [ ! -s "$skipped" ] || sed -n 's/^skipped: //p' "$skipped" | fact skipped || exit 1
+  rm -f "$skipped" "$mark"
   empty "$own"
   sync
   say "endstate: done"

@@ -147,7 +147,7 @@ class Resetter {
     auto found = get_json(*client_, hosts, dig_text(host, "metadata.namespace"), dig_text(host, "metadata.name"));
     if (!found) return found;
     if (dig(*found, "metadata.uid") != dig(host, "metadata.uid")) return Result<Json>(tl::in_place);
-    if (!dig(*found, "spec.consumerRef").is_null()) return found;
+    if (!dig(*found, "spec.consumerRef").is_null() || !dig(*found, "metadata.deletionTimestamp").is_null()) return found;
     const auto gone = delete_unchanged(*client_, hosts, *found);
     return gone || gone.error().code == Code::conflict ? found : fail(gone.error());
   }
@@ -156,10 +156,15 @@ class Resetter {
     if (plan_.hosts.empty()) return exit_code::good;
     const Session s{*client_, "", out_, err_};
     std::string claimed;
+    Result<void> permitted;
     const int code = GroundWatch(s, {}).until([&]() -> Result<Awaited> {
       Awaited out{{{"Hosts", "are deleted"}}, true};
       for (const auto& host : plan_.hosts) {
         const auto found = delete_if_free(host);
+        if (!found && (found.error().code == Code::forbidden || found.error().code == Code::invalid)) {
+          permitted = fail(found.error());
+          return Awaited{{{dig_text(host, "metadata.name"), "can't be deleted"}}, true};
+        }
         if (!found) return fail(found.error());
         if (!dig(*found, "spec.consumerRef").is_null()) {
           claimed = dig_text(host, "metadata.name");
@@ -169,6 +174,7 @@ class Resetter {
       }
       return out;
     });
+    if (!permitted) return s.fail(permitted.error());
     return claimed.empty() ? code : s.fail("a Machine has just claimed Host " + claimed + ", so no server was reset", exit_code::no);
   }
   // The next bootstrap would take it for another cluster's.
