@@ -855,7 +855,7 @@ consteval auto describe(const ClusterStatus*) {
           "conditions",
           "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, "
           "Deleting and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, "
-          "SafeguardsOff, Encrypted, "
+          "SafeguardsOff, Undersized, Encrypted, "
           "AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed.",
           condition_list));
 }

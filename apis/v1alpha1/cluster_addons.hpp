@@ -35,7 +35,7 @@ consteval auto describe(const ClusterAddon*) {
                                      "fromChannel says that the cluster has the AddonVersion that the ReleaseChannel in channelRef gives "
                                      "it. Defaults to false."),
              field<&S::take_ownership>("takeOwnership",
-                                       "takeOwnership lets an AddonVersion take over objects that belong to Helm, Flux or Argo CD. "
+                                       "takeOwnership lets an AddonVersion take over objects that exist already, such as those of Helm. "
                                        "Defaults to false."),
              field<&S::progress_deadline>("progressDeadlineSeconds",
                                           "progressDeadlineSeconds is the time within which another pod of a new AddonVersion must become "
@@ -77,18 +77,22 @@ struct AddonProgress {
   AddonResult result{};
   std::int64_t pods = 0;
   WallTime progress_time{};
+  std::vector<Text> daemon_sets{};
   friend bool operator==(const AddonProgress&, const AddonProgress&) = default;
 };
 consteval auto describe(const AddonProgress*) {
   using S = AddonProgress;
-  return object("AddonProgress describes the rollout of an AddonVersion in a cluster.",
-                field<&S::version>("version", "version is the name of the AddonVersion.", text(253)),
-                field<&S::revision>("revision", "revision identifies that version with the Cluster's values.", text(63)),
-                field<&S::result>("result", "result says how the rollout has ended. It is empty while that lasts."),
-                field<&S::pods>("pods", "pods is the highest number of updated pods that were available.", counter),
-                field<&S::progress_time>("progressTime",
-                                         "progressTime is the time from which the deadline counts. It is empty while the cluster is paused "
-                                         "or can't be reached."));
+  return object(
+      "AddonProgress describes the rollout of an AddonVersion in a cluster.",
+      field<&S::version>("version", "version is the name of the AddonVersion.", text(253)),
+      field<&S::revision>("revision", "revision identifies that version with the Cluster's values.", text(63)),
+      field<&S::result>("result", "result says how the rollout has ended. It is empty while that lasts."),
+      field<&S::pods>("pods", "pods is the highest number of updated pods that were available.", counter),
+      field<&S::progress_time>("progressTime",
+                               "progressTime is the time from which the deadline counts. It is empty while the cluster is paused "
+                               "or can't be reached."),
+      field<&S::daemon_sets>("daemonSets", "daemonSets lists the DaemonSets that had nodes with the last good version, as NAMESPACE/NAME.",
+                             {.max_length = 317, .max_items = 128, .atomic = true}));
 }
 
 enum class AddonState : std::uint8_t { pending, applied, failed };

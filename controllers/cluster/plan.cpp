@@ -23,6 +23,7 @@
 #include "controllers/cluster/rights.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/cluster_size.hpp"
 #include "controllers/model/control_plane.hpp"
 #include "controllers/model/verdict.hpp"
 #include "controllers/pki/certificates.hpp"
@@ -95,6 +96,17 @@ RightsPlan rights(const ClusterSnapshot& s) {
   return plan_rights(*s.cluster, connected(s).status == ConditionStatus::true_, s.rights ? &*s.rights : nullptr, s.now);
 }
 
+// It counts the Machines that the sets want, so the warning comes before they exist.
+std::string lack_of_size(const ClusterSnapshot& s) {
+  std::int64_t nodes = 0;
+  for (const auto& set : s.sets) nodes += api::replicas(*set);
+  const auto package = s.hosted.packages.find(s.cluster->status.control_plane.package_version.view());
+  std::string out;
+  for (const auto& lack : sizing::outgrown(*s.cluster, package == s.hosted.packages.end() ? nullptr : package->second.get(), nodes))
+    out += (out.empty() ? "for " + std::to_string(nodes) + " nodes and a quarter more, " : "; ") + lack;
+  return out;
+}
+
 class ClusterStatusWriter {
  public:
   ClusterStatusWriter(const ClusterSnapshot& s, const ClusterDeletionPlan& deletion, const HostedPlan* hosted, const RightsPlan& rights,
@@ -127,6 +139,7 @@ class ClusterStatusWriter {
       if (hosted_->space_low) set(api::condition::etcd_space_low, line(*hosted_->space_low));
       if (hosted_->encrypted) set(api::condition::encrypted, line(*hosted_->encrypted));
       if (!hosted_->safeguards_off.empty()) set(api::condition::safeguards_off, yes(api::reason::flag_replaced, hosted_->safeguards_off));
+      if (const auto text = lack_of_size(s_); !text.empty()) set(api::condition::undersized, yes(api::reason::cluster_outgrown, text));
     } else if (is_external(*s_.cluster)) {
       status_.control_plane.endpoint = s_.cluster->spec.control_plane.endpoint;
       hold_ = plan_member_upgrade(s_, status_);

@@ -23,6 +23,7 @@
 #include "controllers/machine/refusals.hpp"
 #include "controllers/machine/remains.hpp"
 #include "controllers/machine/repair/installer.hpp"
+#include "controllers/model/addons.hpp"
 
 namespace endstate::machine {
 
@@ -301,6 +302,16 @@ std::string waits_for(const Pass& p) {
   return {};
 }
 
+// The drain of a route reflector makes another node one. Its clients forget its routes when its Node is deleted.
+bool waits_for_successor(Pass& p, const api::Operation& op) {
+  if (p.node_is != NodeIs::ours || !p.in.node->metadata.labels.has(addons::reflector_label) || !p.forced().empty()) return false;
+  const auto left = p.left(op.start_time, std::chrono::seconds(120));
+  if (left <= left.zero() || !p.in.cluster || p.in.cluster->metadata.deleting()) return false;
+  p.condition(api::condition::wiped, ConditionStatus::false_, reason::wiping, "it reflects routes until another node has taken that over");
+  p.again(left);
+  return true;
+}
+
 void undo(Pass& p) {
   const auto* op = p.operation(api::OperationType::delete_);
   if (!op) return begin_deletion(p);
@@ -314,7 +325,7 @@ void undo(Pass& p) {
       return;
     }
     if (held_by_hook(p, api::annotation::pre_terminate_hook_prefix)) return p.again(reopen_wait);
-    if (!volumes_detached(p)) return;
+    if (!volumes_detached(p) || waits_for_successor(p, *op)) return;
   } else if (is_release_ignored(p) && !p.hold(*op)) {
     return;
   }

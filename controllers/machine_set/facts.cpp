@@ -114,6 +114,9 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
     if (!out.held && status.operation && !verdict.in_maintenance && held_drain(status)) out.held = m.get();
     const auto* ready = verdict.ready;
     f.has_host = status.host_ref.has_value();
+    if (s.volumes && status.node_ref)
+      if (const auto found = s.volumes->claims.find(status.node_ref->name); found != s.volumes->claims.end())
+        f.volume_claim = found->second;
     f.reachable = f.has_host && !verdict.causes.has(MachineCause::agent_silent);
     f.ready = verdict.is_ready();
     const bool unknown = ready && ready->status == api::ConditionStatus::unknown;

@@ -22,6 +22,7 @@ struct MachineFact {
   MachineVerdict verdict{};
   std::int64_t restarts = 0;  // of its host, since it has reached that revision
   bool deleting = false, delete_first = false, protected_ = false, paused = false;
+  std::string_view volume_claim{};  // of a local volume on its node
   bool has_host = false;
   bool reachable = false;        // has a host, and its agent isn't silent
   bool ready = false;            // condition Ready is True; Unknown is not

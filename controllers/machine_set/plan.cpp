@@ -9,6 +9,7 @@
 #include "controllers/machine_set/adoption.hpp"
 #include "controllers/machine_set/channel/channel.hpp"
 #include "controllers/machine_set/consent/deletions.hpp"
+#include "controllers/machine_set/consent/local_volumes.hpp"
 #include "controllers/machine_set/consent/withdrawal.hpp"
 #include "controllers/machine_set/facts.hpp"
 #include "controllers/machine_set/revisions.hpp"
@@ -211,6 +212,16 @@ MachineSetPlan wait_for_sight(const MachineSetSnapshot& s, const Revisions& revi
   return out;
 }
 
+// Takes the deletions that must wait out of the plan. Those that wait for a person make the set Stalled.
+void hold_back(const MachineSetSnapshot& s, const Facts& facts, const RolloutPlan& rollout, Findings& findings, reconcile::Plan& plan) {
+  const auto kept = hold_for_volumes(s, facts, plan);
+  if (kept.why) findings.updates.held = findings.replicas.problem = kept.why;
+  plan_again(plan, kept.again);
+  const auto held = hold_deletions(s, facts, rollout, plan.actions);
+  if (held.why) findings.updates.held = held.why;
+  plan_again(plan, held.again);
+}
+
 // Deletes the set's machines, at most max_deleting at a time, and then removes the finalizer. The garbage collector deletes the revisions.
 // A deletion in the foreground asks for the Machines themselves, and overrules an earlier pause. A later pause stops it.
 bool is_deleted_in_pause(const api::MachineSet& set) {
@@ -262,11 +273,7 @@ MachineSetPlan tear_down(const MachineSetSnapshot& s, const Revisions& revisions
                   std::to_string(kept_machines) + " machines carry the annotation endstate.dev/delete-protection: take it off",
                   "MachineSet", meta.name};
     // The Machines that still wait can be kept (docs/protection.md). Members are deleted together, so that the quorum rule holds them all.
-    if (!s.cluster.deleting && !(s.cluster.member_set == meta.name)) {
-      const auto held = hold_deletions(s, facts, rollout, plan.actions);
-      findings.updates.held = held.why;
-      plan_again(plan, held.again);
-    }
+    if (!s.cluster.deleting && !(s.cluster.member_set == meta.name)) hold_back(s, facts, rollout, findings, plan);
   }
   add_settings(s, revisions, facts, findings.paused ? InPlaceScope::timeouts : InPlaceScope::all, findings, plan);
   const bool is_new = report_refusal(s, {}, findings, plan, event_action(rollout.status));
@@ -327,9 +334,7 @@ MachineSetPlan plan_machines(const MachineSetSnapshot& s, Revisions revisions, c
     rollout.status.aborted_in_pause = true;
   findings.updates = plan_updates(s, revisions, facts, rollout, findings.replicas.going, room(plan));
   add(plan, std::move(findings.updates.actions));
-  const auto held = hold_deletions(s, facts, rollout, plan.actions);
-  if (held.why) findings.updates.held = held.why;
-  plan_again(plan, held.again);
+  hold_back(s, facts, rollout, findings, plan);
   add_settings(s, revisions, facts, findings.paused ? InPlaceScope::timeouts : InPlaceScope::all, findings, plan);
   if (plan.actions.empty()) plan.actions = plan_history_trim(s, revisions);
   plan.events = std::move(rollout.events);

@@ -140,6 +140,13 @@ std::vector<Ref<api::MachineSet>> chain_after(const api::MachineSet& set, const 
   return out;
 }
 
+// The volumes on the disks of nodes, in a cluster with the add-on local-path (consent/local_volumes.hpp).
+struct LocalVolumes {
+  std::map<Text, std::string> claims;  // by the name of the Node: one of its claims
+  std::string unknown{};               // why they aren't known; empty: they are
+  bool is_answered = true;
+};
+
 struct MachineSetSnapshot {
   Ref<api::MachineSet> set;
   ClusterFacts cluster;
@@ -154,6 +161,7 @@ struct MachineSetSnapshot {
   std::vector<Ref<api::MachineSet>> after_that;           // the sets that this one waits for, as chain_after returns them
   std::optional<PreflightInput> preflight;                // nullopt: none was near when this was made
   std::optional<SetBudgets> budgets;                      // nullopt: the set deletes no machine now
+  std::optional<LocalVolumes> volumes;                    // nullopt: the same, or they don't matter
   std::vector<Ref<api::RepairPolicy>> policies;           // of the namespace: their rules say which signs are faults
   std::optional<Editor> editor;                           // asked for when a change begins; nullopt: not known
   std::vector<Text> unknown_packages;                     // MachinePackageVersions that the template names and that don't exist

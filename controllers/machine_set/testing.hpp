@@ -117,6 +117,7 @@ struct Scene {
   std::optional<std::string> refused_revision;
   std::vector<Ref<api::ChangeBudget>> budgets;  // for deletions
   std::vector<Ref<api::RepairPolicy>> policies;
+  std::optional<LocalVolumes> volumes;
   bool fresh = true, caught_up = true;
   WallTime now = epoch + seconds(1000);
 
@@ -130,6 +131,7 @@ struct Scene {
     s.revisions = revisions;
     if (!budgets.empty()) s.budgets = SetBudgets{.budgets = budgets, .cluster_machines = s.machines};
     s.policies = policies;
+    s.volumes = volumes;
     if (after) s.after = std::make_shared<api::MachineSet>(*after);
     s.unknown_packages = unknown_packages;
     s.taken_revision_names = taken_revision_names;

@@ -54,4 +54,19 @@ std::string rejection_text(const v1alpha1::AddonRollout& rollout) {
          (rollout.last_good ? ", and is rolled back to " + version_of(*rollout.last_good).str() : "") + ": " + rollout.message.str();
 }
 
+bool has_workload(const v1alpha1::Cluster& cluster, std::string_view addon, std::string_view name) {
+  const auto* applied = entry_named(cluster.status.addons, addon);
+  return applied != nullptr && version_in_force(cluster, addon).empty() &&
+         std::ranges::any_of(applied->objects, [&](const auto& o) { return o.name == name && o.api_version == "apps/v1"; });
+}
+
+int reflectors_in(const v1alpha1::ClusterAddon* network) {
+  const auto text = network != nullptr && enabled(*network) ? network->values.get(reflectors_value) : "";
+  return text.size() == 1 && text[0] >= '2' && text[0] <= '9' ? text[0] - '0' : 0;
+}
+
+int wanted_reflectors(const v1alpha1::Cluster& cluster) {
+  return has_workload(cluster, network_addon, reflector_daemons) ? reflectors_in(in_force(cluster, network_addon)) : 0;
+}
+
 }  // namespace endstate::addons

@@ -15,6 +15,17 @@ const Entry* entry_named(const std::vector<Entry>& list, std::string_view name) 
   return found == list.end() ? nullptr : &*found;
 }
 
+inline constexpr const char *storage_addon = "local-path", *network_addon = "network", *reflectors_value = "reflectors";
+inline constexpr std::string_view reflector_daemons = "kube-router-reflector";
+inline constexpr std::string_view reflector_label = "endstate.dev/route-reflector";  // of a Node: since when, in seconds of Unix time
+
+// Says whether the add-on of the ClusterPackageVersion has a Deployment or a DaemonSet of this name.
+bool has_workload(const v1alpha1::Cluster& cluster, std::string_view addon, std::string_view name);
+// Returns the number of route reflectors that these settings of the add-on network ask for; 0: none, or the value is wrong.
+int reflectors_in(const v1alpha1::ClusterAddon* network);
+// The same for the settings in force, if the add-on has reflectors at all.
+int wanted_reflectors(const v1alpha1::Cluster& cluster);
+
 // Identifies what is rolled out: the version, the values and the attempt.
 std::string revision_of(const v1alpha1::ClusterAddon& addon);
 

@@ -29,6 +29,8 @@ source "$ROOT/e2e/fleet/verdict.sh"
 source "$ROOT/e2e/fleet/stories.sh"
 # shellcheck source=e2e/fleet/night.sh
 source "$ROOT/e2e/fleet/night.sh"
+# shellcheck source=e2e/fleet/addons.sh
+source "$ROOT/e2e/fleet/addons.sh"
 cd "$ROOT"
 seed=${FLEET_SEED:-$((RANDOM * 32768 + RANDOM))}
 RANDOM=$seed
@@ -40,6 +42,7 @@ stop_all() {
   relay_down far
   stop_watching
   fleets_down
+  edge_down
   stop_processes 5 recorder
   hack/down.sh >/dev/null
 }
@@ -72,6 +75,8 @@ judge_can_fail
 say "== a bad night"
 story_night
 judge_night
+say "== add-ons"
+story_addons
 
 echo
 {

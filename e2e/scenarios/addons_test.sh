@@ -167,6 +167,32 @@ story_waves() {
   check "and has got no further" answers "$generation" edge -n shop get deployment shop -o 'jsonpath={.metadata.generation}'
 }
 
+# till_version NAME REPLICAS API-VERSION...: the last one is stored.
+till_version() {
+  jq -n --argjson replicas "$2" '{apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition",
+    metadata: {name: "drawers.example.com"}, spec: {group: "example.com", scope: "Cluster", names: {kind: "Drawer", plural: "drawers"},
+      versions: [$ARGS.positional[] | {name: ., served: true, storage: (. == $ARGS.positional[-1]),
+        schema: {openAPIV3Schema: {type: "object"}}}]}},
+    {apiVersion: "apps/v1", kind: "Deployment", metadata: {name: "till"}, spec: {$replicas, selector: {matchLabels: {app: "till"}},
+      template: {metadata: {labels: {app: "till"}}, spec: {containers: [{name: "till", image: "endstate.invalid/till"}]}}}}' \
+    --args "${@:3}" | sed '1!s/^{/---\n{/' >"$work/till.yaml"
+  endstate addon add till --manifests "$work/till.yaml" --target-namespace shop --version-name "$1"
+}
+story_own_objects() {
+  till_version till-1 0 v1
+  till_version till-2 1 v1 v2
+  edge -n shop create deployment till --image theirs --replicas 0 --field-manager helm
+  meta patch clusters.endstate.dev edge --type json -p '[{"op": "add", "path": "/spec/addons/-",
+    "value": {"name": "till", "versionRef": {"name": "till-1"}, "progressDeadlineSeconds": 10}}]'
+  check "an object without any marks isn't taken either" within 40 says edge AddonFailed "belongs to somebody else"
+  check "until that is asked for" endstate addon set till-1 --cluster edge --take-ownership --timeout 60s
+  refuses "a version that adds a storage version is rolled back" "is rolled back to till-1" \
+    endstate addon set till-2 --cluster edge --timeout 90s
+  check "with its workload" answers 0 edge -n shop get deployment till -o 'jsonpath={.spec.replicas}'
+  check "and the CRD keeps that version" answers 'v1 v2' edge get crd drawers.example.com -o 'jsonpath={.spec.versions[*].name}'
+  check "it is removed" endstate addon remove till --cluster edge --yes --timeout 60s
+}
+
 story_removal() {
   echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: note}}' >"$work/note.yaml"
   check "manifests become an add-on" \
@@ -190,5 +216,5 @@ down >/dev/null 2>&1
 trap '[[ -n ${KEEP:-} ]] || down >/dev/null' EXIT
 make_world >/dev/null
 make_chart
-for story in bad_input from_git rollback waves removal; do "story_$story"; done
+for story in bad_input from_git rollback waves own_objects removal; do "story_$story"; done
 finish

@@ -437,6 +437,15 @@ groups:
       description: When it is full, it refuses writes. The condition EtcdSpaceLow has the figures.
       runbook_url: docs/runbook/alerts/EndstateEtcdSpaceLow.md
       console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
+  - alert: EndstateClusterUndersized
+    expr: max by (namespace, cluster) (endstate_cluster_condition{condition="Undersized",status="True"}) == 1
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "Cluster {{ $labels.namespace }}/{{ $labels.cluster }} is about to outgrow its settings."
+      description: The condition Undersized says what it needs.
+      runbook_url: docs/runbook/alerts/EndstateClusterUndersized.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateObjectStalled
     # A new set that only repeats why its Cluster isn't subscribed is left to EndstateClusterNotSubscribed.
     expr: |

@@ -762,7 +762,7 @@ spec:
                         description: fromChannel says that the cluster has the AddonVersion that the ReleaseChannel in channelRef gives it. Defaults to false.
                         type: boolean
                       takeOwnership:
-                        description: takeOwnership lets an AddonVersion take over objects that belong to Helm, Flux or Argo CD. Defaults to false.
+                        description: takeOwnership lets an AddonVersion take over objects that exist already, such as those of Helm. Defaults to false.
                         type: boolean
                       progressDeadlineSeconds:
                         description: progressDeadlineSeconds is the time within which another pod of a new AddonVersion must become available, or it is rolled back. It must then stay healthy for a tenth of it. Defaults to 300.
@@ -1239,7 +1239,7 @@ spec:
                             description: fromChannel says that the cluster has the AddonVersion that the ReleaseChannel in channelRef gives it. Defaults to false.
                             type: boolean
                           takeOwnership:
-                            description: takeOwnership lets an AddonVersion take over objects that belong to Helm, Flux or Argo CD. Defaults to false.
+                            description: takeOwnership lets an AddonVersion take over objects that exist already, such as those of Helm. Defaults to false.
                             type: boolean
                           progressDeadlineSeconds:
                             description: progressDeadlineSeconds is the time within which another pod of a new AddonVersion must become available, or it is rolled back. It must then stay healthy for a tenth of it. Defaults to 300.
@@ -1311,7 +1311,7 @@ spec:
                                 description: fromChannel says that the cluster has the AddonVersion that the ReleaseChannel in channelRef gives it. Defaults to false.
                                 type: boolean
                               takeOwnership:
-                                description: takeOwnership lets an AddonVersion take over objects that belong to Helm, Flux or Argo CD. Defaults to false.
+                                description: takeOwnership lets an AddonVersion take over objects that exist already, such as those of Helm. Defaults to false.
                                 type: boolean
                               progressDeadlineSeconds:
                                 description: progressDeadlineSeconds is the time within which another pod of a new AddonVersion must become available, or it is rolled back. It must then stay healthy for a tenth of it. Defaults to 300.
@@ -1366,7 +1366,7 @@ spec:
                                 description: fromChannel says that the cluster has the AddonVersion that the ReleaseChannel in channelRef gives it. Defaults to false.
                                 type: boolean
                               takeOwnership:
-                                description: takeOwnership lets an AddonVersion take over objects that belong to Helm, Flux or Argo CD. Defaults to false.
+                                description: takeOwnership lets an AddonVersion take over objects that exist already, such as those of Helm. Defaults to false.
                                 type: boolean
                               progressDeadlineSeconds:
                                 description: progressDeadlineSeconds is the time within which another pod of a new AddonVersion must become available, or it is rolled back. It must then stay healthy for a tenth of it. Defaults to 300.
@@ -1871,6 +1871,14 @@ spec:
                             description: "progressTime is the time from which the deadline counts. It is empty while the cluster is paused or can't be reached."
                             type: string
                             format: date-time
+                          daemonSets:
+                            description: daemonSets lists the DaemonSets that had nodes with the last good version, as NAMESPACE/NAME.
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 317
+                            maxItems: 128
+                            x-kubernetes-list-type: atomic
                     required:
                       - name
                       - state
@@ -2177,7 +2185,7 @@ spec:
                   maxItems: 20
                   x-kubernetes-list-type: atomic
                 conditions:
-                  description: "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, Deleting and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, SafeguardsOff, Encrypted, AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed."
+                  description: "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, Deleting and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, SafeguardsOff, Undersized, Encrypted, AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed."
                   type: array
                   items:
                     description: Condition describes one aspect of the state of the object, as metav1.Condition does.

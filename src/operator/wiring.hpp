@@ -16,6 +16,7 @@
 #include "controllers/bmc/loop/loop.hpp"
 #include "controllers/channel/loop/loop.hpp"
 #include "controllers/cluster/addons/loop/loop.hpp"
+#include "controllers/cluster/addons/loop/reflectors_loop.hpp"
 #include "controllers/cluster/addons/loop/service_loop.hpp"
 #include "controllers/cluster/loop/loop.hpp"
 #include "controllers/enrolment/loop/loop.hpp"
@@ -87,6 +88,7 @@ class Wiring {
   cluster::ClusterLoop cluster_;
   addons::AddonsLoop addons_;
   addons::KubernetesServiceLoop kubernetes_service_;
+  addons::ReflectorsLoop reflectors_;
   machine_set::MachineSetLoop machine_set_;
   repair::AlertBook alerts_;  // calls alerts_changed(), but not before the manager exists: answers come to passes only
   machine::MachineLoop machine_{&alerts_};

@@ -7,6 +7,7 @@ namespace endstate::v1alpha1::condition {
 // Exists only in the stage Trust of a rotation of the cluster's CA. True: the add-ons' pods have started with the next CA.
 inline constexpr std::string_view addons_restarted = "AddonsRestarted";
 inline constexpr std::string_view kubernetes_service_ready = "KubernetesServiceReady";
+inline constexpr std::string_view undersized = "Undersized";  // it exists only while it is True
 
 }  // namespace endstate::v1alpha1::condition
 
@@ -18,5 +19,6 @@ inline constexpr std::string_view addon_pods_missing = "AddonPodsMissing";
 inline constexpr std::string_view waiting_for_addons = "WaitingForAddons";
 inline constexpr std::string_view endpoint_not_resolved = "EndpointNotResolved";
 inline constexpr std::string_view endpoints_refused = "EndpointsRefused";
+inline constexpr std::string_view cluster_outgrown = "ClusterOutgrown";
 
 }  // namespace endstate::v1alpha1::reason

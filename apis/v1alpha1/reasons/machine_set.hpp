@@ -42,6 +42,7 @@ inline constexpr std::string_view revision_not_found = "RevisionNotFound";
 inline constexpr std::string_view partition_reached = "PartitionReached";
 inline constexpr std::string_view no_machine_to_update = "NoMachineToUpdate";
 inline constexpr std::string_view machines_protected = "MachinesProtected";
+inline constexpr std::string_view local_volumes = "LocalVolumes";
 inline constexpr std::string_view scaling_up = "ScalingUp";
 inline constexpr std::string_view not_scaling_up = "NotScalingUp";
 inline constexpr std::string_view scaling_down = "ScalingDown";

@@ -25,7 +25,7 @@ std::string other_owner_of(const std::string& stored) {
   if (!value_at("labels", v1alpha1::label::addon).empty()) return {};  // it was taken over before
   for (const auto& mark : marks)
     if (const auto name = value_at(mark.place, mark.key); !name.empty()) return mark.owner + name;
-  return {};
+  return reconcile::text_at(object, "kind") == "Namespace" ? "" : "somebody else";  // a rollback would delete it
 }
 
 }  // namespace endstate::addons

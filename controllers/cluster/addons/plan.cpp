@@ -166,7 +166,8 @@ class AddonPlanner {
   std::optional<api::AddonProgress> rollout_of(const ParsedAddon& a, const api::AddonStatus* old) const {
     const auto* settings = in_force(*s_.cluster, a.name);
     if (settings == nullptr || version_of(*settings).empty()) return std::nullopt;
-    const api::AddonProgress begun{.version = version_of(*settings), .revision = revision_of(*settings)};
+    api::AddonProgress begun{.version = version_of(*settings), .revision = revision_of(*settings)};
+    if (old && old->rollout) begun.daemon_sets = old->rollout->daemon_sets;
     return old && old->rollout && old->rollout->revision == begun.revision ? *old->rollout : begun;
   }
 
@@ -229,7 +230,8 @@ class AddonPlanner {
       if (!place) continue;
       const auto done = o.place || is_listed(o, *place, status) ? applied(o) : std::nullopt;
       if (done && is_workload(o.api_version, o.kind)) workloads_changed_ = std::max(workloads_changed_, *done);
-      if (const auto why = failure(o, *place); !why.empty()) failed(status, o.text() + ": " + why);
+      const auto why = failure(o, *place);
+      if (!why.empty() && !keeps_versions(o, *place, status)) failed(status, o.text() + ": " + why);
       if (done && now_ < *done + period_of(a)) {
         look_at(*done + period_of(a));
         continue;
@@ -243,6 +245,7 @@ class AddonPlanner {
       status.state = api::AddonState::pending;
     }
     pending_ = pending_ || !all;
+    if (all && status.rollout) by_themselves_.insert(status.name);
   }
   void failed(api::AddonStatus& status, const std::string& why) const {
     if (status.state == api::AddonState::failed) return;
@@ -301,7 +304,8 @@ class AddonPlanner {
       look_at(now_ + 200ms);
       return;
     }
-    const auto body = there && may_be_shared(o) ? own_part(o, place) : std::optional(o.body);
+    const bool keeps = keeps_versions(o, place, status);
+    const auto body = there && (keeps || may_be_shared(o)) ? own_part(o, place, keeps) : std::optional(o.body);
     if (!body) return;
     if (!there) list(o, place, status);
     out_.plan.actions.push_back({.operation = reconcile::write::Apply{reconcile::Value::raw(*body)},
@@ -315,9 +319,15 @@ class AddonPlanner {
     look_at(now_ + (failure(o, place).empty() ? std::chrono::milliseconds(200) : std::chrono::milliseconds(30s)));
   }
 
+  // A failed version may have added a version to a CRD, which the last good one can't take away. It must still get to its workloads.
+  bool keeps_versions(const WantedObject& o, const reconcile::Kind& place, const api::AddonStatus& status) const {
+    const auto* past = entry_named(s_.cluster->status.control_plane.addon_rollouts, status.name);
+    return status.rollout && past != nullptr && past->last_good && revision_of(*past->last_good) == status.rollout->revision &&
+           (failure(o, place).find("status.storedVersions") != std::string::npos || memory_.facts.contains("versions of " + o.id()));
+  }
   // Returns nothing until the object has been read. If it can't be, the apply reports why.
-  std::optional<std::string> own_part(const WantedObject& o, const reconcile::Kind& place) {
-    const auto id = "owners of " + o.id();
+  std::optional<std::string> own_part(const WantedObject& o, const reconcile::Kind& place, bool keeps_versions) {
+    const auto id = (keeps_versions ? "versions of " : "owners of ") + o.id();
     out_.plan.queries.push_back({.id = id,
                                  .cluster = connection_,
                                  .resource = place.resource,
@@ -325,8 +335,11 @@ class AddonPlanner {
                                  .name = o.name,
                                  .max_age = 2s});
     const auto fact = memory_.facts.find(id);
-    if (fact != memory_.facts.end() && now_ < fact->second.at + 10s)
-      return fact->second.body ? without_fields_of_others(o.body, *fact->second.body) : o.body;
+    if (fact != memory_.facts.end() && now_ < fact->second.at + 10s) {
+      if (!fact->second.body) return o.body;
+      const auto& stored = *fact->second.body;
+      return without_fields_of_others(keeps_versions ? with_stored_versions(o.body, stored) : o.body, stored);
+    }
     look_at(now_ + 200ms);
     return std::nullopt;
   }
@@ -338,14 +351,15 @@ class AddonPlanner {
       if (std::none_of(s_.addons->begin(), s_.addons->end(), [&](const ParsedAddon& a) { return old.name == a.name; }))
         out_.addons.push_back({.name = old.name, .state = api::AddonState::pending, .hash = {}, .message = {}, .objects = old.objects});
     if (unread_) return;
+    for (const auto& set : s_.cluster->status.control_plane.addons)
+      if (!enabled(set) && (set.version_ref || set.from_channel)) by_themselves_.insert(set.name);
     const bool all_applied = !pending_ && !grown_;
     AddonPruner pruner(s_, out_.plan);
     for (auto& a : out_.addons)
-      if (all_applied || full_.contains(a.name))
+      if (all_applied || full_.contains(a.name) || by_themselves_.contains(a.name))
         std::erase_if(a.objects, [&](const api::AddonObject& o) { return !wanted_.contains(id_of(o)) && pruner.is_gone(a, o); });
-    if (!all_applied) return;
     std::erase_if(out_.addons, [&](const api::AddonStatus& a) {
-      return a.objects.empty() &&
+      return a.objects.empty() && (all_applied || by_themselves_.contains(a.name)) &&
              std::none_of(s_.addons->begin(), s_.addons->end(), [&](const ParsedAddon& x) { return a.name == x.name; });
     });
   }
@@ -357,7 +371,8 @@ class AddonPlanner {
   std::string connection_, uid_;
   AddonsPlan out_;
   std::set<std::string> wanted_;
-  std::set<Text> full_;  // add-ons whose lists in the status have no place for another object
+  std::set<Text> full_;           // add-ons whose lists in the status have no place for another object
+  std::set<Text> by_themselves_;  // those with AddonVersions that are applied or disabled: their pruning waits for no other
   MonoTime workloads_changed_{};
   std::size_t owner_checks_ = 0;
   bool unread_ = false;  // the objects of some add-on are unknown

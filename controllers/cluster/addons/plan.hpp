@@ -23,10 +23,9 @@
 
 namespace endstate::addons {
 
-inline constexpr std::chrono::minutes period{10};                // between two applies of an object
-inline constexpr std::chrono::seconds urgent_period{30};         // the same for endstate's own, while no machine is Ready
-inline constexpr std::chrono::seconds settles{2};                // how long after the apply of a CRD its kind is served
-inline constexpr std::size_t max_actions = 64, max_prunes = 16;  // in one pass: writes; objects that are checked and deleted
+inline constexpr std::chrono::minutes period{10};         // between two applies of an object
+inline constexpr std::chrono::seconds urgent_period{30};  // the same for endstate's own, while no machine is Ready
+inline constexpr std::chrono::seconds settles{2};         // how long after the apply of a CRD its kind is served
 inline constexpr std::size_t max_owner_checks = 12;
 
 // Returns the ClusterPackageVersion whose add-ons a cluster has: the last one that a user requested and that was released successfully. The

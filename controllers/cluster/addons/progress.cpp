@@ -4,15 +4,30 @@
 #include "controllers/model/addons.hpp"
 
 namespace endstate::addons {
+namespace {
+
+// An operator that has just started must apply everything again before it can judge, and the time without one doesn't count.
+bool has_just_started(const AddonsSnapshot& s, const api::AddonStatus& addon) {
+  return s.memory && s.memory->done.empty() && s.memory->failures.empty() && s.memory->facts.size() <= s.secrets.size() &&
+         addon.state == api::AddonState::pending;
+}
+
+}  // namespace
 
 void note_progress(const AddonsSnapshot& s, const WorkloadsReport* report, api::AddonStatus& addon, reconcile::Plan& plan) {
   const auto* settings = in_force(*s.cluster, addon.name);
-  if (!addon.rollout || settings == nullptr || addon.rollout->result == api::AddonResult::complete) return;
+  if (!addon.rollout || settings == nullptr) return;
   auto& rollout = *addon.rollout;
+  if (rollout.result == api::AddonResult::complete) {
+    if (report == nullptr || !report->known) return;
+    const auto found = report->daemon_sets.find(addon.name);
+    rollout.daemon_sets = found == report->daemon_sets.end() ? std::vector<reconcile::Text>() : found->second;
+    return;
+  }
   // The first version of a new cluster waits for nodes. A later one may be the reason why none is Ready.
   const auto* before = entry_named(s.cluster->status.control_plane.addon_rollouts, addon.name);
   const bool awaits_nodes = has_no_nodes(*s.cluster) && (before == nullptr || !before->last_good) && !addon.health.problem.empty();
-  if (report == nullptr || !report->error.empty() || is_paused(*s.cluster) || awaits_nodes) {
+  if (report == nullptr || !report->error.empty() || is_paused(*s.cluster) || awaits_nodes || has_just_started(s, addon)) {
     rollout.progress_time = {};
     return;
   }

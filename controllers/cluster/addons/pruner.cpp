@@ -4,7 +4,6 @@
 
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
-#include "controllers/cluster/addons/plan.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/marks.hpp"
 #include "controllers/model/addons.hpp"

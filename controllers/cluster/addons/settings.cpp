@@ -21,6 +21,20 @@ using AddonList = std::vector<ClusterAddon>;
 bool is_same_list(const AddonList& a, const AddonList& b) { return std::is_permutation(a.begin(), a.end(), b.begin(), b.end()); }
 bool is_revision(const std::optional<ClusterAddon>& a, const ClusterAddon& b) { return a && revision_of(*a) == revision_of(b); }
 
+// Nodes that have started as clients of reflectors would lose their routes in a full mesh.
+void keep_reflectors(const v1alpha1::Cluster& cluster, AddonList& addons) {
+  const int count = wanted_reflectors(cluster);
+  if (count == 0) return;
+  auto network = std::ranges::find_if(addons, [](const ClusterAddon& a) { return a.name == network_addon; });
+  if (network == addons.end() && addons.size() < v1alpha1::max_cluster_addons) network = addons.insert(network, {.name = network_addon});
+  if (network != addons.end() && enabled(*network) && !has_own_versions(*network) && reflectors_in(&*network) == 0)
+    network->values.set(reflectors_value, std::to_string(count));
+}
+bool asks_for_full_mesh(const v1alpha1::Cluster& cluster) {
+  const auto* network = entry_named(cluster.spec.addons, network_addon);
+  return network != nullptr && enabled(*network) && network->values.has(reflectors_value) && reflectors_in(network) == 0;
+}
+
 // Returns the spec's list with the versions of the channel. If that gives none now, an add-on keeps its own, or the one that it has lost.
 AddonList requested_addons(const v1alpha1::Cluster& cluster, const std::vector<v1alpha1::PackageSlot>& of_channel) {
   const auto& plane = cluster.status.control_plane;
@@ -37,6 +51,7 @@ AddonList requested_addons(const v1alpha1::Cluster& cluster, const std::vector<v
   for (const auto& had : plane.addons)
     if (entry_named(out, had.name) == nullptr && (!enabled(had) || has_own_versions(had)) && out.size() < v1alpha1::max_cluster_addons)
       out.push_back(had);
+  keep_reflectors(cluster, out);
   return out;
 }
 
@@ -114,14 +129,20 @@ SettingsPlan plan_settings(const cluster::ClusterSnapshot& s, const v1alpha1::Co
     if (out.rejection.empty()) out.rejection = rejection_text(rollout);
     if (rollout.last_good || rollout.rejected) out.rollouts.push_back(std::move(rollout));
   }
+  if (wanted_reflectors(cluster) > 0 && asks_for_full_mesh(cluster))
+    out.rejection = "the add-on network can't go back to a full mesh: set its value reflectors to a number from 2 to 9";
   const auto wanted = without_rejected(requested, out.rollouts);
   const auto& present = cluster.status.control_plane.addons;
   if (is_paused(cluster) || is_same_list(wanted, present)) return out;
   const bool exists =
       cluster.spec.control_plane.type != v1alpha1::ControlPlaneType::hosted || !cluster.status.control_plane.package_version.empty();
-  if (exists && plan.permit) return out;
   const auto taken_back = with_rollbacks(cluster, present, wanted, out.rollouts);
   const bool is_rollback = taken_back != present;
+  if (exists && plan.permit) {
+    // A freeze may hold an update of the control plane for days.
+    if (!is_rollback || plan.permit->operation != v1alpha1::operation::control_plane_update) return out;
+    std::erase_if(plan.actions, [](const reconcile::Action& a) { return a.guarded; });
+  }
   out.addons = is_rollback ? taken_back : wanted;
   if (!exists) return out;
   const auto& meta = cluster.metadata;

@@ -108,6 +108,7 @@ struct Updating {
     status().health = api::noted(status().health, problem, now);
     report.updated_pods["lb"] = pods;
     addons::AddonsSnapshot s{.cluster = std::make_shared<api::Cluster>(cluster)};
+    if (status().state == api::AddonState::pending) s.memory = std::make_shared<reconcile::Memory>();
     s.now.wall = now;
     addons::note_progress(s, is_reachable ? &report : nullptr, status(), plan);
     return status().rollout->result;
@@ -124,6 +125,11 @@ TEST_CASE_METHOD(Updating, "the deadline of an AddonVersion counts from its last
   REQUIRE(look_after(0, "pods are missing") == AddonResult::none);
   SECTION("a slow rollout goes on") { CHECK(look_after(400, "pods are missing", 1) == AddonResult::none); }
   SECTION("a lost connection") { CHECK(look_after(400, "pods are missing", 0, false) == AddonResult::none); }
+  SECTION("a time without an operator") {
+    status().state = api::AddonState::pending;
+    CHECK(look_after(400, "it isn't applied yet") == AddonResult::none);
+    status().state = api::AddonState::applied;
+  }
   SECTION("a pause") {
     cluster.spec.paused = true;
     CHECK(look_after(400, "pods are missing") == AddonResult::none);
@@ -141,6 +147,7 @@ TEST_CASE_METHOD(Updating, "the deadline of an AddonVersion counts from its last
 TEST_CASE_METHOD(Updating, "a failed AddonVersion is rolled back, and no other edit comes with that permit", "[addons][guard]") {
   status().rollout->result = api::AddonResult::failed;
   SECTION("while it is wanted") {}
+  SECTION("while an update of the control plane waits") { plan.permit = {.operation = api::operation::control_plane_update}; }
   SECTION("while the next one waits") { cluster.spec.addons = {version("3")}; }
   SECTION("while another add-on waits") { cluster.spec.addons.push_back({.name = "dns", .version_ref = api::NameRef{"dns-1"}}); }
   const auto out = settings();

@@ -1,6 +1,7 @@
 #include "controllers/cluster/addons/shared_fields.hpp"
 
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 
 #include "reconcile/json/untrusted.hpp"
@@ -9,6 +10,9 @@ namespace endstate::addons {
 namespace {
 
 using nlohmann::json;
+
+// They set first values, as endstate does. One from which an object was taken over stays a manager of the fields that didn't change.
+constexpr std::array installers{"endstate", "kubectl", "helm", "kustomize-controller", "argocd"};
 
 // Of the items of a list, managedFields names the one with these keys as k:{"name":"a"}.
 json* item_with_keys(json& list, std::string_view keys_text) {
@@ -52,9 +56,18 @@ std::string without_fields_of_others(const std::string& body, const std::string&
   if (!wanted.is_object() || !object.is_object() || !object.contains(managers)) return body;
   for (const auto& entry : object[managers]) {
     const auto manager = reconcile::text_at(entry, "manager");
-    const bool is_other = !manager.empty() && !manager.starts_with("endstate") && !manager.starts_with("kubectl");
+    const bool is_other = !manager.empty() && std::ranges::none_of(installers, [&](const char* own) { return manager.starts_with(own); });
     if (is_other) drop_owned(wanted, entry.value("fieldsV1", json()), wanted.contains("aggregationRule"));
   }
+  return wanted.dump();
+}
+
+std::string with_stored_versions(const std::string& body, const std::string& stored) {
+  auto wanted = json::parse(body, nullptr, false);
+  const auto object = json::parse(stored, nullptr, false);
+  const json::json_pointer versions("/spec/versions");
+  if (!wanted.contains(versions) || !object.contains(versions)) return body;
+  wanted[versions] = object[versions];
   return wanted.dump();
 }
 

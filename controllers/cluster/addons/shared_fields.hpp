@@ -13,4 +13,7 @@ bool may_be_shared(const WantedObject& object);
 // is drift, and stays in the body.
 std::string without_fields_of_others(const std::string& body, const std::string& stored);
 
+// Returns a CRD with the versions of the stored one. The API server refuses to drop a version in which it has stored objects.
+std::string with_stored_versions(const std::string& body, const std::string& stored);
+
 }  // namespace endstate::addons

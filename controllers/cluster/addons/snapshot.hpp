@@ -14,6 +14,8 @@ namespace endstate::addons {
 using reconcile::Ref;
 namespace api = v1alpha1;
 
+inline constexpr std::size_t max_actions = 64, max_prunes = 16;  // in one pass: writes; objects that are checked and deleted
+
 struct AddonsSnapshot {
   Ref<api::Cluster> cluster;
   Ref<api::ClusterPackageVersion> version;  // null: the cluster isn't Hosted

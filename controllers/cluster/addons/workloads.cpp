@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "controllers/model/addons.hpp"
 #include "reconcile/kube/kind.hpp"
 
 namespace endstate::addons {
@@ -44,11 +45,12 @@ constexpr std::array<reconcile::Resource, 3> workload_resources{{{"apps", "v1", 
                                                                  {"apps", "v1", "deployments", "Deployment"},
                                                                  {"apps", "v1", "statefulsets", "StatefulSet"}}};
 
-std::optional<WorkloadFault> workload_fault(const reconcile::Text& addon, const v1alpha1::AddonObject& o, const reconcile::Fact& list,
-                                            std::int64_t& updated_pods) {
+std::optional<WorkloadFault> workload_fault(const v1alpha1::AddonStatus& addon, const v1alpha1::AddonObject& o, const reconcile::Fact& list,
+                                            WorkloadsReport& report) {
+  const auto name = o.name_space.str() + "/" + o.name.str();
   std::int64_t nodes = 0, lacking = 0;
   const auto fault = [&](const std::string& what, bool outdated) {
-    return WorkloadFault{addon, o.kind.str() + " " + o.name_space.str() + "/" + o.name.str() + " " + what, outdated, nodes, lacking};
+    return WorkloadFault{addon.name, o.kind.str() + " " + name + " " + what, outdated, nodes, lacking};
   };
   const auto of = [](const reconcile::Ref<void>& item) -> const AddonWorkload& { return *static_cast<const AddonWorkload*>(item.get()); };
   const auto found = std::find_if(list.items.begin(), list.items.end(), [&](const auto& item) {
@@ -62,11 +64,16 @@ std::optional<WorkloadFault> workload_fault(const reconcile::Text& addon, const 
   const auto updated = daemons ? w.status.nodes_updated : w.status.updated;
   const auto available = daemons ? w.status.nodes_available : w.status.available;
   const auto old = daemons ? wanted - updated : w.status.replicas - updated;
-  updated_pods += std::max<std::int64_t>(0, available - old);
+  report.updated_pods[addon.name] += std::max<std::int64_t>(0, available - old);
+  if (daemons && wanted > 0) report.daemon_sets[addon.name].emplace_back(name);
+  if (const auto& rollout = addon.rollout; daemons && wanted == 0 && rollout && rollout->result != v1alpha1::AddonResult::complete &&
+                                           std::ranges::count(rollout->daemon_sets, reconcile::Text(name)) > 0)
+    return fault("has lost all its nodes", false);
   if (daemons) nodes = wanted, lacking = (wanted - updated) + (wanted - available);
   const auto count = [&](std::int64_t n) { return "has " + std::to_string(n) + " of " + std::to_string(wanted) + " pods"; };
   if (updated < wanted) return fault(count(updated) + " updated", old > 0);
   if (old > 0) return fault("still has pods of an earlier template", true);
+  if (o.name == reflector_daemons && available > 0) return std::nullopt;  // successors start, and silent ones wait to be retired
   if (available < wanted) return fault(count(available) + " available", false);
   return std::nullopt;
 }
@@ -92,7 +99,7 @@ WorkloadsReport judge_workloads(const std::vector<v1alpha1::AddonStatus>& addons
         if (!is_workload(o.api_version.view(), o.kind.view()) || o.kind != r.kind) continue;
         ++out.count;
         if (!fresh || !fact->second.body) continue;
-        if (auto fault = workload_fault(a.name, o, fact->second, out.updated_pods[a.name])) out.faults.push_back(std::move(*fault));
+        if (auto fault = workload_fault(a, o, fact->second, out)) out.faults.push_back(std::move(*fault));
       }
     if (out.count == before) continue;
     stale = stale || !fresh;

@@ -33,7 +33,8 @@ struct WorkloadsReport {
   std::size_t count = 0;
   std::vector<WorkloadFault> faults;
   std::map<reconcile::Text, std::int64_t> updated_pods;  // by add-on: at least so many of the present templates are available
-  std::chrono::milliseconds again{};                     // when the lists are due; zero: there are none
+  std::map<reconcile::Text, std::vector<reconcile::Text>> daemon_sets;  // by add-on: those that have nodes
+  std::chrono::milliseconds again{};                                    // when the lists are due; zero: there are none
 };
 
 bool is_workload(std::string_view api_version, std::string_view kind);

@@ -42,7 +42,8 @@ void machine_changed(const View&, std::string_view, const api::Machine* before, 
 void set_changed(const View&, std::string_view, const api::MachineSet* before, const api::MachineSet* after, const Enqueue& enqueue) {
   const auto phase = [](const api::MachineSet& s) { return s.status.rollout ? std::optional(s.status.rollout->phase) : std::nullopt; };
   if (before && after && before->metadata.deleting() == after->metadata.deleting() && before->status.channel == after->status.channel &&
-      phase(*before) == phase(*after) && before->status.update_revision == after->status.update_revision)
+      phase(*before) == phase(*after) && before->status.update_revision == after->status.update_revision &&
+      api::replicas(*before) == api::replicas(*after))
     return;
   const auto& set = *(after ? after : before);
   enqueue({set.metadata.name_space, set.spec.cluster_name});

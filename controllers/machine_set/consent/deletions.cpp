@@ -19,10 +19,6 @@ using MachineNames = std::unordered_set<std::string_view>;
 
 constexpr std::chrono::seconds soonest_forecast{1}, latest_forecast{10};
 
-bool deletes_machine(const reconcile::Action& a) {
-  return a.kind == &reconcile::kind_of<api::Machine> && a.get<reconcile::write::Delete>();
-}
-
 // The guard is shown the set and these machines as they would be after this pass.
 guard::GuardSnapshot guard_after_deleting(const MachineSetSnapshot& s, const Ref<api::MachineSet>& set, const MachineNames& names) {
   const auto& in = *s.budgets;
@@ -74,6 +70,10 @@ bool waits_for_marks(const MachineSetSnapshot& s) {
 }
 
 }  // namespace
+
+bool deletes_machine(const reconcile::Action& a) {
+  return a.kind == &reconcile::kind_of<api::Machine> && a.get<reconcile::write::Delete>();
+}
 
 HeldDeletions hold_deletions(const MachineSetSnapshot& s, const Facts& facts, const RolloutPlan& rollout,
                              std::vector<reconcile::Action>& actions) {

@@ -14,6 +14,8 @@
 
 namespace endstate::machine_set {
 
+bool deletes_machine(const reconcile::Action& a);
+
 struct HeldDeletions {
   std::optional<Problem> why;
   std::optional<std::chrono::seconds> again;

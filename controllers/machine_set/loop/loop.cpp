@@ -16,6 +16,7 @@
 #include "controllers/machine_set/checks/audit.hpp"
 #include "controllers/machine_set/checks/probe.hpp"
 #include "controllers/machine_set/cluster_facts.hpp"
+#include "controllers/machine_set/consent/local_volumes.hpp"
 #include "controllers/machine_set/loop/audit.hpp"
 #include "controllers/machine_set/loop/preflight.hpp"
 #include "controllers/machine_set/names.hpp"
@@ -24,6 +25,7 @@
 #include "controllers/machine_set/settings/record.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
 #include "controllers/machine_set/settings/size.hpp"
+#include "controllers/model/addons.hpp"
 #include "controllers/model/host_work.hpp"
 #include "controllers/model/turn.hpp"
 #include "controllers/model/verdict.hpp"
@@ -97,6 +99,15 @@ void read_installed(const View& view, MachineSetSnapshot& s) {
       if (!assignment || !has_unreported_work(*assignment)) s.installed.insert(m->metadata.uid);
     }
   }
+}
+
+void read_volumes(const reconcile::Snapshot& given, MachineSetSnapshot& s) {
+  const auto cluster = given.view.get<api::Cluster>("", s.set->metadata.name_space, s.set->spec.cluster_name);
+  if (!s.budgets || !cluster || addons::version_in_force(*cluster, addons::storage_addon).empty()) return;
+  const auto answer = given.memory.facts.find(volumes_question);
+  const bool is_recent = answer != given.memory.facts.end() && given.now.mono - answer->second.at <= 2 * volumes_period;
+  s.volumes = read_local_volumes(is_recent ? &answer->second : nullptr);
+  if (!s.cluster.sight.seen) s.volumes = {.claims = {}, .unknown = "the cluster can't be reached"};
 }
 
 void read_channel(const View& view, MachineSetSnapshot& s) {
@@ -335,6 +346,7 @@ std::function<reconcile::Plan()> MachineSetLoop::observe(const reconcile::Snapsh
   read_refusals(given.memory, s);
   read_preflight(view, given.memory, s);
   read_deletion_budgets(view, s);
+  read_volumes(given, s);
   read_policies(view, s);
   auto objects = revisions_of(view, *s.set);
   std::vector<std::pair<std::string, reconcile::Fact>> facts(given.memory.facts.begin(), given.memory.facts.end());

@@ -27,7 +27,7 @@ int rank_of(const MachineFact& f, const Revisions& revisions, const RolloutPlan&
   const bool is_canary = forward && f.revision == revisions.update && f.has_host;
   const bool is_bad = f.revision.empty() || rollout.is_rejected(f.revision);
   const int revision = is_bad ? 0 : f.revision == (forward ? revisions.update : rollout.current) ? 2 : 1;
-  return 1 + (f.paused ? 64 : 0) + (is_canary ? 32 : 0) + health_rank(f) * 4 + revision;
+  return 1 + (f.volume_claim.empty() ? 0 : 128) + (f.paused ? 64 : 0) + (is_canary ? 32 : 0) + health_rank(f) * 4 + revision;
 }
 
 // Counts the machines that stay in each rack and each data center.

@@ -239,6 +239,7 @@ class Updater {
       old.insert(old.end(), available.begin(), available.end());
     }
     std::stable_partition(old.begin(), old.end(), [](const MachineFact* f) { return f->delete_first; });
+    std::stable_partition(old.begin(), old.end(), [](const MachineFact* f) { return f->volume_claim.empty(); });
     auto may_go = max_deleting - static_cast<std::int64_t>(facts_.deleting.size() + going_.size());
     for (const auto& f : facts_.live) {
       if (back || may_go <= 0 || !failed_before(f) || f.protected_ || f.verdict.in_maintenance || !take(f)) continue;

@@ -205,6 +205,19 @@ tests:
   promql_expr_test:
   - {expr: 'count(ALERTS{alertname="EndstateEtcdSpaceLow",alertstate="firing"})', eval_time: 4m, exp_samples: []}
   - {expr: 'count(ALERTS{alertname="EndstateEtcdSpaceLow",alertstate="firing"})', eval_time: 30m, exp_samples: []}
+- name: 'EndstateClusterUndersized fires'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_cluster_condition{namespace="prod",cluster="hz",condition="Undersized",status="True",reason="ClusterOutgrown"}', values: '1x100'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateClusterUndersized",alertstate="firing"})', eval_time: 30m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateClusterUndersized is silent: the cluster was large for a moment only'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_cluster_condition{namespace="prod",cluster="hz",condition="Undersized",status="True",reason="ClusterOutgrown"}', values: '1x20 _x200'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateClusterUndersized",alertstate="firing"})', eval_time: 4m, exp_samples: []}
+  - {expr: 'count(ALERTS{alertname="EndstateClusterUndersized",alertstate="firing"})', eval_time: 30m, exp_samples: []}
 - name: 'EndstateEtcdNotBackedUp fires'
   interval: 30s
   input_series:

@@ -45,7 +45,11 @@ Result<void> merge_entry(const Json& cluster, const Json& entry, bool takes_owne
   own->merge_patch(entry);
   if (takes_ownership) (*own)["takeOwnership"] = true;
   auto rollouts = dig_items(cluster, "status.controlPlane.addonRollouts");
-  if (const auto rollout = entry_in(rollouts, name); rollout != rollouts.end() && dig(*rollout, "rejected") == *own)
+  const auto revision = [](Json one) {
+    if (one.is_object()) one.erase("progressDeadlineSeconds");
+    return one;
+  };
+  if (const auto rollout = entry_in(rollouts, name); rollout != rollouts.end() && revision(dig(*rollout, "rejected")) == revision(*own))
     (*own)["attempt"] = own->value("attempt", 1) + 1;
   return {};
 }

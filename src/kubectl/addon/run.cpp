@@ -27,6 +27,12 @@ Result<std::vector<MadeAddon>> made_with_notes(const AddonSource& source, std::o
   return made;
 }
 
+Result<void> write_secrets(const MadeAddon& made, const std::string& file) {
+  if (made.secret.is_null()) return {};
+  if (file.empty()) return fail(Code::invalid, "the add-on has Secrets, which don't belong into Git: name a file with --secrets-out");
+  return write_private(file, yaml_stream(std::vector<Json>(1, made.secret)));
+}
+
 // A cluster that was adopted earlier has policies that know no add-ons.
 std::vector<Json> rights_for_addons() {
   auto out = template_documents(addon_rights_yaml());
@@ -60,7 +66,7 @@ Result<void> check_stored(const Session& s, const MadeAddon& made) {
   if (!secret) return fail(secret.error());
   if (secret->is_null() || dig(*secret, "data") == dig(made.secret, "data")) return {};
   const auto advice = "the AddonVersion " + name + " keeps the Secrets that it was made with. For new ones, give another --version-name";
-  if (!made.has_random_secrets) return fail(Code::conflict, advice);
+  if (!has_same_secrets(made, *secret)) return fail(Code::conflict, advice);
   s.err << "note: " << advice << "\n";
   return {};
 }
@@ -94,7 +100,6 @@ Result<std::string> present_namespace(const Session& s, const Json& cluster, con
 }
 
 int add_addon(const Session& s, AddonArgs args) {
-  if (!args.secrets_out.empty()) return s.fail("--secrets-out needs -o yaml, without --cluster", exit_code::usage);
   if (!args.source.addresses.empty() && args.cluster.empty()) return s.fail("--addresses needs --cluster", exit_code::usage);
   const auto cluster = args.cluster.empty() ? Result<Json>() : existing_cluster(s, args.cluster);
   if (!cluster) return report_addon_error(s, cluster.error());
@@ -106,6 +111,9 @@ int add_addon(const Session& s, AddonArgs args) {
   if (!made) return report_catalog_error(made.error(), s.err);
   auto done = check_addresses(s, args, *cluster);
   for (const auto& one : *made) done = then(done, [&] { return check_stored(s, one); });
+  if (s.client.is_dry_run() && args.secrets_out.empty() && !made->front().secret.is_null())
+    s.err << "note: the add-on has Secrets, which aren't printed: --secrets-out writes them into a file\n";
+  if (!args.secrets_out.empty()) done = then(done, [&] { return write_secrets(made->front(), args.secrets_out); });
   std::vector<Json> entries;
   const auto delivery = s.client.is_dry_run() ? Delivery::dry_run_server : Delivery::create;
   for (const auto& one : *made) {
@@ -130,13 +138,12 @@ int print_addon(const AddonArgs& args, std::ostream& out, std::ostream& err) {
   }
   const auto made = made_with_notes(args.source, err);
   if (!made) return report_catalog_error(made.error(), err);
-  if (const auto& secret = made->front().secret; !secret.is_null()) {
-    const auto written = args.secrets_out.empty()
-                             ? fail(Code::invalid, "the add-on has Secrets, which don't belong into Git: name a file with --secrets-out")
-                             : write_private(args.secrets_out, yaml_stream(std::vector<Json>(1, secret)));
-    if (!written) return report_catalog_error(written.error(), err);
+  if (const auto written = write_secrets(made->front(), args.secrets_out); !written) return report_catalog_error(written.error(), err);
+  for (const auto& one : *made) {
+    out << yaml_stream(std::vector<Json>(1, one.version));
+    if (!one.values.is_null())
+      err << "note: the Cluster's spec.addons needs " << plain(addon_entry(one.version, one.values).dump()) << "\n";
   }
-  for (const auto& one : *made) out << yaml_stream(std::vector<Json>(1, one.version));
   return exit_code::good;
 }
 

@@ -1,11 +1,14 @@
 #include "src/kubectl/addon/version.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "apis/v1alpha1/names.hpp"
 #include "controllers/cluster/addons/reader/documents.hpp"
 #include "controllers/cluster/addons/reader/manifest.hpp"
 #include "reconcile/base/strings.hpp"
+#include "reconcile/json/untrusted.hpp"
+#include "reconcile/parse/yaml.hpp"
 #include "reconcile/tls/base64.hpp"
 #include "src/kubectl/catalog/web.hpp"
 
@@ -84,7 +87,29 @@ Json secret_for(const std::string& name, const std::string& secrets) {
   return out;
 }
 
+std::map<std::string, Json> secret_values(const std::vector<Json>& objects) {
+  std::map<std::string, Json> out;
+  for (const auto& object : objects)
+    for (const char* field : {"data", "stringData"})
+      for (const auto& entry : dig(object, field).items())
+        if (has_secret_data(object)) out[dig_text(object, "metadata.name") + "/" + entry.key()] = entry.value();
+  return out;
+}
+
 }  // namespace
+
+bool has_same_secrets(const MadeAddon& made, const Json& stored) {
+  const auto given = [&](const Json& secret) {
+    const auto text = reconcile::from_base64(reconcile::text_at(dig(secret, "data"), v1alpha1::addon_secrets_key));
+    std::vector<Json> objects;
+    for (const auto& document : reconcile::yaml_documents_to_json(text.value_or("")).value_or(std::vector<std::string>()))
+      objects.push_back(Json::parse(document, nullptr, false));
+    auto values = secret_values(objects);
+    for (const auto& key : made.random_keys) values.erase(key);
+    return values;
+  };
+  return given(made.secret) == given(stored);
+}
 
 Json addon_version_object(Json spec, const std::string& name) {
   auto version = reconcile::lower(dig_text(spec, "version"));
@@ -108,10 +133,11 @@ Result<MadeAddon> make_addon(const AddonSource& source, RenderedAddon rendered) 
   MadeAddon out;
   std::vector<std::string> random;
   for (const auto& object : rendered.objects)
-    if (!rendered.again.empty() && annotation_in(object, "helm.sh/hook").empty() && std::ranges::count(rendered.again, object) == 0) {
+    if (!rendered.again.empty() && annotation_in(object, "helm.sh/hook").empty() && std::ranges::count(rendered.again, object) == 0)
       random.push_back(title_of_object(object));
-      out.has_random_secrets = out.has_random_secrets || has_secret_data(object);
-    }
+  const auto again = secret_values(rendered.again);
+  for (const auto& [key, value] : secret_values(rendered.objects))
+    if (const auto other = again.find(key); other != again.end() && other->second != value) out.random_keys.insert(key);
   if (!random.empty())
     out.notes.push_back("the chart generates parts of " + join_with(random, ", ") +
                         ". All clusters with this version share them, and the next version replaces them");

@@ -36,6 +36,18 @@ TEST_CASE("a chart's random parts are named, and its Jobs refused", "[kubectl][a
   CHECK_THAT(refused.error().message, Catch::StartsWith("Job once "));
 }
 
+TEST_CASE("a changed password is noticed beside a generated key", "[kubectl][addons]") {
+  const auto made = [](const char* password, const char* key) {
+    auto rendered = with_password(password);
+    rendered.again = rendered.objects;
+    rendered.objects[0]["data"]["key"] = key;
+    rendered.again[0]["data"]["key"] = "AAAA";
+    return make_addon({.name = "a"}, rendered).value();
+  };
+  CHECK(has_same_secrets(made("one", "BBBB"), made("one", "CCCC").secret));
+  CHECK_FALSE(has_same_secrets(made("two", "BBBB"), made("one", "CCCC").secret));
+}
+
 TEST_CASE("a compressed manifest is read only if it is whole, and within its limit", "[kubectl][addons]") {
   const auto read = [](const std::string& text) { return addons::manifest_of({.compressed_manifest = text}); };
   const std::string largest(v1alpha1::max_addon_bytes, 'a');

@@ -1,5 +1,6 @@
 // The arguments of the commands that set up a cluster: catalog, create cluster, upgrade cluster and verify.
 #pragma once
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -51,6 +52,9 @@ struct CreateClusterArgs {
   std::string oidc_issuer{}, oidc_client_id{}, oidc_ca{};  // oidc_ca: a file
   bool local_storage = false;
   std::string load_balancer{}, load_balancer_chart{};  // its addresses; where MetalLB's chart is
+  std::int64_t expected_nodes = 0;
+
+  std::int64_t nodes() const { return std::max(workers, expected_nodes); }
 };
 
 struct UpgradeArgs {

@@ -19,6 +19,7 @@ constexpr const char* codes_of_create =
 constexpr const char* codes_of_verify =
     "Exit codes: 0 no check has failed; 1 some have; 2 wrong command line; 5 an API server can't be reached or rejected the request.";
 constexpr std::int64_t most_new_workers = 5000;  // the nodes that Kubernetes supports
+constexpr std::int64_t most_expected_nodes = 10'000;
 
 // The variables that CLI11 fills for one command.
 template <class Command>
@@ -139,6 +140,9 @@ void add_create_cluster(CLI::App& parent, const CommandTools& tools) {
   app->add_option("name", flags->words, "The cluster's name")->expected(0, 1);
   app->add_option("--kubernetes", args.source.version, "The version, like v1.34.3");
   app->add_option("--workers", args.workers, "The number of Hosts that become nodes")->check(CLI::Range(std::int64_t{0}, most_new_workers));
+  app->add_option("--expected-nodes", args.expected_nodes,
+                  "The size that it will grow to, for its range of pods, control plane, DNS and network; absent: --workers")
+      ->check(CLI::Range(std::int64_t{1}, most_expected_nodes));
   app->add_option("--expose", args.expose,
                   "The type of Service that leads to the control plane; after `bootstrap`, absent: free node ports")
       ->transform(CLI::IsMember({"LoadBalancer", "NodePort"}, CLI::ignore_case));

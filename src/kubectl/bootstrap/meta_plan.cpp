@@ -5,6 +5,7 @@
 
 #include "controllers/cluster/addons/variables.hpp"
 #include "controllers/common/network.hpp"
+#include "controllers/model/addons.hpp"
 #include "controllers/model/kubeadm_layout.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/parse/yaml.hpp"
@@ -111,7 +112,9 @@ std::vector<Json> network_objects(const MetaRequest& request, const CatalogPacka
                                      {"apiPort", "6443"},
                                      {"trust", ""}};
     for (const auto& value : dig_items(addon, "values")) variables["values." + dig_text(value, "name")] = dig_text(value, "default");
-    return template_documents(addons::replace_variables(dig_text(addon, "manifest"), variables).value());
+    auto objects = template_documents(addons::replace_variables(dig_text(addon, "manifest"), variables).value());
+    std::erase_if(objects, [](const Json& object) { return dig_text(object, "metadata.name") == addons::reflector_daemons; });
+    return objects;
   }
   return {};
 }

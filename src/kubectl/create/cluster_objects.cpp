@@ -9,6 +9,7 @@
 #include "reconcile/parse/yaml.hpp"
 #include "src/kubectl/catalog/embedded.hpp"
 #include "src/kubectl/catalog/templates.hpp"
+#include "src/kubectl/create/size.hpp"
 #include "src/kubectl/hosts/bundle.hpp"
 #include "src/kubectl/objects/installation.hpp"
 
@@ -35,7 +36,8 @@ Json addon_readiness_gates(const ClusterRequest& request, const Json& package) {
     for (const auto& text : reconcile::yaml_documents_to_json(dig_text(addon, "manifest")).value_or(std::vector<std::string>())) {
       const auto object = Json::parse(text, nullptr, false);
       const auto gate = reconcile::text_at(dig(object, "spec.template.metadata.labels"), v1alpha1::label::readiness_gate);
-      if (!gate.empty()) out.push_back({{"conditionType", gate}});
+      const Json entry{{"conditionType", gate}};
+      if (!gate.empty() && std::find(out.begin(), out.end(), entry) == out.end()) out.push_back(entry);
     }
   }
   return out;
@@ -81,12 +83,13 @@ ClusterChoices cluster_choices(const ClusterRequest& request, const MetaFacts& f
   ClusterChoices out{.ranges = {args.pod_cidr, args.service_cidr}};
   out.encryption = facts.cluster.is_null() && args.encryption ? Json{{"resources", Json::array({"secrets"})}}
                                                               : dig(facts.cluster, "spec.controlPlane.encryption");
+  out.stored_spec = dig(facts.cluster, "spec");
   out.audit = dig(facts.cluster, "spec.controlPlane.audit");
   if (args.audit && out.audit.is_null()) out.audit = Json::object();
   out.authentication = dig(facts.cluster, "spec.controlPlane.authentication");
   if (!request.authentication.empty()) out.authentication["configRef"]["name"] = args.name + "-authentication";
   if (facts.cluster.is_null()) {
-    out.ranges = chosen_ranges(out.ranges, args.workers, used_ranges(request, facts));
+    out.ranges = chosen_ranges(out.ranges, args.nodes(), used_ranges(request, facts));
     const bool is_small = facts.nodes && std::ranges::count_if(*facts.nodes, is_meant_for_pods) < available_replicas;
     out.replicas = args.control_plane_replicas.value_or(is_small ? 1 : available_replicas);
     out.etcd_members = args.etcd_replicas.value_or(out.replicas);
@@ -166,6 +169,7 @@ ClusterObjects cluster_objects(const ClusterRequest& request, const ClusterChoic
   set_unless_null(plane, "encryption", choices.encryption);
   set_unless_null(plane, "audit", choices.audit);
   set_unless_null(plane, "authentication", choices.authentication);
+  size_cluster(spec, args.nodes(), packages.cluster, choices.stored_spec);
   if (!request.authentication.empty()) {
     out.authentication = {{"apiVersion", "v1"}, {"kind", "ConfigMap"}};
     out.authentication["metadata"] = {{"name", dig_text(choices.authentication, "configRef.name")}, {"namespace", request.name_space}};

@@ -10,6 +10,7 @@ struct ClusterChoices {
   std::int64_t replicas = 3, etcd_members = 3;
   Json encryption{}, audit{}, authentication{};  // as in the Cluster; null: it has none
   std::string priority_class{};
+  Json stored_spec{};  // null: the Cluster is new
 };
 
 // Takes what the flags don't say from the existing Cluster. For a new one, it chooses free ranges, and three replicas unless the meta

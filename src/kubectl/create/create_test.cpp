@@ -1,5 +1,7 @@
 #include <catch2/catch.hpp>
 
+#include "controllers/model/cluster_size.hpp"
+#include "reconcile/parse/decode.hpp"
 #include "reconcile/parse/yaml.hpp"
 #include "src/kubectl/catalog/testing.hpp"
 #include "src/kubectl/client/oidc.hpp"
@@ -314,4 +316,38 @@ TEST_CASE("create cluster: a new control plane gets a PriorityClass that exists"
   facts.operator_deployment.emplace(
       yaml("spec: {template: {spec: {containers: [{args: ['--job-image=localhost/endstate-operator:1']}]}}}"));
   CHECK(chosen() == "system-cluster-critical");
+}
+
+TEST_CASE("a cluster doesn't warn at the size that it was made for, but beyond it", "[create]") {
+  auto args = usual();
+  args.expected_nodes = GENERATE(2, 80, 81, 100, 1000, 10'000);
+  const auto made = objects_of(args, {}).cluster;
+  reconcile::Pool pool;
+  auto cluster = reconcile::decode<api::Cluster>(made.dump(), pool).value();
+  cluster.status.control_plane.addons = cluster.spec.addons;
+  const auto runs = [&](const char* addon, std::initializer_list<const char*> workloads) {
+    cluster.status.addons.emplace_back().name = addon;
+    for (const auto* name : workloads) cluster.status.addons.back().objects.push_back({.api_version = "apps/v1", .name = name});
+  };
+  runs("coredns", {"coredns"});
+  runs("network", {"kube-router", "kube-router-reflector"});
+  const api::ClusterPackageVersion package;
+  const auto lacks = [&](std::int64_t nodes) { return join_with(endstate::sizing::outgrown(cluster, &package, nodes), "\n"); };
+  const bool is_large = args.expected_nodes > 80;
+  CHECK(lacks(args.expected_nodes).empty());
+  CHECK(made["spec"]["controlPlane"].contains("components") == is_large);
+  CHECK_THAT(lacks(std::max<std::int64_t>(args.expected_nodes, 80) + 1), Contains("kubeAPIServer should request"));
+  CHECK_THAT(lacks(40'000), Contains("the range of pods") && Contains("coredns should have 502 replicas"));
+  CHECK((lacks(40'000).find("full mesh") == std::string::npos) == is_large);
+}
+
+TEST_CASE("the flags, and what an existing Cluster has, win over its size", "[create]") {
+  auto args = usual();
+  args.workers = 1000;
+  args.values = {"coredns.replicas=7"};
+  MetaFacts facts;
+  CHECK(dig(objects_of(args, facts).cluster, "spec.addons").dump() ==
+        yaml("[{values: {replicas: '7', memory: 331Mi}, name: coredns}, {name: network, values: {reflectors: '3'}}]").dump());
+  facts.cluster = yaml("spec: {addons: [{values: {replicas: '7'}, name: coredns}]}");
+  CHECK(dig(objects_of(args, facts).cluster, "spec.addons").dump() == dig(facts.cluster, "spec.addons").dump());
 }

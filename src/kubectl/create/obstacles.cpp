@@ -125,11 +125,6 @@ void compare_existing(const Json& wanted, const Json& found, std::initializer_li
                   ". Give the flags that it was made with, or another name; to change it, use kubectl edit");
 }
 
-const Json* element_named(const Json& list, const std::string& name) {
-  const auto found = std::find_if(list.begin(), list.end(), [&](const Json& item) { return dig_text(item, "name") == name; });
-  return found == list.end() ? nullptr : &*found;
-}
-
 std::string names_of_elements(const Json& list) {
   std::vector<std::string> names;
   for (const auto& item : list) names.push_back(dig_text(item, "name"));
@@ -157,7 +152,7 @@ Obstacles meta_obstacles(const ClusterRequest& request, const ClusterChoices& ch
     if (facts.nodes) check_service_lb(request, *facts.nodes, out);
     for (auto& line : range_conflicts(choices.ranges, used_ranges(request, facts))) out.push_back(std::move(line));
   } else {
-    for (auto& line : wrong_ranges(choices.ranges, request.args.workers)) out.push_back(std::move(line));
+    for (auto& line : wrong_ranges(choices.ranges, request.args.nodes())) out.push_back(std::move(line));
   }
   auto used = used_ranges(request, facts);
   used.insert(used.end(), facts.balancer_ranges.begin(), facts.balancer_ranges.end());

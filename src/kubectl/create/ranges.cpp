@@ -3,11 +3,13 @@
 #include <algorithm>
 
 #include "controllers/common/network.hpp"
+#include "controllers/model/cluster_size.hpp"
 
 namespace endstate::kubectl {
 namespace {
 
-constexpr int node_prefix = 24;  // kube-controller-manager's --node-cidr-mask-size
+using sizing::node_prefix;
+
 constexpr int usual_prefix = 16;
 // kube-apiserver refuses a larger range of Services, and the cluster's DNS has the tenth address.
 constexpr int widest_services = 12, narrowest_services = 28;

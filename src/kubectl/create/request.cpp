@@ -142,7 +142,7 @@ Result<ClusterRequest> read_cluster_request(const CreateClusterArgs& args, const
     else
       wrong.push_back("--host-selector: " + selector.error().message);
   }
-  for (auto& line : wrong_ranges({args.pod_cidr, args.service_cidr}, args.workers)) wrong.push_back(std::move(line));
+  for (auto& line : wrong_ranges({args.pod_cidr, args.service_cidr}, args.nodes())) wrong.push_back(std::move(line));
   if (!wrong.empty()) return fail(Code::invalid, join_with(wrong, "\n"));
   return request;
 }

@@ -85,7 +85,10 @@ CreationPlan plan_creation(const ClusterRequest& request, const MetaFacts& facts
     return plan;
   }
   auto objects = cluster_objects(request, plan.choices, *packages);
-  const auto differences = existing_differences(objects, facts);
+  auto differences = existing_differences(objects, facts);
+  if (const char* path = "spec.controlPlane.components";
+      request.args.expected_nodes > 0 && !facts.cluster.is_null() && dig(objects.cluster, path) != dig(facts.cluster, path))
+    differences.push_back("Cluster " + request.args.name + " exists with other " + path + " (--expected-nodes): use kubectl edit");
   plan.obstacles.insert(plan.obstacles.end(), differences.begin(), differences.end());
   // Whoever applies what -o yaml prints loses no later edit.
   if (differences.empty() && !facts.cluster.is_null()) objects.cluster["spec"] = dig(facts.cluster, "spec");

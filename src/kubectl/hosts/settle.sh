@@ -35,10 +35,11 @@ settle_networkd() {
     printf '[Network]\nManageForeignRoutes=no\nManageForeignRoutingPolicyRules=no\n' >"$root/etc/systemd/networkd.conf.d/50-endstate.conf"
 }
 
-# BGP, the kubelet, kube-proxy's health, node ports, and IP-in-IP; for a member also etcd, the API server and VRRP. They are opened where
-# the host has its address. The interfaces of pods are those of the catalog's network. A firewall that is only stopped comes back at a boot.
+# BGP, MetalLB, the kubelet, kube-proxy's health, node ports, and IP-in-IP; for a member also etcd, the API server and VRRP. They are opened
+# where the host has its address. The interfaces of pods are those of the catalog's network. A stopped firewall comes back at a boot.
 settle_firewall() {
-  ports="179/tcp 10250/tcp 10256/tcp 30000-32767/tcp 30000-32767/udp${is_member:+ 2379-2380/tcp 6443/tcp}" protocols="4${is_member:+ 112}"
+  ports="179/tcp 7946/tcp 7946/udp 10250/tcp 10256/tcp 30000-32767/tcp 30000-32767/udp${is_member:+ 2379-2380/tcp 6443/tcp}"
+  protocols="4${is_member:+ 112}"
   policy=$root/etc/firewalld/policies/endstate.xml
   if [ -L "$root/run/systemd/units/invocation:firewalld.service" ]; then
     # A new policy needs a reload, which would remove the rules of a running node's pod network.

@@ -1,8 +1,10 @@
-// The add-ons that endstate knows by name.
+// The add-ons that the plugin knows by name.
 #pragma once
+#include "controllers/model/addons.hpp"
 
 namespace endstate::kubectl {
 
-inline constexpr const char *storage_addon = "local-path", *balancer_addon = "metallb", *addresses_addon_name = "metallb-addresses";
+using addons::storage_addon;
+inline constexpr const char *balancer_addon = "metallb", *addresses_addon_name = "metallb-addresses";
 
 }  // namespace endstate::kubectl

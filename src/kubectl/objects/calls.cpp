@@ -90,8 +90,9 @@ Result<void> delete_object(Client& client, const reconcile::Resource& resource, 
 }
 
 Result<void> delete_unchanged(Client& client, const reconcile::Resource& resource, const Json& object) {
-  return delete_object(client, resource, dig_text(object, "metadata.namespace"), dig_text(object, "metadata.name"),
-                       {{"preconditions", {{"uid", dig(object, "metadata.uid")}, {"resourceVersion", dig(object, "metadata.resourceVersion")}}}});
+  return delete_object(
+      client, resource, dig_text(object, "metadata.namespace"), dig_text(object, "metadata.name"),
+      {{"preconditions", {{"uid", dig(object, "metadata.uid")}, {"resourceVersion", dig(object, "metadata.resourceVersion")}}}});
 }
 
 Json annotating(std::string_view key, const Json& value) {

@@ -102,4 +102,9 @@ std::string join_with(const std::vector<std::string>& parts, std::string_view se
   return out;
 }
 
+const Json* element_named(const Json& list, const std::string& name) {
+  const auto found = std::find_if(list.begin(), list.end(), [&](const Json& item) { return dig_text(item, "name") == name; });
+  return found == list.end() ? nullptr : &*found;
+}
+
 }  // namespace endstate::kubectl

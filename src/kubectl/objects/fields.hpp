@@ -10,8 +10,9 @@ namespace endstate::kubectl {
 
 using Json = nlohmann::json;
 
-const Json& dig(const Json& object, std::string_view path);        // null if there is none
-const Json& dig_items(const Json& object, std::string_view path);  // always an array
+const Json& dig(const Json& object, std::string_view path);            // null if there is none
+const Json& dig_items(const Json& object, std::string_view path);      // always an array
+const Json* element_named(const Json& list, const std::string& name);  // null: there is none
 std::string dig_text(const Json& object, std::string_view path);
 // Returns the element of status.conditions with this type, or null.
 const Json& dig_condition(const Json& object, std::string_view type);

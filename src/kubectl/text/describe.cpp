@@ -267,7 +267,7 @@ TextTree tree_of(const api::Cluster& cluster, const Refs<api::MachineSet>& sets,
   add_conditions(cluster.status.conditions,
                  {api::condition::ready, api::condition::connected, api::condition::stalled, api::condition::common_fault,
                   api::condition::addons_ready, api::condition::addons_available, api::condition::kubernetes_service_ready,
-                  api::condition::subscribed},
+                  api::condition::subscribed, api::condition::undersized},
                  now, root);
   if (const auto& turn = cluster.status.channel; turn && turn->start_time != WallTime{}) root.add(turn_text(*turn, now));
   if (cluster.status.blocked_by) root.add(blocked_text(*cluster.status.blocked_by, now));

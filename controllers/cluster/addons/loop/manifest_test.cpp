@@ -223,6 +223,15 @@ TEST_CASE("the catalog's add-ons can be read with their defaults, and those that
   auto without = cluster_variables;
   without["tunnelPort"].reset();
   CHECK(names(without) == "coredns kube-proxy network ");
+  std::vector<nlohmann::json> routers;
+  const auto network = read_manifests({manifests.at(3)}, kinds, cluster_variables).at(0);
+  for (const auto& o : network.objects) {
+    if (o.kind != "DaemonSet") continue;
+    auto& pod = routers.emplace_back(nlohmann::json::parse(o.body)["spec"]["template"]["spec"]);
+    pod.erase("affinity");
+    for (const auto* own : {"resources", "startupProbe"}) pod["containers"][0].erase(own);
+  }
+  CHECK(routers.at(0) == routers.at(1));  // a reflector differs in nothing else
   for (const auto& [upstream, valid] : {std::pair{"10.0.0.1 [fd00::1]:53", true}, {"10.0.0.1 {", false}, {"", false}})
     CHECK(values_of(manifests[0].declared, {{"upstream", upstream}}).error.empty() == valid);
 }
