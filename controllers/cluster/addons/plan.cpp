@@ -346,10 +346,14 @@ class AddonPlanner {
 
   // ---- pruning ----
 
+  bool is_wanted(const Text& addon) const {
+    return std::ranges::any_of(*s_.addons, [&](const ParsedAddon& a) { return addon == a.name; });
+  }
   void prune() {
     for (const auto& old : s_.cluster->status.addons)
-      if (std::none_of(s_.addons->begin(), s_.addons->end(), [&](const ParsedAddon& a) { return old.name == a.name; }))
-        out_.addons.push_back({.name = old.name, .state = api::AddonState::pending, .hash = {}, .message = {}, .objects = old.objects});
+      if (!is_wanted(old.name))
+        out_.addons.push_back(
+            {.name = old.name, .state = api::AddonState::pending, .hash = {}, .message = {}, .objects = old.objects, .health = old.health});
     if (unread_) return;
     for (const auto& set : s_.cluster->status.control_plane.addons)
       if (!enabled(set) && (set.version_ref || set.from_channel)) by_themselves_.insert(set.name);
@@ -357,10 +361,11 @@ class AddonPlanner {
     AddonPruner pruner(s_, out_.plan);
     for (auto& a : out_.addons)
       if (all_applied || full_.contains(a.name) || by_themselves_.contains(a.name))
-        std::erase_if(a.objects, [&](const api::AddonObject& o) { return !wanted_.contains(id_of(o)) && pruner.is_gone(a, o); });
+        std::erase_if(a.objects, [&](const api::AddonObject& o) {
+          return wanted_.contains(id_of(o)) ? !is_wanted(a.name) : pruner.is_gone(a, o);  // a namespace may be another add-on's, too
+        });
     std::erase_if(out_.addons, [&](const api::AddonStatus& a) {
-      return a.objects.empty() && (all_applied || by_themselves_.contains(a.name)) &&
-             std::none_of(s_.addons->begin(), s_.addons->end(), [&](const ParsedAddon& x) { return a.name == x.name; });
+      return a.objects.empty() && (all_applied || by_themselves_.contains(a.name)) && !is_wanted(a.name);
     });
   }
   void look_at(MonoTime when) { look_again_after(out_.plan, when - now_); }
