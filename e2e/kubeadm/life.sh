@@ -172,10 +172,10 @@ story_records() {
   check "kubectl endstate verify passes" plugin verify prod
 }
 
-chapters=(workload addons held_drain maintenance own_settings values upgrade channel other_kinds
+chapters=(workload addons reflectors shrink held_drain maintenance own_settings values upgrade channel other_kinds
   opened_backup rehearsal support second_cluster)
 set_up_life() {
   set_up
   publish_metallb
 }
-play set_up_life one_firewall refusals interrupted commands "${chapters[@]}" slips records reflectors shrink reset
+play set_up_life one_firewall refusals interrupted commands "${chapters[@]}" slips records reset
