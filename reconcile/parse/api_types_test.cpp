@@ -215,7 +215,7 @@ TEST_CASE("every kind has names and columns, and if it has a status, conditions"
     }
   }
   CHECK(short_names == std::set<std::string>{"ecl", "ema", "ems", "eha", "ecpv", "empv", "eho", "ecb", "egl", "emt", "erp", "ere", "efe",
-                                             "erc", "eap", "ebt", "ecr"});
+                                             "erc", "eap", "ebt", "ecr", "eav"});
 }
 
 // The paths of columns and of the scale subresource are strings, so only this test detects that a field was renamed.

@@ -35,7 +35,8 @@ TEST_CASE("a mistyped kind or apiVersion is an error that names what was meant, 
     CHECK_THAT(manifests_in(object), says);
     CHECK_THAT(manifests_in("{apiVersion: v1, kind: List, items: [" + object + "]}"), says);
   }
-  CHECK_THAT(manifests_in(object_of_kind(ours, "Deployment")), Catch::Contains("its kinds are Cluster, ClusterPackageVersion, MachineSet"));
+  CHECK_THAT(manifests_in(object_of_kind(ours, "Deployment")),
+             Catch::Contains("its kinds are Cluster, ClusterPackageVersion, AddonVersion, MachineSet"));
   CHECK_THAT(manifests_in(object_of_kind(ours, "")), Catch::Contains("the kind is missing"));
 }
 

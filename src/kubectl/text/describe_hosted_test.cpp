@@ -108,7 +108,7 @@ TEST_CASE("a hosted cluster's tree: components, the release, certificates, add-o
   CHECK(text.find("v1.34.4-r1 under way") < text.find("v1.34.3-r1 RolledBack"));
 }
 
-TEST_CASE("without rights to its workloads the tree says so; an External cluster has no such branches", "[describe]") {
+TEST_CASE("without rights to its workloads the tree says so; an External cluster has only its add-ons", "[describe]") {
   TextTree root{"Cluster"};
   add_control_plane(cluster(), nullptr, now, root);
   has(draw(root), "can't be read with your rights");
@@ -116,5 +116,6 @@ TEST_CASE("without rights to its workloads the tree says so; an External cluster
   auto external = cluster();
   external.spec.control_plane.type = api::ControlPlaneType::external;
   add_control_plane(external, nullptr, now, none);
-  CHECK(none.below.empty());
+  CHECK(none.below.size() == 1);
+  has(draw(none), "add-ons");
 }
