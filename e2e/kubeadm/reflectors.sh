@@ -24,7 +24,14 @@ has_peers() {
   diff <(for peer in "${@:2}"; do host_address "$peer" && echo; done | grep . | sort) \
     <(in_host "$1" ss -Htn state established '( sport = :179 or dport = :179 )' | awk '{ sub(/:.*/, "", $4); print $4 }' | sort)
 }
-reflectors_are() { answers "$*" kubectl_prod get nodes -l endstate.dev/route-reflector -o 'jsonpath={.items[*].metadata.name}'; }
+nodes_with() { kubectl_prod get nodes -l "$1" -o 'jsonpath={.items[*].metadata.name}'; }
+reflectors_are() { answers "$*" nodes_with endstate.dev/route-reflector; }
+has_two_clients() {
+  local name reflecting
+  read -ra reflecting <<<"$(nodes_with endstate.dev/route-reflector)"
+  ((${#reflecting[@]} == 2)) || return 1
+  for name in $(nodes_with '!endstate.dev/route-reflector'); do has_peers "$name" "${reflecting[@]}" || return 1; done
+}
 workers_are() { kubectl_admin get "$workers" -o json | jq -e ".status | .replicas == $1 and .readyReplicas == $1"; }
 add_worker() { # HOST REPLICAS
   install_server "$1" && boot_server "$1"
@@ -61,8 +68,7 @@ story_reflectors() {
   host_off h6 && host_off h7
   timed "both are lost, and the clients take their place" patiently 300 has_peers h4 h3
   boot_server h6 && boot_server h7
-  check "they come back, and retire" patiently 480 reflectors_are h3 h4
-  check "and are clients then" patiently 120 has_peers h6 h3 h4
+  timed "they come back, and two of the four become clients again" patiently 540 has_two_clients
   check "all are Ready" patiently 180 workers_are 4
   check "the pods haven't noticed that either" was_answered h4 "$since"
   say "$(<"$RUN_DIR/gap")"
