@@ -87,6 +87,8 @@ story_bad_input() {
   head -c 900000 /dev/urandom | base64 -w 0 |
     jq -R '{apiVersion: "v1", kind: "ConfigMap", metadata: {name: "a"}, data: {a: .}}' >"$work/large.json"
   refuses "an add-on above the stated size" "750 kB" endstate addon add large --manifests "$work/large.json"
+  printf '{apiVersion: v1, kind: ConfigMap, metadata: {name: %s}}\r---\r' first second >"$work/old-mac.yaml"
+  check "lines that end with CR lose no object" prints "name: second" endstate addon add note --manifests "$work/old-mac.yaml" -o yaml
   refuses "a mistyped Cluster" "there is no Cluster egde" add --cluster egde
   refuses "Secrets aren't printed" "--secrets-out" add -o yaml
   check "none of them has stored a version" is_absent meta get addonversions

@@ -235,7 +235,7 @@ bool LedgerBook::have_budgets_changed() const {
 }
 
 void LedgerBook::finish_stored() {
-  questions_.mark_stored();
+  questions_.mark_stored(invitations_.has_line());
   for (const auto& [place, operation, way_back] : fresh_) metrics_.add_grant(operation);
   if (distrust_) metrics_.count_distrust(*distrust_);
   if (!verdicts_.empty() && have_budgets_changed()) return round();  // while the ledger was being stored

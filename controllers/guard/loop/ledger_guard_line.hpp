@@ -75,6 +75,7 @@ class Invitations {
   // to all requests of `batch`, in the same order.
   void add_refused(const std::vector<Questions::Question>& batch, std::vector<reconcile::Verdict>& verdicts);
   void look_soon();  // looks for room soon, if requests are waiting
+  bool has_line() const { return !line_.empty(); }
   void clear();
   void stop();  // clears the line, and doesn't look for room until there is a request in it again
 

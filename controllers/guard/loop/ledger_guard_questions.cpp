@@ -58,11 +58,11 @@ std::size_t Questions::batch_requests() const {
   return n;
 }
 
-void Questions::mark_stored() {
+void Questions::mark_stored(bool others_wait) {
   stored_at_ = env_.now().mono;
   if (batch_.size() <= 1)
     pause_ = gather;
-  else if (batch_requests() >= full_group)
+  else if (others_wait || batch_requests() >= full_group)
     pause_ = gather_loaded;
   else
     pause_ = std::clamp(2 * pause_, gather_loaded, gather_longest);

@@ -75,6 +75,7 @@ Result<RenderedAddon> read_manifest_files(const AddonSource& source) {
       const auto bytes = read_whole_file(path);
       auto text = bytes ? table_text(*bytes) : bytes;  // PowerShell redirects as UTF-16
       if (!text) return fail(Code::invalid, path + ": " + text.error().message);
+      if (text->find('\n') == std::string::npos) std::ranges::replace(*text, '\r', '\n');  // else all but one document would be lost
       texts[path] = std::move(*text);
     }
   }
