@@ -35,7 +35,7 @@ consteval auto describe(const ClusterAddon*) {
                                      "fromChannel says that the cluster has the AddonVersion that the ReleaseChannel in channelRef gives "
                                      "it. Defaults to false."),
              field<&S::take_ownership>("takeOwnership",
-                                       "takeOwnership lets an AddonVersion take over objects that exist already, such as those of Helm. "
+                                       "takeOwnership says whether an AddonVersion may take over objects that exist already. "
                                        "Defaults to false."),
              field<&S::progress_deadline>("progressDeadlineSeconds",
                                           "progressDeadlineSeconds is the time within which another pod of a new AddonVersion must become "

@@ -762,7 +762,7 @@ spec:
                         description: fromChannel says that the cluster has the AddonVersion that the ReleaseChannel in channelRef gives it. Defaults to false.
                         type: boolean
                       takeOwnership:
-                        description: takeOwnership lets an AddonVersion take over objects that exist already, such as those of Helm. Defaults to false.
+                        description: takeOwnership says whether an AddonVersion may take over objects that exist already. Defaults to false.
                         type: boolean
                       progressDeadlineSeconds:
                         description: progressDeadlineSeconds is the time within which another pod of a new AddonVersion must become available, or it is rolled back. It must then stay healthy for a tenth of it. Defaults to 300.
@@ -1239,7 +1239,7 @@ spec:
                             description: fromChannel says that the cluster has the AddonVersion that the ReleaseChannel in channelRef gives it. Defaults to false.
                             type: boolean
                           takeOwnership:
-                            description: takeOwnership lets an AddonVersion take over objects that exist already, such as those of Helm. Defaults to false.
+                            description: takeOwnership says whether an AddonVersion may take over objects that exist already. Defaults to false.
                             type: boolean
                           progressDeadlineSeconds:
                             description: progressDeadlineSeconds is the time within which another pod of a new AddonVersion must become available, or it is rolled back. It must then stay healthy for a tenth of it. Defaults to 300.
@@ -1311,7 +1311,7 @@ spec:
                                 description: fromChannel says that the cluster has the AddonVersion that the ReleaseChannel in channelRef gives it. Defaults to false.
                                 type: boolean
                               takeOwnership:
-                                description: takeOwnership lets an AddonVersion take over objects that exist already, such as those of Helm. Defaults to false.
+                                description: takeOwnership says whether an AddonVersion may take over objects that exist already. Defaults to false.
                                 type: boolean
                               progressDeadlineSeconds:
                                 description: progressDeadlineSeconds is the time within which another pod of a new AddonVersion must become available, or it is rolled back. It must then stay healthy for a tenth of it. Defaults to 300.
@@ -1366,7 +1366,7 @@ spec:
                                 description: fromChannel says that the cluster has the AddonVersion that the ReleaseChannel in channelRef gives it. Defaults to false.
                                 type: boolean
                               takeOwnership:
-                                description: takeOwnership lets an AddonVersion take over objects that exist already, such as those of Helm. Defaults to false.
+                                description: takeOwnership says whether an AddonVersion may take over objects that exist already. Defaults to false.
                                 type: boolean
                               progressDeadlineSeconds:
                                 description: progressDeadlineSeconds is the time within which another pod of a new AddonVersion must become available, or it is rolled back. It must then stay healthy for a tenth of it. Defaults to 300.
