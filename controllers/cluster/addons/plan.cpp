@@ -109,11 +109,6 @@ class AddonPlanner {
       if (newest == memory_.done.end() || it->second > newest->second) newest = it;
     return newest == memory_.done.end() || newest->first != mark(o) ? std::nullopt : std::optional(newest->second);
   }
-  const api::AddonStatus* before(std::string_view name) const {
-    for (const auto& a : s_.cluster->status.addons)
-      if (a.name == name) return &a;
-    return nullptr;
-  }
   // Returns the error of the last pass for this object, or "" if there was none.
   std::string failure(const WantedObject& o, const reconcile::Kind& place) const {
     for (const auto& f : memory_.failures)
@@ -142,7 +137,7 @@ class AddonPlanner {
       if (!o.place && o.name_space.empty()) wanted_.insert(o.id(o.home));  // in case its kind turns out to be namespaced
     }
     api::AddonStatus status{.name = a.name, .state = api::AddonState::applied, .hash = {}, .message = {}, .objects = {}};
-    const auto* old = before(a.name);
+    const auto* old = entry_named(s_.cluster->status.addons, a.name);
     if (old) status.hash = old->hash, status.objects = old->objects, status.health = old->health;
     status.rollout = rollout_of(a, old);
     if (!a.error.empty()) {
