@@ -146,7 +146,11 @@ class ReflectorsPlanner {
 bool looks_after_roles(const v1alpha1::Cluster& cluster) {
   const auto* network = in_force(cluster, network_addon);
   const bool is_off = network != nullptr && (!enabled(*network) || has_own_versions(*network));
-  return wanted_reflectors(cluster) > 0 || (is_off && cluster.spec.control_plane.type == v1alpha1::ControlPlaneType::hosted);
+  // Its pods need their roles until they are pruned, which a replacement that can't be applied holds up.
+  const auto* applied = entry_named(cluster.status.addons, network_addon);
+  const bool has_pods =
+      applied != nullptr && std::ranges::any_of(applied->objects, [](const auto& o) { return o.name == reflector_daemons; });
+  return wanted_reflectors(cluster) > 0 || (is_off && !has_pods && cluster.spec.control_plane.type == v1alpha1::ControlPlaneType::hosted);
 }
 
 bool is_alike_for_reflectors(const Node& a, const Node& b) {

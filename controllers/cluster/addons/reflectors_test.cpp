@@ -101,7 +101,10 @@ TEST_CASE_METHOD(ReflectedCluster, "reflectors that have just come back don't re
 
 TEST_CASE_METHOD(ReflectedCluster, "Nodes lose their roles with the add-on network", "[addons]") {
   REQUIRE(reflectors_after(0min) == "ac");
-  cluster.status.control_plane.addons[0].enabled = false;
+  SECTION("it is disabled") { cluster.status.control_plane.addons[0].enabled = false; }
+  SECTION("it is replaced") { cluster.status.control_plane.addons[0].version_ref = v1alpha1::NameRef{"cilium"}; }
+  CHECK_FALSE(addons::looks_after_roles(cluster));
+  cluster.status.addons[0].objects.clear();
   REQUIRE(addons::looks_after_roles(cluster));
   pass();
   for (const auto& [name, node] : nodes) CHECK((node.metadata.annotations.empty() && node.metadata.labels.empty()));

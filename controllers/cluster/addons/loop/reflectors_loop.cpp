@@ -14,7 +14,8 @@ int reflectors_of(const v1alpha1::Cluster* cluster) { return cluster == nullptr 
 
 void reflectors_changed(const reconcile::View&, std::string_view, const v1alpha1::Cluster* before, const v1alpha1::Cluster* after,
                         const reconcile::Enqueue& enqueue) {
-  if (after != nullptr && looks_after_roles(*after) && (before == nullptr || reflectors_of(after) != reflectors_of(before)))
+  if (after != nullptr && looks_after_roles(*after) &&
+      (before == nullptr || !looks_after_roles(*before) || reflectors_of(after) != reflectors_of(before)))
     enqueue(after->metadata.key());
 }
 
