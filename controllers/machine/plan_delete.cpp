@@ -11,6 +11,7 @@
 
 #include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/kubeadm.hpp"
+#include "apis/v1alpha1/reasons/addons.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
@@ -302,13 +303,15 @@ std::string waits_for(const Pass& p) {
   return {};
 }
 
-// The drain of a route reflector makes another node one. Its clients forget its routes when its Node is deleted.
-bool waits_for_successor(Pass& p, const api::Operation& op) {
+// The clients of a route reflector forget its routes when its Node is deleted. plan_reflectors() takes its label off when they have
+// another.
+bool waits_for_successor(Pass& p) {
   if (p.node_is != NodeIs::ours || !p.in.node->metadata.labels.has(addons::reflector_label) || !p.forced().empty()) return false;
-  const auto left = p.left(op.start_time, std::chrono::seconds(120));
-  if (left <= left.zero() || !p.in.cluster || p.in.cluster->metadata.deleting()) return false;
-  p.condition(api::condition::wiped, ConditionStatus::false_, reason::wiping, "it reflects routes until another node has taken that over");
-  p.again(left);
+  if (!p.in.cluster || p.in.cluster->metadata.deleting() || addons::wanted_reflectors(*p.in.cluster) == 0) return false;
+  const std::string_view message = "it reflects routes until another reflector has been healthy for five minutes";
+  p.block("Node", p.in.node->metadata.name, reason::reflects_routes, std::string(message));
+  p.condition(api::condition::deleting, ConditionStatus::true_, reason::reflects_routes, message);
+  p.again(std::chrono::seconds(10));
   return true;
 }
 
@@ -325,7 +328,7 @@ void undo(Pass& p) {
       return;
     }
     if (held_by_hook(p, api::annotation::pre_terminate_hook_prefix)) return p.again(reopen_wait);
-    if (!volumes_detached(p) || waits_for_successor(p, *op)) return;
+    if (!volumes_detached(p) || waits_for_successor(p)) return;
   } else if (is_release_ignored(p) && !p.hold(*op)) {
     return;
   }

@@ -20,5 +20,6 @@ inline constexpr std::string_view waiting_for_addons = "WaitingForAddons";
 inline constexpr std::string_view endpoint_not_resolved = "EndpointNotResolved";
 inline constexpr std::string_view endpoints_refused = "EndpointsRefused";
 inline constexpr std::string_view cluster_outgrown = "ClusterOutgrown";
+inline constexpr std::string_view reflects_routes = "ReflectsRoutes";  // of a Machine that is being deleted
 
 }  // namespace endstate::v1alpha1::reason

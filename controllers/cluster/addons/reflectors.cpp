@@ -43,7 +43,7 @@ class ReflectorsPlanner {
  public:
   explicit ReflectorsPlanner(const ReflectorsSnapshot& s) : s_(s), wanted_(wanted_reflectors(*s.cluster)) {
     for (const auto& m : s.machines)
-      if (m->status.node_ref) racks_[m->status.node_ref->name.view()] = m->status.failure_domain.view();
+      if (m->status.node_ref) machines_[m->status.node_ref->name.view()] = m.get();
   }
 
   reconcile::Plan run() {
@@ -61,11 +61,13 @@ class ReflectorsPlanner {
     for (const auto* node : chosen)
       if (!is_reflector(*node) && room-- > 0) write_role(**written.insert(node).first, true);
     // Clients forget at once what they have learned from a former reflector, even from a silent one.
-    const bool is_settled = std::ssize(chosen) == wanted_ && std::ranges::all_of(chosen, [&](const Node* node) {
-                              return is_reflector(*node) && !is_new(*node) && !has_returned(*node) && fitness_of(*node) == Fitness::open;
-                            });
+    const auto settled = std::ranges::count_if(chosen, [&](const Node* node) {
+      return is_reflector(*node) && !is_new(*node) && !has_returned(*node) && fitness_of(*node) == Fitness::open;
+    });
+    const bool may_leave = settled > 0 || std::ranges::all_of(s_.nodes, [&](const auto& node) { return leaves(*node); });
     for (const auto& node : s_.nodes) {
-      const bool stays = is_reflector(*node) && (!is_settled || std::ranges::count(chosen, node.get()) > 0);
+      const bool retires = leaves(*node) ? may_leave : settled == wanted_ && std::ranges::count(chosen, node.get()) == 0;
+      const bool stays = is_reflector(*node) && !retires;
       if (is_reflector(*node) && (is_new(*node) || has_returned(*node))) reconcile::look_again(out_.again, std::chrono::seconds(30));
       if (!written.contains(node.get()) && (!has_role(*node) || stays != is_reflector(*node))) write_role(*node, stays);
     }
@@ -89,21 +91,24 @@ class ReflectorsPlanner {
     const auto plain = fitness_of(node);
     return plain == Fitness::closed && is_reflector(node) && is_new(node) ? Fitness::open : plain;
   }
-  std::string_view rack_of(const Node& node) const {
-    const auto found = racks_.find(node.metadata.name.view());
-    return found == racks_.end() ? std::string_view() : found->second;
+  const v1alpha1::Machine& machine_of(const Node& node) const {
+    static const v1alpha1::Machine none;
+    const auto found = machines_.find(node.metadata.name.view());
+    return found == machines_.end() ? none : *found->second;
   }
+  std::string_view rack_of(const Node& node) const { return machine_of(node).status.failure_domain.view(); }
+  bool leaves(const Node& node) const { return is_leaving(machine_of(node)); }
 
   // The oldest nodes are the last that a set gives up.
   std::vector<const Node*> choose() const {
     std::vector<const Node*> left, out;
     for (const auto& node : s_.nodes)
-      if (fitness(*node) != Fitness::silent && !node->metadata.deleting()) left.push_back(node.get());
+      if (fitness(*node) != Fitness::silent && !node->metadata.deleting() && !leaves(*node)) left.push_back(node.get());
     std::map<std::string_view, int> in_rack;
     while (std::ssize(out) < wanted_ && !left.empty()) {
       const auto best = std::ranges::min_element(left, {}, [&](const Node* node) {
-        return std::tuple(fitness(*node) != Fitness::open, !is_reflector(*node), has_returned(*node), in_rack[rack_of(*node)],
-                          node->metadata.creation_timestamp, node->metadata.name.view());
+        return std::tuple(fitness(*node) != Fitness::open, !is_reflector(*node), has_returned(*node), machine_of(*node).metadata.deleting(),
+                          in_rack[rack_of(*node)], node->metadata.creation_timestamp, node->metadata.name.view());
       });
       ++in_rack[rack_of(**best)];
       out.push_back(*best);
@@ -137,7 +142,7 @@ class ReflectorsPlanner {
 
   const ReflectorsSnapshot& s_;
   const int wanted_;
-  std::map<std::string_view, std::string_view> racks_;  // by the name of the Node
+  std::map<std::string_view, const v1alpha1::Machine*> machines_;  // by the name of the Node
   reconcile::Plan out_;
 };
 
@@ -151,6 +156,10 @@ bool looks_after_roles(const v1alpha1::Cluster& cluster) {
   const bool has_pods =
       applied != nullptr && std::ranges::any_of(applied->objects, [](const auto& o) { return o.name == reflector_daemons; });
   return wanted_reflectors(cluster) > 0 || (is_off && !has_pods && cluster.spec.control_plane.type == v1alpha1::ControlPlaneType::hosted);
+}
+
+bool is_leaving(const v1alpha1::Machine& machine) {
+  return machine.metadata.deleting() && machine.status.operation && machine.status.operation->type == v1alpha1::OperationType::delete_;
 }
 
 bool is_alike_for_reflectors(const Node& a, const Node& b) {

@@ -19,12 +19,14 @@ inline constexpr std::chrono::minutes reflector_settles{5};  // until all client
 struct ReflectorsSnapshot {
   reconcile::Ref<v1alpha1::Cluster> cluster;
   std::vector<reconcile::Ref<reconcile::Node>> nodes;
-  std::vector<reconcile::Ref<v1alpha1::Machine>> machines;  // for their racks
+  std::vector<reconcile::Ref<v1alpha1::Machine>> machines;  // for their racks, and their deletions
   reconcile::WallTime now{};
 };
 
 // Returns whether the cluster has reflectors, or no add-on network, whose roles are then removed.
 bool looks_after_roles(const v1alpha1::Cluster& cluster);
+// Returns whether the Machine's deletion has begun. It then waits until its Node is no reflector.
+bool is_leaving(const v1alpha1::Machine& machine);
 // Returns whether the plan sees no difference between the two.
 bool is_alike_for_reflectors(const reconcile::Node& a, const reconcile::Node& b);
 

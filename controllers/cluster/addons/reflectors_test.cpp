@@ -16,6 +16,7 @@ namespace {
 struct ReflectedCluster {
   v1alpha1::Cluster cluster;
   std::map<char, reconcile::Node> nodes;
+  std::string deleted, leaving;  // their Machines wait for a permit; they have one
   reconcile::WallTime now{std::chrono::sys_days(std::chrono::year(2027) / 1 / 1)};
 
   ReflectedCluster() {
@@ -41,6 +42,9 @@ struct ReflectedCluster {
       auto machine = std::make_shared<v1alpha1::Machine>();
       machine->status.node_ref = v1alpha1::UidRef{node.metadata.name, {}};
       machine->status.failure_domain = name == 'b' ? "a" : node.metadata.name;
+      if ((deleted + leaving).find(name) != std::string::npos) machine->metadata.deletion_timestamp = now;
+      if (leaving.find(name) != std::string::npos)
+        machine->status.operation = v1alpha1::Operation{.type = v1alpha1::OperationType::delete_};
       s.machines.push_back(machine);
     }
     const auto plan = addons::plan_reflectors(s);
@@ -79,6 +83,32 @@ TEST_CASE_METHOD(ReflectedCluster, "a reflector that is lost or closed gets a su
   CHECK(reflectors_after(0min) == "abc");
   CHECK(reflectors_after(4min) == "abc");
   CHECK(reflectors_after(1min) == "bc");
+}
+
+TEST_CASE_METHOD(ReflectedCluster, "a reflector that is being deleted retires only when another one works", "[addons]") {
+  REQUIRE(reflectors_after(0min) == "ac");
+  now += 10min;
+  SECTION("one goes at once, and the last waits for a successor") {
+    leaving = "a", deleted = "bc";
+    CHECK(reflectors_after(0min) == "cd");
+    leaving = "ac";
+    CHECK(reflectors_after(1min) == "cde");
+    CHECK(reflectors_after(4min) == "de");
+  }
+  SECTION("successors that aren't healthy don't count") {
+    leaving = "ac";
+    for (auto& node : nodes) node.second.spec.taints = {{.key = v1alpha1::taint::not_ready}};
+    REQUIRE(reflectors_after(0min) == "abcd");
+    CHECK(reflectors_after(60min) == "abcd");
+  }
+  SECTION("deletions that wait for a permit change nothing") {
+    deleted = "abcdefghij";
+    CHECK(reflectors_after(60min) == "ac");
+  }
+  SECTION("the last nodes need none") {
+    leaving = "abcdefghij";
+    CHECK(reflectors_after(0min).empty());
+  }
 }
 
 TEST_CASE_METHOD(ReflectedCluster, "reflectors stay while all nodes are silent, and a deleted one is replaced", "[addons]") {

@@ -243,6 +243,20 @@ TEST_CASE_METHOD(DrainWorld, "a pod that isn't in the API server's watch cache y
   CHECK(evictions == 1);
 }
 
+TEST_CASE_METHOD(DrainWorld, "the deletion of a route reflector waits until it has retired", "[machine]") {
+  patch(resource_of<api::Cluster>, "default", "c", "status",
+        R"({"status":{"controlPlane":{"addons":[{"name":"network","values":{"reflectors":"2"}}]},
+            "addons":[{"name":"network","state":"Applied","objects":[{"apiVersion":"apps/v1","kind":"DaemonSet","name":"kube-router-reflector"}]}]}})");
+  patch(resource_of<Node>, "", "h1", "", R"({"metadata":{"labels":{"endstate.dev/route-reflector":"1"}}})");
+  remove("m1");
+  steps(3000);
+  REQUIRE(blocked() == "Node/h1/ReflectsRoutes");
+  CHECK(assignment_of("m1")->spec.state != api::AssignmentState::released);
+  SECTION("it retires") { patch(resource_of<Node>, "", "h1", "", R"({"metadata":{"labels":null}})"); }
+  SECTION("it is forced") { annotate("m1", "endstate.dev/force-delete", "\"nothing runs here\""); }
+  CHECK(settle([&] { return !m("m1"); }, 40));
+}
+
 TEST_CASE_METHOD(DrainWorld, "a deletion waits for attached volumes, names them, and doesn't wait for ever", "[machine]") {
   attach("va-1", "h1");
   attach("va-other", "h2");

@@ -28,6 +28,13 @@ void role_changed(const reconcile::View& view, std::string_view connection, cons
     enqueue(cluster->metadata.key());
 }
 
+void deletion_began(const reconcile::View& view, std::string_view, const v1alpha1::Machine* before, const v1alpha1::Machine* after,
+                    const reconcile::Enqueue& enqueue) {
+  if (after == nullptr || !is_leaving(*after) || (before != nullptr && is_leaving(*before))) return;
+  const auto cluster = view.get<v1alpha1::Cluster>("", after->metadata.name_space, after->spec.cluster_name);
+  if (reflectors_of(cluster.get()) > 0) enqueue(cluster->metadata.key());
+}
+
 }  // namespace
 
 const reconcile::Kind& ReflectorsLoop::kind() const { return reconcile::kind_of<v1alpha1::Cluster>; }
@@ -44,7 +51,7 @@ std::function<reconcile::Plan()> ReflectorsLoop::observe(const reconcile::Snapsh
 
 std::vector<reconcile::Source> ReflectorsLoop::sources() const {
   return {reconcile::source<v1alpha1::Cluster>(reflectors_changed), reconcile::source<reconcile::Node>(role_changed, {.remote = true}),
-          reconcile::watched<v1alpha1::Machine>()};
+          reconcile::source<v1alpha1::Machine>(deletion_began)};
 }
 
 }  // namespace endstate::addons
