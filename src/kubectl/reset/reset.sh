@@ -29,7 +29,7 @@ ask_etcd() {
 }
 # etcd lists its members also without a quorum, and without an API server.
 living_members() {
-  ask_etcd "$(etcd_flag advertise-client-urls)/v3/cluster/member/list" -d '{}' | tr '{' '\n' |
+  ask_etcd "$(etcd_flag advertise-client-urls | cut -d , -f 1)/v3/cluster/member/list" -d '{}' | tr '{' '\n' |
     sed -n 's/.*"name": *"\([^"]*\)".*"clientURLs": *\["\([^"]*\)".*/\1 \2\n/p' | while read -r name url; do
     [ -z "$url" ] || ! ask_etcd "$url/version" >/dev/null || say "$name"
   done
