@@ -118,6 +118,8 @@ run_scenario() {
   TEST_PORT_BASE=$((PORT_BASE + 500 * TEST_SLOT)) timeout 1200 "$script" >"$log" 2>&1 || status=$?
   with_lock 9 output
   say "scenario $name, $((SECONDS - began)) s:"
+  # A script that stopped between two cases must be found in the output, too. 124 is the status of its time limit.
+  ((status == 0)) || grep -q '^not ok - ' "$log" || echo "not ok - $name has ended early, with status $status" >>"$log"
   cat "$log"
   record "scenario $name" "$status" "$(grep -c '^ok - ' "$log" || true)" "$(grep -c '^not ok - ' "$log" || true)"
 }
