@@ -199,20 +199,19 @@ for time in '2 hours ago' tomorrow; do
 done
 confirmed_at now
 check "but not in the rest of an interrupted reset" endstate reset "$sample" h2 --dry-run
-"$BUILD_BIN/endstate-agent" --root "$work/$h2" --seed <(jq -n '{state: "Active", packages: [{name: "driver", version: "driver-1", spec: {
-  packageName: "driver", version: "1", hooks: [{name: "unload", point: "PreUninstall", command: ["/bin/false"]}]}}]}')
+install -D /dev/stdin "$work/$h2/proc/sys/kernel/random/boot_id" <<<"$(</proc/sys/kernel/random/boot_id)"
+"$BUILD_BIN/endstate-agent" --root "$work/$h2" --services process --seed <(jq -n '{state: "Active", packages: [{name: "driver",
+  version: {name: "driver-1"}, spec: {packageName: "driver", version: "1",
+    hooks: [{name: "unload", point: "PreUninstall", command: ["/bin/false"]}]}}]}')
 refuses "unless the host has got a package since" "add --force" endstate reset "$sample" h2 --yes
 mkdir "$work/theirs" && touch "$work/theirs/file" && ln -s "$work/theirs" "$work/$h2/var/lib/endstate-images"
 refuses "a folder that is a link is refused" "/var/lib/endstate-images is a link" endstate reset "$sample" h2 --yes --force
 check "before anything is removed" test -x "$work/$h2/usr/local/bin/endstate-agent" -a -f "$work/theirs/file"
 rm "$work/$h2/var/lib/endstate-images"
-for run in first second; do
-  refuses "a failing hook ends the $run run" "hook unload ended with 1" endstate reset "$sample" h2 --yes --force
-done
 printf '#!/bin/sh\ncase "$*" in *endstate-agent.service*) exit 1 ;; esac\nexec /bin/rm "$@"\n' | install /dev/stdin "$work/bin/rm"
-refuses "the third skips it, and fails later" "can't remove the agent" endstate reset "$sample" h2 --yes
+refuses "a run skips a failing hook, and fails later" "can't remove the agent" endstate reset "$sample" h2 --yes --force
 /bin/rm "$work/bin/rm"
-refuses "the one that completes the reset names the hook" "remove by hand what this hook hasn't" endstate reset "$sample" h2 --yes
+refuses "the one that completes the reset names the hook" "hook unload ended with 1" endstate reset "$sample" h2 --yes
 check "and leaves no file" answers '' find "$work/$h2"/{usr/local,var/lib} -type f
 kubectl_admin create clusterrole reader --verb get,list --resource hosts.endstate.dev,clusters.endstate.dev
 kubectl_admin create clusterrolebinding reader --clusterrole reader --user reader

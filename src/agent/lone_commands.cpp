@@ -8,6 +8,7 @@
 
 #include "reconcile/parse/decode.hpp"
 #include "src/agent/linux_host.hpp"
+#include "src/agent/services/process_services.hpp"
 #include "src/agent/state/journal_file.hpp"
 #include "src/agent/types/reasons.hpp"
 
@@ -28,6 +29,10 @@ reconcile::Now present() {
   return now;
 }
 
+auto host_of(const AgentCommandLine& options) {
+  return linux_host({.root = options.root}, options.systemd ? systemd_services(options.systemd_options) : process_services(options.root));
+}
+
 Round logged_round(Engine& engine, const Order& order, const reconcile::Log& log) {
   auto round = engine.round(order, present());
   for (const auto& event : round.events) log(event.warning ? reconcile::Level::warning : reconcile::Level::info, event.note, {});
@@ -42,7 +47,7 @@ int seed_command(const AgentCommandLine& options, const reconcile::Log& log) {
   reconcile::Pool pool;
   auto spec = reconcile::decode<api::HostAssignmentSpec>(text.str(), pool);
   if (!spec) return refuse_lone_command(options.seed + ": " + spec.error().message);
-  const auto host = linux_host({.root = options.root}, systemd_services(options.systemd_options));
+  const auto host = host_of(options);
   if (const auto journal = read_journal(*host); journal && !journal->machine_uid.empty())
     return refuse_lone_command("this host runs a Machine already");
   spec->machine_uid = {};
@@ -62,7 +67,7 @@ int seed_command(const AgentCommandLine& options, const reconcile::Log& log) {
 }
 
 int reset_command(const AgentCommandLine& options, const reconcile::Log& log) {
-  const auto host = linux_host({.root = options.root}, systemd_services(options.systemd_options));
+  const auto host = host_of(options);
   const auto journal = read_journal(*host);
   if (!journal) return refuse_lone_command(journal.error().message);
   if (journal->slots.empty()) return 0;

@@ -112,7 +112,8 @@ remove_packages() {
   make_work
   unpack
   [ -z "$failed" ] && [ -n "$agent" ] || die "the agent can't run here"
-  "$agent" --reset "$1" --root "${root:-/}" >>"$skipped" 2>"$work/log" || die "$(tail -n 1 "$work/log" | sed 's/^endstate-agent: //')"
+  "$agent" --reset "$1" --root "${root:-/}" ${root:+--services process} >>"$skipped" 2>"$work/log" ||
+    die "$(tail -n 1 "$work/log" | sed 's/^endstate-agent: //')"
   rm -rf "$work"
 }
 # The host's own options stay.
