@@ -59,10 +59,12 @@ run_unit() {
 # Fixed seeds, of which RECONCILE_SEED_PERCENT plays a part, as in the unit tests; those that once failed; and some that follow from the
 # commit's files, so that each commit tries new ones, and always the same.
 run_sim() {
-  local status=0 log=$RUN_DIR/sim.log percent=${RECONCILE_SEED_PERCENT:-100} tree stories seed
+  local status=0 log=$RUN_DIR/sim.log percent=${RECONCILE_SEED_PERCENT:-100} tree stories seed self_check
   mkdir -p "$RUN_DIR"
   E2E_STORIES=machines SIM_SEED=1 SIM_SEEDS=$((2 * percent)) e2e/sim/run.sh 2>&1 | tee "$log" || status=$?
   E2E_STORIES="releases limits members" SIM_SEED=1 SIM_SEEDS=$(((6 * percent + 9) / 10)) e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
+  build/release/whole_sim --check-itself >"$log.itself" 2>&1 & # it has one thread, as has each of the next seeds
+  self_check=$!
   while read -r stories seed; do
     E2E_STORIES=$stories SIM_SEED=$seed SIM_SEEDS=1 e2e/sim/run.sh 2>&1 </dev/null | tee -a "$log" || status=$?
   done < <(grep -v '^#' e2e/sim/failed_seeds.txt)
@@ -71,7 +73,8 @@ run_sim() {
     say "the seeds of this commit: SIM_SEED=$seed SIM_SEEDS=5 make sim"
     SIM_SEED=$seed SIM_SEEDS=5 e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
   fi
-  build/release/whole_sim --check-itself 2>&1 | tee -a "$log" || status=$?
+  wait "$self_check" || status=$?
+  tee -a "$log" <"$log.itself"
   record simulation "$status" "$(grep -c '^ok - ' "$log" || true)" "$(grep -c '^not ok - ' "$log" || true)"
 }
 
