@@ -26,5 +26,5 @@ meta_server=https://$meta_gateway:$((PORT_BASE + 443))
 # on_site COMMAND...: with the site's name server instead of this machine's.
 # shellcheck disable=SC2016 # the inner shell expands them
 on_site() { unshare --mount sh -c 'mount --bind "$0" /etc/resolv.conf && exec "$@"' "$site/resolv.conf" "$@"; }
-kubectl_prod() { on_site "$(kubectl_binary)" --kubeconfig "$RUN_DIR/prod.kubeconfig" "$@"; }
+kubectl_prod() { on_site "$(kubectl_binary)" --kubeconfig "$RUN_DIR/${workload_cluster:-prod}.kubeconfig" "$@"; }
 version_in() { "$1/kubelet" --version | cut -d ' ' -f 2; } # KUBERNETES-FOLDER

@@ -14,12 +14,14 @@ publish_metallb() {
 }
 balancer_url() { in_shop get service writer -o 'jsonpath=http://{.status.loadBalancer.ingress[0].ip}'; }
 answers_outside() { curl -sf --noproxy '*' --max-time 3 "$(balancer_url)" | grep writer-; }
+expose_writers() {
+  in_shop create service loadbalancer writer --tcp 80:9376 --dry-run=client -o yaml | in_shop apply -f - && patiently 60 answers_outside
+}
 
 story_addons() {
   local metallb=(addon add metallb --chart "$cache/metallb-chart.tgz" --registry "$registry" --cluster prod --timeout 280s)
   check "the workload's claims have volumes" answers 'Bound Bound' in_shop get pvc -o 'jsonpath={.items[*].status.phase}'
-  in_shop create service loadbalancer writer --tcp 80:9376 --dry-run=client -o yaml | in_shop apply -f -
-  check "it is called from outside, at an address of MetalLB" patiently 60 answers_outside
+  check "it is called from outside, at an address of MetalLB" expose_writers
   refuses "a range with a host's address is refused" "overlaps the address of Host" \
     plugin "${metallb[@]}" --addresses "$(host_address h6)-$(host_address h7)"
   kubectl_admin get clusters.endstate.dev prod -o json | jq '(.spec.addons[] | select(.name == "metallb")).progressDeadlineSeconds = 90' |

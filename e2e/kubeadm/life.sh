@@ -26,6 +26,8 @@ source e2e/kubeadm/values.sh
 source e2e/kubeadm/addons.sh
 # shellcheck source=e2e/kubeadm/reflectors.sh
 source e2e/kubeadm/reflectors.sh
+# shellcheck source=e2e/kubeadm/kubernetes_upgrade.sh
+source e2e/kubeadm/kubernetes_upgrade.sh
 # shellcheck source=e2e/kubeadm/reset.sh
 source e2e/kubeadm/reset.sh
 
@@ -178,4 +180,4 @@ set_up_life() {
   set_up
   publish_metallb
 }
-play set_up_life one_firewall refusals interrupted commands "${chapters[@]}" slips records reset
+play set_up_life one_firewall refusals interrupted commands "${chapters[@]}" slips records kubernetes_upgrade reset

@@ -78,9 +78,16 @@ keeps_volumes() {
   workers_are 2 && kubectl_admin get "$workers" -o json | jq -e 'any(.status.conditions[]; .reason == "LocalVolumes")'
 }
 story_shrink() {
-  in_shop delete pods on-h{3,4,6} --ignore-not-found --grace-period 1 --wait=false
+  local since
+  kubectl_prod -n shop delete pods on-h{3,4,6} --ignore-not-found --grace-period 1
+  start_caller h6 && start_caller h7 "$(pod_address h6)"
+  since=$EPOCHSECONDS
+  say "the reflectors are $(nodes_with endstate.dev/route-reflector)"
   kubectl_admin scale "$workers" --replicas 1
-  check "a set keeps the hosts that have local volumes" patiently 420 keeps_volumes
+  timed "a set keeps the hosts that have local volumes" patiently 600 keeps_volumes
+  check "whose pods have reached each other while the other hosts went" was_answered h7 "$since"
+  say "$(<"$RUN_DIR/gap")"
+  in_shop delete pods on-h{6,7} --grace-period 1 --wait=false
   refuses "and says so" "has the local volume of the claim shop/data-writer" rolled_out
   kubectl_admin scale "$workers" --replicas 2
   check "the servers that it gave up are reset" plugin reset "$RUN_DIR/more.csv" "${by_ssh[@]}" --yes

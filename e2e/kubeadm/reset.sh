@@ -10,14 +10,18 @@ has_leftovers() { # HOST
 }
 is_bare() { ! has_leftovers "$1"; }
 is_freed() { answers '' kubectl_admin get host "$1" -o 'jsonpath={.spec.consumerRef}'; }
+delete_clusters() {
+  kubectl_prod delete namespace shop --ignore-not-found --wait=false
+  kubectl_admin delete changebudgets,backuptargets --all &&
+    kubectl_admin delete machinesets.endstate.dev,clusters.endstate.dev --all --timeout 400s
+}
 
 story_reset() {
   local name
-  refuses "reset spares the meta cluster of a live cluster" "Cluster default/prod depends" plugin "${reset[@]}" --yes --force
+  refuses "reset spares the meta cluster of a live cluster" "Cluster default/${workload_cluster:-prod} depends" \
+    plugin "${reset[@]}" --yes --force
   refuses "and a worker" "runs on it" plugin "${reset[@]}" "$worker" --yes --force
-  kubectl_prod delete namespace shop --ignore-not-found --wait=false
-  kubectl_admin delete changebudgets,backuptargets --all
-  check "the cluster is deleted" kubectl_admin delete machinesets.endstate.dev,clusters.endstate.dev --all --timeout 400s
+  check "the cluster is deleted" delete_clusters
   check "a dry run shows what would be lost" grep -F "etcd and keys; the volumes" <(plugin "${reset[@]}" --dry-run)
   refuses "it must be confirmed" "nothing was changed" plugin "${reset[@]}" </dev/null
   check "a worker is free" patiently 60 is_freed "$worker"

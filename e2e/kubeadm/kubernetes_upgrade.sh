@@ -1,0 +1,34 @@
+# shellcheck shell=bash
+# A chapter of life.sh: Kubernetes is upgraded under the workload, its volumes and its load balancer. No version after the README's exists,
+# so a cluster with an older one takes the place of prod.
+# shellcheck disable=SC2034,SC2153,SC2154 # variables of lib.sh and of the other chapters
+
+addons_in_force() { kubectl_admin get clusters.endstate.dev aged -o json | jq -c '[.status.controlPlane.addons[] | .versionRef // empty]'; }
+first_starts() { in_shop exec writer-0 -- head -n 1 /data/starts && in_shop exec writer-1 -- head -n 1 /data/starts; }
+kubelets() { kubectl_prod get nodes -o 'jsonpath={.items[*].status.nodeInfo.kubeletVersion}'; }
+
+story_kubernetes_upgrade() {
+  local from to name url addons starts
+  from=$(version_in "$(kube_bin_dir)/previous") to=$(version_in "$(kube_bin_dir)")
+  publish "$(kube_bin_dir)/previous" && publish "$(kube_bin_dir)"
+  check "prod is deleted" delete_clusters
+  for name in h6 h7; do check "$name is free" patiently 60 is_freed "$name"; done
+  workload_cluster=aged
+  timed "they get Kubernetes $from, volumes and a load balancer" plugin create cluster aged --kubernetes "$from" --workers 2 \
+    "${from_this_site[@]}" --set kube-proxy.conntrackMaxPerCore=0 "${create_flags[@]}"
+  plugin kubeconfig cluster/aged --output "$RUN_DIR/aged.kubeconfig"
+  check "the StatefulSet writes there" start_writers
+  check "and is called from outside" expose_writers
+  url=$(balancer_url) addons=$(addons_in_force) starts=$(first_starts)
+  check "its records can be read" patiently 60 has_all_records
+  start_prober -fs --noproxy '*' "$url"
+  timed "the cluster is upgraded to $to" plugin upgrade cluster aged --kubernetes "$to" "${from_this_site[@]}" --timeout 1200s
+  check "with its kubelets" answers "$to $to" kubelets
+  check "the address has answered meanwhile" gap_is_below 30
+  say "$(<"$RUN_DIR/gap")"
+  check "and is the same" answers "$url" balancer_url
+  check "as are the add-ons' versions" answers "$addons" addons_in_force
+  check "the volumes have their files" patiently 120 answers "$starts" first_starts
+  check "no record is missing" patiently 60 has_all_records
+  check "kubectl endstate verify passes" plugin verify aged
+}
