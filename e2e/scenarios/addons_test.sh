@@ -89,6 +89,7 @@ story_bad_input() {
   refuses "an add-on above the stated size" "750 kB" endstate addon add large --manifests "$work/large.json"
   printf '{apiVersion: v1, kind: ConfigMap, metadata: {name: %s}}\r---\r' first second >"$work/old-mac.yaml"
   check "lines that end with CR lose no object" prints "name: second" endstate addon add note --manifests "$work/old-mac.yaml" -o yaml
+  refuses "values that local-path would ignore" "takes no --values" endstate addon add local-path --set default=false
   refuses "a mistyped Cluster" "there is no Cluster egde" add --cluster egde
   refuses "Secrets aren't printed" "--secrets-out" add -o yaml
   check "none of them has stored a version" is_absent meta get addonversions
@@ -99,6 +100,9 @@ story_from_git() {
   check "a version is applied from a file" meta apply -f "$work/shop-1.yaml" -f "$work/secret.yaml"
   check "and again by the command" prints "shop-1 unchanged" add --version-name shop-1
   refuses "but not with another password" "keeps the Secrets" add --version-name shop-1 --set password=other
+  check "a stored version is still printed for Git" prints "kind: AddonVersion" add --version-name shop-1 --cluster edge -o yaml
+  meta create secret generic addon-shop-0 --from-literal left=over
+  refuses "a Secret without its version isn't used" "addon-shop-0 is left" add --version-name shop-0
   refuses "it is immutable" "immutable" edit addonversion/shop-1 '{spec: {version: "2"}}'
   edge create namespace shop && edge -n shop create configmap shop --from-literal greeting=theirs
   edge -n shop annotate configmap shop meta.helm.sh/release-name=old
@@ -190,9 +194,25 @@ story_own_objects() {
   check "until that is asked for" endstate addon set till-1 --cluster edge --take-ownership --timeout 60s
   refuses "a version that adds a storage version is rolled back" "is rolled back to till-1" \
     endstate addon set till-2 --cluster edge --timeout 90s
-  check "with its workload" answers 0 edge -n shop get deployment till -o 'jsonpath={.spec.replicas}'
+  check "and wasn't allowed to take objects" has clusters.endstate.dev/edge '.spec.addons[] | select(.name == "till") | .takeOwnership != true'
+  check "its workload is back" answers 0 edge -n shop get deployment till -o 'jsonpath={.spec.replicas}'
   check "and the CRD keeps that version" answers 'v1 v2' edge get crd drawers.example.com -o 'jsonpath={.spec.versions[*].name}'
   check "it is removed" endstate addon remove till --cluster edge --yes --timeout 60s
+}
+
+# The Cluster is paused: its entries are all that matters.
+story_addresses() {
+  local range=(addon add metallb --cluster far --wait=false --addresses)
+  meta apply -f - <<'YAML'
+{apiVersion: endstate.dev/v1alpha1, kind: Cluster, metadata: {name: far}, spec: {paused: true,
+  controlPlane: {type: External, kubeconfigSecret: {name: far}}, addons: [{name: metallb, versionRef: {name: ours}}]}}
+YAML
+  kubectl_admin apply -f - <<<'{apiVersion: endstate.dev/v1alpha1, kind: Host, metadata: {name: h1}, spec: {address: 10.0.0.5}}'
+  refuses "a range with a Host of another namespace" "the address of Host h1" endstate "${range[@]}" 10.0.0.0/29
+  check "a new range is set" endstate "${range[@]}" 10.0.0.8/29
+  check "and leaves MetalLB as it is" has clusters.endstate.dev/far \
+    '.spec.addons | .[0].versionRef.name == "ours" and .[1].values.addresses == "10.0.0.8/29"'
+  refuses "which isn't removed before its addresses" "metallb-addresses needs it" endstate addon remove metallb --cluster far --yes
 }
 
 story_removal() {
@@ -218,5 +238,5 @@ down >/dev/null 2>&1
 trap '[[ -n ${KEEP:-} ]] || down >/dev/null' EXIT
 make_world >/dev/null
 make_chart
-for story in bad_input from_git rollback waves own_objects removal; do "story_$story"; done
+for story in bad_input from_git rollback waves own_objects addresses removal; do "story_$story"; done
 finish

@@ -103,7 +103,7 @@ void read_installed(const View& view, MachineSetSnapshot& s) {
 
 void read_volumes(const reconcile::Snapshot& given, MachineSetSnapshot& s) {
   const auto cluster = given.view.get<api::Cluster>("", s.set->metadata.name_space, s.set->spec.cluster_name);
-  if (!s.budgets || !cluster || addons::version_in_force(*cluster, addons::storage_addon).empty()) return;
+  if (!s.budgets || !cluster || addons::in_force(*cluster, addons::storage_addon) == nullptr) return;  // volumes outlive its removal
   const auto answer = given.memory.facts.find(volumes_question);
   const bool is_recent = answer != given.memory.facts.end() && given.now.mono - answer->second.at <= 2 * volumes_period;
   s.volumes = read_local_volumes(is_recent ? &answer->second : nullptr);

@@ -6,6 +6,7 @@
 #include "controllers/model/addons.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/kubeadm/watch.hpp"
+#include "src/kubectl/objects/addon_names.hpp"
 #include "src/kubectl/objects/calls.hpp"
 
 namespace endstate::kubectl {
@@ -39,7 +40,8 @@ Result<void> merge_entry(const Json& cluster, const Json& entry, bool takes_owne
   if (dig(*own, "fromChannel") == true && dig(*own, "enabled") != false)
     return fail(
         reconcile::Error{Code::conflict, "the add-on " + name + " follows the Cluster's ReleaseChannel: put the version into its release"});
-  if (!own->contains("versionRef")) own->erase("values");  // they were those of the package's add-on
+  if (!own->contains("versionRef")) own->erase("values");                                // they were those of the package's add-on
+  if (dig(*own, "versionRef") != dig(entry, "versionRef")) own->erase("takeOwnership");  // it was asked for with other objects
   own->erase("enabled");
   own->erase("fromChannel");
   own->merge_patch(entry);
@@ -155,6 +157,9 @@ int remove_addon(const Session& s, const AddonArgs& args, std::istream& answers)
   const auto* status = addons::entry_named((*cluster)->status.addons, name);
   if (status == nullptr && addons::entry_named((*cluster)->spec.addons, name) == nullptr)
     return s.fail("Cluster " + args.cluster + " has no add-on " + name, exit_code::no);
+  if (const auto* pool = addons::entry_named((*cluster)->spec.addons, addresses_addon_name);
+      name == balancer_addon && pool && enabled(*pool))
+    return s.fail("the add-on " + pool->name.str() + " needs it: remove that first", exit_code::no);
   if (status != nullptr)
     for (const auto& object : status->objects)
       s.out << plain(addons::text_of(object)) << (addons::holds_data(object.kind.view()) ? " stays" : " is deleted") << "\n";

@@ -12,6 +12,7 @@
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/commands/policies.hpp"
 #include "src/kubectl/create/balancer.hpp"
+#include "src/kubectl/objects/addon_names.hpp"
 #include "src/kubectl/objects/calls.hpp"
 
 namespace endstate::kubectl {
@@ -65,6 +66,9 @@ Result<void> check_stored(const Session& s, const MadeAddon& made) {
       get_json(s.client, resource_of_manifest(made.secret), std::string(api::system_namespace), dig_text(made.secret, "metadata.name"));
   if (!secret) return fail(secret.error());
   if (secret->is_null() || dig(*secret, "data") == dig(made.secret, "data")) return {};
+  if (version->is_null())  // its generated keys wouldn't fit those in this rendering
+    return fail(Code::conflict, "the Secret " + std::string(api::system_namespace) + "/" + dig_text(made.secret, "metadata.name") +
+                                    " is left from another version of that name: delete it, or give another --version-name");
   const auto advice = "the AddonVersion " + name + " keeps the Secrets that it was made with. For new ones, give another --version-name";
   if (!has_same_secrets(made, *secret)) return fail(Code::conflict, advice);
   s.err << "note: " << advice << "\n";
@@ -73,8 +77,10 @@ Result<void> check_stored(const Session& s, const MadeAddon& made) {
 
 Result<void> check_addresses(const Session& s, const AddonArgs& args, const Json& cluster) {
   if (args.source.addresses.empty()) return {};
-  auto used = ranges_of_balancers(s.client, s.name_space, args.cluster);
-  const auto hosts = used ? list_json(s.client, resource_of<api::Host>, s.name_space) : fail(used.error());
+  const bool is_meta =
+      dig_text(cluster, "spec.controlPlane.type") != "Hosted" && dig(cluster, "spec.controlPlane.kubeconfigSecret").is_null();
+  auto used = ranges_of_balancers(s.client, s.name_space, args.cluster, is_meta);
+  const auto hosts = used ? list_where_allowed(s.client, resource_of<api::Host>, s.name_space) : fail(used.error());
   if (!hosts) return fail(hosts.error());
   for (const auto& host : *hosts)
     used->push_back({range_of_address(dig_text(host, "spec.address")), "the address of Host " + dig_text(host, "metadata.name")});
@@ -99,6 +105,27 @@ Result<std::string> present_namespace(const Session& s, const Json& cluster, con
   return std::string();
 }
 
+// A new range doesn't replace the MetalLB that runs.
+bool changes_only_addresses(const AddonSource& source, const Json& cluster) {
+  const auto* entry = element_named(dig_items(cluster, "spec.addons"), balancer_addon);
+  return source.name == balancer_addon && !source.addresses.empty() && entry != nullptr && dig(*entry, "enabled") != false &&
+         (source.chart + source.repository + source.version + source.registry + source.version_name).empty() && source.manifests.empty() &&
+         source.value_files.empty() && source.value_sets.empty();
+}
+
+Result<std::vector<MadeAddon>> made_for_cluster(const AddonSource& source, const Json& cluster, std::ostream& err) {
+  if (!changes_only_addresses(source, cluster)) return made_with_notes(source, err);
+  auto made = addresses_addon(source);
+  if (!made) return fail(made.error());
+  return std::vector<MadeAddon>{std::move(*made)};
+}
+
+// -o yaml prints what is written, and Git needs a version also if it is stored already.
+Result<void> print_if_stored(const Session& s, const Json& version) {
+  const auto same = patch_json(s.client, resource_of<api::AddonVersion>, "", dig_text(version, "metadata.name"), Json::object());
+  return same || same.error().code == Code::not_found ? Result<void>() : fail(same.error());
+}
+
 int add_addon(const Session& s, AddonArgs args) {
   if (!args.source.addresses.empty() && args.cluster.empty()) return s.fail("--addresses needs --cluster", exit_code::usage);
   const auto cluster = args.cluster.empty() ? Result<Json>() : existing_cluster(s, args.cluster);
@@ -107,7 +134,7 @@ int add_addon(const Session& s, AddonArgs args) {
   const auto name_space = args.source.name_space.empty() ? present_namespace(s, *cluster, args.source.name) : args.source.name_space;
   if (!name_space) return s.fail(name_space.error());
   args.source.name_space = *name_space;
-  const auto made = made_with_notes(args.source, s.err);
+  const auto made = made_for_cluster(args.source, *cluster, s.err);
   if (!made) return report_catalog_error(made.error(), s.err);
   auto done = check_addresses(s, args, *cluster);
   for (const auto& one : *made) done = then(done, [&] { return check_stored(s, one); });
@@ -119,6 +146,7 @@ int add_addon(const Session& s, AddonArgs args) {
   for (const auto& one : *made) {
     for (const auto* object : {&one.secret, &one.version})
       if (done && !object->is_null()) done = create_missing(s.client, *object, delivery, s.out);
+    if (done && s.client.is_dry_run()) done = print_if_stored(s, one.version);
     entries.push_back(addon_entry(one.version, one.values));
   }
   if (!done) return report_addon_error(s, done.error());

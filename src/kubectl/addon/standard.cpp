@@ -12,43 +12,47 @@ namespace {
 
 using reconcile::Code, reconcile::fail, reconcile::Result;
 
+constexpr const char* metallb_namespace = "metallb-system";
+
 // Without FRR, which only BGP needs.
 void as_metallb(AddonSource& source) {
   if (source.chart.empty()) source.chart = "metallb";
   if (source.chart == "metallb" && source.repository.empty()) source.repository = "https://metallb.github.io/metallb";
   if (source.version.empty()) source.version = "0.15.2";
-  if (source.name_space.empty()) source.name_space = "metallb-system";
+  if (source.name_space.empty()) source.name_space = metallb_namespace;
   std::vector<std::string> sets{"speaker.frr.enabled=false", "frrk8s.enabled=false"};
   for (const std::string part : {"controller", "speaker"})
     sets.push_back(part + ".image.repository=" + image_name("quay.io/metallb/" + part + ":-", source.registry).repository());
   source.value_sets.insert(source.value_sets.begin(), sets.begin(), sets.end());
 }
 
-MadeAddon addresses_addon(const AddonSource& metallb) {
-  auto spec = template_documents(addon_addresses_yaml()).at(0);
-  spec["namespace"] = metallb.name_space;
-  return {.version = addon_version_object(std::move(spec)), .values = {{"addresses", metallb.addresses}}};
-}
-
 }  // namespace
+
+Result<MadeAddon> addresses_addon(const AddonSource& metallb) {
+  if (const auto fault = balancer_range_fault(metallb.addresses); !fault.empty()) return fail(Code::invalid, fault);
+  auto spec = template_documents(addon_addresses_yaml()).at(0);
+  spec["namespace"] = metallb.name_space.empty() ? metallb_namespace : metallb.name_space;
+  return MadeAddon{.version = addon_version_object(std::move(spec)), .values = {{"addresses", metallb.addresses}}};
+}
 
 Result<std::vector<MadeAddon>> make_addons(AddonSource source) {
   const bool has_source = !source.chart.empty() || !source.manifests.empty();
-  const bool is_metallb = source.name == balancer_addon && source.manifests.empty() && (!has_source || !source.addresses.empty());
+  const bool is_metallb =
+      source.name == balancer_addon && source.manifests.empty() && (!has_source || !source.addresses.empty() || !source.registry.empty());
   const bool is_storage = source.name == storage_addon && !has_source;
   if (!has_source && !is_metallb && !is_storage)
     return fail(Code::invalid, "give --chart or --manifests; only local-path and metallb need neither");
   if (!source.addresses.empty() && !is_metallb) return fail(Code::invalid, "--addresses is for the add-on metallb");
   if (!source.registry.empty() && !is_metallb && !is_storage) return fail(Code::invalid, "--registry is for local-path and metallb");
-  if (const auto fault = source.addresses.empty() ? "" : balancer_range_fault(source.addresses); !fault.empty())
-    return fail(Code::invalid, fault);
+  auto addresses = source.addresses.empty() ? Result<MadeAddon>(MadeAddon{}) : addresses_addon(source);
+  if (!addresses) return fail(addresses.error());
   if (is_metallb) as_metallb(source);
   auto rendered =
       is_storage ? RenderedAddon{.objects = storage_objects(source.registry), .source = "endstate's manifests"} : render_addon(source);
   auto made = rendered ? make_addon(source, std::move(*rendered)) : fail(rendered.error());
   if (!made) return fail(made.error());
   std::vector<MadeAddon> out{std::move(*made)};
-  if (!source.addresses.empty()) out.push_back(addresses_addon(source));
+  if (!source.addresses.empty()) out.push_back(std::move(*addresses));
   return out;
 }
 

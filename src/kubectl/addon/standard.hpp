@@ -8,6 +8,7 @@ namespace endstate::kubectl {
 
 // Returns the versions of any source. With addresses, metallb has a second one for them.
 reconcile::Result<std::vector<MadeAddon>> make_addons(AddonSource source);
+reconcile::Result<MadeAddon> addresses_addon(const AddonSource& metallb);
 // Returns those that --local-storage and --load-balancer ask for.
 reconcile::Result<OwnAddons> addons_for_creation(const CreateClusterArgs& args);
 Json addon_entry(const Json& version, const Json& values);  // for a Cluster's spec.addons

@@ -3,6 +3,7 @@
 
 #include "src/kubectl/args/args.hpp"
 #include "src/kubectl/args/command_tools.hpp"
+#include "src/kubectl/objects/addon_names.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -19,12 +20,15 @@ struct AddonFlags {
 std::string addon_problem(const AddonArgs& args) {
   const auto& source = args.source;
   if (args.verb != AddonVerb::add)
-    return source.name.empty() || args.cluster.empty() ? "give a name and --cluster, as in: addon remove metallb --cluster prod" : "";
+    return source.name.empty() || args.cluster.empty() ? "give a name and --cluster, as in: addon remove cert-manager --cluster prod" : "";
   if (source.name.empty()) return "name the add-on, as in: addon add cert-manager --chart oci://quay.io/jetstack/charts/cert-manager";
   if (!source.chart.empty() && !source.manifests.empty()) return "give either --chart or --manifests";
   if (source.chart.starts_with('-')) return "--chart: give a name, a URL or a path";
   if (!source.manifests.empty() && (!source.value_files.empty() || !source.value_sets.empty() || !source.repository.empty()))
     return "--values, --set and --repo are for a chart";
+  if (source.name == storage_addon && source.chart.empty() && source.manifests.empty() &&
+      (!(source.repository + source.version + source.name_space).empty() || !source.value_files.empty() || !source.value_sets.empty()))
+    return "endstate's own local-path takes no --values, --set, --repo, --version or --target-namespace";
   return args.take_ownership && args.cluster.empty() ? "--take-ownership needs --cluster" : "";
 }
 

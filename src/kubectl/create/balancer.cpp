@@ -49,16 +49,21 @@ std::string balancer_range_fault(const std::string& range) {
   return balancer_conflict(range, special);
 }
 
-Result<std::vector<UsedRange>> ranges_of_balancers(Client& client, const std::string& name_space, const std::string& cluster) {
-  const auto& clusters = reconcile::resource_of<v1alpha1::Cluster>;
-  auto all = list_json(client, clusters, "");
-  if (!all && all.error().code == reconcile::Code::forbidden) all = list_json(client, clusters, name_space);
+Result<std::vector<Json>> list_where_allowed(Client& client, const reconcile::Resource& resource, const std::string& name_space) {
+  auto all = list_json(client, resource, "");
+  return !all && all.error().code == reconcile::Code::forbidden ? list_json(client, resource, name_space) : all;
+}
+
+Result<std::vector<UsedRange>> ranges_of_balancers(Client& client, const std::string& name_space, const std::string& cluster,
+                                                   bool is_meta) {
+  const auto all = list_where_allowed(client, reconcile::resource_of<v1alpha1::Cluster>, name_space);
   if (!all) return reconcile::fail(all.error());
   std::vector<UsedRange> out;
   for (const auto& other : *all) {
     const auto name = dig_text(other, "metadata.namespace") + "/" + dig_text(other, "metadata.name");
     if (name == std::string(name_space).append("/").append(cluster)) continue;
-    out.push_back({range_of_address(dig_text(other, "status.controlPlane.endpoint.host")), "the endpoint of Cluster " + name});
+    if (!is_meta || dig_text(other, "spec.controlPlane.exposure.type") != "LoadBalancer")
+      out.push_back({range_of_address(dig_text(other, "status.controlPlane.endpoint.host")), "the endpoint of Cluster " + name});
     for (const auto& addon : dig_items(other, "spec.addons"))
       if (dig_text(addon, "name") == addresses_addon_name && dig(addon, "enabled") != false)
         out.push_back({dig_text(addon, "values.addresses"), "the load balancers of Cluster " + name});

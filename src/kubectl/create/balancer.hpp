@@ -9,7 +9,9 @@ namespace endstate::kubectl {
 std::string balancer_range_fault(const std::string& range);
 std::string balancer_conflict(const std::string& range, const std::vector<UsedRange>& used);
 
-// Returns those of all other Clusters; without the right to list these, of those in the namespace.
-Result<std::vector<UsedRange>> ranges_of_balancers(Client& client, const std::string& name_space, const std::string& cluster);
+// Lists all namespaces; without the right to, this one.
+Result<std::vector<Json>> list_where_allowed(Client& client, const reconcile::Resource& resource, const std::string& name_space);
+// Returns those of all other Clusters, and their endpoints. The meta cluster's own load balancers may serve such endpoints.
+Result<std::vector<UsedRange>> ranges_of_balancers(Client& client, const std::string& name_space, const std::string& cluster, bool is_meta);
 
 }  // namespace endstate::kubectl

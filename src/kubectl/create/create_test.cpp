@@ -124,6 +124,7 @@ TEST_CASE("default ranges avoid the meta cluster and the hosts, and grow with th
   CHECK(ranges.services == "10.112.0.0/16");
   CHECK(ranges.pods == "10.130.0.0/16");
   CHECK(chosen_ranges({}, 300, {{"10.129.0.5/32", ""}}).pods == "10.132.0.0/14");
+  CHECK(chosen_ranges({}, 10'000, {{"10.96.0.0/16", ""}, {"10.128.0.0/16", ""}}).pods == "10.192.0.0/10");  // beside a bootstrapped cluster
   CHECK(chosen_ranges({"10.96.0.0/14", ""}, 2, {}).services == "10.100.0.0/16");
   CHECK(chosen_ranges({}, 2, {{"10.0.0.0/8", ""}}).pods == "172.17.0.0/16");
   const std::vector<UsedRange> all{{"0.0.0.0/0", ""}};

@@ -36,7 +36,7 @@ class MetaFactReader {
     service_ranges();
     if (!request_.args.load_balancer.empty())
       f_.balancer_ranges =
-          known("the Clusters", ranges_of_balancers(client_, name_space, request_.args.name)).value_or(std::vector<UsedRange>());
+          known("the Clusters", ranges_of_balancers(client_, name_space, request_.args.name, false)).value_or(std::vector<UsedRange>());
     if (error_) return reconcile::fail(*error_);
     return std::move(f_);
   }

@@ -88,6 +88,8 @@ ClusterRanges chosen_ranges(ClusterRanges given, std::int64_t nodes, std::vector
   if (given.services.empty()) given.services = first_free_range(usual_prefix, 96, used);
   used.push_back({given.services, {}});
   if (given.pods.empty()) given.pods = first_free_range(std::clamp(prefix_for_nodes(2 * nodes), widest_pods, usual_prefix), 128, used);
+  if (given.pods.empty())  // room to double is a comfort, and not a need
+    given.pods = first_free_range(std::clamp(prefix_for_nodes(sizing::with_room(nodes)), widest_pods, usual_prefix), 128, used);
   return given;
 }
 

@@ -10,7 +10,7 @@
 namespace endstate::kubectl {
 namespace {
 
-constexpr std::size_t most_faults_named = 3, longest_fault = 400, check_name_width = 12;
+constexpr std::size_t most_faults_named = 3, longest_fault = 400, check_name_width = 15;
 constexpr const char* tunnel_cause =
     "the API server doesn't reach the nodes: see the pods konnectivity-agent in kube-system, and whether hosts reach the tunnel's port";
 
