@@ -194,7 +194,7 @@ story_own_objects() {
   check "until that is asked for" endstate addon set till-1 --cluster edge --take-ownership --timeout 60s
   refuses "a version that adds a storage version is rolled back" "is rolled back to till-1" \
     endstate addon set till-2 --cluster edge --timeout 90s
-  check "and wasn't allowed to take objects" has clusters.endstate.dev/edge '.spec.addons[] | select(.name == "till") | .takeOwnership != true'
+  check "it may take no objects" has clusters.endstate.dev/edge '.spec.addons[] | select(.name == "till") | .takeOwnership != true'
   check "its workload is back" answers 0 edge -n shop get deployment till -o 'jsonpath={.spec.replicas}'
   check "and the CRD keeps that version" answers 'v1 v2' edge get crd drawers.example.com -o 'jsonpath={.spec.versions[*].name}'
   check "it is removed" endstate addon remove till --cluster edge --yes --timeout 60s

@@ -26,6 +26,18 @@ TEST_CASE("a set gives up the machines without local volumes, and says why the o
   CHECK(being_deleted(scene) == 3);
 }
 
+TEST_CASE("Recreate doesn't begin with a machine that has local volumes", "[machine_set]") {
+  auto scene = settled(3, "v1");
+  const auto kept = GENERATE(0U, 1U, 2U);
+  scene.volumes = LocalVolumes{.claims = {{scene.machines[kept].status.node_ref->name, "shop/data"}}};
+  scene.set.spec.rollout.type = api::RolloutType::recreate;
+  edit_template(scene, "v2");
+  const auto pass = scene.pass();
+  const auto deleted = actions_of(pass, reconcile::Verb::remove, "Machine");
+  REQUIRE(deleted.size() == 1);
+  CHECK(deleted[0]->name != scene.machines[kept].metadata.name);
+}
+
 TEST_CASE("volumes that aren't known hold each deletion", "[machine_set]") {
   auto scene = settled(2, "v1");
   const reconcile::Fact refused{.body = reconcile::fail(reconcile::Code::forbidden, "no")};
