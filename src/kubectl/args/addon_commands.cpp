@@ -1,9 +1,9 @@
 // The flags of the command addon.
 #include <CLI/CLI.hpp>
 
+#include "controllers/model/addons.hpp"
 #include "src/kubectl/args/args.hpp"
 #include "src/kubectl/args/command_tools.hpp"
-#include "src/kubectl/objects/addon_names.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -26,7 +26,7 @@ std::string addon_problem(const AddonArgs& args) {
   if (source.chart.starts_with('-')) return "--chart: give a name, a URL or a path";
   if (!source.manifests.empty() && (!source.value_files.empty() || !source.value_sets.empty() || !source.repository.empty()))
     return "--values, --set and --repo are for a chart";
-  if (source.name == storage_addon && source.chart.empty() && source.manifests.empty() &&
+  if (source.name == addons::storage_addon && source.chart.empty() && source.manifests.empty() &&
       (!(source.repository + source.version + source.name_space).empty() || !source.value_files.empty() || !source.value_sets.empty()))
     return "endstate's own local-path takes no --values, --set, --repo, --version or --target-namespace";
   return args.take_ownership && args.cluster.empty() ? "--take-ownership needs --cluster" : "";
