@@ -43,6 +43,8 @@ story_workload() {
     template: {spec: {deletion: {nodeDrainTimeoutSeconds: 20}}}}}'
 }
 
+# If the node has both pods of CoreDNS, their budget is named first, until one of them runs elsewhere.
+is_held_by_writers() { ! rolled_out >"$RUN_DIR/rollout" 2>&1 && grep -F "budget writers" "$RUN_DIR/rollout"; }
 story_held_drain() {
   local before
   remember_manifests
@@ -52,7 +54,7 @@ story_held_drain() {
     spec: {packageName: driver, version: "1", disruption: Drain, files: [{path: /etc/driver, content: "1"}]}}'
   kubectl_admin patch "$workers" --type json \
     -p '[{"op": "add", "path": "/spec/template/spec/packages/-", "value": {"name": "driver", "versionRef": {"name": "driver-1"}}}]'
-  refuses "a budget that allows no eviction holds a rollout" "budget writers" rolled_out
+  check "a budget that allows no eviction holds a rollout" patiently 180 is_held_by_writers
   check "its pods stay" answers "$before" writers
   check "and no host is changed" test ! -L "$hosts/h6/etc/driver" -a ! -L "$hosts/h7/etc/driver"
   writers_needed 1
