@@ -2,6 +2,7 @@
 #pragma once
 #include "src/kubectl/client/client.hpp"
 #include "src/kubectl/create/ranges.hpp"
+#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 
