@@ -12,6 +12,7 @@ work=$RUN_DIR/work edge_dir=$RUN_DIR-edge
 
 for_edge() { RUN_DIR=$edge_dir PORT_BASE=$((PORT_BASE + 20)) "$@"; }
 down() {
+  stop_processes 5 charts
   hack/down.sh
   for_edge hack/down.sh
   rm -rf "$work"
@@ -215,6 +216,38 @@ YAML
   refuses "which isn't removed before its addresses" "metallb-addresses needs it" endstate addon remove metallb --cluster far --yes
 }
 
+# A stand-in for MetalLB's chart, in two versions.
+serve_metallb() {
+  local version
+  mkdir -p "$work"/{metallb/templates,repo}
+  echo '{speaker: {frr: {enabled: true}, image: {repository: makers}}}' >"$work/metallb/values.yaml"
+  echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: speaker},
+    data: {has: "{{ .Chart.Version }} {{ .Values.speaker.frr.enabled }} {{ .Values.speaker.image.repository }}"}}' \
+    >"$work/metallb/templates/all.yaml"
+  for version in 0.15.2 0.16.0; do
+    echo "{apiVersion: v2, name: metallb, version: $version}" >"$work/metallb/Chart.yaml"
+    "$(helm_binary)" package "$work/metallb" --destination "$work/repo"
+  done
+  "$(helm_binary)" repo index "$work/repo"
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=charts -addext subjectAltName=IP:127.0.0.1 -keyout "$work/charts.key" \
+    -out "$work/charts.crt" 2>/dev/null
+  start_process charts env -C "$work/repo" openssl s_server -accept "${charts#https://}" -cert ../charts.crt -key ../charts.key -WWW -quiet
+  await_process charts 20 curl -sf --noproxy '*' --cacert "$work/charts.crt" "$charts/index.yaml"
+}
+metallb_has() { # TEXT FLAG...
+  endstate addon add metallb --repo "$charts" --ca-file "$work/charts.crt" --cluster edge --timeout 60s "${@:2}" &&
+    answers "$1" edge -n metallb-system get configmap speaker -o 'jsonpath={.data.has}'
+}
+story_metallb() {
+  local charts=https://127.0.0.1:$((PORT_BASE + 9))
+  serve_metallb >/dev/null
+  check "MetalLB comes in the tested version, without FRR" metallb_has "0.15.2 false makers"
+  check "of the user's chart in the newest" metallb_has "0.16.0 false ours.test/metallb/speaker" --chart metallb --registry ours.test
+  echo '{speaker: {frr: {enabled: true}, image: {repository: mine}}}' >"$work/metallb.yaml"
+  check "a file overrides these defaults, and the version stays" metallb_has "0.16.0 true mine" --registry ours.test -f "$work/metallb.yaml"
+  endstate addon remove metallb --cluster edge --yes --timeout 60s
+}
+
 story_removal() {
   echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: note}}' >"$work/note.yaml"
   check "manifests become an add-on" \
@@ -238,5 +271,5 @@ down >/dev/null 2>&1
 trap '[[ -n ${KEEP:-} ]] || down >/dev/null' EXIT
 make_world >/dev/null
 make_chart
-for story in bad_input from_git rollback waves own_objects addresses removal; do "story_$story"; done
+for story in bad_input from_git rollback waves own_objects addresses metallb removal; do "story_$story"; done
 finish

@@ -108,6 +108,7 @@ Result<RenderedAddon> render_addon_chart(const AddonSource& source) {
   HelmCall call(out.name_space, {"template", source.name, *chart, "--include-crds", "--skip-tests"});
   if (!source.kubernetes.empty()) call.add_word("--kube-version=" + source.kubernetes);
   for (const auto& api : source.api_versions) call.add_word("--api-versions=" + api);
+  if (!source.default_values.empty()) call.add_file("--values", source.default_values);
   for (const auto& path : source.value_files) {
     const auto text = read_value_file(path);
     if (!text) return fail(text.error());

@@ -14,6 +14,7 @@
 #include "src/kubectl/create/balancer.hpp"
 #include "src/kubectl/objects/addon_names.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/installation.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -77,9 +78,7 @@ Result<void> check_stored(const Session& s, const MadeAddon& made) {
 
 Result<void> check_addresses(const Session& s, const AddonArgs& args, const Json& cluster) {
   if (args.source.addresses.empty()) return {};
-  const bool is_meta =
-      dig_text(cluster, "spec.controlPlane.type") != "Hosted" && dig(cluster, "spec.controlPlane.kubeconfigSecret").is_null();
-  auto used = ranges_of_balancers(s.client, s.name_space, args.cluster, is_meta);
+  auto used = ranges_of_balancers(s.client, s.name_space, args.cluster, is_the_meta_cluster(cluster));
   const auto hosts = used ? list_where_allowed(s.client, resource_of<api::Host>, s.name_space) : fail(used.error());
   if (!hosts) return fail(hosts.error());
   for (const auto& host : *hosts)
@@ -93,16 +92,13 @@ Result<void> check_addresses(const Session& s, const AddonArgs& args, const Json
   return conflict.empty() ? Result<void>() : fail(Code::conflict, "--addresses: " + conflict);
 }
 
-// An upgrade doesn't move an add-on, although its other flags must be repeated.
-Result<std::string> present_namespace(const Session& s, const Json& cluster, const std::string& addon) {
+// Returns the AddonVersion that the Cluster names for this add-on, or null.
+Result<Json> present_version(const Session& s, const Json& cluster, const std::string& addon) {
   for (const auto& entry : dig_items(cluster, "spec.addons")) {
     const auto name = dig_text(entry, "versionRef.name");
-    if (dig_text(entry, "name") != addon || name.empty()) continue;
-    const auto version = get_json(s.client, resource_of<api::AddonVersion>, "", name);
-    if (!version) return fail(version.error());
-    return dig_text(*version, "spec.namespace");
+    if (dig_text(entry, "name") == addon && !name.empty()) return get_json(s.client, resource_of<api::AddonVersion>, "", name);
   }
-  return std::string();
+  return Result<Json>();
 }
 
 // A new range doesn't replace the MetalLB that runs.
@@ -113,11 +109,17 @@ bool changes_only_addresses(const AddonSource& source, const Json& cluster) {
          source.value_files.empty() && source.value_sets.empty();
 }
 
-Result<std::vector<MadeAddon>> made_for_cluster(const AddonSource& source, const Json& cluster, std::ostream& err) {
-  if (!changes_only_addresses(source, cluster)) return made_with_notes(source, err);
-  auto made = addresses_addon(source);
-  if (!made) return fail(made.error());
-  return std::vector<MadeAddon>{std::move(*made)};
+// An upgrade doesn't move an add-on, and new values don't take MetalLB to endstate's default version. Other flags must be repeated.
+Result<std::vector<MadeAddon>> made_for_cluster(AddonSource source, const Json& cluster, const Json& present, std::ostream& err) {
+  if (source.name_space.empty()) source.name_space = dig_text(present, "spec.namespace");
+  if (changes_only_addresses(source, cluster)) {
+    auto made = addresses_addon(source);
+    if (!made) return fail(made.error());
+    return std::vector<MadeAddon>{std::move(*made)};
+  }
+  if (source.name == balancer_addon && source.chart.empty() && source.manifests.empty() && source.version.empty())
+    source.version = dig_text(present, "spec.version");
+  return made_with_notes(source, err);
 }
 
 // -o yaml prints what is written, and Git needs a version also if it is stored already.
@@ -131,10 +133,9 @@ int add_addon(const Session& s, AddonArgs args) {
   const auto cluster = args.cluster.empty() ? Result<Json>() : existing_cluster(s, args.cluster);
   if (!cluster) return report_addon_error(s, cluster.error());
   if (args.source.kubernetes.empty()) args.source.kubernetes = dig_text(*cluster, "status.controlPlane.version");
-  const auto name_space = args.source.name_space.empty() ? present_namespace(s, *cluster, args.source.name) : args.source.name_space;
-  if (!name_space) return s.fail(name_space.error());
-  args.source.name_space = *name_space;
-  const auto made = made_for_cluster(args.source, *cluster, s.err);
+  const auto present = present_version(s, *cluster, args.source.name);
+  if (!present) return s.fail(present.error());
+  const auto made = made_for_cluster(args.source, *cluster, *present, s.err);
   if (!made) return report_catalog_error(made.error(), s.err);
   auto done = check_addresses(s, args, *cluster);
   for (const auto& one : *made) done = then(done, [&] { return check_stored(s, one); });

@@ -12,18 +12,20 @@ namespace {
 
 using reconcile::Code, reconcile::fail, reconcile::Result;
 
-constexpr const char* metallb_namespace = "metallb-system";
+constexpr const char *metallb_namespace = "metallb-system", *metallb_version = "0.15.2";
 
 // Without FRR, which only BGP needs.
 void as_metallb(AddonSource& source) {
+  if (source.chart.empty() && source.version.empty()) source.version = metallb_version;
   if (source.chart.empty()) source.chart = "metallb";
   if (source.chart == "metallb" && source.repository.empty()) source.repository = "https://metallb.github.io/metallb";
-  if (source.version.empty()) source.version = "0.15.2";
   if (source.name_space.empty()) source.name_space = metallb_namespace;
-  std::vector<std::string> sets{"speaker.frr.enabled=false", "frrk8s.enabled=false"};
-  for (const std::string part : {"controller", "speaker"})
-    sets.push_back(part + ".image.repository=" + image_name("quay.io/metallb/" + part + ":-", source.registry).repository());
-  source.value_sets.insert(source.value_sets.begin(), sets.begin(), sets.end());
+  Json values;
+  values["speaker"]["frr"]["enabled"] = values["frrk8s"]["enabled"] = false;
+  if (!source.registry.empty())
+    for (const std::string part : {"controller", "speaker"})
+      values[part]["image"]["repository"] = image_name("quay.io/metallb/" + part + ":-", source.registry).repository();
+  source.default_values = values.dump();
 }
 
 }  // namespace
@@ -68,6 +70,7 @@ Result<OwnAddons> addons_for_creation(const CreateClusterArgs& args) {
   if (!args.load_balancer.empty())
     sources.push_back({.name = balancer_addon,
                        .chart = args.load_balancer_chart,
+                       .version = metallb_version,
                        .ca_file = args.load_balancer_chart.empty() ? "" : args.source.ca_file,
                        .registry = args.source.registry,
                        .addresses = args.load_balancer});

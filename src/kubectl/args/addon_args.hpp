@@ -15,6 +15,7 @@ struct AddonSource {
   std::vector<std::string> value_files{}, value_sets{}, api_versions{}, manifests{};
   std::string name_space{}, kubernetes{}, version_name{};
   std::string registry{}, addresses{};
+  std::string default_values{};  // YAML that overrides the chart's values, and is overridden by the user's
 };
 
 enum class AddonVerb : std::uint8_t { add, set, remove, rights };

@@ -36,7 +36,7 @@ void add_source_flags(CLI::App& app, AddonArgs& args) {
   auto& source = args.source;
   app.add_option("--chart", source.chart, "A chart as for Helm: oci://..., a URL, a folder, an archive, or a name in --repo");
   app.add_option("--repo", source.repository, "The URL of the chart's repository");
-  app.add_option("--version", source.version, "The chart's version; absent: the newest. With --manifests: any text");
+  app.add_option("--version", source.version, "The chart's version; absent: the newest of --chart. With --manifests: any text");
   app.add_option("-f,--values", source.value_files, "A file with values, as for Helm; may be repeated")->allow_extra_args(false);
   app.add_option("--set", source.value_sets, "KEY=VALUE, as for Helm; may be repeated")->allow_extra_args(false);
   app.add_option("--manifests", source.manifests, "A file or a folder with objects, in the place of a chart; may be repeated")

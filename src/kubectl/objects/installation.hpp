@@ -15,6 +15,9 @@ inline constexpr const char* bootstrap_repository = "localhost/endstate-operator
 inline constexpr const char* values_secret = "endstate-values";                     // the chart writes its values into it
 inline constexpr const char* plane_priority_class = "endstate-control-plane";       // of the chart
 
+inline bool is_the_meta_cluster(const Json& cluster) {
+  return dig_text(cluster, "spec.controlPlane.type") != "Hosted" && dig(cluster, "spec.controlPlane.kubeconfigSecret").is_null();
+}
 inline Result<Json> get_operator(Client& client) {
   return get_json(client, core_resource::deployment, std::string(v1alpha1::system_namespace), operator_deployment);
 }

@@ -27,9 +27,6 @@ std::string cluster_of_object(const Json& object) {
     name = reconcile::text_at(dig(object, "metadata.labels"), v1alpha1::label::cluster_name);
   return dig_text(object, "metadata.namespace") + "/" + name;
 }
-bool is_the_meta_cluster(const Json& cluster) {
-  return dig_text(cluster, "spec.controlPlane.type") != "Hosted" && dig(cluster, "spec.controlPlane.kubeconfigSecret").is_null();
-}
 // The ids of its orders follow from its uid, so they would be carried out again.
 bool is_open_repair(const std::string& text) {
   reconcile::Pool pool;
