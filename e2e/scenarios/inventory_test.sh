@@ -200,9 +200,9 @@ done
 confirmed_at now
 check "but not in the rest of an interrupted reset" endstate reset "$sample" h2 --dry-run
 install -D /dev/stdin "$work/$h2/proc/sys/kernel/random/boot_id" <<<"$(</proc/sys/kernel/random/boot_id)"
-"$BUILD_BIN/endstate-agent" --root "$work/$h2" --services process --seed <(jq -n '{state: "Active", packages: [{name: "driver",
-  version: {name: "driver-1"}, spec: {packageName: "driver", version: "1",
-    hooks: [{name: "unload", point: "PreUninstall", command: ["/bin/false"]}]}}]}')
+"$BUILD_BIN/endstate-agent" --root "$work/$h2" --services process --seed <(jq -n --arg tries "$work/tries" '{state: "Active",
+  packages: [{name: "driver", version: {name: "driver-1"}, spec: {packageName: "driver", version: "1",
+    hooks: [{name: "unload", point: "PreUninstall", command: ["/bin/sh", "-c", "echo >>\($tries); exit 1"]}]}}]}')
 refuses "unless the host has got a package since" "add --force" endstate reset "$sample" h2 --yes
 mkdir "$work/theirs" && touch "$work/theirs/file" && ln -s "$work/theirs" "$work/$h2/var/lib/endstate-images"
 refuses "a folder that is a link is refused" "/var/lib/endstate-images is a link" endstate reset "$sample" h2 --yes --force
@@ -210,8 +210,11 @@ check "before anything is removed" test -x "$work/$h2/usr/local/bin/endstate-age
 rm "$work/$h2/var/lib/endstate-images"
 printf '#!/bin/sh\ncase "$*" in *endstate-agent.service*) exit 1 ;; esac\nexec /bin/rm "$@"\n' | install /dev/stdin "$work/bin/rm"
 refuses "a run skips a failing hook, and fails later" "can't remove the agent" endstate reset "$sample" h2 --yes --force
+check "after three tries" answers 3 grep -c '' "$work/tries"
 /bin/rm "$work/bin/rm"
-refuses "the one that completes the reset names the hook" "hook unload ended with 1" endstate reset "$sample" h2 --yes
+fails_with() { ! "${@:2}" >"$work/output" 2>&1 && grep "$1" "$work/output"; }
+check "the one that completes the reset names the hook" \
+  fails_with "remove by hand what this hook hasn't: .*hook unload ended with 1" endstate reset "$sample" h2 --yes
 check "and leaves no file" answers '' find "$work/$h2"/{usr/local,var/lib} -type f
 kubectl_admin create clusterrole reader --verb get,list --resource hosts.endstate.dev,clusters.endstate.dev
 kubectl_admin create clusterrolebinding reader --clusterrole reader --user reader
