@@ -7,8 +7,6 @@
 #include <thread>
 
 #include "reconcile/parse/decode.hpp"
-#include "src/agent/linux_host.hpp"
-#include "src/agent/services/process_services.hpp"
 #include "src/agent/state/journal_file.hpp"
 #include "src/agent/types/reasons.hpp"
 
@@ -27,10 +25,6 @@ reconcile::Now present() {
   now.wall = std::chrono::time_point_cast<WallTime::duration>(std::chrono::system_clock::now());
   now.mono = MonoTime(std::chrono::steady_clock::now().time_since_epoch());
   return now;
-}
-
-auto host_of(const AgentCommandLine& options) {
-  return linux_host({.root = options.root}, options.systemd ? systemd_services(options.systemd_options) : process_services(options.root));
 }
 
 Round logged_round(Engine& engine, const Order& order, const reconcile::Log& log) {

@@ -13,7 +13,6 @@
 #include "src/agent/linux_host.hpp"
 #include "src/agent/lone_commands.hpp"
 #include "src/agent/options.hpp"
-#include "src/agent/services/process_services.hpp"
 #include "src/agent/services/systemd.hpp"
 #include "src/agent/services/watchdog.hpp"
 #include "src/agent/state/own_version.hpp"
@@ -39,8 +38,7 @@ class Program {
   Program(const AgentCommandLine& options, std::optional<reconcile::Credentials> credentials, reconcile::Log log)
       : options_(options),
         log_(std::move(log)),
-        host_(linux_host({.root = options.root},
-                         options.systemd ? systemd_services(options.systemd_options) : process_services(options.root))),
+        host_(host_of(options)),
         identity_host_(linux_host({.root = options.root}, nullptr)),
         identity_(*identity_host_),
         engine_(*host_, options.engine),

@@ -74,7 +74,7 @@ std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* con
                "With --enrol: only checks that the API server answers, and prints its time in seconds since 1970. The token isn't sent")
       ->needs("--enrol")
       ->configurable(false);
-  app.add_option("--kubeconfig", c.kubeconfig, "The kubeconfig of the business cluster; absent: this host enrols");
+  app.add_option("--kubeconfig", c.kubeconfig, "The kubeconfig of the workload cluster; absent: this host enrols");
   app.add_option("--context", c.context, "Which context of the kubeconfig; absent: its current-context");
   app.add_option("--host-uid", uid, "With --kubeconfig: the uid of this host's Host object, the name of its HostAssignment");
   app.add_option("--certificate-seconds", certificate_seconds,
@@ -126,7 +126,8 @@ std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* con
   if (c.engine.sources.has_passwords)
     if (auto usable = check_netrc(c.engine.sources.netrc); !usable)
       return wrong_usage(app, "--netrc " + c.engine.sources.netrc + ": " + usable.error().message);
-  c.certificate_life = std::chrono::seconds(certificate_seconds);
+  // The operator would deny a longer one.
+  c.certificate_life = std::min<std::chrono::seconds>(std::chrono::seconds(certificate_seconds), v1alpha1::enrolment::certificate_life);
   c.enrol_timeout = std::chrono::seconds(enrol_seconds);
   if (uid.empty() != c.kubeconfig.empty()) return wrong_usage(app, "--kubeconfig and --host-uid go together; without both the host enrols");
   if (!c.kubeconfig.empty() && !c.enrol.empty()) return wrong_usage(app, "--enrol is for a host without --kubeconfig");

@@ -5,6 +5,8 @@
 #include "apis/v1alpha1/enrolment.hpp"
 #include "reconcile/base/log.hpp"
 #include "src/agent/agent.hpp"
+#include "src/agent/linux_host.hpp"
+#include "src/agent/services/process_services.hpp"
 #include "src/agent/services/systemd.hpp"
 
 namespace endstate::agent {
@@ -31,5 +33,9 @@ struct AgentCommandLine {
 
 // Returns the options, or an exit code if the program must end now: 0 after --help and --version, 2 after an error message on stderr.
 std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* const* argv);
+
+inline auto host_of(const AgentCommandLine& options) {
+  return linux_host({.root = options.root}, options.systemd ? systemd_services(options.systemd_options) : process_services(options.root));
+}
 
 }  // namespace endstate::agent

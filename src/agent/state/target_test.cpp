@@ -188,6 +188,8 @@ TEST_CASE("the agent's command line is read, and refused if a flag is missing or
   CHECK(std::get<int>(parse({"--kubeconfig", "/k", "--host-uid", "u", "--mirror", "x"})) == 2);
   CHECK(std::get<int>(parse({"--kubeconfig", "/k", "--host-uid", "u", "--services", "x"})) == 2);
   CHECK(std::get<int>(parse({"--kubeconfig", "/k", "--host-uid", "u", "--netrc", "/not/there"})) == 2);
+  const auto for_a_year = parse({"--certificate-seconds", "31536000"});
+  CHECK(std::get<AgentCommandLine>(for_a_year).certificate_life == std::chrono::days(180));
   CHECK(endstate::architecture_of("x86_64") == "amd64");
 }
 
