@@ -192,6 +192,7 @@ struct Etcd {
       for (std::size_t i = 0; i < data.size(); ++i)
         if (member_id(i) == command.back()) leader = i;
     if (at == command.end()) return true;
+    CHECK(does("--dial-timeout=30s"));
     const auto verb = at[1];
     if (verb == "remove") return std::erase_if(entries, [&](const auto& e) { return e.id == at[2]; }) == 1;
     if (verb == "add") {

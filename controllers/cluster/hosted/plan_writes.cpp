@@ -275,7 +275,8 @@ class HostedWriter {
             .subject_uid = meta.uid,
             .revision = revision,
             .attempt = attempt,
-            .domain = {}};
+            .domain = {},
+            .lasts = std::chrono::seconds(60)};  // its lock may end before the guard has seen it
   }
 
   // ---- etcd's members ----
