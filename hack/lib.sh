@@ -210,3 +210,10 @@ with_lock() {
   eval "exec $1>\"\$RUN_DIR/.$2.lock\""
   flock -w 300 "$1" || fail "another $2 is still at work in $RUN_DIR"
 }
+
+# For a script that setsid has started. Linux shares processor time between sessions first, and then between the processes of each, so both
+# get a low priority. Not lower: at 15, tests with the real clock are stopped for a quarter of a second at a time.
+lower_priority() {
+  echo 10 >/proc/self/autogroup 2>/dev/null || true
+  renice -n 10 $$ >/dev/null || true
+}

@@ -1,14 +1,16 @@
 #!/usr/bin/env bash
-# test.sh: unit tests, the simulation, then integration tests against a real API server of their own (`make test`).
+# test.sh: unit tests, the simulation, and scenarios and integration tests on real API servers of their own (`make test`). The last two
+# wait much of the time. So the first two run beside them, with the processor time that they leave, and print their output at the end.
 #
-#   TEST_STAGES      of "unit sim integration scenarios", in that order (default: all)
+#   TEST_STAGES      of "unit sim scenarios integration" (default: all)
+#   TEST_JOBS        how many scenarios run at a time (default: one for each core, from 2 to 4)
 #   TEST_PRESET      the CMake preset whose unit tests run (default release); all other stages take release
-#   TEST_PORT_BASE   where their ports begin (default 17000; 1000 of them)
+#   TEST_PORT_BASE   where their ports begin (default 17000; 500 for each job)
 #   TEST_RESULTS     a file that gets a line "<passed> <failed> <skipped> <what>" a stage: how .ci/run counts
 #
 # Integration tests (e2e/conformance, Catch2) share one control plane in .run/test at 17000, which is stopped again however this ends; they
 # get its administrator in ENDSTATE_TEST_KUBECONFIG, with CRDs, RBAC and policies installed. Scenarios (e2e/scenarios/*_test.sh) start what
-# they need themselves, two at a time. With ENDSTATE_KUBECONFIG the integration tests run on that cluster, and scenarios, which stop and
+# they need themselves. With ENDSTATE_KUBECONFIG the integration tests run on that cluster, and scenarios, which stop and
 # wipe theirs, don't run at all.
 set -euo pipefail
 export RUN_DIR=.run/test PORT_BASE=${TEST_PORT_BASE:-17000}
@@ -16,7 +18,9 @@ export RUN_DIR=.run/test PORT_BASE=${TEST_PORT_BASE:-17000}
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 cd "$ROOT"
 unset E2E_STORIES # every scenario plays all of its own
-TEST_STAGES=${TEST_STAGES:-unit sim integration scenarios}
+TEST_STAGES=${TEST_STAGES:-unit sim scenarios integration}
+TEST_JOBS=${TEST_JOBS:-$(($(nproc) > 4 ? 4 : $(nproc) < 2 ? 2 : $(nproc)))}
+export GOGC=${GOGC:-400} # API servers and kubectl collect garbage less often
 TEST_PRESET=${TEST_PRESET:-release}
 results=${TEST_RESULTS:-$(mktemp)}
 
@@ -80,7 +84,7 @@ run_sim() {
 
 run_integration() {
   local status=0 log=$RUN_DIR/integration.log binary=build/release/integration_tests
-  hack/build.sh release
+  hack/build.sh release integration_tests
   [[ -x $binary ]] || fail "no $binary: e2e/conformance has no test"
   if [[ -n ${ENDSTATE_KUBECONFIG:-} ]]; then
     use_foreign_cluster
@@ -95,16 +99,15 @@ run_integration() {
   record "integration tests" "$status" $(count_catch "$log")
 }
 
-# Two at a time, for they wait more than they work; the longest first, or it would be alone at the end. xargs ends with 123 if one failed.
+# The longest come first, or they would be alone at the end. xargs ends with 123 if one failed.
 run_scenarios() {
-  local -a scripts=(e2e/scenarios/rollouts_test.sh) # the longest
+  local -a scripts=(e2e/scenarios/{rollouts,release,kubectl,invalid,tenancy}_test.sh)
   if [[ -n ${ENDSTATE_KUBECONFIG:-} ]]; then
     warn "scenarios need a control plane of their own: not run with ENDSTATE_KUBECONFIG"
     return
   fi
   mkdir -p "$RUN_DIR"
-  mapfile -t -O 1 scripts < <(printf '%s\n' e2e/scenarios/*_test.sh | grep -vxF "${scripts[0]}")
-  printf '%s\0' "${scripts[@]}" | xargs -0 -n 1 -P 2 --process-slot-var=TEST_SLOT "$0" --scenario
+  printf '%s\n' "${scripts[@]}" e2e/scenarios/*_test.sh | awk '!seen[$0]++' | xargs -n 1 -P "$TEST_JOBS" --process-slot-var=TEST_SLOT "$0" --scenario
 }
 
 # Prints "ok - <case>" or "not ok - <case>" (e2e/scenarios/cases.sh), all of it at its end: else the lines of two scenarios would mix.
@@ -135,18 +138,52 @@ if [[ ${1:-} == --stage ]]; then
   "run_$2"
   exit
 fi
-failed=() is_counted=${TEST_RESULTS:+by the caller}
+# Each stage is a process of its own: `set -e` is off inside of an `if`, and the trap of one stage must not wait for the next.
+run_stages() {
+  local stage own status=0
+  for stage in "$@"; do
+    own=$(mktemp)
+    if ! TEST_RESULTS=$own "$0" --stage "$stage"; then
+      status=1
+      warn "failed: $stage"
+      (($(failures_in "$own") > 0)) || echo "0 1 0 $stage" >>"$own" # it ended before its cases
+    fi
+    cat "$own" >>"$results" && rm "$own"
+  done
+  return "$status"
+}
+if [[ ${1:-} == --beside ]]; then
+  lower_priority
+  run_stages "${@:2}"
+  exit
+fi
+
+computing=() waiting=() status=0 beside='' is_counted=${TEST_RESULTS:+by the caller}
 export TEST_RESULTS=$results
 for stage in $TEST_STAGES; do
-  # A process of its own: `set -e` is off inside of an `if`, and the trap of one stage must not wait for the next.
-  before=$(failures_in "$results")
-  "$0" --stage "$stage" && continue
-  failed+=("$stage")
-  (($(failures_in "$results") > before)) || echo "0 1 0 $stage" >>"$results" # it ended before its cases
+  case $stage in
+    unit | sim) computing+=("$stage") ;;
+    scenarios | integration) waiting+=("$stage") ;;
+    *) fail "TEST_STAGES may have unit, sim, scenarios and integration, but not '$stage'" ;;
+  esac
 done
-((${#failed[@]} == 0)) || warn "failed: ${failed[*]}"
+mkdir -p "$RUN_DIR"
+((${#waiting[@]} == 0)) || hack/build.sh release programs chaos_recorder
+if ((${#waiting[@]} > 0 && ${#computing[@]} > 0)); then
+  trap '[[ -z $beside ]] || pkill --session "$beside"' EXIT
+  setsid "$0" --beside "${computing[@]}" >"$RUN_DIR/computing.log" 2>&1 </dev/null &
+  beside=$!
+  say "${computing[*]}: begun, with the output in $RUN_DIR/computing.log"
+  run_stages "${waiting[@]}" || status=1
+  tail --lines +1 --follow --pid "$beside" "$RUN_DIR/computing.log"
+  wait "$beside" || status=1
+  beside=
+else
+  run_stages "${computing[@]}" "${waiting[@]}" || status=1
+fi
+((status == 0 || $(failures_in "$results") > 0)) || echo "0 1 0 ${computing[*]}" >>"$results" # they were killed
 if [[ -z $is_counted ]]; then
   totals "$results"
   rm -f "$results"
 fi
-((${#failed[@]} == 0))
+exit "$status"
