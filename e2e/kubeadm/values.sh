@@ -8,7 +8,6 @@ in_system() { kubectl_admin --namespace endstate-system "$@"; }
 # shellcheck disable=SC2317 # commands.sh has one for another meta cluster; the manual's commands call it
 helm() { shown helm "$@"; }
 pods_of() { in_system get pods -l "app.kubernetes.io/name=endstate-$1" -o json | jq -r '.items[].status.podIP // empty'; }
-plane_processes() { in_host h2 ps -eo pid,lstart,comm | grep -E ' (etcd|kube-apiserver|kube-scheduler)$'; }
 
 # It runs on the site, and reaches the pods through their node.
 start_prometheus() {
@@ -84,21 +83,4 @@ story_values() {
   check "the control plane's pods are critical" answers system-cluster-critical \
     kubectl_admin get pod prod-etcd-0 -o 'jsonpath={.spec.priorityClassName}'
   stop_processes 10 prometheus
-}
-
-# In the place of the story `commands`. FORMER_PLUGIN is the program of commit 5bbda60c, and FORMER_IMAGE its image; without that, it
-# installs today's under another name.
-story_taken_over() {
-  local image=${FORMER_IMAGE:-$RUN_DIR/former.tar} former=(on_site "${FORMER_PLUGIN:?}" --kubeconfig "$RUN_DIR/kubeconfig")
-  [[ -f $image ]] || hack/image.sh endstate/endstate-operator:former "$BUILD_BIN"/{endstate-operator,kubectl-endstate} >"$image"
-  check "an earlier release makes the meta cluster" "${former[@]}" \
-    "${bootstrap[@]/#*endstate-operator.tar/$image}" "${as_here[@]}" --agent "$BUILD_BIN"/endstate-agent-linux-*.tar.gz
-  check "which has no Helm release" is_absent in_system get secrets -l owner=helm
-  check "and a cluster" "${former[@]}" create cluster prod --kubernetes "$(version_in "$older")" --workers 2 "${from_this_site[@]}" \
-    --set kube-proxy.conntrackMaxPerCore=0
-  plugin kubeconfig cluster/prod --output "$RUN_DIR/prod.kubeconfig"
-  plane_processes >"$RUN_DIR/processes"
-  timed "bootstrap takes it over" plugin "${bootstrap[@]}" "${as_here[@]}"
-  check "as a Helm release" grep -x 'STATUS: deployed' <(helm status endstate -n endstate-system --kubeconfig "$RUN_DIR/kubeconfig")
-  check "and restarts no control plane" holds 15 answers "$(<"$RUN_DIR/processes")" plane_processes
 }
