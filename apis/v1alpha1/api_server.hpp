@@ -101,12 +101,12 @@ struct ServerSettingsStatus {
 consteval auto describe(const ServerSettingsStatus*) {
   using S = ServerSettingsStatus;
   return object(
-      "ServerSettingsStatus describes the release of a Cluster's own settings: its components, authentication and audit.",
-      field<&S::current>("current", "current identifies the settings whose release was completed last. Empty means none.", text(63)),
-      field<&S::rejected>("rejected", "rejected identifies settings whose release failed. These aren't tried again until they are edited.",
+      "ServerSettingsStatus describes the rollout of a Cluster's own settings: its components, authentication and audit.",
+      field<&S::current>("current", "current identifies the settings whose rollout was completed last. Empty means none.", text(63)),
+      field<&S::rejected>("rejected", "rejected identifies settings whose rollout failed. These aren't tried again until they are edited.",
                           text(63)),
       field<&S::message>("message", "message is a human-readable explanation of why they were rejected.", text(1024)),
-      field<&S::start_time>("startTime", "startTime is the time at which the release of the settings that are being tried began."),
+      field<&S::start_time>("startTime", "startTime is the time at which the rollout of the settings that are being tried began."),
       field<&S::revisions>("revisions", "revisions lists the settings of components that current and the steps of upgradePlan identify.",
                            {.max_items = 8, .atomic = true}));
 }

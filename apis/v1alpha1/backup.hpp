@@ -144,7 +144,7 @@ consteval auto describe(const BackupSubject*) {
       "BackupSubject describes the backups of the state, or of one Cluster. `kubectl endstate backup list` shows all of them.",
       field<&S::name>("name", "name is `state`, or the namespace and name of a Cluster.", {.required = true, .max_length = 317}),
       field<&S::identity>("identity", "identity is the UID of the Cluster, or the one that it had before it was restored.", text(64)),
-      field<&S::mark>("mark", "mark is a hash of what calls for a backup when it changes: keys, a release, a request, this spec.",
+      field<&S::mark>("mark", "mark is a hash of what calls for a backup when it changes: keys, an upgrade, a request, this spec.",
                       text(64)),
       field<&S::start_time>("startTime", "startTime is when the target began to back it up."),
       field<&S::change_time>("changeTime", "changeTime is when mark last changed."),

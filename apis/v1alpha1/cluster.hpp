@@ -103,17 +103,17 @@ struct EtcdSnapshots {
 consteval auto describe(const EtcdSnapshots*) {
   using S = EtcdSnapshots;
   return object(
-      "EtcdSnapshots describes how snapshots of etcd are taken: on a schedule, and before each release that changes etcd or the API "
+      "EtcdSnapshots describes how snapshots of etcd are taken: on a schedule, and before each upgrade that changes etcd or the API "
       "server.",
       field<&S::enabled>(
-          "enabled", "enabled says whether snapshots are taken. When it is false, releases don't wait for a snapshot. Defaults to true."),
+          "enabled", "enabled says whether snapshots are taken. When it is false, upgrades don't wait for a snapshot. Defaults to true."),
       field<&S::interval>(
           "intervalSeconds",
           "intervalSeconds is the time in seconds between the latest snapshot and the next scheduled one. Defaults to 3600.",
           duration(60, 604'800)),
       field<&S::keep>("keep",
                       "keep is the number of snapshots that are kept. A new snapshot replaces the oldest one, but a scheduled snapshot "
-                      "never replaces the latest one that was taken before a release. Defaults to 5, but more are kept if they exist.",
+                      "never replaces the latest one that was taken before an upgrade. Defaults to 5, but more are kept if they exist.",
                       duration(2, 10)),
       field<&S::storage_class_name>("storageClassName",
                                     "storageClassName is the name of the StorageClass of the volume that holds the snapshots. Defaults to "
@@ -175,8 +175,8 @@ inline std::int64_t port(const Endpoint& e) { return e.port.value_or(6443); }
 enum class ControlPlaneFailureAction : std::uint8_t { rollback, pause };
 consteval auto describe(const ControlPlaneFailureAction*) {
   return names(
-      "ControlPlaneFailureAction says what happens after a release has failed. Rollback returns the components to the previous version, "
-      "Pause stops the release where it is.",
+      "ControlPlaneFailureAction says what happens after an upgrade has failed. Rollback returns the components to the previous version, "
+      "Pause stops the upgrade where it is.",
       "Rollback", "Pause");
 }
 struct ControlPlaneOnFailure {
@@ -185,11 +185,11 @@ struct ControlPlaneOnFailure {
 };
 consteval auto describe(const ControlPlaneOnFailure*) {
   return object(
-      "ControlPlaneOnFailure describes what happens when a release of the control plane fails.",
+      "ControlPlaneOnFailure describes what happens when an upgrade of the control plane fails.",
       field<&ControlPlaneOnFailure::action>("action",
-                                            "action says what happens after a release has failed. Rollback returns the components to the "
+                                            "action says what happens after an upgrade has failed. Rollback returns the components to the "
                                             "previous version, unless the API server already runs a newer minor version. Pause stops the "
-                                            "release where it is until packageVersion is changed. Defaults to Rollback."));
+                                            "upgrade where it is until packageVersion is changed. Defaults to Rollback."));
 }
 struct ControlPlaneRollout {
   std::optional<std::chrono::seconds> soak, progress_deadline;
@@ -197,7 +197,7 @@ struct ControlPlaneRollout {
   friend bool operator==(const ControlPlaneRollout&, const ControlPlaneRollout&) = default;
 };
 consteval auto describe(const ControlPlaneRollout*) {
-  return object("ControlPlaneRollout describes how a release updates the pods of the control plane.",
+  return object("ControlPlaneRollout describes how an upgrade updates the pods of the control plane.",
                 field<&ControlPlaneRollout::soak>(
                     "soakSeconds",
                     "soakSeconds is the time in seconds that a new pod must stay ready before the next pod is replaced. Defaults to 30.",
@@ -205,9 +205,9 @@ consteval auto describe(const ControlPlaneRollout*) {
                 field<&ControlPlaneRollout::progress_deadline>(
                     "progressDeadlineSeconds",
                     "progressDeadlineSeconds is the time in seconds, in addition to soakSeconds, within which another new pod must become "
-                    "available. If none does, the release has failed. Defaults to 300.",
+                    "available. If none does, the upgrade has failed. Defaults to 300.",
                     duration(30, 86'400)),
-                field<&ControlPlaneRollout::on_failure>("onFailure", "onFailure describes what happens when a release fails."));
+                field<&ControlPlaneRollout::on_failure>("onFailure", "onFailure describes what happens when an upgrade fails."));
 }
 inline std::chrono::seconds soak(const ControlPlaneRollout& r) { return r.soak.value_or(std::chrono::seconds(30)); }
 inline std::chrono::seconds progress_deadline(const ControlPlaneRollout& r) {
@@ -273,7 +273,7 @@ consteval auto describe(const ControlPlane*) {
                  "kubeconfigSecret refers to the Secret in the Cluster's namespace that holds the cluster's kubeconfig under the key "
                  "`value`. It is not allowed for type Hosted. When it is left out, the cluster is the meta cluster itself."),
              field<&S::rollout>(
-                 "rollout", "rollout describes how a release updates the pods of the control plane. It is allowed for type Hosted only."),
+                 "rollout", "rollout describes how an upgrade updates the pods of the control plane. It is allowed for type Hosted only."),
              field<&S::key_algorithm>(
                  "keyAlgorithm",
                  "keyAlgorithm is the algorithm of new private keys: ECDSA with the curve P-256, or RSA with 2048 bits. Existing keys "
@@ -309,7 +309,7 @@ consteval auto describe(const ControlPlane*) {
              field<&S::components>(
                  "components",
                  "components holds the cluster's own flags, feature gates and resources. They outlive upgrades. An edit is "
-                 "released, and rolled back if it fails, as a version is. It is allowed for type Hosted only."),
+                 "rolled out, and rolled back if it fails, as a version is. It is allowed for type Hosted only."),
              field<&S::rehearse_upgrades>(
                  "rehearseUpgrades",
                  "rehearseUpgrades says whether each new minor version of Kubernetes is first tried on a copy of the cluster's newest "
@@ -378,7 +378,8 @@ consteval auto describe(const ClusterSpec*) {
              "ClusterSpec describes the desired state of a Cluster.",
              field<&S::package_version>(
                  "packageVersion",
-                 "packageVersion refers to the ClusterPackageVersion that a Hosted control plane should run. Changing it starts a release, "
+                 "packageVersion refers to the ClusterPackageVersion that a Hosted control plane should run. Changing it starts an "
+                 "upgrade, "
                  "and changing it back starts a rollback. It is required for type Hosted and not allowed for type External."),
              field<&S::channel_ref>("channelRef",
                                     "channelRef refers to the ReleaseChannel that the Cluster subscribes to. Its control plane and the "
@@ -410,7 +411,7 @@ consteval auto describe(const ClusterSpec*) {
       .check("self.controlPlane.type != 'Hosted' || has(self.packageVersion)",
              "a Hosted control plane needs packageVersion: name a ClusterPackageVersion")
       .check("self.controlPlane.type == 'Hosted' || !has(self.packageVersion)",
-             "packageVersion is for a Hosted control plane only: endstate does not release an External one")
+             "packageVersion is for a Hosted control plane only: endstate does not upgrade an External one")
       .check("!has(oldSelf.clusterNetwork) || has(self.clusterNetwork)", "clusterNetwork can't be removed");
 }
 
@@ -422,7 +423,7 @@ consteval auto describe(const ClusterPhase*) {
 
 enum class PlanStepState : std::uint8_t { pending, running, soaking, done, failed };
 consteval auto describe(const PlanStepState*) {
-  return names("PlanStepState says how far a step of a release is.", "Pending", "Running", "Soaking", "Done", "Failed");
+  return names("PlanStepState says how far a step of an upgrade is.", "Pending", "Running", "Soaking", "Done", "Failed");
 }
 struct UpgradeStep {
   Text component, from, to;
@@ -434,7 +435,7 @@ struct UpgradeStep {
 consteval auto describe(const UpgradeStep*) {
   using S = UpgradeStep;
   return object(
-      "UpgradeStep describes the update of one component in a release.",
+      "UpgradeStep describes the update of one component in an upgrade.",
       field<&S::component>("component",
                            "component is the name of the component that the step updates, e.g. etcd or kubeAPIServer. A control plane on "
                            "machines has the steps backup and members.",
@@ -489,7 +490,7 @@ consteval auto describe(const EtcdSnapshot*) {
                                  text(253)),
       field<&S::before>(
           "before",
-          "before is the name of the ClusterPackageVersion whose release required the snapshot. It is empty for scheduled snapshots.",
+          "before is the name of the ClusterPackageVersion whose rollout required the snapshot. It is empty for scheduled snapshots.",
           text(253)),
       field<&S::hash>("hash", "hash is the hash of the snapshot's content, as `etcdutl snapshot status` shows it.", text(16)),
       field<&S::revision>("revision", "revision is the revision of etcd's data that the snapshot contains.", counter),
@@ -623,10 +624,10 @@ consteval auto describe(const ControlPlaneStatus*) {
       "ControlPlaneStatus describes the observed state of a control plane.",
       field<&S::package_version>(
           "packageVersion",
-          "packageVersion is the name of the ClusterPackageVersion whose release was completed last. It is set for type Hosted only.",
+          "packageVersion is the name of the ClusterPackageVersion whose rollout was completed last. It is set for type Hosted only.",
           text(253)),
       field<&S::rejected_package_version>("rejectedPackageVersion",
-                                          "rejectedPackageVersion is the name of the ClusterPackageVersion whose release failed. It isn't "
+                                          "rejectedPackageVersion is the name of the ClusterPackageVersion whose rollout failed. It isn't "
                                           "tried again until spec.packageVersion is changed.",
                                           text(253)),
       field<&S::replicas>("replicas",
@@ -643,7 +644,7 @@ consteval auto describe(const ControlPlaneStatus*) {
       field<&S::rehearsal>("rehearsal", "rehearsal describes the last rehearsal of an upgrade.", whole()),
       field<&S::endpoint>("endpoint", "endpoint is the address at which clients reach the API server."),
       field<&S::upgrade_plan>("upgradePlan",
-                              "upgradePlan lists the steps of the current release, or of the last one if no release is in progress.",
+                              "upgradePlan lists the steps of the current upgrade, or of the last one if no upgrade is in progress.",
                               {.max_items = 64, .atomic = true}),
       field<&S::certificates>(
           "certificates", "certificates lists the CAs, the certificates and the signing keys of a Hosted control plane.", list(32, "name")),
@@ -660,13 +661,13 @@ consteval auto describe(const ControlPlaneStatus*) {
       field<&S::addon_rollouts>("addonRollouts", "addonRollouts lists what has worked and what has failed for add-ons with AddonVersions.",
                                 list(max_cluster_addons, "name")),
       field<&S::aborted_in_pause>("abortedInPause",
-                                  "abortedInPause says whether the release was aborted while the Cluster was paused. Its rollback then "
+                                  "abortedInPause says whether the upgrade was aborted while the Cluster was paused. Its rollback then "
                                   "runs in spite of the pause. It is not set otherwise."),
       field<&S::etcd_replicas>("etcdReplicas",
                                "etcdReplicas is the number of members of an etcd that existed before this Cluster, for example before a "
                                "restore. It is set only if the spec has another number.",
                                counter),
-      field<&S::settings>("settings", "settings describes the release of the Cluster's own settings. It is not set if there are none."),
+      field<&S::settings>("settings", "settings describes the rollout of the Cluster's own settings. It is not set if there are none."),
       field<&S::encryption>("encryption", "encryption describes the encryption at rest. It is not set if the cluster never had any.",
                             whole()));
 }
@@ -690,7 +691,7 @@ consteval auto describe(const ClusterMachines*) {
 
 enum class ReleaseResult : std::uint8_t { none, complete, rolled_back, rejected, superseded };
 consteval auto describe(const ReleaseResult*) {
-  return names("ReleaseResult says how a release ended. It is empty while the release is in progress.", "", "Complete", "RolledBack",
+  return names("ReleaseResult says how an upgrade ended. It is empty while the upgrade is in progress.", "", "Complete", "RolledBack",
                "Rejected", "Superseded");
 }
 struct Release {
@@ -704,22 +705,22 @@ struct Release {
 consteval auto describe(const Release*) {
   using S = Release;
   return object(
-      "Release describes one release of the control plane.",
+      "Release describes one upgrade of the control plane.",
       field<&S::package_version>("packageVersion",
-                                 "packageVersion is the name of the ClusterPackageVersion that was released. For type Machines it is the "
+                                 "packageVersion is the name of the ClusterPackageVersion that was rolled out. For type Machines it is the "
                                  "MachinePackageVersion of kubeadm.",
                                  {.required = true, .min_length = 1, .max_length = 253}),
-      field<&S::settings>("settings", "settings identifies the Cluster's own settings that were released with it.", text(63)),
+      field<&S::settings>("settings", "settings identifies the Cluster's own settings that were rolled out with it.", text(63)),
       field<&S::from>("from",
-                      "from is the name of the ClusterPackageVersion that the control plane ran before. It is empty for the first release.",
+                      "from is the name of the ClusterPackageVersion that the control plane ran before. It is empty for the first version.",
                       text(253)),
       field<&S::field_manager>(
           "fieldManager", "fieldManager is the field manager that changed spec.packageVersion. It is empty when it is unknown.", text(128)),
-      field<&S::start_time>("startTime", "startTime is the time at which the release began."),
-      field<&S::end_time>("endTime", "endTime is the time at which the release ended. It is empty while the release is in progress."),
+      field<&S::start_time>("startTime", "startTime is the time at which the upgrade began."),
+      field<&S::end_time>("endTime", "endTime is the time at which the upgrade ended. It is empty while the upgrade is in progress."),
       field<&S::result>("result",
-                        "result says how the release ended: completed, rolled back, or superseded by another version. It is empty while "
-                        "the release is in progress."),
+                        "result says how the upgrade ended: completed, rolled back, or superseded by another version. It is empty while "
+                        "the upgrade is in progress."),
       field<&S::message>("message", "message is a human-readable explanation of the result.", text(1024)));
 }
 
@@ -798,13 +799,13 @@ consteval auto describe(const Suspect*) {
       field<&S::scope>("scope", "scope says what the Machines have in common.", {.required = true}),
       field<&S::value>("value", "value is what they have in common, for example the name of the rack. It is empty for the whole cluster.",
                        text(256)),
-      field<&S::ill>("ill", "ill is the number of Machines in the group that have signs.", counter),
+      field<&S::ill>("ill", "ill is the number of Machines in the group that have symptoms.", counter),
       field<&S::machines>("machines", "machines is the number of Machines in the group.", counter),
-      field<&S::others_ill>("othersIll", "othersIll is the number of Machines outside of the group that have signs.", counter),
+      field<&S::others_ill>("othersIll", "othersIll is the number of Machines outside of the group that have symptoms.", counter),
       field<&S::others>("others", "others is the number of Machines outside of the group.", counter),
       field<&S::start_time>("startTime", "startTime is the time from which the group has been suspected."),
       field<&S::ease_time>("easeTime",
-                           "easeTime is the time from which far fewer of them have had signs. The suspicion ends 5 minutes later. It is "
+                           "easeTime is the time from which far fewer of them have had symptoms. The suspicion ends 5 minutes later. It is "
                            "not set while that is not so."));
 }
 
@@ -849,7 +850,7 @@ consteval auto describe(const ClusterStatus*) {
                           "there is none.",
                           {.max_items = 100, .atomic = true}),
       field<&S::channel>("channel", "channel describes what the Cluster's ReleaseChannel has given it last, and how that has ended."),
-      field<&S::history>("history", "history lists the last 20 releases of the control plane, the newest last.",
+      field<&S::history>("history", "history lists the last 20 upgrades of the control plane, the newest last.",
                          {.max_items = 20, .atomic = true}),
       field<&S::conditions>(
           "conditions",
@@ -868,7 +869,7 @@ struct Cluster {
 };
 consteval auto describe(const Cluster*) {
   using T = Cluster;
-  return object("Cluster represents a business cluster: its control plane, and the Machines that refer to it.",
+  return object("Cluster represents a workload cluster: its control plane, and the Machines that refer to it.",
                 field<&T::metadata>("metadata", "metadata is the standard object metadata."),
                 field<&T::spec>("spec", "spec describes the desired state of the Cluster.", {.required = true}),
                 field<&T::status>("status", "status describes the observed state of the Cluster. It is written by endstate."))
@@ -889,7 +890,7 @@ inline constexpr Column cluster_columns[] = {
     {"Package version", "string", ".spec.packageVersion.name", "ClusterPackageVersion that the control plane should run.", 1},
     {"Channel", "string", ".spec.channelRef.name", "ReleaseChannel that the Cluster subscribes to.", 1},
     {"Release", "string", ".status.channel.release.id", "Release that the channel has given it last.", 1},
-    {"Rejected", "string", ".status.controlPlane.rejectedPackageVersion", "ClusterPackageVersion whose release failed.", 1},
+    {"Rejected", "string", ".status.controlPlane.rejectedPackageVersion", "ClusterPackageVersion whose rollout failed.", 1},
     {"Reason", "string", ".status.conditions[?(@.type==\"Ready\")].reason", "Reason of the condition Ready.", 1},
 };
 constexpr Crd crd(const Cluster*) { return {.singular = "cluster", .short_name = "ecl", .category = category, .columns = cluster_columns}; }

@@ -150,9 +150,10 @@ struct HealthNote {
   friend bool operator==(const HealthNote&, const HealthNote&) = default;
 };
 consteval auto describe(const HealthNote*) {
-  return object("HealthNote says whether something that a release has touched is well.",
-                field<&HealthNote::problem>("problem", "problem says what is wrong. It is empty while all is well.", {.max_length = 512}),
-                field<&HealthNote::since>("since", "since is the time at which the problem began, or at which the last one ended."));
+  return object(
+      "HealthNote says whether something that a release has changed is healthy.",
+      field<&HealthNote::problem>("problem", "problem says what is wrong. It is empty while nothing is wrong.", {.max_length = 512}),
+      field<&HealthNote::since>("since", "since is the time at which the problem began, or at which the last one ended."));
 }
 // Returns the note after a look that has found this problem, or none.
 inline HealthNote noted(const HealthNote& before, Text problem, WallTime now) {

@@ -190,7 +190,7 @@ consteval auto describe(const Operation*) {
       field<&S::drain_start_time>("drainStartTime",
                                   "drainStartTime is the time when the drain of the Node began. It is not set if there is no drain."),
       field<&S::node_deletion_start_time>("nodeDeletionStartTime",
-                                          "nodeDeletionStartTime is the time when a deletion, after the drain, began to release the host "
+                                          "nodeDeletionStartTime is the time when a deletion, after the drain, began to free the host "
                                           "and to delete the Node. It is not set before that."),
       field<&S::step>("step", "step is the repair step that is carried out. It is set only if the owner is repair."),
       field<&S::by_bmc>("byBMC",
@@ -360,7 +360,8 @@ consteval auto describe(const OwnedNodeParts*) {
 enum class SignSource : std::uint8_t { node, agent, probe, alert, user };
 consteval auto describe(const SignSource*) {
   return names(
-      "SignSource says who reported a sign: a condition of the Node, the host's agent, endstate's own probes, a firing alert, or a user.",
+      "SignSource says who reported a symptom: a condition of the Node, the host's agent, endstate's own probes, a firing alert, or a "
+      "user.",
       "Node", "Agent", "Probe", "Alert", "User");
 }
 // A MachineSign says that something is wrong with a Machine in service. It has no time of the last report, so a sign that stays costs no
@@ -379,13 +380,13 @@ consteval auto describe(const MachineSign*) {
       "MachineSign describes something that is wrong with a Machine.",
       field<&S::type>("type", "type is the type of the condition or the name of the alert, for example NodeReady or KernelDeadlock.",
                       {.required = true, .min_length = 1, .max_length = 316}),
-      field<&S::source>("source", "source says who reported the sign.", {.required = true}),
+      field<&S::source>("source", "source says who reported the symptom.", {.required = true}),
       field<&S::status>("status",
                         "status is the status of the condition. For an alert it is True, or Unknown while its source doesn't answer.",
                         {.required = true}),
       field<&S::reason>("reason", "reason is the cause as one CamelCase word. It is empty if the source gives none.", text(1024)),
       field<&S::message>("message", "message is a human-readable explanation from the source.", text(1024)),
-      field<&S::since>("since", "since is the time when endstate first saw the sign."),
+      field<&S::since>("since", "since is the time when endstate first saw the symptom."),
       field<&S::status_since>("statusSince", "statusSince is the time when the status last changed. It is not set if it never has."));
 }
 // Returns whether nobody can say now if the alert still fires. Such a sign is only shown: it makes no Machine ill, and neither begins nor
@@ -474,12 +475,13 @@ consteval auto describe(const MachineStatus*) {
           "packages",
           "packages lists the state of each package: the desired version, the installed version and the progress of the installation.",
           whole(list(32, "name"))),
-      field<&S::signs>("signs",
-                       "signs lists what is wrong with the Machine, as RepairPolicies see it. It is empty while all is well. At most 16 "
-                       "signs are kept, first those that a RepairPolicy names.",
-                       {.max_items = 16, .atomic = true}),
+      field<&S::signs>(
+          "signs",
+          "signs lists what is wrong with the Machine, as RepairPolicies see it. It is empty while nothing is wrong. At most 16 "
+          "symptoms are kept, first those that a RepairPolicy names.",
+          {.max_items = 16, .atomic = true}),
       field<&S::omitted_signs>("omittedSigns",
-                               "omittedSigns is the highest number of further signs that had no place in signs since that list was last "
+                               "omittedSigns is the highest number of further symptoms that had no place in signs since that list was last "
                                "complete. It is not set while the list is complete.",
                                counter),
       field<&S::repairs>("repairs",
@@ -490,8 +492,8 @@ consteval auto describe(const MachineStatus*) {
                             "lastOrder is the order of a Repair that ended last while the Machine had not been in service. lastOperation "
                             "then keeps the result of the creation."),
       field<&S::recoveries>("recoveries",
-                            "recoveries lists the last times when all signs had gone. If there are 5 within 30 minutes, the Machine has "
-                            "the sign Flapping.",
+                            "recoveries lists the last times when all symptoms had gone. If there are 5 within 30 minutes, the Machine has "
+                            "the symptom Flapping.",
                             {.max_items = 5, .atomic = true}),
       field<&S::conditions>(
           "conditions",
@@ -530,7 +532,7 @@ inline constexpr Column machine_columns[] = {
     {"Revision", "string", ".metadata.labels.endstate\\.dev/revision", "The revision that the Machine should have."},
     {"Operation", "string", ".status.operation.type", "The operation that is in progress on the Machine."},
     {"Age", "date", ".metadata.creationTimestamp", "The time since the Machine was created."},
-    {"Waiting", "string", ".status.blockedBy.reason", "Why the Machine waits, for example for its turn in a budget."},
+    {"Waiting", "string", ".status.blockedBy.reason", "Why the Machine waits, for example for a permit of a budget."},
     {"Reason", "string", ".status.conditions[?(@.type==\"Ready\")].reason", "The reason of the Ready condition.", 1},
     {"Blocked by", "string", ".status.blockedBy.message", "What the Machine is waiting for.", 1},
     {"Domain", "string", ".status.failureDomain", "The failure domain of the Host.", 1},
@@ -724,7 +726,7 @@ consteval auto describe(const BmcStatus*) {
   using S = BmcStatus;
   return object(
       "BmcStatus is what endstate knows from the BMC of a Host. The BMC is asked when its settings have changed, and while "
-      "the Host's Machine is not well.",
+      "the Host's Machine is unhealthy.",
       field<&S::power>("power", "power is the power state that the BMC reported last: Unknown, On, Off or Changing.", {.required = true}),
       field<&S::operation_id>("operationID",
                               "operationID is the ID of the Machine's operation that the BMC carries out or carried out "
@@ -748,7 +750,7 @@ consteval auto describe(const BmcStatus*) {
                                 "offAgainTime is the time when the power was read as Off again, at least 10 seconds later. Only then the "
                                 "Host counts as switched off."),
       field<&S::boot_requests>("bootRequests",
-                               "bootRequests counts the requests to set or to take back the boot from the network in that "
+                               "bootRequests counts the requests to set or to clear the boot from the network in that "
                                "operation. Each is counted before it is sent. If it is not set, there was none.",
                                counter),
       field<&S::network_boot>("networkBoot",
@@ -1063,7 +1065,7 @@ consteval auto describe(const HostAssignmentStatus*) {
                                     whole(capacity_rules)),
                 field<&S::conditions>("conditions",
                                       "conditions lists the conditions that the agent reports, for example RuntimeReady and NetworkReady, "
-                                      "or Wiped after the host was released.",
+                                      "or Wiped after the host was freed.",
                                       whole(condition_list)),
                 field<&S::kept>("kept",
                                 "kept describes the later spec that the host keeps while it ignores this one, as after a restore of etcd. "

@@ -716,7 +716,7 @@ consteval auto describe(const ChannelPackages*) {
       field<&S::serving>("serving", "serving is the number of Machines that run these versions and take pods, once they are reached.",
                          counter),
       field<&S::behind>("behind", "behind names the Machines whose hosts still have other versions, once these are reached.", text(512)),
-      field<&S::health>("health", "health says whether more than a tenth of the Machines have become unwell with these versions."));
+      field<&S::health>("health", "health says whether more than a tenth of the Machines have become unhealthy with these versions."));
 }
 
 struct MachineSetStatus {

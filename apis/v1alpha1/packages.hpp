@@ -464,7 +464,8 @@ struct ClusterPackageVersion {
 consteval auto describe(const ClusterPackageVersion*) {
   using T = ClusterPackageVersion;
   return object(
-      "ClusterPackageVersion describes one version of a cluster's control plane. It is immutable: a release refers to another version, and "
+      "ClusterPackageVersion describes one version of a cluster's control plane. It is immutable: an upgrade refers to another version, "
+      "and "
       "a rollback to the previous one.",
       field<&T::metadata>("metadata", "metadata is the standard object metadata."),
       field<&T::spec>("spec", "spec describes the content of the package version. It can't be changed.",

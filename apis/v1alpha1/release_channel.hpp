@@ -41,7 +41,7 @@ consteval auto describe(const ChannelRelease*) {
                 field<&S::addons>("addons", "addons lists the AddonVersions for the add-ons of Clusters that say fromChannel.",
                                   list(16, "name")),
                 field<&S::attempt>(
-                    "attempt", "attempt is a number. Raising it tries versions again that have failed or were taken back. Defaults to 1.",
+                    "attempt", "attempt is a number. Raising it tries versions again that have failed or were rolled back. Defaults to 1.",
                     duration(1, 1'000'000)),
                 field<&S::one_way>("oneWay",
                                    "oneWay allows the release to take control planes to a minor version from which they can't go back. If "
@@ -108,7 +108,7 @@ consteval auto describe(const Wave*) {
                       duration(0, 2'592'000)),
       field<&S::progress_deadline>("progressDeadlineSeconds",
                                    "progressDeadlineSeconds is the time without progress after which a Cluster has failed. Freezes and "
-                                   "pauses don't count. A Cluster that is out of sight for this time, or for 5 minutes, is skipped. "
+                                   "pauses don't count. A Cluster that is unreachable for this time, or for 5 minutes, is skipped. "
                                    "Defaults to 3600.",
                                    duration(10, 2'592'000)),
       field<&S::checks>("checks",
@@ -162,7 +162,7 @@ consteval auto describe(const ReleaseChannelSpec*) {
       "ReleaseChannelSpec is the desired state of a ReleaseChannel.",
       field<&S::release>("release",
                          "release names the versions. A new one replaces the one in flight. Versions that have completed in this channel "
-                         "before, and weren't taken back, are a way back: all Clusters get them at once, without gates.",
+                         "before, and weren't rolled back, make a rollback: all Clusters get them at once, without gates.",
                          {.required = true}),
       field<&S::waves>("waves", "waves lists the waves in their order. To change them, a user needs the verb govern.",
                        {.required = true, .min_items = 1, .max_items = max_channel_waves, .list_key = "name"}),
@@ -173,7 +173,7 @@ consteval auto describe(const ReleaseChannelSpec*) {
           "a release. To change it, a user needs the verb govern. Defaults to the namespace default.",
           {.max_length = 63, .max_items = 1024, .pattern = "^([*]|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$", .set = true}),
       field<&S::paused>("paused",
-                        "paused says that no Cluster gets a turn, and that no Machine begins to get the release. The annotation "
+                        "paused says that no Cluster's update begins, and that no Machine begins to get the release. The annotation "
                         "endstate.dev/paused has the same effect. Defaults to false."));
 }
 
@@ -206,8 +206,8 @@ consteval auto describe(const WaveStatus*) {
       field<&S::clusters>("clusters", "clusters is the number of its Clusters.", counter),
       field<&S::updating>("updating", "updating is the number of those that are changing, forward or back.", counter),
       field<&S::soaking>("soaking", "soaking is the number of those that have the release, and soak or are checked.", counter),
-      field<&S::updated>("updated", "updated is the number of those that have completed their turn with the release.", counter),
-      field<&S::failed>("failed", "failed is the number of those whose last turn has failed.", counter),
+      field<&S::updated>("updated", "updated is the number of those that have completed their update to the release.", counter),
+      field<&S::failed>("failed", "failed is the number of those whose last update has failed.", counter),
       field<&S::skipped>("skipped", "skipped is the number of those that lack the release, and for which the wave doesn't wait.", counter),
       field<&S::soak_end_time>("soakEndTime", "soakEndTime is the time at which the last of those that soak will have soaked."),
       field<&S::gate>("gate", "gate is the next gate of the wave that must be approved. It is not set if there is none."),
@@ -321,8 +321,8 @@ consteval auto describe(const ReleaseRecord*) {
                 field<&S::waves>("waves", "waves lists the waves that it has come to.", list(2 * max_channel_waves, "name")),
                 field<&S::approvals>("approvals", "approvals lists who has approved or rejected it.",
                                      {.max_items = max_recorded_approvals, .atomic = true}),
-                field<&S::undoes>("undoes", "undoes is the id of the release that this way back has taken back.", text(63)),
-                field<&S::undone>("undone", "undone says that its versions were taken back. Only a higher attempt releases them again."));
+                field<&S::undoes>("undoes", "undoes is the id of the release that this rollback has undone.", text(63)),
+                field<&S::undone>("undone", "undone says that its versions were rolled back. Only a higher attempt releases them again."));
 }
 
 inline constexpr std::size_t max_subscriber_notes = 32, max_check_queries = 24;

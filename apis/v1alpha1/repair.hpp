@@ -19,17 +19,17 @@ struct RepairTrigger {
 consteval auto describe(const RepairTrigger*) {
   using S = RepairTrigger;
   return object(
-      "RepairTrigger describes a sign that a Machine must have for some time.",
+      "RepairTrigger describes a symptom that a Machine must have for some time.",
       field<&S::type>("type",
-                      "type is the type of a sign in status.signs of the Machine, for example NodeReady or KernelDeadlock. AnySign "
-                      "stands for every sign, and is meant for a last rule that calls a person.",
+                      "type is the type of a symptom in status.signs of the Machine, for example NodeReady or KernelDeadlock. AnySign "
+                      "stands for every symptom, and is meant for a last rule that calls a person.",
                       {.required = true, .min_length = 1, .max_length = 316, .pattern = condition_type_pattern}),
       field<&S::status>("status",
-                        "status is the status that the sign must have: True, False or Unknown. If it is not set, any status "
+                        "status is the status that the symptom must have: True, False or Unknown. If it is not set, any status "
                         "counts."),
       field<&S::lasts>(
           "forSeconds",
-          "forSeconds is the number of seconds that the Machine must have had the sign, in that status if one is set. Defaults to 300.",
+          "forSeconds is the number of seconds that the Machine must have had the symptom, in that status if one is set. Defaults to 300.",
           duration(0, 86'400)));
 }
 inline std::chrono::seconds lasts(const RepairTrigger& t) { return t.lasts.value_or(std::chrono::seconds(300)); }
@@ -66,7 +66,7 @@ consteval auto describe(const WorkflowStep*) {
                     "LeaveBehind."),
                 field<&S::timeout>(
                     "timeoutSeconds",
-                    "timeoutSeconds is the number of seconds that a try may take, from its permit until the signs are gone. After "
+                    "timeoutSeconds is the number of seconds that a try may take, from its permit until the symptoms are gone. After "
                     "that the next try begins, or the next step. A higher value holds for open Repairs, too. Defaults to 600.",
                     duration(10, 604'800)),
                 field<&S::tries>("tries", "tries is the number of times that the step is tried. Defaults to 1.", duration(1, 10)),
@@ -77,7 +77,7 @@ consteval auto describe(const WorkflowStep*) {
                     duration(0, 86'400)),
                 field<&S::verify>(
                     "verifySeconds",
-                    "verifySeconds is the number of seconds that the Machine must have had none of the signs before it counts as "
+                    "verifySeconds is the number of seconds that the Machine must have had none of the symptoms before it counts as "
                     "repaired. Defaults to 60.",
                     duration(0, 86'400)))
       .check("!has(self.slot) || self.slot == '' || self.step in ['RestartService', 'RecoverPackage']",
@@ -100,12 +100,12 @@ struct RepairRule {
 };
 consteval auto describe(const RepairRule*) {
   using S = RepairRule;
-  return object("RepairRule says by which signs a Machine is ill, and how it is repaired.",
+  return object("RepairRule says by which symptoms a Machine is unhealthy, and how it is repaired.",
                 field<&S::name>("name", "name is the name of the rule. Repairs and metrics refer to it.", slot_name),
-                field<&S::when>("when", "when lists the signs that the Machine must have. All of them must apply.",
+                field<&S::when>("when", "when lists the symptoms that the Machine must have. All of them must apply.",
                                 {.required = true, .min_items = 1, .max_items = 8, .list_key = "type"}),
                 field<&S::workflow>("workflow",
-                                    "workflow lists the repair steps. They are tried in this order until the Machine is well. After the "
+                                    "workflow lists the repair steps. They are tried in this order until the Machine is healthy. After the "
                                     "last one a person is called.",
                                     workflow_rules));
 }
@@ -119,15 +119,16 @@ struct AlertSource {
 consteval auto describe(const AlertSource*) {
   using S = AlertSource;
   return object(
-      "AlertSource describes a query for firing alerts. Each of them is a sign of the Machine that it names. The type of the sign is the "
+      "AlertSource describes a query for firing alerts. Each of them is a symptom of the Machine that it names. The type of the symptom is "
+      "the "
       "name of the alert.",
-      field<&S::name>("name", "name is the name of the alert source. A series without the label alertname gives a sign of this type.",
+      field<&S::name>("name", "name is the name of the alert source. A series without the label alertname gives a symptom of this type.",
                       slot_name),
       field<&S::source_ref>("sourceRef", "sourceRef refers to the MetricSource that is queried, in the same namespace.",
                             {.required = true}),
       field<&S::query>("query",
                        "query is the query in the language of the source (PromQL). It is sent every 30 seconds, and at most 1000 alerts "
-                       "are used, first those that are signs already. Defaults to ALERTS{alertstate=\"firing\"} for all series that "
+                       "are used, first those that are symptoms already. Defaults to ALERTS{alertstate=\"firing\"} for all series that "
                        "have the label machineLabel.",
                        text(4096)),
       field<&S::machine_label>("machineLabel",
@@ -196,10 +197,10 @@ consteval auto describe(const RepairPolicySpec*) {
                           duration(-1000, 1000)),
       field<&S::rules>("rules", "rules lists the rules of the policy. The first rule that matches a Machine is used.",
                        {.required = true, .min_items = 1, .max_items = 16, .list_key = "name"}),
-      field<&S::alerts>("alerts", "alerts lists queries for firing alerts that are signs of Machines.", list(4, "name")),
+      field<&S::alerts>("alerts", "alerts lists queries for firing alerts that are symptoms of Machines.", list(4, "name")),
       field<&S::max_unhealthy>("maxUnhealthy",
                                "maxUnhealthy limits how many of the selected Machines of a Cluster may be unhealthy: a readiness gate is "
-                               "not True, or they have all signs of a rule of this policy. If there are more, no further repair begins. "
+                               "not True, or they have all symptoms of a rule of this policy. If there are more, no further repair begins. "
                                "Machines of a suspected group, and those that a person attends to, don't count. It "
                                "is a number, or a percentage of the selected Machines, rounded down but at least 1. Defaults to 20%.",
                                share),
@@ -302,31 +303,31 @@ struct RepairSpec {
 };
 consteval auto describe(const RepairSpec*) {
   using S = RepairSpec;
-  return object(
-             "RepairSpec says what is repaired, why, and in which steps. It can't be changed.",
-             field<&S::cluster_name>("clusterName", "clusterName names the Cluster of the subject, in the same namespace.",
-                                     {.required = true, .min_length = 1, .max_length = 63, .pattern = dns_label}),
-             field<&S::subject>("subject", "subject refers to what is repaired.", {.required = true}),
-             field<&S::policy_ref>(
-                 "policyRef",
-                 "policyRef refers to the RepairPolicy that has the rule, in the same namespace. It is not set for a replica of "
-                 "a control plane."),
-             field<&S::rule>("rule",
-                             "rule names the rule of the RepairPolicy that was applied. It is empty for a replica of a control plane.",
-                             text(63)),
-             field<&S::requested_by>(
-                 "requestedBy",
-                 "requestedBy is what a user wrote into the annotation endstate.dev/remediate-machine. It is empty if nobody "
-                 "asked for the repair.",
-                 text(253)),
-             field<&S::signs>("signs", "signs lists the signs that led to the repair. A Machine is well when it has none of these types.",
-                              {.max_items = 16, .atomic = true}),
-             field<&S::workflow>("workflow", "workflow is a copy of the rule's workflow at the time when the Repair was created.",
+  return object("RepairSpec says what is repaired, why, and in which steps. It can't be changed.",
+                field<&S::cluster_name>("clusterName", "clusterName names the Cluster of the subject, in the same namespace.",
+                                        {.required = true, .min_length = 1, .max_length = 63, .pattern = dns_label}),
+                field<&S::subject>("subject", "subject refers to what is repaired.", {.required = true}),
+                field<&S::policy_ref>(
+                    "policyRef",
+                    "policyRef refers to the RepairPolicy that has the rule, in the same namespace. It is not set for a replica of "
+                    "a control plane."),
+                field<&S::rule>("rule",
+                                "rule names the rule of the RepairPolicy that was applied. It is empty for a replica of a control plane.",
+                                text(63)),
+                field<&S::requested_by>(
+                    "requestedBy",
+                    "requestedBy is what a user wrote into the annotation endstate.dev/remediate-machine. It is empty if nobody "
+                    "asked for the repair.",
+                    text(253)),
+                field<&S::signs>("signs",
+                                 "signs lists the symptoms that led to the repair. A Machine is healthy when it has none of these types.",
                                  {.max_items = 16, .atomic = true}),
-             field<&S::failed_revision>("failedRevision",
-                                        "failedRevision is the revision with which the Machine has failed to come into service. It is "
-                                        "empty if the Machine has been in service.",
-                                        text(63)))
+                field<&S::workflow>("workflow", "workflow is a copy of the rule's workflow at the time when the Repair was created.",
+                                    {.max_items = 16, .atomic = true}),
+                field<&S::failed_revision>("failedRevision",
+                                           "failedRevision is the revision with which the Machine has failed to come into service. It is "
+                                           "empty if the Machine has been in service.",
+                                           text(63)))
       .check("self == oldSelf", "a Repair can't change: create another one");
 }
 
@@ -398,7 +399,7 @@ consteval auto describe(const RepairRecord*) {
                 field<&S::end_time>("endTime", "endTime is the time when the try ended."),
                 field<&S::result>("result",
                                   "result is the result of the try. Succeeded means that the step was done, not that the Machine "
-                                  "is well."),
+                                  "is healthy."),
                 field<&S::message>("message", "message is a human-readable explanation of the result.", text(1024)));
 }
 
@@ -474,11 +475,11 @@ consteval auto describe(const RepairStatus*) {
                           "released is the last value of the annotation endstate.dev/release that was carried out. The same value is never "
                           "carried out twice.",
                           text(512)),
-      field<&S::start_time>("startTime", "startTime is the time when the first of the signs was seen."),
+      field<&S::start_time>("startTime", "startTime is the time when the first of the symptoms was seen."),
       field<&S::locate_time>("locateTime",
                              "locateTime is the time when it was clear whether the cause lies in the Machine or in a wider scope."),
       field<&S::well_time>("wellTime",
-                           "wellTime is the time from which the subject has had none of the signs. It is not set while it has "
+                           "wellTime is the time from which the subject has had none of the symptoms. It is not set while it has "
                            "one."),
       field<&S::end_time>("endTime", "endTime is the time when the Repair ended. It is not set before that."),
       field<&S::history>("history", "history lists the last 50 tries of steps, the newest last.", {.max_items = 50, .atomic = true}),
@@ -492,10 +493,11 @@ consteval auto describe(const RepairStatus*) {
                           {.max_items = 16, .atomic = true}),
       field<&S::suspects_host>("suspectsHost",
                                "suspectsHost says that the Host is quarantined if the Machine is deleted now. Defaults to false."),
-      field<&S::superseded_by>("supersededBy",
-                               "supersededBy names the rule that the Repair has given way to. If its own signs are still there afterwards, "
-                               "another Repair is opened for them.",
-                               text(63)),
+      field<&S::superseded_by>(
+          "supersededBy",
+          "supersededBy names the rule that the Repair has given way to. If its own symptoms are still there afterwards, "
+          "another Repair is opened for them.",
+          text(63)),
       field<&S::message_time>("messageTime",
                               "messageTime is the time when the numbers in the message of blockedBy were last brought up to date. It is "
                               "not set if they are those from the beginning of the wait."));
@@ -510,8 +512,10 @@ struct Repair {
 consteval auto describe(const Repair*) {
   using T = Repair;
   return object(
-      "Repair is one case of a Machine, or of a replica of a Hosted control plane, that is ill, from its first sign to its end. It is "
-      "deleted 7 days after that, or earlier if there are many newer ones, but not while the Machine still has one of the signs that led "
+      "Repair is one case of a Machine, or of a replica of a Hosted control plane, that is unhealthy, from its first symptom to its end. "
+      "It is "
+      "deleted 7 days after that, or earlier if there are many newer ones, but not while the Machine still has one of the symptoms that "
+      "led "
       "to it.",
       field<&T::metadata>("metadata", "metadata is the standard object metadata."),
       field<&T::spec>("spec", "spec says what is repaired, why, and in which steps. It can't be changed.", {.required = true}),

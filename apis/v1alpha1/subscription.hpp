@@ -26,12 +26,12 @@ inline bool same_versions(const ReleaseContent& a, const ReleaseContent& b) {
 
 enum class ControlPlaneOrder : std::uint8_t { first, last, stays };
 consteval auto describe(const ControlPlaneOrder*) {
-  return names("ControlPlaneOrder says when the control plane changes in a turn.", "First", "Last", "Stays");
+  return names("ControlPlaneOrder says when the control plane changes in a Cluster's update.", "First", "Last", "Stays");
 }
 
 enum class TurnResult : std::uint8_t { none, complete, failed, skipped };
 consteval auto describe(const TurnResult*) {
-  return names("TurnResult says how the turn of a Cluster has ended. It is empty while the turn lasts.", "", "Complete", "Failed",
+  return names("TurnResult says how the update of a Cluster has ended. It is empty while the update lasts.", "", "Complete", "Failed",
                "Skipped");
 }
 
@@ -49,10 +49,10 @@ struct ChannelTurn {
 consteval auto describe(const ChannelTurn*) {
   using S = ChannelTurn;
   return object(
-      "ChannelTurn describes the last turn that a ReleaseChannel has given to a Cluster.",
+      "ChannelTurn describes the last update of a Cluster by a ReleaseChannel.",
       field<&S::name>("name", "name is the name of the ReleaseChannel.", required_name),
-      field<&S::wave>("wave", "wave is the name of the wave in which the Cluster had its turn.", text(63)),
-      field<&S::release>("release", "release lists the versions that the Cluster should have. It is not set before its first turn."),
+      field<&S::wave>("wave", "wave is the name of the wave in which the Cluster was updated.", text(63)),
+      field<&S::release>("release", "release lists the versions that the Cluster should have. It is not set before its first update."),
       field<&S::previous>("previous", "previous lists the versions to which the Cluster goes back if the release fails."),
       field<&S::rollback>("rollback",
                           "rollback says that the Cluster goes back to versions that it had. Its MachineSets then take no steps, and "
@@ -60,10 +60,10 @@ consteval auto describe(const ChannelTurn*) {
       field<&S::control_plane>("controlPlane",
                                "controlPlane says when a control plane that follows the channel changes. It goes up First and down Last. "
                                "It Stays if it can't go down to the version of the release."),
-      field<&S::start_time>("startTime", "startTime is the time at which the turn began."),
+      field<&S::start_time>("startTime", "startTime is the time at which the update began."),
       field<&S::end_time>("endTime", "endTime is the time at which it ended."),
-      field<&S::result>(
-          "result", "result says how it ended. Skipped means that the Cluster was out of sight, and gets another turn when it is back."),
+      field<&S::result>("result",
+                        "result says how it ended. Skipped means that the Cluster was unreachable, and is updated when it is back."),
       field<&S::message>("message", "message is a human-readable explanation of the result.", text(512)));
 }
 

@@ -69,7 +69,7 @@ resources:
   requests: {cpu: 50m, memory: 64Mi}
   limits: {memory: 512Mi}
 
-# Memory for the objects of all business clusters together, and of one. A cluster that needs more isn't watched. 0: they follow the
+# Memory for the objects of all workload clusters together, and of one. A cluster that needs more isn't watched. 0: they follow the
 # operator's memory (docs/operating.md).
 cache:
   limitMiB: 0
@@ -91,7 +91,7 @@ networkPolicy:
   enabled: true
   # NetworkPolicy peers that may read the metrics. Empty: none. The kubelet's probes are always possible.
   metricsFrom: []
-  # Ports on which the operator reaches API servers (of this cluster and of business clusters), artifact stores and the Prometheus servers
+  # Ports on which the operator reaches API servers (of this cluster and of workload clusters), artifact stores and the Prometheus servers
   # of MetricSources. Prometheus often uses port 9090: add it if you need it. The pods of hosted API servers are reached on any port.
   egressPorts: [443, 6443, 8443, 16443]
 

@@ -57,7 +57,7 @@ void await_health(ChannelPass& p, Subscriber& c) {
   const auto deadline = api::progress_deadline(*c.wave);
   const auto left = left_of_deadline(p, c, c.run.well_since);
   if (left.count() <= 0)
-    return c.end_turn(TurnResult::failed, "unwell for " + reconcile::format_duration(deadline) + ": " + c.run.unwell, p.s.now);
+    return c.end_turn(TurnResult::failed, "unhealthy for " + reconcile::format_duration(deadline) + ": " + c.run.unwell, p.s.now);
   reconcile::look_again(p.again, left);
   c.say(SubscriberState::blocked, api::reason::unwell_with_release, c.run.unwell);
 }
@@ -67,7 +67,7 @@ void end_turn_of(ChannelPass& p, Subscriber& c) {
   if (const auto why = c.run.reached ? std::string() : failure_in(c); !why.empty()) return c.end_turn(TurnResult::failed, why, p.s.now);
   // A rollback goes on by itself when the Cluster is back. Anything else must wait for a place in its wave again.
   if (c.sight == SubscriberSight::lost && !turn.rollback.value_or(false))
-    return c.end_turn(TurnResult::skipped, "it was out of sight", p.s.now);
+    return c.end_turn(TurnResult::skipped, "it was unreachable", p.s.now);
   if (c.sight != SubscriberSight::seen) return;
   if (!c.run.reached) return follow_change(p, c);
   if (is_in_doubt(p, c)) return await_health(p, c);

@@ -37,7 +37,7 @@ std::optional<Action> tell_cluster(const ChannelSnapshot& s, const Subscriber& c
                       .reason = why,
                       .message = message,
                       .last_transition_time = old != nullptr && old->status == status ? old->last_transition_time : s.now}}};
-  return write_part(*c.cluster, part, !c.next ? message : c.is_in_turn() ? "its turn begins" : "its turn ends");
+  return write_part(*c.cluster, part, !c.next ? message : c.is_in_turn() ? "its update begins" : "its update ends");
 }
 
 // Turns come first, so that Clusters which may not subscribe can't hold them up.
@@ -85,7 +85,7 @@ void decide(ChannelPass& p) {
   recall_decisions(p.s, p.status.history);
   if (open_record(p.status.history, p.channel.spec.release, p.s.now) && p.is_in_flight())
     p.note(false, api::reason::release_started, "Release",
-           release_text(p.release()) + " by " + p.record().author.str() + (p.is_on_trial() ? " begins" : " is a way back, and begins"));
+           release_text(p.release()) + " by " + p.record().author.str() + (p.is_on_trial() ? " begins" : " is a rollback, and begins"));
   read_approvals(p);
   end_turns(p);
   run_checks(p);

@@ -94,11 +94,11 @@ TEST_CASE("a release that is taken back names the clusters that still run it", "
   f.wait(10s);
   f.finish("prod-a");
   CHECK(f.status().phase == ChannelPhase::rolled_back);
-  CHECK_THAT(f.message(), Catch::Contains("taken back, except in Cluster default/test-a (the Cluster is paused: "));
+  CHECK_THAT(f.message(), Catch::Contains("rolled back, except in Cluster default/test-a (the Cluster is paused: "));
   CHECK(f.status().clusters.at(0).name == "test-a");
   f.cluster("test-a").spec.paused.reset();
   CHECK(f.finish_all() == Names{"test-a"});
-  CHECK_THAT(f.message(), Catch::Contains("It is taken back. ") && Catch::EndsWith("raise release.attempt to 2"));
+  CHECK_THAT(f.message(), Catch::Contains("It is rolled back. ") && Catch::EndsWith("raise release.attempt to 2"));
 }
 
 TEST_CASE("a set that asks for a package which the complete release lacks shows at the channel", "[channel]") {

@@ -25,8 +25,8 @@ void complete_state(const ChannelPass& p, Subscriber& c) {
   if (p.has_completed(c) && !must_leave) return c.say(SubscriberState::up_to_date);
   if (c.sight != SubscriberSight::seen)
     return c.say(SubscriberState::out_of_sight, reason::waiting_for_connection,
-                 c.is_on_way_back() && c.is_in_turn() ? "it is out of sight, and goes back when it can be reached"
-                 : c.sight == SubscriberSight::lost   ? "it is skipped, and gets its turn when it is back"
+                 c.is_on_way_back() && c.is_in_turn() ? "it is unreachable, and is rolled back when it can be reached"
+                 : c.sight == SubscriberSight::lost   ? "it is skipped, and is updated when it is back"
                                                       : "its wave waits for it for a while");
   if (c.next && c.next->result == TurnResult::complete) c.say(SubscriberState::waiting);
   if (!must_leave || c.state != SubscriberState::waiting) return;
@@ -149,14 +149,14 @@ Verdict verdict_on_failure(const ChannelPass& p) {
                     (was_undone ? " isn't released: " : " has failed in wave " + record.failed_wave.str() + ": ") + record.message.str();
   const std::string next = "Revert the edit, release other versions, or raise release.attempt to " + std::to_string(record.attempt + 1);
   if (record.result == ChannelResult::rolled_back)
-    return {ChannelPhase::rolled_back, Verdict::Is::stalled, why, what + ". It is taken back" + exceptions_to_rollback(p) + ". " + next};
+    return {ChannelPhase::rolled_back, Verdict::Is::stalled, why, what + ". It is rolled back" + exceptions_to_rollback(p) + ". " + next};
   if (record.action == api::ChannelFailureAction::pause)
     return {ChannelPhase::failed, Verdict::Is::stalled, why, what + ". onFailure says Pause, so no Cluster goes back. " + next};
   if (is_paused(p.channel))
     return {ChannelPhase::failed, Verdict::Is::stalled, why,
             what + ". No Cluster goes back while the channel is paused: kubectl endstate release resume " + p.s.name.str()};
   const auto* last = slowest_on_way_back(p);
-  return {ChannelPhase::rolling_back, Verdict::Is::working, reason::rolling_back, what + ". It is being taken back" + words_about(last)};
+  return {ChannelPhase::rolling_back, Verdict::Is::working, reason::rolling_back, what + ". It is being rolled back" + words_about(last)};
 }
 
 Verdict verdict_on_completion(const ChannelPass& p) {

@@ -140,8 +140,8 @@ bool is_ready_for(const ChannelPass& p, Subscriber& c, const Debt& debt) {
 std::string why_taken_back(const ChannelPass& p, const Subscriber& c) {
   const auto& turn = *c.turn();
   const auto& record = *last_record_of(p.status.history, turn.release);
-  if (!is_condemned(record)) return release_text(turn.release) + " was replaced, and what ran before it was taken back";
-  return release_text(turn.release) + (record.failed_wave.empty() ? " was taken back" : " has failed") +
+  if (!is_condemned(record)) return release_text(turn.release) + " was replaced, and what ran before it was rolled back";
+  return release_text(turn.release) + (record.failed_wave.empty() ? " was rolled back" : " has failed") +
          (turn.result == TurnResult::failed ? " here: " + turn.message.str() : "");
 }
 
@@ -208,7 +208,7 @@ void give_turns(ChannelPass& p) {
   if (is_taking_back || record.result != api::ChannelResult::failed || record.action == api::ChannelFailureAction::pause) return;
   record.result = api::ChannelResult::rolled_back;
   record.end_time = p.s.now;
-  p.note(true, api::reason::rolled_back, "Release", release_text(record.release) + " is taken back wherever that is possible now");
+  p.note(true, api::reason::rolled_back, "Release", release_text(record.release) + " is rolled back wherever that is possible now");
 }
 
 }  // namespace endstate::channel

@@ -76,7 +76,7 @@ TEST_CASE("a cluster doesn't keep undone versions because the release that was t
   f.release("1.33.2");
   f.wait(10s);
   CHECK((f.turn("test-a").rollback == true && f.turn("test-a").release.id == "1.33.1"));
-  CHECK_THAT(f.turn("test-a").message.str(), Catch::EndsWith("was replaced, and what ran before it was taken back"));
+  CHECK_THAT(f.turn("test-a").message.str(), Catch::EndsWith("was replaced, and what ran before it was rolled back"));
 }
 
 TEST_CASE("a cluster that joins with undone versions goes back, whatever the channel has done since", "[channel]") {
@@ -148,7 +148,7 @@ TEST_CASE("a soak counts only while the cluster is well", "[channel]") {
     f.cluster("test-a").status.addons = {{.name = "coredns", .health = unwell}};
     f.wait(1h);
     CHECK(f.finish_all() == Names{"test-a"});
-    CHECK_THAT(f.message(), Catch::Contains("unwell for") && Catch::Contains("add-on coredns"));
+    CHECK_THAT(f.message(), Catch::Contains("unhealthy for") && Catch::Contains("add-on coredns"));
   }
 }
 

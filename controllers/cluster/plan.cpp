@@ -187,7 +187,7 @@ class ClusterStatusWriter {
 
   // A rotation needs the time at which the last pause ended (controllers/pki/rotation_audience.cpp).
   void pause() {
-    const std::string but = status_.control_plane.aborted_in_pause ? "; only the aborted release is taken back" : "";
+    const std::string but = status_.control_plane.aborted_in_pause ? "; only the aborted upgrade is rolled back" : "";
     if (is_paused(*s_.cluster))
       set(api::condition::paused, yes(api::reason::paused, "spec.paused or the annotation endstate.dev/paused says so" + but));
     else if (!status_.control_plane.rotations.empty() && reconcile::find_condition(s_.cluster->status.conditions, api::condition::paused))
@@ -246,7 +246,7 @@ class ClusterStatusWriter {
     const bool edited = ready && !problem && is_edit_open();
     const bool works = (!ready && !problem) || moving || edited;
     if (edited) why = yes(api::reason::progressing, "the control plane or its add-ons aren't yet as the spec says");
-    if (moving) why = yes(api::reason::progressing, "a release is under way: see status.controlPlane.upgradePlan");
+    if (moving) why = yes(api::reason::progressing, "an upgrade is under way: see status.controlPlane.upgradePlan");
     if ((edited || moving) && is_paused(*s_.cluster) && !status_.control_plane.aborted_in_pause)
       why = yes(api::reason::paused, "the Cluster is paused, and the control plane isn't yet as the spec says");
     set(api::condition::reconciling, works ? yes(why.reason, why.message) : no(ready ? Text(api::reason::ready) : why.reason));

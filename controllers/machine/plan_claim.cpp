@@ -94,7 +94,7 @@ bool host_is_taken(Pass& p) {
   const auto& meta = p.in.assignment->metadata;
   const std::string message = "Host " + p.in.host->metadata.name.str() + " still carries the assignment of another machine (" +
                               std::string(meta.annotations.get(api::annotation::machine)) +
-                              "): it was released without a wipe, the claim was edited by hand, or the cluster's etcd was restored; " +
+                              "): it was freed without a wipe, the claim was edited by hand, or the cluster's etcd was restored; " +
                               "if the host runs nothing of that machine, delete the HostAssignment " + meta.name.str();
   p.block("HostAssignment", meta.name, reason::host_not_claimable, message);
   p.condition(api::condition::host_claimed, ConditionStatus::false_, reason::host_not_claimable, message);

@@ -243,7 +243,7 @@ void begin_deletion(Pass& p) {
   set_deadline(p, op);
   p.status.operation = std::move(op);
   p.lock();
-  p.note(reason::deleting, "Delete", p.orphans ? "giving its node back" : "taking its pods off, then releasing its host");
+  p.note(reason::deleting, "Delete", p.orphans ? "giving its node back" : "taking its pods off, then freeing its host");
   const bool drains = p.in_service && p.node_is == NodeIs::ours && !is_drain_skipped(p);
   if (drains) p.status.phase = api::MachinePhase::draining;
   if (drains) close_for_drain(p, 1);
@@ -308,8 +308,9 @@ std::string waits_for(const Pass& p) {
 bool waits_for_successor(Pass& p) {
   if (p.node_is != NodeIs::ours || !p.in.node->metadata.labels.has(addons::reflector_label) || !p.forced().empty()) return false;
   if (!p.in.cluster || p.in.cluster->metadata.deleting() || addons::wanted_reflectors(*p.in.cluster) == 0) return false;
-  const std::string_view message = "it reflects routes until another reflector has been healthy for five minutes";
-  p.block("Node", p.in.node->metadata.name, reason::reflects_routes, std::string(message));
+  const auto message =
+      "it reflects routes until another reflector has been healthy for " + reconcile::format_duration(addons::reflector_settles);
+  p.block("Node", p.in.node->metadata.name, reason::reflects_routes, message);
   p.condition(api::condition::deleting, ConditionStatus::true_, reason::reflects_routes, message);
   p.again(std::chrono::seconds(10));
   return true;

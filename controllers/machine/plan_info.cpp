@@ -202,7 +202,7 @@ bool begin_info(Pass& p) {
   }
   if (failed_by_info(p.machine, a, *wanted)) {
     report_info(p, api::reason::cluster_info_failed,
-                "it wasn't well with how the cluster is reached now, and was taken back; to try again: kubectl annotate machine " +
+                "it was unhealthy with the new way to reach the cluster, which was rolled back; to try again: kubectl annotate machine " +
                     p.machine.metadata.name.str() + " endstate.dev/retry=" + info_mark(*wanted));
     return false;
   }

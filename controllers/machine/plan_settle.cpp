@@ -84,10 +84,10 @@ void close_if_due(Pass& p) {
   const WallTime since = stored ? shown->last_transition_time : p.now;
   if (const auto left = p.left(since, close_after); left > left.zero()) return p.again(left);
   if (is_suspect(p.in.health)) {
-    p.condition(
-        api::condition::scheduling_open, ConditionStatus::true_, reason::cluster_suspect,
-        std::to_string(p.in.health.ill) + " of " + std::to_string(p.in.health.in_service) +
-            " machines of the cluster look ill at once: nothing is closed; look for a common cause (network, API server, zone) first");
+    p.condition(api::condition::scheduling_open, ConditionStatus::true_, reason::cluster_suspect,
+                std::to_string(p.in.health.ill) + " of " + std::to_string(p.in.health.in_service) +
+                    " machines of the cluster look unhealthy at once: nothing is closed; look for a common cause (network, API server, "
+                    "zone) first");
     p.again(reopen_wait);
     return;
   }

@@ -218,7 +218,7 @@ class MachineSetStatusWriter {
   std::string paused_text() const {
     if (s_.cluster.paused) return "its Cluster is paused";
     return std::string("spec.paused or the annotation endstate.dev/paused says so") +
-           (out_.status.rollout->aborted_in_pause ? "; only the rollout that was aborted meanwhile is taken back" : "");
+           (out_.status.rollout->aborted_in_pause ? "; only the rollout that was aborted meanwhile is rolled back" : "");
   }
 
   void set(std::string_view type, bool status, Problem problem) {

@@ -1,6 +1,7 @@
 // What a Cluster says about its add-ons that have AddonVersions: which one is in force, and how its rollout has ended. Pure.
 #pragma once
 #include <algorithm>
+#include <chrono>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,7 @@ const Entry* entry_named(const std::vector<Entry>& list, std::string_view name) 
 inline constexpr const char *storage_addon = "local-path", *network_addon = "network", *reflectors_value = "reflectors";
 inline constexpr std::string_view reflector_daemons = "kube-router-reflector";
 inline constexpr std::string_view reflector_label = "endstate.dev/route-reflector";  // of a Node: since when, in seconds of Unix time
+inline constexpr std::chrono::minutes reflector_settles{5};                          // until all clients have a session with a new one
 
 // Says whether the add-on of the ClusterPackageVersion has a Deployment or a DaemonSet of this name.
 bool has_workload(const v1alpha1::Cluster& cluster, std::string_view addon, std::string_view name);

@@ -25,7 +25,7 @@ ReleaseRecord new_record(const ReleaseHistory& history, const v1alpha1::ChannelR
     out.result = ChannelResult::failed;
     out.end_time = now;
     out.undone = before->undone;
-    out.message = std::string("the same versions ") + (before->failed_wave.empty() ? "were taken back" : "have failed") +
+    out.message = std::string("the same versions ") + (before->failed_wave.empty() ? "were rolled back" : "have failed") +
                   " before, as release " + before->release.id.str();
     out.failed_wave = before->failed_wave;
     out.action = before->action;

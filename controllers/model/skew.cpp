@@ -61,7 +61,7 @@ std::string skew_of(const Kubelets& kubelets, const VersionFacts& to) {
            " that is older: update them first";
   if (young.count > 0)
     return "no kubelet may be newer than the API server, which would be " + text(*behaves) + ", and " + machines_text(young) +
-           " that is newer: take them back first";
+           " that is newer: roll them back first";
   return {};
 }
 

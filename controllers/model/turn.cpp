@@ -43,7 +43,7 @@ std::optional<ChannelProblem> why_held(const api::Cluster& cluster, const api::R
     return because(api::reason::cluster_failed,
                    "counts " + release_text(turn.release) + " as failed in this Cluster: " + turn.message.str());
   if (turn.result == api::TurnResult::skipped)
-    return because(api::reason::waiting_for_channel, "has skipped the Cluster while it was out of sight, and gives it another turn");
+    return because(api::reason::waiting_for_channel, "has skipped the Cluster while it was unreachable, and now updates it");
   if (channel == nullptr) return because(api::reason::channel_not_found, "doesn't exist");
   if (is_paused(*channel)) return because(api::reason::paused, "is paused");
   const auto* record = last_record_of(channel->status.history, turn.release);

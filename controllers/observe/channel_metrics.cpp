@@ -18,7 +18,7 @@ struct ChannelFamilies {
   Family approvals{"channel_approvals_missing", "Approvals that the present wave still waits for.", {"channel", "wave", "gate"}};
   Family waves{"channel_clusters", "The Clusters of each wave, by their state in the present release.", {"channel", "wave", "state"}};
   Family turns{"cluster_release_info",
-               "1: the release that a Cluster's channel has given it last, and the result of that turn.",
+               "1: the release that a Cluster's channel has given it last, and the result of that update.",
                {"namespace", "cluster", "channel", "release", "result"}};
   Family refused{"cluster_unsubscribed",
                  "1 for a Cluster with a channelRef whose condition Subscribed is False.",

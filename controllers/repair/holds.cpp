@@ -81,7 +81,7 @@ std::optional<api::BlockedBy> by_sight(const RepairSnapshot& s) {
   if (!s.sight.seen) return blocked_by("Cluster", name, api::reason::connection_lost, "the cluster can't be seen: " + s.sight.why);
   if (s.sight.since == WallTime{} || s.now - s.sight.since >= sight_settle) return std::nullopt;
   return blocked_by("Cluster", name, api::reason::connection_lost,
-                    "the cluster has just come into sight: nothing is repaired for 90 s, because machines may only seem ill");
+                    "the cluster has just become reachable: nothing is repaired for 90 s, because machines may only seem unhealthy");
 }
 
 std::optional<api::BlockedBy> by_cordon(const RepairSnapshot& s, const api::Repair& repair, const api::Machine& machine) {
@@ -93,7 +93,7 @@ std::optional<api::BlockedBy> by_cordon(const RepairSnapshot& s, const api::Repa
   const auto since = first == signs.end() ? onset : std::max(onset, first->since);
   if (s.now - onset >= planned_longest || !is_planned(machine, since, s.now)) return std::nullopt;
   return blocked_by("Machine", machine.metadata.name, api::reason::planned_downtime,
-                    "somebody had cordoned the Node before its first sign, as for a planned reboot: it is left alone until " +
+                    "somebody had cordoned the Node before its first symptom, as for a planned reboot: it is left alone until " +
                         reconcile::format_rfc3339(onset + planned_longest));
 }
 
@@ -227,7 +227,7 @@ RepairTally::Hold RepairTally::by_max_unhealthy(const Policies& policies, const 
     if (unhealthy_for(repair, *policy, count.unhealthy) > limit)
       return blocked_by("RepairPolicy", policy->metadata.name, api::reason::too_many_unhealthy,
                         std::to_string(count.unhealthy) + " of " + std::to_string(count.selected) +
-                            " selected Machines are ill, and maxUnhealthy is " + std::to_string(limit));
+                            " selected Machines are unhealthy, and maxUnhealthy is " + std::to_string(limit));
   }
   return std::nullopt;
 }
@@ -269,8 +269,8 @@ std::optional<api::BlockedBy> RepairTally::forbid_repair(const api::Repair& repa
     const auto limit = std::min<std::int64_t>(api::tries(policy->spec.limits), max_kept_a_machine);
     if (recent >= limit)
       return blocked_by("RepairPolicy", policy->metadata.name, api::reason::repaired_too_often,
-                        "the Machine was repaired " + std::to_string(recent) + " times within 24 hours and is ill again; limits.tries is " +
-                            std::to_string(limit));
+                        "the Machine was repaired " + std::to_string(recent) +
+                            " times within 24 hours and is unhealthy again; limits.tries is " + std::to_string(limit));
   }
   return std::nullopt;
 }

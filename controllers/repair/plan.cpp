@@ -368,7 +368,7 @@ class CasePlanner {
                                 .reason = api::reason::too_many_unhealthy,
                                 .action = "OpenRepair",
                                 .note = std::to_string(without_repair_) +
-                                        " ill machines must wait without a Repair: " + std::to_string(with_repair_.size()) +
+                                        " unhealthy machines must wait without a Repair: " + std::to_string(with_repair_.size()) +
                                         " machines have an open one, and " + std::to_string(at_work_) + " of these don't need a person",
                                 .regarding = {}});
   }

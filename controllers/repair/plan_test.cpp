@@ -195,7 +195,7 @@ TEST_CASE("a rack breaks: it is suspected, and its machines get no Repairs", "[r
   REQUIRE(p.suspects.size() == 1);
   CHECK(p.suspects[0].value == "a/r0");
   REQUIRE(p.plan.events.size() == 1);
-  CHECK(p.plan.events[0].note.view().starts_with("4 of the 4 machines of rack a/r0 are ill, and 0 of the other 36: none of them"));
+  CHECK(p.plan.events[0].note.view().starts_with("4 of the 4 machines of rack a/r0 are unhealthy, and 0 of the other 36: none of them"));
   CHECK(p.plan.status->settle.count() == 0);
   CHECK(reconcile::is_true(scene.cluster.status.conditions, api::condition::common_fault));
   CHECK(scene.repairs.empty());
@@ -986,7 +986,7 @@ TEST_CASE("what endstate does by itself for a control plane is recorded as Repai
     status.control_plane.repairs = {{.component = "kubeAPIServer", .count = 1, .time = scene.now}};
     const auto p = scene.plan();
     REQUIRE(p.plan.actions.size() == 1);
-    CHECK(p.plan.actions[0].why == "a replica of the control plane's apiserver is ill");
+    CHECK(p.plan.actions[0].why == "a replica of the control plane's apiserver is unhealthy");
     scene.run(20s);
     REQUIRE(scene.repairs.size() == 1);
     CHECK(scene.repairs[0].spec.subject.name == "apiserver");

@@ -60,7 +60,7 @@ std::string describe_ignored_alerts(const PolicySnapshot& s) {
           std::string(api::machine_label(alerts)) + ", for example " + answer.unknown);
     if (answer.dropped > 0)
       add("some series are ignored, because they have no label " + std::string(api::machine_label(alerts)) +
-          ", or a name that can't be the type of a sign");
+          ", or a name that can't be the type of a symptom");
     if (answer.cut) add("more than " + std::to_string(max_alerts) + " fire for Machines, and the others are ignored");
   }
   return out;

@@ -273,7 +273,7 @@ bool is_left_off(const Case& c, const api::RepairStatus& status) {
 // What a person who is called must know: how the Machine is, and what came of the steps.
 std::string findings(const Case& c, const api::RepairStatus& status) {
   const auto signs = list_signs(c.machine->status.signs), tries = list_tries(status.history);
-  return (signs.empty() ? "" : "; signs: " + signs) + (tries.empty() ? "" : "; steps: " + tries);
+  return (signs.empty() ? "" : "; symptoms: " + signs) + (tries.empty() ? "" : "; steps: " + tries);
 }
 
 // ---- the progress ----
@@ -285,7 +285,7 @@ class CaseWalk {
   void run() {
     if (!hear_user()) return;
     watch_signs();
-    if (is_recovered()) return end(RepairPhase::recovered, "the Machine has none of the signs any more");
+    if (is_recovered()) return end(RepairPhase::recovered, "the Machine has none of the symptoms any more");
     if (is_replaced_after_all()) st_.order = make_order(c_, st_, *step_of(c_, st_));
     if (const auto* step = step_of(c_, st_); step && st_.order && st_.order->step == step->step)
       st_.order->timeout = std::max(st_.order->timeout, timeout_of(c_, *step));
@@ -311,7 +311,7 @@ class CaseWalk {
   // Does what needs no order, until one is due or something must be waited for.
   void go_on() {
     if (st_.well_time != WallTime{} && was_tried())
-      return hold(c_, out_, wait_for(c_, "the signs have gone, and the Repair ends if they stay away"));
+      return hold(c_, out_, wait_for(c_, "the symptoms have gone, and the Repair ends if they stay away"));
     while (const auto* step = step_of(c_, st_)) {
       if (step->step == RepairStepType::hardware_repair)
         return call_person(c_, out_,
@@ -375,7 +375,7 @@ class CaseWalk {
     return last && last->step == RepairStepType::replace && last->result == StepResult::timed_out;
   }
 
-  std::string still_ill() const { return "the Machine still has signs: " + list_signs(c_.machine->status.signs); }
+  std::string still_ill() const { return "the Machine still has symptoms: " + list_signs(c_.machine->status.signs); }
 
   // ---- recovery ----
 

@@ -832,7 +832,7 @@ TEST_CASE("after a step a machine is well only if its readiness gates are True",
   p.pass_after(600s);
   CHECK(p.status().phase == (rebooted ? RepairPhase::needs_human : RepairPhase::recovered));  // otherwise the gate gets a case of its own
   if (rebooted)
-    CHECK(p.status().blocked_by->message == "the workflow asks for a person here; signs: NodeReady=False; steps: Reboot TimedOut");
+    CHECK(p.status().blocked_by->message == "the workflow asks for a person here; symptoms: NodeReady=False; steps: Reboot TimedOut");
 }
 
 TEST_CASE("a person is told which steps nobody could carry out", "[repair]") {
@@ -845,7 +845,7 @@ TEST_CASE("a person is told which steps nobody could carry out", "[repair]") {
     p.pass();
   }
   CHECK(p.status().blocked_by->message ==
-        "a person must repair the hardware; signs: Ill=Unknown; steps: Reboot Skipped (no BMC), Evict Skipped");
+        "a person must repair the hardware; symptoms: Ill=Unknown; steps: Reboot Skipped (no BMC), Evict Skipped");
 }
 
 TEST_CASE("a longer timeout in the policy holds for the step in progress, and a shorter one for the next case", "[repair]") {

@@ -58,7 +58,7 @@ spec: {controlPlane: {type: External, kubeconfigSecret: {name: far}}}`);
     await show(page, `${server.origin}/clusters/shop/far`);
     await sees(page.locator('.title'), 'Healthy');
     relay.set('cut');
-    await sees(page, /The cluster has been out of sight for \d+\ss/, 90);
+    await sees(page, /The cluster has been unreachable for \d+\ss/, 90);
     relay.set('open');
     await sees(page.locator('.title'), 'Healthy', 90);
     await kubectl('delete clusters.endstate.dev/far secret/far -n shop --timeout 60s');

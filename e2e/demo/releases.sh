@@ -85,7 +85,7 @@ chapter_releases() {
   versions_are 1.34.4 1.34.4 1.34.4 1.34.4
   end
 
-  begin "A release that fails in the second wave: all clusters are taken back"
+  begin "A release that fails in the second wave: all clusters are rolled back"
   kubectl annotate hosts.endstate.dev --selector endstate.dev/cluster-name=canary --overwrite \
     fleet.endstate.dev/fault=InstallFails,package=kubelet-1.34.6 >/dev/null
   release third kubelet-1.34.6

@@ -75,7 +75,7 @@ story_night() {
   reach are_back healthy_left
   reach channel_is '.history[-1].release.id == "night"'
   check "night: the channel says that what Git applies was undone" \
-    channel_is '.history[-1].undone and any(.conditions[]; .type == "Ready" and (.message | contains("were taken back before")))'
+    channel_is '.history[-1].undone and any(.conditions[]; .type == "Ready" and (.message | contains("were rolled back before")))'
   check "night: it names the paused cluster, and how to resume it" \
     within 30 channel_is "any(.clusters[]; .name == \"$paused\" and (.message | contains(\"kubectl\")))"
 

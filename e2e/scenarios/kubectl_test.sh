@@ -301,7 +301,7 @@ ill=$(kubectl_admin get machines -o jsonpath='{.items[1].metadata.name}')
 host=$(kubectl_admin get machine "$ill" -o jsonpath='{.status.hostRef.name}')
 kubectl_admin annotate hosts.endstate.dev "$host" fleet.endstate.dev/fault=KernelDeadlock >/dev/null
 check "a machine that breaks is only observed" within 60 listed "ObserveOnly"
-check "describe says what is wrong with it" gives 0 "sign KernelDeadlock True" endstate describe machine "$ill"
+check "describe says what is wrong with it" gives 0 "symptom KernelDeadlock True" endstate describe machine "$ill"
 check "a preview of the mode Act" gives 1 "rule kernel of RepairPolicy mend: RestartService" endstate diff -f "$work/acts.yaml"
 repair=$(repair_of "$ill" Held)
 check "repair ack" gives 0 "acknowledged" endstate repair ack "$repair" ticket 7

@@ -403,7 +403,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "etcd of cluster {{ $labels.namespace }}/{{ $labels.cluster }} has no recent snapshot: {{ $labels.reason }}."
-      description: Its condition EtcdBackedUp has the cause. Releases that change etcd or the API server wait in the meantime.
+      description: Its condition EtcdBackedUp has the cause. Upgrades that change etcd or the API server wait in the meantime.
       runbook_url: docs/runbook/alerts/EndstateEtcdNotBackedUp.md
       console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   # The value is the age of the last proven backup, or 0 if there is none. An operator that is down takes none, so then its last values count.
@@ -484,7 +484,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "Too many machines of cluster {{ $labels.namespace }}/{{ $labels.cluster }} are unhealthy, so no further repair begins."
-      description: More machines have signs than maxUnhealthy of a RepairPolicy allows, and {{ $value }} repairs wait. Find out why so many machines are unhealthy before you raise the limit.
+      description: More machines have symptoms than maxUnhealthy of a RepairPolicy allows, and {{ $value }} repairs wait. Find out why so many machines are unhealthy before you raise the limit.
       runbook_url: docs/runbook/alerts/EndstateRepairStorm.md
       console_url: "/repairs"
   - alert: EndstateRepairStuck

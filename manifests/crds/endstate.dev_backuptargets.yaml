@@ -262,7 +262,7 @@ spec:
                         type: string
                         maxLength: 64
                       mark:
-                        description: "mark is a hash of what calls for a backup when it changes: keys, a release, a request, this spec."
+                        description: "mark is a hash of what calls for a backup when it changes: keys, an upgrade, a request, this spec."
                         type: string
                         maxLength: 64
                       startTime:

@@ -50,7 +50,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: "ClusterPackageVersion describes one version of a cluster's control plane. It is immutable: a release refers to another version, and a rollback to the previous one."
+          description: "ClusterPackageVersion describes one version of a cluster's control plane. It is immutable: an upgrade refers to another version, and a rollback to the previous one."
           type: object
           properties:
             apiVersion:

@@ -912,7 +912,7 @@ spec:
                   maxProperties: 32
                   x-kubernetes-map-type: atomic
                 conditions:
-                  description: conditions lists the conditions that the agent reports, for example RuntimeReady and NetworkReady, or Wiped after the host was released.
+                  description: conditions lists the conditions that the agent reports, for example RuntimeReady and NetworkReady, or Wiped after the host was freed.
                   type: array
                   items:
                     description: Condition describes one aspect of the state of the object, as metav1.Condition does.

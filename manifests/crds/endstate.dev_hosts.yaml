@@ -356,7 +356,7 @@ spec:
                       type: string
                       format: date-time
                     bootRequests:
-                      description: bootRequests counts the requests to set or to take back the boot from the network in that operation. Each is counted before it is sent. If it is not set, there was none.
+                      description: bootRequests counts the requests to set or to clear the boot from the network in that operation. Each is counted before it is sent. If it is not set, there was none.
                       type: integer
                       format: int64
                       minimum: 0

@@ -51,7 +51,7 @@ spec:
         - name: Waiting
           type: string
           jsonPath: ".status.blockedBy.reason"
-          description: Why the Machine waits, for example for its turn in a budget.
+          description: Why the Machine waits, for example for a permit of a budget.
         - name: Reason
           type: string
           jsonPath: ".status.conditions[?(@.type==\"Ready\")].reason"
@@ -369,7 +369,7 @@ spec:
                       type: string
                       format: date-time
                     nodeDeletionStartTime:
-                      description: nodeDeletionStartTime is the time when a deletion, after the drain, began to release the host and to delete the Node. It is not set before that.
+                      description: nodeDeletionStartTime is the time when a deletion, after the drain, began to free the host and to delete the Node. It is not set before that.
                       type: string
                       format: date-time
                     step:
@@ -710,7 +710,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 signs:
-                  description: signs lists what is wrong with the Machine, as RepairPolicies see it. It is empty while all is well. At most 16 signs are kept, first those that a RepairPolicy names.
+                  description: signs lists what is wrong with the Machine, as RepairPolicies see it. It is empty while nothing is wrong. At most 16 symptoms are kept, first those that a RepairPolicy names.
                   type: array
                   items:
                     description: MachineSign describes something that is wrong with a Machine.
@@ -722,7 +722,7 @@ spec:
                         minLength: 1
                         maxLength: 316
                       source:
-                        description: source says who reported the sign.
+                        description: source says who reported the symptom.
                         type: string
                         enum:
                           - Node
@@ -746,7 +746,7 @@ spec:
                         type: string
                         maxLength: 1024
                       since:
-                        description: since is the time when endstate first saw the sign.
+                        description: since is the time when endstate first saw the symptom.
                         type: string
                         format: date-time
                       statusSince:
@@ -760,7 +760,7 @@ spec:
                   maxItems: 16
                   x-kubernetes-list-type: atomic
                 omittedSigns:
-                  description: omittedSigns is the highest number of further signs that had no place in signs since that list was last complete. It is not set while the list is complete.
+                  description: omittedSigns is the highest number of further symptoms that had no place in signs since that list was last complete. It is not set while the list is complete.
                   type: integer
                   format: int64
                   minimum: 0
@@ -850,7 +850,7 @@ spec:
                     - type
                     - result
                 recoveries:
-                  description: recoveries lists the last times when all signs had gone. If there are 5 within 30 minutes, the Machine has the sign Flapping.
+                  description: recoveries lists the last times when all symptoms had gone. If there are 5 within 30 minutes, the Machine has the symptom Flapping.
                   type: array
                   items:
                     type: string

@@ -78,7 +78,7 @@ spec:
               type: object
               properties:
                 release:
-                  description: "release names the versions. A new one replaces the one in flight. Versions that have completed in this channel before, and weren't taken back, are a way back: all Clusters get them at once, without gates."
+                  description: "release names the versions. A new one replaces the one in flight. Versions that have completed in this channel before, and weren't rolled back, make a rollback: all Clusters get them at once, without gates."
                   type: object
                   properties:
                     id:
@@ -175,7 +175,7 @@ spec:
                       x-kubernetes-list-map-keys:
                         - name
                     attempt:
-                      description: attempt is a number. Raising it tries versions again that have failed or were taken back. Defaults to 1.
+                      description: attempt is a number. Raising it tries versions again that have failed or were rolled back. Defaults to 1.
                       type: integer
                       format: int64
                       minimum: 1
@@ -270,7 +270,7 @@ spec:
                         minimum: 0
                         maximum: 2592000
                       progressDeadlineSeconds:
-                        description: "progressDeadlineSeconds is the time without progress after which a Cluster has failed. Freezes and pauses don't count. A Cluster that is out of sight for this time, or for 5 minutes, is skipped. Defaults to 3600."
+                        description: "progressDeadlineSeconds is the time without progress after which a Cluster has failed. Freezes and pauses don't count. A Cluster that is unreachable for this time, or for 5 minutes, is skipped. Defaults to 3600."
                         type: integer
                         format: int64
                         minimum: 10
@@ -439,7 +439,7 @@ spec:
                   maxItems: 1024
                   x-kubernetes-list-type: set
                 paused:
-                  description: paused says that no Cluster gets a turn, and that no Machine begins to get the release. The annotation endstate.dev/paused has the same effect. Defaults to false.
+                  description: "paused says that no Cluster's update begins, and that no Machine begins to get the release. The annotation endstate.dev/paused has the same effect. Defaults to false."
                   type: boolean
               required:
                 - release
@@ -520,12 +520,12 @@ spec:
                         format: int64
                         minimum: 0
                       updated:
-                        description: updated is the number of those that have completed their turn with the release.
+                        description: updated is the number of those that have completed their update to the release.
                         type: integer
                         format: int64
                         minimum: 0
                       failed:
-                        description: failed is the number of those whose last turn has failed.
+                        description: failed is the number of those whose last update has failed.
                         type: integer
                         format: int64
                         minimum: 0
@@ -886,11 +886,11 @@ spec:
                         maxItems: 64
                         x-kubernetes-list-type: atomic
                       undoes:
-                        description: undoes is the id of the release that this way back has taken back.
+                        description: undoes is the id of the release that this rollback has undone.
                         type: string
                         maxLength: 63
                       undone:
-                        description: undone says that its versions were taken back. Only a higher attempt releases them again.
+                        description: undone says that its versions were rolled back. Only a higher attempt releases them again.
                         type: boolean
                   maxItems: 20
                   x-kubernetes-list-type: atomic

@@ -1,4 +1,4 @@
-# The rights of endstate-operator: only those that its loops need. The meta cluster can also be a business cluster (a Cluster of type
+# The rights of endstate-operator: only those that its loops need. The meta cluster can also be a workload cluster (a Cluster of type
 # External without a kubeconfigSecret), so this role has the rules for both. operator-hosted.yaml adds the rights for Hosted control planes.
 apiVersion: v1
 kind: ServiceAccount
@@ -107,7 +107,7 @@ rules:
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, create, patch, delete]
-# --- business cluster: HostAssignments, Nodes and pods ---
+# --- workload cluster: HostAssignments, Nodes and pods ---
 - apiGroups: [endstate.dev]
   resources: [hostassignments]
   verbs: [create, update, patch, delete]
@@ -132,7 +132,7 @@ rules:
   resources: [volumeattachments]
   verbs: [list]
 # The probes of a rollout step (analysis.probes) are Jobs. The operator creates them, reads them by name, and deletes those of an earlier
-# attempt. The right to create Jobs includes running any pod, so don't grant it in a business cluster without probes.
+# attempt. The right to create Jobs includes running any pod, so don't grant it in a workload cluster without probes.
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [get, create, delete]
@@ -147,7 +147,7 @@ rules:
 # --- both clusters: enrolment of hosts ---
 # Each host gets a role with its uid in the name, to read its own objects. The API server doesn't let the operator grant a right that it
 # doesn't have itself, and manifests/policies/operator.yaml permits no other roles. The operator deletes these roles only in endstate-system
-# (the Role below); elsewhere they are deleted with their owners. In a business cluster without list, watch and patch, a deleted role isn't
+# (the Role below); elsewhere they are deleted with their owners. In a workload cluster without list, watch and patch, a deleted role isn't
 # created again.
 - apiGroups: [rbac.authorization.k8s.io]
   resources: [roles, rolebindings]

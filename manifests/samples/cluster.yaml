@@ -1,4 +1,4 @@
-# A business cluster that exists already, so endstate doesn't run its control plane. Without a kubeconfigSecret, it is the cluster in which
+# A workload cluster that exists already, so endstate doesn't run its control plane. Without a kubeconfigSecret, it is the cluster in which
 # endstate itself runs.
 ---
 apiVersion: endstate.dev/v1alpha1

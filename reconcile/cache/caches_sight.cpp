@@ -150,7 +150,7 @@ void Sights::look_at(const std::string& cluster, Vision& vision) {
     sight.cause = Sight::Cause::other;
     if (!was_seen) return;
     sight.since = std::chrono::floor<std::chrono::microseconds>(now.wall - (now.mono - problem->since));
-    log_(Level::warning, "a cluster is out of sight", {{"cluster", cluster}, {"since", format_rfc3339(sight.since)}, {"why", sight.why}});
+    log_(Level::warning, "a cluster is unreachable", {{"cluster", cluster}, {"since", format_rfc3339(sight.since)}, {"why", sight.why}});
     return notify(cluster);
   }
   if (sight.seen) return;
@@ -172,7 +172,7 @@ void Sights::look_at(const std::string& cluster, Vision& vision) {
     e->rereads = 0;
   }
   sight = {.seen = true, .since = now.wall, .why = {}};
-  log_(Level::info, "a cluster is in sight", {{"cluster", cluster}});
+  log_(Level::info, "a cluster is reachable", {{"cluster", cluster}});
   notify(cluster);
 }
 

@@ -532,7 +532,7 @@ components:
         state: {$ref: '#/components/schemas/SubscriberState'}
         reason: {type: string}
         message: {type: string}
-        release: {type: string, description: "That of its last turn."}
+        release: {type: string, description: "That of its last update."}
     ReleasePage:
       type: object
       additionalProperties: false

@@ -103,7 +103,7 @@ std::variant<OperatorOptions, int> parse_options(int argc, const char* const* ar
   app.add_option("--workers", o.workers, "Threads that run plans")->check(CLI::Range(1, 64))->capture_default_str();
   constexpr std::size_t most_mib = 1 << 20;
   std::size_t total_mib = 0, cluster_mib = 0;
-  app.add_option("--cache-limit-mib", total_mib, "Memory for the objects of all business clusters together; 0: half of this process's")
+  app.add_option("--cache-limit-mib", total_mib, "Memory for the objects of all workload clusters together; 0: half of this process's")
       ->check(CLI::Range(std::size_t{0}, most_mib));
   app.add_option("--cluster-cache-limit-mib", cluster_mib, "The same for one cluster; 0: half of that for all, and at most 256")
       ->check(CLI::Range(std::size_t{0}, most_mib));

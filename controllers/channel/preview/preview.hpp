@@ -20,7 +20,7 @@ consteval auto describe(const ClusterPreview*) {
   using S = ClusterPreview;
   return api::object("What a release would do with one Cluster.", api::field<&S::name_space>("namespace", "Its namespace."),
                      api::field<&S::name>("name", "Its name."), api::field<&S::wave>("wave", "Its wave; absent: none."),
-                     api::field<&S::begin>("beginSeconds", "From now until its turn; absent: it gets none."),
+                     api::field<&S::begin>("beginSeconds", "From now until its update; absent: it gets none."),
                      api::field<&S::end>("endSeconds", "From now until it has the release; absent: it doesn't get it."),
                      api::field<&S::machines>("machines", "The machines that change."),
                      api::field<&S::holds>("holds", "What delays it, or keeps it from getting the release."));
@@ -55,7 +55,7 @@ consteval auto describe(const ChannelPreview*) {
                      api::field<&S::completes>("completes", "It would reach its end."), api::field<&S::why>("why", "Why it wouldn't."),
                      api::field<&S::duration>("durationSeconds", "From now until it ends or stops."),
                      api::field<&S::waves>("waves", "In the order in which they would go.", {.required = true}),
-                     api::field<&S::clusters>("clusters", "All subscribers, by the time of their turn.", {.required = true}));
+                     api::field<&S::clusters>("clusters", "All subscribers, by the time of their update.", {.required = true}));
 }
 
 // What the loops of one Cluster would do with its turn.

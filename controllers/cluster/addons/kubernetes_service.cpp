@@ -151,7 +151,7 @@ class KubernetesServicePlanner {
       set(true, api::reason::endpoint_not_resolved, problem_ + ". Pods use " + joined(", ") + ". " + remedy);
     } else if (name_.empty() || !s_.name.addresses.empty()) {
       set(true, api::reason::ready,
-          s_.server_reconciles ? "kube-apiserver sets the addresses until the cluster's next release" : "pods use " + joined(", "));
+          s_.server_reconciles ? "kube-apiserver sets the addresses until the cluster's next upgrade" : "pods use " + joined(", "));
     }
   }
   void set(bool ready, std::string_view why, const std::string& message) {

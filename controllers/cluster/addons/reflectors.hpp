@@ -3,7 +3,6 @@
 // Each Node is annotated as a client, and a reflector also as a server, which wins for its own role. So no peer of a running reflector ever
 // changes its kind, which kube-router wouldn't notice. A reflector's label moves it to the other DaemonSet, whose pod reads the new role.
 #pragma once
-#include <chrono>
 #include <string_view>
 #include <vector>
 
@@ -13,8 +12,6 @@
 #include "reconcile/plan/plan.hpp"
 
 namespace endstate::addons {
-
-inline constexpr std::chrono::minutes reflector_settles{5};  // until all clients have a session with a new one
 
 struct ReflectorsSnapshot {
   reconcile::Ref<v1alpha1::Cluster> cluster;

@@ -75,8 +75,8 @@ void plan_backups(HostedPass& pass) {
   pass.look_again_after(plan.again);
   if (!pass.snapshot_before.empty() && !plan.failure.empty())
     pass.problem(reason::snapshot_failed, "Job", pass.site.name_space + "/" + plan.job,
-                 "the release of " + pass.release.wanted + " waits for a snapshot of etcd: " + plan.failure +
-                     ". To release without one: kubectl annotate cluster.endstate.dev " + pass.site.name + " " +
+                 "the upgrade to " + pass.release.wanted + " waits for a snapshot of etcd: " + plan.failure +
+                     ". To upgrade without one: kubectl annotate cluster.endstate.dev " + pass.site.name + " " +
                      std::string(api::annotation::skip_snapshot) + "=" + pass.release.wanted,
                  false);
   report_snapshots(pass, there, plan.failure, plan.unchecked);

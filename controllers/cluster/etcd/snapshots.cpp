@@ -165,7 +165,7 @@ class SnapshotPlanner {
       job.annotations.emplace_back(without_etcdutl, in_.image);
     }
     out_.actions.push_back(
-        create_job(etcd_job(in_.site, job), in_.before.empty() ? "a snapshot is due" : "a snapshot before the release of " + in_.before));
+        create_job(etcd_job(in_.site, job), in_.before.empty() ? "a snapshot is due" : "a snapshot before the upgrade to " + in_.before));
   }
 
   const SnapshotInput& in_;

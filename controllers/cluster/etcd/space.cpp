@@ -44,7 +44,7 @@ std::string in_use(const EtcdMember& m) {
          std::to_string(percent(m)) + "%)";
 }
 constexpr std::string_view make_room =
-    "Delete unneeded objects, or release a package whose etcd has a larger --quota-backend-bytes, if its volume has the space";
+    "Delete unneeded objects, or upgrade to a package whose etcd has a larger --quota-backend-bytes, if its volume has the space";
 
 // Returns whether a controller manager or a scheduler has ended since then. Both end if they can't renew their Leases.
 bool lost_lease_since(const HostedFacts& facts, WallTime since) {

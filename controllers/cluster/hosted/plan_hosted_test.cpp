@@ -988,6 +988,7 @@ TEST_CASE("a replica that crashes is isolated under the lock that counts its rep
   const auto repair = m.plan();
   REQUIRE(repair.plan.permit);
   CHECK(repair.plan.permit->operation == "ControlPlaneRepair");
+  CHECK(repair.plan.permit->lasts == std::chrono::seconds(60));
   std::vector<std::string> guarded;
   for (const auto& a : repair.plan.actions)
     if (a.guarded) guarded.push_back(a.name.str());
@@ -1642,7 +1643,7 @@ TEST_CASE("an abort takes a release back, also while the Cluster is paused", "[h
 
 TEST_CASE("an abort that can have no effect is removed, and says why", "[hosted][plan]") {
   auto m = running();
-  std::string why = "no release is under way";
+  std::string why = "no upgrade is under way";
   SECTION("nothing to abort") {}
   SECTION("another version") { release_until(m, "v1.33.9", "apiserver"), why = "spec.packageVersion is v1.33.9"; }
   SECTION("too late") { release_until(m, "v1.34.4", "scheduler"), why = "can't go back"; }

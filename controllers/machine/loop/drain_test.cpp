@@ -251,6 +251,7 @@ TEST_CASE_METHOD(DrainWorld, "the deletion of a route reflector waits until it h
   remove("m1");
   steps(3000);
   REQUIRE(blocked() == "Node/h1/ReflectsRoutes");
+  CHECK(m("m1")->status.operation->deadline > m("m1")->status.operation->start_time);  // after which EndstateMachinesStuck fires
   CHECK(assignment_of("m1")->spec.state != api::AssignmentState::released);
   SECTION("it retires") { patch(resource_of<Node>, "", "h1", "", R"({"metadata":{"labels":null}})"); }
   SECTION("it is forced") { annotate("m1", "endstate.dev/force-delete", "\"nothing runs here\""); }

@@ -31,7 +31,7 @@ consteval auto describe(const VersionedObject*) {
 // means that there is no such object in the cache.
 std::string compare_version(const std::string& plural, std::string_view cached, const reconcile::Fact& fact) {
   const auto unreadable = [&](const reconcile::Error& error) { return plural + " can't be read: " + error.message; };
-  const std::string late = "the watch of " + plural + " is late, so the machine may be well by now";
+  const std::string late = "the watch of " + plural + " is late, so the machine may be healthy by now";
   if (!fact.body) {
     if (fact.body.error().code != reconcile::Code::not_found) return unreadable(fact.body.error());
     return cached.empty() ? "" : late;

@@ -266,8 +266,8 @@ bool may_have_begun(const Pass& p, const api::Operation& op) {
 // Returns why an order ends of which the host knows nothing yet, or nullopt if it goes on. An eviction is such an order until its end.
 std::optional<std::string> why_given_up(const Pass& p, const api::RepairOrder* order) {
   if (!order) return "its Repair doesn't ask for it any more";
-  if (wants_rollback(p)) return "its set takes it back to revision " + p.revision;
-  if (has_recovered(p)) return "the signs have gone";
+  if (wants_rollback(p)) return "its set rolls it back to revision " + p.revision;
+  if (has_recovered(p)) return "the symptoms have gone";
   return why_stopped(p);
 }
 

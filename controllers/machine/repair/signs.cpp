@@ -194,7 +194,7 @@ void keep_signs(Signs seen, WallTime now, api::MachineStatus& status, const std:
                     .source = SignSource::probe,
                     .status = ConditionStatus::true_,
                     .reason = {},
-                    .message = "it was well again 5 times within 30 minutes",
+                    .message = "it was healthy again 5 times within 30 minutes",
                     .since = {}});
   for (MachineSign& s : seen) {
     const auto same = std::find_if(kept.begin(), kept.end(), [&](const MachineSign& k) { return k.type == s.type; });

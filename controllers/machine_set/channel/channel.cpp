@@ -45,7 +45,7 @@ Problem why_no_turn(const api::MachineSet& set, const api::Cluster* cluster) {
   const auto* c = reconcile::find_condition(cluster->status.conditions, api::condition::subscribed);
   if (c != nullptr && c->status == api::ConditionStatus::false_ && !(c->reason == api::reason::nothing_follows))
     return {c->reason, c->message.str(), "ReleaseChannel", channel};
-  return {api::reason::waiting_for_channel, "ReleaseChannel " + channel.str() + " hasn't given Cluster " + name.str() + " a turn yet",
+  return {api::reason::waiting_for_channel, "ReleaseChannel " + channel.str() + " hasn't begun to update Cluster " + name.str() + " yet",
           "ReleaseChannel", channel};
 }
 

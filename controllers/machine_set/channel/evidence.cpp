@@ -65,7 +65,7 @@ void add_evidence(const MachineSetSnapshot& s, const Revisions& revisions, const
     }
   status.serving = serving;
   status.behind = behind.count == 0 ? "" : behind.text(in_service, "still have other versions");
-  status.health = api::noted(status.health, unwell.count * one_in > in_service ? unwell.text(in_service, "are unwell") : "", s.now);
+  status.health = api::noted(status.health, unwell.count * one_in > in_service ? unwell.text(in_service, "are unhealthy") : "", s.now);
 }
 
 }  // namespace endstate::machine_set

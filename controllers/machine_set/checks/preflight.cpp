@@ -156,7 +156,7 @@ class Checker {
     const auto ours = cluster::minor_of(p.spec.version);
     if (!ours) return no("has a version that doesn't begin with two numbers: give it Kubernetes' own, or skip the check VersionSkew");
     if (s_.cluster.control_plane.has_failed) return failed_control_plane();
-    if (s_.cluster.is_upgrading) return pending("waits for the release of the control plane of Cluster " + s_.set->spec.cluster_name.str());
+    if (s_.cluster.is_upgrading) return pending("waits for the upgrade of the control plane of Cluster " + s_.set->spec.cluster_name.str());
     if (s_.cluster.version.empty())
       return pending("waits for Cluster " + s_.set->spec.cluster_name.str() + " to say the version of its API server");
     const auto theirs = cluster::minor_of(s_.cluster.version);

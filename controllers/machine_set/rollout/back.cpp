@@ -101,7 +101,7 @@ void mark_taken_back(RolloutState& r) {
   auto& history = r.plan.history;
   if (history.empty() || history.back().result != ChangeResult::complete || history.back().revision == r.update) return;
   history.back().result = ChangeResult::rolled_back;
-  history.back().message = "it was complete, and was taken back to " + r.s.channel->release.str();
+  history.back().message = "it was complete, and was rolled back to " + r.s.channel->release.str();
 }
 
 }  // namespace

@@ -56,7 +56,7 @@ bool reject_undone(const MachineSetSnapshot& s, const Revisions& revisions, std:
     add_rejection(rollout.rejected, {.revision = revision,
                                      .step = rollout.status.step,
                                      .reason = api::reason::rollout_reverted,
-                                     .message = "a user has taken it back",
+                                     .message = "a user has rolled it back",
                                      .time = s.now});
   }
   rollout.handled.reject = handled_value(value);

@@ -237,7 +237,8 @@ bool is_in_group(const DiagnosisMember& member, const std::vector<api::Suspect>&
 }
 
 std::string describe_suspect(const api::Suspect& suspect) {
-  auto out = std::to_string(suspect.ill) + " of the " + std::to_string(suspect.machines) + " machines " + name_group(suspect) + " are ill";
+  auto out =
+      std::to_string(suspect.ill) + " of the " + std::to_string(suspect.machines) + " machines " + name_group(suspect) + " are unhealthy";
   if (suspect.others > 0) out += ", and " + std::to_string(suspect.others_ill) + " of the other " + std::to_string(suspect.others);
   return out;
 }

@@ -123,7 +123,7 @@ TEST_CASE("a suspicion has its numbers, stays while half of them are reached, an
                              .others = 990,
                              .start_time = now,
                              .ease_time = {}});
-  CHECK(describe_suspect(stored[0]) == "10 of the 10 machines of rack z1/r2 are ill, and 1 of the other 990");
+  CHECK(describe_suspect(stored[0]) == "10 of the 10 machines of rack z1/r2 are unhealthy, and 1 of the other 990");
 
   for (int i = 120; i < 127; ++i) members[static_cast<std::size_t>(i)].ill = false;  // 3 of 10 are left: a quarter is enough to stay
   stored = diagnose(members, stored, now + 10s, {}).suspects;

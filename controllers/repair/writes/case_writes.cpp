@@ -108,7 +108,7 @@ void add_metrics(const RepairSnapshot& s, const api::Repair& repair, const api::
                  .duration = {}});
   if (is_fault && now.phase != RepairPhase::cancelled)
     out.push_back({.name = "repair_recover_seconds",
-                   .help = "Time from the first sign until the Machine had none any more, or was replaced.",
+                   .help = "Time from the first symptom until the Machine had none any more, or was replaced.",
                    .label = "rule",
                    .value = repair.spec.rule,
                    .duration = positive((now.phase == RepairPhase::recovered ? now.well_time : now.end_time) - now.start_time)});
@@ -136,7 +136,7 @@ std::optional<reconcile::EventNote> end_of_request(const RepairSnapshot& s, cons
                               .reason = api::reason::rule_not_found,
                               .action = "AnswerRequest",
                               .note = "nothing is done for the request \"" + request.str() +
-                                      "\": it names no rule, and the Machine has the signs of none. Ask again with the name of a rule",
+                                      "\": it names no rule, and the Machine has the symptoms of none. Ask again with the name of a rule",
                               .regarding = {}};
 }
 
@@ -160,8 +160,8 @@ CaseWrites open_case(const api::Cluster& cluster, api::Repair& repair) {
   repair.metadata.owner_references = {reference_to(reconcile::resource_of<api::Cluster>, cluster.metadata.name, cluster.metadata.uid)};
   const auto name = repair.spec.subject.name.str();
   const bool is_machine = repair.spec.subject.kind == api::RepairSubjectKind::machine;
-  auto action = write::create(repair, is_machine ? "Machine " + name + " is ill, or a user wants it repaired"
-                                                 : "a replica of the control plane's " + name + " is ill");
+  auto action = write::create(repair, is_machine ? "Machine " + name + " is unhealthy, or a user wants it repaired"
+                                                 : "a replica of the control plane's " + name + " is unhealthy");
   std::get<write::Create>(action.operation).or_exists = true;  // its name is deterministic
   CaseWrites out;
   out.actions.push_back(std::move(action));

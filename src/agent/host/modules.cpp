@@ -50,7 +50,7 @@ Result<void> load_kernel_module(const FileTree& tree, const std::string& modprob
   if (ended->code != 0) return failed(last_words(ended->output));
   auto there = module_is_loaded(tree, name);
   if (!there) return fail(there.error());
-  if (!*there) return failed("modprobe ended well, and it isn't there");
+  if (!*there) return failed("modprobe succeeded, and it isn't there");
   return {};
 }
 

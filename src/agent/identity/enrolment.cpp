@@ -251,7 +251,7 @@ void Enrolment::forget() {
     log_(Level::error, "the kubelet's keys can't be deleted", {{"error", gone.error().message}});
     return;
   }
-  log_(Level::info, "the host was released, and waits for the next claim", {{"cluster", joined_.cluster->cluster}});
+  log_(Level::info, "the host was freed, and waits for the next claim", {{"cluster", joined_.cluster->cluster}});
   joined_.certificate.reset();
   info_.reset();
   worker_.leave();

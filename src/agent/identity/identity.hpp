@@ -63,7 +63,7 @@ struct ClusterFile {
 };
 consteval auto describe(const ClusterFile*) {
   using S = ClusterFile;
-  return reconcile::object("The business cluster.", reconcile::field<&S::claim>("claim", "uid of the Machine.", {.required = true}),
+  return reconcile::object("The workload cluster.", reconcile::field<&S::claim>("claim", "uid of the Machine.", {.required = true}),
                            reconcile::field<&S::cluster>("cluster", "Its namespace and name."),
                            reconcile::field<&S::token>("token", "A one-time token; absent after it was used."),
                            reconcile::field<&S::meta>("meta", "It is the meta cluster."),

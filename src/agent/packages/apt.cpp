@@ -90,7 +90,7 @@ Result<std::vector<std::string>> apt_upgrades(HostSystem& host, api::Upgrade upg
       left.emplace_back(name);
     else if (fix.is_pinned_away || std::ranges::count(held, name) > 0)
       return fail(
-          patch_error(name + " has a security fix, but is held or pinned: release it, or list it with the version that it shall keep"));
+          patch_error(name + " has a security fix, but is held or pinned: unhold it, or list it with the version that it shall keep"));
     else
       words.push_back(name + "=" + fix.version);
   }

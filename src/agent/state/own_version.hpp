@@ -35,7 +35,7 @@ consteval auto describe(const Trial*) {
   using S = Trial;
   return object("A new version of the agent that is on trial.", field<&S::to>("to", "Its generation."),
                 field<&S::back>("back", "The generation before it."), field<&S::starts>("starts", "How often it was started."),
-                field<&S::failed>("failed", "Why it was taken back."), field<&S::late>("late", "It wasn't confirmed in time."));
+                field<&S::failed>("failed", "Why it was rolled back."), field<&S::late>("late", "It wasn't confirmed in time."));
 }
 std::string trial_path();
 std::string agent_program(std::string_view generation);  // its path on the host

@@ -54,9 +54,9 @@ void add_concerns(const api::MachineSet& set, Concerns& out) {
   const bool goes_back = rollout && rollout->phase == api::RolloutPhase::rolling_back;
   if (is_true(set.status.conditions, api::condition::stalled))
     add_by_condition(out, is_back ? Urgency::warning : Urgency::critical, set,
-                     is_back ? "A rollout was taken back" : "A rollout is stalled", api::condition::stalled);
+                     is_back ? "A rollout was rolled back" : "A rollout is stalled", api::condition::stalled);
   else if (verdict == Verdict::failed && goes_back)
-    add_by_condition(out, Urgency::warning, set, "A rollout is being taken back", api::condition::rolling_out);
+    add_by_condition(out, Urgency::warning, set, "A rollout is being rolled back", api::condition::rolling_out);
   else if (is_true(set.status.conditions, api::condition::paused))
     add_by_condition(out, Urgency::waiting, set, "A set is paused", api::condition::paused);
   else if (verdict == Verdict::waits)
@@ -66,7 +66,7 @@ void add_concerns(const api::MachineSet& set, Concerns& out) {
 void add_concerns(const api::Cluster& c, WallTime now, Concerns& out) {
   if (const auto since = out_of_sight_since(c)) {
     const auto* connected = find_condition(c.status.conditions, api::condition::connected);
-    out.push_back({Urgency::critical, "Cluster", &c.metadata, "A cluster is out of sight", api::reason::connection_lost,
+    out.push_back({Urgency::critical, "Cluster", &c.metadata, "A cluster is unreachable", api::reason::connection_lost,
                    connected != nullptr ? connected->message : Text(), *since});
   } else if (is_true(c.status.conditions, api::condition::stalled)) {
     add_by_condition(out, Urgency::critical, c, "A cluster is stalled", api::condition::stalled);

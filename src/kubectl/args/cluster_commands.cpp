@@ -106,7 +106,7 @@ void add_catalog_verb(CLI::App& parent, const CommandTools& tools, CatalogVerb v
       break;
     case CatalogVerb::list:
       app->add_flag("-A,--all-namespaces")->description("Package versions have no namespace anyway");
-      app->add_option("-l,--selector", flags->args.selector, "Only releases whose ClusterPackageVersion has these labels");
+      app->add_option("-l,--selector", flags->args.selector, "Only versions whose ClusterPackageVersion has these labels");
       app->add_option("-o,--output", flags->args.output, "json; absent: for people")->check(CLI::IsMember({"json"}));
       break;
   }
@@ -233,14 +233,14 @@ void add_verify_command(CLI::App& root, const CommandTools& tools) {
 }  // namespace
 
 void add_cluster_commands(CLI::App& root, const CommandTools& tools) {
-  auto* catalog = root.add_subcommand("catalog", "Makes package versions for a release of Kubernetes")->require_subcommand(1);
-  add_catalog_verb(*catalog, tools, CatalogVerb::add, "add", "Creates the package versions of a release");
-  add_catalog_verb(*catalog, tools, CatalogVerb::list, "list", "Lists the releases that were added");
+  auto* catalog = root.add_subcommand("catalog", "Makes package versions for a version of Kubernetes")->require_subcommand(1);
+  add_catalog_verb(*catalog, tools, CatalogVerb::add, "add", "Creates the packages for a version of Kubernetes");
+  add_catalog_verb(*catalog, tools, CatalogVerb::list, "list", "Lists the versions of Kubernetes that were added");
   add_catalog_verb(*catalog, tools, CatalogVerb::sources, "sources",
-                   "Prints the addresses of a release's files and images; needs no network");
-  add_catalog_verb(*catalog, tools, CatalogVerb::lock, "lock", "Reads the checksums and digests of a release from its publishers");
+                   "Prints the addresses of a version's files and images; needs no network");
+  add_catalog_verb(*catalog, tools, CatalogVerb::lock, "lock", "Reads the checksums and digests of a version from its publishers");
   add_catalog_verb(*catalog, tools, CatalogVerb::export_, "export",
-                   "Saves the files of a release for a mirror, and prints the commands that copy its images");
+                   "Saves the files of a version for a mirror, and prints the commands that copy its images");
   add_create_cluster(*root.add_subcommand("create", "Creates the objects of a new cluster")->require_subcommand(1), tools);
   add_upgrade_cluster(*root.add_subcommand("upgrade", "Takes a cluster to another version of Kubernetes")->require_subcommand(1), tools);
   add_verify_command(root, tools);

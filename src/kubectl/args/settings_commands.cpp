@@ -22,7 +22,7 @@ struct SettingsVerb {
 constexpr std::array<SettingsVerb, 6> settings_verbs{{
     {Setting::proxy, "proxy", "Gives the agent, containerd, apt and dnf an HTTP proxy", "http://proxy.example.com:3128", 1, 1},
     {Setting::registry, "registry", "Gives containerd the mirrors, the CA and the password of a registry", "registry.example.com", 1, 1},
-    {Setting::sysctl, "sysctl", "Sets kernel parameters; NAME- takes one back", "vm.max_map_count=262144", 1, 64},
+    {Setting::sysctl, "sysctl", "Sets kernel parameters; NAME- removes one", "vm.max_map_count=262144", 1, 64},
     {Setting::file, "file", "Puts a file on each host, such as a drop-in for containerd", "/etc/motd --from motd", 1, 1},
     {Setting::patches, "patches", "Installs the distribution's updates and packages, and reboots if needed; it can't be rolled back",
      "--upgrade Security", 0, 0},

@@ -135,7 +135,7 @@ void World::read_cluster(machine_set::PreviewInput& in) {
   auto of = cluster(set);
   if (!of) {
     const std::string why = "cluster " + set.spec.cluster_name.str() + " can't be read (" + of.error().message + ")";
-    note(why + ": it is taken to be well, and no budget is taken into account");
+    note(why + ": it is assumed to be healthy, and no budget is taken into account");
     in.cluster.found = true;
     return cannot(in, {PreflightCheck::cluster_healthy, PreflightCheck::version_skew, PreflightCheck::budget_open}, why);
   }

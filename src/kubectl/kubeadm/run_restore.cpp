@@ -59,7 +59,7 @@ Result<void> check_others_unchanged(Client& client, const api::Cluster& meta, re
     if (is_changed && !(meta.metadata.uid == dig_text(cluster, "metadata.uid"))) changed.insert(reference_to(cluster).str());
   }
   if (changed.empty()) return {};
-  return fail(Code::conflict, "these got other versions or keys after the backup, and the operator would take that back: " +
+  return fail(Code::conflict, "these got other versions or keys after the backup, and the operator would undo that: " +
                                   join_with({changed.begin(), changed.end()}, ", ") +
                                   ". Choose a later backup, or add --take-back-changes");
 }

@@ -129,7 +129,7 @@ Result<channel::ChannelPreview> preview_release(Client& client, const Ref<api::R
 }
 
 std::string release_preview_text(const channel::ChannelPreview& p, bool all) {
-  std::string out = "ReleaseChannel " + p.channel.str() + ", release " + p.release.str() + (p.way_back ? ", a way back" : "") + "\n";
+  std::string out = "ReleaseChannel " + p.channel.str() + ", release " + p.release.str() + (p.way_back ? ", a rollback" : "") + "\n";
   std::vector<std::vector<std::string>> waves{{"WAVE", "BEGINS", "ENDS", "APPROVALS"}};
   for (const auto& w : p.waves) waves.push_back({w.name.str(), time_text(w.begin), time_text(w.end), plain(w.approvals)});
   std::vector<std::vector<std::string>> clusters{{"CLUSTER", "WAVE", "BEGINS", "HAS IT", "MACHINES", "HELD BY"}};
@@ -143,7 +143,7 @@ std::string release_preview_text(const channel::ChannelPreview& p, bool all) {
   }
   if (p.completes && changed == 0 && clusters.size() == 1) return out + "No cluster would change.\n";
   out += "\n" + table(waves) + (clusters.size() > 1 ? "\n" + table(clusters) : "") + "\n";
-  out += counted(changed, "cluster") + " with " + counted(machines, "machine") + " would get a turn. ";
+  out += counted(changed, "cluster") + " with " + counted(machines, "machine") + " would be updated. ";
   if (!p.completes) return out + "The release would not complete: " + plain(p.why) + "\n";
   return out + "The release would take about " + reconcile::format_duration(p.duration) +
          ", if every approval comes at once and nothing fails.\n";

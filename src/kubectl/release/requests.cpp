@@ -28,7 +28,7 @@ Result<GateOfWave> next_gate(const api::ReleaseChannel& channel, bool rejects) {
   const auto next = waiting != waves.end() ? waiting : std::ranges::find_if(waves, [](const auto& w) { return w.gate.has_value(); });
   if (next == waves.end() || !next->gate)
     return fail(Code::invalid, std::string("the release has no gate left") +
-                                   (rejects ? "; to take it back: kubectl endstate release undo " + channel.metadata.name.str() : ""));
+                                   (rejects ? "; to roll it back: kubectl endstate release undo " + channel.metadata.name.str() : ""));
   if (waiting == waves.end() && !rejects)
     return fail(Code::invalid, "the release waits at no gate now; --wave " + next->name.str() + " approves the next one ahead of time");
   return GateOfWave{next->name, *next->gate};
@@ -58,7 +58,7 @@ std::string why_no_decision(const ReleaseArgs& args, const api::ReleaseChannel& 
   const auto& record = channel.status.history.back();
   if (record.result != api::ChannelResult::none)
     return "release " + id.str() + " is over: " + std::string(reconcile::name_of(record.result));
-  return record.way_back.value_or(false) ? "release " + id.str() + " is a way back, and has no gates" : "";
+  return record.way_back.value_or(false) ? "release " + id.str() + " is a rollback, and has no gates" : "";
 }
 
 }  // namespace
@@ -145,7 +145,7 @@ WriteDecision decide_undo(const ReleaseArgs& args, const api::ReleaseChannel& ch
   const auto* to = completion_to_restore(channel, args.release);
   if (to == nullptr && std::ranges::any_of(history, is_named))
     return {WriteDecision::What::refused,
-            "release " + args.release + " was taken back; to try it again, release it with a higher release.attempt"};
+            "release " + args.release + " was rolled back; to try it again, release it with a higher release.attempt"};
   if (to == nullptr)
     return {WriteDecision::What::refused, name + " has no " + (args.release.empty() ? "earlier release" : "release " + args.release) +
                                               " that was complete; kubectl endstate release history " + channel.metadata.name.str() +
@@ -164,7 +164,8 @@ WriteDecision decide_undo(const ReleaseArgs& args, const api::ReleaseChannel& ch
   if (is_paused(channel)) out.held = "the channel is paused; to end that: kubectl endstate release resume " + channel.metadata.name.str();
   if (!owners.of_template.empty())
     out.notes.push_back(owners.of_template +
-                        " applies this release: revert the change in Git. Until then the channel is Stalled, and no cluster gets it");
+                        " applies this release: revert the change in Git. If it is applied again, no cluster gets it, and the channel is "
+                        "Stalled after its rollback");
   return out;
 }
 

@@ -40,8 +40,8 @@ std::string period_text(WallTime start, WallTime end) {
 
 TextTree tree_of_record(const api::ReleaseRecord& r) {
   const auto attempt = r.attempt > 1 ? ", attempt " + std::to_string(r.attempt) : "";
-  TextTree root{r.release.id.str() + " by " + r.author.str() + attempt + (r.way_back ? ", a way back" : "") +
-                (r.undone ? ", taken back" : "") + ": " + (r.result == api::ChannelResult::none ? "in flight" : word_of(r.result)) + " (" +
+  TextTree root{r.release.id.str() + " by " + r.author.str() + attempt + (r.way_back ? ", a rollback" : "") +
+                (r.undone ? ", rolled back" : "") + ": " + (r.result == api::ChannelResult::none ? "in flight" : word_of(r.result)) + " (" +
                 period_text(r.start_time, r.end_time) + ")"};
   root.add(versions_text(r.release));
   for (const auto& wave : r.waves)

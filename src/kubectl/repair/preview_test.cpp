@@ -307,7 +307,7 @@ TEST_CASE("preview: what the loop then does, for each machine", "[repair]") {
     CHECK(same_for_all(scene).empty());
     const auto what = preview_start(scene.world(), "w0", "");
     CHECK(what.step == Step::reboot);  // a user who asks for it can see the suspicion
-    CHECK(what_if_text(what).ends_with("a common cause is suspected: 5 of the 10 machines of the cluster are ill"));
+    CHECK(what_if_text(what).ends_with("a common cause is suspected: 5 of the 10 machines of the cluster are unhealthy"));
     scene.start_repair_of("w0", "");
     scene.run_loop();
     CHECK(scene.outcome("w0") == "Reboot");

@@ -48,7 +48,7 @@ std::string with_message(const Text& reason, const Text& message) {
 
 std::string sign_text(const api::MachineSign& s, WallTime now) {
   const auto why = with_message(s.reason, s.message);
-  return "sign " + s.type.str() + " " + std::string(name_of(s.status)) + " for " + age(s.since, now) + " (" +
+  return "symptom " + s.type.str() + " " + std::string(name_of(s.status)) + " for " + age(s.since, now) + " (" +
          std::string(name_of(s.source)) + ")" + (why.empty() ? "" : ": " + why);
 }
 
@@ -56,7 +56,7 @@ std::string sign_text(const api::MachineSign& s, WallTime now) {
 std::string order_text(const api::RepairOrder& order, WallTime now) {
   if (order.start_time == WallTime{}) return "ordered, and waits for its permit";
   if (order.end_time == WallTime{}) return "under way for " + age(order.start_time, now);
-  return "done " + age(order.end_time, now) + " ago; its signs must go now";
+  return "done " + age(order.end_time, now) + " ago; its symptoms must go now";
 }
 
 void add_steps(const api::Repair& r, WallTime now, TextTree& root) {
@@ -150,7 +150,7 @@ std::string case_text(const api::Machine& machine, const api::Repair* repair, Wa
   if (repair == nullptr && first.empty()) return {};
   TextTree root = repair ? tree_of_case(*repair, now) : TextTree{"What is wrong with it (no Repair is open)"};
   if (first.empty())
-    first.push_back({"has no signs" + (repair->status.well_time == WallTime{} ? "" : " for " + age(repair->status.well_time, now))});
+    first.push_back({"has no symptoms" + (repair->status.well_time == WallTime{} ? "" : " for " + age(repair->status.well_time, now))});
   root.below.insert(root.below.begin(), first.begin(), first.end());
   return draw(root);
 }

@@ -85,7 +85,7 @@ TEST_CASE("repairs: the case of a machine, with its signs, its steps and what ho
                        .end_time = now - minutes(8),
                        .result = api::StepResult::failed,
                        .message = "the unit doesn't start"}};
-  const std::string sign = "sign NodeReady Unknown for 10m (Node): NodeStatusUnknown: Kubelet stopped posting node status.\n";
+  const std::string sign = "symptom NodeReady Unknown for 10m (Node): NodeStatusUnknown: Kubelet stopped posting node status.\n";
   CHECK(case_text(machine, &r, now) ==
         "Repair workers-a-1: Held for 2m\n"
         "├── " +
@@ -102,7 +102,7 @@ TEST_CASE("repairs: the case of a machine, with its signs, its steps and what ho
   CHECK(case_text(machine, nullptr, now) == "What is wrong with it (no Repair is open)\n└── " + sign);
   CHECK(case_text({}, nullptr, now).empty());
   r.status.well_time = now - seconds(30);
-  CHECK(case_text({}, &r, now).find("has no signs for 30s") != std::string::npos);
+  CHECK(case_text({}, &r, now).find("has no symptoms for 30s") != std::string::npos);
   r.status.phase = api::RepairPhase::needs_human;
   CHECK(case_text(machine, &r, now).find("kubectl endstate repair release workers-a-1") != std::string::npos);
 }

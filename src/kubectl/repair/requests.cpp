@@ -93,7 +93,7 @@ WriteDecision start_repair(const api::Machine& machine, const std::vector<Ref<ap
   if (selecting.empty()) return {What::refused, "no RepairPolicy selects " + name + ", so nothing says how it is repaired: create one"};
   const auto match = repair::requested(asked, selecting);
   if (!match && rule.empty())
-    return {What::refused, name + " has the signs of no rule: choose one with --rule; there are " + list_rules(machine, policies)};
+    return {What::refused, name + " has the symptoms of no rule: choose one with --rule; there are " + list_rules(machine, policies)};
   if (!match || !is_named(*match, rule))
     return {What::refused,
             "no RepairPolicy that selects " + name + " has the rule " + rule + "; there are " + list_rules(machine, policies)};

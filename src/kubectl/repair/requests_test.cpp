@@ -57,7 +57,7 @@ TEST_CASE("start: one annotation with the rule, and only if a policy has it", "[
   CHECK(start_repair(m, policies, nullptr, "default/kernel").what == What::write);
   d = start_repair(m, policies, nullptr, "");
   CHECK(d.what == What::refused);
-  CHECK(d.message == "machine/workers-a has the signs of no rule: choose one with --rule; there are default/silent, default/kernel");
+  CHECK(d.message == "machine/workers-a has the symptoms of no rule: choose one with --rule; there are default/silent, default/kernel");
   auto ill = m;
   ill.status.signs = {{.type = "NodeReady"}};
   CHECK(start_repair(ill, policies, nullptr, "").message.find("by rule silent") != std::string::npos);

@@ -26,8 +26,8 @@ int await_restore(const Session& s, const RestoreClusterArgs& args, const std::s
   }
   const int code = follow_restores(s, {{s.name_space, name}}, s.client.mono() + args.timeout).begin()->second;
   if (code != exit_code::pending) return code;
-  return s.fail(
-      "not over yet. To take it back, but only while it isn't over: kubectl delete -n " + s.name_space + " clusterrestore " + name, code);
+  return s.fail("not over yet. To cancel it, but only while it isn't over: kubectl delete -n " + s.name_space + " clusterrestore " + name,
+                code);
 }
 
 int restore_deleted(const Session& s, const RestoreClusterArgs& args, std::istream& answers) {

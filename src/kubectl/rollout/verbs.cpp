@@ -199,12 +199,12 @@ WriteDecision abort_release(const api::Cluster& cluster, const Pausable& own) {
             "endstate doesn't run the control plane of " + own.name + ": there is nothing to abort. Name its MachineSets instead"};
   const auto* turn = channel::follows(cluster) ? channel::turn_of(cluster) : nullptr;
   const auto wanted = (turn != nullptr ? turn->release.control_plane : cluster.spec.package_version->name).str();
-  const auto request = "the abort of release " + wanted + " of " + own.name;
+  const auto request = "the abort of the upgrade to " + wanted + " of " + own.name;
   const bool stands_still = own.paused() && !own.aborted_in_pause && !plane.upgrade_plan.empty();
   if (plane.rejected_package_version == wanted && !stands_still) return {What::nothing, "release " + wanted + " is rejected already"};
   const bool has_steps = std::ranges::any_of(plane.upgrade_plan, [](const auto& step) { return step.state != api::PlanStepState::done; });
   if (plane.package_version.empty() || (plane.package_version == wanted && !has_steps))
-    return {What::refused, "no release of the control plane of " + own.name + " is under way: there is nothing to abort"};
+    return {What::refused, "no upgrade of the control plane of " + own.name + " is under way: there is nothing to abort"};
   if (cluster.metadata.annotations.get(api::annotation::reject) == wanted)
     return asked_before("release " + wanted + " is aborted already", request);
   return annotate(cluster.metadata, api::annotation::reject, wanted,
@@ -232,8 +232,8 @@ WriteDecision undo(const RolloutArgs& args, const api::MachineSet& set, const st
                    const FieldOwners& owners) {
   const auto last = std::ranges::find(revisions, set.metadata.annotations.get(undone_to), [](const Recorded& r) { return r.hash.view(); });
   if (!args.revision && last != revisions.end() && last->template_ == present_template(set))
-    return {What::nothing,
-            name_of_set(set) + " was taken back to revision " + std::to_string(last->number) + " already; --to-revision names another one"};
+    return {What::nothing, name_of_set(set) + " was rolled back to revision " + std::to_string(last->number) +
+                               " already; --to-revision names another one"};
   const auto found = undo_target(set, revisions, args.revision);
   if (!found) return {What::refused, found.error().message};
   const auto& to = **found;

@@ -139,7 +139,7 @@ reconcile::Result<void> set_sysctls(const SettingsArgs& args, const SettingInput
   for (const auto& sysctl : dig_items(in.present, "sysctls")) all[dig_text(sysctl, "name")] = dig_text(sysctl, "value");
   for (const auto& word : args.words) {
     if (!reconcile::matches_pattern("^[a-z0-9_]+([.][-a-z0-9_/]+)+(-|=[ -~]+)$", word))
-      return wrong_setting("give NAME=VALUE, like vm.max_map_count=262144, or NAME- to take one back");
+      return wrong_setting("give NAME=VALUE, like vm.max_map_count=262144, or NAME- to remove one");
     const auto equals = word.find('=');
     if (equals != std::string::npos)
       all[word.substr(0, equals)] = word.substr(equals + 1);

@@ -54,7 +54,7 @@ void add_etcd(const api::Cluster& cluster, WallTime now, TextTree& root) {
                mib(m.database_bytes) + ", " + mib(m.database_bytes_in_use) + " of it in use");
     for (const auto& s : plane.etcd->snapshots)
       node.add("snapshot " + s.name.str() + ", " + mib(s.bytes) + ", " + age(s.time, now) + " ago" +
-               (s.before.empty() ? "" : ", before the release of " + s.before.str()));
+               (s.before.empty() ? "" : ", before the upgrade to " + s.before.str()));
   }
   for (const auto& r : plane.repairs)
     root.add(r.component.str() + ": replicas were recreated " + std::to_string(r.count) + " times, last " + age(r.time, now) + " ago");
@@ -65,8 +65,8 @@ void add_release(const api::Cluster& cluster, WallTime now, TextTree& root) {
   const bool over = std::all_of(steps.begin(), steps.end(), [](const auto& s) { return s.state == api::PlanStepState::done; });
   if (over) return;
   const bool is_of_settings = std::ranges::all_of(steps, [](const auto& s) { return s.from == s.to; });
-  auto& node = root.add(is_of_settings ? "release of its own settings"
-                                       : "release from " + steps.front().from.str() + " to " + steps.back().to.str());
+  auto& node = root.add(is_of_settings ? "rollout of its own settings"
+                                       : "upgrade from " + steps.front().from.str() + " to " + steps.back().to.str());
   for (const auto& s : steps) {
     const bool here = s.state == api::PlanStepState::running || s.state == api::PlanStepState::soaking;
     node.add(std::string(here ? "> " : "  ") + s.component.str() + " to " + s.to.str() + ": " + std::string(name_of(s.state)) +
@@ -108,7 +108,7 @@ void add_addons(const api::Cluster& cluster, TextTree& root) {
 void add_releases(const api::Cluster& cluster, WallTime now, TextTree& root) {
   const auto& all = cluster.status.history;
   if (all.empty()) return;
-  auto& node = root.add("recent releases");
+  auto& node = root.add("recent upgrades");
   for (std::size_t i = all.size(); i-- > 0 && node.below.size() < max_releases;) {
     const auto& r = all[i];
     std::string line =

@@ -94,9 +94,9 @@ TEST_CASE("a hosted cluster's tree: components, the release, certificates, add-o
   has(text, "n7 is silent");
   has(text, "etcd: 1 member answered 40s ago");
   has(text, "hz-a-etcd-0 (leader): 3.6.4, database 20 MiB, 5 MiB of it in use");
-  has(text, "snapshot snapshot-1, 3 MiB, 1h ago, before the release of v1.34.4-r1");
+  has(text, "snapshot snapshot-1, 3 MiB, 1h ago, before the upgrade to v1.34.4-r1");
   has(text, "kubeAPIServer: replicas were recreated 2 times, last 1m ago");
-  has(text, "release from v1.33.1-r1 to v1.34.4-r1");
+  has(text, "upgrade from v1.33.1-r1 to v1.34.4-r1");
   has(text, "> kubeAPIServer to v1.34.4-r1: Running, began 30s ago");
   has(text, "certificates: 3, ");
   has(text, "scheduler: ended 1h ago");

@@ -67,7 +67,7 @@ spec:
         - name: Rejected
           type: string
           jsonPath: ".status.controlPlane.rejectedPackageVersion"
-          description: ClusterPackageVersion whose release failed.
+          description: ClusterPackageVersion whose rollout failed.
           priority: 1
         - name: Reason
           type: string
@@ -78,7 +78,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: "Cluster represents a business cluster: its control plane, and the Machines that refer to it."
+          description: "Cluster represents a workload cluster: its control plane, and the Machines that refer to it."
           type: object
           properties:
             apiVersion:
@@ -94,7 +94,7 @@ spec:
               type: object
               properties:
                 packageVersion:
-                  description: packageVersion refers to the ClusterPackageVersion that a Hosted control plane should run. Changing it starts a release, and changing it back starts a rollback. It is required for type Hosted and not allowed for type External.
+                  description: packageVersion refers to the ClusterPackageVersion that a Hosted control plane should run. Changing it starts an upgrade, and changing it back starts a rollback. It is required for type Hosted and not allowed for type External.
                   type: object
                   properties:
                     name:
@@ -242,7 +242,7 @@ spec:
                           type: object
                           properties:
                             enabled:
-                              description: "enabled says whether snapshots are taken. When it is false, releases don't wait for a snapshot. Defaults to true."
+                              description: "enabled says whether snapshots are taken. When it is false, upgrades don't wait for a snapshot. Defaults to true."
                               type: boolean
                             intervalSeconds:
                               description: intervalSeconds is the time in seconds between the latest snapshot and the next scheduled one. Defaults to 3600.
@@ -251,7 +251,7 @@ spec:
                               minimum: 60
                               maximum: 604800
                             keep:
-                              description: keep is the number of snapshots that are kept. A new snapshot replaces the oldest one, but a scheduled snapshot never replaces the latest one that was taken before a release. Defaults to 5, but more are kept if they exist.
+                              description: keep is the number of snapshots that are kept. A new snapshot replaces the oldest one, but a scheduled snapshot never replaces the latest one that was taken before an upgrade. Defaults to 5, but more are kept if they exist.
                               type: integer
                               format: int64
                               minimum: 2
@@ -311,7 +311,7 @@ spec:
                       required:
                         - name
                     rollout:
-                      description: rollout describes how a release updates the pods of the control plane. It is allowed for type Hosted only.
+                      description: rollout describes how an upgrade updates the pods of the control plane. It is allowed for type Hosted only.
                       type: object
                       properties:
                         soakSeconds:
@@ -321,17 +321,17 @@ spec:
                           minimum: 0
                           maximum: 604800
                         progressDeadlineSeconds:
-                          description: progressDeadlineSeconds is the time in seconds, in addition to soakSeconds, within which another new pod must become available. If none does, the release has failed. Defaults to 300.
+                          description: progressDeadlineSeconds is the time in seconds, in addition to soakSeconds, within which another new pod must become available. If none does, the upgrade has failed. Defaults to 300.
                           type: integer
                           format: int64
                           minimum: 30
                           maximum: 86400
                         onFailure:
-                          description: onFailure describes what happens when a release fails.
+                          description: onFailure describes what happens when an upgrade fails.
                           type: object
                           properties:
                             action:
-                              description: action says what happens after a release has failed. Rollback returns the components to the previous version, unless the API server already runs a newer minor version. Pause stops the release where it is until packageVersion is changed. Defaults to Rollback.
+                              description: action says what happens after an upgrade has failed. Rollback returns the components to the previous version, unless the API server already runs a newer minor version. Pause stops the upgrade where it is until packageVersion is changed. Defaults to Rollback.
                               type: string
                               enum:
                                 - Rollback
@@ -527,7 +527,7 @@ spec:
                           required:
                             - name
                     components:
-                      description: "components holds the cluster's own flags, feature gates and resources. They outlive upgrades. An edit is released, and rolled back if it fails, as a version is. It is allowed for type Hosted only."
+                      description: "components holds the cluster's own flags, feature gates and resources. They outlive upgrades. An edit is rolled out, and rolled back if it fails, as a version is. It is allowed for type Hosted only."
                       type: object
                       properties:
                         etcd:
@@ -799,7 +799,7 @@ spec:
                 - rule: "self.controlPlane.type != 'Hosted' || has(self.packageVersion)"
                   message: "a Hosted control plane needs packageVersion: name a ClusterPackageVersion"
                 - rule: "self.controlPlane.type == 'Hosted' || !has(self.packageVersion)"
-                  message: "packageVersion is for a Hosted control plane only: endstate does not release an External one"
+                  message: "packageVersion is for a Hosted control plane only: endstate does not upgrade an External one"
                 - rule: "!has(oldSelf.clusterNetwork) || has(self.clusterNetwork)"
                   message: "clusterNetwork can't be removed"
             status:
@@ -827,11 +827,11 @@ spec:
                   type: object
                   properties:
                     packageVersion:
-                      description: packageVersion is the name of the ClusterPackageVersion whose release was completed last. It is set for type Hosted only.
+                      description: packageVersion is the name of the ClusterPackageVersion whose rollout was completed last. It is set for type Hosted only.
                       type: string
                       maxLength: 253
                     rejectedPackageVersion:
-                      description: "rejectedPackageVersion is the name of the ClusterPackageVersion whose release failed. It isn't tried again until spec.packageVersion is changed."
+                      description: "rejectedPackageVersion is the name of the ClusterPackageVersion whose rollout failed. It isn't tried again until spec.packageVersion is changed."
                       type: string
                       maxLength: 253
                     replicas:
@@ -931,10 +931,10 @@ spec:
                       required:
                         - host
                     upgradePlan:
-                      description: upgradePlan lists the steps of the current release, or of the last one if no release is in progress.
+                      description: upgradePlan lists the steps of the current upgrade, or of the last one if no upgrade is in progress.
                       type: array
                       items:
-                        description: UpgradeStep describes the update of one component in a release.
+                        description: UpgradeStep describes the update of one component in an upgrade.
                         type: object
                         properties:
                           component:
@@ -1080,7 +1080,7 @@ spec:
                                 type: string
                                 maxLength: 253
                               before:
-                                description: before is the name of the ClusterPackageVersion whose release required the snapshot. It is empty for scheduled snapshots.
+                                description: before is the name of the ClusterPackageVersion whose rollout required the snapshot. It is empty for scheduled snapshots.
                                 type: string
                                 maxLength: 253
                               hash:
@@ -1400,7 +1400,7 @@ spec:
                       x-kubernetes-list-map-keys:
                         - name
                     abortedInPause:
-                      description: abortedInPause says whether the release was aborted while the Cluster was paused. Its rollback then runs in spite of the pause. It is not set otherwise.
+                      description: abortedInPause says whether the upgrade was aborted while the Cluster was paused. Its rollback then runs in spite of the pause. It is not set otherwise.
                       type: boolean
                     etcdReplicas:
                       description: etcdReplicas is the number of members of an etcd that existed before this Cluster, for example before a restore. It is set only if the spec has another number.
@@ -1408,15 +1408,15 @@ spec:
                       format: int64
                       minimum: 0
                     settings:
-                      description: "settings describes the release of the Cluster's own settings. It is not set if there are none."
+                      description: "settings describes the rollout of the Cluster's own settings. It is not set if there are none."
                       type: object
                       properties:
                         current:
-                          description: current identifies the settings whose release was completed last. Empty means none.
+                          description: current identifies the settings whose rollout was completed last. Empty means none.
                           type: string
                           maxLength: 63
                         rejected:
-                          description: "rejected identifies settings whose release failed. These aren't tried again until they are edited."
+                          description: "rejected identifies settings whose rollout failed. These aren't tried again until they are edited."
                           type: string
                           maxLength: 63
                         message:
@@ -1424,7 +1424,7 @@ spec:
                           type: string
                           maxLength: 1024
                         startTime:
-                          description: startTime is the time at which the release of the settings that are being tried began.
+                          description: startTime is the time at which the rollout of the settings that are being tried began.
                           type: string
                           format: date-time
                         revisions:
@@ -1837,7 +1837,7 @@ spec:
                         type: object
                         properties:
                           problem:
-                            description: problem says what is wrong. It is empty while all is well.
+                            description: problem says what is wrong. It is empty while nothing is wrong.
                             type: string
                             maxLength: 512
                           since:
@@ -1908,7 +1908,7 @@ spec:
                         type: string
                         maxLength: 256
                       ill:
-                        description: ill is the number of Machines in the group that have signs.
+                        description: ill is the number of Machines in the group that have symptoms.
                         type: integer
                         format: int64
                         minimum: 0
@@ -1918,7 +1918,7 @@ spec:
                         format: int64
                         minimum: 0
                       othersIll:
-                        description: othersIll is the number of Machines outside of the group that have signs.
+                        description: othersIll is the number of Machines outside of the group that have symptoms.
                         type: integer
                         format: int64
                         minimum: 0
@@ -1932,7 +1932,7 @@ spec:
                         type: string
                         format: date-time
                       easeTime:
-                        description: easeTime is the time from which far fewer of them have had signs. The suspicion ends 5 minutes later. It is not set while that is not so.
+                        description: easeTime is the time from which far fewer of them have had symptoms. The suspicion ends 5 minutes later. It is not set while that is not so.
                         type: string
                         format: date-time
                     required:
@@ -1950,11 +1950,11 @@ spec:
                       maxLength: 253
                       pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                     wave:
-                      description: wave is the name of the wave in which the Cluster had its turn.
+                      description: wave is the name of the wave in which the Cluster was updated.
                       type: string
                       maxLength: 63
                     release:
-                      description: release lists the versions that the Cluster should have. It is not set before its first turn.
+                      description: release lists the versions that the Cluster should have. It is not set before its first update.
                       type: object
                       properties:
                         id:
@@ -2116,7 +2116,7 @@ spec:
                         - Last
                         - Stays
                     startTime:
-                      description: startTime is the time at which the turn began.
+                      description: startTime is the time at which the update began.
                       type: string
                       format: date-time
                     endTime:
@@ -2124,7 +2124,7 @@ spec:
                       type: string
                       format: date-time
                     result:
-                      description: result says how it ended. Skipped means that the Cluster was out of sight, and gets another turn when it is back.
+                      description: result says how it ended. Skipped means that the Cluster was unreachable, and is updated when it is back.
                       type: string
                       enum:
                         - Complete
@@ -2137,23 +2137,23 @@ spec:
                   required:
                     - name
                 history:
-                  description: history lists the last 20 releases of the control plane, the newest last.
+                  description: history lists the last 20 upgrades of the control plane, the newest last.
                   type: array
                   items:
-                    description: Release describes one release of the control plane.
+                    description: Release describes one upgrade of the control plane.
                     type: object
                     properties:
                       packageVersion:
-                        description: packageVersion is the name of the ClusterPackageVersion that was released. For type Machines it is the MachinePackageVersion of kubeadm.
+                        description: packageVersion is the name of the ClusterPackageVersion that was rolled out. For type Machines it is the MachinePackageVersion of kubeadm.
                         type: string
                         minLength: 1
                         maxLength: 253
                       settings:
-                        description: "settings identifies the Cluster's own settings that were released with it."
+                        description: "settings identifies the Cluster's own settings that were rolled out with it."
                         type: string
                         maxLength: 63
                       from:
-                        description: from is the name of the ClusterPackageVersion that the control plane ran before. It is empty for the first release.
+                        description: from is the name of the ClusterPackageVersion that the control plane ran before. It is empty for the first version.
                         type: string
                         maxLength: 253
                       fieldManager:
@@ -2161,15 +2161,15 @@ spec:
                         type: string
                         maxLength: 128
                       startTime:
-                        description: startTime is the time at which the release began.
+                        description: startTime is the time at which the upgrade began.
                         type: string
                         format: date-time
                       endTime:
-                        description: endTime is the time at which the release ended. It is empty while the release is in progress.
+                        description: endTime is the time at which the upgrade ended. It is empty while the upgrade is in progress.
                         type: string
                         format: date-time
                       result:
-                        description: "result says how the release ended: completed, rolled back, or superseded by another version. It is empty while the release is in progress."
+                        description: "result says how the upgrade ended: completed, rolled back, or superseded by another version. It is empty while the upgrade is in progress."
                         type: string
                         enum:
                           - Complete

@@ -1161,11 +1161,11 @@ spec:
                       type: string
                       maxLength: 512
                     health:
-                      description: health says whether more than a tenth of the Machines have become unwell with these versions.
+                      description: health says whether more than a tenth of the Machines have become unhealthy with these versions.
                       type: object
                       properties:
                         problem:
-                          description: problem says what is wrong. It is empty while all is well.
+                          description: problem says what is wrong. It is empty while nothing is wrong.
                           type: string
                           maxLength: 512
                         since:

@@ -136,7 +136,7 @@ spec:
                   description: rules lists the rules of the policy. The first rule that matches a Machine is used.
                   type: array
                   items:
-                    description: RepairRule says by which signs a Machine is ill, and how it is repaired.
+                    description: RepairRule says by which symptoms a Machine is unhealthy, and how it is repaired.
                     type: object
                     properties:
                       name:
@@ -146,27 +146,27 @@ spec:
                         maxLength: 63
                         pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                       when:
-                        description: when lists the signs that the Machine must have. All of them must apply.
+                        description: when lists the symptoms that the Machine must have. All of them must apply.
                         type: array
                         items:
-                          description: RepairTrigger describes a sign that a Machine must have for some time.
+                          description: RepairTrigger describes a symptom that a Machine must have for some time.
                           type: object
                           properties:
                             type:
-                              description: type is the type of a sign in status.signs of the Machine, for example NodeReady or KernelDeadlock. AnySign stands for every sign, and is meant for a last rule that calls a person.
+                              description: type is the type of a symptom in status.signs of the Machine, for example NodeReady or KernelDeadlock. AnySign stands for every symptom, and is meant for a last rule that calls a person.
                               type: string
                               minLength: 1
                               maxLength: 316
                               pattern: "^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9][-A-Za-z0-9_.]*$"
                             status:
-                              description: "status is the status that the sign must have: True, False or Unknown. If it is not set, any status counts."
+                              description: "status is the status that the symptom must have: True, False or Unknown. If it is not set, any status counts."
                               type: string
                               enum:
                                 - Unknown
                                 - "True"
                                 - "False"
                             forSeconds:
-                              description: forSeconds is the number of seconds that the Machine must have had the sign, in that status if one is set. Defaults to 300.
+                              description: forSeconds is the number of seconds that the Machine must have had the symptom, in that status if one is set. Defaults to 300.
                               type: integer
                               format: int64
                               minimum: 0
@@ -179,7 +179,7 @@ spec:
                         x-kubernetes-list-map-keys:
                           - type
                       workflow:
-                        description: workflow lists the repair steps. They are tried in this order until the Machine is well. After the last one a person is called.
+                        description: workflow lists the repair steps. They are tried in this order until the Machine is healthy. After the last one a person is called.
                         type: array
                         items:
                           description: WorkflowStep is one step of the repair of a Machine.
@@ -211,7 +211,7 @@ spec:
                                 - LeaveBehind
                                 - OutOfService
                             timeoutSeconds:
-                              description: timeoutSeconds is the number of seconds that a try may take, from its permit until the signs are gone. After that the next try begins, or the next step. A higher value holds for open Repairs, too. Defaults to 600.
+                              description: timeoutSeconds is the number of seconds that a try may take, from its permit until the symptoms are gone. After that the next try begins, or the next step. A higher value holds for open Repairs, too. Defaults to 600.
                               type: integer
                               format: int64
                               minimum: 10
@@ -229,7 +229,7 @@ spec:
                               minimum: 0
                               maximum: 86400
                             verifySeconds:
-                              description: verifySeconds is the number of seconds that the Machine must have had none of the signs before it counts as repaired. Defaults to 60.
+                              description: verifySeconds is the number of seconds that the Machine must have had none of the symptoms before it counts as repaired. Defaults to 60.
                               type: integer
                               format: int64
                               minimum: 0
@@ -256,14 +256,14 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 alerts:
-                  description: alerts lists queries for firing alerts that are signs of Machines.
+                  description: alerts lists queries for firing alerts that are symptoms of Machines.
                   type: array
                   items:
-                    description: AlertSource describes a query for firing alerts. Each of them is a sign of the Machine that it names. The type of the sign is the name of the alert.
+                    description: AlertSource describes a query for firing alerts. Each of them is a symptom of the Machine that it names. The type of the symptom is the name of the alert.
                     type: object
                     properties:
                       name:
-                        description: name is the name of the alert source. A series without the label alertname gives a sign of this type.
+                        description: name is the name of the alert source. A series without the label alertname gives a symptom of this type.
                         type: string
                         minLength: 1
                         maxLength: 63
@@ -281,7 +281,7 @@ spec:
                         required:
                           - name
                       query:
-                        description: "query is the query in the language of the source (PromQL). It is sent every 30 seconds, and at most 1000 alerts are used, first those that are signs already. Defaults to ALERTS{alertstate=\"firing\"} for all series that have the label machineLabel."
+                        description: "query is the query in the language of the source (PromQL). It is sent every 30 seconds, and at most 1000 alerts are used, first those that are symptoms already. Defaults to ALERTS{alertstate=\"firing\"} for all series that have the label machineLabel."
                         type: string
                         maxLength: 4096
                       machineLabel:
@@ -297,7 +297,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 maxUnhealthy:
-                  description: "maxUnhealthy limits how many of the selected Machines of a Cluster may be unhealthy: a readiness gate is not True, or they have all signs of a rule of this policy. If there are more, no further repair begins. Machines of a suspected group, and those that a person attends to, don't count. It is a number, or a percentage of the selected Machines, rounded down but at least 1. Defaults to 20%."
+                  description: "maxUnhealthy limits how many of the selected Machines of a Cluster may be unhealthy: a readiness gate is not True, or they have all symptoms of a rule of this policy. If there are more, no further repair begins. Machines of a suspected group, and those that a person attends to, don't count. It is a number, or a percentage of the selected Machines, rounded down but at least 1. Defaults to 20%."
                   x-kubernetes-int-or-string: true
                   anyOf:
                     - type: integer

@@ -63,7 +63,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: Repair is one case of a Machine, or of a replica of a Hosted control plane, that is ill, from its first sign to its end. It is deleted 7 days after that, or earlier if there are many newer ones, but not while the Machine still has one of the signs that led to it.
+          description: Repair is one case of a Machine, or of a replica of a Hosted control plane, that is unhealthy, from its first symptom to its end. It is deleted 7 days after that, or earlier if there are many newer ones, but not while the Machine still has one of the symptoms that led to it.
           type: object
           properties:
             apiVersion:
@@ -130,7 +130,7 @@ spec:
                   type: string
                   maxLength: 253
                 signs:
-                  description: signs lists the signs that led to the repair. A Machine is well when it has none of these types.
+                  description: signs lists the symptoms that led to the repair. A Machine is healthy when it has none of these types.
                   type: array
                   items:
                     description: MachineSign describes something that is wrong with a Machine.
@@ -142,7 +142,7 @@ spec:
                         minLength: 1
                         maxLength: 316
                       source:
-                        description: source says who reported the sign.
+                        description: source says who reported the symptom.
                         type: string
                         enum:
                           - Node
@@ -166,7 +166,7 @@ spec:
                         type: string
                         maxLength: 1024
                       since:
-                        description: since is the time when endstate first saw the sign.
+                        description: since is the time when endstate first saw the symptom.
                         type: string
                         format: date-time
                       statusSince:
@@ -212,7 +212,7 @@ spec:
                           - LeaveBehind
                           - OutOfService
                       timeoutSeconds:
-                        description: timeoutSeconds is the number of seconds that a try may take, from its permit until the signs are gone. After that the next try begins, or the next step. A higher value holds for open Repairs, too. Defaults to 600.
+                        description: timeoutSeconds is the number of seconds that a try may take, from its permit until the symptoms are gone. After that the next try begins, or the next step. A higher value holds for open Repairs, too. Defaults to 600.
                         type: integer
                         format: int64
                         minimum: 10
@@ -230,7 +230,7 @@ spec:
                         minimum: 0
                         maximum: 86400
                       verifySeconds:
-                        description: verifySeconds is the number of seconds that the Machine must have had none of the signs before it counts as repaired. Defaults to 60.
+                        description: verifySeconds is the number of seconds that the Machine must have had none of the symptoms before it counts as repaired. Defaults to 60.
                         type: integer
                         format: int64
                         minimum: 0
@@ -413,7 +413,7 @@ spec:
                   type: string
                   maxLength: 512
                 startTime:
-                  description: startTime is the time when the first of the signs was seen.
+                  description: startTime is the time when the first of the symptoms was seen.
                   type: string
                   format: date-time
                 locateTime:
@@ -421,7 +421,7 @@ spec:
                   type: string
                   format: date-time
                 wellTime:
-                  description: wellTime is the time from which the subject has had none of the signs. It is not set while it has one.
+                  description: wellTime is the time from which the subject has had none of the symptoms. It is not set while it has one.
                   type: string
                   format: date-time
                 endTime:
@@ -463,7 +463,7 @@ spec:
                         type: string
                         format: date-time
                       result:
-                        description: result is the result of the try. Succeeded means that the step was done, not that the Machine is well.
+                        description: result is the result of the try. Succeeded means that the step was done, not that the Machine is healthy.
                         type: string
                         enum:
                           - Succeeded
@@ -550,7 +550,7 @@ spec:
                   description: suspectsHost says that the Host is quarantined if the Machine is deleted now. Defaults to false.
                   type: boolean
                 supersededBy:
-                  description: supersededBy names the rule that the Repair has given way to. If its own signs are still there afterwards, another Repair is opened for them.
+                  description: supersededBy names the rule that the Repair has given way to. If its own symptoms are still there afterwards, another Repair is opened for them.
                   type: string
                   maxLength: 63
                 messageTime:

@@ -75,7 +75,7 @@ spec:
     message: "nobody can decide in the name of another: set spec.approvedBy to your user name"
     reason: Forbidden
   - expression: "variables.isChannel || request.operation != 'CREATE' || size(variables.now.metadata.?finalizers.orValue([])) == 0"
-    message: "an Approval with a finalizer couldn't be taken back: leave out metadata.finalizers"
+    message: "an Approval with a finalizer couldn't be withdrawn: leave out metadata.finalizers"
     reason: Forbidden
   # Otherwise an author could delete a Reject before the operator has seen it. The garbage collector deletes an object whose owner is gone,
   # so a new owner counts as a deletion.
@@ -85,9 +85,9 @@ spec:
       variables.user in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager'] ||
       variables.governs
     messageExpression: >-
-      'this is the decision of ' + string(variables.before.spec.approvedBy) + ': ask them to take it back, or somebody who has the verb ' +
+      'this is the decision of ' + string(variables.before.spec.approvedBy) + ': ask them to withdraw it, or somebody who has the verb ' +
       'govern on ReleaseChannel ' + variables.channel + ' (ClusterRole endstate-release-governor)'
-    message: "this is the decision of another user: ask them to take it back, or somebody who has the verb govern on the ReleaseChannel"
+    message: "this is the decision of another user: ask them to withdraw it, or somebody who has the verb govern on the ReleaseChannel"
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -1,4 +1,4 @@
-# The rights of endstate-agent in its business cluster. Its client certificate has the user endstate:host:<uid of its Host> (CN) and the
+# The rights of endstate-agent in its workload cluster. Its client certificate has the user endstate:host:<uid of its Host> (CN) and the
 # group endstate:agents (O). RBAC can't restrict an agent to its own objects, so manifests/policies/agents.yaml does. Each host also has a
 # role to read its own HostAssignment. The operator creates this role when a Machine claims the Host. For a host that wasn't enrolled,
 # create it yourself (manifests/agent/host.yaml).

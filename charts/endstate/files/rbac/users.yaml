@@ -77,7 +77,7 @@ rules:
   resources: [addonversions, changebudgets, clusterpackageversions, machinepackageversions]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 ---
-# To use the meta cluster itself as a business cluster (a Cluster of type External without a kubeconfigSecret). This needs a
+# To use the meta cluster itself as a workload cluster (a Cluster of type External without a kubeconfigSecret). This needs a
 # ClusterRoleBinding. A user whose machines are nodes of the meta cluster can read the Secrets of the pods on them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -36,11 +36,11 @@ void record_release(HostedPass& pass) {
                        .message = {},
                        .settings = pass.decision.settings});
     const auto what = pass.decision.wanted == pass.release.current ? "the control plane's settings" : pass.decision.wanted;
-    if (!first) pass.event(false, reason::progressing, "Release", "release of " + what + " begins");
+    if (!first) pass.event(false, reason::progressing, "Release", "rollout of " + what + " begins");
   }
   if (!pass.decision.failure.empty()) {
     if (!history.empty() && history.back().result == api::ReleaseResult::none) history.back().message = cut(pass.decision.failure, 1024);
-    pass.event(true, reason::release_failed, "Release", "the release of " + pass.release.wanted + " has stopped: " + pass.decision.failure);
+    pass.event(true, reason::release_failed, "Release", "the upgrade to " + pass.release.wanted + " has stopped: " + pass.decision.failure);
   }
   if (const auto& end = pass.decision.end; end && !history.empty() && history.back().result == api::ReleaseResult::none) {
     if (end->result == api::ReleaseResult::rejected)
@@ -54,7 +54,7 @@ void record_release(HostedPass& pass) {
                good                                          ? reason::up_to_date
                : end->result == api::ReleaseResult::rejected ? reason::release_rejected
                                                              : reason::rolled_back,
-               "Release", "release of " + end->package + ": " + (good ? "complete" : end->message));
+               "Release", "rollout of " + end->package + ": " + (good ? "complete" : end->message));
   }
   if (history.size() > max_history) history.erase(history.begin(), history.end() - max_history);
 }

@@ -170,7 +170,7 @@ class ReleasePlanner {
     go_back(ReleaseResult::rolled_back, in_.wanted, "it was rejected");
     out_.problem =
         ReleaseProblem{reason::release_rejected, "ClusterPackageVersion " + in_.wanted +
-                                                     " failed or was aborted, and is taken back: edit spec.packageVersion (back to " +
+                                                     " failed or was aborted, and is rolled back: edit spec.packageVersion (back to " +
                                                      in_.current + ", or to another version)"};
   }
 
@@ -183,9 +183,9 @@ class ReleasePlanner {
     const bool same_binary = *now.kubernetes == *to.kubernetes;
     stop(reason::downgrade_refused,
          "from Kubernetes " + text(before) + " there is no way down to " + text(after) +
-             (same_binary ? ": " + from + " runs without emulation, or with a newer one, and that can't be taken back" : std::string()) +
+             (same_binary ? ": " + from + " runs without emulation, or with a newer one, and that can't be rolled back" : std::string()) +
              ": what the API server has stored may be unknown to the older one. Only one that emulates the older version "
-             "(--emulated-version in the package's kubeAPIServer.args) can be taken back");
+             "(--emulated-version in the package's kubeAPIServer.args) can be rolled back");
     return false;
   }
   // Returns the versions that the release goes through, the wanted one last. If it is impossible, reports a problem and returns nothing.
@@ -208,7 +208,7 @@ class ReleasePlanner {
              (way.missing ? " a ClusterPackageVersion of " + text(*way.missing) + " is needed on the way, " +
                                 (to.line.empty() ? "without the label " : "with the label ") + std::string(api::label::line) +
                                 (to.line.empty() ? "" : "=" + to.line) + ", as " + in_.wanted + " is"
-                          : " is too far for one release: name a version in between first"));
+                          : " is too far for one upgrade: name a version in between first"));
     return {};
   }
 
@@ -264,7 +264,7 @@ class ReleasePlanner {
     }
     const auto blind = "the cluster can't be seen, and it isn't known whether its kubelets work with Kubernetes " + text(*to->kubernetes);
     out_.problem = ReleaseProblem{in_.kubelets.known ? reason::version_skew : reason::waiting_for_connection,
-                                  "the release to " + hop + " waits: " + (in_.kubelets.known ? why : blind)};
+                                  "the upgrade to " + hop + " waits: " + (in_.kubelets.known ? why : blind)};
     return true;
   }
 
@@ -306,7 +306,7 @@ class ReleasePlanner {
     if (!in_.pause_on_failure && !committed) return reject(failure);
     if (news) out_.failure = failure;
     const auto why_stopped = news || in_.failure.empty() ? failure : in_.failure;
-    const auto message = "the release to " + step.to.str() + " has stopped: " + why_stopped + ". ";
+    const auto message = "the upgrade to " + step.to.str() + " has stopped: " + why_stopped + ". ";
     if (!committed) return stop(reason::release_failed, message + "rollout.onFailure is Pause: edit spec.packageVersion");
     const auto minor = text(*behaves_as(*state_.version(state_.good(api_server))));
     if (!news && !in_.pause_on_failure) out_.targets[part_of(step)] = state_.resting(part_of(step));

@@ -148,7 +148,7 @@ ReleaseDecision SettingsRelease::decide(const ReleaseInput& plain) {
   status_.start_time = !is_trying ? WallTime{} : status_.start_time == WallTime{} ? in.now : status_.start_time;
   if (out.problem && out.problem->reason == v1alpha1::reason::release_rejected && out.rejected.empty())
     out.problem = {v1alpha1::reason::settings_rejected,
-                   "the release of the control plane's settings failed or was aborted, so they are taken back until they are edited: " +
+                   "the rollout of the control plane's settings failed or was aborted, so they are rolled back until they are edited: " +
                        status_.message.str()};
   return out;
 }

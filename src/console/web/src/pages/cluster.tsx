@@ -178,7 +178,7 @@ function ClusterView({page, map}: {page: Api['ClusterPage']; map: MapReply}): JS
               label: 'Abort',
               request: {action: 'abort'},
               look: 'danger',
-              about: 'Rejects the upgrade of the control plane, and takes it back.',
+              about: 'Rejects the upgrade of the control plane, and rolls it back.',
             },
           ]}
         />

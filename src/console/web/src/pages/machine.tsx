@@ -67,7 +67,7 @@ function MachineView({machine, health, host, repairs, outOfSightSince}: Api['Mac
               label: 'Start a repair',
               request: {action: 'repair'},
               about: 'Runs the workflow of a rule of its RepairPolicy now, within all budgets.',
-              field: {name: 'rule', label: 'Rule (empty: the first one whose signs it has)'},
+              field: {name: 'rule', label: 'Rule (empty: the first one whose symptoms it has)'},
             },
           ]}
         />

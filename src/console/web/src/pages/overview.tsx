@@ -178,7 +178,7 @@ function totals({clusters, openRepairs}: Api['Overview']): JSX.Element {
         sum((c) => c.machines),
         'machine',
       )}{' '}
-      ready{unseen > 0 && `, ${number(unseen)} out of sight`}
+      ready{unseen > 0 && `, ${number(unseen)} unreachable`}
       {openRepairs > 0 && (
         <>
           {' '}

@@ -95,7 +95,7 @@ export function OutOfSight({since}: {since: When}): JSX.Element | null {
       tone="bad"
       title={
         <>
-          The cluster has been out of sight for <Age of={since} bare />
+          The cluster has been unreachable for <Age of={since} bare />
         </>
       }
     >
@@ -107,7 +107,7 @@ export function OutOfSight({since}: {since: When}): JSX.Element | null {
 export function Signs({of}: {of: Sign[] | undefined}): JSX.Element | null {
   if (!of?.length) return null;
   return (
-    <Section title="Signs of a fault">
+    <Section title="Symptoms">
       <Table
         rows={of}
         columns={[
