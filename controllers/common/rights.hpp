@@ -1,5 +1,5 @@
 // The rights that endstate needs in a business cluster, and how to find out which of them are missing, by a SelfSubjectRulesReview. Pure.
-// The list must match manifests/rbac/operator.yaml below "business cluster", which e2e/scenarios/kubectl_test.sh checks.
+// The list must match manifests/rbac/operator.yaml below "workload cluster", which e2e/scenarios/kubectl_test.sh checks.
 #pragma once
 #include <optional>
 #include <string>

@@ -37,13 +37,13 @@ std::optional<ChannelProblem> why_held(const api::Cluster& cluster, const api::R
     return ChannelProblem{reason, "ReleaseChannel " + turn.name.str() + " " + what};
   };
   if (channel != nullptr && is_undone(*channel, turn.release))
-    return because(api::reason::release_undone, "takes " + release_text(turn.release) + " back");
+    return because(api::reason::release_undone, "rolls " + release_text(turn.release) + " back");
   if (turn.result == api::TurnResult::complete || turn.rollback.value_or(false)) return std::nullopt;
   if (turn.result == api::TurnResult::failed)
     return because(api::reason::cluster_failed,
                    "counts " + release_text(turn.release) + " as failed in this Cluster: " + turn.message.str());
   if (turn.result == api::TurnResult::skipped)
-    return because(api::reason::waiting_for_channel, "has skipped the Cluster while it was unreachable, and now updates it");
+    return because(api::reason::waiting_for_channel, "skipped the Cluster while it was unreachable, and hasn't begun to update it again");
   if (channel == nullptr) return because(api::reason::channel_not_found, "doesn't exist");
   if (is_paused(*channel)) return because(api::reason::paused, "is paused");
   const auto* record = last_record_of(channel->status.history, turn.release);

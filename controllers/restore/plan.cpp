@@ -314,7 +314,7 @@ RestorePlan plan_in_full(const RestoreSnapshot& s) {
   RestorePlan out{.plan = {}, .status = s.restore->status};
   if (!meta.deleting())
     out.plan.actions.push_back(reconcile::write::add_finalizer(reconcile::kind_of<v1alpha1::ClusterRestore>, meta, restore_finalizer,
-                                                               "a deletion takes the restore back"));
+                                                               "a deletion cancels the restore"));
   return out;
 }
 

@@ -311,7 +311,7 @@ class HostedPlanner {
     if (!meta.annotations.has(api::annotation::reject)) return;
     const auto version = std::string(meta.annotations.get(api::annotation::reject));
     if (!release_.aborted)
-      pass_.event(true, reason::abort_ignored, "Abort", "the upgrade to " + version + " isn't aborted: " + why_no_abort(joined(), version));
+      pass_.event(true, reason::abort_ignored, "Abort", "the rollout of " + version + " isn't aborted: " + why_no_abort(joined(), version));
     else if (!has_led_back_ || (out_.status.aborted_in_pause && !was_aborted_in_pause()))
       return;
     // The lock of a guarded action is written to the same object, so that action waits for the next pass.

@@ -1643,7 +1643,7 @@ TEST_CASE("an abort takes a release back, also while the Cluster is paused", "[h
 
 TEST_CASE("an abort that can have no effect is removed, and says why", "[hosted][plan]") {
   auto m = running();
-  std::string why = "no upgrade is under way";
+  std::string why = "no upgrade or update is under way";
   SECTION("nothing to abort") {}
   SECTION("another version") { release_until(m, "v1.33.9", "apiserver"), why = "spec.packageVersion is v1.33.9"; }
   SECTION("too late") { release_until(m, "v1.34.4", "scheduler"), why = "can't go back"; }

@@ -1,4 +1,4 @@
-// Packages without an artifact: settings, and the distribution's patches. The lanes `settings` and `vm` play them with the real apt.
+// Packages without an artifact: settings, and the distribution's patches. The lanes `cluster` and `vm` play them with the real apt.
 #include <catch2/catch.hpp>
 #include <cstring>
 

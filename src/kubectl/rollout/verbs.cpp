@@ -199,16 +199,17 @@ WriteDecision abort_release(const api::Cluster& cluster, const Pausable& own) {
             "endstate doesn't run the control plane of " + own.name + ": there is nothing to abort. Name its MachineSets instead"};
   const auto* turn = channel::follows(cluster) ? channel::turn_of(cluster) : nullptr;
   const auto wanted = (turn != nullptr ? turn->release.control_plane : cluster.spec.package_version->name).str();
-  const auto request = "the abort of the upgrade to " + wanted + " of " + own.name;
+  const auto request = "the abort of the rollout of " + wanted + " of " + own.name;
   const bool stands_still = own.paused() && !own.aborted_in_pause && !plane.upgrade_plan.empty();
-  if (plane.rejected_package_version == wanted && !stands_still) return {What::nothing, "release " + wanted + " is rejected already"};
+  if (plane.rejected_package_version == wanted && !stands_still)
+    return {What::nothing, "the rollout of " + wanted + " is rejected already"};
   const bool has_steps = std::ranges::any_of(plane.upgrade_plan, [](const auto& step) { return step.state != api::PlanStepState::done; });
   if (plane.package_version.empty() || (plane.package_version == wanted && !has_steps))
-    return {What::refused, "no upgrade of the control plane of " + own.name + " is under way: there is nothing to abort"};
+    return {What::refused, "no upgrade or update of the control plane of " + own.name + " is under way: there is nothing to abort"};
   if (cluster.metadata.annotations.get(api::annotation::reject) == wanted)
-    return asked_before("release " + wanted + " is aborted already", request);
+    return asked_before("the rollout of " + wanted + " is aborted already", request);
   return annotate(cluster.metadata, api::annotation::reject, wanted,
-                  "release " + wanted + " aborted: the control plane goes back to " + plane.package_version.str(), request);
+                  "the rollout of " + wanted + " is aborted: the control plane goes back to " + plane.package_version.str(), request);
 }
 
 // Of a MachineSet: the revision to which the last undo has led. Only the plugin reads it.

@@ -163,7 +163,7 @@ void add_conditions(const std::vector<api::Condition>& conditions, std::initiali
 
 std::string turn_text(const api::ChannelTurn& turn, WallTime now) {
   const auto result = turn.result == api::TurnResult::none ? "under way" : std::string(name_of(turn.result));
-  return "ReleaseChannel " + turn.name.str() + (turn.rollback.value_or(false) ? " took it back to " : " gave it ") +
+  return "ReleaseChannel " + turn.name.str() + (turn.rollback.value_or(false) ? " rolled it back to " : " gave it ") +
          (turn.release.id.empty() ? "its earlier versions" : "release " + turn.release.id.str()) + " " + age(turn.start_time, now) +
          " ago: " + result + (turn.message.empty() ? "" : ": " + turn.message.str());
 }

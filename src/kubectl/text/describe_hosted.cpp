@@ -108,7 +108,7 @@ void add_addons(const api::Cluster& cluster, TextTree& root) {
 void add_releases(const api::Cluster& cluster, WallTime now, TextTree& root) {
   const auto& all = cluster.status.history;
   if (all.empty()) return;
-  auto& node = root.add("recent upgrades");
+  auto& node = root.add("recent upgrades and updates");
   for (std::size_t i = all.size(); i-- > 0 && node.below.size() < max_releases;) {
     const auto& r = all[i];
     std::string line =

@@ -40,7 +40,7 @@ void record_release(HostedPass& pass) {
   }
   if (!pass.decision.failure.empty()) {
     if (!history.empty() && history.back().result == api::ReleaseResult::none) history.back().message = cut(pass.decision.failure, 1024);
-    pass.event(true, reason::release_failed, "Release", "the upgrade to " + pass.release.wanted + " has stopped: " + pass.decision.failure);
+    pass.event(true, reason::release_failed, "Release", "the rollout of " + pass.release.wanted + " has stopped: " + pass.decision.failure);
   }
   if (const auto& end = pass.decision.end; end && !history.empty() && history.back().result == api::ReleaseResult::none) {
     if (end->result == api::ReleaseResult::rejected)

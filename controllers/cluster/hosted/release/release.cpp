@@ -306,7 +306,7 @@ class ReleasePlanner {
     if (!in_.pause_on_failure && !committed) return reject(failure);
     if (news) out_.failure = failure;
     const auto why_stopped = news || in_.failure.empty() ? failure : in_.failure;
-    const auto message = "the upgrade to " + step.to.str() + " has stopped: " + why_stopped + ". ";
+    const auto message = "the rollout of " + step.to.str() + " has stopped: " + why_stopped + ". ";
     if (!committed) return stop(reason::release_failed, message + "rollout.onFailure is Pause: edit spec.packageVersion");
     const auto minor = text(*behaves_as(*state_.version(state_.good(api_server))));
     if (!news && !in_.pause_on_failure) out_.targets[part_of(step)] = state_.resting(part_of(step));

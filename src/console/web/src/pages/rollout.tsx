@@ -62,7 +62,7 @@ function offersFor(page: Page, revisions: Api['Revision'][]): (Offer | false)[] 
       label: 'Abort',
       request: {action: 'abort'},
       look: 'danger',
-      about: 'Rejects this revision, and takes the machines that have it back to the one before.',
+      about: 'Rejects this revision, and rolls the machines that have it back to the one before.',
     },
   ];
 }

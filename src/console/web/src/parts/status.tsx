@@ -111,7 +111,7 @@ export function Signs({of}: {of: Sign[] | undefined}): JSX.Element | null {
       <Table
         rows={of}
         columns={[
-          ['Sign', (s) => (s.status ? `${s.type} is ${s.status}` : s.type)],
+          ['Symptom', (s) => (s.status ? `${s.type} is ${s.status}` : s.type)],
           ['Source', (s) => s.source],
           ['Reason', (s) => <Why reason={s.reason} message={s.message} />, 'text'],
           ['Since', (s) => <Age of={s.since} bare />, 'count'],
