@@ -107,7 +107,8 @@ run_scenarios() {
     return
   fi
   mkdir -p "$RUN_DIR"
-  printf '%s\n' "${scripts[@]}" e2e/scenarios/*_test.sh | awk '!seen[$0]++' | xargs -n 1 -P "$TEST_JOBS" --process-slot-var=TEST_SLOT "$0" --scenario
+  printf '%s\n' "${scripts[@]}" e2e/scenarios/*_test.sh | awk '!seen[$0]++' |
+    xargs -n 1 -P "$TEST_JOBS" --process-slot-var=TEST_SLOT "$0" --scenario
 }
 
 # Prints "ok - <case>" or "not ok - <case>" (e2e/scenarios/cases.sh), all of it at its end: else the lines of two scenarios would mix.
