@@ -245,7 +245,7 @@ story_metallb() {
   check "of the user's chart in the newest" metallb_has "0.16.0 false ours.test/metallb/speaker" --chart metallb --registry ours.test
   echo '{speaker: {frr: {enabled: true}, image: {repository: mine}}}' >"$work/metallb.yaml"
   check "a file overrides these defaults, and the version stays" metallb_has "0.16.0 true mine" --registry ours.test -f "$work/metallb.yaml"
-  endstate addon remove metallb --cluster edge --yes --timeout 60s
+  check "and it is removed" endstate addon remove metallb --cluster edge --yes --timeout 60s
 }
 
 story_removal() {

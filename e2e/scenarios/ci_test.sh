@@ -31,9 +31,7 @@ played() { paste -sd ' ' .run/played; }
 in_junit() { xmllint --xpath "$1" .run/ci/junit.xml; }
 
 refuses "a lane that fails makes the run fail" "passed, 2 failed, 0 skipped" ci all
-check "the short form of life is the first long lane" answers short_life awk '$1 == "console" { getline; print $1 }' <(
-  grep -vxE 'unit|lint|generated' .run/played
-)
+check "the short form of life is the first long lane" grep -w "console short_life" <(grep -vxE 'unit|lint|generated' .run/played | xargs)
 check "JUnit has its case as it was printed" \
   answers 'a <b> & "c" [0m' in_junit 'string(//testsuite[@name="soak"]/testcase[2]/@name)'
 check "and the output of the failed one" answers 'its <output>' in_junit 'normalize-space(//testcase[@name="second"]/failure)'
