@@ -55,12 +55,18 @@ remains_on() {
 is_like_new() { diff /dev/null <(remains_on "$1" 2>&1 || echo "it can't be looked at"); }
 is_in_use() { [[ -n $(remains_on "$1") ]]; }
 
+# kube-router saves and restores the whole table after a pod has changed, and so drops a rule that is added in between.
+has_owners_rule() {
+  in_host "$1" iptables -C "${owners_rule[@]}" || in_host "$1" iptables -A "${owners_rule[@]}"
+  holds 5 in_host "$1" iptables -C "${owners_rule[@]}"
+}
+
 story_reuse() {
   local name began
   start_host_port
   check "a DaemonSet answers on a port of each host" within 90 host_ports_answer
   check "a host in service has what a wipe must remove" is_in_use "${servers[0]}"
-  for name in "${servers[@]}"; do in_host "$name" iptables -A "${owners_rule[@]}"; done
+  for name in "${servers[@]}"; do check "the owner of $name adds a firewall rule" within 30 has_owners_rule "$name"; done
   began=$SECONDS
   kubectl_admin scale machinesets.endstate.dev prod-workers --replicas 1
   check "a host is given back" within 180 free_host

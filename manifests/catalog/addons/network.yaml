@@ -69,7 +69,7 @@ manifest: |
         #
         # kube-router masquerades what goes to a node that isn't on its list yet, and NetworkPolicies then reject it. It renews the list only
         # every 5 minutes, and some versions put the old one back. The rule exempts all traffic between pods, unless kube-proxy (0x4000) or
-        # portmap (0x2000) has marked it.
+        # portmap (0x2000) has marked it. The package cni-plugins finds it by its comment when the host is freed.
         - name: cni-config
           image: "${catalog.image.kube-router}"
           command:
@@ -83,7 +83,7 @@ manifest: |
             cd /etc/cni/net.d
             printf '%s\n' "$CONFIG" >.kuberouter.part
             mv .kuberouter.part 10-kuberouter.conflist
-            rule="POSTROUTING -s $POD_RANGE -d $POD_RANGE -m mark --mark 0/0x6000 -j RETURN"
+            rule="POSTROUTING -s $POD_RANGE -d $POD_RANGE -m mark --mark 0/0x6000 -m comment --comment kube-router-pods -j RETURN"
             iptables -w -t nat -C $rule 2>/dev/null || iptables -w -t nat -I $rule || echo "Traffic to new nodes may be masqueraded." >&2
           env:
           - {name: POD_RANGE, value: "${endstate.podCIDR}"}
@@ -191,7 +191,7 @@ manifest: |
             cd /etc/cni/net.d
             printf '%s\n' "$CONFIG" >.kuberouter.part
             mv .kuberouter.part 10-kuberouter.conflist
-            rule="POSTROUTING -s $POD_RANGE -d $POD_RANGE -m mark --mark 0/0x6000 -j RETURN"
+            rule="POSTROUTING -s $POD_RANGE -d $POD_RANGE -m mark --mark 0/0x6000 -m comment --comment kube-router-pods -j RETURN"
             iptables -w -t nat -C $rule 2>/dev/null || iptables -w -t nat -I $rule || echo "Traffic to new nodes may be masqueraded." >&2
           env:
           - {name: POD_RANGE, value: "${endstate.podCIDR}"}
