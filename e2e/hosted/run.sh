@@ -206,7 +206,7 @@ trap 'ended=$?; [[ -n ${KEEP:-} ]] || stop_world; exit $ended' EXIT
 set -E
 trap 'echo "error: ${BASH_SOURCE[0]}:$LINENO failed: $BASH_COMMAND" >&2' ERR # `set -e` alone ends without a word
 "$ROOT/e2e/hosted/build.sh"
-hack/build.sh release endstate-operator endstate-fleet endstate-agent kubectl-endstate
+[[ -n ${E2E_NO_BUILD:-} ]] || hack/build.sh release endstate-operator endstate-fleet endstate-agent kubectl-endstate
 start_world install_endstate
 one_master
 all_stories="add_ons machines three_masters isolation scheduler_broken real_machine releases newer_kubelet dead_host replaced_ca other_port

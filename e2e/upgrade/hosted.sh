@@ -4,6 +4,7 @@
 #
 #   UPGRADE_FROM    see release.sh
 #   UPGRADE_WATCH   for how many seconds the new operator is watched (default 60)
+#   E2E_NO_BUILD    not empty: uses the existing programs without building them
 set -euo pipefail
 export RUN_DIR=${RUN_DIR:-.run/upgrade-hosted} PORT_BASE=${PORT_BASE:-29000}
 # shellcheck source=hack/lib.sh
@@ -41,7 +42,7 @@ has_endpoint() { kubectl_hosted get endpointslice kubernetes -o json | jq -e '.e
 
 release=$(e2e/upgrade/release.sh "${UPGRADE_FROM:-}")
 e2e/hosted/build.sh
-hack/build.sh release programs
+[[ -n ${E2E_NO_BUILD:-} ]] || hack/build.sh release programs
 trap stop_world EXIT
 PLAIN_IMAGE_BEFORE=1 start_world install_earlier # format 2 can't start an API server that has a file capability
 
