@@ -129,7 +129,7 @@ func kubectl(t *testing.T, arguments string) {
 // document returns one object as YAML.
 func document(kind, name, spec string) string {
 	metadata := fmt.Sprintf("name: %s, namespace: %s", name, namespace)
-	if strings.HasSuffix(kind, "PackageVersion") || kind == "ChangeBudget" || kind == "ReleaseChannel" || kind == "BackupTarget" {
+	if strings.HasSuffix(kind, "Version") || kind == "ChangeBudget" || kind == "ReleaseChannel" || kind == "BackupTarget" {
 		metadata = "name: " + name
 	}
 	return fmt.Sprintf("---\napiVersion: %s/v1alpha1\nkind: %s\nmetadata: {%s}\nspec: %s\n", group, kind, metadata, spec)

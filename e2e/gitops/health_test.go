@@ -35,8 +35,12 @@ var argoSettings = sync.OnceValues(func() (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	var configMap struct{ Data map[string]string }
-	err = yaml.Unmarshal(text, &configMap)
+	var configMap struct {
+		APIVersion, Kind string
+		Metadata         map[string]string
+		Data             map[string]string
+	}
+	err = yaml.UnmarshalStrict(text, &configMap)
 	return configMap.Data, err
 })
 

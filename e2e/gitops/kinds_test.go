@@ -60,6 +60,7 @@ func TestEveryKind(t *testing.T) {
 	}
 	own := []string{
 		cluster("kinds"), kubelet("kinds-1"), kubelet("kinds-2"), "---\n" + string(controlPlane), policy("kinds", "mode: Act"),
+		document("AddonVersion", "kinds", `{addonName: note, manifest: "{apiVersion: v1, kind: ConfigMap, metadata: {name: note}}"}`),
 		document("Host", "not-enrolled", "{address: not-enrolled.invalid}"),
 		document("MetricSource", "kinds", fmt.Sprintf("{prometheus: {address: %q}}", prometheus(t)+"/up")),
 		document("ChangeBudget", "kinds", "{clusterSelector: {matchLabels: {kustomize.toolkit.fluxcd.io/name: kinds}}, maxUnavailable: 5}"),

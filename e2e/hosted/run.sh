@@ -9,6 +9,7 @@
 #
 #   RUN_DIR, PORT_BASE   default .run/e2e-hosted, 29000
 #   E2E_PATIENCE         factor on every bound, for a machine that is slow or has other work (default 1)
+#   E2E_NO_BUILD         not empty: uses the existing programs without building them
 #   E2E_STORIES          which of those between the first creation and deletion; most need three_masters before (default: all)
 #   KEEP=1               leave everything running at the end
 set -euo pipefail

@@ -63,8 +63,6 @@ data:
   resource.customizations.health.endstate.dev_RepairPolicy: *reported
   resource.customizations.health.endstate.dev_Repair: *reported
   resource.customizations.health.endstate.dev_ReleaseChannel: *reported
-  resource.customizations.health.endstate.dev_BackupTarget: *reported
-  resource.customizations.health.endstate.dev_ClusterRestore: *reported
 
   # A Host is a line of the inventory: a sync waits neither for its enrolment nor for the end of its maintenance.
   resource.customizations.health.endstate.dev_Host: |
