@@ -10,8 +10,8 @@
 #
 # Integration tests (e2e/conformance, Catch2) share one control plane in .run/test at 17000, which is stopped again however this ends; they
 # get its administrator in ENDSTATE_TEST_KUBECONFIG, with CRDs, RBAC and policies installed. Scenarios (e2e/scenarios/*_test.sh) start what
-# they need themselves. With ENDSTATE_KUBECONFIG the integration tests run on that cluster, and scenarios, which stop and
-# wipe theirs, don't run at all.
+# they need themselves. With ENDSTATE_KUBECONFIG the integration tests run on that cluster, and scenarios, which stop and wipe theirs, don't
+# run at all.
 set -euo pipefail
 export RUN_DIR=.run/test PORT_BASE=${TEST_PORT_BASE:-17000}
 # shellcheck source=hack/lib.sh

@@ -134,8 +134,8 @@ int add_addon(const Session& s, AddonArgs args) {
   if (!cluster) return report_addon_error(s, cluster.error());
   if (args.source.kubernetes.empty()) args.source.kubernetes = dig_text(*cluster, "status.controlPlane.version");
   const auto present = present_version(s, *cluster, args.source.name);
-  if (!present) return s.fail(present.error());
-  const auto made = made_for_cluster(args.source, *cluster, *present, s.err);
+  if (!present && args.source.name_space.empty()) return s.fail(present.error());
+  const auto made = made_for_cluster(args.source, *cluster, present.value_or(Json()), s.err);
   if (!made) return report_catalog_error(made.error(), s.err);
   auto done = check_addresses(s, args, *cluster);
   for (const auto& one : *made) done = then(done, [&] { return check_stored(s, one); });
