@@ -411,7 +411,7 @@ consteval auto describe(const ClusterSpec*) {
       .check("self.controlPlane.type != 'Hosted' || has(self.packageVersion)",
              "a Hosted control plane needs packageVersion: name a ClusterPackageVersion")
       .check("self.controlPlane.type == 'Hosted' || !has(self.packageVersion)",
-             "packageVersion is for a Hosted control plane only: endstate does not upgrade an External one")
+             "packageVersion is for a Hosted control plane only: endstate does not release an External one")
       .check("!has(oldSelf.clusterNetwork) || has(self.clusterNetwork)", "clusterNetwork can't be removed");
 }
 
@@ -850,7 +850,7 @@ consteval auto describe(const ClusterStatus*) {
                           "there is none.",
                           {.max_items = 100, .atomic = true}),
       field<&S::channel>("channel", "channel describes what the Cluster's ReleaseChannel has given it last, and how that has ended."),
-      field<&S::history>("history", "history lists the last 20 upgrades of the control plane, the newest last.",
+      field<&S::history>("history", "history lists the last 20 upgrades and updates of the control plane, the newest last.",
                          {.max_items = 20, .atomic = true}),
       field<&S::conditions>(
           "conditions",

@@ -799,7 +799,7 @@ spec:
                 - rule: "self.controlPlane.type != 'Hosted' || has(self.packageVersion)"
                   message: "a Hosted control plane needs packageVersion: name a ClusterPackageVersion"
                 - rule: "self.controlPlane.type == 'Hosted' || !has(self.packageVersion)"
-                  message: "packageVersion is for a Hosted control plane only: endstate does not upgrade an External one"
+                  message: "packageVersion is for a Hosted control plane only: endstate does not release an External one"
                 - rule: "!has(oldSelf.clusterNetwork) || has(self.clusterNetwork)"
                   message: "clusterNetwork can't be removed"
             status:
@@ -2137,7 +2137,7 @@ spec:
                   required:
                     - name
                 history:
-                  description: history lists the last 20 upgrades of the control plane, the newest last.
+                  description: history lists the last 20 upgrades and updates of the control plane, the newest last.
                   type: array
                   items:
                     description: Release describes one upgrade of the control plane.
