@@ -246,6 +246,10 @@ story_metallb() {
   echo '{speaker: {frr: {enabled: true}, image: {repository: mine}}}' >"$work/metallb.yaml"
   check "a file overrides these defaults, and the version stays" metallb_has "0.16.0 true mine" --registry ours.test -f "$work/metallb.yaml"
   check "and it is removed" endstate addon remove metallb --cluster edge --yes --timeout 60s
+  meta apply -f - <<<'{apiVersion: endstate.dev/v1alpha1, kind: Cluster, metadata: {name: odd}, spec: {paused: true,
+    controlPlane: {type: External, kubeconfigSecret: {name: odd}}, addons: [{name: metallb, versionRef: {name: unread}}]}}'
+  refuses "a version that is missing isn't replaced by the default" "unread, which doesn't exist" \
+    endstate addon add metallb --repo "$charts" --ca-file "$work/charts.crt" --cluster odd --target-namespace theirs --wait=false
 }
 
 story_removal() {

@@ -109,7 +109,12 @@ bool changes_only_addresses(const AddonSource& source, const Json& cluster) {
          source.value_files.empty() && source.value_sets.empty();
 }
 
-// An upgrade doesn't move an add-on, and new values don't take MetalLB to endstate's default version. Other flags must be repeated.
+// New values don't take MetalLB to endstate's default version.
+bool keeps_version(const AddonSource& source) {
+  return source.name == balancer_addon && source.chart.empty() && source.manifests.empty() && source.version.empty();
+}
+
+// An upgrade doesn't move an add-on, although its other flags must be repeated.
 Result<std::vector<MadeAddon>> made_for_cluster(AddonSource source, const Json& cluster, const Json& present, std::ostream& err) {
   if (source.name_space.empty()) source.name_space = dig_text(present, "spec.namespace");
   if (changes_only_addresses(source, cluster)) {
@@ -117,8 +122,13 @@ Result<std::vector<MadeAddon>> made_for_cluster(AddonSource source, const Json& 
     if (!made) return fail(made.error());
     return std::vector<MadeAddon>{std::move(*made)};
   }
-  if (source.name == balancer_addon && source.chart.empty() && source.manifests.empty() && source.version.empty())
+  if (keeps_version(source)) {
+    const auto* entry = element_named(dig_items(cluster, "spec.addons"), balancer_addon);
+    const auto named = entry != nullptr && dig(*entry, "enabled") != false ? dig_text(*entry, "versionRef.name") : "";
+    if (present.is_null() && !named.empty())
+      return fail(Code::invalid, "the Cluster names the AddonVersion " + named + ", which doesn't exist: give --version");
     source.version = dig_text(present, "spec.version");
+  }
   return made_with_notes(source, err);
 }
 
@@ -133,9 +143,10 @@ int add_addon(const Session& s, AddonArgs args) {
   const auto cluster = args.cluster.empty() ? Result<Json>() : existing_cluster(s, args.cluster);
   if (!cluster) return report_addon_error(s, cluster.error());
   if (args.source.kubernetes.empty()) args.source.kubernetes = dig_text(*cluster, "status.controlPlane.version");
-  const auto present = present_version(s, *cluster, args.source.name);
-  if (!present && args.source.name_space.empty()) return s.fail(present.error());
-  const auto made = made_for_cluster(args.source, *cluster, present.value_or(Json()), s.err);
+  const bool needs_present = args.source.name_space.empty() || keeps_version(args.source);
+  const auto present = needs_present ? present_version(s, *cluster, args.source.name) : Result<Json>();
+  if (!present) return s.fail(present.error());
+  const auto made = made_for_cluster(args.source, *cluster, *present, s.err);
   if (!made) return report_catalog_error(made.error(), s.err);
   auto done = check_addresses(s, args, *cluster);
   for (const auto& one : *made) done = then(done, [&] { return check_stored(s, one); });
