@@ -3,7 +3,7 @@
 # cluster, adopts one of kubeadm, and backs all of them up. The present `bootstrap` must then restart no control plane, and change no
 # machine of the two workload clusters.
 #
-#   UPGRADE_FROM    see release.sh; format 4 or later (default 5bbda60c)
+#   UPGRADE_FROM    see release.sh; one of format 4 (default 5bbda60c)
 #   UPGRADE_WATCH   for how many seconds the new operator is watched (default 60)
 set -euo pipefail
 # shellcheck source=e2e/kubeadm/lib.sh
@@ -39,6 +39,7 @@ set_up_all() {
 story_earlier() {
   local image=("$earlier_files"/endstate-operator-*-"$(dpkg --print-architecture)".oci.tar)
   timed "an earlier release makes the meta cluster" earlier "${bootstrap[@]/#*endstate-operator.tar/${image[0]}}" "${as_here[@]}"
+  check "which has no Helm release" is_absent kubectl_admin -n endstate-system get secrets -l owner=helm
   timed "and a Hosted cluster" earlier create cluster prod --kubernetes "$(version_in "$older")" --workers 1 "${from_this_site[@]}" \
     --set kube-proxy.conntrackMaxPerCore=0 --set coredns.replicas=1
   earlier kubeconfig cluster/prod --output "$RUN_DIR/prod.kubeconfig"
