@@ -127,6 +127,7 @@ story_rotation() {
   plugin kubeconfig cluster/prod --output "$RUN_DIR/prod.kubeconfig"
   check "kubectl endstate verify passes" plugin verify prod
   uses_it "with the new CA"
+  check "no machine counts as flapping" lacks Flapping kubectl_admin get machines.endstate.dev -o jsonpath='{..status.signs[*].type}'
 }
 
 # shellcheck disable=SC2086 # a list

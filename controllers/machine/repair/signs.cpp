@@ -164,6 +164,13 @@ class SignFinder {
   Signs seen_;
 };
 
+// A gate is Unknown from the deletion of its pod until the next one exists. A pod that only fails never makes it Unknown.
+bool is_of_replaced_pod(const Pass& p, const MachineSign& s) {
+  const bool was_unknown = s.status == ConditionStatus::unknown || s.status_since != WallTime{};
+  return was_unknown && std::any_of(p.in.gate_pods.begin(), p.in.gate_pods.end(),
+                                    [&](const auto& pod) { return pod->metadata.labels.get(api::label::readiness_gate) == s.type.view(); });
+}
+
 }  // namespace
 
 bool is_good_if_true(std::string_view condition_type) {
@@ -219,7 +226,10 @@ void judge_signs(Pass& p) {
   const auto& lock = p.machine.status.operation;
   const bool disturbs = lock && !is_repair(*lock) && p.status.operation;  // the draft has none if it has just ended
   if (!repair::is_repairable(p.machine) || disturbs) return;
-  keep_signs(SignFinder(p).find(), p.now, p.status, p.in.gaps);
+  auto seen = SignFinder(p).find();
+  // The rollout of a DaemonSet says nothing about the machine, so its end is no recovery. The rotation of a CA alone has up to four.
+  if (!has_failure(seen)) std::erase_if(p.status.signs, [&](const MachineSign& s) { return is_of_replaced_pod(p, s); });
+  keep_signs(std::move(seen), p.now, p.status, p.in.gaps);
   const auto& signs = p.status.signs;
   if (p.status.recoveries.empty() || has_failure(signs) || std::none_of(signs.begin(), signs.end(), is_flapping)) return;
   if (const auto left = p.left(p.status.recoveries.back(), flapping_in); left > left.zero()) p.again(left);  // then Flapping ends

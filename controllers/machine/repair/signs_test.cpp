@@ -391,6 +391,44 @@ TEST_CASE("a machine that is well again 5 times within 30 minutes flaps, until i
   }
 }
 
+TEST_CASE("a machine flaps if the pod of a gate fails again and again, but not if it is replaced", "[repair]") {
+  Patient p;
+  edit<api::Machine>(p.in.machine, [](auto& m) { m.spec.readiness_gates = {{.condition_type = "addon.network"}}; });
+  const auto pod_is = [&](ConditionStatus ready) {
+    GatePod pod;
+    pod.metadata.labels = {{"endstate.dev/readiness-gate", "addon.network"}};
+    pod.status.conditions = {{.type = "Ready", .status = ready, .reason = {}, .message = {}}};
+    p.in.gate_pods = {std::make_shared<GatePod>(pod)};
+    p.wait(10s);
+    return p.pass();
+  };
+  REQUIRE(pod_is(yes).empty());
+  SECTION("it is replaced") {
+    const bool is_seen_starting = GENERATE(true, false);
+    for (int i = 0; i < 6; ++i) {
+      p.in.gate_pods.clear();
+      CHECK(p.pass() == "addon.network=Unknown/Probe");
+      if (is_seen_starting) CHECK(pod_is(no) == "addon.network=False/Probe");
+      CHECK(pod_is(yes).empty());
+    }
+    CHECK(p.in.machine->status.recoveries.empty());
+  }
+  SECTION("it fails") {
+    for (int i = 0; i < 5; ++i) {
+      CHECK(pod_is(no) == "addon.network=False/Probe");
+      CHECK(pod_is(yes) == (i < 4 ? "" : "Flapping=True/Probe"));
+    }
+  }
+  SECTION("it is replaced while something else is wrong") {
+    p.in.gate_pods.clear();
+    p.node_says("DiskPressure", yes);
+    CHECK(p.pass() == "DiskPressure=True/Node addon.network=Unknown/Probe");
+    p.node_says("DiskPressure", no);
+    CHECK(pod_is(yes).empty());
+    CHECK(p.in.machine->status.recoveries.size() == 1);
+  }
+}
+
 TEST_CASE("a machine that flaps is looked at again when that can end", "[repair]") {
   Patient p;
   p.in.agent_lasts = 24h;  // the agent's silence would be noticed later
