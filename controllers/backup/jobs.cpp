@@ -52,10 +52,8 @@ cluster::ChildObject backup_job(const JobOrder& o, const ReadyMember& member) {
   if (o.cluster) {
     const auto site = cluster::site_of(*o.cluster);
     const bool is_hosted = o.cluster->spec.control_plane.type == v1alpha1::ControlPlaneType::hosted;
-    // A new pod's first connections are refused until its node has applied the NetworkPolicies.
-    const auto save =
-        cluster::etcdctl_at(is_hosted ? site.client_url(member.ordinal) : https_url(member.address, 2379),
-                            {"--dial-timeout=30s", "--command-timeout=1800s", "snapshot", "save", in_folder(work_folder, snapshot_file)});
+    const auto save = cluster::etcdctl_at(is_hosted ? site.client_url(member.ordinal) : https_url(member.address, 2379),
+                                          {"--command-timeout=1800s", "snapshot", "save", in_folder(work_folder, snapshot_file)});
     auto asking = words_for(o);
     asking.push_back("--url=" + https_url(member.address, 2379));
     pod["initContainers"] = Object::array(

@@ -161,11 +161,7 @@ class MembersPlanner {
     return newest;
   }
   static JobStep list_step(std::vector<std::string> command) { return {"list", std::move(command)}; }
-  // A new pod's first connections are refused until its node has applied the NetworkPolicies.
-  std::vector<std::string> ctl(std::vector<std::string> words) const {
-    words.insert(words.begin(), {"--dial-timeout=30s", "--command-timeout=30s"});
-    return etcdctl(in_.site, ready_, std::move(words));
-  }
+  std::vector<std::string> ctl(std::vector<std::string> words) const { return etcdctl(in_.site, ready_, std::move(words)); }
 
   void start(std::string_view step, const std::string& subject, std::vector<JobStep> first, std::vector<JobStep> then, std::string why,
              bool guarded) {

@@ -175,6 +175,8 @@ struct Etcd {
     const auto at = std::find(command.begin(), command.end(), "member");
     if (!has_quorum()) return false;
     const auto does = [&](const char* word) { return std::find(command.begin(), command.end(), word) != command.end(); };
+    CHECK(does("--dial-timeout=30s"));
+    CHECK(std::count_if(command.begin(), command.end(), [](const auto& word) { return word.starts_with("--command-timeout="); }) == 1);
     if (does("defrag")) {
       for (std::size_t i = 0; i < data.size(); ++i)
         if (command[1] == "--endpoints=" + site.client_url(static_cast<std::int64_t>(i))) {
@@ -192,7 +194,6 @@ struct Etcd {
       for (std::size_t i = 0; i < data.size(); ++i)
         if (member_id(i) == command.back()) leader = i;
     if (at == command.end()) return true;
-    CHECK(does("--dial-timeout=30s"));
     const auto verb = at[1];
     if (verb == "remove") return std::erase_if(entries, [&](const auto& e) { return e.id == at[2]; }) == 1;
     if (verb == "add") {

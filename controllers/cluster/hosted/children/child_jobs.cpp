@@ -83,6 +83,9 @@ std::vector<std::string> etcdctl(const Site& s, const std::vector<std::int64_t>&
 std::vector<std::string> etcdctl_at(const std::string& endpoints, std::vector<std::string> words) {
   std::vector<std::string> out{"etcdctl", "--endpoints=" + endpoints, "--cacert=" + key_path("etcd-ca.crt"),
                                "--cert=" + key_path("etcd-client.crt"), "--key=" + key_path("etcd-client.key")};
+  // A new pod's first connections are refused until its node has applied the NetworkPolicies.
+  out.emplace_back("--dial-timeout=30s");
+  if (words.empty() || !words.front().starts_with("--command-timeout=")) out.emplace_back("--command-timeout=30s");
   for (auto& w : words) out.push_back(std::move(w));
   return out;
 }
