@@ -53,6 +53,21 @@ function(test_options name)
   endif()
 endfunction()
 
+# link_for_speed(NAME): for a test or simulation that mostly parses JSON and allocates. Of a template's copies the linker takes the first, which
+# would be that of a test, so an optimized one comes before all objects. With mimalloc, which the sanitizers can't have, plans take 40 % less time.
+function(link_for_speed name)
+  if(ENDSTATE_SANITIZE)
+    return()
+  endif()
+  add_dependencies(${name} fast_json)
+  target_link_options(${name} PRIVATE $<TARGET_OBJECTS:fast_json>)
+  set_property(TARGET ${name} APPEND PROPERTY LINK_DEPENDS $<TARGET_OBJECTS:fast_json>)
+  find_library(MIMALLOC mimalloc)
+  if(MIMALLOC)
+    target_link_libraries(${name} PRIVATE ${MIMALLOC})
+  endif()
+endfunction()
+
 # unit_test(NAME FOLDERS FOLDER... LINK LIBRARY...): one executable of all *_test.cpp of these folders.
 function(unit_test name)
   if(NOT TARGET catch_main)
@@ -67,6 +82,7 @@ function(unit_test name)
   set_target_properties(${name} PROPERTIES UNITY_BUILD OFF)  # group_tests.cmake does that for tests
   target_link_libraries(${name} PRIVATE catch_main ${T_LINK})
   test_options(${name})
+  link_for_speed(${name})
   target_precompile_headers(${name} REUSE_FROM test_headers)
   add_test(NAME ${name} COMMAND ${name} --durations no WORKING_DIRECTORY ${CMAKE_BINARY_DIR})
   set_tests_properties(${name} PROPERTIES LABELS unit TIMEOUT 2400)

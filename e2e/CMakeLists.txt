@@ -21,10 +21,7 @@ add_executable(whole_sim sim/main.cpp ${world} ${sample_policy.cpp})
 set_source_files_properties(sim/main.cpp ${sample_policy.cpp} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_link_libraries(sim_judge PUBLIC endstate_operator_parts endstate_fleet_parts reconcile_sim nlohmann_json::nlohmann_json)
 target_link_libraries(whole_sim PRIVATE sim_judge CLI11::CLI11)
-find_library(MIMALLOC mimalloc)
-if(MIMALLOC AND NOT ENDSTATE_SANITIZE)  # a seed spends a fifth of its time in glibc's allocator; the sanitizers bring their own
-  target_link_libraries(whole_sim PRIVATE ${MIMALLOC})
-endif()
+link_for_speed(whole_sim)
 
 # fuzz/CMakeLists.txt builds them with libFuzzer (`make fuzz`). They are compiled here, too, so that no change breaks them unseen.
 add_library(fuzz_targets STATIC fuzz/targets.cpp fuzz/main.cpp)

@@ -331,9 +331,10 @@ struct Rig : Machine, endstate::testing::Objects {
   }
   void sign_all(SimApi& server) {
     for (const auto& text : server.list(resource_of<CertificateSigningRequest>)) {
+      if (text.find(R"("certificate":)") != std::string::npos) continue;  // most are signed, and parsing them would take most of the time
       const auto r = json::parse(text);
       const auto conditions = r.value("/status/conditions"_json_pointer, json::array());
-      if (conditions.empty() || conditions[0]["type"] != "Approved" || r["status"].contains("certificate")) continue;
+      if (conditions.empty() || conditions[0]["type"] != "Approved") continue;
       patch<CertificateSigningRequest>(
           server, "", r["metadata"]["name"],
           {{"status", {{"certificate", sign(r["spec"]["request"], world.wall(), life, &server == &business ? signer : "")}}}}, "status");

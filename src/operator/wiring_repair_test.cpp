@@ -57,7 +57,7 @@ struct RepairWorld : World {
   }
   void record() {
     int now = 0;
-    for (const auto& m : machines()) {
+    for (const auto& m : parsed_machines()) {
       const auto lock = m.value("/status/operation"_json_pointer, json::object());
       if (lock.value("owner", "") != "repair") continue;
       ++now;

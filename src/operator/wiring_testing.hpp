@@ -66,6 +66,8 @@ struct World {
   SimEnv hosts_env{world, "fleet"};
   std::unique_ptr<fleet::Fleet> hosts;
   std::unique_ptr<Operator> op;
+  mutable std::vector<std::string> last_texts;  // of parsed_machines()
+  mutable std::vector<json> last_machines;
 
   // `far`: the machines belong to another cluster, which is connected by a kubeconfigSecret.
   explicit World(std::uint64_t seed, std::uint32_t size, bool far = false) : world(seed) {
@@ -118,14 +120,19 @@ struct World {
     patch<api::MachineSet>("default", "web", {{"spec", {{"template", {{"spec", packages(version)}}}}}});
   }
   void budget(const json& spec) { create<api::ChangeBudget>("", {{"metadata", {{"name", "b"}}}, {"spec", spec}}); }
-  std::vector<json> machines() const {
-    std::vector<json> out;
-    for (const auto& text : meta.list(resource_of<api::Machine>)) out.push_back(json::parse(text));
-    return out;
+  // Valid until the next call. Tests ask five times in a simulated second, so only what has changed is parsed again.
+  const std::vector<json>& parsed_machines() const {
+    auto texts = meta.list(resource_of<api::Machine>);
+    last_machines.resize(texts.size());
+    for (std::size_t i = 0; i < texts.size(); ++i)
+      if (i >= last_texts.size() || texts[i] != last_texts[i]) last_machines[i] = json::parse(texts[i]);
+    last_texts = std::move(texts);
+    return last_machines;
   }
+  std::vector<json> machines() const { return parsed_machines(); }
   template <class F>
   int count(F matches) const {
-    const auto all = machines();
+    const auto& all = parsed_machines();
     return static_cast<int>(std::count_if(all.begin(), all.end(), matches));
   }
   static std::string ready(const json& m) {
