@@ -3,12 +3,13 @@
 # "gone", "empty", "zero" or "changed". So don't write `! kubectl get ...` or `[[ -z $(kubectl ...) ]]`.
 
 # within SECONDS COMMAND...: repeats the command until it succeeds. After that time it fails, and shows what the last try has printed.
+# A call of kubectl costs a tenth of a second of the processor, which the awaited work needs. So a long wait asks less often.
 within() {
-  local deadline_=$((SECONDS + $1)) last_ # names that no command uses: its functions see these
+  local deadline_=$((SECONDS + $1)) slower_=$((SECONDS + 5)) last_ # names that no command uses: its functions see these
   last_=$(mktemp)
   until "${@:2}" >"$last_" 2>&1; do
     ((SECONDS < deadline_)) || { cat "$last_" >&2 && rm -f "$last_" && return 1; }
-    sleep 0.3
+    if ((SECONDS < slower_)); then sleep 0.3; else sleep 1; fi
   done
   rm -f "$last_"
 }
