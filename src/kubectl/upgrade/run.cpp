@@ -86,6 +86,25 @@ std::vector<const api::MachinePackageVersion*> used_with(const UpgradeInput& in,
   return out;
 }
 
+// Returns the source of the stored release whose kubelet the Cluster's sets have. Releases that differ only in their registry have the same
+// kubelet; of those, it takes the one that shares the most packages with the sets.
+std::optional<std::string> source_of_workers(const UpgradeInput& in, const std::vector<StoredRelease>& stored) {
+  const auto used = used_with(in, api::label::catalog);
+  const auto is_used = [&](const Json& package) {
+    return std::ranges::any_of(used, [&](const auto* one) { return one->metadata.name.str() == dig_text(package, "metadata.name"); });
+  };
+  const auto is_used_kubelet = [&](const Json& package) { return dig_text(package, "spec.packageName") == "kubelet" && is_used(package); };
+  std::optional<std::string> out;
+  std::ptrdiff_t most = 0;
+  for (const auto& release : stored) {
+    const auto count = std::ranges::count_if(release.packages.machine, is_used);
+    if (count <= most || std::ranges::none_of(release.packages.machine, is_used_kubelet)) continue;
+    most = count;
+    out = release.source;
+  }
+  return out;
+}
+
 // The new programs go where the present ones are. A lock is for the catalog's own packages if the cluster has any.
 Result<void> add_kubeadm_targets(CatalogOptions options, UpgradeInput& in, std::vector<Json>& objects, std::ostream& log) {
   options.layout = Layout::kubeadm;
@@ -136,8 +155,11 @@ Result<Json> own_control_plane(const Session& s, const api::Cluster& cluster, co
 Result<std::vector<Json>> add_targets(const Session& s, CatalogOptions options, const std::vector<StoredRelease>& stored,
                                       UpgradeInput& in) {
   std::vector<Json> objects;
+  const auto of_programs = options;  // kubeadm's nodes keep their own source
   const auto of_kubeadm = used_with(in, layout_label);
   if (of_kubeadm.empty() || in.cluster->spec.package_version || !used_with(in, api::label::catalog).empty()) {
+    if (const auto source = source_of_workers(in, stored); source && !in.cluster->spec.package_version)
+      options = with_present_source(std::move(options), *source);
     for (const auto* package : of_kubeadm)
       options = with_present_source(std::move(options), std::string(package->metadata.annotations.get(catalog_source_annotation)));
     const auto target = packages_for_upgrade(options, in, stored, s.err);
@@ -151,7 +173,7 @@ Result<std::vector<Json>> add_targets(const Session& s, CatalogOptions options, 
     objects = target->objects();
     if (*own != target->cluster) objects.push_back(*own);
   }
-  if (const auto added = add_kubeadm_targets(options, in, objects, s.err); !added) return reconcile::fail(added.error());
+  if (const auto added = add_kubeadm_targets(of_programs, in, objects, s.err); !added) return reconcile::fail(added.error());
   return objects;
 }
 
