@@ -8,6 +8,8 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source e2e/kubeadm/theirs.sh
 # shellcheck source=e2e/slips/play.sh
 source e2e/slips/play.sh
+# shellcheck source=e2e/kubeadm/new_server.sh
+source e2e/kubeadm/new_server.sh
 servers=(h2 h3 h4)
 
 # The operator runs beside the meta cluster, because that one's pods reach no host.
@@ -33,6 +35,10 @@ kubectl() {
     'endstate adopt '*--undo*) shown kubectl "${@/#worker-7/h4}" ;;
     'endstate adopt '*) shown kubectl "${@/#admin.conf/$their_config}" "${on_this_site[@]}" ;;
     'endstate upgrade '*) shown kubectl "${@/#v1.*/$(version_in "$newer")}" --ca-file "$site/trust/ca.crt" --timeout 900s ;;
+    'endstate catalog '*) shown kubectl "${@/#v1.*/$(version_in "$older")}" "${from_this_site[@]}" ;;
+    'endstate enrol '*) shown kubectl "$@" --server "https://$net.1:$((PORT_BASE + 443))" --mirror "$mirror" "${by_ssh[@]}" ;;
+    'apply '*) write_new_set new-workers.yaml && shown kubectl "$@" ;;
+    *) shown kubectl "$@" ;;
   esac
 }
 manual() { run_commands docs/tasks/adopt.md "$1"; }
@@ -213,4 +219,4 @@ story_last_defence() {
   check "and the key of the CA" cmp "$site/ca.key" "$hosts"/h2/var/lib/endstate-kept/*/pki/ca.key
 }
 
-play set_up refusals workers control_plane slips one_back upgrade certificates all_back last_defence
+play set_up refusals workers control_plane slips new_server one_back upgrade new_server_leaves certificates all_back last_defence

@@ -34,13 +34,20 @@ UNIT
 install_deb() { cp "$RUN_DIR/debs/$2.deb" "$hosts/$1/root/" && in_host "$1" dpkg -i "/root/$2.deb" >/dev/null; } # HOST NAME
 
 # Their network is a bridge on each host, with routes to the others.
-prepare_node() {
+join_their_network() {
   local disk=$hosts/$1 other
-  install -t "$disk/usr/local/bin" "$cache"/bin/{containerd,containerd-shim-runc-v2,ctr} /usr/sbin/runc
-  install -D -t "$disk/opt/cni/bin" /usr/lib/cni/{bridge,host-local,loopback} "$cache/bin/portmap"
   jq -n --arg range "10.250.${1#h}.0/24" '{cniVersion: "1.0.0", name: "theirs", plugins: [{type: "bridge", bridge: "cni0",
     isDefaultGateway: true, hairpinMode: true, ipam: {type: "host-local", subnet: $range}},
     {type: "portmap", capabilities: {portMappings: true}}]}' | install -D /dev/stdin "$disk/etc/cni/net.d/10-theirs.conflist"
+  for other in "${servers[@]}"; do
+    [[ $other == "$1" ]] || in_host "$1" ip route add "10.250.${other#h}.0/24" via "$(host_address "$other")"
+  done
+}
+prepare_node() {
+  local disk=$hosts/$1
+  install -t "$disk/usr/local/bin" "$cache"/bin/{containerd,containerd-shim-runc-v2,ctr} /usr/sbin/runc
+  install -D -t "$disk/opt/cni/bin" /usr/lib/cni/{bridge,host-local,loopback} "$cache/bin/portmap"
+  join_their_network "$1"
   cat >"$disk/etc/containerd/config.toml" <<TOML
 version = 3
 imports = ["/etc/containerd/conf.d/*.toml"]
@@ -54,9 +61,6 @@ TOML
     WantedBy=multi-user.target >"$disk/etc/systemd/system/containerd.service"
   install_deb "$1" kubelet && install_deb "$1" kubeadm
   in_host "$1" sysctl -qw net.ipv4.ip_forward=1 net.bridge.bridge-nf-call-iptables=1
-  for other in "${servers[@]}"; do
-    [[ $other == "$1" ]] || in_host "$1" ip route add "10.250.${other#h}.0/24" via "$(host_address "$other")"
-  done
   in_host "$1" sh -c 'systemctl daemon-reload && systemctl -q enable kubelet && systemctl -q enable --now containerd'
 }
 
