@@ -17,7 +17,8 @@ install_vm() {
     install -m 600 "$1" "$root/root/first-start.sh"
     install -D -m 644 /dev/stdin "$root/etc/systemd/system/first-start.service" <<'UNIT'
 [Unit]
-After=network.target swap.target
+Wants=network-online.target
+After=network-online.target swap.target
 ConditionPathExists=/root/first-start.sh
 [Service]
 Type=oneshot
