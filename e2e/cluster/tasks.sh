@@ -21,6 +21,7 @@ story_tasks() {
   check "the commands of 'Roll back a change' work" run_commands docs/tasks/take-back.md "In one MachineSet"
   check "no host has the change" on_each_host sh -c '! grep -s mistake /etc/motd.endstate'
 
+  empty_repository bookworm
   publish_deb bookworm site-tool 1 dpkg
   check "the hosts get a package" rolls_out patches --install site-tool
   publish_deb bookworm site-tool 2 dpkg
