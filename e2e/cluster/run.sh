@@ -55,6 +55,7 @@ condition_is() { cluster_has ".status.conditions[] | select(.type == \"$1\") | .
 # Like within, but with pauses: what it waits for needs the processor.
 patiently() { within "$1" or_pause "${@:2}"; }
 or_pause() { "$@" || ! sleep 5; }
+none_flaps() { lacks Flapping kubectl_admin get machines.endstate.dev -o jsonpath='{..status.signs[*].type}'; }
 timed() {
   local began=$SECONDS
   check "$@"
@@ -118,16 +119,19 @@ has_another_ca() {
     condition_is Ready True && condition_is AddonsAvailable True
 }
 story_rotation() {
-  local before began=$SECONDS
+  local before both began=$SECONDS
   before=$(cluster_cas)
   kubectl_admin patch clusters.endstate.dev prod --type merge -p '{"spec":{"controlPlane":{"trustSeconds":0,"rollout":{"soakSeconds":5}}}}'
   kubectl_admin annotate clusters.endstate.dev prod endstate.dev/rotate-ca=ca
+  within 120 answers_other "$before" cluster_cas
+  both=$(cluster_cas)
   check "the cluster's CA is replaced" within 900 has_another_ca "$before"
+  check "once" cluster_has ".status.controlPlane.certificates[] | select(.name == \"ca\") | .fingerprints | inside($both)"
   say "the rotation took $((SECONDS - began)) s"
   plugin kubeconfig cluster/prod --output "$RUN_DIR/prod.kubeconfig"
   check "kubectl endstate verify passes" plugin verify prod
   uses_it "with the new CA"
-  check "no machine counts as flapping" lacks Flapping kubectl_admin get machines.endstate.dev -o jsonpath='{..status.signs[*].type}'
+  check "no machine counts as flapping" none_flaps
 }
 
 # shellcheck disable=SC2086 # a list

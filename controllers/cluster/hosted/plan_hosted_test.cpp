@@ -614,6 +614,32 @@ TEST_CASE("a CA is replaced on request: all parts restart under CertificateRotat
     if (other != ca) CHECK(m.facts.cas[at(other)].issuing->fingerprint.size() > 1);
 }
 
+TEST_CASE("a request replaces a key once, although its annotation can't be removed at first", "[hosted][plan]") {
+  const std::string name = GENERATE("ca", "etcd", "sa");
+  auto m = running(1);
+  m.cluster.metadata.annotations.set(api::annotation::rotate_ca, name);
+  m.refused = {m.cluster.metadata.name.str()};
+  m.pass();
+  m.refused.clear();
+  REQUIRE(m.cluster.metadata.annotations.has(api::annotation::rotate_ca));
+  m.pass();
+  REQUIRE(m.cluster.status.control_plane.rotations.size() == 1);
+  CHECK_FALSE(m.cluster.metadata.annotations.has(api::annotation::rotate_ca));
+}
+
+TEST_CASE("a request that comes when the new key signs already is kept for another rotation", "[hosted][plan]") {
+  auto m = running(1);
+  m.cluster.metadata.annotations.set(api::annotation::rotate_ca, "etcd");
+  const auto& rotations = m.cluster.status.control_plane.rotations;
+  const auto is_switched = [&] { return !rotations.empty() && rotations.front().stage == api::RotationStage::switch_; };
+  for (int i = 0; i < 100 && !is_switched(); ++i) m.settle(1);
+  REQUIRE(is_switched());
+  const auto second = m.facts.cas[at(CaName::etcd)].issuing->fingerprint;
+  m.cluster.metadata.annotations.set(api::annotation::rotate_ca, "etcd");
+  m.settle(150);
+  CHECK(m.facts.cas[at(CaName::etcd)].issuing->fingerprint != second);
+}
+
 TEST_CASE("the rotation of the cluster's CA waits at each stage until the hosts have applied the previous one", "[hosted][plan]") {
   auto m = running();
   m.tick(1s);

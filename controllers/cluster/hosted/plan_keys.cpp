@@ -100,7 +100,11 @@ class KeysPlanner {
     const auto take_off = [&](std::string_view annotation) { changes.remove({"metadata", "annotations", std::string(annotation)}); };
     const bool begun = std::any_of(plan_.steps.begin(), plan_.steps.end(),
                                    [&](const auto& s) { return s.step == KeyStep::trust && secret_of(s) == rotation_.asked; });
-    if (begun) take_off(api::annotation::rotate_ca);
+    // If that write is lost, the request must not start a second rotation after this one.
+    const bool has_new_key = std::any_of(plan_.rotations.begin(), plan_.rotations.end(), [&](const api::KeyRotation& r) {
+      return r.name == rotation_.asked && r.stage == api::RotationStage::trust;
+    });
+    if (begun || has_new_key) take_off(api::annotation::rotate_ca);
     if (plan_.confirmation != Confirmation::none && plan_.confirmation != Confirmation::pending) take_off(api::annotation::confirm_ca);
     if (plan_.confirmation == Confirmation::early)
       event(true, std::string(api::annotation::confirm_ca) + "=" + rotation_.confirmed +

@@ -145,6 +145,18 @@ TEST_CASE("encryption is turned on, widened and turned off in stages, and a fiel
   CHECK(v.m.why("Encrypted").empty());
 }
 
+TEST_CASE("a request replaces the key once, although its annotation can't be removed at first", "[hosted][encryption]") {
+  auto v = encrypted();
+  v.rotate();
+  v.m.refused = {v.m.cluster.metadata.name.str()};
+  v.step();
+  v.m.refused.clear();
+  REQUIRE(v.stage() == EncryptionStage::trust);
+  REQUIRE(v.m.cluster.metadata.annotations.has(api::annotation::rotate_ca));
+  v.step();
+  CHECK_FALSE(v.m.cluster.metadata.annotations.has(api::annotation::rotate_ca));
+}
+
 TEST_CASE("a new key reaches every object, although the operator dies and the status is lost", "[hosted][encryption]") {
   auto v = encrypted();
   Random random(GENERATE(1U, 2U, 3U));

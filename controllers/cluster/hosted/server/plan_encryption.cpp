@@ -54,7 +54,9 @@ class EncryptionPlanner {
     if (step) take(*step);
     if (input.asked && input.wanted.empty())
       pass_.event(true, v1alpha1::reason::certificates_rotating, "Rotate", "there is no key to replace: nothing is encrypted");
-    if (input.asked && (input.wanted.empty() || (step && step->new_key))) remove_request();
+    // Also in the passes after the step, because a request whose removal was lost would replace the key twice.
+    const bool has_new_key = (step && step->new_key) || (state_ && state_->stage == v1alpha1::EncryptionStage::trust);
+    if (input.asked && (input.wanted.empty() || has_new_key)) remove_request();
     return !step && (!state_ || is_recorded);
   }
 
