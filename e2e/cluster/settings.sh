@@ -87,6 +87,7 @@ story_settings() {
   check "no password is left on a host" \
     within 60 on_each_host sh -c '! grep -rs s3cret /etc/containerd /etc/endstate /var/lib/endstate/generations'
   check "nor in the cluster" within 30 is_copied_for_hosts 0
+  check "the canary of all these mistakes doesn't count as flapping" none_flaps
 }
 slot_like() {
   kubectl_admin get machinesets.endstate.dev prod-workers -o json | jq -r '.spec.template.spec.packages[].name' | grep "^$1"

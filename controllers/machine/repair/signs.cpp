@@ -227,8 +227,10 @@ void judge_signs(Pass& p) {
   const bool disturbs = lock && !is_repair(*lock) && p.status.operation;  // the draft has none if it has just ended
   if (!repair::is_repairable(p.machine) || disturbs) return;
   auto seen = SignFinder(p).find();
-  // The rollout of a DaemonSet says nothing about the machine, so its end is no recovery. The rotation of a CA alone has up to four.
-  if (!has_failure(seen)) std::erase_if(p.status.signs, [&](const MachineSign& s) { return is_of_replaced_pod(p, s); });
+  // The rollback of a bad version and the rollout of a DaemonSet say nothing about the machine, so their ends are no recoveries.
+  const bool was_updated = lock && !is_repair(*lock);
+  if (!has_failure(seen))
+    std::erase_if(p.status.signs, [&](const MachineSign& s) { return was_updated ? is_failure(s) : is_of_replaced_pod(p, s); });
   keep_signs(std::move(seen), p.now, p.status, p.in.gaps);
   const auto& signs = p.status.signs;
   if (p.status.recoveries.empty() || has_failure(signs) || std::none_of(signs.begin(), signs.end(), is_flapping)) return;

@@ -429,6 +429,21 @@ TEST_CASE("a machine flaps if the pod of a gate fails again and again, but not i
   }
 }
 
+TEST_CASE("a symptom that ends with an update is no recovery", "[repair]") {
+  Patient p;
+  p.node_says("DiskPressure", yes);
+  REQUIRE(p.pass() == "DiskPressure=True/Node");
+  p.node_says("DiskPressure", no);
+  p.lock("machine", api::OperationType::update);
+  Pass last(p.in);
+  assess(last);
+  judge_gates(last);
+  last.status.operation.reset();
+  judge_signs(last);
+  CHECK(last.status.signs.empty());
+  CHECK(last.status.recoveries.empty());
+}
+
 TEST_CASE("a machine that flaps is looked at again when that can end", "[repair]") {
   Patient p;
   p.in.agent_lasts = 24h;  // the agent's silence would be noticed later
