@@ -131,7 +131,7 @@ story_rotation() {
   plugin kubeconfig cluster/prod --output "$RUN_DIR/prod.kubeconfig"
   check "kubectl endstate verify passes" plugin verify prod
   uses_it "with the new CA"
-  check "the add-ons have restarted without the old CA" kubectl_prod -n kube-system rollout status daemonsets --timeout 180s
+  check "no DaemonSet is in the middle of a rollout" kubectl_prod -n kube-system rollout status daemonsets --timeout 180s
   check "no machine counts as flapping" none_flaps
 }
 
