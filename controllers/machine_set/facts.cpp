@@ -73,6 +73,12 @@ bool is_only_closed(const MachineFact& f) {
   return f.machine->status.signs.empty() && f.verdict.causes.are_within({MachineCause::closed, MachineCause::cordoned});
 }
 
+// Says whether all symptoms of the machine have begun with its last operation. Then what made it unavailable before has passed.
+bool has_only_new_signs(const api::MachineStatus& status) {
+  return !status.signs.empty() &&
+         std::ranges::all_of(status.signs, [&](const auto& sign) { return sign.since >= status.last_operation->start_time; });
+}
+
 }  // namespace
 
 bool was_never_well(const MachineFact& f) {
@@ -176,7 +182,8 @@ Standing standing(const MachineFact& f, const Text& r, const Window& window) {
       return ignored ? Standing::ignored : last->end_time < window.lost_since ? Standing::unhealthy : Standing::lost;
     case api::OperationResult::failed: break;
   }
-  if (ignored) return Standing::ignored;
+  // Later steps don't take this risk: a broken machine can change its symptoms, and many machines would be rolled back for it.
+  if (ignored && !(window.canaries && has_only_new_signs(status))) return Standing::ignored;
   return last->end_time < window.since ? Standing::pending : Standing::failed;
 }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The short form of `make e2e`, lane rollouts, with 100 hosts. Then it tests faults during rollouts: a machine is deleted by hand, the steps
-# are edited, and the GuardLedger is deleted.
+# The short form of `make e2e`, lane rollouts, with 100 hosts. Then it tests faults during rollouts: a machine is deleted by hand, an
+# unavailable canary fails, the steps are edited, and the GuardLedger is deleted.
 #
 # The second step has only five machines (5% of 100), and the bad version must break at least one of them. So it breaks 80% here, and 20% of
 # 1,000 in the long form.
@@ -45,6 +45,21 @@ machine_deleted() {
   [[ $(grep -c . <<<"$uids") == "$E2E_HOSTS" ]] && ! grep -qx "$uid" <<<"$uids"
 }
 check "a machine deleted by hand mid-step: another takes its place, the rollout ends" machine_deleted
+
+allow_unavailable() { kubectl patch "$SET" --type merge -p "{\"spec\": {\"rollout\": {\"maxUnavailable\": $1}}}"; }
+lacks_one() { look && ((ready == want - 1)); }
+names_failure() { kubectl get "$SET" -o jsonpath='{.status.rollout.blockedBy.message}' | grep -q 'but was unavailable before'; }
+unavailable_canary_fails() {
+  package kubelet-broken 1.34.4 InstallFails | kubectl apply -f - && allow_unavailable 1 || return 1
+  kubectl annotate hosts.endstate.dev host-0001 fleet.endstate.dev/fault=NodeNotReady && await 60 lacks_one || return 1
+  change kubelet-broken 13
+  await 180 names_failure && look && [[ $rejected == - ]]
+}
+canary_recovers() {
+  kubectl annotate hosts.endstate.dev host-0001 fleet.endstate.dev/fault- && await 120 is_rolled_back && allow_unavailable '"10%"'
+}
+check "a canary that was unavailable fails and holds the rollout: the set names it" unavailable_canary_fails
+check "when its earlier symptom has gone, the revision is rejected and rolled back" canary_recovers
 
 steps_edited() {
   change kubelet-c 11

@@ -491,3 +491,38 @@ TEST_CASE("a rollout isn't complete while a machine that has recovered waits for
   run_on(scene);
   CHECK(scene.set.status.rollout->phase == RolloutPhase::complete);
 }
+
+TEST_CASE("the failure of a canary that was unavailable rejects the revision if its old symptoms have gone, or else is named",
+          "[machine_set]") {
+  const bool is_canary = GENERATE(true, false), keeps_symptom = GENERATE(true, false);
+  auto scene = under_way(is_canary ? std::vector{step_of("canary", {1, false})} : std::vector<api::RolloutStep>{});
+  scene.set.spec.rollout.max_unavailable = api::IntOrPercent{1, false};
+  auto& m = scene.machines[3];
+  set_ready(m, api::ConditionStatus::false_, "NetworkReady", scene.now);
+  const api::MachineSign old{.type = "NetworkReady", .status = api::ConditionStatus::false_, .since = scene.now};
+  const auto first = scene.pass();
+  REQUIRE(edited(first) == std::vector{m.metadata.name.str()});
+  apply_edits(scene, first, "v2");
+  m.metadata.annotations.set(api::annotation::was_unavailable, revision_for("v2"));
+  scene.now += seconds(30);
+  fail_update(m, scene.now);
+  m.status.last_operation->start_time = scene.now - seconds(25);
+  m.status.signs = {{.type = "PackagesReady", .status = api::ConditionStatus::false_, .since = scene.now}};
+  if (keeps_symptom) m.status.signs.push_back(old);
+  const auto p = scene.pass();
+  if (is_canary && !keeps_symptom) {
+    REQUIRE(p.status->rejected_revisions.size() == 1);
+    CHECK(p.status->rollout->phase == RolloutPhase::rolling_back);
+    CHECK(edited(p) == std::vector{m.metadata.name.str()});
+    return;
+  }
+  CHECK(p.status->rejected_revisions.empty());
+  CHECK(edited(p).empty());
+  const auto& blocked = p.status->rollout->blocked_by;
+  REQUIRE(blocked);
+  CHECK(blocked->reason == api::reason::max_unavailable);
+  CHECK_THAT(blocked->message.str(), Catch::Contains("machine " + m.metadata.name.str() + " has failed with revision " +
+                                                     revision_for("v2").str() + " (PackageFailed), but was unavailable before"));
+  scene.now += seconds(3600);
+  CHECK(condition(scene.pass(), "Stalled")->status == api::ConditionStatus::true_);
+}

@@ -39,7 +39,8 @@ struct RolloutState {
     return tally_of(facts, revision,
                     {.since = plan.status.start_time,
                      .lost_since = plan.status.step_start_time,
-                     .creations = api::type(rollout) == api::RolloutType::recreate});
+                     .creations = api::type(rollout) == api::RolloutType::recreate,
+                     .canaries = !steps.empty() && !steps.front().last && steps.front().name == plan.status.step});
   }
   // Counts the machines that don't have the current revision.
   std::int64_t count_off() const {

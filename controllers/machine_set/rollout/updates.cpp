@@ -100,6 +100,7 @@ class Updater {
                             std::to_string(allowed_) + ": nothing is changed before that is known",
                         is_blind ? Text("Cluster") : Text("MachineSet"), is_blind ? s_.set->spec.cluster_name : s_.set->metadata.name};
   }
+  const Text& goal() const { return rollout_.all_back ? rollout_.current : revisions_.update; }
   bool stays(const MachineFact& f) const { return !going_.contains(&f); }
   bool goes_back(const MachineFact& f) const {
     if (rollout_.all_back) return !(f.revision == rollout_.current);
@@ -223,7 +224,7 @@ class Updater {
   void replace() {
     const bool back = rollout_.all_back;
     if (!back && (!is_forward() || facts_.held)) return;
-    const auto& goal = back ? rollout_.current : revisions_.update;
+    const auto& goal = this->goal();
     std::vector<const MachineFact*> old;
     for (const auto& f : facts_.live)
       if (!(f.revision == goal) && stays(f) && !f.protected_) old.push_back(&f);
@@ -270,7 +271,7 @@ class Updater {
         out_.held =
             Problem{api::reason::max_unavailable,
                     std::to_string(allowed_ - room_) + " machines are not available or on the move, and rollout.maxUnavailable allows " +
-                        std::to_string(allowed_) + name_cordoned(),
+                        std::to_string(allowed_) + name_failed() + name_cordoned(),
                     "MachineSet", s_.set->metadata.name};
       return false;
     }
@@ -279,6 +280,18 @@ class Updater {
     return true;
   }
 
+  // Says whether the machine's last attempt at the goal of this rollout has failed, and no other one is under way or asked for.
+  bool has_failed(const MachineFact& f) const {
+    const auto& last = f.machine->status.last_operation;
+    return f.revision == goal() && !f.in_flight && !f.settled && !f.ready && last && last->revision == f.revision &&
+           last->result == api::OperationResult::failed && !failed_before(f);
+  }
+  std::string name_failed() const {
+    const auto f = std::ranges::find_if(facts_.live, [&](const MachineFact& x) { return has_failed(x); });
+    if (f == facts_.live.end()) return {};
+    return "; machine " + f->machine->metadata.name.str() + " has failed with revision " + f->revision.str() + " (" +
+           f->machine->status.last_operation->reason.str() + ")" + (f->was_unavailable ? ", but was unavailable before it got it" : "");
+  }
   std::string name_cordoned() const {
     const auto f = std::ranges::find_if(facts_.live, [](const MachineFact& x) { return x.steady && x.cordoned; });
     if (f == facts_.live.end()) return {};
@@ -288,10 +301,9 @@ class Updater {
 
   // Counts the machines that this rollout is changing. While they alone use up maxUnavailable, the rollout isn't held: it makes progress.
   std::int64_t count_under_way() {
-    const auto& goal = rollout_.all_back ? rollout_.current : revisions_.update;
     if (!under_way_)  // counted once, because this is called for each machine that can't be updated
       under_way_ = std::count_if(facts_.live.begin(), facts_.live.end(),
-                                 [&](const MachineFact& f) { return f.revision == goal && f.reachable && !f.steady; });
+                                 [&](const MachineFact& f) { return f.revision == goal() && f.reachable && !f.steady && !has_failed(f); });
     return *under_way_;
   }
 
