@@ -622,9 +622,10 @@ TEST_CASE("a request replaces a key once, although its annotation can't be remov
   m.pass();
   m.refused.clear();
   REQUIRE(m.cluster.metadata.annotations.has(api::annotation::rotate_ca));
-  m.pass();
+  const auto p = m.pass();
   REQUIRE(m.cluster.status.control_plane.rotations.size() == 1);
   CHECK_FALSE(m.cluster.metadata.annotations.has(api::annotation::rotate_ca));
+  CHECK(std::ranges::count(p.plan.events, "RemoveRequest", &reconcile::EventNote::action) == 1);
 }
 
 TEST_CASE("a request that comes when the new key signs already is kept for another rotation", "[hosted][plan]") {

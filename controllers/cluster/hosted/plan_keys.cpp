@@ -105,6 +105,7 @@ class KeysPlanner {
       return r.name == rotation_.asked && r.stage == api::RotationStage::trust;
     });
     if (begun || has_new_key) take_off(api::annotation::rotate_ca);
+    if (has_new_key && !begun) out_.events.push_back(repeated_request(rotation_.asked));
     if (plan_.confirmation != Confirmation::none && plan_.confirmation != Confirmation::pending) take_off(api::annotation::confirm_ca);
     if (plan_.confirmation == Confirmation::early)
       event(true, std::string(api::annotation::confirm_ca) + "=" + rotation_.confirmed +
@@ -147,6 +148,15 @@ class KeysPlanner {
 };
 
 }  // namespace
+
+reconcile::EventNote repeated_request(std::string_view key) {
+  return {.warning = false,
+          .reason = reason::certificates_rotating,
+          .action = "RemoveRequest",
+          .note = std::string(api::annotation::rotate_ca) + "=" + std::string(key) +
+                  " is removed, because a new key is being introduced already. For another rotation, set it after the stage Trust",
+          .regarding = {}};
+}
 
 KeysPlan plan_keys(const HostedInput& input, const Site& site, bool settled) { return KeysPlanner(input, site, settled).run(); }
 

@@ -2,6 +2,7 @@
 #pragma once
 #include <chrono>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "controllers/cluster/hosted/children/found.hpp"
@@ -22,5 +23,8 @@ struct KeysPlan {
 };
 // `settled` must be true only if all programs of the control plane use the current contents of their Secrets.
 KeysPlan plan_keys(const HostedInput& input, const Site& site, bool settled);
+
+// Returns the event for an annotation endstate.dev/rotate-ca that is removed without starting a rotation, because one has just begun.
+reconcile::EventNote repeated_request(std::string_view key);
 
 }  // namespace endstate::cluster

@@ -9,6 +9,7 @@
 #include "controllers/cluster/etcd/space.hpp"
 #include "controllers/cluster/hosted/children/secret_requests.hpp"
 #include "controllers/cluster/hosted/plan_hosted.hpp"
+#include "controllers/cluster/hosted/plan_keys.hpp"
 #include "controllers/cluster/hosted/server/rewrite.hpp"
 #include "controllers/pki/file_requests.hpp"
 
@@ -55,8 +56,9 @@ class EncryptionPlanner {
     if (input.asked && input.wanted.empty())
       pass_.event(true, v1alpha1::reason::certificates_rotating, "Rotate", "there is no key to replace: nothing is encrypted");
     // Also in the passes after the step, because a request whose removal was lost would replace the key twice.
-    const bool has_new_key = (step && step->new_key) || (state_ && state_->stage == v1alpha1::EncryptionStage::trust);
-    if (input.asked && (input.wanted.empty() || has_new_key)) remove_request();
+    const bool begins = step && step->new_key, has_new_key = state_ && state_->stage == v1alpha1::EncryptionStage::trust;
+    if (input.asked && (input.wanted.empty() || begins || has_new_key)) remove_request();
+    if (input.asked && has_new_key && !begins && !input.wanted.empty()) pass_.out.events.push_back(repeated_request(encryption_suffix));
     return !step && (!state_ || is_recorded);
   }
 
