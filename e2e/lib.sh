@@ -13,6 +13,9 @@ within() {
   done
   rm -f "$last_"
 }
+# patiently SECONDS COMMAND...: the same for a lasting state that takes minutes to reach. It asks only every few seconds.
+patiently() { within "$1" or_pause "${@:2}"; }
+or_pause() { "$@" || ! sleep 3; }
 
 # holds SECONDS COMMAND...: the command succeeds all the time.
 holds() {

@@ -52,9 +52,6 @@ source e2e/cluster/tasks.sh
 plugin() { on_site "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" "$@"; }
 cluster_has() { kubectl_admin get clusters.endstate.dev prod -o json | jq -e "$1"; }
 condition_is() { cluster_has ".status.conditions[] | select(.type == \"$1\") | .status == \"$2\""; }
-# Like within, but with pauses: what it waits for needs the processor.
-patiently() { within "$1" or_pause "${@:2}"; }
-or_pause() { "$@" || ! sleep 5; }
 none_flaps() { lacks Flapping kubectl_admin get machines.endstate.dev -o jsonpath='{..status.signs[*].type}'; }
 timed() {
   local began=$SECONDS

@@ -19,8 +19,6 @@ by_ssh=(--ssh-option "IdentityFile=$site/ssh-key" --ssh-option "UserKnownHostsFi
 nested=(--ignore-preflight-errors SystemVerification)
 
 plugin() { on_site "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" "$@"; }
-patiently() { within "$1" or_pause "${@:2}"; } # what it waits for needs the processor
-or_pause() { "$@" || ! sleep 3; }
 timed() {
   local began=$SECONDS
   check "$@"
