@@ -379,8 +379,7 @@ consteval auto describe(const ClusterSpec*) {
              field<&S::package_version>(
                  "packageVersion",
                  "packageVersion refers to the ClusterPackageVersion that a Hosted control plane should run. Changing it starts an "
-                 "upgrade, "
-                 "and changing it back starts a rollback. It is required for type Hosted and not allowed for type External."),
+                 "upgrade, and changing it back starts a rollback. It is required for type Hosted and not allowed for type External."),
              field<&S::channel_ref>("channelRef",
                                     "channelRef refers to the ReleaseChannel that the Cluster subscribes to. Its control plane and the "
                                     "packages of its MachineSets follow the channel where they say fromChannel. If it is removed, they "

@@ -493,7 +493,8 @@ consteval auto describe(const MachineStatus*) {
                             "then keeps the result of the creation."),
       field<&S::recoveries>("recoveries",
                             "recoveries lists the last times when all symptoms had gone. If there are 5 within 30 minutes, the Machine has "
-                            "the symptom Flapping.",
+                            "the symptom Flapping. Symptoms that end with an update or its rollback don't count, and neither does the "
+                            "replacement of a readiness gate's pod.",
                             {.max_items = 5, .atomic = true}),
       field<&S::conditions>(
           "conditions",

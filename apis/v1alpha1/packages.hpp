@@ -465,8 +465,7 @@ consteval auto describe(const ClusterPackageVersion*) {
   using T = ClusterPackageVersion;
   return object(
       "ClusterPackageVersion describes one version of a cluster's control plane. It is immutable: an upgrade refers to another version, "
-      "and "
-      "a rollback to the previous one.",
+      "and a rollback to the previous one.",
       field<&T::metadata>("metadata", "metadata is the standard object metadata."),
       field<&T::spec>("spec", "spec describes the content of the package version. It can't be changed.",
                       {.required = true,

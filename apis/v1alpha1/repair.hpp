@@ -120,8 +120,7 @@ consteval auto describe(const AlertSource*) {
   using S = AlertSource;
   return object(
       "AlertSource describes a query for firing alerts. Each of them is a symptom of the Machine that it names. The type of the symptom is "
-      "the "
-      "name of the alert.",
+      "the name of the alert.",
       field<&S::name>("name", "name is the name of the alert source. A series without the label alertname gives a symptom of this type.",
                       slot_name),
       field<&S::source_ref>("sourceRef", "sourceRef refers to the MetricSource that is queried, in the same namespace.",
@@ -513,10 +512,8 @@ consteval auto describe(const Repair*) {
   using T = Repair;
   return object(
       "Repair is one case of a Machine, or of a replica of a Hosted control plane, that is unhealthy, from its first symptom to its end. "
-      "It is "
-      "deleted 7 days after that, or earlier if there are many newer ones, but not while the Machine still has one of the symptoms that "
-      "led "
-      "to it.",
+      "It is deleted 7 days after that, or earlier if there are many newer ones, but not while the Machine still has one of the symptoms "
+      "that led to it.",
       field<&T::metadata>("metadata", "metadata is the standard object metadata."),
       field<&T::spec>("spec", "spec says what is repaired, why, and in which steps. It can't be changed.", {.required = true}),
       field<&T::status>("status", "status is the observed state of the Repair. It is written by endstate."));

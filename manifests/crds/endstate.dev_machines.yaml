@@ -850,7 +850,7 @@ spec:
                     - type
                     - result
                 recoveries:
-                  description: recoveries lists the last times when all symptoms had gone. If there are 5 within 30 minutes, the Machine has the symptom Flapping.
+                  description: "recoveries lists the last times when all symptoms had gone. If there are 5 within 30 minutes, the Machine has the symptom Flapping. Symptoms that end with an update or its rollback don't count, and neither does the replacement of a readiness gate's pod."
                   type: array
                   items:
                     type: string

@@ -7,7 +7,8 @@
 //   alerts        each firing one
 //   the BMC       PoweredOff, if the agent is silent and the power was read as Off
 //   a user        RepairRequested, by the annotation endstate.dev/remediate-machine
-//   endstate      Flapping, if the Machine was well again 5 times within 30 minutes
+//   endstate      Flapping, if the Machine was well again 5 times within 30 minutes. Signs that end with an update or its rollback, or
+//                 that came from the replacement of a gate's pod, don't count
 //
 // Apart from gates, a condition that is Unknown and a source that is silent neither begin a sign nor end one: the node controller sets
 // conditions to Unknown when a kubelet is silent, and a machine isn't well only because nobody speaks of it.
