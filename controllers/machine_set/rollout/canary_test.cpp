@@ -520,7 +520,7 @@ TEST_CASE("the failure of a canary that was unavailable rejects the revision if 
   CHECK(edited(p).empty());
   const auto& blocked = p.status->rollout->blocked_by;
   REQUIRE(blocked);
-  CHECK(blocked->reason == api::reason::max_unavailable);
+  CHECK(blocked->reason == "MaxUnavailable");
   CHECK_THAT(blocked->message.str(), Catch::Contains("machine " + m.metadata.name.str() + " has failed with revision " +
                                                      revision_for("v2").str() + " (PackageFailed), but was unavailable before"));
   scene.now += seconds(3600);
