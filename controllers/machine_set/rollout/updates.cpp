@@ -108,12 +108,16 @@ class Updater {
     return !f.revision.empty() && rollout_.is_rejected(f.revision);
   }
 
+  // Returns the operation that was to bring the revision to the machine, if it has ended and the machine doesn't have the revision.
+  static const api::LastOperation* ended_attempt(const MachineFact& f, const Text& revision) {
+    const auto& last = f.machine->status.last_operation;
+    return f.revision == revision && !f.in_flight && !f.settled && last && last->revision == revision ? &*last : nullptr;
+  }
   // The machine failed at the update revision before this rollout began, and the revision is tried again (by a retry, or because the
   // template names it again). So the machine needs another attempt.
   bool failed_before(const MachineFact& f) const {
-    const auto& last = f.machine->status.last_operation;
-    return f.revision == revisions_.update && !f.in_flight && !f.settled && last && last->revision == f.revision &&
-           (last->result == api::OperationResult::failed || last->result == api::OperationResult::lost) &&
+    const auto* last = ended_attempt(f, revisions_.update);
+    return last && (last->result == api::OperationResult::failed || last->result == api::OperationResult::lost) &&
            last->end_time < rollout_.status.start_time && stays(f);
   }
   bool is_forward() const { return rollout_.direction == RolloutPlan::Direction::forward && rollout_.need + rollout_.quota > 0; }
@@ -224,10 +228,9 @@ class Updater {
   void replace() {
     const bool back = rollout_.all_back;
     if (!back && (!is_forward() || facts_.held)) return;
-    const auto& goal = this->goal();
     std::vector<const MachineFact*> old;
     for (const auto& f : facts_.live)
-      if (!(f.revision == goal) && stays(f) && !f.protected_) old.push_back(&f);
+      if (!(f.revision == goal()) && stays(f) && !f.protected_) old.push_back(&f);
     const auto replicas = api::replicas(s_.set->spec);
     auto removable = static_cast<std::int64_t>(old.size()) - (back ? 0 : std::max<std::int64_t>(0, replicas - rollout_.quota));
     if (back) {
@@ -235,7 +238,7 @@ class Updater {
     } else {
       std::vector<const MachineFact*> unavailable, available;
       for (const auto* f : old) (takes_room(*f) || f->unseen ? available : unavailable).push_back(f);
-      available = pick_order(std::move(available), facts_, api::pick(s_.set->spec.rollout), goal, max_actions);
+      available = pick_order(std::move(available), facts_, api::pick(s_.set->spec.rollout), goal(), max_actions);
       old = std::move(unavailable);
       old.insert(old.end(), available.begin(), available.end());
     }
@@ -245,18 +248,18 @@ class Updater {
     for (const auto& f : facts_.live) {
       if (back || may_go <= 0 || !failed_before(f) || f.protected_ || f.verdict.in_maintenance || !take(f)) continue;
       --may_go;
-      out_.actions.push_back(delete_machine(*f.machine, "it failed at revision " + goal.str() + " before: a new machine is tried"));
+      out_.actions.push_back(delete_machine(*f.machine, "it failed at revision " + goal().str() + " before: a new machine is tried"));
     }
     for (const auto* f : old) {
       if (removable <= 0 || may_go <= 0) break;
       if (f->verdict.in_maintenance || !take(*f)) continue;
       --removable;
-      if (const auto* to = revisions_.find(goal); to && same_rolled_out(f->machine->spec, to->template_.spec)) {
-        edit(*f, *to, false, "it lacks only the name of revision " + goal.str());
+      if (const auto* to = revisions_.find(goal()); to && same_rolled_out(f->machine->spec, to->template_.spec)) {
+        edit(*f, *to, false, "it lacks only the name of revision " + goal().str());
         continue;
       }
       --may_go;
-      out_.actions.push_back(delete_machine(*f->machine, "it is replaced by one of revision " + goal.str()));
+      out_.actions.push_back(delete_machine(*f->machine, "it is replaced by one of revision " + goal().str()));
     }
   }
 
@@ -282,9 +285,8 @@ class Updater {
 
   // Says whether the machine's last attempt at the goal of this rollout has failed, and no other one is under way or asked for.
   bool has_failed(const MachineFact& f) const {
-    const auto& last = f.machine->status.last_operation;
-    return f.revision == goal() && !f.in_flight && !f.settled && !f.ready && last && last->revision == f.revision &&
-           last->result == api::OperationResult::failed && !failed_before(f);
+    const auto* last = ended_attempt(f, goal());
+    return last && !f.ready && last->result == api::OperationResult::failed && !failed_before(f);
   }
   std::string name_failed() const {
     const auto f = std::ranges::find_if(facts_.live, [&](const MachineFact& x) { return has_failed(x); });
