@@ -79,6 +79,41 @@ bool has_only_new_signs(const api::MachineStatus& status) {
          std::ranges::all_of(status.signs, [&](const auto& sign) { return sign.since >= status.last_operation->start_time; });
 }
 
+// Says how the machine is doing with the revision `r`. `is_untried`: only machines that were unavailable can tell how good it is.
+Standing standing(const MachineFact& f, const Text& r, const Window& window, bool is_untried) {
+  const auto& status = f.machine->status;
+  if (f.steady && (f.revision == r || status.revision == r)) return Standing::good;  // mostly without a look at the Machine
+  if (f.verdict.causes.has(MachineCause::no_status)) return Standing::pending;
+  if (!f.has_host || (!f.has_node && !window.creations)) return window.creations ? Standing::pending : Standing::ignored;
+  const bool ignored = f.machine->metadata.annotations.get(api::annotation::was_unavailable) == r.view();
+  if (const auto& last = status.last_operation;
+      f.verdict.in_maintenance && !(last && last->revision == r && last->result == api::OperationResult::failed))
+    return !(status.revision == r) ? Standing::pending : was_never_well(f) ? Standing::ignored : Standing::resting;
+  if (!f.reachable) {
+    const bool long_ago = f.verdict.ready != nullptr && f.verdict.since() < window.lost_since;
+    return ignored ? Standing::ignored : long_ago ? Standing::unhealthy : Standing::lost;
+  }
+  if (f.in_flight) return Standing::pending;
+  if (f.settled && status.revision == r) {
+    if (!f.verdict.fails) return f.ill ? Standing::unhealthy : Standing::pending;
+    if (!status.signs.empty() && std::ranges::all_of(status.signs, is_wish)) return Standing::ignored;  // it is isolated for that repair
+    if (was_never_well(f)) return Standing::ignored;
+    return is_only_closed(f) ? Standing::pending : Standing::unhealthy;
+  }
+  const auto& last = status.last_operation;
+  if (!last || !(last->revision == r)) return Standing::pending;
+  if (ignored && f.ready) return Standing::pending;  // it has recovered with what it had, and its next attempt is still to come
+  switch (last->result) {
+    case api::OperationResult::succeeded:
+    case api::OperationResult::superseded: return Standing::pending;
+    case api::OperationResult::lost:
+      return ignored ? Standing::ignored : last->end_time < window.lost_since ? Standing::unhealthy : Standing::lost;
+    case api::OperationResult::failed: break;
+  }
+  if (ignored && !(is_untried && has_only_new_signs(status))) return Standing::ignored;
+  return last->end_time < window.since ? Standing::pending : Standing::failed;
+}
+
 }  // namespace
 
 bool was_never_well(const MachineFact& f) {
@@ -152,49 +187,18 @@ Facts judge(const MachineSetSnapshot& s, const Revisions& revisions) {
   return out;
 }
 
-Standing standing(const MachineFact& f, const Text& r, const Window& window) {
-  const auto& status = f.machine->status;
-  if (f.steady && (f.revision == r || status.revision == r)) return Standing::good;  // mostly without a look at the Machine
-  if (f.verdict.causes.has(MachineCause::no_status)) return Standing::pending;
-  if (!f.has_host || (!f.has_node && !window.creations)) return window.creations ? Standing::pending : Standing::ignored;
-  const bool ignored = f.machine->metadata.annotations.get(api::annotation::was_unavailable) == r.view();
-  if (const auto& last = status.last_operation;
-      f.verdict.in_maintenance && !(last && last->revision == r && last->result == api::OperationResult::failed))
-    return !(status.revision == r) ? Standing::pending : was_never_well(f) ? Standing::ignored : Standing::resting;
-  if (!f.reachable) {
-    const bool long_ago = f.verdict.ready != nullptr && f.verdict.since() < window.lost_since;
-    return ignored ? Standing::ignored : long_ago ? Standing::unhealthy : Standing::lost;
-  }
-  if (f.in_flight) return Standing::pending;
-  if (f.settled && status.revision == r) {
-    if (!f.verdict.fails) return f.ill ? Standing::unhealthy : Standing::pending;
-    if (!status.signs.empty() && std::ranges::all_of(status.signs, is_wish)) return Standing::ignored;  // it is isolated for that repair
-    if (was_never_well(f)) return Standing::ignored;
-    return is_only_closed(f) ? Standing::pending : Standing::unhealthy;
-  }
-  const auto& last = status.last_operation;
-  if (!last || !(last->revision == r)) return Standing::pending;
-  if (ignored && f.ready) return Standing::pending;  // it has recovered with what it had, and its next attempt is still to come
-  switch (last->result) {
-    case api::OperationResult::succeeded:
-    case api::OperationResult::superseded: return Standing::pending;
-    case api::OperationResult::lost:
-      return ignored ? Standing::ignored : last->end_time < window.lost_since ? Standing::unhealthy : Standing::lost;
-    case api::OperationResult::failed: break;
-  }
-  // Later steps don't take this risk: a broken machine can change its symptoms, and many machines would be rolled back for it.
-  if (ignored && !(window.canaries && has_only_new_signs(status))) return Standing::ignored;
-  return last->end_time < window.since ? Standing::pending : Standing::failed;
-}
-
 RevisionTally tally_of(const Facts& facts, const Text& revision, const Window& window) {
+  // A broken machine can change its symptoms by itself, so no healthy machine is rolled back on its word.
+  const bool is_untried = window.canaries && std::ranges::none_of(facts.live, [&](const MachineFact& f) {
+                            return f.revision == revision && (!f.was_unavailable || (f.ready && f.settled));
+                          });
   RevisionTally tally;
   for (const auto& f : facts.live) {
     if (!(f.revision == revision)) continue;
     ++tally.at;
     tally.were_unavailable += f.was_unavailable ? 1 : 0;
     tally.restarts += f.restarts;
-    const auto x = standing(f, revision, window);
+    const auto x = standing(f, revision, window, is_untried);
     ++tally.by_standing[static_cast<std::size_t>(x)];
     if (x == Standing::failed && !tally.failed) tally.failed = &f;
     if (x == Standing::lost && !tally.lost) tally.lost = &f;

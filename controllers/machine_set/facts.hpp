@@ -70,10 +70,8 @@ struct Window {
   WallTime since{};        // earlier failures don't count: they belong to another rollout, or the revision is tried again
   WallTime lost_since{};   // earlier losses don't count: a user has promoted the rollout in spite of them
   bool creations = false;  // type Recreate: a failed creation is a failed attempt too
-  bool canaries = false;   // the first of several steps: a machine whose earlier symptoms have gone counts as a healthy one
+  bool canaries = false;   // the first of several steps: a machine that was unavailable may have to judge the revision (tally_of)
 };
-// Says how the machine is doing with the revision `r`.
-Standing standing(const MachineFact& f, const Text& r, const Window& window);
 
 // A RevisionTally counts how the live machines that have a revision are doing with it.
 struct RevisionTally {

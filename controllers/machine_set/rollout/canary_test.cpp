@@ -526,3 +526,28 @@ TEST_CASE("the failure of a canary that was unavailable rejects the revision if 
   scene.now += seconds(3600);
   CHECK(condition(scene.pass(), "Stalled")->status == api::ConditionStatus::true_);
 }
+
+TEST_CASE("no healthy canary is rolled back for the failure of one that was unavailable", "[machine_set]") {
+  const bool has_finished = GENERATE(true, false), has_recovered = GENERATE(true, false);
+  auto scene = under_way({step_of("canary", {2, false})});
+  scene.set.spec.rollout.max_unavailable = api::IntOrPercent{2, false};
+  const auto first = scene.pass();
+  const auto canaries = edited(first);
+  REQUIRE(canaries.size() == 2);
+  apply_edits(scene, first, "v2");
+  const auto named = [&](const std::string& name) -> api::Machine& {
+    return *std::ranges::find(scene.machines, name, [](const api::Machine& m) { return m.metadata.name.str(); });
+  };
+  auto &broken = named(canaries[0]), &healthy = named(canaries[1]);
+  healthy.status.revision = revision_for(has_finished ? "v2" : "v1");
+  if (has_finished && has_recovered) healthy.metadata.annotations.set(api::annotation::was_unavailable, revision_for("v2"));
+  broken.metadata.annotations.set(api::annotation::was_unavailable, revision_for("v2"));
+  scene.now += seconds(30);
+  set_ready(broken, api::ConditionStatus::false_, "PackagesReady", scene.now);
+  fail_update(broken, scene.now);
+  broken.status.last_operation->start_time = scene.now - seconds(25);
+  broken.status.signs = {{.type = "PackagesReady", .status = api::ConditionStatus::false_, .since = scene.now}};
+  const auto p = scene.pass();
+  CHECK(p.status->rejected_revisions.empty());
+  CHECK(p.status->rollout->phase == RolloutPhase::progressing);
+}

@@ -236,7 +236,7 @@ bool take_step(RolloutState& r, std::size_t index) {
   const bool shrinks = r.rollout.steps.empty() && api::partition(r.rollout) > 0;  // only a partition takes machines back
   const auto target = shrinks ? step.target : std::max(step.target, std::min(tally.counted(), r.replicas));
   r.set_counts(tally, target);
-  plan.first_step = index == 0 && !step.last;
+  plan.first_step = r.is_at_first_step();
   plan.last_step = step.last;
   plan.beyond_step = step.last ? 0 : (shrinks ? tally.at : tally.counted()) - step.target;
   if (step.last) plan.new_machines = r.update;

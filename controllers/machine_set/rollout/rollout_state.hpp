@@ -35,12 +35,14 @@ struct RolloutState {
 
   // ---- questions ----
 
+  // Says whether the rollout is at the first of several steps, whose machines are the canaries.
+  bool is_at_first_step() const { return !steps.empty() && !steps.front().last && steps.front().name == plan.status.step; }
   RevisionTally count(const Text& revision) const {
     return tally_of(facts, revision,
                     {.since = plan.status.start_time,
                      .lost_since = plan.status.step_start_time,
                      .creations = api::type(rollout) == api::RolloutType::recreate,
-                     .canaries = !steps.empty() && !steps.front().last && steps.front().name == plan.status.step});
+                     .canaries = is_at_first_step()});
   }
   // Counts the machines that don't have the current revision.
   std::int64_t count_off() const {
