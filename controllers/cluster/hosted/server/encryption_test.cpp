@@ -153,8 +153,9 @@ TEST_CASE("a request replaces the key once, although its annotation can't be rem
   v.m.refused.clear();
   REQUIRE(v.stage() == EncryptionStage::trust);
   REQUIRE(v.m.cluster.metadata.annotations.has(api::annotation::rotate_ca));
-  v.step();
+  const auto p = v.m.pass();
   CHECK_FALSE(v.m.cluster.metadata.annotations.has(api::annotation::rotate_ca));
+  CHECK(std::ranges::count(p.plan.events, "RemoveRequest", &reconcile::EventNote::action) == 1);
 }
 
 TEST_CASE("a new key reaches every object, although the operator dies and the status is lost", "[hosted][encryption]") {
