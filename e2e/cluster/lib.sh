@@ -28,3 +28,9 @@ meta_server=https://$meta_gateway:$((PORT_BASE + 443))
 on_site() { unshare --mount sh -c 'mount --bind "$0" /etc/resolv.conf && exec "$@"' "$site/resolv.conf" "$@"; }
 kubectl_prod() { on_site "$(kubectl_binary)" --kubeconfig "$RUN_DIR/${workload_cluster:-prod}.kubeconfig" "$@"; }
 version_in() { "$1/kubelet" --version | cut -d ' ' -f 2; } # KUBERNETES-FOLDER
+# timed DESCRIPTION COMMAND...: `check`, and how long it took.
+timed() {
+  local began=$SECONDS
+  check "$@"
+  say "that took $((SECONDS - began)) s"
+}

@@ -53,11 +53,6 @@ plugin() { on_site "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconf
 cluster_has() { kubectl_admin get clusters.endstate.dev prod -o json | jq -e "$1"; }
 condition_is() { cluster_has ".status.conditions[] | select(.type == \"$1\") | .status == \"$2\""; }
 none_flaps() { lacks Flapping kubectl_admin get machines.endstate.dev -o jsonpath='{..status.signs[*].type}'; }
-timed() {
-  local began=$SECONDS
-  check "$@"
-  say "that took $((SECONDS - began)) s"
-}
 explain() {
   kubectl_admin get clusters.endstate.dev,machines.endstate.dev,pods -o wide
   cluster_has '.status.conditions[] | select(.message != "") | "\(.type)=\(.status): \(.message)"'

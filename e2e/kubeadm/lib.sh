@@ -19,11 +19,6 @@ by_ssh=(--ssh-option "IdentityFile=$site/ssh-key" --ssh-option "UserKnownHostsFi
 nested=(--ignore-preflight-errors SystemVerification)
 
 plugin() { on_site "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" "$@"; }
-timed() {
-  local began=$SECONDS
-  check "$@"
-  say "that took $((SECONDS - began)) s"
-}
 # killed_at TEXT COMMAND...: kills the command, and its ssh, as soon as it has printed the text.
 killed_at() {
   local status=0
