@@ -36,11 +36,14 @@ UNIT
   rm -rf "$root"
 }
 
-# Without cx16: with QEMU 7.2's emulation of cmpxchg16b, Linux 6.12 gets wrong flags and panics.
+# It has two processors, because an idle kubelet and its runtime use up most of an emulated one.
 vm_on() {
+  local cpu=max,la57=off
+  cpu+=,cx16=off                  # with QEMU 7.2's emulation of cmpxchg16b, Linux 6.12 gets wrong flags and panics
+  cpu+=,erms=off,smap=off,mpx=off # these are slow when they are emulated
   [[ -e /sys/class/net/tap-$vm_name ]] || ip tuntap add "tap-$vm_name" mode tap
   ip link set "tap-$vm_name" master "$bridge" up
-  start_process "$vm_name" qemu-system-x86_64 -machine accel=kvm:tcg -cpu max,cx16=off,la57=off -smp 1 -m 3G -display none \
+  start_process "$vm_name" qemu-system-x86_64 -machine accel=kvm:tcg -cpu "$cpu" -smp 2 -m 3G -display none \
     -serial "file:$RUN_DIR/$vm_name-console.log" \
     -drive "file=$hosts/$vm_name.img,format=raw,if=virtio,cache=unsafe" -device virtio-rng-pci \
     -netdev "tap,id=n,ifname=tap-$vm_name,script=no,downscript=no" -device virtio-net-pci,netdev=n
