@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "apis/v1alpha1/reasons/machine_set.hpp"
+#include "controllers/machine_set/facts.hpp"
 #include "controllers/machine_set/testing.hpp"
 
 using namespace endstate::machine_set;
