@@ -108,7 +108,7 @@ class Updater {
     return !f.revision.empty() && rollout_.is_rejected(f.revision);
   }
 
-  // Returns the operation that was to bring the revision to the machine, if it has ended and the machine doesn't have the revision.
+  // Returns the machine's last operation if it was for this revision, which the spec still asks for and the machine hasn't reached.
   static const api::LastOperation* ended_attempt(const MachineFact& f, const Text& revision) {
     const auto& last = f.machine->status.last_operation;
     return f.revision == revision && !f.in_flight && !f.settled && last && last->revision == revision ? &*last : nullptr;
