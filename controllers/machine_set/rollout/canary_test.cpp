@@ -529,7 +529,8 @@ TEST_CASE("the failure of a canary that was unavailable rejects the revision if 
 }
 
 TEST_CASE("no healthy canary is rolled back for the failure of one that was unavailable", "[machine_set]") {
-  const bool has_finished = GENERATE(true, false), has_recovered = GENERATE(true, false);
+  enum class Other { updating, finished, recovered };
+  const auto other = GENERATE(Other::updating, Other::finished, Other::recovered);
   auto scene = under_way({step_of("canary", {2, false})});
   scene.set.spec.rollout.max_unavailable = api::IntOrPercent{2, false};
   const auto first = scene.pass();
@@ -540,8 +541,8 @@ TEST_CASE("no healthy canary is rolled back for the failure of one that was unav
     return *std::ranges::find(scene.machines, name, [](const api::Machine& m) { return m.metadata.name.str(); });
   };
   auto &broken = named(canaries[0]), &healthy = named(canaries[1]);
-  healthy.status.revision = revision_for(has_finished ? "v2" : "v1");
-  if (has_finished && has_recovered) healthy.metadata.annotations.set(api::annotation::was_unavailable, revision_for("v2"));
+  healthy.status.revision = revision_for(other == Other::updating ? "v1" : "v2");
+  if (other == Other::recovered) healthy.metadata.annotations.set(api::annotation::was_unavailable, revision_for("v2"));
   broken.metadata.annotations.set(api::annotation::was_unavailable, revision_for("v2"));
   scene.now += seconds(30);
   set_ready(broken, api::ConditionStatus::false_, "PackagesReady", scene.now);
