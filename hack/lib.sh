@@ -86,6 +86,9 @@ changed_since_landing() {
   git diff --name-only "$base" -- "$@" && git ls-files --others --exclude-standard -- "$@"
 }
 
+# Where clang-tidy's clean results are remembered.
+tidy_cache() { echo "$(ccache --get-config cache_dir 2>/dev/null || echo .cache)/tidy"; }
+
 # Where the Kubernetes binaries are: the caller's, or those that e2e/kubernetes/build.sh makes.
 kube_bin_dir() { printf '%s' "${ENDSTATE_KUBE_BIN_DIR:-$ROOT/.cache/kubernetes/bin}"; }
 

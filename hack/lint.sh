@@ -66,7 +66,10 @@ lint_chart() {
 
 lint_alerts() { hack/checks/alerts.sh; }
 
-lint_tidy() { hack/checks/tidy.sh; }
+lint_tidy() {
+  hack/checks/tidy.sh
+  hack/checks/tidy_tests.sh
+}
 
 if [[ $1 == --stage ]]; then
   "lint_$2"

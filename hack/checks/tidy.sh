@@ -12,7 +12,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 cd "$ROOT"
 build=build/release
-cache=$(ccache --get-config cache_dir 2>/dev/null || echo .cache)/tidy
+cache=$(tidy_cache)
 mkdir -p "$cache"
 
 if [[ ${1:-} == --one ]]; then # --one FILE KEY: called below, in parallel
@@ -101,7 +101,7 @@ if [[ -z $some ]] && (($# == 0)); then
   mv "$build/tidy/commands.json" "$build/tidy/compile_commands.json"
 fi
 
-# Tests are left out: Catch2's macros make the analyzer slow, and the compiler's warnings and the sanitizers look at them.
+# Tests are left to tidy_tests.sh.
 (($# > 0)) || mapfile -t all < <(jq -r '.[].file' "$build/tidy/compile_commands.json" | grep -v '_test\.cpp$' | sort -u)
 (($# == 0)) || all=("$@")
 

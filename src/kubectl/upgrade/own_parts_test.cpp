@@ -9,8 +9,10 @@ TEST_CASE("an upgrade keeps own add-ons, edits, omissions and flags", "[kubectl]
     Json out;
     out["metadata"]["name"] = v;
     out["spec"]["components"]["kubeAPIServer"]["image"] = "r:5000/api:" + v;
-    for (const std::string name : {"dns", "proxy", "network"})
-      out["spec"]["addons"].push_back({{"name", name}, {"manifest", "made: " + v + "\nimage: r:5000/" + name + ":" + v + "\n"}});
+    const auto addon = [&](const std::string& name) {
+      return Json{{"name", name}, {"manifest", "made: " + v + "\nimage: r:5000/" + name + ":" + v + "\n"}};
+    };
+    out["spec"]["addons"] = Json::array({addon("dns"), addon("proxy"), addon("network")});
     return out;
   };
   const std::vector<Json> originals{release("1"), release("2")};
