@@ -925,11 +925,17 @@ TEST_CASE("watches that say nothing cost nothing", "[curl_env]") {
     return cpu() - before;
   };
   const auto alone = cost();
-  std::vector<Reply> replies(200);  // HTTP/1.1: one connection each
-  std::vector<Handle> handles;
-  for (auto& reply : replies) handles.push_back(begin(env, watch(60s), reply));
-  run_until(env, [&] { return server.accepted() == 200; });
-  cost();
+  // HTTP/1.1: one connection each. Until a watch has its empty first frame, its TLS handshake costs time.
+  int established = 0;
+  std::vector<Handle> handles(200);
+  const auto count = [&](std::string_view) { ++established; };
+  for (auto& handle : handles) handle = env.call(watch(60s), count, [](Result<void>) {});
+  run_until(env, [&] { return established == 200; });
+  CHECK(server.accepted() == 200);
+  for (int nudge = 0; nudge < 2; ++nudge) {  // each socket gets two after its last bytes (curl/multi.cpp)
+    const auto later = env.now().mono + 600ms;
+    run_until(env, [&] { return env.now().mono >= later; });
+  }
   CAPTURE(alone.count());
   CHECK(cost().count() < 5 * alone.count());  // it would be 50 times as much if every turn checked every watch
 }
