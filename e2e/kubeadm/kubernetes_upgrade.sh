@@ -7,11 +7,23 @@ addons_in_force() { kubectl_admin get clusters.endstate.dev aged -o json | jq -c
 first_starts() { in_shop exec writer-0 -- head -n 1 /data/starts && in_shop exec writer-1 -- head -n 1 /data/starts; }
 kubelets() { kubectl_prod get nodes -o 'jsonpath={.items[*].status.nodeInfo.kubeletVersion}'; }
 
+# A Host that a slip has deleted stays for as long as it is in use.
+deleted_hosts() { kubectl_admin get hosts -o json | jq -r '.items[].metadata | select(.deletionTimestamp) | .name'; }
+enrol_again() {
+  grep -E "^(name|$1)," "$RUN_DIR/hosts.csv" >"$RUN_DIR/again.csv"
+  plugin hosts import "$RUN_DIR/again.csv" && plugin enrol "$1" --ssh "${by_ssh[@]}" --mirror "$mirror" --skip-check identity
+}
+
 story_kubernetes_upgrade() {
-  local from to name url addons starts
+  local from to name url addons starts deleted
   from=$(version_in "$(kube_bin_dir)/previous") to=$(version_in "$(kube_bin_dir)")
   publish "$(kube_bin_dir)/previous" && publish "$(kube_bin_dir)"
+  deleted=$(deleted_hosts)
   check "prod is deleted" delete_clusters
+  for name in $deleted; do
+    check "the deleted Host $name goes when its machine has gone" patiently 60 is_absent kubectl_admin get host "$name"
+    check "and is imported and enrolled again" enrol_again "$name"
+  done
   for name in h6 h7; do check "$name is free" patiently 60 is_freed "$name"; done
   workload_cluster=aged
   timed "they get Kubernetes $from, volumes and a load balancer" plugin create cluster aged --kubernetes "$from" --workers 2 \

@@ -43,9 +43,10 @@ way_back() {
   case $act/$kind in
     delete/MachineSet) on_object delete --cascade=orphan --ignore-not-found --timeout 120s && create_again ;;
     delete/Cluster)
-      on_object delete --cascade=orphan --wait=false && within 60 has_let_go && remove_field /metadata/finalizers && create_again
+      on_object delete --cascade=orphan --wait=false && within 60 has_let_go && remove_field /metadata/finalizers && create_again &&
+        kind=GuardLedger on_object delete --ignore-not-found
       ;;
-    delete/Machine | delete/Host | delete/*PackageVersion | delete/Lease | delete/GuardLedger | delete/HostAssignment | delete/Approval)
+    delete/Machine | delete/Host | delete/*Version | delete/Lease | delete/GuardLedger | delete/HostAssignment | delete/Approval)
       result=harmless
       ;;
     delete/*) if within 5 on_object get; then result=harmless; else create_again; fi ;;

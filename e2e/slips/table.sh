@@ -23,7 +23,8 @@ earlier_manifests() {
     unique_by(.value.spec)[] | select(.value.spec != $now) | "\(.value | row("apply")) \(.key)"' "$site/manifests"
 }
 
-# Each Secret and claim, and of the rest one of each kind and component in a namespace. Those that stay Terminating come last.
+# Each Secret and claim, and of the rest one of each kind and component in a namespace. Those that stay Terminating come last,
+# or they would go while a later slip replaces their Cluster.
 deletions() {
   {
     kubectl_admin get crds,namespaces -o json | jq '.items[] | select(.metadata.name | test("endstate|^default$"))'
@@ -33,7 +34,7 @@ deletions() {
     kubectl_admin get endstate -A -o json | jq '.items[] | select(.status.inUseCount != 0)'
   } | jq -rs "$as_row"'unique_by([.kind, .metadata.namespace, .metadata.labels["endstate.dev/component", "endstate.dev/set-name"],
       (select(.kind | test("Secret|Claim|Definition|Namespace|MachineSet")) | .metadata.name | sub("-[-0-9a-f]{36}$"; ""))]) |
-    sort_by((.kind | test("^Host$|PackageVersion")), .kind == "Machine")[] | row("delete")'
+    sort_by((.kind | test("^Host$|Version$")), .kind == "Machine")[] | row("delete")'
 }
 
 # Inside the workload cluster: each CRD of endstate, and one of each other kind that it reads or makes there.
