@@ -363,8 +363,8 @@ GuardDecision decide(const GuardSnapshot& snapshot, const std::vector<PermitRequ
     decision.verdicts.push_back(std::move(judged.verdict));
     if (judged.fresh) decision.fresh.push_back(i);
   }
-  decision.changed = account.changed();
-  decision.may_wait = account.may_wait();
+  decision.changed = account.changed() || snapshot.must_store;
+  decision.may_wait = account.may_wait() && !snapshot.must_store;
   decision.ledger = account.take();
   if (decision.changed) {
     ++decision.ledger.generation;

@@ -45,6 +45,7 @@ struct GuardSnapshot {
   std::vector<ZoneFacts> zones;                // of all time zones in the budgets' schedules
   std::optional<Distrust> distrust;            // a reason that the ledger itself doesn't show
   bool own = false;                            // this process wrote the ledger itself, so it is trusted
+  bool must_store = false;                     // the ledger is written even if nothing in it changes
   bool break_glass = false;                    // schedules, windows, breakers and maxConcurrent are lifted (docs/operating.md)
   reconcile::Sight sight{.seen = true};        // of the cluster's machines, and of the meta cluster, which has their objects
   std::vector<v1alpha1::BlindGap> gaps;        // times without sight, which don't count for deadlines

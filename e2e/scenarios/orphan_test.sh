@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Tests a MachineSet that is deleted with --cascade=orphan and created again. Kubernetes' garbage collector removes the owner references by
-# a patch, which writes each object again. The new set must adopt the same machines and revisions, and change no machine.
+# a patch, which writes each object again. The new set must adopt the same machines and revisions, and change no machine. Then the
+# same is done to the Cluster, whose GuardLedger must not hold the changes of the next one.
 set -euo pipefail
 export RUN_DIR=.run/test-orphan PORT_BASE=${TEST_PORT_BASE:-17000} SIM_HOSTS=5 FLEET_DELAY_SCALE=0
 # shellcheck source=hack/lib.sh
@@ -78,4 +79,17 @@ check "the new set takes them up" within 60 own_again
 check "and has 3 Ready machines" within 60 ready_are 3
 sleep 3
 check "the same machines, by the same revision: none was made, changed or deleted" as_before
+
+cluster=clusters.endstate.dev/hz-a
+kubectl_admin delete "$cluster" --cascade=orphan --wait=false >/dev/null
+has_let_go() { lacks orphan kubectl_admin get "$cluster" -o 'jsonpath={.metadata.finalizers}'; }
+check "a deleted Cluster lets its objects go" within 60 has_let_go
+check "its GuardLedger stays, without an owner" answers "" kubectl_admin get guardledger hz-a -o 'jsonpath={.metadata.ownerReferences}'
+kubectl_admin patch "$cluster" --type json -p '[{"op": "remove", "path": "/metadata/finalizers"}]' >/dev/null
+kubectl_admin apply -f manifests/samples/cluster.yaml >/dev/null
+check "the Cluster that is applied again gets a GuardLedger of its own" within 60 answers \
+  "$(kubectl_admin get "$cluster" -o 'jsonpath={.metadata.uid}')" kubectl_admin get guardledger hz-a -o 'jsonpath={.spec.clusterUID}'
+check "its machines are the same" as_before
+kubectl_admin scale machineset pool --replicas 4 >/dev/null
+check "and the guard permits another one" within 90 ready_are 4
 finish

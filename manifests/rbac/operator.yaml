@@ -87,9 +87,10 @@ rules:
 - apiGroups: [endstate.dev]
   resources: [clusters/finalizers, machinesets/finalizers, machines/finalizers]
   verbs: [update]
+# The operator deletes a GuardLedger only if an earlier Cluster of the same name has left it behind without an owner.
 - apiGroups: [endstate.dev]
   resources: [guardledgers]
-  verbs: [create]
+  verbs: [create, delete]
 - apiGroups: [endstate.dev]
   resources: [guardledgers/status]
   verbs: [update]

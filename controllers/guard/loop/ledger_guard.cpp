@@ -45,6 +45,11 @@ LedgerGuard::LedgerGuard(reconcile::Env& env, reconcile::Caches& caches, std::fu
     if (const auto at = books_.find(cluster); at != books_.end()) at->second->cluster_changed();
   };
   fleets_.follow(caches);
+  caches.on_change([this](std::string_view connection, const reconcile::Kind& kind, const auto& before, const auto& after) {
+    if (!leading_ || !connection.empty() || &kind != &reconcile::kind_of<api::Cluster> || !after) return;
+    const auto& now = static_cast<const api::Cluster*>(after.get())->metadata;
+    if (!before || !(static_cast<const api::Cluster*>(before.get())->metadata.uid == now.uid)) book(now.key()).cluster_created();
+  });
 }
 
 LedgerGuard::~LedgerGuard() = default;
@@ -67,6 +72,7 @@ LedgerBook& LedgerGuard::book(const Key& cluster) {
 }
 
 void LedgerGuard::lead(bool leading) {
+  leading_ = leading;
   if (leading)
     for (const auto& cluster : view_.list<api::Cluster>("")) book(cluster->metadata.key());
   for (const auto& [cluster, of_cluster] : books_) of_cluster->change_leader(leading);

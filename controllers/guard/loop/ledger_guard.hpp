@@ -12,11 +12,12 @@
 //   the API server refuses the new ledger
 //       Nothing new is granted, except rollbacks, which are not counted then.
 //   there is no ledger, or an empty one
-//       A new one is created. Its windows count as full, unless the Cluster is younger than 10 minutes.
+//       A new one is created. Its windows count as full, unless the Cluster is younger than 10 minutes. So a new Cluster gets its
+//       ledger at once, also if nothing is requested.
 //   the ledger is an old copy, or was edited (trust.hpp)
 //       Its windows count as full.
 //   the ledger belongs to a deleted Cluster of the same name
-//       Requests are refused until the garbage collector has deleted the ledger.
+//       Requests are refused until the garbage collector has deleted the ledger. If it has no owner, the guard deletes it.
 //   the caches are not synced, or behind those of the ledger's writer
 //       Requests are refused with CachesNotSynced. After 90 s the meta cluster is listed again, and the ledger counts as LedgerOld.
 //   the cluster is out of sight
@@ -95,6 +96,7 @@ class LedgerGuard final : public reconcile::Guard, public CheckBook {
   ScheduleCache schedules_;
   std::map<reconcile::Key, std::unique_ptr<LedgerBook>> books_;
   reconcile::Pool pool_;
+  bool leading_ = false;
 };
 
 }  // namespace endstate::guard

@@ -12,6 +12,7 @@
 #include "controllers/guard/plan.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/parse/decode.hpp"
+#include "reconcile/transport/url.hpp"
 
 namespace endstate::guard {
 
@@ -104,7 +105,8 @@ void LedgerBook::round() {
     copy_.open(cluster->metadata.uid);
     invitations_.clear();
   }
-  if (!copy_.take_from_cache(*cluster)) return finish_foreign();
+  if (const auto foreign = copy_.take_from_cache(*cluster); foreign && !(foreign->metadata.uid == removed_))
+    return remove_foreign(*foreign);
   if (!copy_.ledger()) return create(*cluster);
   if (copy_.is_behind()) return finish_refused(api::reason::caches_not_synced, "the caches are behind what the last leader had seen");
   decide(*cluster);
@@ -162,6 +164,39 @@ void LedgerBook::update(const api::GuardLedger& ledger) {
         .body = encode_ledger(ledger)});
 }
 
+// Deletes the ledger of an earlier Cluster of this name if the garbage collector won't: after `kubectl delete --cascade=orphan`, or after a
+// restore that dropped its owner. One that has an owner stays, because it may belong to a later Cluster that the cache doesn't show yet.
+void LedgerBook::remove_foreign(const api::GuardLedger& ledger) {
+  const auto& meta = ledger.metadata;
+  if (meta.deleting()) return finish_foreign("its deletion waits for a finalizer");
+  if (!meta.owner_references.empty()) return finish_foreign("the garbage collector hasn't deleted it yet");
+  if (!context_.leads()) return round();
+  removed_ = meta.uid;
+  call_ = context_.env.call(
+      {.verb = Verb::remove,
+       .resource = &reconcile::resource_of<api::GuardLedger>,
+       .name_space = context_.cluster.name_space.str(),
+       .name = context_.cluster.name.str(),
+       .body = reconcile::delete_options(meta.uid.view(), meta.resource_version.view()),
+       .timeout = BookContext::call_timeout},
+      [](std::string_view) {},
+      [this](Result<void> end) {
+        call_.reset();
+        removed_foreign(std::move(end));
+      });
+}
+
+void LedgerBook::removed_foreign(Result<void> end) {
+  if (!end && context_.judge)
+    if (auto meaning = context_.judge(end.error())) end = reconcile::fail(std::move(*meaning));
+  // If it is still there, the creation of the new ledger finds that out.
+  if (end || end.error().code == Code::not_found || end.error().code == Code::conflict || end.error().code == Code::maybe_done)
+    return round();
+  removed_ = {};
+  if (is_ledger_refused(end.error())) return finish_foreign("endstate can't delete it (" + end.error().message + ")");
+  finish(reconcile::fail(end.error()));
+}
+
 void LedgerBook::send(reconcile::Call call) {
   call.timeout = BookContext::call_timeout;
   body_.clear();
@@ -184,7 +219,7 @@ void LedgerBook::replied(Result<void> end) {
     return finish(
         reconcile::fail(Code::unavailable, "the GuardLedger of " + context_.cluster.str() + " can't be read: " + reply.error().message));
   if (!stored) {
-    if (!(reply->spec.cluster_uid == copy_.cluster_uid())) return finish_foreign();
+    if (!(reply->spec.cluster_uid == copy_.cluster_uid())) return remove_foreign(*reply);
     copy_.adopt(*reply);
     return round();
   }
@@ -247,10 +282,9 @@ void LedgerBook::finish_refused(std::string_view reason, const std::string& mess
   finish(std::vector<Verdict>(questions_.batch_requests(), refused));
 }
 
-void LedgerBook::finish_foreign() {
-  finish_refused(api::reason::ledger_missing,
-                 "the account is of an earlier Cluster of this name, and goes with it; if it stays: kubectl delete guardledger " +
-                     context_.cluster.name.str());
+void LedgerBook::finish_foreign(const std::string& why) {
+  finish_refused(api::reason::ledger_missing, "the GuardLedger belongs to an earlier Cluster of this name, and " + why +
+                                                  "; if it stays: kubectl delete guardledger " + context_.cluster.name.str());
 }
 
 // Answers all questions of the batch. Callers may ask again from inside their callbacks.
@@ -273,9 +307,11 @@ void LedgerBook::finish(Result<std::vector<Verdict>> result) {
 void LedgerBook::sweep_later(bool is_error) {
   const bool leads = context_.leads();
   const auto* ledger = copy_.ledger();
-  const bool busy = is_error || !ledger || has_checks_ || !ledger->status.grants.empty() || !ledger->status.windows.empty() ||
+  const auto cluster = context_.find_cluster();
+  const bool is_open = ledger && cluster && cluster->metadata.uid == copy_.cluster_uid() && ledger->status.generation > 0;
+  const bool busy = is_error || !is_open || has_checks_ || !ledger->status.grants.empty() || !ledger->status.windows.empty() ||
                     !ledger->status.domain_windows.empty() || !ledger->status.open.empty();
-  if (leads && busy && context_.find_cluster())
+  if (leads && busy && cluster)
     sweep_ = context_.env.at(context_.env.now().mono + (returns_wait_ ? return_period : sweep_period), [this] { wake(); });
 }
 

@@ -42,6 +42,7 @@ class LedgerBook {
   std::size_t waiting() const { return questions_.waiting(); }  // requests without an answer
   void change_leader(bool leads);                               // `leads`: whether this process is the leader now
   void cluster_changed() { invitations_.look_soon(); }          // something in the cluster has changed, so there may be room
+  void cluster_created() { wake(); }                            // it gets its ledger while it is new
 
   // The results of the breakers' checks, if they are newer than the ledger.
   const std::vector<v1alpha1::LedgerChecks>& checks() const { return copy_.checks(); }
@@ -57,6 +58,8 @@ class LedgerBook {
   void create(const v1alpha1::Cluster& cluster);
   void read();
   void update(const v1alpha1::GuardLedger& ledger);
+  void remove_foreign(const v1alpha1::GuardLedger& ledger);
+  void removed_foreign(reconcile::Result<void> end);
   void send(reconcile::Call call);
   void replied(reconcile::Result<void> end);
   void failed(const reconcile::Error& error);
@@ -65,7 +68,7 @@ class LedgerBook {
   bool have_budgets_changed() const;
   void finish_stored();
   void finish_refused(std::string_view reason, const std::string& message);
-  void finish_foreign();
+  void finish_foreign(const std::string& why);
   void finish(reconcile::Result<std::vector<reconcile::Verdict>> result);
   void sweep_later(bool is_error);
 
@@ -87,6 +90,7 @@ class LedgerBook {
 
   bool has_checks_ = false;    // there are breakers, whose states change by time and by checks even without requests
   bool returns_wait_ = false;  // permits were given back, and that is not stored yet
+  reconcile::Text removed_;    // the UID of an earlier Cluster's ledger that was deleted: the cache may still have it
   std::string body_, last_error_;
   reconcile::Handle call_, sweep_;
 };

@@ -100,6 +100,7 @@ GuardSnapshot LedgerCopy::snapshot(const api::Cluster& cluster) const {
   s.zones = zones_of(s.budgets, now);
   s.distrust = distrust_;
   s.own = own_;
+  s.must_store = ledger_->status.generation == 0;  // later, an empty ledger would count as emptied
   s.break_glass = is_glass_broken(cluster, now);
   s.sight = sight_of(cluster);
   s.gaps = blind_gaps(cluster, s.sight, now);
@@ -133,15 +134,15 @@ void LedgerCopy::open(const Text& cluster_uid) {
   behind_since_.reset();
 }
 
-bool LedgerCopy::take_from_cache(const api::Cluster& cluster) {
-  if (in_memory_) return true;
-  const auto cached = context_.view.get<api::GuardLedger>("", context_.cluster.name_space, context_.cluster.name);
+reconcile::Ref<api::GuardLedger> LedgerCopy::take_from_cache(const api::Cluster& cluster) {
+  if (in_memory_) return nullptr;
+  auto cached = context_.view.get<api::GuardLedger>("", context_.cluster.name_space, context_.cluster.name);
   if (ledger_ && !(ledger_->spec.cluster_uid == cluster.metadata.uid)) ledger_.reset();
-  if (!cached) return true;
-  if (!(cached->spec.cluster_uid == cluster.metadata.uid)) return ledger_.has_value();
+  if (!cached) return nullptr;
+  if (!(cached->spec.cluster_uid == cluster.metadata.uid)) return ledger_ ? nullptr : std::move(cached);
   const bool other = !ledger_ || !(ledger_->metadata.uid == cached->metadata.uid);
   if (other || cached->status.generation > ledger_->status.generation) adopt(*cached);
-  return true;
+  return nullptr;
 }
 
 bool LedgerCopy::is_behind() {

@@ -42,8 +42,8 @@ class LedgerCopy {
   // Forgets the ledger, because it belongs to one Cluster: another Cluster of the same name has another account.
   void open(const reconcile::Text& cluster_uid);
   // Takes the ledger of the cache if that is newer. The cache may be behind what this process wrote, and it may be ahead if another process
-  // wrote. Returns false if the ledger there is that of another Cluster.
-  bool take_from_cache(const v1alpha1::Cluster& cluster);
+  // wrote. Returns the ledger of another Cluster if that is all there is, and null otherwise.
+  reconcile::Ref<v1alpha1::GuardLedger> take_from_cache(const v1alpha1::Cluster& cluster);
   // Returns whether our caches may lack what the writer of the ledger had seen: then what is under way would be counted too low.
   bool is_behind();
   void adopt(const v1alpha1::GuardLedger& ledger);  // one that was just read

@@ -631,19 +631,84 @@ TEST_CASE("a Cluster that is created again with the same name has a ledger of it
   remove(reconcile::resource_of<api::GuardLedger>);
   remove(reconcile::resource_of<api::Cluster>);
   w.cluster();
-  auto left = old;  // the garbage collector hasn't come yet
+  auto left = old;
   left.metadata.uid = {};
   left.metadata.resource_version = {};
   left.metadata.owner_references.clear();
-  REQUIRE(w.server.request(
-      {.verb = Verb::create, .resource = &reconcile::resource_of<api::GuardLedger>, .name_space = "prod", .body = manifest(left)}));
-  w.world.run_for(5s);
-  CHECK(w.ask(p, {w.request(1)}) == "LedgerMissing");
-  remove(reconcile::resource_of<api::GuardLedger>);
+  const auto leave = [&] {
+    REQUIRE(w.server.request(
+        {.verb = Verb::create, .resource = &reconcile::resource_of<api::GuardLedger>, .name_space = "prod", .body = manifest(left)}));
+    w.world.run_for(5s);
+  };
+  const auto is_refused_and_kept = [&] {
+    CHECK(w.ask(p, {w.request(1)}) == "LedgerMissing");
+    CHECK(w.ledger().spec.cluster_uid == old.spec.cluster_uid);
+  };
+  SECTION("the earlier one has no owner") { leave(); }
+  SECTION("it still has an owner") {
+    left.metadata.owner_references = {
+        {.api_version = "endstate.dev/v1alpha1", .kind = "Machine", .name = "m0", .uid = w.request(0).subject_uid}};
+    leave();
+    is_refused_and_kept();
+    remove(reconcile::resource_of<api::GuardLedger>);
+  }
+  SECTION("a finalizer keeps it") {
+    left.metadata.finalizers = {"example.com/keep"};
+    leave();
+    is_refused_and_kept();
+    w.patch<api::GuardLedger>("hz", {{"metadata", {{"finalizers", nullptr}}}});
+  }
+  SECTION("the operator may not delete it") {
+    leave();
+    w.server.admit = [](const Call& call, const std::string&) -> std::optional<reconcile::Error> {
+      if (call.verb != Verb::remove) return std::nullopt;
+      return reconcile::Error{reconcile::Code::forbidden, "no right"};
+    };
+    is_refused_and_kept();
+    w.server.admit = nullptr;
+  }
   w.world.run_for(5s);
   CHECK(w.ask(p, {w.request(1)}) == "granted");  // what was counted for the other one doesn't count here
   CHECK(w.untrusted(p) == 0);
   CHECK(w.ledger().spec.cluster_uid != old.spec.cluster_uid);
+}
+
+TEST_CASE("a Cluster in which nothing is requested for an hour has empty windows", "[ledger]") {
+  World w;
+  w.budget({{3600s, 1}});
+  Process p(w.world, w.server, "operator");
+  const auto lead = [&](Process& process) {
+    w.world.run_for(5s);
+    process.guard.lead(true);
+    w.world.run_for(5s);
+  };
+  SECTION("it is created under a leader") {
+    lead(p);
+    w.cluster();
+  }
+  SECTION("it is there before the leader") {
+    w.cluster();
+    lead(p);
+  }
+  SECTION("it follows a Cluster that has left its ledger behind") {
+    w.cluster();
+    lead(p);
+    w.patch<api::GuardLedger>("hz", {{"metadata", {{"ownerReferences", nullptr}}}});
+    w.world.run_for(1h);
+    REQUIRE(
+        w.server.request({.verb = Verb::remove, .resource = &reconcile::resource_of<api::Cluster>, .name_space = "prod", .name = "hz"}));
+    w.cluster();
+  }
+  w.world.run_for(1min);
+  const int writes = w.writes();
+  w.world.run_for(1h);
+  CHECK(w.writes() == writes);
+  p.env.kill();
+  w.machines(1);
+  Process next(w.world, w.server, "next");
+  lead(next);
+  CHECK(w.ask(next, {w.request(0)}) == "granted");
+  CHECK_FALSE(w.ledger().status.distrusted);
 }
 
 TEST_CASE("a budget with values that this version doesn't know blocks forward changes, but no rollbacks", "[ledger]") {
