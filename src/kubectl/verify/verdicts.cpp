@@ -131,7 +131,10 @@ class ClusterJudge {
       if (!found.is_null() && dig_text(found, "status") != "True")
         faults.push_back(dig_text(found, "reason") + ": " + dig_text(found, "message"));
     }
-    return verdict("add-ons", faults, "all are available", "see the pods in kube-system; the hosts must be able to pull their images");
+    const bool is_applied = dig_text(dig_condition(s_.cluster, v1alpha1::condition::addons_ready), "status") == "True";
+    return verdict("add-ons", faults, "all are available",
+                   is_applied ? "see the pods in kube-system; the hosts must be able to pull their images"
+                              : "the Cluster's status.addons has the state of each add-on");
   }
 
   // Returns "" if all containers of the pod run.

@@ -113,6 +113,14 @@ TEST_CASE("what is missing is skipped only if it was switched off", "[verify]") 
   CHECK(failed(sight) == "dns");
 }
 
+TEST_CASE("only add-ons that are applied get a hint about their pods", "[verify]") {
+  auto sight = healthy();
+  sight.cluster["status"]["conditions"][1] = yaml("{type: AddonsAvailable, status: 'False', reason: AddonPodsMissing}");
+  CHECK_THAT(text_of(sight, "add-ons"), Contains("AddonPodsMissing") && Contains("pull"));
+  sight.cluster["status"]["conditions"][0] = yaml("{type: AddonsReady, status: 'False', reason: AddonInvalid}");
+  CHECK_THAT(text_of(sight, "add-ons"), Contains("AddonInvalid") && Contains("status.addons") && !Contains("pull"));
+}
+
 TEST_CASE("an image that can't be pulled, a silent webhook and a refused token are named", "[verify]") {
   auto sight = healthy();
   sight.pods[0]["status"]["containerStatuses"][0] = yaml("{name: server, state: {waiting: {message: Back-off pulling image}}}");
