@@ -48,8 +48,8 @@ class OddSpaceScanner {
 
   Found scan(std::string_view line) {
     const auto indent = std::min(line.find_first_not_of(" \r"), line.size());
-    if (block_indent_ && (indent > *block_indent_ || indent == line.size())) return {};
-    block_indent_.reset();
+    if (block_indent_ != std::string_view::npos && (indent > block_indent_ || indent == line.size())) return {};
+    block_indent_ = std::string_view::npos;
     Found out;
     char last = '\0';  // the last character that isn't white space
     bool in_value = false;
@@ -80,7 +80,7 @@ class OddSpaceScanner {
   }
 
  private:
-  std::optional<std::size_t> block_indent_;  // of the line that has begun a block of text
+  std::size_t block_indent_ = std::string_view::npos;  // of the line that has begun a block of text
   char quote_ = '\0';
   int flow_ = 0;  // open brackets, within which tabs are white space
 };

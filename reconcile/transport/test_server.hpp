@@ -163,7 +163,7 @@ class Peer {
   // Sends the header of a watch; events follow by chunk().
   bool stream() { return write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"); }
   bool chunk(std::string_view text) {
-    char size[16];
+    char size[20];
     std::snprintf(size, sizeof size, "%zx\r\n", text.size());
     return write(size + std::string(text) + "\r\n");
   }
