@@ -29,6 +29,10 @@ create_again() {
     on_object get
 }
 has_let_go() { lacks orphan on_object get -o 'jsonpath={.metadata.finalizers}'; }
+has_own_ledger() {
+  local uid
+  uid=$(on_object get -o 'jsonpath={.metadata.uid}') && kind=GuardLedger answers "$uid" on_object get -o 'jsonpath={.spec.clusterUID}'
+}
 # As docs/protection.md says.
 way_back() {
   result=undone
@@ -44,7 +48,7 @@ way_back() {
     delete/MachineSet) on_object delete --cascade=orphan --ignore-not-found --timeout 120s && create_again ;;
     delete/Cluster)
       on_object delete --cascade=orphan --wait=false && within 60 has_let_go && remove_field /metadata/finalizers && create_again &&
-        kind=GuardLedger on_object delete --ignore-not-found
+        patiently 60 has_own_ledger
       ;;
     delete/Machine | delete/Host | delete/*Version | delete/Lease | delete/GuardLedger | delete/HostAssignment | delete/Approval)
       result=harmless
@@ -111,23 +115,47 @@ play_slip() {
   way_back && sleep 1 && patiently 420 has_recovered
 }
 
+# In a Hosted cluster, each of these objects is missing for up to ten minutes. So they are deleted together, and the lane waits once.
+repaired_slowly='^delete ((ClusterRole|ValidatingAdmissionPolicy)(Binding)? prod:|CustomResourceDefinition prod:- fences)'
+on_row() {
+  local act kind space name
+  read -r act kind space name <<<"$1"
+  "${@:2}"
+}
+play_together() { # ROW...
+  local row before
+  before=$(machine_uids)
+  for row in "$@"; do on_row "$row" slip || return 1; done
+  sleep 4
+  for row in "$@"; do patiently 660 on_row "$row" is_back || return 1; done
+  patiently 240 machines_are_ready && answers "$before" machine_uids && patiently 420 has_recovered
+}
+
 # play_slips REGEX: it ends at the first harm, after which nothing could be judged.
 play_slips() {
-  local rows row result before=$cases_failed
+  local rows slow=() row result before=$cases_failed record=${SLIPS_RECORD:-$site/slips.tsv}
   ground >"$RUN_DIR/ground"
   # Together, the slips delete more workers than a budget allows in ten minutes.
   kubectl_admin get changebudgets -o json | jq '(.items[].spec.limits[].windows // empty)[].durationSeconds = 1' |
     kubectl_admin replace -f -
   mapfile -t rows < <(all_slips | grep -E -- "${SLIPS:-$1}")
   check "there are slips to make" test "${#rows[@]}" -gt 0
+  touch "$record"
+  mapfile -t rows < <(printf '%s\n' "${rows[@]}" | grep -vxFf <(cut -f 2 "$record"))
+  declare -F reopen >/dev/null || mapfile -t slow < <(printf '%s\n' "${rows[@]}" | grep -E "$repaired_slowly")
   for row in "${rows[@]}"; do
-    ! grep -qxF -- "$row" <(cut -f 2 "${SLIPS_RECORD:-/dev/null}" 2>/dev/null) || continue
-    # shellcheck disable=SC2086 # its words
-    check "$row" play_slip $row
-    ((cases_failed == before)) || return 0
-    printf '%s\t%s\n' "$result" "$row" >>"${SLIPS_RECORD:-$site/slips.tsv}"
+    if [[ $row == "${slow[0]:-}" ]]; then
+      check "at once: $(printf '%s; ' "${slow[@]}")all come back" play_together "${slow[@]}"
+      ((cases_failed == before)) || return 0
+      printf 'harmless\t%s\n' "${slow[@]}" >>"$record"
+    elif ! grep -qxF -- "$row" <(cut -f 2 "$record"); then
+      # shellcheck disable=SC2086 # its words
+      check "$row" play_slip $row
+      ((cases_failed == before)) || return 0
+      printf '%s\t%s\n' "$result" "$row" >>"$record"
+    fi
   done
-  cut -f 1 "${SLIPS_RECORD:-$site/slips.tsv}" | sort | uniq -c
+  cut -f 1 "$record" | sort | uniq -c
 }
 
 # stopped_at OPERATION RESOURCE[/NAME] COMMAND...: the API server refuses that write of the plugin, so the command ends before it.
@@ -158,6 +186,7 @@ YAML
 # What both lanes ask of all Clusters and sets.
 all_are_ready() {
   kubectl_admin get clusters.endstate.dev,machinesets.endstate.dev -A -o json --request-timeout 10s | jq -e '.items | length > 1 and
-    all(.status.observedGeneration == .metadata.generation and any(.status.conditions[]; .type == "Ready" and .status == "True"))'
+    all(.status.observedGeneration == .metadata.generation and any(.status.conditions[]; .type == "Ready" and .status == "True") and
+      all(.status.conditions[]; .type != "AddonsReady" or .status == "True"))'
 }
 member_ground() { sha256sum "$hosts/h2"/etc/kubernetes/pki/{ca,sa,etcd/ca}.key && stat -c %i "$hosts/h2/var/lib/etcd/member"; }
