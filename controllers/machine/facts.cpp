@@ -174,9 +174,15 @@ void leave_unresolved(Pass& p, std::string_view why, std::string message) {
   p.unresolved_message = std::move(message);
 }
 
+// A new member joins when its kubelet is installed, which is some time before its Node is seen.
+bool has_installed_kubelet(const Pass& p) {
+  return p.assignment &&
+         std::ranges::any_of(p.assignment->status.packages, [](const auto& report) { return report.name == "kubelet" && report.actual; });
+}
+
 // Whether an abort, a revert or a channel asks for it: the host would refuse it, after its drain.
 void refuse_downgrade(Pass& p) {
-  const bool has_joined = p.in_service || p.node_is == NodeIs::ours;
+  const bool has_joined = p.in_service || p.node_is == NodeIs::ours || has_installed_kubelet(p);
   if (!p.differs || !has_joined || p.machine.metadata.deleting() || !is_member(p.machine, p.in.cluster.get())) return;
   for (const Package& wanted : p.in.packages)
     for (const auto& has : wanted.on_host)
