@@ -172,23 +172,14 @@ void LedgerBook::remove_foreign(const api::GuardLedger& ledger) {
   if (!meta.owner_references.empty()) return finish_foreign("the garbage collector hasn't deleted it yet");
   if (!context_.leads()) return round();
   removed_ = meta.uid;
-  call_ = context_.env.call(
-      {.verb = Verb::remove,
-       .resource = &reconcile::resource_of<api::GuardLedger>,
-       .name_space = context_.cluster.name_space.str(),
-       .name = context_.cluster.name.str(),
-       .body = reconcile::delete_options(meta.uid.view(), meta.resource_version.view()),
-       .timeout = BookContext::call_timeout},
-      [](std::string_view) {},
-      [this](Result<void> end) {
-        call_.reset();
-        removed_foreign(std::move(end));
-      });
+  send({.verb = Verb::remove,
+        .resource = &reconcile::resource_of<api::GuardLedger>,
+        .name_space = context_.cluster.name_space.str(),
+        .name = context_.cluster.name.str(),
+        .body = reconcile::delete_options(meta.uid.view(), meta.resource_version.view())});
 }
 
-void LedgerBook::removed_foreign(Result<void> end) {
-  if (!end && context_.judge)
-    if (auto meaning = context_.judge(end.error())) end = reconcile::fail(std::move(*meaning));
+void LedgerBook::removed_foreign(const Result<void>& end) {
   // If it is still there, the creation of the new ledger finds that out.
   if (end || end.error().code == Code::not_found || end.error().code == Code::conflict || end.error().code == Code::maybe_done)
     return round();
@@ -200,17 +191,21 @@ void LedgerBook::removed_foreign(Result<void> end) {
 void LedgerBook::send(reconcile::Call call) {
   call.timeout = BookContext::call_timeout;
   body_.clear();
+  const bool removes = call.verb == Verb::remove;
   call_ = context_.env.call(
       std::move(call), [this](std::string_view frame) { body_ = frame; },
-      [this](Result<void> end) {
-        call_.reset();
-        replied(std::move(end));
-      });
+      [this, removes](Result<void> end) { ended(removes, std::move(end)); });
 }
 
-void LedgerBook::replied(Result<void> end) {
+void LedgerBook::ended(bool removes, Result<void> end) {
+  call_.reset();
   if (!end && context_.judge)
     if (auto meaning = context_.judge(end.error())) end = reconcile::fail(std::move(*meaning));
+  if (removes) return removed_foreign(end);
+  replied(end);
+}
+
+void LedgerBook::replied(const Result<void>& end) {
   const bool stored = copy_.end_proposal();
   if (!end && stored && is_ledger_refused(end.error())) return not_taken(end.error());
   if (!end) return failed(end.error());

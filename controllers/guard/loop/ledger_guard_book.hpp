@@ -59,9 +59,10 @@ class LedgerBook {
   void read();
   void update(const v1alpha1::GuardLedger& ledger);
   void remove_foreign(const v1alpha1::GuardLedger& ledger);
-  void removed_foreign(reconcile::Result<void> end);
+  void removed_foreign(const reconcile::Result<void>& end);
   void send(reconcile::Call call);
-  void replied(reconcile::Result<void> end);
+  void ended(bool removes, reconcile::Result<void> end);
+  void replied(const reconcile::Result<void>& end);
   void failed(const reconcile::Error& error);
   void not_taken(const reconcile::Error& error);
 
