@@ -391,6 +391,17 @@ TEST_CASE("a status that is lost is read from machines that agree", "[machine_se
   CHECK(p.status->rollout->phase == RolloutPhase::progressing);
 }
 
+TEST_CASE("a set whose status is lost while all its machines are being deleted doesn't skip its rollout", "[machine_set]") {
+  auto scene = settled(3, "v1");
+  edit_template(scene, "v2");
+  for (auto& m : scene.machines) m.metadata.deletion_timestamp = scene.now;
+  scene.revisions[0].completion = GENERATE(0, 1);
+  scene.set.status = {};
+  const auto p = scene.plan();
+  CHECK(p.status->current_revision == revision_for("v1"));
+  CHECK(p.status->rollout->phase != RolloutPhase::complete);
+}
+
 TEST_CASE("a set whose status is lost isn't Complete while a machine still runs the former revision", "[machine_set]") {
   auto scene = settled(3, "v1");
   edit_template(scene, "v2");

@@ -24,6 +24,7 @@ void each_own_or_orphan(const MachineSetSnapshot& s, const Look& look) {
 std::vector<RevisionUse> revisions_in_use(const MachineSetSnapshot& s) {
   std::vector<RevisionUse> out;
   OncePerLists<std::size_t, 2> once;
+  const bool are_all_deleted = s.orphans.empty() && std::ranges::all_of(s.machines, [](const auto& m) { return m->metadata.deleting(); });
   each_own_or_orphan(s, [&](const api::Machine& m) {
     const auto find_or_add = [&] {
       const Text hash = desired_revision(m);
@@ -32,7 +33,7 @@ std::vector<RevisionUse> revisions_in_use(const MachineSetSnapshot& s) {
       return at;
     };
     const auto at = once(find_or_add, m.metadata.labels, m.spec.packages);
-    out[at].machines += m.metadata.deleting() ? 0 : 1;
+    out[at].machines += m.metadata.deleting() && !are_all_deleted ? 0 : 1;
   });
   std::ranges::sort(out, {}, [](const RevisionUse& use) { return std::pair(-use.machines, use.hash.view()); });
   return out;

@@ -11,7 +11,8 @@ struct RevisionUse {
   Text hash;
   std::int64_t machines = 0;
 };
-// Returns the revisions that the set's machines and those that it may adopt should have, the most common first.
+// Returns the revisions that the set's machines and those that it may adopt should have, the most common first. Machines that are being
+// deleted count only if there are no others: they may run for long, and without them the set would look like a new one.
 std::vector<RevisionUse> revisions_in_use(const MachineSetSnapshot& s);
 
 // Makes a revision that isn't stored from the spec that most of its machines have. Returns nothing if endstate can't have given that name.
