@@ -67,6 +67,28 @@ TEST_CASE("a Node may report more addresses than a Machine's status can hold", "
   CHECK(p.status.addresses.size() == 32);
 }
 
+TEST_CASE("a new member isn't downgraded once its kubelet is installed, also before its Node is seen", "[machine]") {
+  const auto kubeadm = [](const char* number) {
+    return changed<api::MachinePackageVersion>(version(number, api::Disruption::none), [&](auto& v) { v.spec.version = number; });
+  };
+  const bool has_kubelet = GENERATE(true, false);
+  auto in = in_service();
+  in.cluster = changed<api::Cluster>(in.cluster, [](auto& c) { c.spec.control_plane.machine_set_ref = api::NameRef{"members"}; });
+  in.machine = changed<api::Machine>(in.machine, [](auto& m) {
+    m.metadata.labels.set(api::label::set_name, "members");
+    m.status = {};
+  });
+  in.node = nullptr;
+  in.assignment = changed<api::HostAssignment>(in.assignment, [&](auto& a) {
+    a.metadata.creation_timestamp = in.now.wall;
+    if (has_kubelet) a.status.packages.at(0).actual = a.spec.packages.at(0).version;
+  });
+  in.packages.push_back({.slot = "kubeadm", .name = "1.33.5", .version = kubeadm("1.33.5"), .on_host = {kubeadm("1.34.1")}});
+  Pass p(in);
+  assess(p);
+  CHECK((p.unresolved_reason == "DowngradeRefused") == has_kubelet);
+}
+
 TEST_CASE("a foreign Node is deleted only if a restore has put it in the place of this machine's", "[machine]") {
   const bool is_older = GENERATE(true, false);
   const bool is_by_hand = GENERATE(true, false);
