@@ -11,13 +11,16 @@ struct GuardLedgerSpec {
   friend bool operator==(const GuardLedgerSpec&, const GuardLedgerSpec&) = default;
 };
 consteval auto describe(const GuardLedgerSpec*) {
-  return object("GuardLedgerSpec says which Cluster a GuardLedger belongs to.",
-                field<&GuardLedgerSpec::cluster_name>("clusterName", "clusterName names the Cluster, in the same namespace.",
-                                                      {.required = true, .min_length = 1, .max_length = 63}),
-                field<&GuardLedgerSpec::cluster_uid>(
-                    "clusterUID", "clusterUID is the UID of the Cluster. Another Cluster of the same name has another GuardLedger.",
-                    {.required = true, .min_length = 1, .max_length = 64}))
-      .check("self == oldSelf", "a ledger's Cluster can't change");
+  return object(
+             "GuardLedgerSpec says which Cluster a GuardLedger belongs to.",
+             field<&GuardLedgerSpec::cluster_name>("clusterName", "clusterName names the Cluster, in the same namespace.",
+                                                   {.required = true, .min_length = 1, .max_length = 63}),
+             field<&GuardLedgerSpec::cluster_uid>(
+                 "clusterUID",
+                 "clusterUID is the UID of the Cluster. It changes if a later Cluster of the same name takes over a GuardLedger that has "
+                 "no owner.",
+                 {.required = true, .min_length = 1, .max_length = 64}))
+      .check("self.clusterName == oldSelf.clusterName", "a ledger's Cluster can't change");
 }
 
 struct LedgerBucket {

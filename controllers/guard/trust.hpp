@@ -8,6 +8,7 @@
 //
 // A ledger without time and digest was written by an older version; nothing in it can be checked against the fleet.
 #pragma once
+#include <chrono>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,6 +20,8 @@
 namespace endstate::guard {
 
 class GuardedFleet;
+
+inline constexpr std::chrono::minutes new_cluster_age{10};  // a younger Cluster may have no ledger yet
 
 struct Distrust {
   std::string_view reason;  // a constant of api::reason

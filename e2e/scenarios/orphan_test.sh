@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests a MachineSet that is deleted with --cascade=orphan and created again. Kubernetes' garbage collector removes the owner references by
 # a patch, which writes each object again. The new set must adopt the same machines and revisions, and change no machine. Then the
-# same is done to the Cluster, whose GuardLedger must not hold the changes of the next one.
+# same is done to the Cluster, whose GuardLedger the next one must take over.
 set -euo pipefail
 export RUN_DIR=.run/test-orphan PORT_BASE=${TEST_PORT_BASE:-17000} SIM_HOSTS=5 FLEET_DELAY_SCALE=0
 # shellcheck source=hack/lib.sh
@@ -85,10 +85,12 @@ kubectl_admin delete "$cluster" --cascade=orphan --wait=false >/dev/null
 has_let_go() { lacks orphan kubectl_admin get "$cluster" -o 'jsonpath={.metadata.finalizers}'; }
 check "a deleted Cluster lets its objects go" within 60 has_let_go
 check "its GuardLedger stays, without an owner" answers "" kubectl_admin get guardledger hz-a -o 'jsonpath={.metadata.ownerReferences}'
+ledger=$(kubectl_admin get guardledger hz-a -o 'jsonpath={.metadata.uid}')
 kubectl_admin patch "$cluster" --type json -p '[{"op": "remove", "path": "/metadata/finalizers"}]' >/dev/null
 kubectl_admin apply -f manifests/samples/cluster.yaml >/dev/null
-check "the Cluster that is applied again gets a GuardLedger of its own" within 60 answers \
-  "$(kubectl_admin get "$cluster" -o 'jsonpath={.metadata.uid}')" kubectl_admin get guardledger hz-a -o 'jsonpath={.spec.clusterUID}'
+uid=$(kubectl_admin get "$cluster" -o 'jsonpath={.metadata.uid}')
+check "the Cluster that is applied again takes over that GuardLedger" within 60 answers "$ledger $uid $uid" \
+  kubectl_admin get guardledger hz-a -o 'jsonpath={.metadata.uid} {.spec.clusterUID} {.metadata.ownerReferences[*].uid}'
 check "its machines are the same" as_before
 kubectl_admin scale machineset pool --replicas 4 >/dev/null
 check "and the guard permits another one" within 90 ready_are 4

@@ -27,7 +27,7 @@ may $operator delete machinesets.endstate.dev -n default # of a Cluster that is 
 may $operator create hostassignments.endstate.dev
 may $operator watch pods -A # those that are gates
 may $operator create guardledgers.endstate.dev -n default
-may $operator delete guardledgers.endstate.dev -n default # of an earlier Cluster
+may $operator patch guardledgers.endstate.dev -n default # of an earlier Cluster
 may $operator update guardledgers.endstate.dev --subresource=status -n default
 may $operator create controllerrevisions.apps -n default
 may $operator create pods --subresource=eviction -n default

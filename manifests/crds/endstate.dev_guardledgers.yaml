@@ -70,7 +70,7 @@ spec:
                   minLength: 1
                   maxLength: 63
                 clusterUID:
-                  description: clusterUID is the UID of the Cluster. Another Cluster of the same name has another GuardLedger.
+                  description: clusterUID is the UID of the Cluster. It changes if a later Cluster of the same name takes over a GuardLedger that has no owner.
                   type: string
                   minLength: 1
                   maxLength: 64
@@ -78,7 +78,7 @@ spec:
                 - clusterName
                 - clusterUID
               x-kubernetes-validations:
-                - rule: self == oldSelf
+                - rule: self.clusterName == oldSelf.clusterName
                   message: "a ledger's Cluster can't change"
             status:
               description: status records the operations that were allowed. It is written by endstate.

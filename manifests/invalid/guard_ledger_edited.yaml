@@ -7,4 +7,4 @@ spec: {clusterName: hz-a, clusterUID: a}
 apiVersion: endstate.dev/v1alpha1
 kind: GuardLedger
 metadata: {name: invalid-edited, namespace: default}
-spec: {clusterName: hz-a, clusterUID: b}
+spec: {clusterName: hz-b, clusterUID: a}

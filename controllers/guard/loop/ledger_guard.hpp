@@ -17,7 +17,8 @@
 //   the ledger is an old copy, or was edited (trust.hpp)
 //       Its windows count as full.
 //   the ledger belongs to a deleted Cluster of the same name
-//       Requests are refused until the garbage collector has deleted the ledger. If it has no owner, the guard deletes it.
+//       Requests are refused until the garbage collector has deleted the ledger. If it has no owner, the Cluster takes it over, with
+//       its windows and breakers.
 //   the caches are not synced, or behind those of the ledger's writer
 //       Requests are refused with CachesNotSynced. After 90 s the meta cluster is listed again, and the ledger counts as LedgerOld.
 //   the cluster is out of sight

@@ -11,8 +11,8 @@
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "controllers/guard/plan.hpp"
 #include "reconcile/json/encode.hpp"
+#include "reconcile/json/patch.hpp"
 #include "reconcile/parse/decode.hpp"
-#include "reconcile/transport/url.hpp"
 
 namespace endstate::guard {
 
@@ -105,8 +105,7 @@ void LedgerBook::round() {
     copy_.open(cluster->metadata.uid);
     invitations_.clear();
   }
-  if (const auto foreign = copy_.take_from_cache(*cluster); foreign && !(foreign->metadata.uid == removed_))
-    return remove_foreign(*foreign);
+  if (const auto foreign = copy_.take_from_cache(*cluster)) return take_over(*foreign, *cluster);
   if (!copy_.ledger()) return create(*cluster);
   if (copy_.is_behind()) return finish_refused(api::reason::caches_not_synced, "the caches are behind what the last leader had seen");
   decide(*cluster);
@@ -164,44 +163,40 @@ void LedgerBook::update(const api::GuardLedger& ledger) {
         .body = encode_ledger(ledger)});
 }
 
-// Deletes the ledger of an earlier Cluster of this name if the garbage collector won't: after `kubectl delete --cascade=orphan`, or after a
-// restore that dropped its owner. One that has an owner stays, because it may belong to a later Cluster that the cache doesn't show yet.
-void LedgerBook::remove_foreign(const api::GuardLedger& ledger) {
+// Gives the Cluster the ledger that an earlier one of its name has left behind: after `kubectl delete --cascade=orphan`, or a restore that
+// dropped the owner. The machines are usually the same, so windows and breakers go on. A ledger with another owner stays as it is, because
+// it may belong to a later Cluster that the cache doesn't show yet.
+void LedgerBook::take_over(const api::GuardLedger& ledger, const api::Cluster& cluster) {
   const auto& meta = ledger.metadata;
   if (meta.deleting()) return finish_foreign("its deletion waits for a finalizer");
-  if (!meta.owner_references.empty()) return finish_foreign("the garbage collector hasn't deleted it yet");
-  if (!context_.leads()) return round();
-  removed_ = meta.uid;
-  send({.verb = Verb::remove,
+  if (std::ranges::any_of(meta.owner_references, [&](const auto& owner) { return owner.uid != cluster.metadata.uid; }))
+    return finish_foreign("the garbage collector hasn't deleted it yet");
+  send({.verb = Verb::merge_patch,
         .resource = &reconcile::resource_of<api::GuardLedger>,
         .name_space = context_.cluster.name_space.str(),
         .name = context_.cluster.name.str(),
-        .body = reconcile::delete_options(meta.uid.view(), meta.resource_version.view())});
-}
-
-void LedgerBook::removed_foreign(const Result<void>& end) {
-  // If it is still there, the creation of the new ledger finds that out.
-  if (end || end.error().code == Code::not_found || end.error().code == Code::conflict || end.error().code == Code::maybe_done)
-    return round();
-  removed_ = {};
-  if (is_ledger_refused(end.error())) return finish_foreign("endstate can't delete it (" + end.error().message + ")");
-  finish(reconcile::fail(end.error()));
+        .body = reconcile::MergePatch()
+                    .set({"metadata", "resourceVersion"}, meta.resource_version)
+                    .set({"metadata", "ownerReferences"}, copy_.empty_ledger(cluster).metadata.owner_references)
+                    .set({"spec", "clusterUID"}, cluster.metadata.uid)
+                    .json()});
 }
 
 void LedgerBook::send(reconcile::Call call) {
   call.timeout = BookContext::call_timeout;
   body_.clear();
-  const bool removes = call.verb == Verb::remove;
+  const bool takes_over = call.verb == Verb::merge_patch;
   call_ = context_.env.call(
       std::move(call), [this](std::string_view frame) { body_ = frame; },
-      [this, removes](Result<void> end) { ended(removes, std::move(end)); });
+      [this, takes_over](Result<void> end) { ended(takes_over, std::move(end)); });
 }
 
-void LedgerBook::ended(bool removes, Result<void> end) {
+void LedgerBook::ended(bool takes_over, Result<void> end) {
   call_.reset();
   if (!end && context_.judge)
     if (auto meaning = context_.judge(end.error())) end = reconcile::fail(std::move(*meaning));
-  if (removes) return removed_foreign(end);
+  if (!end && takes_over && is_ledger_refused(end.error()))
+    return finish_foreign("endstate can't take it over (" + end.error().message + ")");
   replied(end);
 }
 
@@ -214,7 +209,10 @@ void LedgerBook::replied(const Result<void>& end) {
     return finish(
         reconcile::fail(Code::unavailable, "the GuardLedger of " + context_.cluster.str() + " can't be read: " + reply.error().message));
   if (!stored) {
-    if (!(reply->spec.cluster_uid == copy_.cluster_uid())) return remove_foreign(*reply);
+    if (!(reply->spec.cluster_uid == copy_.cluster_uid())) {
+      copy_.open(copy_.cluster_uid());  // the next round finds the foreign ledger in the cache
+      return finish_refused(api::reason::caches_not_synced, "the caches don't show the GuardLedger's last change yet");
+    }
     copy_.adopt(*reply);
     return round();
   }

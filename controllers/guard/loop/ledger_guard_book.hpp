@@ -58,10 +58,9 @@ class LedgerBook {
   void create(const v1alpha1::Cluster& cluster);
   void read();
   void update(const v1alpha1::GuardLedger& ledger);
-  void remove_foreign(const v1alpha1::GuardLedger& ledger);
-  void removed_foreign(const reconcile::Result<void>& end);
+  void take_over(const v1alpha1::GuardLedger& ledger, const v1alpha1::Cluster& cluster);
   void send(reconcile::Call call);
-  void ended(bool removes, reconcile::Result<void> end);
+  void ended(bool takes_over, reconcile::Result<void> end);
   void replied(const reconcile::Result<void>& end);
   void failed(const reconcile::Error& error);
   void not_taken(const reconcile::Error& error);
@@ -91,7 +90,6 @@ class LedgerBook {
 
   bool has_checks_ = false;    // there are breakers, whose states change by time and by checks even without requests
   bool returns_wait_ = false;  // permits were given back, and that is not stored yet
-  reconcile::Text removed_;    // the UID of an earlier Cluster's ledger that was deleted: the cache may still have it
   std::string body_, last_error_;
   reconcile::Handle call_, sweep_;
 };

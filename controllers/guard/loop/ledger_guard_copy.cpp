@@ -27,8 +27,7 @@ using reconcile::PermitRequest, reconcile::Text, reconcile::Verdict;
 
 namespace {
 
-constexpr auto new_cluster = 10min;  // a younger Cluster may have no ledger yet
-constexpr auto behind_limit = 90s;   // after this time the meta cluster is listed again
+constexpr auto behind_limit = 90s;  // after this time the meta cluster is listed again
 constexpr std::string_view was_missing = "it was missing or empty";
 
 const api::LedgerGrant* find_grant(const api::GuardLedger& ledger, const Text& id) {
@@ -119,7 +118,7 @@ void LedgerCopy::add_undecodable(GuardSnapshot& snapshot, const api::Cluster& cl
 }
 
 bool LedgerCopy::is_new(const api::Cluster& cluster) const {
-  return cluster.metadata.creation_timestamp && context_.env.now().wall - *cluster.metadata.creation_timestamp < new_cluster;
+  return cluster.metadata.creation_timestamp && context_.env.now().wall - *cluster.metadata.creation_timestamp < new_cluster_age;
 }
 
 // ---- reading ----

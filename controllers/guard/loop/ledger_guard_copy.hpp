@@ -39,7 +39,7 @@ class LedgerCopy {
   GuardSnapshot snapshot(const v1alpha1::Cluster& cluster) const;
 
   // ---- reading ----
-  // Forgets the ledger, because it belongs to one Cluster: another Cluster of the same name has another account.
+  // Forgets the ledger, because it isn't that of the Cluster with this UID.
   void open(const reconcile::Text& cluster_uid);
   // Takes the ledger of the cache if that is newer. The cache may be behind what this process wrote, and it may be ahead if another process
   // wrote. Returns the ledger of another Cluster if that is all there is, and null otherwise.

@@ -54,6 +54,14 @@ struct World : endstate::testing::LoopWorld {
     if (!kubeconfig.empty()) c.spec.control_plane.kubeconfig_secret = api::NameRef{kubeconfig};
     store(c);
   }
+  void create_cluster_again() {
+    REQUIRE(server.request({.verb = Verb::remove, .resource = &reconcile::resource_of<api::Cluster>, .name_space = "prod", .name = "hz"}));
+    cluster();
+  }
+  void remove_ledger() {
+    REQUIRE(
+        server.request({.verb = Verb::remove, .resource = &reconcile::resource_of<api::GuardLedger>, .name_space = "prod", .name = "hz"}));
+  }
   void machines(int n) {
     for (int i = 0; i < n; ++i) {
       api::Machine m;
@@ -614,7 +622,7 @@ TEST_CASE("a successor decides only when its caches have reached what its predec
   }
 }
 
-TEST_CASE("a Cluster that is created again with the same name has a ledger of its own", "[ledger]") {
+TEST_CASE("a Cluster that is created again with the same name waits until the earlier one's ledger is gone", "[ledger]") {
   World w;
   w.cluster();
   w.machines(3);
@@ -624,53 +632,83 @@ TEST_CASE("a Cluster that is created again with the same name has a ledger of it
   CHECK(w.ask(p, {w.request(0)}) == "granted");
   w.begin(w.request(0));
   w.world.run_for(20min);
-  const auto remove = [&](const reconcile::Resource& resource) {
-    REQUIRE(w.server.request({.verb = Verb::remove, .resource = &resource, .name_space = "prod", .name = "hz"}));
-  };
   const auto old = w.ledger();
-  remove(reconcile::resource_of<api::GuardLedger>);
-  remove(reconcile::resource_of<api::Cluster>);
-  w.cluster();
-  auto left = old;
-  left.metadata.uid = {};
-  left.metadata.resource_version = {};
-  left.metadata.owner_references.clear();
-  const auto leave = [&] {
-    REQUIRE(w.server.request(
-        {.verb = Verb::create, .resource = &reconcile::resource_of<api::GuardLedger>, .name_space = "prod", .body = manifest(left)}));
-    w.world.run_for(5s);
-  };
+  const json other{{"apiVersion", "endstate.dev/v1alpha1"}, {"kind", "Machine"}, {"name", "m0"}, {"uid", w.request(0).subject_uid.str()}};
   const auto is_refused_and_kept = [&] {
+    w.create_cluster_again();
+    w.world.run_for(5s);
     CHECK(w.ask(p, {w.request(1)}) == "LedgerMissing");
     CHECK(w.ledger().spec.cluster_uid == old.spec.cluster_uid);
   };
-  SECTION("the earlier one has no owner") { leave(); }
   SECTION("it still has an owner") {
-    left.metadata.owner_references = {
-        {.api_version = "endstate.dev/v1alpha1", .kind = "Machine", .name = "m0", .uid = w.request(0).subject_uid}};
-    leave();
+    w.patch<api::GuardLedger>("hz", {{"metadata", {{"ownerReferences", json::array({other})}}}});
     is_refused_and_kept();
-    remove(reconcile::resource_of<api::GuardLedger>);
+    w.remove_ledger();
   }
   SECTION("a finalizer keeps it") {
-    left.metadata.finalizers = {"example.com/keep"};
-    leave();
+    w.patch<api::GuardLedger>("hz", {{"metadata", {{"ownerReferences", nullptr}, {"finalizers", {"example.com/keep"}}}}});
+    w.remove_ledger();
     is_refused_and_kept();
     w.patch<api::GuardLedger>("hz", {{"metadata", {{"finalizers", nullptr}}}});
-  }
-  SECTION("the operator may not delete it") {
-    leave();
-    w.server.admit = [](const Call& call, const std::string&) -> std::optional<reconcile::Error> {
-      if (call.verb != Verb::remove) return std::nullopt;
-      return reconcile::Error{reconcile::Code::forbidden, "no right"};
-    };
-    is_refused_and_kept();
-    w.server.admit = nullptr;
   }
   w.world.run_for(5s);
   CHECK(w.ask(p, {w.request(1)}) == "granted");  // what was counted for the other one doesn't count here
   CHECK(w.untrusted(p) == 0);
   CHECK(w.ledger().spec.cluster_uid != old.spec.cluster_uid);
+}
+
+TEST_CASE("a Cluster that is created again takes over a ledger without an owner, with its windows and breakers", "[ledger]") {
+  const auto [result, refusal] = GENERATE(table<std::string, std::string>({{"Succeeded", "WindowFull"}, {"Failed", "BreakerOpen"}}));
+  World w;
+  w.cluster();
+  w.machines(3);
+  w.budget({{3600s, 1}}, api::Breaker{.failures = api::FailureLimit{0, 600s}});
+  Process p(w.world, w.server, "operator");
+  w.world.run_for(5s);
+  CHECK(w.ask(p, {w.request(0)}) == "granted");
+  w.begin(w.request(0));
+  w.end(w.request(0), result);
+  w.world.run_for(20min);
+  const auto old = w.ledger();
+  w.patch<api::GuardLedger>("hz", {{"metadata", {{"ownerReferences", nullptr}}}});
+  w.create_cluster_again();
+  w.world.run_for(5s);
+  SECTION("at once") {}
+  SECTION("when the API server permits it") {
+    w.server.admit = [](const Call& call, const std::string&) -> std::optional<reconcile::Error> {
+      if (call.verb != Verb::merge_patch) return std::nullopt;
+      return reconcile::Error{reconcile::Code::forbidden, "no right"};
+    };
+    CHECK(w.ask(p, {w.request(1)}) == "LedgerMissing");
+    w.server.admit = nullptr;
+  }
+  CHECK(w.ask(p, {w.request(1)}) == refusal);
+  const auto ledger = w.ledger();
+  CHECK(ledger.spec.cluster_uid != old.spec.cluster_uid);
+  CHECK(ledger.metadata.owner_references.at(0).uid == ledger.spec.cluster_uid);
+  p.env.kill();
+  Process next(w.world, w.server, "next");
+  w.world.run_for(1h);
+  CHECK(w.ask(next, {w.request(1)}) == (result == "Failed" ? "BreakerOpen" : "granted"));
+  CHECK_FALSE(w.ledger().status.distrusted);
+}
+
+TEST_CASE("a ledger whose clusterUID was edited is corrected, and keeps its windows", "[ledger]") {
+  World w;
+  w.cluster();
+  w.machines(3);
+  w.budget({{3600s, 2}});
+  Process p(w.world, w.server, "operator");
+  w.world.run_for(5s);
+  CHECK(w.ask(p, {w.request(0)}) == "granted");
+  w.begin(w.request(0));
+  const auto uid = w.ledger().spec.cluster_uid;
+  w.patch<api::GuardLedger>("hz", {{"spec", {{"clusterUID", "another"}}}});
+  w.ask(p, {w.request(1)});
+  w.world.run_for(5s);
+  CHECK(w.ask(p, {w.request(1)}) == "granted");
+  CHECK(w.ask(p, {w.request(2)}) == "WindowFull");
+  CHECK(w.ledger().spec.cluster_uid == uid);
 }
 
 TEST_CASE("a Cluster in which nothing is requested for an hour has empty windows", "[ledger]") {
@@ -695,9 +733,7 @@ TEST_CASE("a Cluster in which nothing is requested for an hour has empty windows
     lead(p);
     w.patch<api::GuardLedger>("hz", {{"metadata", {{"ownerReferences", nullptr}}}});
     w.world.run_for(1h);
-    REQUIRE(
-        w.server.request({.verb = Verb::remove, .resource = &reconcile::resource_of<api::Cluster>, .name_space = "prod", .name = "hz"}));
-    w.cluster();
+    w.create_cluster_again();
   }
   w.world.run_for(1min);
   const int writes = w.writes();

@@ -8,6 +8,7 @@
 #include "apis/v1alpha1/metric_source.hpp"
 #include "controllers/common/host_selector.hpp"
 #include "controllers/common/indexes.hpp"
+#include "controllers/guard/trust.hpp"
 #include "controllers/guard/zones/zones.hpp"
 #include "controllers/machine_set/adoption.hpp"
 #include "controllers/machine_set/channel/channel.hpp"
@@ -24,12 +25,6 @@ namespace endstate::kubectl {
 namespace api = v1alpha1;
 using api::PreflightCheck;
 using reconcile::Code, reconcile::ControllerRevision, reconcile::fail, reconcile::Text;
-
-namespace {
-
-constexpr std::chrono::minutes new_cluster{10};  // as in the guard: a Cluster without a GuardLedger counts as new for this long
-
-}  // namespace
 
 std::vector<machine_set::Revision> plan_revisions_of(const api::MachineSet& set, const std::vector<Ref<ControllerRevision>>& objects) {
   std::vector<machine_set::Revision> out;
@@ -154,7 +149,7 @@ void World::read_cluster(machine_set::PreviewInput& in) {
 World::Ledger World::ledger(const api::Cluster& cluster, bool counted, reconcile::WallTime now) {
   auto found = client_.get<api::GuardLedger>(cluster.metadata.name_space, cluster.metadata.name);
   if (found && (*found)->spec.cluster_uid == cluster.metadata.uid) return {.status = (*found)->status};
-  const bool is_new = now - cluster.metadata.creation_timestamp.value_or(now) < new_cluster;
+  const bool is_new = now - cluster.metadata.creation_timestamp.value_or(now) < guard::new_cluster_age;
   // There is no ledger, or that of an earlier Cluster with this name.
   if (found || found.error().code == Code::not_found) return {.trusted = is_new || !counted};
   const std::string why = "the cluster's GuardLedger can't be read (" + found.error().message + ")";

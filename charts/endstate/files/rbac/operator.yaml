@@ -87,10 +87,11 @@ rules:
 - apiGroups: [endstate.dev]
   resources: [clusters/finalizers, machinesets/finalizers, machines/finalizers]
   verbs: [update]
-# The operator deletes a GuardLedger only if an earlier Cluster of the same name has left it behind without an owner.
+# The operator patches a GuardLedger that an earlier Cluster of the same name has left behind, to give it a new owner. It deletes none,
+# but OwnerReferencesPermissionEnforcement demands that right for changing an owner.
 - apiGroups: [endstate.dev]
   resources: [guardledgers]
-  verbs: [create, delete]
+  verbs: [create, patch, delete]
 - apiGroups: [endstate.dev]
   resources: [guardledgers/status]
   verbs: [update]
