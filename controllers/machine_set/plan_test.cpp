@@ -402,6 +402,27 @@ TEST_CASE("a set whose status is lost while all its machines are being deleted d
   CHECK(p.status->rollout->phase != RolloutPhase::complete);
 }
 
+TEST_CASE("a set whose status is lost keeps its rollout if only one machine isn't being deleted", "[machine_set]") {
+  auto scene = settled(3, "v1");
+  scene.set.spec.rollout.steps = {paused_step("canary", {1, false}, api::PauseType::promotion, 3600)};
+  edit_template(scene, "v2");
+  for (auto& m : scene.machines) m.metadata.deletion_timestamp = scene.now;
+  auto stays = machine_of(scene.set, "stays", "v1");
+  SECTION("it has the former revision") { scene.machines.push_back(stays); }
+  SECTION("it has no owner") {
+    stays.metadata.owner_references = {};
+    scene.orphans = {stays};
+  }
+  SECTION("it is the canary, and the revisions have a record") {
+    scene.machines.push_back(machine_of(scene.set, "stays", "v2"));
+    scene.revisions[0].completion = 1;
+  }
+  scene.set.status = {};
+  const auto p = scene.plan();
+  CHECK(p.status->current_revision == revision_for("v1"));
+  CHECK(p.status->rollout->phase != RolloutPhase::complete);
+}
+
 TEST_CASE("a set whose status is lost isn't Complete while a machine still runs the former revision", "[machine_set]") {
   auto scene = settled(3, "v1");
   edit_template(scene, "v2");
