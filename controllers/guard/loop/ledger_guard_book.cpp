@@ -179,23 +179,23 @@ void LedgerBook::take_over(const api::GuardLedger& ledger, const api::Cluster& c
                     .set({"metadata", "resourceVersion"}, meta.resource_version)
                     .set({"metadata", "ownerReferences"}, copy_.empty_ledger(cluster).metadata.owner_references)
                     .set({"spec", "clusterUID"}, cluster.metadata.uid)
-                    .json()});
+                    .json()},
+       TakesOver::yes);
 }
 
-void LedgerBook::send(reconcile::Call call) {
+void LedgerBook::send(reconcile::Call call, TakesOver takes_over) {
   call.timeout = BookContext::call_timeout;
   body_.clear();
-  const bool takes_over = call.verb == Verb::merge_patch;
   call_ = context_.env.call(
       std::move(call), [this](std::string_view frame) { body_ = frame; },
       [this, takes_over](Result<void> end) { ended(takes_over, std::move(end)); });
 }
 
-void LedgerBook::ended(bool takes_over, Result<void> end) {
+void LedgerBook::ended(TakesOver takes_over, Result<void> end) {
   call_.reset();
   if (!end && context_.judge)
     if (auto meaning = context_.judge(end.error())) end = reconcile::fail(std::move(*meaning));
-  if (!end && takes_over && is_ledger_refused(end.error()))
+  if (!end && takes_over == TakesOver::yes && is_ledger_refused(end.error()))
     return finish_foreign("endstate can't take it over (" + end.error().message + ")");
   replied(end);
 }

@@ -49,6 +49,8 @@ class LedgerBook {
   void set_checks(std::vector<v1alpha1::LedgerChecks> checks);
 
  private:
+  enum class TakesOver : bool { no, yes };
+
   void wake();
   void begin();
   void round();
@@ -59,8 +61,8 @@ class LedgerBook {
   void read();
   void update(const v1alpha1::GuardLedger& ledger);
   void take_over(const v1alpha1::GuardLedger& ledger, const v1alpha1::Cluster& cluster);
-  void send(reconcile::Call call);
-  void ended(bool takes_over, reconcile::Result<void> end);
+  void send(reconcile::Call call, TakesOver takes_over = TakesOver::no);
+  void ended(TakesOver takes_over, reconcile::Result<void> end);
   void replied(const reconcile::Result<void>& end);
   void failed(const reconcile::Error& error);
   void not_taken(const reconcile::Error& error);
