@@ -20,13 +20,18 @@ std::vector<std::string> kubeconfig_places(const Common& common) {
           "meta.kubeconfig"};
 }
 
+// Credentials are renewed. kubeadm and kubectl write empty preferences up to 1.33, and leave them out from 1.34 on.
+bool changes_over_time(const std::string& line) {
+  return line.empty() || line == "preferences: {}" || line.find(" client-") != std::string::npos;
+}
+
 bool has_kubeconfig(const std::string& path, const std::string& text) {
-  const auto without_keys = [](const std::string& config) {
+  const auto lasting_lines = [](const std::string& config) {
     auto lines = split_at(config, '\n');
-    std::erase_if(lines, [](const std::string& line) { return line.empty() || line.find(" client-") != std::string::npos; });
+    std::erase_if(lines, changes_over_time);
     return lines;
   };
-  return without_keys(read_whole_file(path).value_or("")) == without_keys(text);
+  return lasting_lines(read_whole_file(path).value_or("")) == lasting_lines(text);
 }
 
 }  // namespace
