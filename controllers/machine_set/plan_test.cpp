@@ -423,6 +423,18 @@ TEST_CASE("a set whose status is lost keeps its rollout if only one machine isn'
   CHECK(p.status->rollout->phase != RolloutPhase::complete);
 }
 
+TEST_CASE("a rollout without steps is Complete when the only machine that stays has it, with its status or without", "[machine_set]") {
+  auto scene = settled(3, "v1");
+  edit_template(scene, "v2");
+  for (auto& m : scene.machines) m.metadata.deletion_timestamp = scene.now;
+  scene.machines.push_back(machine_of(scene.set, "stays", "v2"));
+  scene.revisions[0].completion = 1;
+  if (GENERATE(false, true)) scene.set.status = {};
+  const auto p = scene.plan();
+  CHECK(p.status->current_revision == revision_for("v2"));
+  CHECK(p.status->rollout->phase == RolloutPhase::complete);
+}
+
 TEST_CASE("a set whose status is lost isn't Complete while a machine still runs the former revision", "[machine_set]") {
   auto scene = settled(3, "v1");
   edit_template(scene, "v2");
