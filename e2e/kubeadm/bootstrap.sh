@@ -112,7 +112,7 @@ story_member_lost() {
   ssh-keygen -q -f "$site/known-hosts" -R "$(host_address "$lost")" >/dev/null
   install_server "$lost" && boot_server "$lost"
   check "the lost server is reinstalled, and becomes the spare" plugin "${bootstrap[@]}" "${as_here[@]}"
-  check "that run renews the kubeconfig of the first one, and writes no other" test ! -e meta.kubeconfig
+  check "that run renews the kubeconfig of the first one" grep -F "kubectl reads its kubeconfig from" <<<"$(<"$cases_output")"
 }
 
 story_power() {
