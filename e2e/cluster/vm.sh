@@ -13,6 +13,8 @@ install_vm() {
     >"$root/etc/systemd/network/10.network"
   head -c 64M /dev/urandom | install -m 600 /dev/stdin "$root/swapfile" && mkswap -q "$root/swapfile"
   printf '/dev/vda1 / ext4 defaults 0 1\n/swapfile none swap sw 0 0\n' >"$root/etc/fstab"
+  # QEMU translates code again for each address at which it is loaded. With random addresses, a program takes four times as long to start.
+  install -D -m 644 /dev/stdin "$root/etc/sysctl.d/emulated.conf" <<<'kernel.randomize_va_space = 0'
   if [[ -n ${1:-} ]]; then
     install -m 600 "$1" "$root/root/first-start.sh"
     install -D -m 644 /dev/stdin "$root/etc/systemd/system/first-start.service" <<'UNIT'
