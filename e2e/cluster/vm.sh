@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# A virtual machine on the site's network, with its own kernel and boot loader, cgroup v2, and swap in fstab. QEMU uses KVM if there is
-# one. To be sourced after lib.sh.
+# A virtual machine on the site's network, with its own kernel and boot loader, cgroup v2, and swap in fstab. QEMU uses KVM if the
+# processor supports it. To be sourced after lib.sh.
 # shellcheck disable=SC2153,SC2154 # variables of lib.sh
 
 vm_name=h9
@@ -40,12 +40,14 @@ UNIT
 
 # It has two processors, because an idle kubelet and its runtime use up most of an emulated one.
 vm_on() {
-  local cpu=max,la57=off
+  local accelerators=tcg cpu=max,la57=off
   cpu+=,cx16=off                  # with QEMU 7.2's emulation of cmpxchg16b, Linux 6.12 gets wrong flags and panics
   cpu+=,erms=off,smap=off,mpx=off # these are slow when they are emulated
+  # Some cloud machines have a KVM without VT-x or AMD-V (PVM). It interprets an ordinary guest's instructions, far too slowly to boot it.
+  ! grep -qwE 'vmx|svm' /proc/cpuinfo || accelerators=kvm:tcg
   [[ -e /sys/class/net/tap-$vm_name ]] || ip tuntap add "tap-$vm_name" mode tap
   ip link set "tap-$vm_name" master "$bridge" up
-  start_process "$vm_name" qemu-system-x86_64 -machine accel=kvm:tcg -cpu "$cpu" -smp 2 -m 3G -display none \
+  start_process "$vm_name" qemu-system-x86_64 -machine "accel=$accelerators" -cpu "$cpu" -smp 2 -m 3G -display none \
     -serial "file:$RUN_DIR/$vm_name-console.log" \
     -drive "file=$hosts/$vm_name.img,format=raw,if=virtio,cache=unsafe" -device virtio-rng-pci \
     -netdev "tap,id=n,ifname=tap-$vm_name,script=no,downscript=no" -device virtio-net-pci,netdev=n
