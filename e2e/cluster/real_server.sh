@@ -54,6 +54,7 @@ story_vm_reuse() {
   timed "it is claimed again, and runs pods" vm_runs_pods
 }
 
+# The story before it has just pulled the pods' images, so they survive only if containerd has synced them.
 story_vm_power() {
   local before
   before=$(vm_boot)

@@ -15,6 +15,8 @@ install_vm() {
   printf '/dev/vda1 / ext4 defaults 0 1\n/swapfile none swap sw 0 0\n' >"$root/etc/fstab"
   # QEMU translates code again for each address at which it is loaded. With random addresses, a program takes four times as long to start.
   install -D -m 644 /dev/stdin "$root/etc/sysctl.d/emulated.conf" <<<'kernel.randomize_va_space = 0'
+  # A loss of power takes away what nobody has synced in the last ten minutes, instead of the last 30 seconds.
+  install -m 644 /dev/stdin "$root/etc/sysctl.d/late-writeback.conf" <<<'vm.dirty_expire_centisecs = 60000'
   if [[ -n ${1:-} ]]; then
     install -m 600 "$1" "$root/root/first-start.sh"
     install -D -m 644 /dev/stdin "$root/etc/systemd/system/first-start.service" <<'UNIT'

@@ -37,7 +37,7 @@ files:
     # If the archive's own name has no registry, containerd would create no container of the image.
     sed -i -E 's#("(io.containerd.image|org.opencontainers.image.ref).name": *")[^"]*#\1'"$2"'#g' "$folder/index.json"
     tar -c -C "$folder" . |
-      /usr/local/bin/ctr --namespace k8s.io images import --local --index-name "$2" --label io.cri-containerd.pinned=pinned -
+      /usr/local/bin/ctr --namespace k8s.io images import --local --sync-fs --index-name "$2" --label io.cri-containerd.pinned=pinned -
 hooks:
 - name: import
   point: PostInstall

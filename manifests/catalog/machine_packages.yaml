@@ -71,10 +71,16 @@ files:
     imports = ["/etc/containerd/conf.d/*.toml"]
 # containerd spares an image from garbage collection only if its name in pinned_images is the normalized one, which has no tag beside a
 # digest (getLabels in internal/cri/server/images/image_pull.go).
+# Without image_pull_with_sync_fs, a loss of power soon after a pull leaves the image with empty files, and it is never unpacked again
+# (https://github.com/containerd/containerd/issues/5854). Only the local pull can sync.
 - path: /etc/containerd/conf.d/00-endstate.toml
   content: |
     # endstate restores this file. Other settings belong in files beside it, and those of registries in /etc/containerd/certs.d/.
     version = 3
+
+    [plugins."io.containerd.cri.v1.images"]
+      image_pull_with_sync_fs = true
+      use_local_image_pull = true
 
     [plugins."io.containerd.cri.v1.images".pinned_images]
       sandbox = "${catalog.untagged.pause}"
