@@ -55,6 +55,8 @@ spec:
   - path: /etc/containerd/config.toml
     content: |
       version = 2
+      [plugins."io.containerd.grpc.v1.cri"]
+        image_pull_with_sync_fs = true
       [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
         runtime_type = "io.containerd.runc.v2"
         [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
