@@ -13,6 +13,7 @@
 #include <set>
 #include <thread>
 
+#include "reconcile/run/options.hpp"
 #include "reconcile/transport/api_error.hpp"
 #include "reconcile/transport/test_server.hpp"
 #include "reconcile/transport/url.hpp"
@@ -705,6 +706,28 @@ TEST_CASE("calls wait for their turn, watches don't, and the queue has a bound",
         get("/x"), [](std::string_view) {}, [](const Result<void>&) {}));
   handles.clear();  // cancelled calls free their places
   CHECK(ask(env, get("/x")).ok());
+}
+
+TEST_CASE("probes are sent before the writes that wait, and both keep their own order", "[curl_env]") {
+  ScriptedServer server(pki(), [](Peer& peer) {
+    while (!peer.request().empty()) peer.reply(200, "{}");
+  });
+  CurlEnv env({.max_in_flight = 1}, to(server.url()));
+  const auto probe = get("/readyz", ManagerOptions{}.probe_timeout);
+  std::vector<std::string> ended;
+  std::map<std::string, Handle> handles;
+  const auto send = [&](const std::string& name, const Call& call) {
+    handles[name] = env.call(
+        call, [](std::string_view) {}, [&ended, name](const Result<void>& end) { ended.push_back(end ? name : end.error().message); });
+  };
+  send("cancelled write", create());
+  send("write 1", create());
+  send("probe 1", probe);
+  handles.erase("cancelled write");
+  send("write 2", create());
+  send("probe 2", probe);
+  run_until(env, [&] { return ended.size() == 4; });
+  CHECK(ended == std::vector<std::string>{"probe 1", "probe 2", "write 1", "write 2"});
 }
 
 namespace {

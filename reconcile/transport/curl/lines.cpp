@@ -1,6 +1,7 @@
 #include "reconcile/transport/curl/lines.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <deque>
 #include <utility>
@@ -8,6 +9,15 @@
 #include "reconcile/plan/http.hpp"
 
 namespace reconcile::curl {
+namespace {
+
+// A busy API server can need longer than this for the writes that wait. A probe behind them would time out without being sent, and the
+// server would count as unreachable because of this process's own work.
+constexpr std::chrono::seconds urgent_timeout{5};
+
+bool is_urgent(const Transfer& t) { return t.connection && t.timeout <= urgent_timeout; }
+
+}  // namespace
 
 std::shared_ptr<Connection> Lines::line_of(const Transfer& t) {
   if (t.connection) return t.connection;
@@ -28,7 +38,12 @@ std::optional<Error> Lines::join(Transfer& t) {
     if (t.line->waiting.size() >= limit)
       return Error{Code::unavailable, t.label + ": " + std::to_string(limit) + " calls wait already", {}, {}};
   }
-  (t.shape == Shape::watch ? t.line->watches : t.line->waiting).push_back(t.id);
+  auto& queue = t.shape == Shape::watch ? t.line->watches : t.line->waiting;
+  const auto can_wait = [this](std::uint64_t id) {
+    const auto it = transfers_.find(id);
+    return it != transfers_.end() && !is_urgent(*it->second);
+  };
+  queue.insert(is_urgent(t) ? std::ranges::find_if(queue, can_wait) : queue.end(), t.id);
   if (!std::exchange(t.line->in_line, true)) busy_.push_back(t.line);
   return std::nullopt;
 }

@@ -24,7 +24,8 @@ class Lines {
   // Both must outlive it. `transfers` has all calls that haven't ended.
   Lines(const CurlEnvOptions& options, const TransferMap& transfers) : options_(options), transfers_(transfers) {}
 
-  // Adds a call to its queue, and sets Transfer::line. Returns an error if the queue is full.
+  // Adds a call to its queue, and sets Transfer::line. A call to an API server with a short timeout, such as a probe, goes before those
+  // with longer ones. Returns an error if the queue is full.
   std::optional<Error> join(Transfer& t);
   // Calls `send` for as many waiting calls as the limits allow. Each of them but a watch is counted in `in_flight` of its line before, and
   // must be taken off there at its end. Watches have no limit of their own.
