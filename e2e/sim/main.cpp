@@ -59,7 +59,7 @@ bool is_found(const Blindfold& blindfold) {
   constexpr std::uint64_t most_seeds = 100;
   const auto what =
       "the judge finds '" + std::string(blindfold.invariant) + "' broken by the blindfold '" + std::string(blindfold.name) + "'";
-  for (std::uint64_t seed = 1; seed <= most_seeds; ++seed) {
+  for (auto seed = blindfold.first_seed; seed < blindfold.first_seed + most_seeds; ++seed) {
     const auto story = story_kinds.at(std::string(blindfold.kind))(seed);
     if (blindfold.needs_dead_host && !(story.setup.bmcs && std::ranges::count(story.steps, Move::host_dies, &Step::move) > 0)) continue;
     const auto violation = play(story, {.blindfold = &blindfold}).violation;
