@@ -130,7 +130,8 @@ class Scheduler {
     Names host{std::move(free_.back())};
     free_.pop_back();
     switch (fault) {
-      case Fault::passes: return add(fault, at, at + 3 * plan_.for_seconds, "NodeNotReady", std::move(host));
+      case Fault::passes:  // well before its workflow ends, after which it would be right to call a person
+        return add(fault, at, at + plan_.for_seconds + plan_.workflow * 2 / 3, "NodeNotReady", std::move(host));
       case Fault::service: return add(fault, at, {}, "NodeNotReady,heals=Restart", std::move(host));
       case Fault::reboot: return add(fault, at, {}, what + ",heals=Reboot", std::move(host));
       case Fault::broken:
