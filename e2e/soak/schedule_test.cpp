@@ -142,6 +142,19 @@ TEST_CASE("the technician comes only after a person had to be called, also for a
   CHECK(broken == 6);
 }
 
+TEST_CASE("a fault that passes lasts longer than its rule waits, and ends well before a person would be called", "[soak]") {
+  auto plan = GENERATE(soak::short_plan(), long_plan());
+  plan.open = long_plan().open;
+  std::size_t passing = 0;
+  for (const auto& i : soak::schedule(plan)) {
+    if (i.fault != Fault::passes) continue;
+    ++passing;
+    CHECK(i.ends > i.at + plan.for_seconds);
+    CHECK(i.ends + std::chrono::seconds(10) <= i.at + plan.for_seconds + plan.workflow);
+  }
+  CHECK(passing > 0);
+}
+
 TEST_CASE("every fault begins early enough to be repaired, and a decoy never lasts long enough for a rule", "[soak]") {
   const auto plan = long_plan();
   const auto all = soak::schedule(plan);
