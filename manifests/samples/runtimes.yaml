@@ -36,10 +36,10 @@ spec:
 apiVersion: endstate.dev/v1alpha1
 kind: MachinePackageVersion
 metadata:
-  name: containerd-1.7.27-crun
+  name: containerd-1.7.27-crun-sync
 spec:
   packageName: containerd
-  version: 1.7.27-crun
+  version: 1.7.27-crun-sync
   install:
     method: Archive
     artifacts:
