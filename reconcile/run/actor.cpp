@@ -177,8 +177,8 @@ class Actor::Pass : public std::enable_shared_from_this<Pass> {
     if (todo_.size() > few_actions) batch_ = actor_.batches_.try_emplace(todo_[0]->cluster, std::make_shared<int>()).first->second;
     stage();
   }
-  // When dozens of sets change at once, their writes would fill the connection's queue, and each probe, permit and status would wait there
-  // for longer than its timeout.
+  // When dozens of sets change at once, their writes would fill the connection's queue, and each permit and status would wait there for
+  // longer than its timeout.
   int write_limit() const {
     const int most = actor_.options_.writes_per_pass;
     return batch_ ? std::min(most, std::max(2, 4 * most / static_cast<int>(batch_.use_count() - 1))) : most;
