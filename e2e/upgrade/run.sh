@@ -84,6 +84,13 @@ spec_writes() {
 }
 nothing_moved() { desired >"$RUN_DIR/after.json" && diff "$RUN_DIR/before.json" "$RUN_DIR/after.json"; }
 
+# Package versions are immutable, so a sample that has changed needs a new name.
+earlier_samples_apply() {
+  kubectl_admin apply -f manifests/samples/hosted/package.yaml &&
+    git archive "$UPGRADE_FROM" manifests/samples | tar -x -C "$RUN_DIR" &&
+    kubectl_admin apply --dry-run=server --validate=strict -R -f "$RUN_DIR/manifests/samples"
+}
+
 story_idle() {
   sleep 15 # what is only reported late is written, too
   desired >"$RUN_DIR/before.json"
@@ -100,6 +107,9 @@ story_idle() {
   check "all machines are ready" ready_are "$hosts"
   kubectl_admin scale machineset workers -n default --replicas $((hosts - 5)) >/dev/null
   check "a set is scaled by it" within 120 ready_are $((hosts - 5))
+  if git merge-base --is-ancestor 5bbda60c "$UPGRADE_FROM" 2>/dev/null; then # manifests keep working from format 4 on
+    check "the samples of the earlier release apply over the present ones" earlier_samples_apply
+  fi
 }
 
 # --- rollout ---
