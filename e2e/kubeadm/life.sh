@@ -22,6 +22,8 @@ source e2e/kubeadm/firewalls.sh
 source e2e/kubeadm/support.sh
 # shellcheck source=e2e/kubeadm/values.sh
 source e2e/kubeadm/values.sh
+# shellcheck source=e2e/kubeadm/runtime_settings.sh
+source e2e/kubeadm/runtime_settings.sh
 # shellcheck source=e2e/kubeadm/addons.sh
 source e2e/kubeadm/addons.sh
 # shellcheck source=e2e/kubeadm/reflectors.sh
@@ -176,7 +178,7 @@ story_records() {
   check "kubectl endstate verify passes" plugin verify prod
 }
 
-chapters=(workload addons reflectors shrink held_drain maintenance own_settings values upgrade channel other_kinds
+chapters=(workload addons reflectors shrink held_drain maintenance runtime_settings own_settings values upgrade channel other_kinds
   opened_backup rehearsal support second_cluster)
 set_up_life() {
   set_up

@@ -34,6 +34,7 @@ kubectl() {
   set -- "${@/#v1.*/${upgrade_version:-$(version_in "$older")}}"
   case "$* " in
     'endstate upgrade cluster '*) shown kubectl "$@" --ca-file "$site/trust/ca.crt" --timeout 1500s ;;
+    'endstate settings '*) shown kubectl "$@" ;;
     'endstate bootstrap '*)
       set -- "${@/#m1,m2,m3/$(joined "${members[@]}")}"
       shown kubectl "${@/#10.0.0.10/$shared_address}" "${on_this_site[@]}"
