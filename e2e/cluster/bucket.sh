@@ -12,7 +12,8 @@ minio_binary() {
   ! type -P minio || return 0
   type -P micromamba >/dev/null || fail "this needs the program minio in the PATH, or micromamba to fetch it from conda-forge"
   [[ -x $prefix/bin/minio ]] || with_progress "fetching minio-server from conda-forge" "$cache/minio.log" \
-    micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge minio-server >&2
+    micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge minio-server >&2 ||
+    fail "MinIO could not be fetched"
   printf '%s\n' "$prefix/bin/minio"
 }
 # As a user without endstate would call it. Paths begin with ":s3:".
