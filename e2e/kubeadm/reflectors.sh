@@ -39,6 +39,11 @@ add_worker() { # HOST REPLICAS
   plugin hosts import "$RUN_DIR/more.csv" && plugin enrol "$1" --ssh "${by_ssh[@]}" --mirror "$mirror" &&
     kubectl_admin scale "$workers" --replicas "$2" && patiently 300 workers_are "$2"
 }
+began_after_kube_proxy() { # NODE
+  local pod
+  pod=$(kubectl_prod -n kube-system get pods -l endstate.dev/readiness-gate=addon.network --field-selector "spec.nodeName=$1" -o name)
+  answers "kube-proxy has written its rules." kubectl_prod -n kube-system logs "$pod" -c cni-config
+}
 network_is_updated() {
   has_peers h3 h6 h7 && prod_has 'any(.conditions[]; .type == "AddonsAvailable" and .status == "True")' && workers_are 3
 }
@@ -47,6 +52,7 @@ story_reflectors() {
   local since
   echo name,address >"$RUN_DIR/more.csv"
   check "a third worker joins the full mesh" add_worker h3 3
+  check "its network began after kube-proxy's first sync" began_after_kube_proxy h3
   start_caller h6 && start_caller h3 "$(pod_address h6)"
   since=$EPOCHSECONDS
   kubectl_admin patch clusters.endstate.dev prod --type json \
@@ -64,6 +70,7 @@ story_reflectors() {
   check "a reflector is rebooted" patiently 240 has_peers h4 h6 h7
   check "which the pods of two clients haven't noticed" was_answered h4 "$since"
   say "$(<"$RUN_DIR/gap")"
+  check "its network, too, began after kube-proxy's first sync" patiently 60 began_after_kube_proxy h7
   since=$EPOCHSECONDS
   host_off h6 && host_off h7
   timed "both are lost, and the clients take their place" patiently 300 has_peers h4 h3

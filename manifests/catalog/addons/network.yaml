@@ -64,6 +64,9 @@ manifest: |
               nodeSelectorTerms: [{matchExpressions: [{key: endstate.dev/route-reflector, operator: DoesNotExist}]}]
         tolerations: [{operator: Exists}]
         initContainers:
+        # kube-router saves and restores the whole filter table, which drops the chains that kube-proxy creates in between. kube-proxy
+        # doesn't repeat a first sync that fails, and still reports that it is healthy. So after a boot, kube-router waits for that sync.
+        #
         # kube-router adds the node's range to this file, and never removes one. A host that is used again may have another range, so each
         # pod starts with a clean file. Running pods don't need it, and the kubelet repeats the start of one that falls into the gap.
         #
@@ -79,6 +82,11 @@ manifest: |
             if [ -z "$POD_RANGE" ]; then
               echo "The Cluster has no spec.clusterNetwork.pods. Create it with one, or disable the add-on network." >&2
               exit 1
+            fi
+            if ! iptables -w -n -L KUBE-ROUTER-FORWARD >/dev/null 2>&1; then
+              timeout 30 sh -c 'until wget -Y off -qO- http://127.0.0.1:10249/metrics 2>/dev/null | grep -v IPv6 |
+                grep -q "^kubeproxy_sync_proxy_rules_last_timestamp_seconds.* [1-9]"; do sleep 1; done' &&
+                echo "kube-proxy has written its rules." || echo "kube-proxy hasn't reported its rules within 30 s." >&2
             fi
             cd /etc/cni/net.d
             printf '%s\n' "$CONFIG" >.kuberouter.part
@@ -187,6 +195,11 @@ manifest: |
             if [ -z "$POD_RANGE" ]; then
               echo "The Cluster has no spec.clusterNetwork.pods. Create it with one, or disable the add-on network." >&2
               exit 1
+            fi
+            if ! iptables -w -n -L KUBE-ROUTER-FORWARD >/dev/null 2>&1; then
+              timeout 30 sh -c 'until wget -Y off -qO- http://127.0.0.1:10249/metrics 2>/dev/null | grep -v IPv6 |
+                grep -q "^kubeproxy_sync_proxy_rules_last_timestamp_seconds.* [1-9]"; do sleep 1; done' &&
+                echo "kube-proxy has written its rules." || echo "kube-proxy hasn't reported its rules within 30 s." >&2
             fi
             cd /etc/cni/net.d
             printf '%s\n' "$CONFIG" >.kuberouter.part
