@@ -90,7 +90,7 @@ start_proxy() {
     --proxy-mode=iptables --cluster-cidr="$pods" \
     --conntrack-max-per-core=0 --conntrack-tcp-timeout-established=0 --conntrack-tcp-timeout-close-wait=0 \
     --healthz-bind-address="127.0.0.1:$((PORT_BASE + 256))" --metrics-bind-address="127.0.0.1:$((PORT_BASE + 249))"
-  await_process proxy 60 curl -sf --max-time 2 "http://127.0.0.1:$((PORT_BASE + 256))/livez"
+  await_process proxy 60 iptables -w -t nat -n -L KUBE-MARK-MASQ # its first sync, which kube-router's start could undo
 }
 
 # Pods reach the API server, which listens on loopback only, by the bridge's address.
