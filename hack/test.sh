@@ -3,7 +3,7 @@
 # wait much of the time. So the first two run beside them, with the processor time that they leave, and print their output at the end.
 #
 #   TEST_STAGES      of "unit sim scenarios integration" (default: all)
-#   TEST_JOBS        how many scenarios run at a time (default: one for each core, from 2 to 4)
+#   TEST_JOBS        how many scenarios run at a time, at most (default: up to 6, see e2e/scenarios/run.sh)
 #   TEST_PRESET      the CMake preset whose unit tests run (default release); all other stages take release
 #   TEST_PORT_BASE   where their ports begin (default 17000; 500 for each job)
 #   TEST_RESULTS     a file that gets a line "<passed> <failed> <skipped> <what>" a stage: how .ci/run counts
@@ -16,10 +16,11 @@ set -euo pipefail
 export RUN_DIR=.run/test PORT_BASE=${TEST_PORT_BASE:-17000}
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+# shellcheck source=hack/results.sh
+source "$ROOT/hack/results.sh"
 cd "$ROOT"
 unset E2E_STORIES # every scenario plays all of its own
 TEST_STAGES=${TEST_STAGES:-unit sim scenarios integration}
-TEST_JOBS=${TEST_JOBS:-$(($(nproc) > 4 ? 4 : $(nproc) < 2 ? 2 : $(nproc)))}
 export GOGC=${GOGC:-400} # API servers and kubectl collect garbage less often
 TEST_PRESET=${TEST_PRESET:-release}
 results=${TEST_RESULTS:-$(mktemp)}
@@ -32,20 +33,6 @@ count_catch() {
     /^All tests passed \(/ { for (i = 1; i < NF; i++) if ($(i + 1) == "test" && $(i + 2) ~ /^case/) passed += $i }
     /^test cases: / { for (i = 1; i <= NF; i++) { if ($i == "passed") passed += $(i - 1); if ($i == "failed") failed += $(i - 1) } }
     END { print (passed > skipped ? passed - skipped : 0), failed + 0, skipped + 0 }' "$1"
-}
-
-# record WHAT STATUS PASSED FAILED [SKIPPED]: a non-zero status is a failure even where no case failed, and so is a stage without a case.
-record() {
-  local what=$1 status=$2 passed=$3 failed=$4 skipped=${5:-0}
-  if ((status != 0 && failed == 0)); then
-    failed=1
-  elif ((passed + failed == 0)); then
-    warn "$what: not one test case ran"
-    failed=1
-  fi
-  printf '%s %s %s %s\n' "$passed" "$failed" "$skipped" "$what" >>"$results"
-  say "$what: $passed passed, $failed failed, $skipped skipped"
-  ((failed == 0))
 }
 
 run_unit() {
@@ -63,15 +50,16 @@ run_unit() {
 # Fixed seeds, of which RECONCILE_SEED_PERCENT plays a part, as in the unit tests; those that once failed; and some that follow from the
 # commit's files, so that each commit tries new ones, and always the same.
 run_sim() {
-  local status=0 log=$RUN_DIR/sim.log percent=${RECONCILE_SEED_PERCENT:-100} tree stories seed self_check
+  local status=0 log=$RUN_DIR/sim.log percent=${RECONCILE_SEED_PERCENT:-100} tree seed self_check
+  local -x E2E_NO_BUILD=1
   mkdir -p "$RUN_DIR"
+  hack/build.sh release whole_sim
+  build/release/whole_sim --check-itself >"$log.itself" 2>&1 & # it has one thread
+  self_check=$!
   E2E_STORIES=machines SIM_SEED=1 SIM_SEEDS=$((2 * percent)) e2e/sim/run.sh 2>&1 | tee "$log" || status=$?
   E2E_STORIES="releases limits members" SIM_SEED=1 SIM_SEEDS=$(((6 * percent + 9) / 10)) e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
-  build/release/whole_sim --check-itself >"$log.itself" 2>&1 & # it has one thread, as has each of the next seeds
-  self_check=$!
-  while read -r stories seed; do
-    E2E_STORIES=$stories SIM_SEED=$seed SIM_SEEDS=1 e2e/sim/run.sh 2>&1 </dev/null | tee -a "$log" || status=$?
-  done < <(grep -v '^#' e2e/sim/failed_seeds.txt)
+  awk '!/^#/ { print "E2E_STORIES=" $1, "SIM_SEED=" $2, "SIM_SEEDS=1 e2e/sim/run.sh" }' e2e/sim/failed_seeds.txt |
+    xargs -L 1 -P "$(nproc)" env 2>&1 | tee -a "$log" || status=$?
   if tree=$(git rev-parse --quiet --verify 'HEAD^{tree}' 2>/dev/null); then
     seed=$((16#${tree:0:10} + 1))
     say "the seeds of this commit: SIM_SEED=$seed SIM_SEEDS=5 make sim"
@@ -79,7 +67,7 @@ run_sim() {
   fi
   wait "$self_check" || status=$?
   tee -a "$log" <"$log.itself"
-  record simulation "$status" "$(grep -c '^ok - ' "$log" || true)" "$(grep -c '^not ok - ' "$log" || true)"
+  record_cases simulation "$status" "$log"
 }
 
 run_integration() {
@@ -99,42 +87,17 @@ run_integration() {
   record "integration tests" "$status" $(count_catch "$log")
 }
 
-# The longest come first, or they would be alone at the end. xargs ends with 123 if one failed.
+# The longest come first, or they would be alone at the end.
 run_scenarios() {
-  local -a scripts=(e2e/scenarios/{rollouts,release,kubectl,invalid,tenancy}_test.sh)
+  local -a scripts=(e2e/scenarios/{rollouts,kubectl,addons,tenancy,analysis,prometheus,repair,trouble,release,channel,chaos}_test.sh)
   if [[ -n ${ENDSTATE_KUBECONFIG:-} ]]; then
     warn "scenarios need a control plane of their own: not run with ENDSTATE_KUBECONFIG"
     return
   fi
-  mkdir -p "$RUN_DIR"
-  printf '%s\n' "${scripts[@]}" e2e/scenarios/*_test.sh | awk '!seen[$0]++' |
-    xargs -n 1 -P "$TEST_JOBS" --process-slot-var=TEST_SLOT "$0" --scenario
+  mapfile -t scripts < <(printf '%s\n' "${scripts[@]}" e2e/scenarios/*_test.sh | awk '!seen[$0]++')
+  e2e/scenarios/run.sh "${scripts[@]}"
 }
 
-# Prints "ok - <case>" or "not ok - <case>" (e2e/scenarios/cases.sh), all of it at its end: else the lines of two scenarios would mix.
-run_scenario() {
-  local script=$1 name log status=0 began=$SECONDS
-  name=$(basename "$script" .sh)
-  log=$RUN_DIR/$name.log
-  if [[ $name == release_test ]] && ! can_make_release; then
-    warn "scenario $name is skipped: it needs Debian 12"
-    echo "0 0 1 scenario $name" >>"$results"
-    return
-  fi
-  say "scenario $name began"
-  TEST_PORT_BASE=$((PORT_BASE + 500 * TEST_SLOT)) timeout 1200 "$script" >"$log" 2>&1 || status=$?
-  with_lock 9 output
-  say "scenario $name, $((SECONDS - began)) s:"
-  # A script that stopped between two cases must be found in the output, too. 124 is the status of its time limit.
-  ((status == 0)) || grep -q '^not ok - ' "$log" || echo "not ok - $name has ended early, with status $status" >>"$log"
-  cat "$log"
-  record "scenario $name" "$status" "$(grep -c '^ok - ' "$log" || true)" "$(grep -c '^not ok - ' "$log" || true)"
-}
-
-if [[ ${1:-} == --scenario ]]; then
-  run_scenario "$2"
-  exit
-fi
 if [[ ${1:-} == --stage ]]; then
   "run_$2"
   exit

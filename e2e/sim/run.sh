@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # run.sh (`make sim`): plays seeds of the whole system's simulation on all cores. A failing seed is shrunk, and its story is printed.
 #
-#   SIM_SEEDS   how many (default: 200 of machines, 60 of each other kind)
-#   SIM_SEED    the first one (default 1). Without SIM_SEEDS, only this one is played, and its story is printed even if it is good
-#   E2E_STORIES of "machines releases limits members" (default: all)
+#   SIM_SEEDS     how many (default: 200 of machines, 60 of each other kind)
+#   SIM_SEED      the first one (default 1). Without SIM_SEEDS, only this one is played, and its story is printed even if it is good
+#   E2E_STORIES   of "machines releases limits members" (default: all)
+#   E2E_NO_BUILD  not empty: uses whole_sim without building it
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
@@ -12,7 +13,7 @@ first=${SIM_SEED:-1} count=${SIM_SEEDS:-200} options=()
 [[ -z ${SIM_SEED:-} || -n ${SIM_SEEDS:-} ]] || count=1 options=(--tell)
 [[ $first =~ ^[1-9][0-9]{0,17}$ ]] || fail "SIM_SEED must be a number from 1, not '$first'"
 [[ $count =~ ^[1-9][0-9]{0,8}$ ]] || fail "SIM_SEEDS must be a number from 1, not '$count'"
-hack/build.sh release whole_sim
+[[ -n ${E2E_NO_BUILD:-} ]] || hack/build.sh release whole_sim
 
 logs=$(mktemp -d) players=()
 trap 'kill "${players[@]}" 2>/dev/null || true; rm -rf "$logs"' EXIT

@@ -1,0 +1,88 @@
+#!/usr/bin/env bash
+# run.sh SCRIPT...: plays scenarios side by side, and begins them in this order. hack/test.sh calls it.
+#
+#   TEST_JOBS        how many run at a time, at most (default: three for each core and one for each 2 GiB of free memory, from 2 to 6)
+#   TEST_PORT_BASE   where their ports begin (default 17000; 500 for each job)
+#   TEST_RESULTS     the file that gets a line "<passed> <failed> <skipped> <what>" for each
+#
+# A scenario waits most of its time, but its deadlines need a processor when it is due. So a third or later one begins only while the
+# processors have time to spare, and a slow or busy machine plays fewer at once.
+set -euo pipefail
+export RUN_DIR=${RUN_DIR:-.run/test} PORT_BASE=${TEST_PORT_BASE:-17000}
+# shellcheck source=hack/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
+# shellcheck source=hack/results.sh
+source "$ROOT/hack/results.sh"
+cd "$ROOT"
+
+most=${TEST_JOBS:-$(awk -v cores="$(nproc)" '/^MemAvailable:/ {
+  n = int($2 / 2 ^ 21); if (n > 3 * cores) n = 3 * cores; print (n > 6 ? 6 : n < 2 ? 2 : n) }' /proc/meminfo)}
+[[ $most =~ ^[1-9][0-9]?$ ]] || fail "TEST_JOBS must be a number from 1 to 99, not '$most'"
+pids=() names=() began=() # of those that run, by their slots
+failed=0
+
+# Prints the ticks in which our processors were idle or worked at a low priority, and all their ticks (proc_stat(5)).
+ticks() {
+  awk '
+    /^Cpus_allowed_list:/ {
+      for (i = split($2, ranges, ","); i > 0; i--)
+        for (cpu = range[split(ranges[i], range, "-")] + 0; cpu >= range[1] + 0; cpu--) ours["cpu" cpu]
+    }
+    $1 in ours { spare += $3 + $5 + $6; for (i = 2; i <= 9; i++) all += $i }
+    END { printf "%.0f %.0f\n", spare, all }' /proc/self/status /proc/stat
+}
+# Whether a third of their time is spare. It looks for two seconds, in which the last scenario has started its servers.
+has_spare_time() {
+  local before after
+  read -ra before < <(ticks)
+  sleep 2
+  read -ra after < <(ticks)
+  (((after[0] - before[0]) * 3 >= after[1] - before[1]))
+}
+has_room() {
+  if ((${#pids[@]} >= most)); then
+    sleep 0.5
+    return 1
+  fi
+  ((${#pids[@]} < 2)) || has_spare_time
+}
+
+begin() { # SCRIPT
+  local name slot=0
+  name=$(basename "$1" .sh)
+  if [[ $name == release_test ]] && ! can_make_release; then
+    warn "scenario $name is skipped: it needs Debian 12"
+    echo "0 0 1 scenario $name" >>"$TEST_RESULTS"
+    return
+  fi
+  while [[ -v pids[slot] ]]; do slot=$((slot + 1)); done
+  say "scenario $name began"
+  TEST_PORT_BASE=$((PORT_BASE + 500 * slot)) timeout 1200 "$1" >"$RUN_DIR/$name.log" 2>&1 </dev/null &
+  pids[slot]=$! names[slot]=$name began[slot]=$SECONDS
+}
+
+# A scenario prints "ok - <case>" or "not ok - <case>" (cases.sh). All of it is shown at its end: else the lines of two would mix.
+report_ended() {
+  local slot name log status
+  for slot in "${!pids[@]}"; do
+    ! kill -0 "${pids[slot]}" 2>/dev/null || continue
+    name=${names[slot]} log=$RUN_DIR/${names[slot]}.log status=0
+    wait "${pids[slot]}" || status=$?
+    unset 'pids[slot]'
+    say "scenario $name, $((SECONDS - began[slot])) s:"
+    # A script that stopped between two cases must be found in the output, too. 124 is the status of its time limit.
+    ((status == 0)) || grep -q '^not ok - ' "$log" || echo "not ok - $name has ended early, with status $status" >>"$log"
+    cat "$log"
+    record_cases "scenario $name" "$status" "$log" || failed=1
+  done
+}
+
+# Ctrl-C doesn't reach what `timeout` runs. Each scenario stops its servers when it is ended.
+trap '((${#pids[@]} == 0)) || { kill "${pids[@]}" 2>/dev/null || true; wait; }' EXIT
+mkdir -p "$RUN_DIR"
+for script in "$@"; do
+  while report_ended; ! has_room; do :; done
+  begin "$script"
+done
+while report_ended; ((${#pids[@]} > 0)); do sleep 0.5; done
+exit "$failed"
