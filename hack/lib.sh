@@ -218,5 +218,5 @@ with_lock() {
 # get a low priority. Not lower: at 15, tests with the real clock are stopped for a quarter of a second at a time.
 lower_priority() {
   echo 10 >/proc/self/autogroup 2>/dev/null || true
-  renice -n 10 $$ >/dev/null || true
+  renice -n 10 "$BASHPID" >/dev/null || true
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # test.sh: unit tests, the simulation, and scenarios and integration tests on real API servers of their own (`make test`). The last two
-# wait much of the time. So the first two run beside them, with the processor time that they leave, and print their output at the end.
+# wait much of the time. So the first two run beside them, and print their output at the end.
 #
 #   TEST_STAGES      of "unit sim scenarios integration" (default: all)
 #   TEST_JOBS        how many scenarios run at a time, at most (default: up to 6, see e2e/scenarios/run.sh)
@@ -116,10 +116,23 @@ run_stages() {
   done
   return "$status"
 }
+# The compiler and the simulation can wait for a processor. Some unit tests have deadlines on the real clock, so they get a session of their
+# own, which has the usual priority.
 if [[ ${1:-} == --beside ]]; then
+  status=0 unit=''
+  trap '[[ -z $(jobs -pr) ]] || pkill --session "$unit"' EXIT
+  if [[ " $* " == *" unit "* ]]; then
+    (lower_priority && hack/build.sh "$TEST_PRESET" unit_tests) || true # if it fails, so does the stage
+    TEST_STAGES=unit setsid "$0" >"$RUN_DIR/unit.log" 2>&1 &
+    unit=$!
+  fi
   lower_priority
-  run_stages "${@:2}"
-  exit
+  [[ " $* " != *" sim "* ]] || run_stages sim || status=1
+  if [[ -n $unit ]]; then
+    wait "$unit" || status=1
+    cat "$RUN_DIR/unit.log"
+  fi
+  exit "$status"
 fi
 
 computing=() waiting=() status=0 beside='' is_counted=${TEST_RESULTS:+by the caller}
