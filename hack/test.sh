@@ -50,23 +50,21 @@ run_unit() {
 # Fixed seeds, of which RECONCILE_SEED_PERCENT plays a part, as in the unit tests; those that once failed; and some that follow from the
 # commit's files, so that each commit tries new ones, and always the same.
 run_sim() {
-  local status=0 log=$RUN_DIR/sim.log percent=${RECONCILE_SEED_PERCENT:-100} tree seed self_check
+  local status=0 log=$RUN_DIR/sim.log percent=${RECONCILE_SEED_PERCENT:-100} tree seed
   local -x E2E_NO_BUILD=1
   mkdir -p "$RUN_DIR"
   hack/build.sh release whole_sim
-  build/release/whole_sim --check-itself >"$log.itself" 2>&1 & # it has one thread
-  self_check=$!
   E2E_STORIES=machines SIM_SEED=1 SIM_SEEDS=$((2 * percent)) e2e/sim/run.sh 2>&1 | tee "$log" || status=$?
   E2E_STORIES="releases limits members" SIM_SEED=1 SIM_SEEDS=$(((6 * percent + 9) / 10)) e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
-  awk '!/^#/ { print "E2E_STORIES=" $1, "SIM_SEED=" $2, "SIM_SEEDS=1 e2e/sim/run.sh" }' e2e/sim/failed_seeds.txt |
-    xargs -L 1 -P "$(nproc)" env 2>&1 | tee -a "$log" || status=$?
+  {
+    echo build/release/whole_sim --check-itself
+    awk '!/^#/ { print "E2E_STORIES=" $1, "SIM_SEED=" $2, "SIM_SEEDS=1 e2e/sim/run.sh" }' e2e/sim/failed_seeds.txt
+  } | xargs -L 1 -P "$(nproc)" env 2>&1 | tee -a "$log" || status=$? # each of these has one thread
   if tree=$(git rev-parse --quiet --verify 'HEAD^{tree}' 2>/dev/null); then
     seed=$((16#${tree:0:10} + 1))
     say "the seeds of this commit: SIM_SEED=$seed SIM_SEEDS=5 make sim"
     SIM_SEED=$seed SIM_SEEDS=5 e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
   fi
-  wait "$self_check" || status=$?
-  tee -a "$log" <"$log.itself"
   record_cases simulation "$status" "$log"
 }
 
@@ -126,8 +124,7 @@ if [[ ${1:-} == --beside ]]; then
     TEST_STAGES=unit setsid "$0" >"$RUN_DIR/unit.log" 2>&1 &
     unit=$!
   fi
-  lower_priority
-  [[ " $* " != *" sim "* ]] || run_stages sim || status=1
+  [[ " $* " != *" sim "* ]] || (lower_priority && run_stages sim) || status=1
   if [[ -n $unit ]]; then
     wait "$unit" || status=1
     cat "$RUN_DIR/unit.log"
@@ -151,8 +148,11 @@ if ((${#waiting[@]} > 0 && ${#computing[@]} > 0)); then
   setsid "$0" --beside "${computing[@]}" >"$RUN_DIR/computing.log" 2>&1 </dev/null &
   beside=$!
   say "${computing[*]}: begun, with the output in $RUN_DIR/computing.log"
-  run_stages "${waiting[@]}" || status=1
-  tail --lines +1 --follow --pid "$beside" "$RUN_DIR/computing.log"
+  ( # A subshell, since bash forgets the status of a job whose PID one of its later children gets.
+    run_stages "${waiting[@]}" || status=1
+    tail --lines +1 --follow --pid "$beside" "$RUN_DIR/computing.log"
+    exit "$status"
+  ) || status=1
   wait "$beside" || status=1
   beside=
 else
