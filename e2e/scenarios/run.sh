@@ -2,6 +2,7 @@
 # run.sh SCRIPT...: plays scenarios side by side, and begins them in this order. hack/test.sh calls it.
 #
 #   TEST_JOBS        how many run at a time, at most (default: three for each core and one for each 2 GiB of free memory, from 2 to 6)
+#   TEST_SECONDS     how long one may take (default 1200)
 #   TEST_PORT_BASE   where their ports begin (default 17000; 500 for each job)
 #   TEST_RESULTS     the file that gets a line "<passed> <failed> <skipped> <what>" for each
 #
@@ -18,7 +19,9 @@ cd "$ROOT"
 most=${TEST_JOBS:-$(awk -v cores="$(nproc)" '/^MemAvailable:/ {
   n = int($2 / 2 ^ 21); if (n > 3 * cores) n = 3 * cores; print (n > 6 ? 6 : n < 2 ? 2 : n) }' /proc/meminfo)}
 [[ $most =~ ^[1-9][0-9]?$ ]] || fail "TEST_JOBS must be a number from 1 to 99, not '$most'"
-pids=() names=() began=() # of those that run, by their slots
+limit=${TEST_SECONDS:-1200}
+[[ $limit =~ ^[1-9][0-9]*$ ]] || fail "TEST_SECONDS must be a number from 1, not '$limit'"
+pids=() names=() began=() stopped=() # of those that run, by their slots
 failed=0
 
 # Prints the ticks in which our processors were idle or worked at a low priority, and all their ticks (proc_stat(5)).
@@ -57,28 +60,39 @@ begin() { # SCRIPT
   fi
   while [[ -v pids[slot] ]]; do slot=$((slot + 1)); done
   say "scenario $name began"
-  TEST_PORT_BASE=$((PORT_BASE + 500 * slot)) timeout 1200 "$1" >"$RUN_DIR/$name.log" 2>&1 </dev/null &
-  pids[slot]=$! names[slot]=$name began[slot]=$SECONDS
+  set -m # a process group of its own
+  TEST_PORT_BASE=$((PORT_BASE + 500 * slot)) "$1" >"$RUN_DIR/$name.log" 2>&1 </dev/null &
+  pids[slot]=$! names[slot]=$name began[slot]=$SECONDS stopped[slot]=''
+  set +m
+}
+
+# A scenario stops its servers when it gets a signal. It must get only one: a second, as `timeout` sends it, can end that clean-up.
+stop() { # SLOT
+  [[ -n ${stopped[$1]} ]] || kill -- "-${pids[$1]}" 2>/dev/null || true
+  stopped[$1]=1
 }
 
 # A scenario prints "ok - <case>" or "not ok - <case>" (cases.sh). All of it is shown at its end: else the lines of two would mix.
 report_ended() {
   local slot name log status
   for slot in "${!pids[@]}"; do
-    ! kill -0 "${pids[slot]}" 2>/dev/null || continue
+    if kill -0 "${pids[slot]}" 2>/dev/null; then
+      ((SECONDS - began[slot] <= limit)) || stop "$slot"
+      continue
+    fi
     name=${names[slot]} log=$RUN_DIR/${names[slot]}.log status=0
     wait "${pids[slot]}" || status=$?
     unset 'pids[slot]'
     say "scenario $name, $((SECONDS - began[slot])) s:"
-    # A script that stopped between two cases must be found in the output, too. 124 is the status of its time limit.
+    # A script that stopped between two cases must be found in the output, too.
+    [[ -z ${stopped[slot]} ]] || echo "not ok - $name was stopped after $limit s" >>"$log"
     ((status == 0)) || grep -q '^not ok - ' "$log" || echo "not ok - $name has ended early, with status $status" >>"$log"
     cat "$log"
     record_cases "scenario $name" "$status" "$log" || failed=1
   done
 }
 
-# Ctrl-C doesn't reach what `timeout` runs. Each scenario stops its servers when it is ended.
-trap '((${#pids[@]} == 0)) || { kill "${pids[@]}" 2>/dev/null || true; wait; }' EXIT
+trap 'for slot in "${!pids[@]}"; do stop "$slot"; done; wait' EXIT
 mkdir -p "$RUN_DIR"
 for script in "$@"; do
   while report_ended; ! has_room; do :; done

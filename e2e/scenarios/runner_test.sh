@@ -40,10 +40,11 @@ SH
 check "the next one begins while a long one runs" play long.sh short.sh last.sh
 check "on ports that are free" answers $'ok - 1000\nok - 1500\nok - 1500' cat long.log short.log last.log
 
-scenario endless <<<'trap "sleep 1 || true; touch cleaned" EXIT; touch begun; sleep 600'
+scenario endless <<<'trap "sleep 1; touch cleaned" EXIT; touch begun; sleep 600'
 is_cleaned_up() {
   "$ROOT/e2e/scenarios/run.sh" "$RUN_DIR/endless.sh" &
   within 60 test -f begun && kill $! && ! wait $! && [[ -f cleaned ]]
 }
 check "a run that is stopped ends its scenarios, and waits until they have cleaned up" is_cleaned_up
+TEST_SECONDS=1 refuses "one that takes too long is stopped" "endless was stopped after 1 s" play endless.sh good.sh
 finish
