@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # run.sh SCRIPT...: plays scenarios side by side, and begins them in this order. hack/test.sh calls it.
 #
-#   TEST_JOBS        how many run at a time, at most (default: three for each core and one for each 2 GiB of free memory, from 2 to 6)
+#   TEST_JOBS        how many run at a time, at most (default: 6; fewer with one core or less than 2 GiB of free memory for each)
 #   TEST_SECONDS     how long one may take (default 1200)
 #   TEST_PORT_BASE   where their ports begin (default 17000; 500 for each job)
 #   TEST_RESULTS     the file that gets a line "<passed> <failed> <skipped> <what>" for each
@@ -34,7 +34,7 @@ ticks() {
     $1 in ours { spare += $3 + $5 + $6; for (i = 2; i <= 9; i++) all += $i }
     END { printf "%.0f %.0f\n", spare, all }' /proc/self/status /proc/stat
 }
-# Whether a third of their time is spare. It looks for two seconds, in which the last scenario has started its servers.
+# Whether a third of their time is spare in the next two seconds.
 has_spare_time() {
   local before after
   read -ra before < <(ticks)
