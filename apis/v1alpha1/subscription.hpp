@@ -44,6 +44,7 @@ struct ChannelTurn {
   WallTime start_time{}, end_time{};
   TurnResult result{};
   Text message;
+  WallTime first_attempt_time{};
   friend bool operator==(const ChannelTurn&, const ChannelTurn&) = default;
 };
 consteval auto describe(const ChannelTurn*) {
@@ -64,7 +65,12 @@ consteval auto describe(const ChannelTurn*) {
       field<&S::end_time>("endTime", "endTime is the time at which it ended."),
       field<&S::result>("result",
                         "result says how it ended. Skipped means that the Cluster was unreachable, and is updated when it is back."),
-      field<&S::message>("message", "message is a human-readable explanation of the result.", text(512)));
+      field<&S::message>("message", "message is a human-readable explanation of the result.", text(512)),
+      field<&S::first_attempt_time>("firstAttemptTime",
+                                    "firstAttemptTime is the time at which an earlier update to the same versions began, if there was "
+                                    "one. What has become unhealthy since then counts against the release."));
 }
+// What has become unwell since this time counts against the versions of the turn.
+inline WallTime judged_since(const ChannelTurn& t) { return t.first_attempt_time != WallTime{} ? t.first_attempt_time : t.start_time; }
 
 }  // namespace endstate::v1alpha1
