@@ -76,12 +76,15 @@ consteval auto describe(const EtcdStorage*) {
                                                      "changed. Defaults to the meta cluster's default StorageClass.",
                                                      object_name),
              field<&EtcdStorage::size>("size",
-                                       "size is the capacity of each member's volume, e.g. 20Gi. It can't be changed. Defaults to 10Gi.",
+                                       "size is the capacity of each member's volume, e.g. 25Gi. The quota of etcd, the volume of the "
+                                       "snapshots and the memory limits follow from it. It can't be changed. Defaults to 10Gi, or to what "
+                                       "the flag --quota-backend-bytes needs.",
                                        {.max_length = 16, .pattern = "^[1-9][0-9]*(Mi|Gi|Ti)$"}),
              field<&EtcdStorage::deletion_policy>(
                  "deletionPolicy",
                  "deletionPolicy says what happens to the volumes, the CAs and the signing keys when the Cluster is deleted. Retain keeps "
-                 "them, and a new Cluster of the same name, namespace and size uses them again. Delete deletes them. Defaults to Retain."))
+                 "them, and a new Cluster of the same name and namespace uses them if it has the annotation endstate.dev/reuse-data. "
+                 "Delete deletes them. Defaults to Retain."))
       .check(
           "has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == "
           "oldSelf.storageClassName)",
@@ -106,7 +109,8 @@ consteval auto describe(const EtcdSnapshots*) {
       "EtcdSnapshots describes how snapshots of etcd are taken: on a schedule, and before each upgrade that changes etcd or the API "
       "server.",
       field<&S::enabled>(
-          "enabled", "enabled says whether snapshots are taken. When it is false, upgrades don't wait for a snapshot. Defaults to true."),
+          "enabled",
+          "enabled says whether snapshots are taken. When it is false, a new minor version waits for a backup instead. Defaults to true."),
       field<&S::interval>(
           "intervalSeconds",
           "intervalSeconds is the time in seconds between the latest snapshot and the next scheduled one. Defaults to 3600.",
@@ -121,7 +125,7 @@ consteval auto describe(const EtcdSnapshots*) {
                                     object_name),
       field<&S::size>("size",
                       "size is the capacity of the volume that holds the snapshots, e.g. 100Gi. The volume should have room for one "
-                      "snapshot more than keep. Defaults to the size of etcd's volumes.",
+                      "snapshot more than keep. Defaults to that many times the quota of etcd when the volume is created.",
                       {.max_length = 16, .pattern = "^[1-9][0-9]*(Mi|Gi|Ti)$"}));
 }
 inline bool enabled(const EtcdSnapshots& s) { return s.enabled.value_or(true); }
@@ -313,10 +317,10 @@ consteval auto describe(const ControlPlane*) {
              field<&S::rehearse_upgrades>(
                  "rehearseUpgrades",
                  "rehearseUpgrades says whether each new minor version of Kubernetes is first tried on a copy of the cluster's newest "
-                 "backup. A finding holds the upgrade. It has no effect for type External. Defaults to false."),
+                 "backup. A finding holds the upgrade. It has no effect for type External. Defaults to true."),
              field<&S::encryption>("encryption",
                                    "encryption describes the encryption at rest; {} encrypts Secrets. It is allowed for type Hosted only. "
-                                   "When it is left out, the cluster encrypts what it did before, and a new one nothing."))
+                                   "When it is left out, a new cluster encrypts Secrets, and an existing one what it did before."))
       .check(
           "self.type == 'Hosted' || (!has(self.certificateSeconds) && !has(self.authentication) && !has(self.audit) && "
           "!has(self.encryption))",
@@ -615,6 +619,7 @@ struct ControlPlaneStatus {
   Text wanted_version{};
   std::optional<Rehearsal> rehearsal{};
   std::vector<AddonRollout> addon_rollouts{};
+  std::optional<std::int64_t> sized_for_bytes{};
   friend bool operator==(const ControlPlaneStatus&, const ControlPlaneStatus&) = default;
 };
 consteval auto describe(const ControlPlaneStatus*) {
@@ -666,6 +671,10 @@ consteval auto describe(const ControlPlaneStatus*) {
                                "etcdReplicas is the number of members of an etcd that existed before this Cluster, for example before a "
                                "restore. It is set only if the spec has another number.",
                                counter),
+      field<&S::sized_for_bytes>("sizedForBytes",
+                                 "sizedForBytes is the size of etcd's database in bytes from which the quota, the volumes and the memory "
+                                 "limits of a Hosted control plane were derived at its creation. It is not set if they weren't.",
+                                 counter),
       field<&S::settings>("settings", "settings describes the rollout of the Cluster's own settings. It is not set if there are none."),
       field<&S::encryption>("encryption", "encryption describes the encryption at rest. It is not set if the cluster never had any.",
                             whole()));
@@ -854,9 +863,9 @@ consteval auto describe(const ClusterStatus*) {
       field<&S::conditions>(
           "conditions",
           "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, "
-          "Deleting and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, "
-          "SafeguardsOff, Undersized, Encrypted, "
-          "AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed.",
+          "Deleting, BackupProven and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, "
+          "EtcdSpaceLow, SafeguardsOff, Undersized, Encrypted, AddonsReady and AddonsAvailable. A Cluster with a channelRef also has "
+          "Subscribed.",
           condition_list));
 }
 

@@ -10,6 +10,7 @@ inline constexpr std::string_view backup_proven = "BackupProven";  // backups ar
 
 namespace endstate::v1alpha1::reason {
 
+inline constexpr std::string_view no_backup_target = "NoBackupTarget";
 inline constexpr std::string_view backup_pending = "BackupPending";
 inline constexpr std::string_view backup_overdue = "BackupOverdue";
 inline constexpr std::string_view backup_failed = "BackupFailed";
@@ -30,6 +31,8 @@ inline constexpr std::string_view backup_now = "endstate.dev/backup-now", drill_
 // restored, and when a private key last opened its backups.
 inline constexpr std::string_view meta_server = "endstate.dev/meta-server", restored_from = "endstate.dev/restored-from",
                                   key_verified = "endstate.dev/key-verified";
+// Cluster: "true" declares that it needs no backups by endstate, not even before an upgrade that can't be undone.
+inline constexpr std::string_view no_backups = "endstate.dev/no-backups";
 // ClusterRestore: the controller manager and the scheduler start, however few nodes are back.
 inline constexpr std::string_view confirm_nodes = "endstate.dev/confirm-nodes";
 // ClusterRestore that is being deleted: the former data comes back with its own revision, however low that is.

@@ -8,6 +8,7 @@ namespace endstate::v1alpha1::reason {
 inline constexpr std::string_view key_lost = "KeyLost";
 inline constexpr std::string_view key_not_usable = "KeyNotUsable";
 inline constexpr std::string_view key_replaced = "KeyReplaced";
+inline constexpr std::string_view retained_data = "RetainedData";  // volumes or keys of a deleted Cluster of the same name exist
 inline constexpr std::string_view hosted_control_planes_off = "HostedControlPlanesOff";  // the operator is configured not to run them
 // Releases of a Hosted cluster.
 inline constexpr std::string_view version_skew = "VersionSkew";
@@ -26,8 +27,16 @@ inline constexpr std::string_view flag_replaced = "FlagReplaced";  // of the con
 // etcd and replicas of a Hosted cluster.
 inline constexpr std::string_view snapshot_pending = "SnapshotPending";
 inline constexpr std::string_view snapshot_failed = "SnapshotFailed";
-inline constexpr std::string_view etcd_member_lost = "EtcdMemberLost";  // its data is lost; the other members restore it
-inline constexpr std::string_view etcd_data_lost = "EtcdDataLost";      // too many members have lost their data
-inline constexpr std::string_view replica_failing = "ReplicaFailing";   // it was replaced several times without success
+inline constexpr std::string_view quota_does_not_fit = "QuotaDoesNotFit";  // of the condition Undersized
+inline constexpr std::string_view etcd_member_lost = "EtcdMemberLost";     // its data is lost; the other members restore it
+inline constexpr std::string_view etcd_data_lost = "EtcdDataLost";         // too many members have lost their data
+inline constexpr std::string_view replica_failing = "ReplicaFailing";      // it was replaced several times without success
 
 }  // namespace endstate::v1alpha1::reason
+
+namespace endstate::v1alpha1::annotation {
+
+// Cluster: "true" lets it start on the volumes and keys that a deleted Cluster of the same name has left.
+inline constexpr std::string_view reuse_data = "endstate.dev/reuse-data";
+
+}  // namespace endstate::v1alpha1::annotation
