@@ -427,6 +427,8 @@ struct MachineStatus {
   std::optional<std::int64_t> assignment_sequence{};
   SharedList<RepairTrace> repairs{};
   Boxed<LastOperation> last_order{};
+  Text host_address{};
+  std::optional<std::int64_t> host_generation{};
   friend bool operator==(const MachineStatus&, const MachineStatus&) = default;
 };
 consteval auto describe(const MachineStatus*) {
@@ -454,6 +456,14 @@ consteval auto describe(const MachineStatus*) {
                           "no operation is in progress and nothing has failed. Rollouts count Machines by this field.",
                           text(63)),
       field<&S::host_ref>("hostRef", "hostRef refers to the Host that the Machine runs on, in the same namespace.", whole()),
+      field<&S::host_address>("hostAddress",
+                              "hostAddress is the Host's spec.address as the Machine has last followed it. If the Host has another one, "
+                              "it was edited, and that has not reached the host yet.",
+                              text(253)),
+      field<&S::host_generation>("hostGeneration",
+                                 "hostGeneration is the metadata.generation of the Host for which the condition Maintenance was last found "
+                                 "to be True. It is set only during a maintenance.",
+                                 counter),
       field<&S::node_ref>(
           "nodeRef", "nodeRef refers to the Machine's Node in its cluster. It is set when the Node is opened for pods for the first time.",
           whole()),
@@ -522,7 +532,11 @@ consteval auto describe(const Machine*) {
                     "spec", "spec is the desired state of the Machine. If the Machine belongs to a MachineSet, the MachineSet writes it.",
                     {.required = true}),
                 field<&T::status>("status", "status is the observed state of the Machine. It is written by endstate."))
-      .check("size(self.metadata.name) <= 63", "a Machine's name is a label's value and must be at most 63 characters");
+      .check("size(self.metadata.name) <= 63", "a Machine's name is a label's value and must be at most 63 characters")
+      .check(
+          "!has(self.spec.hostName) || has(oldSelf.spec.hostName) || !has(self.status) || !has(self.status.hostRef) || "
+          "self.status.hostRef.name == self.spec.hostName",
+          "the Machine runs on another Host than spec.hostName names, and doesn't move: delete the Machine and create another");
 }
 constexpr Resource resource(const Machine*) { return api("machines", "Machine", true); }
 inline constexpr Column machine_columns[] = {
@@ -584,6 +598,8 @@ consteval auto describe(const ConsumerRef*) {
 struct Maintenance {
   Text reason, owner;
   std::optional<bool> drain{};
+  Text started_by{};
+  WallTime request_time{};
   friend bool operator==(const Maintenance&, const Maintenance&) = default;
 };
 consteval auto describe(const Maintenance*) {
@@ -592,10 +608,19 @@ consteval auto describe(const Maintenance*) {
       field<&Maintenance::drain>("drain",
                                  "drain says whether the Host's Node is drained, within the change budgets, and kept closed. That "
                                  "drain never overrides a PodDisruptionBudget. Defaults to false."),
-      field<&Maintenance::reason>("reason", "reason is a human-readable explanation of why the Host is in maintenance.",
+      field<&Maintenance::reason>("reason",
+                                  "reason is a human-readable explanation of why the Host is in maintenance. It tells the maintenances "
+                                  "of a Host apart.",
                                   {.required = true, .min_length = 1, .max_length = 256}),
       field<&Maintenance::owner>("owner", "owner names the person or team that does the maintenance. It is for information only.",
-                                 text(128)));
+                                 text(128)),
+      field<&Maintenance::started_by>("startedBy",
+                                      "startedBy is the user who has run `kubectl endstate maintenance start`. Other users must name the "
+                                      "reason to end the maintenance.",
+                                      text(256)),
+      field<&Maintenance::request_time>("requestTime",
+                                        "requestTime is the time when that command has last asked for the maintenance. Each request "
+                                        "makes endstate check again that the Node is drained."));
 }
 
 struct Bmc {
@@ -639,6 +664,8 @@ struct HostSpec {
   Boxed<Bmc> bmc;
   Boxed<NameRef> installer_ref{};
   Text node_name{};
+  std::vector<Maintenance> maintenances{};
+  Text network{};
   friend bool operator==(const HostSpec&, const HostSpec&) = default;
 };
 consteval auto describe(const HostSpec*) {
@@ -647,11 +674,16 @@ consteval auto describe(const HostSpec*) {
              "HostSpec describes a Host and refers to the Machine that uses it.",
              field<&S::address>("address",
                                 "address is the IP address or DNS name of the Host. An IP address is also allowed in the serving "
-                                "certificate of the Host's kubelet.",
+                                "certificate of the Host's kubelet. A new address is an update of the Machine that uses the Host.",
                                 {.required = true,
                                  .min_length = 1,
                                  .max_length = 253,
                                  .pattern = "^([0-9A-Fa-f:.]+|[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)$"}),
+             field<&S::network>("network",
+                                "network names the network in which address is unique, if separate networks use the same addresses. Hosts "
+                                "with the same address and network are one server, in whichever namespaces they are, and only one of them "
+                                "can be enrolled. All Hosts without it are in one network.",
+                                {.max_length = 63, .pattern = dns_label}),
              field<&S::node_name>(
                  "nodeName",
                  "nodeName is the name of the Host's Node, for example a name with dots that an adopted Node has. It can't be "
@@ -663,9 +695,19 @@ consteval auto describe(const HostSpec*) {
              field<&S::consumer_ref>(
                  "consumerRef",
                  "consumerRef refers to the Machine that uses the Host. It is not set if the Host is free. It is written by endstate."),
-             field<&S::maintenance>("maintenance",
-                                    "maintenance marks the Host as in maintenance, so that no Machine claims it. A Machine that already "
-                                    "uses the Host is not updated, rebooted or repaired. It is not set if there is no maintenance."),
+             field<&S::maintenance>(
+                 "maintenance",
+                 "maintenance marks the Host as in maintenance, so that no Machine claims it. A Machine that already "
+                 "uses the Host is not updated, rebooted or repaired. Its reason can't be changed, so that nobody replaces "
+                 "the maintenance of somebody else.",
+                 {.cel = {{{"self.reason == oldSelf.reason",
+                            "the Host is in a maintenance with another reason: end that first, or add yours with "
+                            "`kubectl endstate maintenance start`"}}}}),
+             field<&S::maintenances>("maintenances",
+                                     "maintenances lists further maintenances, which were begun while the Host was in one. It is written "
+                                     "by `kubectl endstate maintenance` and by endstate. The Host is in maintenance until this list is "
+                                     "empty and maintenance is not set.",
+                                     list(32, "reason")),
              field<&S::bmc>("bmc",
                             "bmc describes how the power of the Host is switched. If it is not set, repairs that need this ask a person "
                             "to do it."),
@@ -858,10 +900,30 @@ inline constexpr Column host_columns[] = {
     {"Orphaned", "string", ".status.conditions[?(@.type==\"Orphaned\")].reason", "Why the Host is claimed although its Machine is gone."},
     {"Quarantined", "string", ".status.conditions[?(@.type==\"Quarantined\")].status", "Whether the Host is in quarantine.", 1},
     {"BMC", "string", ".status.bmc.check.reason", "The result of the check of the Host's BMC.", 1},
+    {"Further maintenance", "string", ".spec.maintenances[0].reason", "The first of the Host's further maintenances.", 1},
+    {"Enrolment", "string", ".status.conditions[?(@.type==\"Enrolled\")].reason", "How far the enrolment of the Host is.", 1},
 };
 constexpr Crd crd(const Host*) { return {.singular = "host", .short_name = "eho", .category = category, .columns = host_columns}; }
 
 inline const Text& node_name_of(const Host& h) { return h.spec.node_name.empty() ? h.metadata.name : h.spec.node_name; }
+
+inline bool is_in_maintenance(const Host& h) { return h.spec.maintenance || !h.spec.maintenances.empty(); }
+inline std::vector<Maintenance> maintenances_of(const Host& h) {
+  auto all = h.spec.maintenances;
+  if (h.spec.maintenance) all.insert(all.begin(), *h.spec.maintenance);
+  return all;
+}
+// Returns the reasons of all its maintenances, for a message.
+inline std::string maintenance_reasons(const Host& h) {
+  std::string out;
+  for (const auto& one : maintenances_of(h)) out.append(out.empty() ? "" : "; ").append(one.reason.view());
+  return out;
+}
+inline bool has_maintenance(const Host& h, std::string_view reason) {
+  for (const auto& one : maintenances_of(h))
+    if (one.reason == reason) return true;
+  return false;
+}
 
 // Returns "<idc>/<rack>". Without a rack it returns "<idc>", which is empty if the data center is not known either.
 inline std::string failure_domain(const Hardware& h) {

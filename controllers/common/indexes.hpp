@@ -106,7 +106,7 @@ inline bool has_agent(const v1alpha1::Host& h) {
 inline bool is_quarantined(const v1alpha1::Host& h) { return reconcile::is_true(h.status.conditions, v1alpha1::condition::quarantined); }
 // Returns whether a Host can be claimed by its own state. The machine loop must also check that there is no old HostAssignment.
 inline bool claimable(const v1alpha1::Host& h) {
-  return !h.spec.consumer_ref && !h.spec.maintenance && !h.metadata.deleting() && h.status.phase == v1alpha1::HostPhase::ready &&
+  return !h.spec.consumer_ref && !is_in_maintenance(h) && !h.metadata.deleting() && h.status.phase == v1alpha1::HostPhase::ready &&
          has_agent(h) && !is_quarantined(h);
 }
 // Value: the namespace of a claimable host.
