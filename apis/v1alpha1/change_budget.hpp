@@ -288,6 +288,7 @@ struct ChangeBudgetStatus {
   std::vector<BudgetChecks> checks;
   std::vector<ScheduleStatus> schedules;
   std::vector<Condition> conditions;
+  std::optional<std::int64_t> live_clusters{};
   friend bool operator==(const ChangeBudgetStatus&, const ChangeBudgetStatus&) = default;
 };
 consteval auto describe(const ChangeBudgetStatus*) {
@@ -298,6 +299,10 @@ consteval auto describe(const ChangeBudgetStatus*) {
       field<&S::observed_generation>("observedGeneration",
                                      "observedGeneration is the metadata.generation that this status was computed from, or -1 if none yet.",
                                      reported_generation),
+      field<&S::live_clusters>("liveClusters",
+                               "liveClusters is the number of selected Clusters that have Machines. While there are any, the ChangeBudget "
+                               "is protected from deletion. It is not set if there are none.",
+                               counter),
       field<&S::usage>("usage", "usage lists the usage of each limit in the first 64 selected Clusters.",
                        {.max_items = 1024, .atomic = true}),
       field<&S::breakers>("breakers",

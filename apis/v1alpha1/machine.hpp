@@ -11,6 +11,15 @@ namespace endstate::v1alpha1 {
 
 // ---- Machine ----
 
+enum class OnDrainTimeout : std::uint8_t { continue_, hold, force };
+consteval auto describe(const OnDrainTimeout*) {
+  return names("OnDrainTimeout says what happens when pods are left on a Node at the time limit of its drain.", "Continue", "Hold",
+               "Force");
+}
+inline bool holds_drains(const std::optional<OnDrainTimeout>& given) {
+  return given != OnDrainTimeout::continue_ && given != OnDrainTimeout::force;
+}
+
 struct Deletion {
   std::optional<std::chrono::seconds> node_drain_timeout, node_deletion_timeout, node_volume_detach_timeout;
   friend bool operator==(const Deletion&, const Deletion&) = default;
@@ -20,8 +29,8 @@ consteval auto describe(const Deletion*) {
                 field<&Deletion::node_drain_timeout>(
                     "nodeDrainTimeoutSeconds",
                     "nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that, "
-                    "rollout.onDrainTimeout of the MachineSet says whether the operation waits, or continues and leaves the pods that "
-                    "could not be evicted on the Node. Defaults to 600.",
+                    "the operation goes on waiting and an alert fires, unless onDrainTimeout of the Machine or of its set's rollout says "
+                    "otherwise. Defaults to 600.",
                     duration(1, 604'800)),
                 field<&Deletion::node_deletion_timeout>(
                     "nodeDeletionTimeoutSeconds",
@@ -80,6 +89,7 @@ struct MachineSpec {
   Deletion deletion;
   std::optional<bool> paused;
   Boxed<LabelSelector> host_selector{};
+  std::optional<OnDrainTimeout> on_drain_timeout{};
   friend bool operator==(const MachineSpec&, const MachineSpec&) = default;
 };
 consteval auto describe(const MachineSpec*) {
@@ -106,6 +116,9 @@ consteval auto describe(const MachineSpec*) {
                 field<&S::taints>("taints", machine_fields::taints_doc, machine_fields::taints),
                 field<&S::labels>("labels", machine_fields::labels_doc, machine_fields::labels),
                 field<&S::deletion>("deletion", machine_fields::deletion_doc),
+                field<&S::on_drain_timeout>("onDrainTimeout",
+                                            "onDrainTimeout is what rollout.onDrainTimeout of a MachineSet is, for this Machine alone. "
+                                            "Defaults to the value of its set, and without a set to Hold."),
                 field<&S::paused>("paused",
                                   "paused tells endstate to stop all work on the Machine, including its deletion. The annotation "
                                   "endstate.dev/paused has the same effect. Defaults to false."))

@@ -278,11 +278,6 @@ consteval auto describe(const RolloutAfter*) {
       field<&RolloutAfter::name>("name", "name is the name of the other MachineSet, in the same namespace.", required_name));
 }
 
-enum class OnDrainTimeout : std::uint8_t { continue_, hold };
-consteval auto describe(const OnDrainTimeout*) {
-  return names("OnDrainTimeout says what happens when pods are left on a Node at the time limit of its drain.", "Continue", "Hold");
-}
-
 struct Rollout {
   std::optional<RolloutType> type;
   std::optional<IntOrPercent> max_unavailable, max_surge;
@@ -335,8 +330,9 @@ consteval auto describe(const Rollout*) {
                                   "the old revision. It can't be used together with steps. Defaults to 0.",
                                   duration(0, 100'000)),
              field<&S::steps>("steps",
-                              "steps lists the steps of the rollout, in order. After the last step all other Machines are updated. If it "
-                              "is empty, all Machines are updated in one step. maxUnavailable and the change budgets apply in any case.",
+                              "steps lists the steps of the rollout, in order. After the last step all other Machines are updated. "
+                              "maxUnavailable and the change budgets apply in any case. Without a partition, it defaults to the step "
+                              "canary, in which one Machine is updated and serves for 30 seconds, and the step all.",
                               {.max_items = 20,
                                .list_key = "name",
                                .cel = {{{"self.map(s, type(s.updated) == int, int(s.updated)).isSorted()",
@@ -353,7 +349,8 @@ consteval auto describe(const Rollout*) {
                  "onDrainTimeout",
                  "onDrainTimeout says what an update, a rollback or a deletion does if pods are left after nodeDrainTimeoutSeconds. Hold: "
                  "it waits for them, no further Machine is updated, and the set is Stalled. Continue: it goes on under these pods, even "
-                 "if a PodDisruptionBudget protects them. Defaults to Continue, with a warning."),
+                 "if a PodDisruptionBudget protects them. Force: as Continue, and a deletion also lets the pods of an unreachable host "
+                 "start elsewhere, although they may still run there. Defaults to Hold."),
              field<&S::on_failure>(
                  "onFailure",
                  "onFailure says what happens when a revision is rejected. By default all Machines go back to the old revision."))
@@ -369,9 +366,8 @@ consteval auto describe(const Rollout*) {
 inline RolloutType type(const Rollout& r) { return r.type.value_or(RolloutType::in_place); }
 inline IntOrPercent max_unavailable(const Rollout& r) { return r.max_unavailable.value_or(IntOrPercent{10, true}); }
 inline IntOrPercent max_surge(const Rollout& r) { return r.max_surge.value_or(IntOrPercent{}); }
-inline bool holds_drains(const Rollout& r) { return r.on_drain_timeout.value_or(OnDrainTimeout::continue_) != OnDrainTimeout::continue_; }
-inline constexpr std::string_view unset_drain_timeout =
-    "spec.rollout.onDrainTimeout isn't set, so a drain that times out overrides PodDisruptionBudgets: set it to Hold or Continue";
+// Returns the steps that are given, else a canary, unless a partition stages the rollout.
+const std::vector<RolloutStep>& steps(const Rollout& r);
 inline Pick pick(const Rollout& r) { return r.pick.value_or(Pick::spread); }
 inline std::chrono::seconds min_ready(const Rollout& r) { return r.min_ready.value_or(std::chrono::seconds(0)); }
 inline std::chrono::seconds progress_deadline(const Rollout& r) { return r.progress_deadline.value_or(std::chrono::seconds(3600)); }
@@ -732,6 +728,7 @@ struct MachineSetStatus {
   std::optional<std::int64_t> desired_replicas{};
   Text timeouts_hash{};
   std::optional<ChannelPackages> channel{};
+  std::optional<std::int64_t> next_ordinal{};
   friend bool operator==(const MachineSetStatus&, const MachineSetStatus&) = default;
 };
 consteval auto describe(const MachineSetStatus*) {
@@ -766,6 +763,10 @@ consteval auto describe(const MachineSetStatus*) {
                                "timeoutsHash is a hash of the time limits that all Machines of the set have been given. It shows whether "
                                "they have been edited since.",
                                text(63)),
+      field<&S::next_ordinal>("nextOrdinal",
+                              "nextOrdinal is the number from which the name of the next Machine is made. It only rises, so that no "
+                              "name is used twice.",
+                              counter),
       field<&S::selector>("selector", "selector is spec.selector in text form. The scale subresource uses it.", text(4096)),
       field<&S::channel>("channel", "channel describes the packages that say fromChannel. It is not set if there are none."),
       field<&S::history>("history", "history lists the last 20 changes of the template, the newest last.",

@@ -35,6 +35,10 @@ inline constexpr std::string_view exclude_node_draining = "endstate.dev/exclude-
 // Machine, or Cluster for all of its Machines: the reason why the deletion continues without hooks, drain and the host's report. An event
 // contains it.
 inline constexpr std::string_view force_delete = "endstate.dev/force-delete";
+// Machine: its set has chosen it for a deletion, so that deletion isn't a person's word that its host is off.
+inline constexpr std::string_view deleted_by_set = "endstate.dev/deleted-by-set";
+inline constexpr std::string_view confirm_delete =
+    "endstate.dev/confirm-delete";  // "true": what a live Cluster needs is deleted on purpose
 inline constexpr std::string_view delete_protection = "endstate.dev/delete-protection";  // Always | Cascading
 inline constexpr std::string_view reset_breaker = "endstate.dev/reset-breaker";          // ChangeBudget: <namespace>/<cluster>
 inline constexpr std::string_view update_order = "endstate.dev/update-order";            // Machine: an integer; the lowest is updated first
@@ -102,7 +106,7 @@ namespace finalizer {
 inline constexpr std::string_view machine = "endstate.dev/machine";
 inline constexpr std::string_view cluster = "endstate.dev/cluster";
 inline constexpr std::string_view machine_set = "endstate.dev/machine-set";
-inline constexpr std::string_view in_use = "endstate.dev/in-use";    // package versions
+inline constexpr std::string_view in_use = "endstate.dev/in-use";    // package versions, ChangeBudget
 inline constexpr std::string_view claimed = "endstate.dev/claimed";  // Host, while a Machine has it
 }  // namespace finalizer
 

@@ -48,6 +48,7 @@ struct WorkflowStep {
   std::optional<AfterEviction> after;
   std::optional<std::chrono::seconds> timeout, backoff, verify;
   std::optional<std::int64_t> tries;
+  std::optional<OnDrainTimeout> on_drain_timeout{};
   friend bool operator==(const WorkflowStep&, const WorkflowStep&) = default;
 };
 consteval auto describe(const WorkflowStep*) {
@@ -69,6 +70,10 @@ consteval auto describe(const WorkflowStep*) {
                     "timeoutSeconds is the number of seconds that a try may take, from its permit until the symptoms are gone. After "
                     "that the next try begins, or the next step. A higher value holds for open Repairs, too. Defaults to 600.",
                     duration(10, 604'800)),
+                field<&S::on_drain_timeout>(
+                    "onDrainTimeout",
+                    "onDrainTimeout says what follows if Evict could not evict all pods of a reachable Node. Hold: a person is called. "
+                    "Continue: the next step follows, even if a PodDisruptionBudget protects these pods. Defaults to Hold."),
                 field<&S::tries>("tries", "tries is the number of times that the step is tried. Defaults to 1.", duration(1, 10)),
                 field<&S::backoff>(
                     "backoffSeconds",
@@ -83,7 +88,9 @@ consteval auto describe(const WorkflowStep*) {
       .check("!has(self.slot) || self.slot == '' || self.step in ['RestartService', 'RecoverPackage']",
              "slot is allowed for RestartService and RecoverPackage only")
       .check("self.step != 'RecoverPackage' || (has(self.slot) && self.slot != '')", "RecoverPackage needs the slot of the package")
-      .check("!has(self.after) || self.step == 'Evict'", "after is allowed for Evict only");
+      .check("!has(self.after) || self.step == 'Evict'", "after is allowed for Evict only")
+      .check("!has(self.onDrainTimeout) || (self.step == 'Evict' && self.onDrainTimeout != 'Force')",
+             "onDrainTimeout is allowed for Evict only, and is Hold or Continue there");
 }
 inline AfterEviction after(const WorkflowStep& s) { return s.after.value_or(AfterEviction::leave_behind); }
 inline std::chrono::seconds timeout(const WorkflowStep& s) { return s.timeout.value_or(std::chrono::seconds(600)); }

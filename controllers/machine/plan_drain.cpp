@@ -281,7 +281,7 @@ bool holds_drain(const Pass& p, const api::Operation& op) {
   const auto& cluster = p.in.cluster->metadata;
   if (op.step || (cluster.deleting() && cluster.annotations.get(api::annotation::delete_protection) == api::protection::cascading))
     return false;
-  return p.in.set ? holds_drains(p.in.set->spec.rollout) : p.machine.metadata.labels.has(api::label::set_name);
+  return p.in.set ? holds_drains(p.in.set->spec.rollout.on_drain_timeout) : p.machine.metadata.labels.has(api::label::set_name);
 }
 
 bool is_drain_skipped(const Pass& p) {

@@ -80,9 +80,10 @@ struct Listing : std::enable_shared_from_this<Listing> {
     auto object = query.items->make();
     if (auto read = decode(frame, *query.items->type, object.get(), pool, UnknownWords::kept); !read)
       return refuse("an item can't be read: " + read.error().message);
+    if (query.keep && !query.keep(object.get())) return;
     bytes += record_size(*query.items->type, object.get(), PooledTexts::counted);
     items.push_back(std::move(object));
-    if (items.size() > max_items) return refuse("more than " + std::to_string(max_items) + " items");
+    if (!query.keep && items.size() > max_items) return refuse("more than " + std::to_string(max_items) + " items");
     if (bytes > max_item_bytes) return refuse("more than " + std::to_string(max_item_bytes >> 20) + " MiB of items");
   }
   // The rest of the list isn't read, because it may have no end. The call is dropped a moment later, because its own frame must not do

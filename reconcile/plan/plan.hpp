@@ -3,6 +3,7 @@
 #pragma once
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -58,6 +59,8 @@ struct Query {
   // If it is set, this request is sent, and only `id` and `max_age` are used of the other fields. The key doesn't wait for the answer,
   // because the server may be slow: a later pass gets it.
   std::optional<HttpQuery> http{};
+  // With `items`: only the records that it accepts are kept, and only their size is limited. For lists that grow with the cluster.
+  std::function<bool(const void*)> keep{};
 };
 struct Fact {
   MonoTime at{};                             // when the answer came

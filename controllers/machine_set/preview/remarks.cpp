@@ -72,7 +72,6 @@ void report_beginning(const PreviewWorld& w, Preview& result) {
   if (in.cluster.paused) warn(result, "its Cluster is paused: nothing of this happens before a user resumes it");
   if (!in.cluster.sight.seen)
     warn(result, "its Cluster can't be seen now (" + in.cluster.sight.why + "): nothing of this happens before it can");
-  if (!set.spec.rollout.on_drain_timeout) warn(result, std::string(api::unset_drain_timeout));
   report_settings(w, result);
   warn_of_patches(in, result);
   if (!in.orphans.empty())

@@ -96,10 +96,6 @@ class Doctor {
   }
 
   void budgets() {
-    for (const auto& set : f_.sets)
-      if (!set->spec.rollout.on_drain_timeout)
-        add(Severity::note, "MachineSet " + set->metadata.key().str() + ": " + std::string(api::unset_drain_timeout),
-            "kubectl explain machineset.spec.rollout.onDrainTimeout");
     for (const auto& b : f_.budgets)
       if (const auto unknown = reconcile::find_unknown_word(b->spec); !unknown.empty())
         add(Severity::note,

@@ -50,7 +50,6 @@ int status(const Session& s, const RolloutArgs& args, const std::string& name, c
     } else {
       lost = 0;
       const auto p = progress_of(**set);
-      if (last.empty() && !(*set)->spec.rollout.on_drain_timeout) s.err << "Warning: " << title << ": " << api::unset_drain_timeout << "\n";
       if (p.line != last && args.output.empty()) s.out << title << " " << plain(p.line) << std::endl;
       last = p.line;
       const bool over = p.verdict == Verdict::complete || (p.verdict == Verdict::failed && !(args.watch && is_on_the_way_back(**set)));
