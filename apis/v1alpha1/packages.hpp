@@ -195,7 +195,8 @@ consteval auto describe(const Hook*) {
                             duration(1, 3600)),
       field<&Hook::on_failure>("onFailure",
                                "onFailure says what happens when the hook fails. Fail makes the installation or update fail, while an "
-                               "uninstallation continues after three attempts. Ignore continues in any case. Defaults to Fail."),
+                               "uninstallation continues after three attempts, and the Host is NotWiped when it is freed. Ignore continues "
+                               "in any case. Defaults to Fail."),
       field<&Hook::priority>(
           "priority",
           "priority controls the order of hooks of the same point. The hook with the lowest number runs first. Defaults to 100.",
