@@ -455,7 +455,7 @@ spec:
                         minimum: 1
                         maximum: 3600
                       onFailure:
-                        description: onFailure says what happens when the hook fails. Fail makes the installation or update fail, while an uninstallation continues after three attempts. Ignore continues in any case. Defaults to Fail.
+                        description: onFailure says what happens when the hook fails. Fail makes the installation or update fail, while an uninstallation continues after three attempts, and the Host is NotWiped when it is freed. Ignore continues in any case. Defaults to Fail.
                         type: string
                         enum:
                           - Fail

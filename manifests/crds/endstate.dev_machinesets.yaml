@@ -278,7 +278,7 @@ spec:
                           type: object
                           properties:
                             nodeDrainTimeoutSeconds:
-                              description: nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that, rollout.onDrainTimeout of the MachineSet says whether the operation waits, or continues and leaves the pods that could not be evicted on the Node. Defaults to 600.
+                              description: "nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that, the operation goes on waiting and an alert fires, unless onDrainTimeout of the Machine or of its set's rollout says otherwise. Defaults to 600."
                               type: integer
                               format: int64
                               minimum: 1
@@ -421,7 +421,7 @@ spec:
                       minimum: 0
                       maximum: 100000
                     steps:
-                      description: steps lists the steps of the rollout, in order. After the last step all other Machines are updated. If it is empty, all Machines are updated in one step. maxUnavailable and the change budgets apply in any case.
+                      description: steps lists the steps of the rollout, in order. After the last step all other Machines are updated. maxUnavailable and the change budgets apply in any case. Without a partition, it defaults to the step canary, in which one Machine is updated and serves for 30 seconds, and the step all.
                       type: array
                       items:
                         description: RolloutStep is one step of a rollout.
@@ -650,11 +650,12 @@ spec:
                       minimum: 30
                       maximum: 604800
                     onDrainTimeout:
-                      description: "onDrainTimeout says what an update, a rollback or a deletion does if pods are left after nodeDrainTimeoutSeconds. Hold: it waits for them, no further Machine is updated, and the set is Stalled. Continue: it goes on under these pods, even if a PodDisruptionBudget protects them. Defaults to Continue, with a warning."
+                      description: "onDrainTimeout says what an update, a rollback or a deletion does if pods are left after nodeDrainTimeoutSeconds. Hold: it waits for them, no further Machine is updated, and the set is Stalled. Continue: it goes on under these pods, even if a PodDisruptionBudget protects them. Force: as Continue, and a deletion also lets the pods of an unreachable host start elsewhere, although they may still run there. Defaults to Hold."
                       type: string
                       enum:
                         - Continue
                         - Hold
+                        - Force
                     onFailure:
                       description: onFailure says what happens when a revision is rejected. By default all Machines go back to the old revision.
                       type: object
@@ -1072,6 +1073,11 @@ spec:
                   description: timeoutsHash is a hash of the time limits that all Machines of the set have been given. It shows whether they have been edited since.
                   type: string
                   maxLength: 63
+                nextOrdinal:
+                  description: nextOrdinal is the number from which the name of the next Machine is made. It only rises, so that no name is used twice.
+                  type: integer
+                  format: int64
+                  minimum: 0
                 selector:
                   description: selector is spec.selector in text form. The scale subresource uses it.
                   type: string

@@ -216,6 +216,13 @@ spec:
                               format: int64
                               minimum: 10
                               maximum: 604800
+                            onDrainTimeout:
+                              description: "onDrainTimeout says what follows if Evict could not evict all pods of a reachable Node. Hold: a person is called. Continue: the next step follows, even if a PodDisruptionBudget protects these pods. Defaults to Hold."
+                              type: string
+                              enum:
+                                - Continue
+                                - Hold
+                                - Force
                             tries:
                               description: tries is the number of times that the step is tried. Defaults to 1.
                               type: integer
@@ -243,6 +250,8 @@ spec:
                               message: RecoverPackage needs the slot of the package
                             - rule: "!has(self.after) || self.step == 'Evict'"
                               message: after is allowed for Evict only
+                            - rule: "!has(self.onDrainTimeout) || (self.step == 'Evict' && self.onDrainTimeout != 'Force')"
+                              message: onDrainTimeout is allowed for Evict only, and is Hold or Continue there
                         minItems: 1
                         maxItems: 16
                         x-kubernetes-list-type: atomic

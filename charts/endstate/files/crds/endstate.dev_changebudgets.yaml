@@ -421,6 +421,11 @@ spec:
                   type: integer
                   format: int64
                   minimum: -1
+                liveClusters:
+                  description: liveClusters is the number of selected Clusters that have Machines. While there are any, the ChangeBudget is protected from deletion. It is not set if there are none.
+                  type: integer
+                  format: int64
+                  minimum: 0
                 usage:
                   description: usage lists the usage of each limit in the first 64 selected Clusters.
                   type: array

@@ -222,12 +222,12 @@ spec:
                               maxLength: 253
                               pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                             size:
-                              description: "size is the capacity of each member's volume, e.g. 20Gi. It can't be changed. Defaults to 10Gi."
+                              description: "size is the capacity of each member's volume, e.g. 25Gi. The quota of etcd, the volume of the snapshots and the memory limits follow from it. It can't be changed. Defaults to 10Gi, or to what the flag --quota-backend-bytes needs."
                               type: string
                               maxLength: 16
                               pattern: "^[1-9][0-9]*(Mi|Gi|Ti)$"
                             deletionPolicy:
-                              description: deletionPolicy says what happens to the volumes, the CAs and the signing keys when the Cluster is deleted. Retain keeps them, and a new Cluster of the same name, namespace and size uses them again. Delete deletes them. Defaults to Retain.
+                              description: deletionPolicy says what happens to the volumes, the CAs and the signing keys when the Cluster is deleted. Retain keeps them, and a new Cluster of the same name and namespace uses them if it has the annotation endstate.dev/reuse-data. Delete deletes them. Defaults to Retain.
                               type: string
                               enum:
                                 - Delete
@@ -242,7 +242,7 @@ spec:
                           type: object
                           properties:
                             enabled:
-                              description: "enabled says whether snapshots are taken. When it is false, upgrades don't wait for a snapshot. Defaults to true."
+                              description: enabled says whether snapshots are taken. When it is false, a new minor version waits for a backup instead. Defaults to true.
                               type: boolean
                             intervalSeconds:
                               description: intervalSeconds is the time in seconds between the latest snapshot and the next scheduled one. Defaults to 3600.
@@ -262,7 +262,7 @@ spec:
                               maxLength: 253
                               pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                             size:
-                              description: "size is the capacity of the volume that holds the snapshots, e.g. 100Gi. The volume should have room for one snapshot more than keep. Defaults to the size of etcd's volumes."
+                              description: size is the capacity of the volume that holds the snapshots, e.g. 100Gi. The volume should have room for one snapshot more than keep. Defaults to that many times the quota of etcd when the volume is created.
                               type: string
                               maxLength: 16
                               pattern: "^[1-9][0-9]*(Mi|Gi|Ti)$"
@@ -677,10 +677,10 @@ spec:
                           x-kubernetes-list-map-keys:
                             - name
                     rehearseUpgrades:
-                      description: "rehearseUpgrades says whether each new minor version of Kubernetes is first tried on a copy of the cluster's newest backup. A finding holds the upgrade. It has no effect for type External. Defaults to false."
+                      description: "rehearseUpgrades says whether each new minor version of Kubernetes is first tried on a copy of the cluster's newest backup. A finding holds the upgrade. It has no effect for type External. Defaults to true."
                       type: boolean
                     encryption:
-                      description: "encryption describes the encryption at rest; {} encrypts Secrets. It is allowed for type Hosted only. When it is left out, the cluster encrypts what it did before, and a new one nothing."
+                      description: "encryption describes the encryption at rest; {} encrypts Secrets. It is allowed for type Hosted only. When it is left out, a new cluster encrypts Secrets, and an existing one what it did before."
                       type: object
                       properties:
                         enabled:
@@ -1404,6 +1404,11 @@ spec:
                       type: boolean
                     etcdReplicas:
                       description: etcdReplicas is the number of members of an etcd that existed before this Cluster, for example before a restore. It is set only if the spec has another number.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    sizedForBytes:
+                      description: "sizedForBytes is the size of etcd's database in bytes from which the quota, the volumes and the memory limits of a Hosted control plane were derived at its creation. It is not set if they weren't."
                       type: integer
                       format: int64
                       minimum: 0
@@ -2134,6 +2139,10 @@ spec:
                       description: message is a human-readable explanation of the result.
                       type: string
                       maxLength: 512
+                    firstAttemptTime:
+                      description: firstAttemptTime is the time at which an earlier update to the same versions began, if there was one. What has become unhealthy since then counts against the release.
+                      type: string
+                      format: date-time
                   required:
                     - name
                 history:
@@ -2185,7 +2194,7 @@ spec:
                   maxItems: 20
                   x-kubernetes-list-type: atomic
                 conditions:
-                  description: "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, Deleting and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, SafeguardsOff, Undersized, Encrypted, AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed."
+                  description: "conditions lists the conditions of the Cluster: Ready, Reconciling, Stalled, Connected, RightsComplete, MachinesReady, Paused, Deleting, BackupProven and CommonFault. A Hosted control plane also has ControlPlaneReady, CertificatesReady, EtcdBackedUp, EtcdSpaceLow, SafeguardsOff, Undersized, Encrypted, AddonsReady and AddonsAvailable. A Cluster with a channelRef also has Subscribed."
                   type: array
                   items:
                     description: Condition describes one aspect of the state of the object, as metav1.Condition does.

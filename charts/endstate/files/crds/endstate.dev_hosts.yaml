@@ -78,6 +78,16 @@ spec:
           jsonPath: ".status.bmc.check.reason"
           description: "The result of the check of the Host's BMC."
           priority: 1
+        - name: Further maintenance
+          type: string
+          jsonPath: ".spec.maintenances[0].reason"
+          description: "The first of the Host's further maintenances."
+          priority: 1
+        - name: Enrolment
+          type: string
+          jsonPath: ".status.conditions[?(@.type==\"Enrolled\")].reason"
+          description: How far the enrolment of the Host is.
+          priority: 1
       subresources:
         status: {}
       schema:
@@ -98,11 +108,16 @@ spec:
               type: object
               properties:
                 address:
-                  description: "address is the IP address or DNS name of the Host. An IP address is also allowed in the serving certificate of the Host's kubelet."
+                  description: "address is the IP address or DNS name of the Host. An IP address is also allowed in the serving certificate of the Host's kubelet. A new address is an update of the Machine that uses the Host."
                   type: string
                   minLength: 1
                   maxLength: 253
                   pattern: "^([0-9A-Fa-f:.]+|[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)$"
+                network:
+                  description: network names the network in which address is unique, if separate networks use the same addresses. Hosts with the same address and network are one server, in whichever namespaces they are, and only one of them can be enrolled. All Hosts without it are in one network.
+                  type: string
+                  maxLength: 63
+                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                 nodeName:
                   description: "nodeName is the name of the Host's Node, for example a name with dots that an adopted Node has. It can't be changed while a Machine uses the Host. Defaults to the name of the Host."
                   type: string
@@ -170,14 +185,14 @@ spec:
                     - name
                     - uid
                 maintenance:
-                  description: maintenance marks the Host as in maintenance, so that no Machine claims it. A Machine that already uses the Host is not updated, rebooted or repaired. It is not set if there is no maintenance.
+                  description: "maintenance marks the Host as in maintenance, so that no Machine claims it. A Machine that already uses the Host is not updated, rebooted or repaired. Its reason can't be changed, so that nobody replaces the maintenance of somebody else."
                   type: object
                   properties:
                     drain:
                       description: "drain says whether the Host's Node is drained, within the change budgets, and kept closed. That drain never overrides a PodDisruptionBudget. Defaults to false."
                       type: boolean
                     reason:
-                      description: reason is a human-readable explanation of why the Host is in maintenance.
+                      description: reason is a human-readable explanation of why the Host is in maintenance. It tells the maintenances of a Host apart.
                       type: string
                       minLength: 1
                       maxLength: 256
@@ -185,7 +200,51 @@ spec:
                       description: owner names the person or team that does the maintenance. It is for information only.
                       type: string
                       maxLength: 128
+                    startedBy:
+                      description: "startedBy is the user who has run `kubectl endstate maintenance start`. Other users must name the reason to end the maintenance."
+                      type: string
+                      maxLength: 256
+                    requestTime:
+                      description: requestTime is the time when that command has last asked for the maintenance. Each request makes endstate check again that the Node is drained.
+                      type: string
+                      format: date-time
                   required:
+                    - reason
+                  x-kubernetes-validations:
+                    - rule: self.reason == oldSelf.reason
+                      message: "the Host is in a maintenance with another reason: end that first, or add yours with `kubectl endstate maintenance start`"
+                maintenances:
+                  description: "maintenances lists further maintenances, which were begun while the Host was in one. It is written by `kubectl endstate maintenance` and by endstate. The Host is in maintenance until this list is empty and maintenance is not set."
+                  type: array
+                  items:
+                    description: Maintenance says that people are working on a Host. It is not claimed, updated, rebooted or repaired meanwhile.
+                    type: object
+                    properties:
+                      drain:
+                        description: "drain says whether the Host's Node is drained, within the change budgets, and kept closed. That drain never overrides a PodDisruptionBudget. Defaults to false."
+                        type: boolean
+                      reason:
+                        description: reason is a human-readable explanation of why the Host is in maintenance. It tells the maintenances of a Host apart.
+                        type: string
+                        minLength: 1
+                        maxLength: 256
+                      owner:
+                        description: owner names the person or team that does the maintenance. It is for information only.
+                        type: string
+                        maxLength: 128
+                      startedBy:
+                        description: "startedBy is the user who has run `kubectl endstate maintenance start`. Other users must name the reason to end the maintenance."
+                        type: string
+                        maxLength: 256
+                      requestTime:
+                        description: requestTime is the time when that command has last asked for the maintenance. Each request makes endstate check again that the Node is drained.
+                        type: string
+                        format: date-time
+                    required:
+                      - reason
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
                     - reason
                 bmc:
                   description: bmc describes how the power of the Host is switched. If it is not set, repairs that need this ask a person to do it.

@@ -271,7 +271,7 @@ spec:
                   type: object
                   properties:
                     nodeDrainTimeoutSeconds:
-                      description: nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that, rollout.onDrainTimeout of the MachineSet says whether the operation waits, or continues and leaves the pods that could not be evicted on the Node. Defaults to 600.
+                      description: "nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that, the operation goes on waiting and an alert fires, unless onDrainTimeout of the Machine or of its set's rollout says otherwise. Defaults to 600."
                       type: integer
                       format: int64
                       minimum: 1
@@ -288,6 +288,13 @@ spec:
                       format: int64
                       minimum: 1
                       maximum: 86400
+                onDrainTimeout:
+                  description: onDrainTimeout is what rollout.onDrainTimeout of a MachineSet is, for this Machine alone. Defaults to the value of its set, and without a set to Hold.
+                  type: string
+                  enum:
+                    - Continue
+                    - Hold
+                    - Force
                 paused:
                   description: paused tells endstate to stop all work on the Machine, including its deletion. The annotation endstate.dev/paused has the same effect. Defaults to false.
                   type: boolean
@@ -404,7 +411,7 @@ spec:
                       type: object
                       properties:
                         nodeDrainTimeoutSeconds:
-                          description: nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that, rollout.onDrainTimeout of the MachineSet says whether the operation waits, or continues and leaves the pods that could not be evicted on the Node. Defaults to 600.
+                          description: "nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that, the operation goes on waiting and an alert fires, unless onDrainTimeout of the Machine or of its set's rollout says otherwise. Defaults to 600."
                           type: integer
                           format: int64
                           minimum: 1
@@ -534,6 +541,15 @@ spec:
                   required:
                     - name
                   x-kubernetes-map-type: atomic
+                hostAddress:
+                  description: "hostAddress is the Host's spec.address as the Machine has last followed it. If the Host has another one, it was edited, and that has not reached the host yet."
+                  type: string
+                  maxLength: 253
+                hostGeneration:
+                  description: hostGeneration is the metadata.generation of the Host for which the condition Maintenance was last found to be True. It is set only during a maintenance.
+                  type: integer
+                  format: int64
+                  minimum: 0
                 nodeRef:
                   description: "nodeRef refers to the Machine's Node in its cluster. It is set when the Node is opened for pods for the first time."
                   type: object
@@ -919,3 +935,5 @@ spec:
           x-kubernetes-validations:
             - rule: size(self.metadata.name) <= 63
               message: "a Machine's name is a label's value and must be at most 63 characters"
+            - rule: "!has(self.spec.hostName) || has(oldSelf.spec.hostName) || !has(self.status) || !has(self.status.hostRef) || self.status.hostRef.name == self.spec.hostName"
+              message: "the Machine runs on another Host than spec.hostName names, and doesn't move: delete the Machine and create another"
