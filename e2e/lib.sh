@@ -57,3 +57,13 @@ count_of() {
   names_=$("$@" -o name) || return 1
   grep -c . <<<"$names_" || true
 }
+
+# allow_deletions KUBECTL...: for a lane that deletes more machines than the default limit allows in ten minutes.
+allow_deletions() {
+  "$@" apply -f - <<<'{apiVersion: endstate.dev/v1alpha1, kind: ChangeBudget,
+    metadata: {name: many-deletions, annotations: {endstate.dev/confirm-delete: "true"}},
+    spec: {clusterSelector: {}, limits: [{name: deletions, operations: [MachineDelete], windows: [{durationSeconds: 1, max: 1000}]}]}}'
+}
+
+# delete_on_purpose KUBECTL... KIND NAME: for what a live Cluster needs.
+delete_on_purpose() { "${@:1:$#-2}" annotate --overwrite "${@: -2}" endstate.dev/confirm-delete=true && "${@:1:$#-2}" delete "${@: -2}"; }

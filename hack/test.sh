@@ -55,7 +55,7 @@ run_sim() {
   mkdir -p "$RUN_DIR"
   hack/build.sh release whole_sim
   E2E_STORIES=machines SIM_SEED=1 SIM_SEEDS=$((2 * percent)) e2e/sim/run.sh 2>&1 | tee "$log" || status=$?
-  E2E_STORIES="releases limits members" SIM_SEED=1 SIM_SEEDS=$(((6 * percent + 9) / 10)) e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
+  E2E_STORIES="releases limits minimal members" SIM_SEED=1 SIM_SEEDS=$(((6 * percent + 9) / 10)) e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
   {
     echo build/release/whole_sim --check-itself
     awk '!/^#/ { print "E2E_STORIES=" $1, "SIM_SEED=" $2, "SIM_SEEDS=1 e2e/sim/run.sh" }' e2e/sim/failed_seeds.txt
@@ -87,7 +87,7 @@ run_integration() {
 
 # The longest come first, or they would be alone at the end.
 run_scenarios() {
-  local -a scripts=(e2e/scenarios/{rollouts,kubectl,addons,tenancy,analysis,prometheus,repair,trouble,release,channel,chaos}_test.sh)
+  local -a scripts=(e2e/scenarios/{rollouts,kubectl,slips,addons,tenancy,analysis,prometheus,repair,trouble,release,channel,chaos}_test.sh)
   if [[ -n ${ENDSTATE_KUBECONFIG:-} ]]; then
     warn "scenarios need a control plane of their own: not run with ENDSTATE_KUBECONFIG"
     return

@@ -50,6 +50,7 @@ const std::vector<Right>& business_rights() {
        .resource = "volumeattachments",
        .verbs = {"list"},
        .without = "a host is given back without a look at volumes that are still attached"},
+      {.group = "", .resource = "persistentvolumes", .verbs = {"list"}, .without = "no set gives up a host, which may have local volumes"},
       {.group = "batch", .resource = "jobs", .verbs = {"get", "create", "delete"}, .without = "analysis.probes can't run"},
       {.group = "events.k8s.io", .resource = "events", .verbs = {"list"}, .without = "a probe can't show why its Job has no pods"},
       {.group = "coordination.k8s.io",

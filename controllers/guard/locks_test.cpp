@@ -245,7 +245,7 @@ TEST_CASE("after the ledger was lost, a new one with 300 failure domains can be 
   w.distrust = Distrust{api::reason::ledger_missing, "it was missing"};
   CHECK(w.one(w.ask(*w.machines[0])) == "b LedgerMissing");
   CHECK(w.ledger.domain_windows.size() == 8);
-  CHECK(w.ledger.windows.empty());
+  CHECK(w.ledger.windows.size() == 1);  // of the default limit on deletions
   CHECK(reconcile::encode(w.ledger).size() < 40'000);
   w.now += 86'400s + 7'200s;
   CHECK(w.one(w.ask(*w.machines[0])) == "granted");

@@ -9,6 +9,7 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "controllers/guard/account.hpp"
+#include "controllers/guard/default_budget.hpp"
 #include "controllers/guard/quorum.hpp"
 #include "controllers/guard/windows/buckets.hpp"
 
@@ -65,6 +66,7 @@ class BudgetJudge {
 
   std::optional<Refused> budget(const api::ChangeBudget& budget) {
     budget_ = &budget;
+    if (is_exempt()) return std::nullopt;
     if (!way_back_ && !snapshot_.break_glass) {
       if (auto no = account_.breakers().hold(budget)) return no;
       if (auto no = schedules()) return no;
@@ -78,6 +80,7 @@ class BudgetJudge {
   // Returns whether a permit by which nothing has begun yet is counted by the budget, and within its rules as they are now.
   bool still_allows(const api::ChangeBudget& budget, const api::LedgerGrant& grant) {
     budget_ = &budget;
+    if (is_exempt()) return true;
     if (!way_back_ && !snapshot_.break_glass) {
       const auto held = account_.breakers().hold(budget);
       if ((held && held->reason != api::reason::trial_running) || schedules()) return false;  // it may be that trial itself
@@ -97,7 +100,11 @@ class BudgetJudge {
   std::vector<reconcile::Text> limits;  // "<budget>/<limit>" for each limit that counts the request
 
  private:
+  bool is_default() const { return budget_->metadata.name == default_budget_name; }
+  bool is_exempt() const { return is_default() && !is_counted_by_default(account_.fleet(), request_); }
+
   Refused no(std::string_view reason, std::string message, std::chrono::milliseconds again) const {
+    if (is_default()) message.append("; ").append(default_budget_advice);
     return {.kind = "ChangeBudget", .name = budget_->metadata.name, .reason = reason, .message = std::move(message), .retry_after = again};
   }
 
@@ -346,13 +353,19 @@ bool is_of_machines(const PermitRequest& r) {
   return r.operation.view().starts_with("Machine") || r.operation == api::operation::close_scheduling;
 }
 
-GuardDecision decide(const GuardSnapshot& snapshot, const std::vector<PermitRequest>& requests) {
+GuardDecision decide(const GuardSnapshot& given, const std::vector<PermitRequest>& requests) {
   std::optional<GuardedFleet> counted;
-  if (!snapshot.fleet) counted = count({snapshot.object, snapshot.machines, snapshot.hosts, snapshot.assignments, snapshot.sets});
-  const GuardedFleet& fleet = snapshot.fleet ? *snapshot.fleet : *counted;
+  if (!given.fleet) counted = count({given.object, given.machines, given.hosts, given.assignments, given.sets});
+  const GuardedFleet& fleet = given.fleet ? *given.fleet : *counted;
   GuardDecision decision;
-  decision.distrust = snapshot.distrust;
-  if (!decision.distrust && !snapshot.own) decision.distrust = find_distrust(snapshot.ledger, fleet);
+  decision.distrust = given.distrust;
+  if (!decision.distrust && !given.own) decision.distrust = find_distrust(given.ledger, fleet);
+  // The default costs a look at each machine, so only decisions that can change its window get it.
+  const bool deletes = std::ranges::any_of(requests, [](const auto& r) { return r.operation == api::operation::machine_delete; });
+  std::optional<GuardSnapshot> with_default;
+  if ((deletes || decision.distrust) && !limits_deletions(given.budgets))
+    with_default.emplace(given).budgets.push_back(default_budget(fleet));
+  const GuardSnapshot& snapshot = with_default ? *with_default : given;
   Account account(snapshot, fleet);
   account.settle();
   if (decision.distrust) account.distrust(*decision.distrust);

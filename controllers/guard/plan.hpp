@@ -1,7 +1,7 @@
 // The guard's rules: decide which permit requests are granted now, and what the ledger contains afterwards. Pure.
 //
 // - All budgets that select the cluster must agree. A refusal names the most restrictive budget: the one that refuses for the longest time,
-//   and of equals the first by name. Its message lists the others. Without a budget, everything is granted and recorded.
+//   and of equals the first by name. Its message lists the others. If none limits deletions, the default does (default_budget.hpp).
 // - A grant is identified by its id. If it is requested again, it is granted again and costs nothing, so a restarted operator never pays
 //   twice. If nothing has begun by it yet, the request is decided again and counts from then on, because a window limits what begins in it,
 //   not what was permitted earlier. Until its lock is taken, a grant holds only while the budgets allow it as they are now.
@@ -47,7 +47,7 @@ struct GuardDecision {
   std::optional<Distrust> distrust;          // why the ledger was not trusted
 };
 
-GuardDecision decide(const GuardSnapshot& snapshot, const std::vector<reconcile::PermitRequest>& requests);
+GuardDecision decide(const GuardSnapshot& given, const std::vector<reconcile::PermitRequest>& requests);
 
 bool is_way_back(std::string_view operation);  // a rollback, or a rotation of certificates
 inline bool is_way_back(const reconcile::PermitRequest& request) { return request.way_back || is_way_back(request.operation); }

@@ -180,7 +180,13 @@ bool is_reset_done(const BudgetInput& in, std::string_view asked) {
 
 reconcile::Plan plan_summary(const BudgetInput& in) {
   const auto& budget = *in.budget;
+  if (auto finalizer = plan_retention(budget, in.live)) {
+    reconcile::Plan first;
+    first.actions.push_back(std::move(*finalizer));
+    return first;
+  }
   api::ChangeBudgetStatus status;
+  if (in.live.all > 0) status.live_clusters = in.live.all;
   status.observed_generation = budget.metadata.generation;
   status.conditions = budget.status.conditions;
   for (std::size_t i = 0; i < in.accounts.size(); ++i) {
@@ -205,7 +211,9 @@ reconcile::Plan plan_summary(const BudgetInput& in) {
                                                 "the breaker is closed"));
   plan.status =
       reconcile::new_status(reconcile::kind_of<api::ChangeBudget>, budget.metadata, status, !reconcile::same(status, budget.status));
-  plan.status->settle = budget.status.observed_generation == budget.metadata.generation ? settle : 0s;
+  const bool is_urgent =
+      budget.status.observed_generation != budget.metadata.generation || budget.status.live_clusters != status.live_clusters;
+  plan.status->settle = is_urgent ? 0s : settle;
   if (is_busy(status)) plan.again = settle;  // windows become empty without any event
   if (schedules.turns) {
     const auto wait = std::chrono::ceil<std::chrono::milliseconds>(*schedules.turns - in.now);

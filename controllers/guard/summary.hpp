@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
+#include "controllers/guard/retention.hpp"
 #include "controllers/guard/schedule/schedule.hpp"
 #include "reconcile/cache/view.hpp"
 #include "reconcile/plan/plan.hpp"
@@ -25,6 +26,7 @@ struct BudgetInput {
   std::vector<ZoneFacts> zones;   // of the time zones in its schedules
   std::string missing;            // the MetricSource of a check that doesn't exist, as a message; empty: all exist
   reconcile::WallTime now{};
+  LiveClusters live{};
 };
 
 reconcile::Plan plan_summary(const BudgetInput& in);

@@ -152,7 +152,7 @@ TEST_CASE("after a helm rollback, the older operator sees the ledger as edited, 
   known.seen = {};
   known.checks.clear();
   w.ledger = known;
-  CHECK(w.one(w.ask(*w.machines[1], api::operation::machine_delete)) == "granted");  // no limit names it
+  CHECK(w.one(w.ask(*w.machines[1], api::operation::machine_repair)) == "granted");  // no limit names it
   CHECK(trust(w) == "LedgerEdited");
 }
 

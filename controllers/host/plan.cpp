@@ -21,13 +21,6 @@ using namespace std::chrono_literals;
 
 constexpr std::chrono::seconds while_releasing{5}, while_waiting{30};
 
-// As with kubectl drain.
-bool outlasts_drain(const machine::DrainPod& pod) {
-  const auto* owner = pod.controller();
-  return pod.status.phase == "Succeeded" || pod.status.phase == "Failed" || !pod.metadata.annotations.mirror.empty() ||
-         (owner && owner->kind == "DaemonSet");
-}
-
 class OrphanPlanner {
  public:
   explicit OrphanPlanner(const HostSnapshot& s) : s_(s), host_(*s.host), meta_(host_.metadata) {}
@@ -125,19 +118,21 @@ class OrphanPlanner {
                             .max_age = while_releasing,
                             .items = &machine::drain_pods});
     if (!s_.pods || !s_.pods->body) return "The pods of its Node can't be listed yet";
-    std::string first;
-    for (const auto& item : s_.pods->items) {
-      const auto& pod = *std::static_pointer_cast<const machine::DrainPod>(item);
-      if (outlasts_drain(pod)) continue;
-      if (first.empty()) first = pod.key();
-      if (pod.metadata.deletion_timestamp) continue;
+    std::vector<const machine::DrainPod*> left;
+    for (const auto& item : s_.pods->items)
+      if (const auto* pod = static_cast<const machine::DrainPod*>(item.get()); !pod->outlasts_drain()) left.push_back(pod);
+    if (left.empty()) return {};
+    const auto& first = **std::ranges::min_element(left, {}, &machine::DrainPod::turn);
+    for (const auto* next : left) {
+      const auto& pod = *next;
+      if (pod.metadata.deletion_timestamp || pod.turn() > first.turn()) continue;
       disturb({.operation = write::Evict{pod.metadata.uid},
                .kind = &kind_of<reconcile::Pod>,
                .name_space = pod.metadata.name_space,
                .name = pod.metadata.name,
                .why = "evict " + pod.key()});
     }
-    return first.empty() ? first : "The drain waits for pods, e.g. " + first;
+    return "The drain waits for pods, e.g. " + first.key();
   }
   void disturb(reconcile::Action action) {
     action.cluster = connection_of(*s_.cluster);

@@ -1,9 +1,11 @@
 // What a drain reads that no cache holds: the pods of one node, and the volumes that are attached to it. These types have only the fields
 // that a drain needs: the API server sends hundreds of KiB for the pods of a node, and 1,000 nodes may be drained at once.
 #pragma once
+#include <algorithm>
 #include <optional>
 #include <vector>
 
+#include "controllers/common/fact_kind.hpp"
 #include "reconcile/base/describe.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/kube/kind.hpp"
@@ -55,9 +57,11 @@ consteval auto describe(const DrainToleration*) {
 }
 struct DrainSpec {
   std::vector<DrainToleration> tolerations;
+  std::int64_t priority = 0;
 };
 consteval auto describe(const DrainSpec*) {
-  return object("What a pod should be.", field<&DrainSpec::tolerations>("tolerations", "The taints that it tolerates."));
+  return object("What a pod should be.", field<&DrainSpec::tolerations>("tolerations", "The taints that it tolerates."),
+                field<&DrainSpec::priority>("priority", "That of its PriorityClass."));
 }
 struct DrainStatus {
   Text phase;
@@ -76,6 +80,15 @@ struct DrainPod {
       if (o.controller.value_or(false)) return &o;
     return nullptr;
   }
+  // As with kubectl drain.
+  bool outlasts_drain() const {
+    const auto* owner = controller();
+    return status.phase == "Succeeded" || status.phase == "Failed" || !metadata.annotations.mirror.empty() ||
+           (owner != nullptr && owner->kind == "DaemonSet");
+  }
+  // Pods that serve the others, as a driver of their volumes does, have the two system priorities (k8s.io/kubernetes
+  // pkg/apis/scheduling: SystemCriticalPriority). A drain evicts the lowest turn first.
+  std::int64_t turn() const { return std::max<std::int64_t>(0, spec.priority - 1'999'999'999); }
 };
 consteval auto describe(const DrainPod*) {
   return object("A pod that is to leave its node.", field<&DrainPod::metadata>("metadata", "Its metadata."),
@@ -138,18 +151,8 @@ consteval auto describe(const AttachedTo*) {
   return object("A node, for its volumes.", field<&AttachedTo::status>("status", "What it is."));
 }
 
-// ---- the kinds for Query::items: no cache holds these objects, so nothing calls Kind::meta ----
+// ---- the kinds for Query::items ----
 
-template <class T>
-constexpr reconcile::Kind fact_kind(const reconcile::Resource* resource) {
-  return {.resource = resource,
-          .type = &reconcile::type_of<T>,
-          .make = []() -> std::shared_ptr<void> { return std::make_shared<T>(); },
-          .meta = [](const void*) -> const reconcile::ObjectMeta& {
-            static const reconcile::ObjectMeta none;
-            return none;
-          }};
-}
 inline constexpr reconcile::Kind drain_pods = fact_kind<DrainPod>(&reconcile::resource_of<reconcile::Pod>);
 inline constexpr reconcile::Kind attachments = fact_kind<Attachment>(&reconcile::resource_of<Attachment>);
 

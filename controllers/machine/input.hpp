@@ -165,6 +165,7 @@ struct MachineInput {
   Listed<Attachment> volumes;
   std::optional<Result<AttachedTo>> node_volumes;  // instead of `volumes`, if the cluster has too many to list them
   std::map<Text, std::size_t> evicted_again;
+  std::optional<reconcile::Fact> local_volumes;  // a recent answer to local_volumes_query
   ClusterHealth health;
   std::optional<api::BlockedBy> undone;          // its Cluster's channel has taken back what its spec asks for
   bool is_among_last = false;                    // it is being deleted, and so are all other machines of its cluster
@@ -174,7 +175,7 @@ struct MachineInput {
   InstallerFacts installer;
   // The alerts that fire for it, as signs. Stored ones are among them as long as their source hasn't answered to this process.
   std::vector<api::MachineSign> alerts;
-  std::vector<MachineRemains> remains;  // of an earlier Machine with the same name, since sets reuse names
+  std::vector<MachineRemains> remains;  // of an earlier Machine with the same name
 
   std::vector<reconcile::Outcome> failures;  // of the last pass
   // How long ago the API server refused a write to the Node, or an eviction; nullopt if that was long ago, or in an earlier process.

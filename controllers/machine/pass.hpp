@@ -213,7 +213,20 @@ bool holds_drain(const Pass& p, const api::Operation& op);  // that operation ne
 bool drain(Pass& p, const api::Operation& op);              // returns whether the drain is over
 // Returns the beginning of Action::mark for evictions of pods that came back to the node during that operation.
 std::string comeback_mark(std::string_view operation, std::string_view controller);
+std::optional<api::OnDrainTimeout> on_drain_timeout(const Pass& p);  // the Machine's own, or else its set's
+bool goes_with_cluster(const Pass& p);                               // a user deletes its Cluster with all machines
+// Names the pods that a drain would have to wait for: "" if there are none, nullopt if they aren't listed yet.
+std::optional<std::string> pods_in_the_way(Pass& p, bool unless_evicted);
 bool volumes_detached(Pass& p);  // after the drain: returns whether there are no more volumes to wait for
+
+// Returns whether the Host may be freed in this pass: its local volumes are known, and it is marked if it has any.
+bool local_volumes_recorded(Pass& p, std::chrono::nanoseconds left);
+
+// silence.cpp
+inline constexpr std::string_view out_of_service_taint = "node.kubernetes.io/out-of-service";
+bool is_switched_off(const Pass& p);  // its BMC has proved that
+bool is_known_dead(const Pass& p);    // its Node can't be reached, and that proof or a person says that nothing runs there
+bool waits_for_silent_host(Pass& p);  // returns whether its Node must stay, because pods may still run there
 
 // plan_node.cpp
 bool unmark_node(Pass& p);  // takes all that is endstate's off a Node that is given back; returns whether there was anything

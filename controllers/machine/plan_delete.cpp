@@ -1,7 +1,7 @@
 // Deletes a Machine. After the grant and the lock come the hooks, the drain and the release. Then the host undoes what was installed, and
 // reports that. At the end the Node, the assignment, the claim and the finalizer are removed, in this order.
 //
-// A host that stays silent past the deadline is freed, but marked: nothing claims it before it has been wiped. If a user forces the
+// A host that stays silent past the deadline is freed (but see silence.cpp), and marked: nothing claims it unwiped. If a user forces the
 // deletion (annotation endstate.dev/force-delete), the steps are the same, but nothing is waited for. If the cluster can't be seen and the
 // machine is abandoned (Pass::is_abandoned), nothing there is touched: the host is only freed and marked. What is left in the cluster is
 // removed when it comes back (plan_remains).
@@ -114,6 +114,7 @@ void finish(Pass& p, bool wiped) {
   // If the agent comes back later, it must still find that its host is released, even if the Host object is gone.
   const bool keep_assignment = !wiped;
   const bool disturbs = p.seen() && (p.node_is == NodeIs::ours || (p.assignment && !keep_assignment));
+  if ((!wiped && waits_for_silent_host(p)) || !local_volumes_recorded(p, left_for_node(p))) return;
   if (disturbs && !p.ask(deletion_request(p))) return;
   if (!remove_node(p)) return;
   if (p.assignment && !keep_assignment && p.seen()) {  // after the Node, because the assignment shows whose Node that is

@@ -3,8 +3,9 @@
 //
 // As with kubectl drain and Cluster API, pods of DaemonSets, mirror pods and completed pods stay. A pod that tolerates our taint may come
 // back at once. When the pods of one controller have come back twice, they may stay, too. After the deadline, the drain is held and
-// calls a person, or leaves the pods behind (rollout.onDrainTimeout). The status and the events name such pods.
+// calls a person, or leaves the pods behind (onDrainTimeout). The status and the events name such pods.
 #include <algorithm>
+#include <limits>
 
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/machine/pass.hpp"
@@ -32,13 +33,6 @@ struct Drain {  // one drain, which is a part of an operation
 };
 
 // ---- which pods ----
-
-bool stays(const DrainPod& pod) {
-  if (pod.status.phase == "Succeeded" || pod.status.phase == "Failed") return true;
-  if (!pod.metadata.annotations.mirror.empty()) return true;
-  const auto* owner = pod.controller();
-  return owner && owner->kind == "DaemonSet";
-}
 
 // The pods of add-ons serve the others to the end. When the last machines go, they have no other place, and their PodDisruptionBudgets
 // would never allow the last eviction. The same holds for a cluster's only machine.
@@ -85,7 +79,7 @@ struct Left {
 Left left_on_node(const Pass& p, const Pods& pods, const Drain& d) {
   Left out;
   for (const auto& pod : pods) {
-    if (stays(*pod) || stays_to_the_end(p, *pod)) continue;
+    if (pod->outlasts_drain() || stays_to_the_end(p, *pod)) continue;
     const auto& deleted = pod->metadata.deletion_timestamp;
     if (deleted && ends_no_pods(p, d) && p.elapsed(*deleted) > unreachable_wait) continue;
     const auto again = pod->controller() ? p.in.evicted_again.find(pod->controller()->uid) : p.in.evicted_again.end();
@@ -130,10 +124,22 @@ void evict(Pass& p, const DrainPod& pod, const Drain& d) {
   p.out.actions.push_back(std::move(a));
 }
 
+// A pod that doesn't end, long after it should have, holds no other back.
+std::int64_t present_turn(const Pass& p, const Pods& pods) {
+  auto turn = std::numeric_limits<std::int64_t>::max();
+  for (const auto& pod : pods) {
+    const auto& deleted = pod->metadata.deletion_timestamp;
+    const bool is_stuck = deleted && (p.node_ready().status != ConditionStatus::true_ || p.elapsed(*deleted) > unreachable_wait);
+    if (!is_stuck) turn = std::min(turn, pod->turn());
+  }
+  return turn;
+}
+
 void evict_some(Pass& p, const Pods& pods, const Drain& d) {
+  const auto turn = present_turn(p, pods);
   std::size_t evicted = 0;
   for (const auto& pod : pods) {
-    if (pod->metadata.deletion_timestamp || evicted == evictions_a_pass) continue;
+    if (pod->metadata.deletion_timestamp || pod->turn() > turn || evicted == evictions_a_pass) continue;
     evict(p, *pod, d);
     ++evicted;
   }
@@ -274,14 +280,33 @@ bool carries_operator_alone(const Pass& p) {
   return is_member(p.machine, p.in.cluster.get()) && p.in.connection.empty() && p.in.set && api::replicas(*p.in.set) == 1;
 }
 
-// A repair's step Evict fails at its time limit, and its workflow says what follows. What a set that is gone has said isn't known.
-// Whoever deletes a Cluster with all its machines means the last pods, too.
+std::optional<api::OnDrainTimeout> on_drain_timeout(const Pass& p) {
+  const auto& own = p.machine.spec.on_drain_timeout;
+  return own || !p.in.set ? own : p.in.set->spec.rollout.on_drain_timeout;
+}
+
+bool goes_with_cluster(const Pass& p) {
+  const auto& cluster = p.in.cluster->metadata;
+  return cluster.deleting() && cluster.annotations.get(api::annotation::delete_protection) == api::protection::cascading;
+}
+
+// A repair's step Evict fails at its time limit, and its workflow says what follows. Whoever deletes a Cluster with all its machines means
+// the last pods, too. On a dead host there is nothing left to protect.
 bool holds_drain(const Pass& p, const api::Operation& op) {
   if (op.owner == maintenance_owner) return true;
-  const auto& cluster = p.in.cluster->metadata;
-  if (op.step || (cluster.deleting() && cluster.annotations.get(api::annotation::delete_protection) == api::protection::cascading))
-    return false;
-  return p.in.set ? holds_drains(p.in.set->spec.rollout.on_drain_timeout) : p.machine.metadata.labels.has(api::label::set_name);
+  if (op.step || goes_with_cluster(p) || (op.type == api::OperationType::delete_ && is_known_dead(p))) return false;
+  return api::holds_drains(on_drain_timeout(p));
+}
+
+std::optional<std::string> pods_in_the_way(Pass& p, bool unless_evicted) {
+  ask_for_pods(p, pods_query, "&resourceVersion=0");
+  if (!p.in.pods) return std::nullopt;
+  if (!*p.in.pods) return "pods that can't be listed (" + message_of(p.in.pods->error()) + ")";
+  auto pods = **p.in.pods;
+  std::erase_if(pods, [&](const auto& pod) {
+    return pod->outlasts_drain() || (unless_evicted && (pod->metadata.deletion_timestamp || stays_to_the_end(p, *pod)));
+  });
+  return pods.empty() ? "" : name_some(pods, "(") + ")";
 }
 
 bool is_drain_skipped(const Pass& p) {

@@ -170,6 +170,7 @@ TEST_CASE("a deletion doesn't free a host as wiped because a restore has taken i
     in.now.wall = start + 24h;
     CHECK(plan(in).actions.empty());  // it waits for a permit, as any deletion does
     in.assignment_has_machine = true;
+    in.local_volumes.emplace();
     const auto out = plan(in);
     const auto* mark = find(out, "hosts", "status");
     REQUIRE(mark != nullptr);

@@ -4,9 +4,14 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/reasons/cluster.hpp"
+#include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
+#include "apis/v1alpha1/reasons/machine_set.hpp"
+#include "controllers/common/indexes.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/refusals.hpp"
+#include "controllers/machine/remains.hpp"
+#include "controllers/model/local_volumes.hpp"
 
 namespace endstate::machine {
 
@@ -90,6 +95,38 @@ bool volumes_detached(Pass& p) {
   if ((**p.in.volumes).empty()) return true;
   return wait(p, "VolumeAttachment", (**p.in.volumes).front()->metadata.name,
               name_some(**p.in.volumes, [](const auto& a) { return name_of_attachment(*a); }), left);
+}
+
+// A wipe leaves the data of volumes alone, so the next cluster would get them with the host.
+bool local_volumes_recorded(Pass& p, std::chrono::nanoseconds left) {
+  if (!p.in.host || !p.seen() || !p.in_service || p.orphans || keeps_local_volumes(*p.in.host)) return true;
+  const auto& host = *p.in.host;
+  const auto node = p.node_is == NodeIs::ours ? p.in.node->metadata : node_named(node_name_of(host));
+  const auto& answer = p.in.local_volumes;
+  const bool may_pass = answer && !answer->body && answer->body.error().code != reconcile::Code::forbidden && left.count() > 0;
+  if (!answer || may_pass) {
+    p.out.queries.push_back(ask_for_local_volumes(p.in.connection, detach_again / 2, &node));
+    p.condition(api::condition::deleting, ConditionStatus::true_, reason::deleting,
+                may_pass ? "local volumes can't be listed: " + message_of(answer->body.error()) : "looking for local volumes");
+    p.again(detach_again);
+    return false;
+  }
+  const auto claim = LocalVolumeIndex(*answer).claim_on(node);
+  if (answer->body && claim.empty()) return true;
+  const auto message = (answer->body ? "it has the local volume of the claim " + claim
+                                     : "it may have local volumes, which can't be listed (" + message_of(answer->body.error()) + "),") +
+                       " of Cluster " + p.machine.spec.cluster_name.str() +
+                       ": delete their data on the host, and set status.phase to Ready";
+  p.out.actions.push_back(host_phase(host, api::HostPhase::failed,
+                                     {.type = api::condition::wiped,
+                                      .status = ConditionStatus::false_,
+                                      .reason = reason::local_volumes,
+                                      .message = message,
+                                      .last_transition_time = p.now},
+                                     0));
+  p.out.actions.back().why = "host " + host.metadata.name.str() + " must not take its volumes to another cluster";
+  p.warn(reason::not_wiped, "Delete", "Host " + host.metadata.name.str() + " is kept from being claimed: " + message);
+  return false;
 }
 
 }  // namespace endstate::machine

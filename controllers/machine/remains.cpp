@@ -3,6 +3,7 @@
 #include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
+#include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/plan.hpp"
@@ -65,6 +66,10 @@ bool is_marked(const api::Host& host) {
   return host.status.phase == api::HostPhase::failed && is_false(host.status.conditions, api::condition::wiped);
 }
 
+bool keeps_local_volumes(const api::Host& host) {
+  return is_marked(host) && find_condition(host.status.conditions, api::condition::wiped)->reason == reason::local_volumes;
+}
+
 bool is_long_gone(const MachineRemains& r) {
   const auto& a = *r.assignment;
   return is_ignored(a) ? !(a.status.kept->machine_uid == a.spec.machine_uid) : was_succeeded(r);
@@ -99,7 +104,7 @@ reconcile::Plan plan_remains(const std::vector<MachineRemains>& remains, WallTim
       remove(kind_of<Node>, r.node->metadata);
     remove(kind_of<api::HostAssignment>, r.assignment->metadata);
     const auto& kept = r.assignment->status.kept;
-    if (!r.host || !is_marked(*r.host) || (long_gone && (!kept || !kept->machine_uid.empty()))) continue;
+    if (!r.host || !is_marked(*r.host) || keeps_local_volumes(*r.host) || (long_gone && (!kept || !kept->machine_uid.empty()))) continue;
     Action a = host_phase(*r.host, api::HostPhase::ready,
                           {.type = api::condition::wiped,
                            .status = ConditionStatus::true_,

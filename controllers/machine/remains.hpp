@@ -9,7 +9,8 @@ namespace endstate::machine {
 // Writes into the Host's status whether its agent has reported the wipe. Everything that this loop writes there is a merge patch, because
 // an apply would remove the fields that an earlier apply with another purpose had set.
 reconcile::Action host_phase(const api::Host& host, api::HostPhase phase, Condition wiped, std::uint8_t stage);
-bool is_marked(const api::Host& host);  // as not wiped
+bool is_marked(const api::Host& host);            // as not wiped
+bool keeps_local_volumes(const api::Host& host);  // it is marked for these, which no agent wipes
 
 // Returns whether a restore has brought the assignment back, and the host has been wiped of that machine since.
 bool is_long_gone(const MachineRemains& r);

@@ -33,6 +33,16 @@ bool is_upgrading(const api::Cluster& c, const ControlPlaneState& plane, const r
   return plane.is_changing || are_addons_rolling(c, sight, now);
 }
 
+bool is_forced(const api::Cluster& c) { return !c.metadata.annotations.get(api::annotation::force_delete).empty(); }
+
+// A Cluster that is deleted by mistake can still be kept. One that stays out of sight couldn't be deleted unless its Machines are.
+bool takes_machines_along(const api::Cluster& c, const reconcile::Sight& sight, WallTime now) {
+  constexpr std::chrono::minutes comes_back{5};
+  if (!c.metadata.deleting()) return false;
+  return c.metadata.annotations.get(api::annotation::delete_protection) == api::protection::cascading || is_forced(c) ||
+         (!sight.seen && now - std::max<WallTime>(sight.since, *c.metadata.deletion_timestamp) >= comes_back);
+}
+
 }  // namespace
 
 ClusterFacts facts_of(const api::Cluster& cluster, const reconcile::Sight& sight, WallTime now, const api::MachineSet* members) {
@@ -53,7 +63,9 @@ ClusterFacts facts_of(const api::Cluster& cluster, const reconcile::Sight& sight
                    .member_set = member_set_of(cluster.spec.control_plane),
                    .control_plane = plane,
                    .cleared_kubeadm = members != nullptr ? std::optional(cleared_kubeadm(cluster)) : std::nullopt,
-                   .blocked_by = cluster.status.blocked_by};
+                   .blocked_by = cluster.status.blocked_by,
+                   .is_forced = is_forced(cluster),
+                   .takes_machines_along = takes_machines_along(cluster, sight, now)};
   if (const auto* ready = reconcile::find_condition(cluster.status.conditions, api::condition::ready)) {
     out.ready = ready->status;
     if (ready->status != api::ConditionStatus::true_) out.why_not_ready = ready->message;

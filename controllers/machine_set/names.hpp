@@ -1,19 +1,27 @@
 // Deterministic names. If a create is repeated because its reply was lost, it finds the object that it made, and doesn't make a second one.
 #pragma once
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "apis/v1alpha1/machine_set.hpp"
 
 namespace endstate::machine_set {
 
-// "<set>-<5 characters>" of the set's uid and an ordinal. Ordinals are tried from 0 and those in use are skipped, so a cache that has
-// not seen the last creations yet proposes the very same names again.
+// "<set>-<5 characters>" of the set's uid and an ordinal.
 std::string machine_name(std::string_view set_name, std::string_view set_uid, std::uint64_t ordinal);
 
-// The most ordinals that are tried for a free name. There are 14 million names, so even with 100,000 machines a free one is found soon.
-inline constexpr std::uint64_t max_ordinals = 1'000'000;
+struct FoundNames {
+  std::vector<reconcile::Text> free;
+  std::int64_t next_ordinal = 0;  // for the status
+};
+// Ordinals are tried from status.nextOrdinal on, and those in use are skipped. So a cache that has not seen the last creations yet proposes
+// the very same names again, and a Machine never gets the name of one that is gone: a command that is repeated would hit its successor.
+// `is_full` says that the set lacks no machine.
+FoundNames find_names(const v1alpha1::MachineSet& set, std::size_t wanted, bool is_full, reconcile::WallTime now,
+                      const std::function<bool(const std::string&)>& is_taken);
 
 std::string revision_name(std::string_view set_name, std::string_view hash);
 

@@ -82,7 +82,7 @@ bool has_consent_changed(const api::MachineSetStatus& old, const api::MachineSet
 // Says whether the status must be stored before any action. After a restart no rejection may be forgotten, and no step begun twice. The
 // same holds for what events report: without a stored status the next pass would send them again.
 bool must_be_stored_first(const api::MachineSetStatus& old, const api::MachineSetStatus& now) {
-  if (!old.rollout || has_consent_changed(old, now)) return true;
+  if (!old.rollout || has_consent_changed(old, now) || (!old.next_ordinal && now.next_ordinal)) return true;
   return !(old.current_revision == now.current_revision) || !(old.update_revision == now.update_revision) ||
          !(old.rejected_revisions == now.rejected_revisions) || !(old.handled == now.handled) ||
          !(old.rollout->revision == now.rollout->revision) || old.rollout->phase != now.rollout->phase ||
@@ -94,10 +94,11 @@ bool must_be_stored_first(const api::MachineSetStatus& old, const api::MachineSe
 
 void write_status(const MachineSetSnapshot& s, api::MachineSetStatus status, MachineSetPlan& out, bool at_once = false) {
   const auto& set = *s.set;
+  status.next_ordinal = s.next_ordinal;
   const bool changed = !(status == set.status);
   auto& next = out.plan.status.emplace(reconcile::new_status(reconcile::kind_of<api::MachineSet>, set.metadata, status, changed));
   next.first = changed && (at_once || must_be_stored_first(set.status, status));
-  next.settle = next.first ? 0ms : settle;
+  next.settle = next.first || status.next_ordinal != set.status.next_ordinal ? 0ms : settle;
   out.status = std::move(status);
 }
 
@@ -273,7 +274,8 @@ MachineSetPlan tear_down(const MachineSetSnapshot& s, const Revisions& revisions
                   std::to_string(kept_machines) + " machines carry the annotation endstate.dev/delete-protection: take it off",
                   "MachineSet", meta.name};
     // The Machines that still wait can be kept (docs/protection.md). Members are deleted together, so that the quorum rule holds them all.
-    if (!s.cluster.deleting && !(s.cluster.member_set == meta.name)) hold_back(s, facts, rollout, findings, plan);
+    if (s.cluster.found && !s.cluster.takes_machines_along && !(s.cluster.member_set == meta.name))
+      hold_back(s, facts, rollout, findings, plan);
   }
   add_settings(s, revisions, facts, findings.paused ? InPlaceScope::timeouts : InPlaceScope::all, findings, plan);
   const bool is_new = report_refusal(s, {}, findings, plan, event_action(rollout.status));
@@ -425,6 +427,7 @@ MachineSetPlan plan_in_full(const MachineSetSnapshot& s) {
 reconcile::Plan plan(const MachineSetSnapshot& snapshot) {
   auto out = plan_in_full(snapshot);
   if (out.status) record_decisions(snapshot, *out.status, out.plan.actions);
+  mark_deletions(snapshot, out.plan.actions);
   out.plan.rest = reconcile::rest_after(snapshot.machines.size());
   return std::move(out.plan);
 }

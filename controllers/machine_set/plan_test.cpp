@@ -559,7 +559,7 @@ TEST_CASE("machines are picked as asked", "[machine_set]") {
 }
 
 TEST_CASE("no more than maxUnavailable at a time, whatever the cause", "[machine_set]") {
-  auto scene = with_canary(10, {});
+  auto scene = with_canary(10, one_step());
   scene.set.spec.rollout.max_unavailable = api::IntOrPercent{3, false};
   CHECK(edited(scene.plan()).size() == 3);
   set_ready(scene.machines[0], ConditionStatus::false_, "NotReady", scene.now);
@@ -584,7 +584,7 @@ TEST_CASE("no more than maxUnavailable at a time, whatever the cause", "[machine
 }
 
 TEST_CASE("a machine that came up but isn't available long enough counts as unavailable", "[machine_set]") {
-  auto scene = with_canary(10, {});
+  auto scene = with_canary(10, one_step());
   scene.set.spec.rollout.min_ready = seconds(60);
   scene.set.spec.rollout.max_unavailable = api::IntOrPercent{1, false};
   auto first = scene.pass();
@@ -624,7 +624,7 @@ TEST_CASE("new machines get the current revision until the last step", "[machine
   scene.set.spec.replicas = 6;
   const auto body_of_new = [](const MachineSetPlan& p) { return encode_body(*actions_of(p, Verb::create, "Machine").at(0)); };
   CHECK(body_of_new(scene.pass()).find(revision_for("v1").view()) != std::string::npos);
-  scene.set.spec.rollout.steps.clear();
+  scene.set.spec.rollout.steps = one_step();
   CHECK(body_of_new(scene.plan()).find(revision_for("v2").view()) != std::string::npos);
 }
 
@@ -754,6 +754,7 @@ TEST_CASE("an unknown package stops an update, never a rollback", "[machine_set]
 
 TEST_CASE("a partition keeps machines back, and takes them back when it is raised", "[machine_set]") {
   auto scene = settled(5, "v1");
+  scene.set.spec.rollout.steps.clear();
   scene.set.spec.rollout.partition = 3;
   scene.set.spec.rollout.max_unavailable = api::IntOrPercent{5, false};
   edit_template(scene, "v2");
@@ -867,7 +868,7 @@ TEST_CASE("tolerated failures let a step pass", "[machine_set]") {
 }
 
 TEST_CASE("machines that had failed or were unavailable before don't reject the revision", "[machine_set]") {
-  auto scene = with_canary(10, {});
+  auto scene = with_canary(10, one_step());
   scene.set.spec.rollout.max_unavailable = api::IntOrPercent{2, false};
   auto p = scene.pass();
   apply_edits(scene, p, "v2");
@@ -1099,7 +1100,7 @@ TEST_CASE("only a rollback is marked as one, not the update of a machine that mi
     CHECK((edited(p).size() == 4 && rollbacks(p) == 3));
   }
   SECTION("a machine that missed a complete rollout") {
-    scene.set.spec.rollout.steps.clear();
+    scene.set.spec.rollout.steps = one_step();
     for (auto& m : scene.machines) {
       take_edit(scene, m.metadata.name.view(), "v2");
       finish_edit(scene, m.metadata.name.view());
@@ -1112,6 +1113,7 @@ TEST_CASE("only a rollback is marked as one, not the update of a machine that mi
     CHECK_FALSE(p.status->rollout->phase == RolloutPhase::rolling_back);
   }
   SECTION("a raised partition") {
+    scene.set.spec.rollout.steps = one_step();
     scene.set.spec.rollout.steps.clear();
     scene.set.spec.rollout.partition = 9;
     p = scene.pass();
@@ -1268,7 +1270,7 @@ TEST_CASE("pauses, promotions, minReady and the progress deadline stand still wh
     CHECK(scene.pass().status->rejected_revisions.size() == 1);
   }
   SECTION("minReadySeconds") {
-    auto scene = with_canary(10, {});
+    auto scene = with_canary(10, one_step());
     scene.set.spec.rollout.min_ready = seconds(60);
     const auto first = scene.pass();
     apply_edits(scene, first, "v2");
@@ -1408,7 +1410,7 @@ TEST_CASE("Recreate without a surge deletes first, within maxUnavailable", "[mac
   edit_template(scene, "v2");
   auto p = scene.pass();
   CHECK(actions_of(p, Verb::remove, "Machine").size() == 1);  // the step replaces one
-  scene.set.spec.rollout.steps.clear();
+  scene.set.spec.rollout.steps = one_step();
   CHECK(actions_of(scene.plan(), Verb::remove, "Machine").size() == 2);
 }
 

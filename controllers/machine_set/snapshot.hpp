@@ -60,6 +60,8 @@ struct ClusterFacts {
   ControlPlaneState control_plane{};
   std::optional<Text> cleared_kubeadm{};  // which the members may get now; nullopt: a preview, which doesn't wait for that
   std::optional<api::BlockedBy> blocked_by{};
+  bool is_forced = false;             // a user has forced the deletion of its machines
+  bool takes_machines_along = false;  // it is being deleted, and none of its machines is to be kept
 };
 
 // What the Cluster's ReleaseChannel means for a set with packages that say fromChannel (channel/channel.hpp).
@@ -79,7 +81,7 @@ struct SetBudgets {
   std::vector<Ref<api::ChangeBudget>> budgets;       // that select the cluster, by name
   std::vector<guard::ZoneFacts> zones;               // of all zones that their schedules name
   Ref<api::GuardLedger> ledger;                      // null: the cluster has no account yet
-  std::vector<Ref<api::Machine>> cluster_machines;   // all of the cluster; none when there is no budget
+  std::vector<Ref<api::Machine>> cluster_machines;   // all of the cluster
   std::vector<Ref<api::MachineSet>> cluster_sets{};  // the same
 };
 
@@ -140,7 +142,7 @@ std::vector<Ref<api::MachineSet>> chain_after(const api::MachineSet& set, const 
   return out;
 }
 
-// The volumes on the disks of nodes, in a cluster with the add-on local-path (consent/local_volumes.hpp).
+// The volumes on the disks of nodes (consent/local_volumes.hpp).
 struct LocalVolumes {
   std::map<Text, std::string> claims;  // by the name of the Node: one of its claims
   std::string unknown{};               // why they aren't known; empty: they are
@@ -161,12 +163,13 @@ struct MachineSetSnapshot {
   std::vector<Ref<api::MachineSet>> after_that;           // the sets that this one waits for, as chain_after returns them
   std::optional<PreflightInput> preflight;                // nullopt: none was near when this was made
   std::optional<SetBudgets> budgets;                      // nullopt: the set deletes no machine now
-  std::optional<LocalVolumes> volumes;                    // nullopt: the same, or they don't matter
+  std::optional<LocalVolumes> volumes;                    // nullopt: the same
   std::vector<Ref<api::RepairPolicy>> policies;           // of the namespace: their rules say which signs are faults
   std::optional<Editor> editor;                           // asked for when a change begins; nullopt: not known
   std::vector<Text> unknown_packages;                     // MachinePackageVersions that the template names and that don't exist
   std::vector<Ref<api::MachinePackageVersion>> packages;  // all, if machines may have to be created
   std::vector<Text> free_names;                           // for new machines, in order; at least as many as are missing, or max_actions
+  std::optional<std::int64_t> next_ordinal;               // for the status (names.hpp)
   std::vector<Text> taken_revision_names;                 // ControllerRevisions that exist and aren't the set's
   std::vector<Ref<api::MetricSource>> metric_sources;     // that the steps' checks name, as far as they exist
   std::map<std::string, metrics::MetricAnswer, std::less<>> answers;  // of the metric sources to the checks, by Query::id

@@ -37,6 +37,9 @@ inline Revision revision_of(const api::MachineTemplate& t, std::int64_t number, 
 }
 inline Text revision_for(std::string_view version) { return revision_of(template_of(version), 1).hash; }
 
+// The steps of most tests. defaults_test.cpp has those of the default canary.
+inline std::vector<api::RolloutStep> one_step() { return {{.name = "all", .updated = {100, true}}}; }
+
 inline api::MachineSet set_of(std::int64_t replicas, std::string_view version) {
   api::MachineSet set;
   set.metadata.name = "workers";
@@ -49,6 +52,7 @@ inline api::MachineSet set_of(std::int64_t replicas, std::string_view version) {
   set.spec.replicas = replicas;
   set.spec.selector.match_labels = {{"pool", "workers"}};
   set.spec.template_ = template_of(version);
+  set.spec.rollout.steps = one_step();
   return set;
 }
 
@@ -118,6 +122,7 @@ struct Scene {
   std::vector<Ref<api::ChangeBudget>> budgets;  // for deletions
   std::vector<Ref<api::RepairPolicy>> policies;
   std::optional<LocalVolumes> volumes;
+  bool has_guard = false;  // the default limit on deletions holds, also without budgets
   bool fresh = true, caught_up = true;
   WallTime now = epoch + seconds(1000);
 
@@ -129,7 +134,7 @@ struct Scene {
     s.editor = editor;
     for (const auto& m : machines) s.machines.push_back(std::make_shared<api::Machine>(m));
     s.revisions = revisions;
-    if (!budgets.empty()) s.budgets = SetBudgets{.budgets = budgets, .cluster_machines = s.machines};
+    if (has_guard || !budgets.empty()) s.budgets = SetBudgets{.budgets = budgets, .cluster_machines = s.machines};
     s.policies = policies;
     s.volumes = volumes;
     if (after) s.after = std::make_shared<api::MachineSet>(*after);

@@ -207,7 +207,7 @@ RepairTally::Hold RepairTally::by_creations(const api::Repair& repair, const api
 }
 
 RepairTally::Hold RepairTally::by_budgets(const api::Repair& repair, const api::Machine& machine) const {
-  if (repair.status.step != api::RepairStepType::replace || s_.budgets.empty()) return std::nullopt;
+  if (repair.status.step != api::RepairStepType::replace) return std::nullopt;
   if (!deletions_) deletions_.emplace(s_);
   return deletions_->refusal(machine);
 }

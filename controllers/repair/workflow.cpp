@@ -435,6 +435,7 @@ class CaseWalk {
     if (machine.operation && machine.operation->revision == order.id) return work(machine.blocked_by);
     if (last && last->revision == order.id && order.end_time == WallTime{}) {
       if (last->result == api::OperationResult::superseded) return st_.order.reset();  // the same step is ordered again, by another id
+      if (last->reason == api::reason::drain_blocked && is_last_word(step_of(c_, st_))) return stop_for_pods(last->message);
       // The host of a lost operation may have done it, and only needs longer to come back.
       const auto bad = last->result == api::OperationResult::lost ? StepResult::timed_out : StepResult::failed;
       if (last->result != api::OperationResult::succeeded)
@@ -446,6 +447,19 @@ class CaseWalk {
     // The BMC hasn't heard of the order that the Machine has forgotten, and no later step would switch the host on.
     if (order.step != RepairStepType::evict && is_left_off(c_, st_)) return st_.order.reset();
     end_try(StepResult::failed, "the Machine doesn't say how the order ended");
+  }
+
+  bool is_last_word(const api::WorkflowStep* step) const {
+    return step != nullptr && api::holds_drains(step->on_drain_timeout) && st_.attempt + 1 >= api::tries(*step);
+  }
+
+  // The Repair stays at its step Evict, so that `release` goes on with the next one.
+  void stop_for_pods(const Text& message) {
+    record_try(c_, st_, StepResult::failed, message);
+    st_.order.reset();
+    call_person(c_, out_,
+                blocked_by("Machine", c_.machine->metadata.name, api::reason::drain_blocked,
+                           "the next step would stop pods that may be protected; `repair release` lets it. " + message.str()));
   }
 
   // The Machine hasn't begun. What may be ordered can change until then: plan.cpp asks again in each pass, and hold() takes the order back.

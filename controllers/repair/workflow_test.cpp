@@ -818,6 +818,28 @@ TEST_CASE("an eviction names the pod that it waits for, and the Repair ends if i
   CHECK(p.status().phase == RepairPhase::recovered);
 }
 
+TEST_CASE("after an eviction that has left protected pods, a person decides whether the next step follows", "[repair]") {
+  auto evict = step_of(Step::evict);
+  const bool goes_on = GENERATE(false, true);
+  if (goes_on) evict.on_drain_timeout = api::OnDrainTimeout::continue_;
+  Patient p({evict, step_of(Step::reboot)});
+  p.pass();
+  p.take();
+  p.end(OperationResult::failed, "1 pod (default/db-0) could not be evicted");
+  p.machine.status.last_operation->reason = "DrainBlocked";
+  p.pass();
+  if (!goes_on) {
+    p.pass_after(3600s);
+    CHECK(p.status().phase == RepairPhase::needs_human);
+    CHECK_THAT(p.status().blocked_by->message.str(), Catch::Contains("default/db-0"));
+    CHECK_FALSE(p.status().order);
+    p.annotate(api::annotation::release, "go on");
+    p.pass();
+  }
+  REQUIRE(p.status().order);
+  CHECK(p.status().order->step == Step::reboot);
+}
+
 TEST_CASE("after a step a machine is well only if its readiness gates are True", "[repair]") {
   Patient p({step_of(Step::reboot), step_of(Step::escalate)});
   p.pass();

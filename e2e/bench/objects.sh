@@ -72,5 +72,6 @@ spec:
   template:
     metadata: {labels: {pool: bench}}
     spec: {packages: $2, readinessGates: [{conditionType: PodNetwork}]}
+  rollout: {steps: [{name: all, updated: 100%}]} # no pause is measured
 YAML
 }

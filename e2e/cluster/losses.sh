@@ -22,9 +22,9 @@ story_deleted() {
   backup=$(newest_backup)
   set=$(set_has '{apiVersion, kind, metadata: {name: .metadata.name}, spec}')
   kubectl_admin delete clusterrestores.endstate.dev --all --timeout 120s
-  kubectl_admin delete changebudgets.endstate.dev --all
+  allow_deletions kubectl_admin
   kubectl_admin patch machinesets.endstate.dev prod-workers --type merge \
-    -p '{"spec": {"rollout": {"onDrainTimeout": null}, "template": {"spec": {"deletion": {"nodeDrainTimeoutSeconds": 10}}}}}'
+    -p '{"spec": {"template": {"spec": {"deletion": {"nodeDrainTimeoutSeconds": 10}}}}}'
   kubectl_admin annotate clusters.endstate.dev prod --overwrite endstate.dev/delete-protection=Cascading
   timed "the Cluster is deleted" kubectl_admin delete clusters.endstate.dev prod --timeout 600s
   kubectl_admin delete secrets,pvc -l endstate.dev/cluster-name=prod

@@ -26,7 +26,7 @@ spec:
     metadata: {labels: {demo: $name}}
     spec:
       packages: [{name: runtime, versionRef: {name: containerd-1.7.20}}, {name: kubelet, fromChannel: true}]
-  rollout: {onDrainTimeout: Hold, steps: [{name: canary, updated: 1, maxFailed: 0}, {name: all, updated: 100%}]}
+  rollout: {steps: [{name: canary, updated: 1, maxFailed: 0}, {name: all, updated: 100%}]}
 YAML
   done
 } >"$subscribers_file"

@@ -34,7 +34,6 @@ spec:
     spec:
       packages: [{name: runtime, versionRef: {name: containerd-1.7.27}}, {name: kubelet, versionRef: {name: kubelet-1.34.3}}]
   rollout:
-    onDrainTimeout: Hold
     steps:
     - name: canary
       updated: 2

@@ -44,7 +44,7 @@ spec:
       - {name: kubelet, versionRef: {name: $3}}
 ${4:-}
       readinessGates: [{conditionType: RuntimeReady}, {conditionType: NetworkReady}]
-  rollout: {type: InPlace, maxUnavailable: 1, machineTimeoutSeconds: 300}
+  rollout: {type: InPlace, maxUnavailable: 1, machineTimeoutSeconds: 300, steps: [{name: all, updated: 100%}]}
 YAML
 }
 

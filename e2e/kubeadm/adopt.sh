@@ -84,7 +84,8 @@ story_interrupted() {
     "CREATE machinesets/prod-"{workers,workers-2,control-plane} "UPDATE "{clusters,machinesets}; do
     # shellcheck disable=SC2086 # two words
     check "adopt is interrupted at $write" stopped_at $write plugin "${adopt[@]}" --control-plane
-    check "what it made is deleted" kubectl_admin delete clusters.endstate.dev,machinesets,repairpolicies,changebudgets --all --timeout 180s
+    check "what it made is deleted" kubectl_admin delete clusters.endstate.dev,machinesets,repairpolicies --all --timeout 180s
+    check "and then its budget" within 30 kubectl_admin delete changebudgets --all
     check "every PID is the same" diff "$RUN_DIR/processes" <(processes "${servers[@]}")
   done
 }
@@ -131,6 +132,7 @@ own_way_back() {
 reopen() { plugin "${adopt[@]}" --control-plane; }
 story_slips() {
   refuses "the kubelet is no setting" "is no setting" plugin settings remove machineset/prod-control-plane kubelet
+  allow_deletions kubectl_admin
   play_slips '^(unslot|scale|delete) Machine.*control-plane|^apply Cluster|^delete Secret default prod-k|^delete Namespace prod:'
 }
 

@@ -169,6 +169,7 @@ story_second_cluster() {
 
 story_slips() {
   local deleted='MachineSet|Secret .*-(ca$|keys-)|Persistent|Custom.* (machinesets|prod:- hostassignments)|Namespace .*- endstate-s'
+  allow_deletions kubectl_admin
   play_slips "^unslot .* kubelet$|^scale |^delete ($deleted)"
 }
 

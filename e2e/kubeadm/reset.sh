@@ -12,7 +12,7 @@ is_bare() { ! has_leftovers "$1"; }
 is_freed() { answers '' kubectl_admin get host "$1" -o 'jsonpath={.spec.consumerRef}'; }
 delete_clusters() {
   kubectl_prod delete namespace shop --ignore-not-found --wait=false
-  kubectl_admin delete changebudgets,backuptargets --all &&
+  allow_deletions kubectl_admin && kubectl_admin delete backuptargets --all &&
     kubectl_admin delete machinesets.endstate.dev,clusters.endstate.dev --all --timeout 400s
 }
 

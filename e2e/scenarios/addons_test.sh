@@ -134,12 +134,12 @@ story_rollback() {
   freeze
   refuses "a freeze holds a version" "schedule always" endstate addon set shop-bad --cluster edge --timeout 4s
   check "of which the cluster has nothing" greets edge hello
-  meta delete changebudget freeze
+  delete_on_purpose meta changebudget freeze
   check "then it begins" within 40 greets edge broken
   freeze
   check "and is rolled back, also in a freeze" within 60 greets edge hello
   check "the Cluster says why" says edge AddonRejected "has 0 of 1 pods available"
-  meta delete changebudget freeze
+  delete_on_purpose meta changebudget freeze
   check "and it isn't tried again" holds 5 greets edge hello
   refuses "except by the command, which reports the failure" "is rolled back to shop-1" \
     endstate addon set shop-bad --cluster edge --timeout 90s

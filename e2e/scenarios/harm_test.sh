@@ -14,7 +14,7 @@ hack/up.sh >/dev/null
 explain() { kubectl_admin get machinesets,machines -o wide; }
 plugin() { "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" "$@"; }
 says() { grep -F -- "$1" <("${@:2}" 2>&1); }
-pool() { # VERSION [ON-DRAIN-TIMEOUT]
+pool() { # VERSION
   kubectl_admin apply -f - <<YAML
 apiVersion: endstate.dev/v1alpha1
 kind: MachinePackageVersion
@@ -36,7 +36,7 @@ spec:
       - {name: runtime, versionRef: {name: containerd-1.7.20}}
       - {name: kubelet, versionRef: {name: kubelet-1.34.3}}
       deletion: {nodeDrainTimeoutSeconds: 3}
-  rollout: {maxUnavailable: 2${2:+, onDrainTimeout: $2}}
+  rollout: {maxUnavailable: 2, steps: [{name: all, updated: 100%}]}
 YAML
 }
 rolled_out() { plugin rollout status machineset/pool --timeout 120s; }
@@ -47,11 +47,6 @@ check "a CRD that nothing uses may go" kubectl_admin delete --dry-run=server crd
 kubectl_admin apply -f manifests/samples/packages.yaml -f manifests/samples/cluster.yaml >/dev/null
 pool 1 >/dev/null 2>&1
 check "the set is ready" within 120 rolled_out
-for command in doctor "rollout status machineset/pool"; do
-  # shellcheck disable=SC2086 # several words
-  check "$command warns of a set without onDrainTimeout" says "onDrainTimeout isn't set" plugin $command
-done
-check "and so does an edit" says "onDrainTimeout isn't set" kubectl_admin label machineset pool edited=yes
 for object in crd/machinesets.endstate.dev namespace/endstate-system; do
   check "$object stays while it is in use" within 60 says confirm-delete kubectl_admin delete --dry-run=server "$object"
 done
@@ -64,7 +59,7 @@ boot=$(boot_of "$host")
 kubectl_admin run storage --image registry.example.com/storage:1 --overrides "{\"spec\": {\"nodeName\": \"$host\"}}"
 kubectl_admin wait pod storage --for condition=Ready --timeout 60s
 kubectl_admin create pdb last-copy --selector run=storage --min-available 1
-pool 2 Hold
+pool 2
 refuses "a refused drain holds the rollout, and names the pod" "default/storage" rolled_out
 check "and its budget" within 30 says "budget last-copy" rolled_out
 check "the host isn't rebooted" holds 5 answers "$boot" boot_of "$host"
@@ -77,7 +72,7 @@ check "-o yaml prints the Host" says "drain: true" plugin maintenance start "$ho
 check "and stores nothing" answers '' kubectl_admin get host "$host" -o 'jsonpath={.spec.maintenance}'
 check "a host is drained for its maintenance" plugin maintenance start "$host" --reason firmware --timeout 60s
 check "its Node is cordoned" answers true kubectl_admin get node "$host" -o 'jsonpath={.spec.unschedulable}'
-pool 3 Hold
+pool 3
 check "a rollout takes the others, and waits for it" \
   within 120 set_has '.upToDateReplicas == 3 and .rollout.blockedBy.reason == "InMaintenance"'
 check "it isn't rebooted" answers "$boot" boot_of "$host"
@@ -97,7 +92,7 @@ kubectl_admin delete machineset pool --cascade=foreground --wait=false
 check "a pruned set loses one machine, and waits" within 90 set_has '.replicas == 3 and .rollout.blockedBy.reason == "WindowFull"'
 kept=$(kubectl_admin get machines -o name)
 check "it lets the others go" kubectl_admin delete machineset pool --cascade=orphan --timeout 120s
-pool 3 Hold
+pool 3
 check "applied again, it is whole" within 120 rolled_out
 # shellcheck disable=SC2086 # a list
 check "with the machines that it had left" answers '' kubectl_admin get $kept -o 'jsonpath={.items[*].metadata.deletionTimestamp}'

@@ -468,7 +468,7 @@ Y
   check "another is" within 5 glass_is Active
   check "until its time" within 15 glass_is Ended
   kubectl_admin delete rolebinding on-call -n c >/dev/null
-  kubectl_admin delete changebudget.endstate.dev nothing-today >/dev/null
+  delete_on_purpose kubectl_admin changebudget.endstate.dev nothing-today >/dev/null
 }
 
 story_far_cluster_claims

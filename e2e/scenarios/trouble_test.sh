@@ -41,6 +41,7 @@ exits_2_with() {
 
 # --- references heal ---
 kubectl_admin apply -f manifests/samples/ >/dev/null
+allow_deletions kubectl_admin >/dev/null
 kubectl_admin delete machineset workers >/dev/null
 within 60 machines_are 0
 sed -e 's/name: workers/name: pool/' manifests/samples/machine_set.yaml | kubectl_admin apply -f - >/dev/null

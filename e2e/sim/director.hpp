@@ -41,6 +41,7 @@ class People {
   void end_repair(const Step& step);
   void acknowledge(const Step& step);
   void answer_set();
+  void answer_drains();
   void remove_finalizer(const Step& step);
   void release_orphan(const std::string& host, const std::string& machine_uid, int asked);
 

@@ -84,17 +84,15 @@ json set_manifest(const Setup& setup, const Versions& versions, int shift, secon
                {"progressDeadlineSeconds", 1'800},
                {"steps", json::array({canary, {{"name", "all"}, {"updated", "100%"}, {"maxFailed", 1}}})}};
   if (setup.surge > 0) rollout["maxSurge"] = setup.surge;
-  if (setup.holds_drains) rollout["onDrainTimeout"] = "Hold";
-  const json machine{{"packages", packages},
-                     {"labels", {{"example.com/shift", std::to_string(shift)}}},
-                     {"deletion", {{"nodeDrainTimeoutSeconds", drain.count()}, {"nodeDeletionTimeoutSeconds", 120}}}};
+  if (!setup.holds_drains) rollout["onDrainTimeout"] = "Continue";
+  json machine{{"packages", packages}, {"labels", {{"example.com/shift", std::to_string(shift)}}}};
+  if (!setup.is_minimal) machine["deletion"] = {{"nodeDrainTimeoutSeconds", drain.count()}, {"nodeDeletionTimeoutSeconds", 120}};
   const json pool{{"pool", "web"}};
-  return {{"metadata", {{"name", the_set}}},
-          {"spec",
-           {{"clusterName", the_cluster},
+  json spec{{"clusterName", the_cluster},
             {"selector", {{"matchLabels", pool}}},
-            {"rollout", rollout},
-            {"template", {{"metadata", {{"labels", pool}}}, {"spec", machine}}}}}};
+            {"template", {{"metadata", {{"labels", pool}}}, {"spec", machine}}}};
+  if (!setup.is_minimal) spec["rollout"] = rollout;
+  return {{"metadata", {{"name", the_set}}}, {"spec", spec}};
 }
 
 json annotation(std::string_view key, const json& value) { return {{"metadata", {{"annotations", {{key, value}}}}}}; }

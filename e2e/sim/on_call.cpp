@@ -78,6 +78,34 @@ void People::answer_set() {
   stage_.site.patch(resource_of<api::MachineSet>, the_set, annotation(api::annotation::current_revision, oldest));
 }
 
+// As docs/runbook/DrainHeld.md and DrainBlocked.md say. The person looks at the host first, and lets a Repair go on when no pod is
+// protected.
+void People::answer_drains() {
+  stage_.after(std::chrono::minutes(10), [this] { answer_drains(); });
+  if (stage_.site.troubles.api_down > 0) return;
+  std::vector<std::string> dead, blocked;
+  for (const auto& [name, m] : stage_.records.machines.all) {
+    const auto& by = m.status.blocked_by;
+    if (!by || by->message.view().find("force-delete=WHY") == std::string_view::npos || !m.status.host_ref) continue;
+    if (stage_.truth.host(m.status.host_ref->name)->dead && stage_.truth.deleted.insert(m.metadata.uid.str()).second) dead.push_back(name);
+  }
+  for (const auto& [name, r] : stage_.records.repairs.all) {
+    const auto& by = r.status.blocked_by;
+    if (r.status.phase != api::RepairPhase::needs_human || !by || by->reason != "DrainBlocked" || stage_.site.troubles.pods_protected > 0)
+      continue;
+    stage_.truth.repair_asked.insert(r.spec.subject.uid.str());
+    blocked.push_back(name);
+  }
+  for (const auto& name : dead) {
+    stage_.tell("a person says that the host of " + name + " is off");
+    stage_.site.patch(resource_of<api::Machine>, name, annotation(api::annotation::force_delete, "it is off"));
+  }
+  for (const auto& name : blocked) {
+    stage_.tell("a person releases Repair " + name + ", whose eviction was refused");
+    stage_.site.patch(resource_of<api::Repair>, name, annotation(api::annotation::release, "ticket " + std::to_string(++requests_)));
+  }
+}
+
 // What docs/runbook/MachineGone.md advises against.
 void People::remove_finalizer(const Step& step) {
   const auto* machine = choose_machine(step);

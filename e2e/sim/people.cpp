@@ -23,7 +23,7 @@ void People::install() {
                {{"spec", {{"bmc", {{"address", bmc_address(i)}, {"secretRef", {{"name", "bmc"}}}}}}}});
   site.create(resource_of<api::Cluster>, cluster_manifest(stage_.setup));
   site.create(resource_of<api::MetricSource>, metric_source_manifest());
-  site.create(resource_of<api::ChangeBudget>, budget_manifest(stage_.setup));
+  if (!stage_.setup.is_minimal) site.create(resource_of<api::ChangeBudget>, budget_manifest(stage_.setup));
   site.create(resource_of<api::RepairPolicy>, policy_manifest());
   Versions first;
   for (const std::string slot : {"firmware", "kernel", "kubelet"}) {
@@ -37,6 +37,7 @@ void People::install() {
   stage_.truth.replicas = stage_.setup.machines;
   site.patch(resource_of<api::MachineSet>, the_set, {{"spec", {{"replicas", stage_.truth.replicas}}}});
   answer_set();
+  answer_drains();
 }
 
 void People::act(const Step& step) {

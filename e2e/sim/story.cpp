@@ -233,6 +233,26 @@ Story limits_story_of(std::uint64_t seed) {
   return with_cued_steps(with_steps({.seed = seed, .setup = s}, dice, all, 50min), dice);
 }
 
+Story minimal_story_of(std::uint64_t seed) {
+  constexpr std::int64_t unlimited = 1'000;
+  constexpr std::uint32_t shown_at_once = 5;  // the first releases: the others need an analysis to be found out
+  Dice dice(seed);
+  auto s = setup_of(dice);
+  s.machines = 26;  // people scale it between 20 and 28, of which 10 % are always 2
+  s.max_unavailable = 2;
+  s.canary = 1;
+  s.recreate = false;
+  s.budget_unavailable = s.budget_concurrent = s.budget_window = unlimited;
+  s.is_minimal = s.holds_drains = true;
+  std::vector<Odds> all(std::begin(odds), std::end(odds));
+  all.push_back({Move::scale, 8});
+  auto story = with_cued_steps(with_steps({.seed = seed, .setup = s}, dice, all, 50min), dice);
+  std::erase_if(story.steps, [](const Step& step) { return step.move == Move::freeze || step.move == Move::longer_drains; });
+  for (auto& step : story.steps)
+    if (step.move == Move::release) step.how %= shown_at_once;
+  return story;
+}
+
 Story members_story_of(std::uint64_t seed) {
   Dice dice(seed);
   const Setup setup{.machines = 5, .spare_hosts = 4, .own_cluster = true, .members = true, .by_channel = dice.below(2) == 0};
@@ -257,6 +277,7 @@ Story release_story_of(std::uint64_t seed) {
 std::string describe(const Setup& s) {
   const auto n = [](std::int64_t number) { return std::to_string(number); };
   if (s.members) return std::string("3 members and 2 workers, with versions from ") + (s.by_channel ? "a channel" : "Git");
+  if (s.is_minimal) return n(s.machines) + " machines on " + n(s.hosts()) + " hosts, with no budget and no field of rollout";
   if (s.clusters > 0)
     return n(s.clusters) + " clusters of 2 machines in the waves test, canary and prod; " + n(s.wave_concurrent) + " at once, a soak of " +
            n(s.soak.count()) + " s, and " + std::string(s.on_failure) + " on a failure" +

@@ -148,6 +148,7 @@ struct Setup {
   // In a story of limits.
   std::int64_t surge = 0, rack_concurrent = 0;  // 0: none
   bool breaker = false, holds_drains = false;
+  bool is_minimal = false;  // no budget, and a set with nothing but its packages: the numbers above are the defaults
   // A story of members has a control plane on three of its machines.
   bool members = false, by_channel = false;
   std::uint32_t hosts() const { return machines + spare_hosts; }
@@ -162,6 +163,7 @@ struct Story {
 Story story_of(std::uint64_t seed);          // of one set of machines
 Story release_story_of(std::uint64_t seed);  // of releases through several clusters
 Story limits_story_of(std::uint64_t seed);   // of one small set with tight limits
+Story minimal_story_of(std::uint64_t seed);  // of the shortest manifests
 Story members_story_of(std::uint64_t seed);  // of a control plane on machines, and its workers
 std::string describe(const Setup& setup);
 std::string clock_text(seconds time);  // "1:02:03"

@@ -21,6 +21,7 @@ slip() {
     scale) on_object scale --replicas 0 ;;
     apply) jq -s ".[$detail]" "$site/manifests" | set_spec ;;
     delete) on_object delete --wait=false ;;
+    unlabel) on_object label "$detail-" ;;
   esac
 }
 
@@ -54,6 +55,7 @@ way_back() {
       result=harmless
       ;;
     delete/*) if within 5 on_object get; then result=harmless; else create_again; fi ;;
+    unlabel/*) on_object label "$detail=$(jq -r --arg key "$detail" '.metadata.labels[$key]' <<<"$saved")" ;;
     *) within 60 set_spec_back ;;
   esac
 }
@@ -135,9 +137,6 @@ play_together() { # ROW...
 play_slips() {
   local rows slow=() row result before=$cases_failed record=${SLIPS_RECORD:-$site/slips.tsv}
   ground >"$RUN_DIR/ground"
-  # Together, the slips delete more workers than a budget allows in ten minutes.
-  kubectl_admin get changebudgets -o json | jq '(.items[].spec.limits[].windows // empty)[].durationSeconds = 1' |
-    kubectl_admin replace -f -
   mapfile -t rows < <(all_slips | grep -E -- "${SLIPS:-$1}")
   check "there are slips to make" test "${#rows[@]}" -gt 0
   touch "$record"

@@ -14,7 +14,8 @@ edits() {
   kubectl_admin get "$edited_kinds,hosts.endstate.dev" -A -o json | jq -r "$as_row"'
     .items | map(select(.kind != "Host")) + (map(select(.kind == "Host")) | unique_by(.metadata.namespace)) | .[] |
     row("remove") + " /spec/" + (.spec | paths | select(all(type == "string")) | map(gsub("/"; "~1")) | join("/")),
-    row("unslot") + " " + (.spec.template.spec.packages // [] | .[].name), (select(.kind == "MachineSet") | row("scale"))'
+    row("unslot") + " " + (.spec.template.spec.packages // [] | .[].name), (select(.kind == "MachineSet") | row("scale")),
+    (select(.kind == "Cluster") | row("unlabel") + " " + (.metadata.labels // {} | keys[]))'
 }
 
 earlier_manifests() {

@@ -16,7 +16,7 @@ kind: ChangeBudget
 metadata: {name: $name}
 spec: {clusterSelector: {matchLabels: {trouble: $name}}, maxUnavailable: 3}
 YAML
-  pool "$name" "$name" "$name" 50 "  rollout: {maxUnavailable: 3, machineTimeoutSeconds: 600}"
+  pool "$name" "$name" "$name" 50 "  rollout: {maxUnavailable: 3, machineTimeoutSeconds: 600, steps: [{name: all, updated: 100%}]}"
   check "$name: 50 machines are Ready" within 120 ready_are "$name" "$name" 50
   # An update takes some seconds, so that some are under way at the cut.
   kubectl annotate hosts -n "$name" --all fleet.endstate.dev/fault=Slow >/dev/null
@@ -37,7 +37,7 @@ YAML
   check "$name: never more than 3 unavailable" never_exceeded "$name"
   check "$name: no revision was rejected" answers '' status_of "$name" "$name" rejectedRevisions
   kubectl delete machineset "$name" -n "$name" --wait=false >/dev/null
-  kubectl delete changebudget "$name" >/dev/null
+  delete_on_purpose kubectl changebudget "$name" >/dev/null
 }
 none_assigned() {
   local uid
@@ -84,7 +84,7 @@ kind: Cluster
 metadata: {name: ledger, namespace: ledger, labels: {trouble: ledger}}
 spec: {controlPlane: {type: External}}
 YAML
-  pool ledger ledger ledger 20 "  rollout: {maxUnavailable: 50%}"
+  pool ledger ledger ledger 20 "  rollout: {maxUnavailable: 50%, steps: [{name: all, updated: 100%}]}"
   check "ledger: 20 machines are Ready" within 120 ready_are ledger ledger 20
   kubectl annotate hosts -n ledger --all fleet.endstate.dev/fault=Slow >/dev/null
   upgrade ledger ledger kubelet-b
@@ -101,6 +101,6 @@ YAML
   check "ledger: deleted, the next rollout ends" within 300 up_to_date_are ledger ledger 20
   check "ledger: and never more than 3 at once" test "$(most_begun 0 Update '^ledger/')" -le 3
   kubectl delete machineset ledger -n ledger --wait=false >/dev/null
-  kubectl delete changebudget ledger >/dev/null
+  delete_on_purpose kubectl changebudget ledger >/dev/null
 }
 under_way_are() { [[ $(kubectl get machines -n "$1" -o json | jq '[.items[] | select(.status.operation)] | length') == "$2" ]]; }

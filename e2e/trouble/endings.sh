@@ -36,7 +36,7 @@ YAML
   done
   check "namespaces: no HostAssignment of them is left" none_left hostassignments '.spec.nodeName'
   check "namespaces: no Node of them is left" none_left nodes '.metadata.name'
-  kubectl delete changebudget namespaces >/dev/null
+  delete_on_purpose kubectl changebudget namespaces >/dev/null
 }
 delete_by_chance() {
   local -a kinds
@@ -45,6 +45,7 @@ delete_by_chance() {
     shuf --random-source=<(openssl enc -aes-256-ctr -pass "pass:$seed$1" -nosalt </dev/zero 2>/dev/null) | head -n "$number")
   printf '%s' "first ${kinds[*]:-nothing}, then the namespace" >"$RUN_DIR/order-$1"
   for kind in ${kinds[@]+"${kinds[@]}"}; do kubectl delete "$kind.endstate.dev" -n "$1" --all --wait=false >/dev/null || true; done
+  kubectl annotate namespace "$1" endstate.dev/confirm-delete=true >/dev/null
   kubectl delete namespace "$1" --wait=false >/dev/null
 }
 none_left() { lacks '^ns[0-9]+-' kubectl get "$1" -o jsonpath="{range .items[*]}{$2}{'\n'}{end}"; } # KIND PATH of the name

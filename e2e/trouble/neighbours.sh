@@ -26,7 +26,7 @@ neighbour_up() {
     --business-kubeconfig "$neighbour_dir/kubeconfig" --hosts 30 --namespace neighbour --host-prefix neighbour- \
     --http-address "127.0.0.1:$((PORT_BASE + 641))" --delay-scale 0.1 --log-level warning
   disown "$(<"$RUN_DIR/fleet-neighbour.pid")"
-  pool neighbour many neighbour 30 "  rollout: {maxUnavailable: 100%}"
+  pool neighbour many neighbour 30 "  rollout: {maxUnavailable: 100%, steps: [{name: all, updated: 100%}]}"
 }
 
 healthy_sets() {

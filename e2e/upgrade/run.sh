@@ -55,7 +55,7 @@ start_fleet() {
   check "the chart of $UPGRADE_FROM is installed" install_chart install "$chart"
   kubectl_admin apply --server-side -f manifests/rbac/fleet.yaml >/dev/null
   check "its operator runs" start_operator "$earlier"
-  sed -E -e "/^kind: MachineSet$/,/^---$/ s/^(  replicas:) .*/\1 $hosts/" -e /onDrainTimeout/d "${samples[@]}" |
+  sed -E -e "/^kind: MachineSet$/,/^---$/ s/^(  replicas:) .*/\1 $hosts/" "${samples[@]}" |
     kubectl_admin apply -f - >/dev/null
   check "$hosts machines are ready" within 300 ready_are "$hosts"
 }
@@ -105,6 +105,7 @@ story_idle() {
   check "it wrote no spec" answers '' spec_writes
   check "the fleet's desired state is what it was" nothing_moved
   check "all machines are ready" ready_are "$hosts"
+  allow_deletions kubectl_admin >/dev/null
   kubectl_admin scale machineset workers -n default --replicas $((hosts - 5)) >/dev/null
   check "a set is scaled by it" within 120 ready_are $((hosts - 5))
   if git merge-base --is-ancestor 5bbda60c "$UPGRADE_FROM" 2>/dev/null; then # manifests keep working from format 4 on

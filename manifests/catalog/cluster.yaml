@@ -12,7 +12,6 @@ spec:
   limits:
   - {name: updates, operations: [MachineUpdate], maxConcurrent: 20%}
   - {name: repairs, operations: [MachineRepair, MachineReinstall], maxConcurrent: 10%}
-  - {name: deletions, operations: [MachineDelete], windows: [{durationSeconds: 600, max: 3}]}
 ---
 apiVersion: endstate.dev/v1alpha1
 kind: Cluster
@@ -36,13 +35,7 @@ spec:
     metadata:
       labels: {pool: "${catalog.name}-workers"}
   rollout:
-    type: InPlace
     maxUnavailable: 20%
-    onDrainTimeout: Hold
-    steps:
-    - {name: canary, updated: 1, maxFailed: 0, pause: {type: Duration, seconds: 30}}
-    - {name: all, updated: 100%}
-    onFailure: {action: Rollback}
 ---
 apiVersion: endstate.dev/v1alpha1
 kind: RepairPolicy

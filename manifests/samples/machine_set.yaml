@@ -23,7 +23,6 @@ spec:
       - {conditionType: NetworkReady}
       deletion: {nodeDrainTimeoutSeconds: 60}
   rollout:
-    onDrainTimeout: Hold
     type: InPlace
     maxUnavailable: 20%
     pick: Spread

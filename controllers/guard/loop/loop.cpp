@@ -33,10 +33,17 @@ void budget_and_others(const reconcile::View& view, std::string_view, const api:
   enqueue(after->metadata.key());
 }
 
-// Budgets depend on the existence of a Cluster and on its labels.
+LiveClusters liveness_of(const api::Cluster& cluster) {
+  LiveClusters out;
+  out.add(cluster);
+  return out;
+}
+
+// Budgets depend on the existence of a Cluster, on its labels, and on whether it has machines to keep.
 void cluster_labels(const reconcile::View& view, std::string_view, const api::Cluster* before, const api::Cluster* after,
                     const Enqueue& enqueue) {
-  if (!before || !after || !(before->metadata.labels == after->metadata.labels)) all_budgets(view, enqueue);
+  if (!before || !after || !(before->metadata.labels == after->metadata.labels) || liveness_of(*before) != liveness_of(*after))
+    all_budgets(view, enqueue);
 }
 
 // Only the spec of a MetricSource matters: the checks notice by themselves whether it answers.
@@ -83,9 +90,10 @@ std::vector<reconcile::Source> BudgetLoop::sources() const {
 
 std::function<reconcile::Plan()> BudgetLoop::observe(const reconcile::Snapshot& snapshot, const reconcile::Key& key) const {
   BudgetInput in{.budget = snapshot.view.get<api::ChangeBudget>("", {}, key.name), .now = snapshot.now.wall};
-  if (!in.budget || in.budget->metadata.deleting()) return nullptr;
+  if (!in.budget) return nullptr;
   for (const auto& cluster : snapshot.view.list<api::Cluster>("")) {
     if (!api::matches(in.budget->spec.cluster_selector, cluster->metadata.labels)) continue;
+    in.live.add(*cluster);
     const auto of = cluster->metadata.key();
     if (in.budget->spec.breaker && in.missing.empty())
       in.missing = missing_source(*in.budget, of, sources_of(snapshot.view, *in.budget, of));

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/change_budget.hpp"
+#include "controllers/guard/default_budget.hpp"
 #include "controllers/guard/windows/domain_windows.hpp"
 
 namespace endstate::guard {
@@ -36,7 +37,7 @@ Room::Room(const std::vector<reconcile::Ref<api::ChangeBudget>>& budgets, std::s
     std::size_t used = 0;
     for (const auto& budget : budgets) {
       const auto own = needs(place, *budget);
-      if (own == 0) continue;
+      if (own == 0 || budget->metadata.name == default_budget_name) continue;  // the schema has room for its one window
       if (fits(place, used + own))
         used += own;
       else

@@ -6,6 +6,7 @@
 
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
+#include "controllers/guard/default_budget.hpp"
 #include "controllers/guard/windows/buckets.hpp"
 
 namespace endstate::guard {
@@ -54,7 +55,7 @@ bool WindowCounts::is_asked_for(const Text& budget, const Text& limit, std::chro
 // of the lists is limited, and the windows of existing budgets need their places.
 void WindowCounts::make_room(LedgerSection place) {
   const auto asked = [&](const Text& budget, const Text& limit, std::chrono::seconds duration) {
-    return is_asked_for(budget, limit, duration, place);
+    return budget == default_budget_name || is_asked_for(budget, limit, duration, place);
   };
   if (place == LedgerSection::windows)
     std::erase_if(ledger_.windows, [&](const auto& w) { return !asked(w.budget, w.limit, w.duration); });

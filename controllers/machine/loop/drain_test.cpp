@@ -108,7 +108,8 @@ TEST_CASE_METHOD(DrainWorld, "if an eviction is refused, the Machine's status sh
     CHECK(settle([&] { return !m("m1"); }, 40));
     CHECK_FALSE(has_event("DrainTimedOut"));
   }
-  SECTION("at the deadline, an event has the message") {
+  SECTION("with Continue, an event has the message at the deadline") {
+    patch(resource_of<api::Machine>, "default", "m1", "", R"({"spec":{"onDrainTimeout":"Continue"}})");
     CHECK(settle([&] { return !m("m1"); }, 250));
     CHECK(has_event("DrainTimedOut", c.words));
   }
@@ -212,6 +213,7 @@ TEST_CASE_METHOD(DrainWorld, "a node whose pods can't be listed isn't drained; t
   CHECK(assignment_of("m1")->spec.state == api::AssignmentState::active);
   CHECK(has(message("Drained"), "more than 10,000 items"));
   CHECK(has(m("m1")->status.blocked_by->message, "more than 10,000 items"));
+  patch(resource_of<api::Machine>, "default", "m1", "", R"({"spec":{"onDrainTimeout":"Continue"}})");
   REQUIRE(settle([&] { return !m("m1"); }, 150));
   CHECK(has_event("DrainTimedOut", "more than 10,000 items"));
 }

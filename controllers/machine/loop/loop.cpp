@@ -15,6 +15,7 @@
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/refusals.hpp"
 #include "controllers/model/consent.hpp"
+#include "controllers/model/local_volumes.hpp"
 #include "controllers/model/members.hpp"
 #include "controllers/model/turn.hpp"
 #include "controllers/model/verdict.hpp"
@@ -196,8 +197,12 @@ std::optional<Result<AttachedTo>> read_node_volumes(const Snapshot& s) {
 
 void read_drain(const Snapshot& s, MachineInput& in) {
   const auto& op = in.machine->status.operation;
-  if (!op) return;
+  if (!op && !in.machine->metadata.deleting()) return;
   in.pods = listed<DrainPod>(s, pods_query);
+  if (const auto fact = s.memory.facts.find(local_volumes_query);
+      fact != s.memory.facts.end() && s.now.mono - fact->second.at <= std::chrono::seconds(10))
+    in.local_volumes = fact->second;
+  if (!op) return;
   in.pods_now = listed<DrainPod>(s, pods_now_query);
   in.volumes = listed<Attachment>(s, volumes_query);
   if (in.volumes && *in.volumes)

@@ -377,7 +377,8 @@ TEST_CASE_METHOD(Ready, "an update that drains: isolate, evict, assign, reopen",
     CHECK(node_of("m1")->spec.taints.empty());
     CHECK(condition("m1", "Drained").empty());
   }
-  SECTION("after the deadline it is left behind, and an event names it") {
+  SECTION("with Continue it is left behind after the deadline, and an event names it") {
+    patch(resource_of<api::Machine>, "default", "m1", "", R"({"spec":{"onDrainTimeout":"Continue"}})");
     for (int i = 0; i < 610; ++i) step();
     CHECK(std::any_of(events.begin(), events.end(), [](const auto& e) { return has(e, "DrainTimedOut") && has(e, "default/p2"); }));
     REQUIRE(settle([&] { return running("m1", "rev2"); }, 30));

@@ -153,7 +153,8 @@ TEST_CASE_METHOD(NodeWorld, "if a node can't be closed, a deletion goes on at th
   refuse("endstate.dev/isolated", {Code::forbidden, R"(admission webhook "taints.example.com" denied the request: ask us first)"});
   pod("h1", "p1");
   SECTION("a deletion") {
-    patch(resource_of<api::Machine>, "default", "m1", "", R"({"spec":{"deletion":{"nodeDrainTimeoutSeconds":60}}})");
+    patch(resource_of<api::Machine>, "default", "m1", "",
+          R"({"spec":{"onDrainTimeout":"Continue","deletion":{"nodeDrainTimeoutSeconds":60}}})");
     remove("m1");
     steps(20);
     CHECK(condition("m1", "Drained") == "False/NodeRefused");

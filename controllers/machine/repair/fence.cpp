@@ -19,9 +19,6 @@ namespace endstate::machine {
 namespace {
 
 constexpr std::chrono::seconds isolation_again{3};
-constexpr std::string_view out_of_service = "node.kubernetes.io/out-of-service";
-
-bool is_switched_off(const Pass& p) { return p.in.host && p.silent() && is_fenced(*p.in.host); }
 
 bool is_switched_on_next(const Pass& p) {
   const auto* order = due_order(p);
@@ -32,8 +29,8 @@ bool is_switched_on_next(const Pass& p) {
 WallTime proved_off_at(const Pass& p) { return std::chrono::floor<std::chrono::seconds>(p.in.host->status.bmc->off_again_time); }
 
 bool has_unrecorded_fence(const Pass& p) {
-  const auto is_ours = [&](const reconcile::Taint& t) { return t.key == out_of_service && t.time_added == proved_off_at(p); };
-  return p.in.host && is_fenced(*p.in.host) && !owns_taint(p, out_of_service, "NoExecute") &&
+  const auto is_ours = [&](const reconcile::Taint& t) { return t.key == out_of_service_taint && t.time_added == proved_off_at(p); };
+  return p.in.host && is_fenced(*p.in.host) && !owns_taint(p, out_of_service_taint, "NoExecute") &&
          std::ranges::any_of(p.in.node->spec.taints, is_ours);
 }
 
@@ -85,23 +82,23 @@ bool isolate_for_repair(Pass& p) {
 }
 
 bool enter_out_of_service(Pass& p, const api::Operation& op) {
-  if (p.node_is != NodeIs::ours || has_taint(*p.in.node, out_of_service)) return true;
+  if (p.node_is != NodeIs::ours || has_taint(*p.in.node, out_of_service_taint)) return true;
   if (!is_switched_off(p) || !(p.in.host->status.bmc->operation_id == op.id)) return false;  // a change of the Host wakes the machine
   // The record must be stored first, as for the taints of the spec.
-  if (!record_taint(p, out_of_service, api::TaintEffect::no_execute)) return false;
-  add_taint(p, {.key = out_of_service, .value = "nodeshutdown", .effect = "NoExecute", .time_added = proved_off_at(p)}, 0,
+  if (!record_taint(p, out_of_service_taint, api::TaintEffect::no_execute)) return false;
+  add_taint(p, {.key = out_of_service_taint, .value = "nodeshutdown", .effect = "NoExecute", .time_added = proved_off_at(p)}, 0,
             "the host is off: Kubernetes may delete its pods and detach their volumes");
   return false;
 }
 
 bool leave_out_of_service(Pass& p) {
-  if (p.node_is != NodeIs::ours || !has_taint(*p.in.node, out_of_service)) return false;
+  if (p.node_is != NodeIs::ours || !has_taint(*p.in.node, out_of_service_taint)) return false;
   if (has_unrecorded_fence(p)) {
-    record_taint(p, out_of_service, api::TaintEffect::no_execute);
+    record_taint(p, out_of_service_taint, api::TaintEffect::no_execute);
     return true;
   }
   if (is_switched_off(p) && !is_switched_on_next(p)) return false;
-  return remove_taint(p, out_of_service, "the host comes back: pods may run there again");
+  return remove_taint(p, out_of_service_taint, "the host comes back: pods may run there again");
 }
 
 }  // namespace endstate::machine

@@ -226,13 +226,25 @@ void end_order(Pass& p, const api::Operation& op, const OrderEnd& end) {
 
 // ---- an order in progress ----
 
+// The next step would stop the pods that weren't evicted, so the Repair must know of them. On an unreachable Node they serve nobody.
+void end_eviction(Pass& p, const api::Operation& op, OrderEnd end) {
+  if (p.node_is == NodeIs::ours && p.node_ready().status != ConditionStatus::unknown) {
+    const auto pods = pods_in_the_way(p, true);
+    if (!pods) return p.again(agent_look);
+    const auto& by = p.machine.status.blocked_by;
+    if (!pods->empty())
+      end = {api::OperationResult::failed, reason::drain_blocked, *pods + " could not be evicted" + (by ? ": " + by->message.str() : "")};
+  }
+  end_order(p, op, end);
+}
+
 void evict_pods(Pass& p, const api::Operation& op) {
   if (!p.hold(op)) return;
   if (op.by_bmc.value_or(false) && !enter_out_of_service(p, op)) return;
   if (!drain(p, op)) return;
   const auto* drained = find_condition(p.status.conditions, api::condition::drained);
   if (drained && drained->status != ConditionStatus::true_)
-    end_order(p, op, {api::OperationResult::failed, drained->reason.view(), drained->message.str()});
+    end_eviction(p, op, {api::OperationResult::failed, drained->reason.view(), drained->message.str()});
   else
     end_order(p, op, {api::OperationResult::succeeded, reason::succeeded, {}});
 }
@@ -240,7 +252,8 @@ void evict_pods(Pass& p, const api::Operation& op) {
 // A host that was lost may come back hours later, and would then reboot under running pods, without a lock. So the request is withdrawn
 // first, and the next pass ends the order.
 void end_late_order(Pass& p, const api::Operation& op) {
-  if (p.assignment->spec.requests.empty()) return end_order(p, op, end_at_deadline(p));
+  if (p.assignment->spec.requests.empty())
+    return op.step == RepairStep::evict ? end_eviction(p, op, end_at_deadline(p)) : end_order(p, op, end_at_deadline(p));
   if (p.hold(op)) withdraw_requests(p, op, 0);
 }
 

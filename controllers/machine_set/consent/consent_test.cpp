@@ -71,6 +71,7 @@ TEST_CASE("machines that wait for a budget don't begin after a word that forbids
     allowed = 1;
   }
   SECTION("a partition") {
+    rollout.steps.clear();
     rollout.partition = 2;
     note_edit(scene);
     allowed = 2;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 #include <unordered_set>
+#include <utility>
 
 #include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
@@ -75,6 +76,18 @@ bool deletes_machine(const reconcile::Action& a) {
   return a.kind == &reconcile::kind_of<api::Machine> && a.get<reconcile::write::Delete>();
 }
 
+void mark_deletions(const MachineSetSnapshot& s, std::vector<reconcile::Action>& actions) {
+  std::vector<reconcile::Action> marks;
+  for (auto& a : actions) {
+    if (!deletes_machine(a)) continue;
+    const auto& machine = **std::ranges::find(s.machines, a.name, [](const auto& m) { return m->metadata.name; });
+    if (!machine.status.host_ref || machine.metadata.annotations.has(api::annotation::deleted_by_set)) continue;
+    marks.push_back(reconcile::write::annotate(*a.kind, machine.metadata, api::annotation::deleted_by_set, "true", "its set deletes it"));
+    marks.back().resource_version = std::exchange(a.resource_version, {});  // the deletion follows only if this write succeeds
+  }
+  actions.insert(actions.begin(), marks.begin(), marks.end());
+}
+
 HeldDeletions hold_deletions(const MachineSetSnapshot& s, const Facts& facts, const RolloutPlan& rollout,
                              std::vector<reconcile::Action>& actions) {
   MachineNames names, held;
@@ -85,7 +98,7 @@ HeldDeletions hold_deletions(const MachineSetSnapshot& s, const Facts& facts, co
     std::erase_if(actions, deletes_machine);
     return {.why = {}, .again = soonest_forecast};
   }
-  if (!s.budgets || s.budgets->budgets.empty()) return {};
+  if (!s.budgets) return {};
   const auto set = std::make_shared<api::MachineSet>(*s.set);
   set->status.rollout = rollout.status;
   set->status.current_revision = rollout.current;

@@ -16,6 +16,9 @@ namespace endstate::machine_set {
 
 bool deletes_machine(const reconcile::Action& a);
 
+// Annotates Machines before they are deleted, so that the machine loop can tell that from a person's deletion.
+void mark_deletions(const MachineSetSnapshot& s, std::vector<reconcile::Action>& actions);
+
 struct HeldDeletions {
   std::optional<Problem> why;
   std::optional<std::chrono::seconds> again;

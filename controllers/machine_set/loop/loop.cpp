@@ -25,8 +25,8 @@
 #include "controllers/machine_set/settings/record.hpp"
 #include "controllers/machine_set/settings/settings.hpp"
 #include "controllers/machine_set/settings/size.hpp"
-#include "controllers/model/addons.hpp"
 #include "controllers/model/host_work.hpp"
+#include "controllers/model/local_volumes.hpp"
 #include "controllers/model/turn.hpp"
 #include "controllers/model/verdict.hpp"
 #include "reconcile/kube/core.hpp"
@@ -55,12 +55,10 @@ void choose_names(const View& view, MachineSetSnapshot& s) {
   const auto most = replicas + std::max<std::int64_t>(0, api::scaled(api::max_surge(s.set->spec.rollout), replicas, true));
   const auto missing = most - static_cast<std::int64_t>(s.machines.size());
   const auto wanted = static_cast<std::size_t>(std::clamp<std::int64_t>(missing, 0, max_actions));
-  for (std::uint64_t ordinal = 0; s.free_names.size() < wanted && ordinal < max_ordinals; ++ordinal) {
-    const auto name = machine_name(meta.name, meta.uid, ordinal);
-    if (view.get<api::Machine>("", meta.name_space, name)) continue;
-    const bool twice = std::any_of(s.free_names.begin(), s.free_names.end(), [&](const Text& t) { return t == name; });
-    if (!twice) s.free_names.emplace_back(name);
-  }
+  const auto is_taken = [&](const std::string& name) { return view.get<api::Machine>("", meta.name_space, name) != nullptr; };
+  auto found = find_names(*s.set, wanted, std::ssize(s.machines) >= replicas, s.now, is_taken);
+  s.free_names = std::move(found.free);
+  s.next_ordinal = found.next_ordinal;
 }
 
 void read_orphans(const View& view, MachineSetSnapshot& s) {
@@ -102,11 +100,17 @@ void read_installed(const View& view, MachineSetSnapshot& s) {
 }
 
 void read_volumes(const reconcile::Snapshot& given, MachineSetSnapshot& s) {
-  const auto cluster = given.view.get<api::Cluster>("", s.set->metadata.name_space, s.set->spec.cluster_name);
-  if (!s.budgets || !cluster || addons::in_force(*cluster, addons::storage_addon) == nullptr) return;  // volumes outlive its removal
-  const auto answer = given.memory.facts.find(volumes_question);
+  if (!s.budgets || !s.cluster.found) return;
+  const auto answer = given.memory.facts.find(local_volumes_query);
   const bool is_recent = answer != given.memory.facts.end() && given.now.mono - answer->second.at <= 2 * volumes_period;
-  s.volumes = read_local_volumes(is_recent ? &answer->second : nullptr);
+  std::vector<reconcile::ObjectMeta> nodes;
+  if (is_recent && !answer->second.items.empty())
+    for (const auto& m : s.machines) {
+      if (!m->status.node_ref) continue;
+      const auto node = given.view.get<reconcile::Node>(s.cluster.connection, {}, m->status.node_ref->name);
+      nodes.push_back(node ? node->metadata : node_named(m->status.node_ref->name));
+    }
+  s.volumes = read_local_volumes(is_recent ? &answer->second : nullptr, nodes);
   if (!s.cluster.sight.seen) s.volumes = {.claims = {}, .unknown = "the cluster can't be reached"};
 }
 
@@ -373,6 +377,7 @@ std::vector<reconcile::Source> MachineSetLoop::sources() const {
           watched<api::GuardLedger>(),
           watched<api::RepairPolicy>(),
           watched<api::Host>(),
+          watched<reconcile::Node>({.remote = true}),
           watched<api::HostAssignment>({.remote = true})};
 }
 

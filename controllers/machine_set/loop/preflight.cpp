@@ -38,7 +38,6 @@ void read_budgets(const View& view, const MachineSetSnapshot& s, SetBudgets& in)
   in.zones = guard::zones_of(in.budgets, s.now);
   auto ledger = view.get<api::GuardLedger>("", name_space, name);
   if (ledger && ledger->spec.cluster_uid == cluster->metadata.uid) in.ledger = std::move(ledger);
-  if (in.budgets.empty()) return;
   in.cluster_machines = view.by_index<api::Machine>("", machines_by_cluster, path(name_space, name));
   in.cluster_sets = view.by_index<api::MachineSet>("", sets_by_cluster, path(name_space, name));
 }

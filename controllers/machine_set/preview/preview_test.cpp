@@ -275,6 +275,7 @@ TEST_CASE("a change of replicas is previewed with the names of the machines", "[
   SECTION("created by name") {
     auto scene = settled(3, "v1");
     scene.set.spec.replicas = 5;
+    scene.set.status.next_ordinal = 3;
     const auto result = simulate(scene);
     INFO(reconcile::encode(result));
     REQUIRE(result.steps.size() == 1);
@@ -447,6 +448,7 @@ TEST_CASE("Recreate replaces: one goes, one comes", "[preview]") {
 
 TEST_CASE("the preview ends at the partition", "[preview]") {
   auto scene = settled(4, "v1");
+  scene.set.spec.rollout.steps.clear();
   scene.set.spec.rollout.partition = 3;
   edit_template(scene, "v2");
   const auto result = simulate(scene);

@@ -49,7 +49,7 @@ PreviewStep& PreviewSteps::named(const Text& name) {
   PreviewStep step;
   step.name = name;
   step.begin = step.end = world_.since_begin();
-  for (const auto& spec : world_.in.set->spec.rollout.steps)
+  for (const auto& spec : api::steps(world_.in.set->spec.rollout))
     if (spec.name == name) step.then = then_of(spec);
   for (const auto& s : resolve_steps(world_.set.spec.rollout, api::replicas(world_.set.spec)))
     if (s.name == name) step.target = s.target;

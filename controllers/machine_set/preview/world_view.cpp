@@ -26,11 +26,10 @@ void find_free_names(const PreviewWorld& w, MachineSetSnapshot& s) {
   const auto replicas = api::replicas(w.set.spec);
   const auto most = replicas + std::max<std::int64_t>(0, api::scaled(api::max_surge(w.set.spec.rollout), replicas, true));
   const auto missing = std::clamp<std::int64_t>(most - static_cast<std::int64_t>(w.machines.size()), 0, max_actions);
-  for (std::uint64_t ordinal = 0; s.free_names.size() < static_cast<std::size_t>(missing) && ordinal < max_ordinals; ++ordinal) {
-    Text name = machine_name(w.set.metadata.name, w.set.metadata.uid, ordinal);
-    if (w.machines.contains(name) || w.taken_names.contains(name.view())) continue;
-    if (std::find(s.free_names.begin(), s.free_names.end(), name) == s.free_names.end()) s.free_names.push_back(std::move(name));
-  }
+  const auto is_taken = [&](const std::string& name) { return w.machines.contains(Text(name)) || w.taken_names.contains(name); };
+  auto found = find_names(w.set, static_cast<std::size_t>(missing), std::ssize(w.machines) >= replicas, w.now, is_taken);
+  s.free_names = std::move(found.free);
+  s.next_ordinal = found.next_ordinal;
 }
 
 // The loop gathers the same (controllers/machine_set/loop/preflight.cpp), but nothing can ask artifacts' addresses here.

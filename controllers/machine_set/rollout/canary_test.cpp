@@ -92,8 +92,8 @@ TEST_CASE("steps that are edited under way neither take machines back nor jump o
     CHECK(run_on(scene) == 8);
     CHECK(scene.set.status.rollout->step == "most");
   }
-  SECTION("all steps are taken out: the rest follows under maxUnavailable") {
-    scene.set.spec.rollout.steps.clear();
+  SECTION("all steps but the last are taken out: the rest follows under maxUnavailable") {
+    scene.set.spec.rollout.steps = one_step();
     const auto p = scene.pass();
     CHECK(edited(p).size() == 3);
     apply_edits(scene, p, "v2");
@@ -496,7 +496,7 @@ TEST_CASE("a rollout isn't complete while a machine that has recovered waits for
 TEST_CASE("the failure of a canary that was unavailable rejects the revision if its old symptoms have gone, or else is named",
           "[machine_set]") {
   const bool is_canary = GENERATE(true, false), keeps_symptom = GENERATE(true, false);
-  auto scene = under_way(is_canary ? std::vector{step_of("canary", {1, false})} : std::vector<api::RolloutStep>{});
+  auto scene = under_way(is_canary ? std::vector{step_of("canary", {1, false})} : one_step());
   scene.set.spec.rollout.max_unavailable = api::IntOrPercent{1, false};
   auto& m = scene.machines[3];
   set_ready(m, api::ConditionStatus::false_, "NetworkReady", scene.now);

@@ -233,7 +233,7 @@ bool take_step(RolloutState& r, std::size_t index) {
   auto& plan = r.plan;
   auto& st = plan.status;
   const auto tally = r.count(r.update);
-  const bool shrinks = r.rollout.steps.empty() && api::partition(r.rollout) > 0;  // only a partition takes machines back
+  const bool shrinks = api::steps(r.rollout).empty();  // only a partition takes machines back
   const auto target = shrinks ? step.target : std::max(step.target, std::min(tally.counted(), r.replicas));
   r.set_counts(tally, target);
   plan.first_step = r.is_at_first_step();

@@ -33,7 +33,7 @@ std::vector<ResolvedStep> resolve_steps(const api::Rollout& rollout, std::int64_
   std::vector<ResolvedStep> out;
   std::int64_t reached = 0, tolerated = 0;
   api::IntOrPercent max_failed{};
-  for (const auto& s : rollout.steps) {
+  for (const auto& s : api::steps(rollout)) {
     reached = std::max(reached, target_of(s.updated, replicas));
     max_failed = api::max_failed(s);
     tolerated = std::max(tolerated, tolerated_of(max_failed, reached));

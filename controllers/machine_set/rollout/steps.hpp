@@ -18,8 +18,8 @@ struct ResolvedStep {
 };
 
 // Returns at least one step. Counts round up and never fall. A share under 100% is at least one machine, and leaves at least one out. A
-// last step of all machines is implied; it is called "rest", or "all" if the spec has no steps. With a partition it leaves that many
-// machines out, and its `last` is false.
+// last step of all machines is implied; it is called "rest", or "all" with a partition. Then it leaves that many machines out, and its
+// `last` is false.
 std::vector<ResolvedStep> resolve_steps(const api::Rollout& rollout, std::int64_t replicas);
 
 std::string hash_of_steps(const api::Rollout& rollout);

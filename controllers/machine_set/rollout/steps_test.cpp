@@ -39,8 +39,9 @@ TEST_CASE("steps are counts that round up and never fall", "[machine_set]") {
 
 TEST_CASE("a last step of all machines is implied", "[machine_set]") {
   const auto all = resolve_steps(api::Rollout{}, 10);
-  REQUIRE(all.size() == 1);
-  CHECK((all[0].name == "all" && all[0].last && all[0].target == 10));
+  REQUIRE(all.size() == 2);
+  CHECK((all[0].name == "canary" && !all[0].last && all[0].target == 1));
+  CHECK((all[1].name == "all" && all[1].last && all[1].target == 10));
   auto r = rollout_of({{10, true}});
   r.steps[0].name = "rest";
   const auto two = resolve_steps(r, 10);

@@ -162,7 +162,7 @@ class Updater {
     if (rollout_.excess <= 0 || rollout_.all_back) return {};
     std::vector<const MachineFact*> at;
     for (const auto& f : facts_.live)
-      if (f.revision == revisions_.update && stays(f) && (s_.set->spec.rollout.steps.empty() || f.was_unavailable)) at.push_back(&f);
+      if (f.revision == revisions_.update && stays(f) && (api::steps(s_.set->spec.rollout).empty() || f.was_unavailable)) at.push_back(&f);
     at = by_key(std::move(at), [](const MachineFact& f) { return f.steady || f.unseen ? 1 : 0; });
     at.resize(std::min(at.size(), static_cast<std::size_t>(rollout_.excess)));
     return at;

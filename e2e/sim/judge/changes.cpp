@@ -47,10 +47,7 @@ std::string health_of(const api::Machine& machine) {
 void Judge::saw_machine(const api::Machine* before, const api::Machine* after) {
   if (after == nullptr) return;
   const auto name = after->metadata.name.str();
-  if (before == nullptr) {  // a new Machine may have the name of an earlier one
-    out_already_.erase(name);
-    repair_reboots_.erase(name);
-  }
+  if (before == nullptr) check_name(*after);
   availability_.saw(*after);
   if (!after->status.host_ref && repair_reboots_.contains(name)) repair_reboots_[name].is_status_lost = true;
   if (stage_.is_verbose && (before == nullptr || health_of(*before) != health_of(*after)))
@@ -163,11 +160,13 @@ void Judge::saw_operation(const api::Machine& before, const api::Machine& machin
     if (holds("cancel " + op.revision.str().substr(0, 8))) fail("stop", what + " for a Repair that a person has ended");
     check_healthy(machine, what);
     check_planned(machine, what);
+    check_protected(machine, what);
     if (op.step == api::RepairStepType::reboot) check_interval(machine);
     if (op.step == api::RepairStepType::evict) evicted_[machine.status.host_ref->name.str()] = stage_.now();
   }
   if (machine.status.host_ref)  // the reboot of an operation that this one replaces may be under way
     boots_[machine.metadata.name.str()] = stage_.host(machine.status.host_ref->name).boots() + (before.status.operation ? 1 : 0);
+  if (op.type == OperationType::delete_) check_deletion_rate(before, what);
   check_limits(before, op);
   check_safeguards(machine, what);
 }
@@ -346,6 +345,7 @@ void Judge::saw_node(const reconcile::Node* before, const reconcile::Node* after
     if (machine != nullptr && !machine->metadata.deleting() && machine->status.node_ref &&
         machine->status.node_ref->uid == before->metadata.uid)
       fail("permit", "the Node " + host + " is deleted, but its Machine isn't");
+    if (machine != nullptr && machine->metadata.deleting()) check_silence(*machine, host);
     const auto owner = before->metadata.annotations.get(api::annotation::machine_uid);
     const bool is_of_earlier = machine != nullptr && !owner.empty() && owner != machine->metadata.uid.view();
     if (is_of_earlier && truth_.last_restored != never) stage_.truth.host(host)->node_deleted = stage_.now();

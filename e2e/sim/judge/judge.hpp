@@ -61,6 +61,12 @@ class Judge {
   void check_safeguards(const api::Machine& machine, const std::string& what);
   void note_failure(const api::Machine& before, const api::Machine& machine);
 
+  // defaults.cpp: what holds without any setting
+  void check_deletion_rate(const api::Machine& machine, const std::string& what);
+  void check_name(const api::Machine& created);
+  void check_silence(const api::Machine& machine, const std::string& host);
+  void check_protected(const api::Machine& machine, const std::string& what);
+
   // claims.cpp: what statuses say
   void check_ready(const api::Machine& before, const api::Machine& machine);
   void saw_set(const api::MachineSet* before, const api::MachineSet* after);
@@ -84,6 +90,8 @@ class Judge {
   std::map<std::string, MonoTime> updates_;                 // when they began, by their ids
   std::set<std::string, std::less<>> out_already_;          // Machines that weren't Ready when they got their present revision
   std::set<std::string, std::less<>> condemned_;            // by uid: Machines that were deleted while their hardware awaited a person
+  std::map<std::string, MonoTime> deletions_;               // when they began, by the uid of the Machine
+  std::set<std::string> names_;                             // of all Machines so far
   std::set<std::string> rejections_;                        // the texts of those that were judged
   struct Revision {
     MonoTime first_seen{};

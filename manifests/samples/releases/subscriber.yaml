@@ -30,7 +30,6 @@ spec:
       - {name: runtime, fromChannel: true}
       - {name: kubelet, fromChannel: true}
   rollout:
-    onDrainTimeout: Hold
     steps:
     - {name: canary, updated: 1, maxFailed: 0, pause: {type: Duration, seconds: 60}}
     - {name: all, updated: 100%}

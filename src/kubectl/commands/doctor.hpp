@@ -32,7 +32,6 @@ struct DoctorFacts {
   std::vector<Ref<v1alpha1::ChangeBudget>> budgets;
   std::vector<Holder> holders;              // of edit, admin or cluster-admin in namespaces with Clusters or Hosts
   std::vector<std::string> old_hand_overs;  // Secrets endstate-host-... outside endstate-system, as <namespace>/<name>
-  std::vector<Ref<v1alpha1::MachineSet>> sets{};
 };
 
 enum class Severity : std::uint8_t { danger, note };

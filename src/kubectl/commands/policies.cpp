@@ -14,7 +14,6 @@ std::vector<std::string> policy_names() {
     const auto object = nlohmann::json::parse(text, nullptr, false);
     if (object.is_object() && object.value("kind", std::string()) == "ValidatingAdmissionPolicy") out.push_back(object["metadata"]["name"]);
   }
-  std::erase(out, "warnings.endstate.dev");  // it forbids nothing
   return out;
 }
 

@@ -59,7 +59,6 @@ class FactReader {
          }));
     list(f_.clusters, "Clusters");
     list(f_.hosts, "Hosts");
-    list(f_.sets, "MachineSets");
     list(f_.budgets, "ChangeBudgets");
     people();
     return std::move(f_);

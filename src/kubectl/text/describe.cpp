@@ -284,7 +284,7 @@ TextTree tree_of(const api::Cluster& cluster, const Refs<api::MachineSet>& sets,
   for (auto& [name, some] : by_set) others.insert(others.end(), some.begin(), some.end());
   if (!others.empty()) add_machines(others, now, root.add("machines without a set"));
   for (const auto& b : budgets) root.below.push_back(tree_of_budget(*b, cluster.metadata.key().str(), now));
-  if (budgets.empty()) root.add("no ChangeBudget selects it: everything is granted");
+  if (budgets.empty()) root.add("no ChangeBudget selects it: only the default limit on deletions holds");
   if (ledger && !ledger->status.grants.empty()) {
     auto& grants = root.add("permits given, not begun: " + std::to_string(ledger->status.grants.size()));
     for (const auto& g : ledger->status.grants) {
