@@ -5,6 +5,7 @@
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/release.hpp"
+#include "controllers/cluster/hosted/release/backup_gate.hpp"
 #include "controllers/model/control_plane.hpp"
 #include "controllers/model/members.hpp"
 #include "controllers/model/rehearsal.hpp"
@@ -86,11 +87,12 @@ class MemberUpgradePlanner {
     const bool is_known = s_.hosted.nodes_known && !s_.cluster->status.control_plane.version.empty() && !plane_.wanted_version.empty();
     if (steps.back().state != api::PlanStepState::pending || !is_known) return std::nullopt;
     if (auto problem = skew()) return problem;
+    const bool is_new_minor = minor_of(plane_.wanted_version) > minor_of(control_plane_of(*s_.cluster).newest);
+    if (auto problem = awaited_backup(*s_.cluster, s_.hosted.backups, {plane_.wanted_version.str(), wanted_.str(), is_new_minor}))
+      return problem;
     if (!s_.hosted.backups.takes_etcd || s_.cluster->metadata.annotations.get(api::annotation::skip_snapshot) == wanted_.view())
       steps = {steps.back()};
-    else if (auto problem = backup())
-      return problem;
-    if (minor_of(plane_.wanted_version) > minor_of(control_plane_of(*s_.cluster).newest)) {
+    if (is_new_minor) {
       const auto gate = rehearsal::pass_rehearsal(*s_.cluster, plane_.wanted_version.str(), s_.now, plane_);
       if (!gate.finding.empty())
         return HostedProblem{api::reason::rehearsal_failed, "Cluster", s_.cluster->metadata.name.str(), gate.finding};
@@ -111,18 +113,6 @@ class MemberUpgradePlanner {
     if (why.empty() && to.kubernetes > minor_of(plane.oldest)) why = skew_of(kubelets_of(s_.hosted.nodes), to);
     if (why.empty()) return std::nullopt;
     return HostedProblem{api::reason::version_skew, "MachineSet", set_->metadata.name.str(), waits() + ": " + why};
-  }
-
-  // Unlike a Hosted control plane, it has no snapshot to fall back on.
-  std::optional<HostedProblem> backup() const {
-    const auto& cover = s_.hosted.backups;
-    if (cover.lacking.empty()) return std::nullopt;
-    const auto message = waits() + " for a backup to BackupTarget " + cover.lacking;
-    if (!cover.is_failing) return HostedProblem{api::reason::backup_pending, "BackupTarget", cover.lacking, message, false};
-    return HostedProblem{api::reason::backup_failed, "BackupTarget", cover.lacking,
-                         message + ", which has failed or is paused. To upgrade without one: kubectl annotate --overwrite -n " +
-                             s_.cluster->metadata.name_space.str() + " cluster.endstate.dev " + s_.cluster->metadata.name.str() + " " +
-                             std::string(api::annotation::skip_snapshot) + "=" + wanted_.str()};
   }
 
   std::optional<HostedProblem> half_way() const {

@@ -19,6 +19,7 @@ struct MembersInUpgrade {
   MembersInUpgrade() {
     cluster->spec.control_plane.type = v1alpha1::ControlPlaneType::machines;
     cluster->spec.control_plane.machine_set_ref.emplace().name = set->metadata.name = "members";
+    cluster->spec.control_plane.rehearse_upgrades = false;
     cluster->status.control_plane.version = "v1.33.0";
     set->status.current_revision = "a";
     set->status.update_revision = "b";
@@ -54,7 +55,7 @@ struct MembersInUpgrade {
 }  // namespace
 
 TEST_CASE_METHOD(MembersInUpgrade, "members get a new minor version only after its rehearsal", "[cluster]") {
-  cluster->spec.control_plane.rehearse_upgrades = true;
+  cluster->spec.control_plane.rehearse_upgrades.reset();
   CHECK(pass() == "");
   CHECK_FALSE(may_begin());
   auto& rehearsal = cluster->status.control_plane.rehearsal.value();
@@ -86,6 +87,23 @@ TEST_CASE_METHOD(MembersInUpgrade, "members are upgraded only after a backup, or
   CHECK(pass() == "");
   CHECK(cluster->status.history.back().result == v1alpha1::ReleaseResult::complete);
   CHECK(control_plane_of(*cluster, set.get()).summary() == "runs v1.34.0");
+}
+
+TEST_CASE_METHOD(MembersInUpgrade, "without a BackupTarget, members get no new minor version unless a person says so", "[cluster]") {
+  s.hosted.backups.takes_etcd = false;
+  cluster->metadata.annotations.set("endstate.dev/no-backups", "false");
+  CHECK(pass() == "NoBackupTarget");
+  CHECK_FALSE(may_begin());
+  SECTION("a target comes") { s.hosted.backups.takes_etcd = true; }
+  SECTION("it needs no backups") { cluster->metadata.annotations.set("endstate.dev/no-backups", "true"); }
+  SECTION("this upgrade needs none") { cluster->metadata.annotations.set(v1alpha1::annotation::skip_snapshot, "1.34.0"); }
+  SECTION("it is a patch, which can be undone") {
+    auto patch = std::make_shared<v1alpha1::MachinePackageVersion>(*s.packages[1]);
+    patch->spec.version = "1.33.1";
+    s.packages[1] = patch;
+  }
+  CHECK(pass() == "");
+  CHECK(may_begin());
 }
 
 TEST_CASE_METHOD(MembersInUpgrade, "members that are all being deleted are backed up before their successors get another version",

@@ -139,7 +139,7 @@ class ClusterStatusWriter {
       if (hosted_->space_low) set(api::condition::etcd_space_low, line(*hosted_->space_low));
       if (hosted_->encrypted) set(api::condition::encrypted, line(*hosted_->encrypted));
       if (!hosted_->safeguards_off.empty()) set(api::condition::safeguards_off, yes(api::reason::flag_replaced, hosted_->safeguards_off));
-      if (const auto text = lack_of_size(s_); !text.empty()) set(api::condition::undersized, yes(api::reason::cluster_outgrown, text));
+      undersized();
     } else if (is_external(*s_.cluster)) {
       status_.control_plane.endpoint = s_.cluster->spec.control_plane.endpoint;
       hold_ = plan_member_upgrade(s_, status_);
@@ -153,8 +153,7 @@ class ClusterStatusWriter {
     if (was_connected(*s_.cluster)) status_.blind = note_blind(s_.cluster->status.blind, s_.sight, s_.now);
     status_.blocked_by = blocked_by(link);
     set(api::condition::connected, link);
-    if (const auto& proof = s_.hosted.backups.proof)
-      set(api::condition::backup_proven, proof->holds ? yes(proof->reason, proof->message) : no(proof->reason, proof->message));
+    backup_proven();
     rights_complete();
     if (admins_) set(api::condition::admins_bound, line(*admins_));
     machines();
@@ -210,6 +209,24 @@ class ClusterStatusWriter {
     const auto& m = *status_.machines;
     const auto text = std::to_string(m.ready_replicas) + " of " + std::to_string(m.replicas) + " machines are Ready";
     set(api::condition::machines_ready, m.ready_replicas == m.replicas ? yes(api::reason::ready, text) : no(api::reason::not_ready, text));
+  }
+
+  void undersized() {
+    const auto& room = hosted_->lacks_room;
+    if (const auto text = lack_of_size(s_); !text.empty())
+      set(api::condition::undersized, yes(api::reason::cluster_outgrown, room.empty() ? text : text + "; " + room));
+    else if (!room.empty())
+      set(api::condition::undersized, yes(api::reason::quota_does_not_fit, room));
+  }
+
+  // A cache that is behind doesn't prove that there is no BackupTarget.
+  void backup_proven() {
+    const auto* old = reconcile::find_condition(s_.cluster->status.conditions, api::condition::backup_proven);
+    if (!s_.hosted.backups.proof && !s_.are_members_known) {
+      if (old) set(api::condition::backup_proven, {old->status, old->reason, old->message.str()});
+    } else if (const auto proof = backup::proof_of(*s_.cluster, s_.hosted.backups)) {
+      set(api::condition::backup_proven, proof->holds ? yes(proof->reason, proof->message) : no(proof->reason, proof->message));
+    }
   }
 
   // The condition stays as it is while the API server can't be queried.

@@ -56,16 +56,33 @@ void add_etcd(const BackupTarget& target, const v1alpha1::Cluster& cluster, Wall
                    target.metadata.annotations.has(v1alpha1::annotation::paused);
 }
 
+bool runs_etcd(const v1alpha1::Cluster& cluster) {
+  const auto type = cluster.spec.control_plane.type;
+  return (type == v1alpha1::ControlPlaneType::hosted || type == v1alpha1::ControlPlaneType::machines) && !cluster.metadata.deleting();
+}
+
+bool has_run(const v1alpha1::Cluster& cluster) {
+  const auto& plane = cluster.status.control_plane;
+  return !(cluster.spec.control_plane.type == v1alpha1::ControlPlaneType::hosted ? plane.package_version : plane.version).empty();
+}
+
 }  // namespace
 
-bool takes_etcd(const BackupTarget& target, const v1alpha1::Cluster& cluster) {
-  const auto type = cluster.spec.control_plane.type;
-  const auto& plane = cluster.status.control_plane;
-  const bool has_run = (type == v1alpha1::ControlPlaneType::hosted && !plane.package_version.empty()) ||
-                       (type == v1alpha1::ControlPlaneType::machines && !plane.version.empty());
-  return has_run && !cluster.metadata.deleting() &&
-         (!target.spec.cluster_selector || matches(*target.spec.cluster_selector, cluster.metadata.labels));
+bool selects(const BackupTarget& target, const v1alpha1::Cluster& cluster) {
+  return runs_etcd(cluster) && (!target.spec.cluster_selector || matches(*target.spec.cluster_selector, cluster.metadata.labels));
 }
+
+bool needs_backups(const v1alpha1::Cluster& cluster) {
+  return runs_etcd(cluster) && cluster.metadata.annotations.get(v1alpha1::annotation::no_backups) != "true";
+}
+
+std::string how_to_get_backups(const v1alpha1::Cluster& cluster) {
+  return "run `kubectl endstate backup setup` or, if it needs no backups: kubectl annotate --overwrite -n " +
+         cluster.metadata.name_space.str() + " cluster.endstate.dev " + cluster.metadata.name.str() + " " +
+         std::string(v1alpha1::annotation::no_backups) + "=true";
+}
+
+bool takes_etcd(const BackupTarget& target, const v1alpha1::Cluster& cluster) { return has_run(cluster) && selects(target, cluster); }
 
 const BackupSubject* find_subject(const BackupTarget& target, std::string_view name) {
   const auto found = std::ranges::find_if(target.status.subjects, [&](const BackupSubject& s) { return s.name == name; });
@@ -111,13 +128,21 @@ BackupCover cover_of(const std::vector<reconcile::Ref<BackupTarget>>& targets, c
   BackupCover out;
   for (const auto& target : targets) {
     if (target->metadata.deleting()) continue;
-    const bool selects = takes_etcd(*target, cluster);
-    if (selects) add_etcd(*target, cluster, now, out);
+    const bool takes_it = takes_etcd(*target, cluster);
+    if (takes_it) add_etcd(*target, cluster, now, out);
     const auto* state = find_subject(*target, v1alpha1::state_subject);
     const bool is_enough = cluster.spec.control_plane.type == v1alpha1::ControlPlaneType::external;
-    if (state && (is_enough || (selects && out.proof))) add_proof(*target, *state, now, out);
+    if (state && (is_enough || (takes_it && out.proof))) add_proof(*target, *state, now, out);
   }
   return out;
+}
+
+std::optional<ProofLine> proof_of(const v1alpha1::Cluster& cluster, const BackupCover& cover) {
+  if (cover.proof) return cover.proof;
+  if (cover.takes_etcd) return ProofLine{false, v1alpha1::reason::backup_pending, "no backup of it has been taken yet"};
+  if (!has_run(cluster) || !needs_backups(cluster)) return std::nullopt;
+  return ProofLine{false, v1alpha1::reason::no_backup_target,
+                   "no BackupTarget selects it, so it would be lost with its disks: " + how_to_get_backups(cluster)};
 }
 
 }  // namespace endstate::backup

@@ -10,6 +10,12 @@
 
 namespace endstate::backup {
 
+// Returns whether the target backs up this Cluster's etcd, or will once that has run.
+bool selects(const v1alpha1::BackupTarget& target, const v1alpha1::Cluster& cluster);
+// Returns whether endstate runs the Cluster's etcd, and its owner hasn't declared that it needs no backups.
+bool needs_backups(const v1alpha1::Cluster& cluster);
+// What to do about a Cluster that needs backups and has none, for people.
+std::string how_to_get_backups(const v1alpha1::Cluster& cluster);
 // Returns whether the target takes backups of this Cluster's etcd. One that never ran has nothing to lose.
 bool takes_etcd(const v1alpha1::BackupTarget& target, const v1alpha1::Cluster& cluster);
 const v1alpha1::BackupSubject* find_subject(const v1alpha1::BackupTarget& target, std::string_view name);  // null: there is none
@@ -41,5 +47,7 @@ struct BackupCover {
 };
 BackupCover cover_of(const std::vector<reconcile::Ref<v1alpha1::BackupTarget>>& targets, const v1alpha1::Cluster& cluster,
                      reconcile::WallTime now);
+// Returns the Cluster's condition BackupProven, or nullopt if it has no backups and needs none.
+std::optional<ProofLine> proof_of(const v1alpha1::Cluster& cluster, const BackupCover& cover);
 
 }  // namespace endstate::backup

@@ -1,5 +1,7 @@
-// What a Hosted cluster needs for a number of nodes (docs/sizes.md). `create cluster` chooses by it, and a Cluster warns by it. Pure.
+// What a Hosted cluster needs for a number of nodes (docs/sizes.md), and for a size of its database (docs/hosted-etcd.md). Defaults are
+// chosen by it, and a Cluster warns by it. Pure.
 #pragma once
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <string>
@@ -39,6 +41,20 @@ inline constexpr std::array component_needs{
     ComponentNeed{
         "kubeScheduler", &v1alpha1::ClusterComponents::kube_scheduler, &v1alpha1::Components::kube_scheduler, {100, 40}, {64, 80}}};
 inline constexpr Need dns_replicas{2, 1}, dns_mebibytes{256, 6};
+
+// All of these are in bytes.
+inline constexpr std::int64_t mebibyte = std::int64_t{1} << 20U, gibibyte = std::int64_t{1} << 30U;
+inline constexpr std::int64_t largest_database = 8 * gibibyte;  // as etcd recommends
+inline constexpr std::int64_t room_for_logs = 256 * mebibyte;   // two write-ahead logs of 64 MB for each of two folders
+// What a restore needs beside the running member: the snapshot, and the data that is made of it.
+constexpr std::int64_t room_for_restore(std::int64_t database) { return 2 * database + room_for_logs; }
+constexpr std::int64_t member_volume(std::int64_t database) { return database + room_for_restore(database); }
+// A new snapshot is written before the oldest one goes.
+constexpr std::int64_t snapshot_volume(std::int64_t database, std::int64_t keep) { return (keep + 1) * database; }
+// The reverse of member_volume(). A volume that is too small for any restore still gets a quota, since 0 would mean etcd's 2 GiB.
+constexpr std::int64_t database_in(std::int64_t volume) {
+  return std::clamp(std::max((volume - room_for_logs) / 3, volume / 6) / mebibyte * mebibyte, mebibyte, largest_database);
+}
 
 // Returns a line for each thing that is too small for these nodes and a quarter more. `package` may be null.
 std::vector<std::string> outgrown(const v1alpha1::Cluster& cluster, const v1alpha1::ClusterPackageVersion* package, std::int64_t nodes);

@@ -25,7 +25,7 @@ RehearsalGate pass_rehearsal(const v1alpha1::Cluster& cluster, const std::string
                              v1alpha1::ControlPlaneStatus& status) {
   using v1alpha1::RehearsalResult, v1alpha1::annotation::skip_rehearsal;
   const auto& meta = cluster.metadata;
-  if (!cluster.spec.control_plane.rehearse_upgrades.value_or(false) || meta.annotations.get(skip_rehearsal) == version) return {};
+  if (!cluster.spec.control_plane.rehearse_upgrades.value_or(true) || meta.annotations.get(skip_rehearsal) == version) return {};
   const auto last = status.rehearsal;
   const auto& history = cluster.status.history;
   const auto began = !history.empty() && history.back().result == v1alpha1::ReleaseResult::none ? history.back().start_time : now;

@@ -8,6 +8,7 @@
 
 #include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/addons.hpp"
+#include "apis/v1alpha1/reasons/backup.hpp"
 #include "apis/v1alpha1/reasons/host.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
@@ -264,7 +265,7 @@ void count_conditions(const Records& in, ConditionFamilies& out) {
     add_stalled(out.stalled, "Cluster", c->metadata, c->status.conditions);
     for (const auto type : {api::condition::ready, api::condition::stalled, api::condition::connected, api::condition::machines_ready,
                             api::condition::control_plane_ready, api::condition::certificates_ready, api::condition::etcd_backed_up,
-                            api::condition::etcd_space_low, api::condition::undersized})
+                            api::condition::etcd_space_low, api::condition::undersized, api::condition::backup_proven})
       if (const auto* condition = reconcile::find_condition(c->status.conditions, type))
         out.clusters.add({c->metadata.name_space, c->metadata.name, type, name_of(condition->status), condition->reason}, 1);
   }

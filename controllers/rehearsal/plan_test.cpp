@@ -22,7 +22,7 @@ struct Rehearsed {
   reconcile::Plan own;
 
   Rehearsed() {
-    m.cluster.spec.control_plane.rehearse_upgrades = true;
+    m.cluster.spec.control_plane.rehearse_upgrades.reset();
     m.rehearse = [this](const auto& s, auto& status, auto&) {
       facts.jobs.jobs = played.jobs;
       facts.jobs.pods = played.pods;
@@ -102,7 +102,7 @@ TEST_CASE_METHOD(Rehearsed, "a rehearsal whose pod never starts calls a person",
 TEST_CASE_METHOD(Rehearsed, "what needs no rehearsal gets none", "[rehearsal]") {
   m.add_package("v1.33.2");
   const auto* version = GENERATE("v1.33.2", "v1.34.4");
-  if (version == std::string_view("v1.34.4")) m.cluster.spec.control_plane.rehearse_upgrades.reset();
+  if (version == std::string_view("v1.34.4")) m.cluster.spec.control_plane.rehearse_upgrades = false;
   upgrade(version);
   run(50);
   CHECK(m.cluster.status.control_plane.package_version == version);

@@ -35,7 +35,7 @@ say "the servers ${servers[*]} are up, with nothing but systemd and sshd"
 
 run_commands README.md "With a cluster that you have" ||
   fail "a command has failed. All is left running: the logs are in $RUN_DIR, and 'make down' stops it"
-"$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" kubeconfig cluster/prod --output "$RUN_DIR/prod.kubeconfig"
+"$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" kubeconfig cluster/prod --admin --output "$RUN_DIR/prod.kubeconfig"
 cat <<TEXT
 
 The cluster is running. 'make down' stops all of it.

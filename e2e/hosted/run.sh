@@ -49,9 +49,11 @@ add_ons() {
   kubectl_hosted get crd hostassignments.endstate.dev >/dev/null || fail "the CRD of HostAssignment isn't there"
   kubectl_hosted auth can-i patch hostassignments.endstate.dev --subresource=status --as=endstate:host:x \
     --as-group=endstate:agents >/dev/null || fail "agents may not report"
-  "${plugin[@]}" kubeconfig one --output "$file"
+  "${plugin[@]}" kubeconfig one --admin --output "$file"
   [[ $(stat -c %a "$file") == 600 ]] || fail "kubectl endstate kubeconfig: others can read the file"
   cmp -s "$file" "$RUN_DIR/one.kubeconfig" || fail "kubectl endstate kubeconfig wrote something else"
+  "${plugin[@]}" kubeconfig one --output "$file"
+  "$(kubectl_binary)" --kubeconfig "$file" auth can-i '*' '*' >/dev/null || fail "the short-lived kubeconfig isn't an administrator's"
   rm -f "$file"
   "${plugin[@]}" describe cluster one >"$RUN_DIR/describe.txt" || fail "kubectl endstate describe cluster one"
   for line in 'apiserver: 1 of 1 ready' 'notes: Applied, 2 objects'; do
@@ -136,7 +138,8 @@ isolation() {
   report_ok "keys: those of one cluster don't open the other"
 }
 
-release() { patch_cluster "$business" "{\"packageVersion\":{\"name\":\"$1\"}}"; }
+# This lane's image of endstate lacks the programs of a rehearsal; the lane `life` plays those.
+release() { patch_cluster "$business" "{\"packageVersion\":{\"name\":\"$1\"},\"controlPlane\":{\"rehearseUpgrades\":false}}"; }
 releases() {
   kubectl_hosted apply --server-side --force-conflicts --dry-run=server -f "$ROOT/manifests/crds" >/dev/null ||
     fail "Kubernetes $kubernetes_before refuses endstate's CRDs"

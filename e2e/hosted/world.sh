@@ -51,7 +51,7 @@ apiVersion: v1
 kind: PersistentVolume
 metadata: {name: volume-$i}
 spec:
-  capacity: {storage: 1Gi}
+  capacity: {storage: 2Gi}
   accessModes: [ReadWriteOnce]
   storageClassName: local
   persistentVolumeReclaimPolicy: Retain

@@ -148,6 +148,9 @@ story_upgrade() {
   image=$published/registry/docker/registry/v2/repositories/kube-apiserver/_manifests/tags/$(version_in "$newer")
   publish_images "$newer"
   mv "$image" "$RUN_DIR/hidden-image"
+  refuses "without a backup, the next minor version waits" "no BackupTarget selects" manual Upgrade
+  kubectl_admin annotate clusters.endstate.dev prod endstate.dev/no-backups=true
+  check "until the cluster is declared to need none" kubectl_admin wait clusters.endstate.dev/prod --for condition=Stalled=False
   refuses "an upgrade whose image is missing fails" "kube-apiserver:$(version_in "$newer")" manual Upgrade
   mv "$RUN_DIR/hidden-image" "$image"
   check "the API server has its version" server_is "$older"

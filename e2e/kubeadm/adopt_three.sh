@@ -75,7 +75,8 @@ story_adoption() {
 }
 
 token_claims() {
-  plugin kubeconfig cluster/prod | jq -ce '.users[0].user.token | split(".")[1] | gsub("-"; "+") | gsub("_"; "/") | @base64d | fromjson'
+  plugin kubeconfig cluster/prod --admin |
+    jq -ce '.users[0].user.token | split(".")[1] | gsub("-"; "+") | gsub("_"; "/") | @base64d | fromjson'
 }
 token_is_after() { token_claims | jq -e ".iat > $1"; }
 story_token() {

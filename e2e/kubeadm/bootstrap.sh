@@ -34,6 +34,9 @@ story_upgrade() {
     kubectl_admin -n endstate-system get machineset meta-control-plane -o json | jq --slurpfile new "$site/versions.json" \
       '.spec.template.spec.packages[] |= (.versionRef.name = ($new[0][.name] // .versionRef.name))'
   )
+  check "which wait, since there is no backup" kubectl_admin -n endstate-system wait clusters.endstate.dev/meta --timeout 120s \
+    --for 'jsonpath={.status.blockedBy.reason}=NoBackupTarget'
+  kubectl_admin -n endstate-system annotate clusters.endstate.dev meta endstate.dev/no-backups=true
   upgrade_version=$(version_in "$newer") \
     timed "the meta cluster upgrades itself" run_commands docs/tasks/bootstrap.md "Upgrade the meta cluster"
   check "each API server and kubelet has the new version" all_run kubectl_admin "$newer"

@@ -108,6 +108,9 @@ story_commands() {
   check "etcd has the named members" voters_are "$(joined "${members[@]}")"
   check "its files have no Secret in clear" test "$(grep -rlaF -e 'k8s:enc:secretbox' "$hosts/h2/var/lib/etcd")" -a \
     -z "$(grep -rlaF -e 'PRIVATE KEY' "$hosts/h2/var/lib/etcd")"
+  refuses "no pod of a tenant may reach a meta host" "violates PodSecurity" kubectl_admin run privileged --image none --privileged \
+    --dry-run=server
+  refuses "doctor misses the backups" "Cluster default/prod has no backups" plugin doctor
   plugin kubeconfig cluster/prod --output "$RUN_DIR/prod.kubeconfig"
   all_specs >"$RUN_DIR/specs"
   check "another bootstrap" plugin "${bootstrap[@]}" "${as_here[@]}"

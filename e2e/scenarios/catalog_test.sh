@@ -131,6 +131,11 @@ check "-o yaml needs no kubeconfig" gives 0 "kind: RepairPolicy" "nothing was ch
 check "none of this has written anything" has_objects 0
 
 # ---- create cluster ----
+kubectl_admin create secret tls prod-ca --cert "$RUN_DIR/pki/ca.crt" --key "$RUN_DIR/pki/ca.key" >/dev/null
+kubectl_admin label secret prod-ca endstate.dev/cluster-name=prod endstate.dev/component=pki >/dev/null
+check "the key of a deleted Cluster is in the way" gives 1 secret/prod-ca --reuse-data "kubectl delete" -- endstate "${create[@]}"
+check "unless it is wanted" gives 0 endstate.dev/reuse-data -- endstate "${create[@]}" --reuse-data --dry-run=server -o yaml
+kubectl_admin label secret prod-ca endstate.dev/component- >/dev/null
 awk '/^---$/ && ++n > 2 { exit } 1' "$work/git.yaml" | kubectl_admin create -f - >/dev/null
 check "a run that was interrupted after two objects is finished" gives 0 unchanged "machineset.endstate.dev/prod-workers created" -- \
   endstate "${create[@]}" --wait=false
@@ -150,6 +155,24 @@ check "a second run needs no publisher, and ends when all is ready" gives 0 "2 o
   endstate "${create[@]:0:9}" --verify=false --kubeconfig-out "$work/prod.kubeconfig"
 check "it has changed nothing" test "$(objects)" = "$before"
 check "it has saved the kubeconfig" test "$(stat -c %a "$work/prod.kubeconfig")" = 600
+
+# ---- kubeconfig, with this API server as the cluster ----
+signed_in() {
+  endstate kubeconfig prod --output "$work/signed" "$@" 2>/dev/null && "$(kubectl_binary)" --kubeconfig "$work/signed" auth whoami -o json |
+    jq -r '.status.userInfo | [.username] + (.groups - ["system:authenticated"] | sort) | join(" ")'
+}
+lasts() { jq -r '.users[0].user["client-certificate-data"] | @base64d' "$work/signed" | openssl x509 -noout -checkend "$1"; }
+ends_within() { ! lasts "$1"; }
+me=$(kubectl_admin auth whoami -o 'jsonpath={.status.userInfo.username}')
+check "the plain command signs for the caller, as an administrator" answers "$me system:masters" signed_in
+check "for a day" lasts 86000
+check "and no longer" ends_within 86500
+check "or for a user and groups" answers "alice dev ops" signed_in --user alice --group dev --group ops --ttl 10m
+check "for as long as it is told" ends_within 700
+check "a named user is no administrator" answers bob signed_in --user bob
+check "the lasting one needs a flag" cmp <(endstate kubeconfig prod --admin) <(kubectl_admin config view --raw --flatten)
+check "which takes no user" gives 2 excludes -- endstate kubeconfig prod --admin --user alice
+check "a time that is none" gives 2 --ttl -- endstate kubeconfig prod --ttl 0s
 
 # ---- an upgrade ----
 endstate catalog add v1.35.1 "${from[@]}" >"$work/added" 2>/dev/null

@@ -62,7 +62,7 @@ running_state | diff "$RUN_DIR/before.txt" - || fail "the upgrade has restarted 
 report_ok "no pod of the control plane and no service of the host was restarted, and the host's assignment is the same"
 machine_kept
 
-patch_cluster three '{"packageVersion":{"name":"good"}}'
+patch_cluster three '{"packageVersion":{"name":"good"},"controlPlane":{"rehearseUpgrades":false}}' # this image can't rehearse
 await 240 "the present operator releases the next version" released good
 await 30 "and keeps the endpoint of the Service kubernetes" has_endpoint
 machine_kept

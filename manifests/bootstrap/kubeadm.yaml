@@ -16,8 +16,12 @@ kubernetesVersion: ${catalog.version}
 controlPlaneEndpoint: ${catalog.endpoint}
 networking: {podSubnet: "${catalog.pods}", serviceSubnet: "${catalog.services}"}
 apiServer:
-  extraArgs: [{name: encryption-provider-config, value: /etc/kubernetes/encryption/config.yaml}]
-  extraVolumes: [{name: encryption, hostPath: /etc/kubernetes/encryption, mountPath: /etc/kubernetes/encryption, readOnly: true}]
+  extraArgs:
+  - {name: encryption-provider-config, value: /etc/kubernetes/encryption/config.yaml}
+  - {name: admission-control-config-file, value: /etc/kubernetes/pod-security/config.yaml}
+  extraVolumes:
+  - {name: encryption, hostPath: /etc/kubernetes/encryption, mountPath: /etc/kubernetes/encryption, readOnly: true}
+  - {name: pod-security, hostPath: /etc/kubernetes/pod-security, mountPath: /etc/kubernetes/pod-security, readOnly: true}
 ---
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration

@@ -23,7 +23,7 @@ embed(kubeadm_packages.cpp ${embedded} endstate::kubectl::kubeadm_packages_yaml 
 embed(kubeadm_steps.cpp ${embedded} endstate::kubectl::kubeadm_steps_source ${manifests}/kubeadm/steps.sh)
 add_library(endstate_kubectl_catalog STATIC ${catalog_versions.cpp} ${catalog_machines.cpp} ${catalog_plane.cpp} ${catalog_cluster.cpp}
   ${kubeadm_packages.cpp} ${kubeadm_steps.cpp})
-set(cluster_folders objects catalog verify create upgrade settings)
+set(cluster_folders objects access catalog verify create upgrade settings)
 folder_sources(files ${cluster_folders})
 add_library(endstate_kubectl_clusters STATIC ${files})
 target_link_libraries(endstate_kubectl_clusters PUBLIC endstate_kubectl_parts endstate_kubectl_catalog endstate_keys nlohmann_json::nlohmann_json
@@ -49,11 +49,12 @@ set(embedded src/kubectl/bootstrap/embedded.hpp)
 embed(seed.cpp ${embedded} endstate::kubectl::seed_source ${CMAKE_CURRENT_SOURCE_DIR}/bootstrap/seed.sh)
 embed(bootstrap_packages.cpp ${embedded} endstate::kubectl::bootstrap_packages_yaml ${manifests}/bootstrap/packages.yaml)
 embed(bootstrap_kubeadm.cpp ${embedded} endstate::kubectl::bootstrap_kubeadm_yaml ${manifests}/bootstrap/kubeadm.yaml)
+embed(bootstrap_admission.cpp ${embedded} endstate::kubectl::bootstrap_admission_yaml ${manifests}/bootstrap/admission.yaml)
 embed(bootstrap_storage.cpp ${embedded} endstate::kubectl::bootstrap_storage_yaml ${manifests}/bootstrap/storage.yaml)
 embed(system_namespace.cpp ${embedded} endstate::kubectl::system_namespace_yaml ${manifests}/rbac/namespace.yaml)
 embed(reset.cpp src/kubectl/reset/embedded.hpp endstate::kubectl::reset_source ${CMAKE_CURRENT_SOURCE_DIR}/reset/reset.sh)
 add_library(endstate_kubectl_ground_texts STATIC ${business.cpp} ${inspect.cpp} ${restore_member.cpp} ${revive_member.cpp} ${seed.cpp}
-  ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_storage.cpp} ${system_namespace.cpp} ${reset.cpp})
+  ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_admission.cpp} ${bootstrap_storage.cpp} ${system_namespace.cpp} ${reset.cpp})
 set(ground_folders kubeadm bootstrap maintenance reset support)
 folder_sources(files ${ground_folders})
 add_library(endstate_kubectl_ground STATIC ${files})

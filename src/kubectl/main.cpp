@@ -4,6 +4,7 @@
 
 #include "src/common/signals.hpp"
 #include "src/console/run.hpp"
+#include "src/kubectl/access/run.hpp"
 #include "src/kubectl/addon/run.hpp"
 #include "src/kubectl/addon/standard.hpp"
 #include "src/kubectl/args/args.hpp"

@@ -1,14 +1,13 @@
 #include "controllers/cluster/etcd/space.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/etcd.hpp"
 #include "controllers/cluster/etcd/job_facts.hpp"
 #include "controllers/cluster/etcd/reports.hpp"
 #include "controllers/cluster/etcd/steps.hpp"
-#include "controllers/cluster/hosted/children/child_workloads.hpp"
+#include "controllers/cluster/hosted/children/sizes.hpp"
 
 namespace endstate::cluster {
 
@@ -318,10 +317,7 @@ std::optional<HostedLine> space_line(const std::vector<EtcdMember>& members) {
 }
 
 std::int64_t quota_of(const Site& site, const api::Component& etcd) {
-  constexpr std::string_view flag = "--quota-backend-bytes=";
-  std::int64_t out = etcd_quota(site.storage_size);
-  for (const auto& arg : etcd.args)
-    if (const auto text = arg.view(); text.starts_with(flag)) std::from_chars(text.data() + flag.size(), text.data() + text.size(), out);
+  const auto out = quota_in(etcd.args, etcd_quota(site));
   return out > 0 ? out : std::int64_t{2} << 30;  // etcd's default
 }
 

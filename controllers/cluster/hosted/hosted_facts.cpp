@@ -90,6 +90,12 @@ std::optional<std::string> flag_of(const reconcile::Workload& w, std::string_vie
   return std::nullopt;
 }
 
+std::string requested_storage(const reconcile::Json& claim_spec) {
+  const auto spec = json::parse(claim_spec.raw.view(), nullptr, false);
+  const json::json_pointer at("/resources/requests/storage");
+  return spec.is_object() && spec.contains(at) && spec[at].is_string() ? spec[at].get<std::string>() : std::string();
+}
+
 bool keeps_volumes(const reconcile::Workload& w) {
   const auto spec = json::parse(w.spec.raw.view(), nullptr, false);
   const json::json_pointer at("/persistentVolumeClaimRetentionPolicy/whenDeleted");

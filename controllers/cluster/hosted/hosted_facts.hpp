@@ -34,6 +34,7 @@ bool is_rolled_out(const reconcile::Workload& workload, std::int64_t replicas, R
 std::string failure_of(const reconcile::Workload& workload);
 std::optional<std::string> flag_of(const reconcile::Workload& workload, std::string_view flag);  // returns VALUE of "--flag=VALUE"
 std::string pod_annotation(const reconcile::Json& workload_spec, std::string_view key);          // of the template; empty: it has none
+std::string requested_storage(const reconcile::Json& claim_spec);                                // like "10Gi"
 bool keeps_volumes(const reconcile::Workload& stateful_set);  // returns whether its volumes stay when it is deleted
 std::string trust_of(const reconcile::Workload& workload);    // returns the hash of the CAs with which its pods were started
 

@@ -81,6 +81,9 @@ std::optional<HostedLine> encryption_line(const HostedInput& input);
 // restoring.cpp, in place of both halves: adds the writes that stop and start the parts. Only stopping needs a permit.
 void follow_restore(const HostedInput& input, HostedPlan& out);
 
+// controllers/cluster/etcd/room.cpp, for the first half: what is too small for the quota of etcd, or "".
+std::string lack_of_room(const HostedPass& pass);
+
 void record_release(HostedPass& pass);  // release/history.cpp, for the first half
 void plan_backups(HostedPass& pass);    // controllers/cluster/etcd/backups.cpp, for the second
 

@@ -26,6 +26,7 @@
 #include "controllers/cluster/hosted/reach/exposure_facts.hpp"
 #include "controllers/cluster/hosted/reach/tunnel.hpp"
 #include "controllers/cluster/hosted/release/abort.hpp"
+#include "controllers/cluster/hosted/release/backup_gate.hpp"
 #include "controllers/cluster/hosted/release/release.hpp"
 #include "controllers/model/rehearsal.hpp"
 #include "controllers/model/skew.hpp"
@@ -70,6 +71,27 @@ std::string safeguards_off(const HostedPass& pass) {
 void add_warnings(HostedPass& pass) {
   if (pass.out.status.etcd) pass.out.space_low = space_line(pass.out.status.etcd->members);
   pass.out.safeguards_off = safeguards_off(pass);
+  pass.out.lacks_room = lack_of_room(pass);
+}
+
+bool is_recorded_release(const HostedPass& pass) {
+  const auto& history = pass.in.cluster.status.history;
+  return !history.empty() && history.back().result == api::ReleaseResult::none && history.back().package_version == pass.release.wanted;
+}
+
+bool is_new_minor(const VersionFacts& from, const VersionFacts& to) {
+  return to.kubernetes > from.kubernetes || behaves_as(to) > behaves_as(from);
+}
+
+// Returns true if a control plane without snapshots must wait for a backup, before a new minor version of Kubernetes or of etcd.
+bool awaits_backup(HostedPass& pass, const std::string& hop) {
+  const auto& versions = pass.release.versions;
+  const auto from = versions.find(pass.release.current), to = versions.find(hop);
+  if (pass.site.snapshots.enabled || from == versions.end() || to == versions.end()) return false;
+  if (!is_new_minor(from->second, to->second) && !(from->second.etcd && to->second.etcd > from->second.etcd)) return false;
+  const auto why = awaited_backup(pass.in.cluster, pass.in.facts.backups, {hop, pass.release.wanted, true});
+  if (why && why->serious) pass.problem(why->reason, why->kind, why->name, why->message, false);
+  return why || !is_recorded_release(pass);
 }
 
 // Returns true if the release must wait for a snapshot. If it changes etcd or the API server, it needs one that was started for it, and
@@ -82,10 +104,7 @@ bool awaits_snapshot(HostedPass& pass, std::string_view hop) {
   if (from == in.facts.packages.end() || to == in.facts.packages.end()) return false;
   const auto &a = from->second->spec.components, &b = to->second->spec.components;
   if (a.etcd == b.etcd && a.kube_api_server == b.kube_api_server) return false;
-  const auto& history = in.cluster.status.history;
-  const bool open =
-      !history.empty() && history.back().result == api::ReleaseResult::none && history.back().package_version == release.wanted;
-  pass.snapshot_since = open ? history.back().start_time : in.now;
+  pass.snapshot_since = is_recorded_release(pass) ? in.cluster.status.history.back().start_time : in.now;
   for (const auto& step : release.steps)
     if (step.state == api::PlanStepState::done) pass.snapshot_since = std::max(pass.snapshot_since, step.start_time);
   const auto& etcd = pass.out.status.etcd;
@@ -100,7 +119,7 @@ bool awaits_rehearsal(HostedPass& pass, const std::string& hop) {
   const auto& versions = pass.release.versions;
   const auto from = versions.find(pass.release.current), to = versions.find(hop);
   if (from == versions.end() || to == versions.end()) return false;
-  if (to->second.kubernetes <= from->second.kubernetes && behaves_as(to->second) <= behaves_as(from->second)) return false;
+  if (!is_new_minor(from->second, to->second)) return false;
   const auto gate = rehearsal::pass_rehearsal(pass.in.cluster, hop, pass.in.now, pass.out.status);
   if (!gate.finding.empty()) pass.problem(reason::rehearsal_failed, "Cluster", pass.site.name, gate.finding, false);
   if (!gate.is_open) pass.look_again_after(10s);
@@ -268,7 +287,9 @@ class HostedPlanner {
       no_tunnel_server_ = missing_tunnel_server(in_, hop);
       if (no_tunnel_server_) return true;
     }
-    return (pass_.awaits_settings && !pass_.settings_problem) || awaits_snapshot(pass_, hop) || awaits_rehearsal(pass_, std::string(hop));
+    const std::string name(hop);
+    return (pass_.awaits_settings && !pass_.settings_problem) || awaits_snapshot(pass_, hop) || awaits_backup(pass_, name) ||
+           awaits_rehearsal(pass_, name);
   }
   void look_at_parts() {
     const auto& plane = in_.cluster.status.control_plane;
@@ -352,6 +373,8 @@ class HostedPlanner {
   void describe() {
     auto& status = out_.status;
     status.replicas = site_.replicas;
+    // Until etcd exists, the sizes follow the spec. And a Cluster that is being restored may get the status of one that had none.
+    if (site_.sized_for > 0 && pass_.found(ControlPlanePart::etcd)) status.sized_for_bytes = site_.sized_for;
     status.ready_replicas =
         pass_.found(ControlPlanePart::api_server) ? pass_.found(ControlPlanePart::api_server)->status.ready_replicas : 0;
     out_.phase = phase();

@@ -37,6 +37,7 @@ struct HostedPlan {
   std::optional<HostedLine> space_low;  // of etcd; nullopt if its size is unknown
   std::optional<HostedLine> encrypted;  // nullopt if nothing is, or is to be
   std::string safeguards_off;           // which ones the flags of its package take away; empty: none
+  std::string lacks_room;               // what is too small for the quota of etcd; empty: nothing
   std::vector<reconcile::Query> queries;
   std::optional<HostedProblem> problem;
   bool connect = false;

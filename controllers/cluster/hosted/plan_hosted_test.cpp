@@ -298,6 +298,18 @@ TEST_CASE("a release that changes etcd or the API server waits for a snapshot th
     m.cluster.spec.control_plane.etcd->snapshots =
         api::EtcdSnapshots{.enabled = false, .interval = {}, .keep = {}, .storage_class_name = {}, .size = {}};
     m.jobs_fail = "no";
+    m.settle(10);
+    CHECK(version("apiserver") == "v1.33.1");
+    CHECK(m.why("Stalled") == "NoBackupTarget");
+    CHECK(m.is("Ready", ConditionStatus::true_));
+    SECTION("a backup stands in") {
+      m.facts.backups = {.takes_etcd = true, .lacking = "bucket"};
+      m.settle(10);
+      CHECK(version("apiserver") == "v1.33.1");
+      CHECK(m.is("Stalled", ConditionStatus::false_));
+      m.facts.backups.lacking.clear();
+    }
+    SECTION("it needs none") { m.cluster.metadata.annotations.set("endstate.dev/no-backups", "true"); }
     m.settle(30);
     CHECK(version("apiserver") == "v1.34.4");
     CHECK(m.why("EtcdBackedUp").empty());
@@ -1089,7 +1101,7 @@ TEST_CASE("a deletion removes the API servers first, then etcd, Services and key
     CHECK(m.facts.workloads.empty());
     CHECK(m.facts.children.size() == (keep ? 1u : 0u));  // the volume of the snapshots
     CHECK(m.facts.leaves.empty());
-    CHECK(m.facts.secrets.size() == (keep ? 4u : 0u));
+    CHECK(m.facts.secrets.size() == (keep ? 5u : 0u));
     CHECK(m.facts.jobs.empty());
   }
 }
@@ -1576,17 +1588,10 @@ void release_until(MetaCluster& m, const std::string& version, const std::string
   m.settle(2);
   REQUIRE(runs(m, part) == version);
 }
-void add_volumes(MetaCluster& m) {
-  for (const auto& pod : m.facts.pods) {
-    auto volume = std::make_shared<reconcile::PersistentVolumeClaim>();
-    volume->metadata.name = "data-" + pod->metadata.name.str();
-    m.facts.volumes.push_back(volume);
-  }
-  m.settle(2);
-}
 void restore(MetaCluster& m) {
   m.cluster.status = {};
   m.cluster.metadata.uid = "u2";
+  m.cluster.metadata.annotations.set(api::annotation::reuse_data, "true");
   m.operations.clear();
   m.writes = 0;
 }

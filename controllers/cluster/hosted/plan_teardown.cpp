@@ -1,13 +1,15 @@
 // Deletes a Hosted control plane after its Cluster: first the API servers, controller managers and schedulers, then etcd, then Services and
 // policies, then the keys. Volumes are deleted with their StatefulSet if the policy says so (persistentVolumeClaimRetentionPolicy). If they
-// are kept, the CAs and the other keys are kept too, because the data would be of little use without them.
-#include <algorithm>
+// are kept, the CAs and the other keys are kept too, because the data would be of little use without them. A Cluster that never had data
+// keeps none of the keys that were made for it.
 #include <utility>
 
 #include "apis/v1alpha1/names.hpp"
 #include "controllers/cluster/hosted/children/site.hpp"
 #include "controllers/cluster/hosted/hosted_facts.hpp"
+#include "controllers/cluster/hosted/past/omitted.hpp"
 #include "controllers/cluster/hosted/past/recall.hpp"
+#include "controllers/cluster/hosted/past/retained_data.hpp"
 #include "controllers/cluster/hosted/plan_hosted.hpp"
 #include "controllers/cluster/hosted/replica_repair.hpp"
 
@@ -20,11 +22,6 @@ std::string owner_of(const reconcile::Text& finalizer) {
   // Terminated pods count, too (k8s.io/kubernetes pkg/controller/volume/pvcprotection).
   if (finalizer == "kubernetes.io/pvc-protection") return "pods that use it, ended ones too: `kubectl describe` names them, delete those";
   return "the owner of its finalizer " + finalizer.str();
-}
-
-bool is_lasting(std::string_view secret) {
-  return secret == service_account_suffix || secret == encryption_suffix ||
-         std::any_of(std::begin(all_cas), std::end(all_cas), [&](CaName ca) { return secret == secret_suffix(ca); });
 }
 
 class TeardownPlanner {
@@ -42,7 +39,8 @@ class TeardownPlanner {
     for (const auto& c : in_.facts.children)
       if (!site_.keep_data || c.kind != &reconcile::kind_of<reconcile::PersistentVolumeClaim>) take(*c.kind, c.metadata, 2);
     for (const auto& [name, secret] : in_.facts.secrets)
-      if (!site_.keep_data || !is_lasting(name)) take(reconcile::kind_of<reconcile::Secret>, secret->metadata, 3);
+      if (!site_.keep_data || !is_lasting_key(name) || (is_new(in_) && is_made_for(*secret, in_.cluster)))
+        take(reconcile::kind_of<reconcile::Secret>, secret->metadata, 3);
     if (count_ > 0)
       out_.left = std::to_string(count_) + " objects of its control plane are still there: " + (held_.empty() ? "e.g. " + first_ : held_);
     if (auto first = settle_volumes()) out_.actions = std::move(*first);

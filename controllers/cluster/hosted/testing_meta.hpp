@@ -60,6 +60,11 @@ struct MetaObjects {
     c.not_after = now + life;
     return c;
   }
+  template <class Request>
+  static const reconcile::ObjectMeta* metadata_in(const Action& a) {
+    const auto* request = a.secret_request->what.as<Request>();
+    return request ? &request->metadata : nullptr;
+  }
   void write_key(const Action& a) {
     const auto name = a.name.str().substr(5);
     REQUIRE((a.verb() == Verb::create) == !facts.secrets.contains(name));
@@ -69,6 +74,9 @@ struct MetaObjects {
     secret->metadata.name_space = "prod";
     secret->metadata.uid = a.name;
     secret->metadata.resource_version = version();
+    if (facts.secrets.contains(name)) secret->metadata.annotations = facts.secrets[name]->metadata.annotations;
+    for (const auto* made : {metadata_in<KeyRequest>(a), metadata_in<EncryptionRequest>(a)})
+      if (made && !made->name.empty()) secret->metadata.annotations = made->annotations;
     facts.secrets[name] = secret;
     if (const auto* files = a.secret_request->what.as<EncryptionRequest>()) return void(facts.encryption = files->state);
     if (a.secret_request->what.as<ServerSettingsRequest>()) return;
@@ -297,6 +305,7 @@ struct MetaCluster : MetaObjects {
     cluster.metadata.finalizers = {api::finalizer::cluster};
     cluster.spec.control_plane.type = api::ControlPlaneType::hosted;
     cluster.spec.control_plane.replicas = replicas;
+    cluster.spec.control_plane.rehearse_upgrades = false;  // nothing plays their Jobs, unless `rehearse` is set
     cluster.spec.control_plane.etcd = api::Etcd{.replicas = replicas, .storage = {}};
     cluster.spec.package_version = api::PackageVersionRef{"v1.33.1"};
     api::ClusterNetwork network;
@@ -483,6 +492,27 @@ inline MetaCluster running(std::int64_t replicas = 3) {
   MetaCluster m = at->second;
   REQUIRE(m.is("Ready", ConditionStatus::true_));
   m.sent = std::make_shared<reconcile::SimTrace>(0);
+  m.operations.clear();
+  m.writes = 0;
+  return m;
+}
+
+inline void add_volumes(MetaCluster& m, const std::string& size = "10Gi") {
+  for (std::int64_t i = 0; i < site_of(m.cluster).members; ++i) {
+    auto volume = std::make_shared<reconcile::PersistentVolumeClaim>();
+    volume->metadata.name = "data-hz-a-etcd-" + std::to_string(i);
+    volume->spec.raw = json{{"resources", {{"requests", {{"storage", size}}}}}}.dump();
+    m.facts.volumes.push_back(volume);
+  }
+  m.settle(2);
+}
+
+// One whose spec doesn't mention encryption, and that has none.
+inline MetaCluster running_unencrypted() {
+  MetaCluster m(1);
+  m.cluster.spec.control_plane.encryption = api::Encryption{.enabled = false, .resources = {}};
+  m.settle(20);
+  m.cluster.spec.control_plane.encryption.reset();
   m.operations.clear();
   m.writes = 0;
   return m;

@@ -228,7 +228,8 @@ Result<KeyPair> make_ca(std::string_view common_name, KeyType type, WallTime now
   return KeyPair{certificate_pem(x.get()), key_pem(key.get())};
 }
 
-Result<KeyPair> make_leaf(const KeyPair& issuer, const LeafSpec& spec, KeyType type, WallTime now, seconds lifetime) {
+Result<KeyPair> make_leaf(const KeyPair& issuer, const LeafSpec& spec, KeyType type, WallTime now, seconds lifetime,
+                          const std::vector<std::string>& more_organizations) {
   const auto ca = read_certificate(issuer.certificate);
   const auto ca_key = read_key(issuer.key);
   if (!ca || !ca_key) return broken("the CA can't be read");
@@ -241,8 +242,9 @@ Result<KeyPair> make_leaf(const KeyPair& issuer, const LeafSpec& spec, KeyType t
   if (!x) return broken("a certificate could not be made");
   auto* const name = X509_get_subject_name(x.get());
   const bool encipher = type == KeyType::rsa;  // RSA key exchange, for old clients; ECDSA keys only sign (RFC 5480, section 3)
-  const bool good = add_name(name, "O", spec.organization) && add_name(name, "CN", spec.common_name) &&
-                    X509_set_issuer_name(x.get(), X509_get_subject_name(ca.get())) == 1 &&
+  const bool good = add_name(name, "O", spec.organization) &&
+                    std::ranges::all_of(more_organizations, [&](const auto& one) { return add_name(name, "O", one); }) &&
+                    add_name(name, "CN", spec.common_name) && X509_set_issuer_name(x.get(), X509_get_subject_name(ca.get())) == 1 &&
                     add_extension(x.get(), ca.get(), NID_basic_constraints, "critical,CA:FALSE") &&
                     add_extension(x.get(), ca.get(), NID_key_usage,
                                   encipher ? "critical,digitalSignature,keyEncipherment" : "critical,digitalSignature") &&

@@ -24,7 +24,8 @@ reconcile::Result<KeyPair> make_ca(std::string_view common_name, KeyType type, W
 // Generates a leaf. It never expires later than its issuer. Returns Code::invalid if the CA has expired or its key doesn't belong to its
 // certificate.
 reconcile::Result<KeyPair> make_leaf(const KeyPair& issuer, const LeafSpec& spec, KeyType type, WallTime now,
-                                     std::chrono::seconds lifetime = leaf_lifetime);
+                                     std::chrono::seconds lifetime = leaf_lifetime,
+                                     const std::vector<std::string>& more_organizations = {});
 // Generates a key that signs the tokens of service accounts; `certificate` is the public key as PEM (SubjectPublicKeyInfo).
 reconcile::Result<KeyPair> make_signing_keys(KeyType type);
 

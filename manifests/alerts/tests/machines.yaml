@@ -218,6 +218,20 @@ tests:
   promql_expr_test:
   - {expr: 'count(ALERTS{alertname="EndstateClusterUndersized",alertstate="firing"})', eval_time: 4m, exp_samples: []}
   - {expr: 'count(ALERTS{alertname="EndstateClusterUndersized",alertstate="firing"})', eval_time: 30m, exp_samples: []}
+- name: 'EndstateClusterWithoutBackups fires'
+  interval: 1m
+  input_series:
+  - {series: 'endstate_cluster_condition{namespace="prod",cluster="hz",condition="BackupProven",status="False",reason="NoBackupTarget"}', values: '1x100'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateClusterWithoutBackups",alertstate="firing"})', eval_time: 90m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateClusterWithoutBackups is silent: backups are set up soon after the creation'
+  interval: 1m
+  input_series:
+  - {series: 'endstate_cluster_condition{namespace="prod",cluster="hz",condition="BackupProven",status="False",reason="NoBackupTarget"}', values: '1x20 stale'}
+  - {series: 'endstate_cluster_condition{namespace="prod",cluster="hz",condition="BackupProven",status="False",reason="BackupPending"}', values: '_x20 1x80'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateClusterWithoutBackups",alertstate="firing"})', eval_time: 15m, exp_samples: []}
+  - {expr: 'count(ALERTS{alertname="EndstateClusterWithoutBackups",alertstate="firing"})', eval_time: 90m, exp_samples: []}
 - name: 'EndstateEtcdNotBackedUp fires'
   interval: 30s
   input_series:

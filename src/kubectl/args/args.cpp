@@ -40,7 +40,6 @@ struct Raw {
   std::string request_timeout = "30s", timeout = "0s", interval = "2s", enrol_timeout = "60s", dry_run = "none", machine_seconds;
   RolloutArgs rollout;
   DiffArgs diff;
-  KubeconfigArgs kubeconfig;
   TopArgs top;
   EnrolArgs enrol;
   std::string enrol_ttl;
@@ -201,7 +200,6 @@ class Builder {
     rollout();
     diff();
     describe();
-    kubeconfig();
     top();
     hosts();
     enrol();
@@ -220,6 +218,7 @@ class Builder {
     add_release_commands(app, tools);
     add_console_command(app, tools);
     add_cluster_commands(app, tools);
+    add_kubeconfig_command(app, tools);
     add_ground_commands(app, tools);
     add_settings_commands(app, tools);
     add_addon_commands(app, tools);
@@ -362,26 +361,6 @@ class Builder {
     app->add_flag("--client", raw_.version.client, "Only that of the plugin; asks no cluster");
     app->add_option("-o,--output", raw_.version.output, "json or yaml; absent: for people")->check(CLI::IsMember({"json", "yaml"}));
     commands_.push_back({app, [this]() -> std::variant<Args, int> { return Args{{}, raw_.version}; }});
-  }
-
-  void kubeconfig() {
-    auto* app = sub(app_, "kubeconfig", "The kubeconfig of a cluster's administrator, from its Secret", codes_of_one);
-    add_target(*app, raw_, "NAME, or cluster/NAME");
-    app->add_flag("--oidc", raw_.kubeconfig.oidc, "One for everybody instead: it has no credentials, and logs in with kubelogin");
-    app->add_option("--oidc-scope", raw_.kubeconfig.scopes, "The login also asks for this scope, like groups for Dex; may be repeated")
-        ->allow_extra_args(false)
-        ->delimiter(',')
-        ->needs("--oidc");
-    app->add_option("--output", raw_.kubeconfig.output, "A file that only you can read (mode 0600); absent: the standard output");
-    commands_.push_back({app, [this]() -> std::variant<Args, int> {
-                           auto args = raw_.kubeconfig;
-                           auto words = raw_.target;
-                           if (words.size() == 1 && words[0].find('/') == std::string::npos) words.insert(words.begin(), "cluster");
-                           const auto target = parse_target(words, {"Cluster"});
-                           if (!target) return wrong("name a cluster, like hz-a" + kind_hint(words, {"Cluster"}));
-                           args.target = *target;
-                           return Args{{}, std::move(args)};
-                         }});
   }
 
   void rights() {

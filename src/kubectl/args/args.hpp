@@ -84,6 +84,10 @@ struct KubeconfigArgs {
   std::string output;  // a file; "": standard output
   bool oidc = false;
   std::vector<std::string> scopes{};
+  bool admin = false;  // the stored one, instead of a new certificate
+  std::string user{};  // "": the caller, as an administrator unless there are groups
+  std::vector<std::string> groups{};
+  std::chrono::seconds ttl = std::chrono::hours(24);
 };
 struct EnrolArgs {
   std::string host;

@@ -58,6 +58,8 @@ TEST_CASE("kubeconfig takes a cluster's name, as it is or with its kind", "[args
     CHECK((args.target.name == "hz-a" && args.output.empty()));
   }
   CHECK(std::get<KubeconfigArgs>(parse({"kubeconfig", "hz-a", "--output", "f"}).args().command).output == "f");
+  const auto both = parse({"--user", "mine", "kubeconfig", "hz-a", "--user", "alice"});
+  CHECK((both.args().common.user == "mine" && std::get<KubeconfigArgs>(both.args().command).user == "alice"));
   for (const auto& words : std::vector<std::vector<const char*>>{{"kubeconfig"}, {"kubeconfig", "machine/m"}}) {
     const auto parsed = parse(words);
     CHECK(parsed.code() == 2);

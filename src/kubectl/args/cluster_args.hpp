@@ -53,6 +53,7 @@ struct CreateClusterArgs {
   bool local_storage = false;
   std::string load_balancer{}, load_balancer_chart{};  // its addresses; where MetalLB's chart is
   std::int64_t expected_nodes = 0;
+  bool reuse_data = false;
 
   std::int64_t nodes() const { return std::max(workers, expected_nodes); }
 };

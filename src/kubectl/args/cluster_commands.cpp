@@ -158,6 +158,7 @@ void add_create_cluster(CLI::App& parent, const CommandTools& tools) {
   app->add_option("--etcd-replicas", args.etcd_replicas, "It can't be changed later; absent: as the control plane's")
       ->check(CLI::IsMember({1, 3, 5}));
   app->add_flag("--encryption", args.encryption, "Encrypts Secrets in etcd; --encryption=false: doesn't");
+  app->add_flag("--reuse-data", args.reuse_data, "Starts on the volumes and keys that a deleted Cluster of this name has left");
   app->add_flag("--audit", args.audit, "The API servers write an audit log to their standard output");
   app->add_option("--oidc-issuer", args.oidc_issuer, "The https URL of an issuer whose tokens the cluster accepts");
   app->add_option("--oidc-client-id", args.oidc_client_id, "The audience of these tokens");

@@ -41,6 +41,7 @@ void add_backup_commands(CLI::App& root, const CommandTools& tools);
 void add_cluster_commands(CLI::App& root, const CommandTools& tools);
 void add_console_command(CLI::App& root, const CommandTools& tools);
 void add_ground_commands(CLI::App& root, const CommandTools& tools);
+void add_kubeconfig_command(CLI::App& root, const CommandTools& tools);
 void add_maintenance_commands(CLI::App& root, const CommandTools& tools);
 void add_release_commands(CLI::App& root, const CommandTools& tools);
 void add_settings_commands(CLI::App& root, const CommandTools& tools);

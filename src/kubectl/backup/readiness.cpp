@@ -1,10 +1,10 @@
 // What a drill checks besides the data: the Jobs of a restore run in the Cluster's namespace, and work in its volumes.
 #include "controllers/cluster/hosted/children/site.hpp"
 #include "controllers/common/quantity.hpp"
+#include "controllers/model/cluster_size.hpp"
 #include "reconcile/kube/workloads.hpp"
 #include "src/kubectl/backup/state.hpp"
 #include "src/kubectl/backup/steps.hpp"
-#include "src/kubectl/backup/volume.hpp"
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/resources.hpp"
@@ -15,7 +15,7 @@ namespace {
 using reconcile::Code, reconcile::fail;
 
 Result<void> check_room(Client& client, const cluster::Site& site, std::int64_t bytes) {
-  const auto needed = bytes + room_for_restore(bytes);
+  const auto needed = sizing::member_volume(bytes);
   for (std::int64_t i = 0; i < site.members; ++i) {
     const auto name = "data-" + site.member(i);
     const auto claim = get_json(client, reconcile::resource_of<reconcile::PersistentVolumeClaim>, site.name_space, name);

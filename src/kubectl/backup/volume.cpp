@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "controllers/backup/report.hpp"
+#include "controllers/model/cluster_size.hpp"
 #include "src/kubectl/backup/programs.hpp"
 
 namespace endstate::kubectl {
@@ -37,7 +38,7 @@ Result<void> MemberVolume::make_room(std::int64_t bytes) const {
   return on_disk(root_, [&]() -> std::string {
     fs::remove_all(next_);
     fs::remove(download_);
-    const auto needed = room_for_restore(bytes), free = static_cast<std::int64_t>(fs::space(root_).available);
+    const auto needed = sizing::room_for_restore(bytes), free = static_cast<std::int64_t>(fs::space(root_).available);
     if (free >= needed) return {};
     return "its volume has " + std::to_string(free >> 20U) + " MiB free, and the restore needs " + std::to_string(needed >> 20U) +
            ": expand the claim, or delete an earlier ClusterRestore that still keeps data there";

@@ -7,9 +7,6 @@
 
 namespace endstate::kubectl {
 
-// Returns what a restore needs beside the running member: the snapshot twice, and two write-ahead logs of 64 MB for each of two folders.
-inline std::int64_t room_for_restore(std::int64_t bytes) { return 2 * bytes + (std::int64_t{256} << 20U); }
-
 class MemberVolume {
  public:
   MemberVolume(std::filesystem::path root, const std::string& restore_id);

@@ -7,6 +7,7 @@ namespace endstate::kubectl {
 std::string_view seed_source();
 std::string_view bootstrap_packages_yaml();
 std::string_view bootstrap_kubeadm_yaml();
+std::string_view bootstrap_admission_yaml();
 std::string_view bootstrap_storage_yaml();
 std::string_view system_namespace_yaml();
 

@@ -93,7 +93,8 @@ Result<Probed> Ground::seed(const InventoryHost& first, const Json& assignment) 
   const auto bundle = load_agent_bundle(setup);
   if (!bundle) return fail(bundle.error());
   const auto work = sh_assignment("assignment", assignment.dump()) +
-                    sh_assignment("kubeadm_config", yaml_stream(init_configuration(request_, first))) + "seed";
+                    sh_assignment("kubeadm_config", yaml_stream(init_configuration(request_, first))) +
+                    sh_assignment("admission_config", std::string(bootstrap_admission_yaml())) + "seed";
   std::vector<RemoteJob> jobs{
       {first.name, first.address, setup_script(target_for(first, "none"), setup, *bundle, work_for(request_, first, work))}};
   run_remotely(jobs, setup, "installs Kubernetes", out_);

@@ -92,6 +92,15 @@ void merge_into(Json& ours, const Json& given) {
     ours = given;
 }
 
+// An API server reads only one such file, so the user's takes the place of ours.
+void drop_our_admission(Json& ours, const Json& given) {
+  constexpr const char* flag = "admission-control-config-file";
+  if (element_named(dig_items(given, "apiServer.extraArgs"), flag) == nullptr) return;
+  auto& flags = ours["apiServer"]["extraArgs"];
+  const auto found = std::find_if(flags.begin(), flags.end(), [&](const Json& one) { return dig_text(one, "name") == flag; });
+  if (found != flags.end()) flags.erase(found);
+}
+
 std::string image_from(const char* reference, const CatalogOptions& source) {
   const auto name = image_name(reference, source.registry);
   return name.repository() + ":" + name.tag;
@@ -146,6 +155,7 @@ std::vector<Json> init_configuration(const MetaRequest& request, const Inventory
     out.at(1)["imageRepository"] = repository.substr(0, repository.rfind('/'));
     out.at(1)["dns"]["imageRepository"] = repository;
   }
+  for (const auto& given : request.own_config) drop_our_admission(out.at(1), given);
   for (auto& document : out)
     for (const auto& given : request.own_config)
       if (dig(given, "kind") == dig(document, "kind")) merge_into(document, given);
@@ -191,7 +201,6 @@ std::vector<Json> member_objects(const MetaRequest& request, const MetaSources& 
   constexpr std::chrono::seconds member_drain = std::chrono::hours(24);
   auto objects = ground_objects(meta_cluster_name, std::string(v1alpha1::system_namespace), config);
   objects.cluster.merge_patch(naming_members(meta_set_name));
-  objects.cluster["spec"]["controlPlane"].erase("rehearseUpgrades");
   objects.cluster.merge_patch(annotating(node_port_address, request.address));
   const auto secret = keys_secret(objects.cluster, keys);
   auto out = member_packages(request, sources, keys.empty() ? "" : dig_text(secret, "metadata.name"));

@@ -43,10 +43,23 @@ TEST_CASE_METHOD(Servers, "bootstrap: a user's flags for the API server are adde
   REQUIRE(request);
   CHECK(request->others.size() == 1);
   const auto made = init_configuration(*request, hosts[0]).at(1);
-  CHECK(dig_items(made, "apiServer.extraArgs").size() == 2);
+  CHECK(dig_items(made, "apiServer.extraArgs").size() == 3);
   CHECK(dig_text(made, "controlPlaneEndpoint") == "10.244.0.10:6443");
   CHECK(dig_text(made, "imageRepository") == "registry.example.com/k8s");
   CHECK_THAT(dig_text(made, "networking.podSubnet"), !Catch::StartsWith("10.244."));
+}
+
+TEST_CASE_METHOD(Servers, "bootstrap: the API server enforces Pod Security, unless a user's own admission replaces that", "[kubectl]") {
+  std::string file = "/etc/kubernetes/pod-security/config.yaml";
+  SECTION("by default") {}
+  SECTION("another file") {
+    file = "/etc/own.yaml";
+    config = "{apiVersion: kubeadm.k8s.io/v1beta4, kind: ClusterConfiguration, apiServer: {extraArgs: [" +
+             ("{name: admission-control-config-file, value: " + file + "}]}}");
+  }
+  const auto made = init_configuration(read().value(), hosts[0]).at(1);
+  REQUIRE(dig_items(made, "apiServer.extraArgs").size() == 2);
+  CHECK(dig_items(made, "apiServer.extraArgs").back() == Json{{"name", "admission-control-config-file"}, {"value", file}});
 }
 
 TEST_CASE_METHOD(Servers, "bootstrap: all templates are filled, and no other cluster shares the members' packages", "[kubectl]") {

@@ -7,6 +7,7 @@
 #   is_member         not empty for a member or a spare
 #   assignment        seed: the spec of a HostAssignment
 #   kubeadm_config    seed: for kubeadm init
+#   admission_config  seed: for the API server
 # shellcheck disable=SC2154,SC2015 # the values above, and those of the other two files; what follows || ends the work
 state=/var/lib/endstate-kubeadm
 
@@ -79,7 +80,10 @@ seed() {
     printf 'apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\nresources:\n- resources: [secrets]\n  providers:\n%s\n' \
       "  - secretbox: {keys: [{name: first, secret: \"$(head -c 32 /dev/urandom | base64)\"}]}" >"$kube"/encryption/config.yaml
   fi
-  [ -f "$kube"/kubelet.conf ] && [ ! -f $state/joining ] || say "$kubeadm_config" >$state/init.yaml
+  if [ ! -f "$kube"/kubelet.conf ] || [ -f $state/joining ]; then
+    say "$kubeadm_config" >$state/init.yaml
+    mkdir -p "$kube"/pod-security && say "$admission_config" >"$kube"/pod-security/config.yaml || die "can't write to $kube"
+  fi
   say "$assignment" >"$work/assignment"
   sync
   "$agent" --seed "$work/assignment" --config "$conf" >$state/seed.log 2>&1 9>&- ||

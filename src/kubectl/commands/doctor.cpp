@@ -5,8 +5,11 @@
 #include <map>
 #include <set>
 
+#include "apis/v1alpha1/reasons/backup.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/backups.hpp"
 #include "reconcile/base/describe.hpp"
+#include "src/kubectl/client/plain.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -23,6 +26,10 @@ class Doctor {
     server();
     policies();
     clusters();
+    for (const auto& c : f_.clusters) {
+      backups(*c);
+      encryption(*c);
+    }
     hosts();
     budgets();
     people();
@@ -72,6 +79,32 @@ class Doctor {
         add(Severity::danger, "Cluster " + name + ": break-glass is active, by " + c->status.break_glass->by.str() + ": budgets don't hold",
             "take the annotation endstate.dev/break-glass off");
     }
+  }
+
+  // The condition comes only when the cluster has run, and while an operator does.
+  void backups(const api::Cluster& c) {
+    const auto name = "Cluster " + c.metadata.key().str();
+    const auto* proof = reconcile::find_condition(c.status.conditions, api::condition::backup_proven);
+    const bool had_no_target = proof && proof->reason == api::reason::no_backup_target;
+    const auto selects = [&](const auto& target) { return !target->metadata.deleting() && backup::selects(*target, c); };
+    if (backup::needs_backups(c) && (f_.targets ? std::ranges::none_of(*f_.targets, selects) : had_no_target))
+      return add(Severity::danger, name + " has no backups: it would be lost with its disks", backup::how_to_get_backups(c));
+    if (!proof || proof->status == api::ConditionStatus::true_ || (had_no_target && !backup::needs_backups(c))) return;
+    add(proof->reason == api::reason::backup_pending ? Severity::note : Severity::danger,
+        name + " has no proven backup: " + plain(proof->message.str()), "see docs/runbook/" + plain(proof->reason.str()) + ".md");
+  }
+
+  void encryption(const api::Cluster& c) {
+    const auto& plane = c.status.control_plane;
+    const auto has_secrets = [](const auto& resources) { return std::ranges::count(resources, reconcile::Text("secrets")) > 0; };
+    if (c.spec.control_plane.type != api::ControlPlaneType::hosted || plane.package_version.empty() ||
+        (plane.encryption && has_secrets(plane.encryption->resources)))
+      return;
+    const auto what = "Cluster " + c.metadata.key().str() + " doesn't encrypt its Secrets: whoever gets a volume or a snapshot reads them";
+    if (c.spec.control_plane.encryption)
+      add(Severity::note, what, "nothing, if spec.controlPlane.encryption says what you want");
+    else
+      add(Severity::danger, what, "set spec.controlPlane.encryption to {}, or to {enabled: false} if that is intended (docs/access.md)");
   }
 
   void hosts() {

@@ -1,9 +1,11 @@
-// The command `doctor`: finds settings of an installation that violate docs/security.md or break its guarantees. Pure.
+// The command `doctor`: finds settings of an installation that violate docs/security.md or break its guarantees, and clusters
+// whose data isn't safe. Pure.
 #pragma once
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "apis/v1alpha1/backup.hpp"
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
@@ -32,6 +34,7 @@ struct DoctorFacts {
   std::vector<Ref<v1alpha1::ChangeBudget>> budgets;
   std::vector<Holder> holders;              // of edit, admin or cluster-admin in namespaces with Clusters or Hosts
   std::vector<std::string> old_hand_overs;  // Secrets endstate-host-... outside endstate-system, as <namespace>/<name>
+  std::optional<std::vector<Ref<v1alpha1::BackupTarget>>> targets{};  // nullopt: they can't be read
 };
 
 enum class Severity : std::uint8_t { danger, note };

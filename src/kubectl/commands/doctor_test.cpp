@@ -76,3 +76,39 @@ TEST_CASE("clusters, hosts, budgets and people are looked at", "[kubectl][doctor
   CHECK(all.front().severity == Severity::danger);
   CHECK(doctor_text(all).find("DANGER  ") == 0);
 }
+
+TEST_CASE("a cluster without backups or encryption is a danger, unless its owner has said so", "[kubectl][doctor]") {
+  auto f = sound();
+  const auto c = std::make_shared<api::Cluster>();
+  c->spec.control_plane.type = api::ControlPlaneType::hosted;
+  c->status.control_plane.package_version = "v";
+  f.clusters = {c};
+  f.targets.emplace();
+  CHECK(says(f, Severity::danger, "has no backups"));
+  CHECK(says(f, Severity::danger, "doesn't encrypt"));
+  const auto target = std::make_shared<api::BackupTarget>();
+  SECTION("both are declared") {
+    c->metadata.annotations.set("endstate.dev/no-backups", "true");
+    c->spec.control_plane.encryption = api::Encryption{.enabled = false, .resources = {}};
+    CHECK(diagnose(f).front().severity == Severity::note);
+    CHECK(says(f, Severity::note, "doesn't encrypt"));
+  }
+  SECTION("both are there") {
+    f.targets->push_back(target);
+    c->status.control_plane.encryption.emplace().resources = {"secrets"};
+    CHECK(diagnose(f).front().severity == Severity::note);
+    c->status.conditions = {{.type = "BackupProven", .status = api::ConditionStatus::false_, .reason = "DrillFailed"}};
+    CHECK(says(f, Severity::danger, "has no proven backup"));
+  }
+  SECTION("the target is for other clusters") {
+    target->spec.cluster_selector.emplace().match_labels.set("tier", "gold");
+    f.targets->push_back(target);
+    CHECK(says(f, Severity::danger, "has no backups"));
+  }
+  SECTION("the targets can't be read") {
+    f.targets.reset();
+    c->spec.control_plane.type = api::ControlPlaneType::machines;
+    c->status.conditions = {{.type = "BackupProven", .status = api::ConditionStatus::false_, .reason = "NoBackupTarget"}};
+    CHECK(says(f, Severity::danger, "has no backups"));
+  }
+}

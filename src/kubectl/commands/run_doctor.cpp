@@ -60,6 +60,10 @@ class FactReader {
     list(f_.clusters, "Clusters");
     list(f_.hosts, "Hosts");
     list(f_.budgets, "ChangeBudgets");
+    if (auto targets = s_.client.list<v1alpha1::BackupTarget>(""))
+      f_.targets = std::move(*targets);
+    else
+      unread_.push_back("BackupTargets: " + targets.error().message);
     people();
     return std::move(f_);
   }

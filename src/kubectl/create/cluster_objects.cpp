@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/api_server.hpp"
 #include "apis/v1alpha1/names.hpp"
+#include "apis/v1alpha1/reasons/hosted.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/parse/yaml.hpp"
@@ -81,8 +82,8 @@ std::vector<UsedRange> used_ranges(const ClusterRequest& request, const MetaFact
 ClusterChoices cluster_choices(const ClusterRequest& request, const MetaFacts& facts) {
   const auto& args = request.args;
   ClusterChoices out{.ranges = {args.pod_cidr, args.service_cidr}};
-  out.encryption = facts.cluster.is_null() && args.encryption ? Json{{"resources", Json::array({"secrets"})}}
-                                                              : dig(facts.cluster, "spec.controlPlane.encryption");
+  out.encryption =
+      facts.cluster.is_null() && !args.encryption ? Json{{"enabled", false}} : dig(facts.cluster, "spec.controlPlane.encryption");
   out.stored_spec = dig(facts.cluster, "spec");
   out.audit = dig(facts.cluster, "spec.controlPlane.audit");
   if (args.audit && out.audit.is_null()) out.audit = Json::object();
@@ -153,6 +154,7 @@ ClusterObjects cluster_objects(const ClusterRequest& request, const ClusterChoic
   const auto& args = request.args;
   auto out = cluster_templates(args.name, request.name_space);
 
+  if (args.reuse_data) out.cluster["metadata"]["annotations"][std::string(v1alpha1::annotation::reuse_data)] = "true";
   auto& spec = out.cluster["spec"];
   spec["packageVersion"]["name"] = dig_text(packages.cluster, "metadata.name");
   if (!choices.ranges.pods.empty()) spec["clusterNetwork"]["pods"]["cidrBlocks"].push_back(choices.ranges.pods);

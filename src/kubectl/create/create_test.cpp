@@ -262,14 +262,15 @@ status:
   CHECK(creation_progress(cluster, set, machines).stalled.size() == 1);
 }
 
-TEST_CASE("a new cluster encrypts, an existing one stays as it is, and an issuer gets a ConfigMap", "[kubectl][create]") {
+TEST_CASE("only a new cluster is told not to encrypt, and an issuer gets a ConfigMap", "[kubectl][create]") {
   auto args = usual();
   auto facts = good_facts();
-  CHECK(dig(cluster_choices(request_of(args), facts).encryption, "resources") == Json::array({"secrets"}));
+  CHECK(cluster_choices(request_of(args), facts).encryption.is_null());
   facts.cluster = yaml("spec: {controlPlane: {type: Hosted}}");
   CHECK(cluster_choices(request_of(args), facts).encryption.is_null());
   args.encryption = false;
-  CHECK(cluster_choices(request_of(args), good_facts()).encryption.is_null());
+  CHECK(cluster_choices(request_of(args), facts).encryption.is_null());
+  CHECK(dig(cluster_choices(request_of(args), good_facts()).encryption, "enabled") == false);
 
   CHECK_THAT(refusal([](auto& a) { a.oidc_issuer = "https://sso"; }), Contains("--oidc-client-id"));
   CHECK_THAT(refusal([](auto& a) { a.oidc_issuer = a.oidc_client_id = "http://sso"; }), Contains("https URL"));

@@ -3,6 +3,7 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/names.hpp"
+#include "controllers/cluster/hosted/past/retained_data.hpp"
 #include "src/kubectl/create/balancer.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/installation.hpp"
@@ -25,6 +26,7 @@ class MetaFactReader {
     if (cluster) {
       f_.cluster = *cluster;
       own_objects();
+      if (cluster->is_null()) retained();
       installation();
     }
     if (const auto found = known("the namespace", get_json(client_, core_resource::name_space, "", name_space)))
@@ -61,6 +63,21 @@ class MetaFactReader {
         known("the Machines", list_json(client_, resource_of<v1alpha1::Machine>, name_space, of_set)).value_or(std::vector<Json>());
     f_.hosts = known("the Hosts", client_.list<v1alpha1::Host>(name_space));
     f_.releases = known("the package versions", stored_releases(client_)).value_or(std::vector<StoredRelease>());
+  }
+
+  // The operator makes the same check, so it doesn't matter if these can't be read.
+  void retained() {
+    const auto& name = request_.args.name;
+    const auto its = std::string(v1alpha1::label::cluster_name) + "=" + name + "," + std::string(v1alpha1::label::component);
+    const auto add = [&](const reconcile::Resource& resource, const char* kind, const auto& is_data) {
+      for (const auto& object : list_json(client_, resource, request_.name_space, its).value_or(std::vector<Json>()))
+        if (const auto own = dig_text(object, "metadata.name");
+            dig(object, "metadata.deletionTimestamp").is_null() && dig_items(object, "metadata.ownerReferences").empty() && is_data(own))
+          f_.retained.push_back(kind + own);
+    };
+    add(core_resource::secret, "secret/",
+        [&](const std::string& own) { return own.starts_with(name + "-") && cluster::is_lasting_key(own.substr(name.size() + 1)); });
+    add(core_resource::volume_claim, "pvc/", [&](const std::string& own) { return own.starts_with("data-" + name + "-etcd-"); });
   }
 
   // The chart's value gives the operator a flag and a role. An operator that runs outside of the cluster shows only the role.

@@ -21,6 +21,7 @@ struct MetaFacts {
   bool has_priority_class = false;           // the chart's
   std::vector<std::string> unread;           // "the nodes"
   std::vector<UsedRange> balancer_ranges{};  // of other Clusters
+  std::vector<std::string> retained{};       // of a deleted Cluster of that name, like "secret/prod-ca"
 };
 
 // Fails if the API server doesn't answer.

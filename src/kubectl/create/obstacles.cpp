@@ -3,6 +3,7 @@
 #include <map>
 
 #include "controllers/cluster/addons/pattern.hpp"
+#include "controllers/cluster/hosted/past/retained_data.hpp"
 #include "controllers/common/host_selector.hpp"
 #include "controllers/common/indexes.hpp"
 #include "reconcile/json/untrusted.hpp"
@@ -147,6 +148,8 @@ Obstacles meta_obstacles(const ClusterRequest& request, const ClusterChoices& ch
   Obstacles out;
   check_installation(request, facts, out);
   if (facts.cluster.is_null()) {
+    if (!facts.retained.empty() && !request.args.reuse_data)
+      out.push_back(cluster::retained_text(request.name_space, request.args.name, facts.retained, "give --reuse-data"));
     if (facts.storage_classes) check_storage(request.args.storage_class, *facts.storage_classes, out);
     if (facts.nodes) check_etcd_nodes(choices.etcd_members, *facts.nodes, out);
     if (facts.nodes) check_service_lb(request, *facts.nodes, out);

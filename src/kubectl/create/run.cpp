@@ -8,9 +8,9 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/names.hpp"
+#include "src/kubectl/access/run.hpp"
 #include "src/kubectl/catalog/publishers.hpp"
 #include "src/kubectl/catalog/run.hpp"
-#include "src/kubectl/commands/run.hpp"
 #include "src/kubectl/create/creation_progress.hpp"
 #include "src/kubectl/create/node_ports.hpp"
 #include "src/kubectl/create/obstacles.hpp"
@@ -74,6 +74,12 @@ Result<CatalogPackages> packages_for_cluster(const ClusterRequest& request, cons
   return catalog_packages(*lock, source);
 }
 
+Json without_limits(Json components) {
+  for (auto& component : components)
+    if (dig(component, "resources").is_object()) component["resources"].erase("limits");
+  return components;
+}
+
 CreationPlan plan_creation(const ClusterRequest& request, const MetaFacts& facts, std::ostream& log) {
   CreationPlan plan;
   plan.choices = cluster_choices(request, facts);
@@ -87,7 +93,7 @@ CreationPlan plan_creation(const ClusterRequest& request, const MetaFacts& facts
   auto objects = cluster_objects(request, plan.choices, *packages);
   auto differences = existing_differences(objects, facts);
   if (const char* path = "spec.controlPlane.components";
-      request.args.expected_nodes > 0 && !facts.cluster.is_null() && dig(objects.cluster, path) != dig(facts.cluster, path))
+      request.args.expected_nodes > 0 && !facts.cluster.is_null() && dig(objects.cluster, path) != without_limits(dig(facts.cluster, path)))
     differences.push_back("Cluster " + request.args.name + " exists with other " + path + " (--expected-nodes): use kubectl edit");
   plan.obstacles.insert(plan.obstacles.end(), differences.begin(), differences.end());
   // Whoever applies what -o yaml prints loses no later edit.
@@ -216,6 +222,7 @@ int finish_creation(const Session& s, const ClusterRequest& request, Interruptio
     if (const int code = run_kubeconfig(s, {{"Cluster", args.name}, args.kubeconfig_out}); code != exit_code::good) return code;
     s.out << "Its kubeconfig is in " << args.kubeconfig_out << "\n";
   }
+  s.out << "Back it up with `kubectl endstate backup setup`, unless a BackupTarget selects it already.\n";
   if (!args.wait || !args.verify || args.workers == 0) return exit_code::good;
   if (!watch.workers_ready()) {
     s.out << "Install your own network in the cluster now, and then run: kubectl endstate verify " << target << "\n";

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "controllers/cluster/hosted/children/sizes.hpp"
 #include "controllers/model/addons.hpp"
 #include "controllers/model/cluster_size.hpp"
 #include "src/kubectl/create/request.hpp"
@@ -12,10 +13,8 @@ namespace {
 Json sized_components(std::int64_t nodes) {
   Json out;
   for (const auto& need : sizing::component_needs) {
-    const auto memory = need.mebibytes.of(nodes);
-    out[need.name]["resources"] = {
-        {"requests", {{"cpu", std::to_string(need.millicores.of(nodes)) + "m"}, {"memory", std::to_string(memory) + "Mi"}}},
-        {"limits", {{"memory", std::to_string(2 * memory) + "Mi"}}}};
+    out[need.name]["resources"]["requests"] = {{"cpu", std::to_string(need.millicores.of(nodes)) + "m"},
+                                               {"memory", std::to_string(need.mebibytes.of(nodes)) + "Mi"}};
   }
   if (nodes < 1000) return out;
   const int writes = nodes < 3000 ? 500 : 1000;
@@ -31,6 +30,8 @@ void size_cluster(Json& spec, std::int64_t nodes, const Json& package, const Jso
   const auto planned = sizing::with_room(nodes);
   if (planned <= sizing::nodes_by_default) return;
   spec["controlPlane"]["components"] = sized_components(planned);
+  if (constexpr std::int64_t nodes_in_usual_volume = 500; planned > nodes_in_usual_volume)
+    spec["controlPlane"]["etcd"]["storage"]["size"] = cluster::in_gibibytes(sizing::member_volume(sizing::largest_database));
   const auto set = [&](const char* addon, const char* key, std::string value) {
     const auto* declared = element_named(dig_items(package, "spec.addons"), addon);
     if (declared == nullptr || element_named(dig_items(*declared, "values"), key) == nullptr) return;  // of an older catalog

@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/reasons/addons.hpp"
+#include "apis/v1alpha1/reasons/backup.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
@@ -267,7 +268,7 @@ TextTree tree_of(const api::Cluster& cluster, const Refs<api::MachineSet>& sets,
   add_conditions(cluster.status.conditions,
                  {api::condition::ready, api::condition::connected, api::condition::stalled, api::condition::common_fault,
                   api::condition::addons_ready, api::condition::addons_available, api::condition::kubernetes_service_ready,
-                  api::condition::subscribed, api::condition::undersized},
+                  api::condition::subscribed, api::condition::undersized, api::condition::backup_proven},
                  now, root);
   if (const auto& turn = cluster.status.channel; turn && turn->start_time != WallTime{}) root.add(turn_text(*turn, now));
   if (cluster.status.blocked_by) root.add(blocked_text(*cluster.status.blocked_by, now));

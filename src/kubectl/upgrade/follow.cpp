@@ -95,6 +95,9 @@ int follow_upgrade(const Session& s, const UpgradeArgs& args) {
     const auto members = member_set_of(in->cluster->spec.control_plane);
     if (members.empty()) show("cluster/" + args.cluster, progress_of_control_plane(*in->cluster));
     const bool has_control_plane = is_complete;
+    if (const auto& by = in->cluster->status.blocked_by;
+        !members.empty() && by && (by->reason == api::reason::no_backup_target || by->reason == api::reason::backup_failed))
+      show("backup", {Progress::Verdict::failed, by->message.str()});
     if (const auto rehearsed = rehearsal_of(*in->cluster, !members.empty())) show("rehearsal", *rehearsed);
     for (const bool first : {true, false})
       if (is_complete)

@@ -8,6 +8,7 @@
 #include "apis/v1alpha1/packages.hpp"
 #include "controllers/pki/keys/pki.hpp"
 #include "controllers/pki/operator_token.hpp"
+#include "src/kubectl/access/signing.hpp"
 #include "src/kubectl/catalog/sources.hpp"
 #include "src/kubectl/client/kubeconfig.hpp"
 #include "src/kubectl/client/secret.hpp"
@@ -15,7 +16,6 @@
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/resources.hpp"
 #include "src/kubectl/text/text.hpp"
-#include "src/kubectl/verify/administrator.hpp"
 #include "src/kubectl/verify/pod_exec.hpp"
 #include "src/kubectl/verify/verdicts.hpp"
 #include "src/kubectl/verify/workspace.hpp"
@@ -268,7 +268,11 @@ int run_verify(const Session& s, const VerifyArgs& given, Interruption& interrup
   auto kubeconfig = kubeconfig_of(secret->dump());
   if (!kubeconfig) return s.fail("Secret " + *secret_name + ": " + kubeconfig.error().message, exit_code::no);
   if ((*cluster)->spec.control_plane.machine_set_ref) {
-    if (auto own = as_administrator(s, args.cluster, *kubeconfig, args.timeout + 1h))
+    // The operator's account in an adopted cluster may create no pods.
+    const auto signer = signer_of(s, **cluster, *kubeconfig);
+    if (auto own = signer ? signed_kubeconfig(*kubeconfig, signer->ca, {"endstate:verify", {signer->administrators}, args.timeout + 1h},
+                                              s.client.now())
+                          : reconcile::fail(signer.error()))
       kubeconfig = std::move(own);
     else
       s.err << "note: it signs in as the operator, because it can't as an administrator: " << plain(own.error().message) << "\n";

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "controllers/cluster/hosted/children/child_workloads.hpp"
-#include "controllers/common/quantity.hpp"
+#include "controllers/cluster/hosted/children/sizes.hpp"
 
 namespace endstate::cluster {
 namespace {
@@ -51,7 +51,7 @@ std::vector<std::string> flags(const Site& s) {
       "--peer-client-cert-file=" + key_path("peer-client.crt"),
       "--peer-client-key-file=" + key_path("peer-client.key"),
   };
-  if (const auto bytes = etcd_quota(s.storage_size); bytes > 0) out.push_back("--quota-backend-bytes=" + std::to_string(bytes));
+  if (const auto bytes = etcd_quota(s); bytes > 0) out.push_back("--quota-backend-bytes=" + std::to_string(bytes));
   return out;
 }
 
@@ -73,11 +73,6 @@ Object volume_claim(const Site& s) {
 }
 
 }  // namespace
-
-std::int64_t etcd_quota(const std::string& size) {
-  const auto volume = parse_quantity(size);
-  return volume && volume->nanos > 0 ? std::min<std::int64_t>(volume->whole() / 5 * 4, std::int64_t{8} << 30) : 0;
-}
 
 ChildObject etcd(const Site& s, const PartVersion& version) {
   PodSketch pod;
@@ -108,6 +103,7 @@ ChildObject etcd(const Site& s, const PartVersion& version) {
   const auto name = s.child("etcd");
   auto meta = metadata(s, name, suffix(ControlPlanePart::etcd));
   meta.annotations.set(v1alpha1::annotation::package_version, version.package);
+  if (s.sized_for > 0) meta.annotations.set(sized_for_note, std::to_string(s.sized_for));
   return child(
       reconcile::kind_of<reconcile::StatefulSet>, std::move(meta),
       {{"replicas", s.members},

@@ -5,6 +5,7 @@
 #include "apis/v1alpha1/names.hpp"
 #include "controllers/cluster/hosted/children/own_settings.hpp"
 #include "controllers/cluster/hosted/children/safeguards.hpp"
+#include "controllers/cluster/hosted/children/sizes.hpp"
 
 namespace endstate::cluster {
 
@@ -73,13 +74,14 @@ Object container(const Site& site, const PartVersion& version, const PodSketch& 
   auto mounts = sketch.mounts;
   mounts.push_back({{"name", "pki"}, {"mountPath", key_folder}, {"readOnly", true}});
   const auto command = std::string(program(sketch.part));
+  const auto amounts = with_own_resources(or_usual(version.component.resources, sketch), version.own_resources);
   Object out{{"name", command},
              {"image", version.component.image.str()},
              {"imagePullPolicy", "IfNotPresent"},
              {"command", {command}},
              {"args", flags_of(site, version, sketch)},
              {"ports", sketch.ports},
-             {"resources", resources(with_own_resources(or_usual(version.component.resources, sketch), version.own_resources), sketch)},
+             {"resources", resources(site, amounts, sketch)},
              {"volumeMounts", mounts},
              {"startupProbe", sketch.startup},
              {"livenessProbe", sketch.liveness},
@@ -106,10 +108,11 @@ Object key_volume(const Site& site, const std::vector<KeyFile>& files) {
   return {{"name", "pki"}, {"projected", {{"defaultMode", 0440}, {"sources", sources}}}};
 }
 
-Object resources(const api::ComponentResources& given, const PodSketch& sketch) {
+Object resources(const Site& site, const api::ComponentResources& given, const PodSketch& sketch) {
+  const auto amounts = with_memory_limit(or_usual(given, sketch), site, sketch.part, sketch.memory);
   Object out = Object::object();
-  if (const auto requests = or_usual(given, sketch).requests; !requests.empty()) out["requests"] = object_of(requests);
-  if (!given.limits.empty()) out["limits"] = object_of(given.limits);
+  if (!amounts.requests.empty()) out["requests"] = object_of(amounts.requests);
+  if (!amounts.limits.empty()) out["limits"] = object_of(amounts.limits);
   return out;
 }
 

@@ -37,7 +37,7 @@ struct PodSketch {
   std::chrono::seconds grace{30};
   const char *cpu = "100m", *memory = "128Mi";  // requested if the package requests nothing
 };
-Object resources(const v1alpha1::ComponentResources& given, const PodSketch& sketch);
+Object resources(const Site& site, const v1alpha1::ComponentResources& given, const PodSketch& sketch);
 // The pod template: non-root, without privileges, with a read-only root file system, and with keys as files that only this pod gets.
 Object pod_template(const Site& site, const PartVersion& version, const PodSketch& sketch);
 

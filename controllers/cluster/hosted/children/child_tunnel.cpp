@@ -82,7 +82,8 @@ Object tunnel_container(const Site& s, const v1alpha1::Component& server) {
           {"command", {"/proxy-server"}},
           {"args", merge_flags(tunnel_server_flags(agent_port), server.args)},
           {"ports", Object::array({{{"name", "tunnel"}, {"containerPort", agent_port}, {"protocol", "TCP"}}})},
-          {"resources", resources(server.resources, {.cpu = "20m", .memory = "64Mi"})},
+          // It keeps no objects, so the smallest limit of the parts will do.
+          {"resources", resources(s, server.resources, {.part = ControlPlanePart::scheduler, .cpu = "20m", .memory = "64Mi"})},
           {"volumeMounts", mounts},
           {"livenessProbe", with(http_probe("/healthz", agent_port + 2, false), 10, 6, 10)},
           {"readinessProbe", readiness},

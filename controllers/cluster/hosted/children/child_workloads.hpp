@@ -6,9 +6,6 @@
 namespace endstate::cluster {
 
 inline constexpr int etcd_metrics_port = 2382;
-// The quota for etcd's database on a volume of this size, in bytes: four fifths, at most 8 GiB as etcd recommends. So etcd refuses writes,
-// with an alarm, before its disk is full, and there is room for a snapshot and for defragmentation. 0: etcd's default.
-std::int64_t etcd_quota(const std::string& size);
 
 ChildObject etcd(const Site& site, const PartVersion& version);
 ChildObject api_server(const Site& site, const PartVersion& version);

@@ -30,6 +30,7 @@ void add_leaf(KeyRequest& request, const Site& site, const WantedLeaf& wanted) {
 reconcile::ObjectMeta secret_metadata(const Site& site, std::string_view name, bool owned) {
   auto meta = metadata(site, site.child(name), secret_component, owned);
   meta.labels.set("cluster.x-k8s.io/cluster-name", site.name);
+  if (!owned) meta.annotations.set(made_by_note, site.uid);
   return meta;
 }
 

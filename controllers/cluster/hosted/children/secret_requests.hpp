@@ -8,6 +8,9 @@
 
 namespace endstate::cluster {
 
+// Annotation of a Secret without an owner: the uid of the Cluster for which it was made.
+inline constexpr std::string_view made_by_note = "endstate.dev/cluster-uid";
+
 // Of a new Secret; `name` is without the cluster's. One that isn't `owned` is never deleted by garbage collection.
 reconcile::ObjectMeta secret_metadata(const Site& site, std::string_view name, bool owned);
 // The write of a Secret whose body the actor has made. `found`: the existing one; null: it is created.

@@ -38,6 +38,7 @@ Site site_of(const api::Cluster& c) {
   s.members = c.status.control_plane.etcd_replicas.value_or(api::replicas(etcd));
   s.storage_class = etcd.storage.storage_class_name.str();
   if (!etcd.storage.size.empty()) s.storage_size = etcd.storage.size.str();
+  s.sized_for = c.status.control_plane.sized_for_bytes.value_or(0);
   s.keep_data = api::deletion_policy(etcd.storage) == api::DeletionPolicy::retain;
   const auto snapshots = etcd.snapshots.value_or(api::EtcdSnapshots{});
   s.snapshots = {.enabled = api::enabled(snapshots),

@@ -53,6 +53,8 @@ struct Site {
   std::string name, name_space, uid;
   std::int64_t replicas = 3, members = 3;
   std::string storage_class, storage_size = "10Gi";
+  // The database from which the quota, the volumes and the memory limits follow (sizes.hpp), in bytes. 0: it was created without.
+  std::int64_t sized_for = 0;
   bool keep_data = true;  // when the Cluster is deleted
   SnapshotSite snapshots;
   std::chrono::seconds soak{30}, progress_deadline{300};

@@ -7,7 +7,11 @@
 
 namespace endstate::cluster {
 
-// Keeps more replicas and more snapshots than the defaults, the size of etcd's volumes, and the token with which etcd was created.
+// Returns whether the control plane has neither run nor left any data, so that no default can take something away from it.
+bool is_new(const HostedInput& input);
+
+// Keeps more replicas and more snapshots than the defaults, the sizes that etcd was created with, and its token. Gives a new control plane
+// sizes that fit each other.
 void keep_omitted(const HostedInput& input, Site& site);
 
 std::int64_t replicas_in(const reconcile::Workload& workload);  // spec.replicas

@@ -9,6 +9,7 @@
 #include "controllers/cluster/hosted/hosted_facts.hpp"
 #include "controllers/cluster/hosted/hosted_pass.hpp"
 #include "controllers/cluster/hosted/past/omitted.hpp"
+#include "controllers/cluster/hosted/past/retained_data.hpp"
 #include "controllers/cluster/hosted/past/volume_notes.hpp"
 #include "controllers/cluster/hosted/release/release_state.hpp"
 
@@ -26,6 +27,8 @@ class Recaller {
 
   std::optional<Recalled> run() {
     const bool lost = out_.status.certificates.empty() && out_.status.package_version.empty();
+    if (lost) out_.problem = retained_data(in_);
+    if (out_.problem) return std::move(out_);
     if (lost ? in_.facts.workloads.empty() && volumes_.empty() : !is_behind()) return std::nullopt;
     if (lost && (lacks_keys() || has_other_network())) return std::move(out_);
     if (!read_versions() || !lost) return std::move(out_);

@@ -1,5 +1,5 @@
 // Reads the past of a Hosted control plane from what exists, if the Cluster's status doesn't have it: the status was lost, is older than
-// the workloads, or belongs to a new Cluster over the objects or volumes of an earlier one. Pure.
+// the workloads, or belongs to a new Cluster over the objects or volumes of an earlier one (retained_data.hpp). Pure.
 //
 // Without this, such a control plane would be created: all parts would get the wanted version at once, without a snapshot and without the
 // checks of a release, and missing keys would be generated. The result is stored in a pass that writes nothing else.

@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "apis/v1alpha1/names.hpp"
+#include "controllers/cluster/hosted/children/sizes.hpp"
 #include "controllers/cluster/hosted/hosted_facts.hpp"
 #include "controllers/cluster/hosted/release/release_state.hpp"
 
@@ -37,7 +38,8 @@ VolumeNotes read_notes(const EtcdVolumes& volumes) {
     const auto& notes = volume->metadata.annotations;
     VolumeNotes out{.version = std::string(notes.get(v1alpha1::annotation::package_version)),
                     .rejected = std::string(notes.get(rejected_note)),
-                    .network = std::string(notes.get(network_note))};
+                    .network = std::string(notes.get(network_note)),
+                    .sized_for = noted_size(volume->metadata)};
     const auto members = notes.get(members_note);
     std::from_chars(members.data(), members.data() + members.size(), out.members);
     if (!out.version.empty()) return out;
@@ -53,10 +55,11 @@ std::string network_text(const Site& site) {
 std::vector<reconcile::Action> write_notes(const HostedInput& in, const Site& site) {
   if (!site.created) return {};
   const auto& status = in.cluster.status.control_plane;
-  const reconcile::Labels wanted{{v1alpha1::annotation::package_version, version_of_data(status)},
-                                 {rejected_note, status.rejected_package_version},
-                                 {network_note, network_text(site)},
-                                 {members_note, std::to_string(site.members)}};
+  reconcile::Labels wanted{{v1alpha1::annotation::package_version, version_of_data(status)},
+                           {rejected_note, status.rejected_package_version},
+                           {network_note, network_text(site)},
+                           {members_note, std::to_string(site.members)}};
+  if (site.sized_for > 0) wanted.set(sized_for_note, std::to_string(site.sized_for));
   std::vector<reconcile::Action> out;
   for (const auto& volume : lasting_volumes(in.facts, site)) {
     if (volume->metadata.annotations.contains(wanted)) continue;

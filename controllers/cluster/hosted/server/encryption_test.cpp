@@ -95,7 +95,7 @@ struct Vault {
 const std::set<std::string> plain_text{""};
 
 Vault encrypted() {
-  Vault v(running(1));
+  Vault v(running_unencrypted());
   v.m.cluster.spec.control_plane.encryption.emplace();
   v.settle();
   v.m.operations.clear();
@@ -118,7 +118,7 @@ TEST_CASE("a new cluster encrypts from its first API server on", "[hosted][encry
 
 TEST_CASE("encryption is turned on, widened and turned off in stages, and a field that is left out changes nothing",
           "[hosted][encryption]") {
-  Vault v(running(1));
+  Vault v(running_unencrypted());
   CHECK(v.m.why("Encrypted").empty());
   auto& spec = v.m.cluster.spec.control_plane.encryption;
   spec.emplace();

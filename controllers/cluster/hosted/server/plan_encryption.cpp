@@ -8,6 +8,7 @@
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "controllers/cluster/etcd/space.hpp"
 #include "controllers/cluster/hosted/children/secret_requests.hpp"
+#include "controllers/cluster/hosted/past/omitted.hpp"
 #include "controllers/cluster/hosted/plan_hosted.hpp"
 #include "controllers/cluster/hosted/plan_keys.hpp"
 #include "controllers/cluster/hosted/server/rewrite.hpp"
@@ -16,10 +17,11 @@
 namespace endstate::cluster {
 namespace {
 
-// A field that is left out, as by a tool that applies an older file, changes nothing.
+// A field that is left out, as by a tool that applies an older file, changes nothing in a cluster that has data.
 std::vector<reconcile::Text> resources_to_encrypt(const HostedInput& in) {
   if (const auto& spec = in.cluster.spec.control_plane.encryption) return v1alpha1::encrypted_resources(*spec);
-  return in.facts.encryption ? in.facts.encryption->resources : std::vector<reconcile::Text>();
+  if (in.facts.encryption) return in.facts.encryption->resources;
+  return is_new(in) ? v1alpha1::encrypted_resources({}) : std::vector<reconcile::Text>();
 }
 
 // A Deployment doesn't count a pod that is shutting down, but that still reads and writes with its own keys. One on a lost node stays
@@ -46,7 +48,7 @@ class EncryptionPlanner {
     EncryptionInput input{.state = state_,
                           .wanted = resources_to_encrypt(in_),
                           .asked = notes.get(v1alpha1::annotation::rotate_ca) == encryption_suffix,
-                          .has_data = pass_.site.created || !in_.facts.workloads.empty() || !in_.facts.volumes.empty(),
+                          .has_data = !is_new(in_),
                           .settled = settled && is_recorded && !has_leaving_server(in_),
                           .now = in_.now,
                           .oldest_backup = in_.facts.backups.oldest};

@@ -1,8 +1,14 @@
+#include "src/kubectl/access/run.hpp"
+
+#include "controllers/common/cut.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/kube/workloads.hpp"
+#include "src/kubectl/access/signing.hpp"
 #include "src/kubectl/client/oidc.hpp"
+#include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/secret.hpp"
-#include "src/kubectl/commands/run.hpp"
+#include "src/kubectl/client/who.hpp"
+#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -19,6 +25,33 @@ reconcile::Result<std::string> kubeconfig_for_users(const Session& s, const v1al
   for (const auto& scope : scopes)
     if (std::ranges::count(issuer->scopes, scope) == 0) issuer->scopes.push_back(scope);
   return oidc_kubeconfig(administrators, *issuer);
+}
+
+// Kubernetes and endstate give rights to names of their own, which a user of the meta cluster must not get by chance.
+reconcile::Result<std::string> name_of_caller(Client& client) {
+  auto name = own_user_name(client);
+  if (!name || name->empty())
+    return reconcile::fail(reconcile::Code::invalid, "the meta cluster doesn't say who you are: give --user and --group");
+  if (name->starts_with("system:") || name->starts_with("endstate:")) name->insert(0, "meta:");
+  return std::string(cut(*name, longest_subject));
+}
+
+reconcile::Result<std::string> kubeconfig_for_bearer(const Session& s, const v1alpha1::Cluster& cluster, const std::string& stored,
+                                                     const KubeconfigArgs& args) {
+  const auto signer = signer_of(s, cluster, stored);
+  if (!signer)
+    return reconcile::fail(signer.error().code,
+                           "no certificate can be signed: " + signer.error().message + ". --admin gives the Cluster's lasting kubeconfig");
+  const auto user = args.user.empty() ? name_of_caller(s.client) : args.user;
+  if (!user) return user;
+  const Bearer bearer{*user, args.user.empty() && args.groups.empty() ? std::vector{signer->administrators} : args.groups, args.ttl};
+  const auto now = s.client.now();
+  auto made = signed_kubeconfig(stored, signer->ca, bearer, now);
+  if (made)
+    s.err << "Note: the kubeconfig is for the user " << plain(bearer.user) << " in "
+          << (bearer.groups.empty() ? "no group" : plain(join_with(bearer.groups, ", "))) << ", until "
+          << reconcile::format_rfc3339(now + bearer.life) << ".\n";
+  return made;
 }
 
 }  // namespace
@@ -38,6 +71,8 @@ int run_kubeconfig(const Session& s, const KubeconfigArgs& args) {
   if (!kubeconfig) return s.fail("Secret " + *name + ": " + kubeconfig.error().message, exit_code::no);
   if (args.oidc) kubeconfig = kubeconfig_for_users(s, **found, *kubeconfig, args.scopes);
   if (!kubeconfig) return s.fail("--oidc: " + kubeconfig.error().message, exit_code::no);
+  if (!args.oidc && !args.admin) kubeconfig = kubeconfig_for_bearer(s, **found, *kubeconfig, args);
+  if (!kubeconfig) return s.fail(kubeconfig.error().message, exit_code::no);
   if (args.output.empty()) {
     s.out << *kubeconfig;
     return exit_code::good;
