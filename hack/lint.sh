@@ -41,6 +41,7 @@ lint_docs() {
 lint_seams() {
   hack/checks/seams.sh
   hack/checks/house.sh
+  hack/checks/deletions.sh
   hack/mutation.sh --check
   e2e/sim/mends.sh --check
 }

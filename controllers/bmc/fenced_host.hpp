@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "apis/v1alpha1/machine.hpp"
+#include "reconcile/base/strings.hpp"
 
 namespace endstate {
 
@@ -19,8 +20,12 @@ inline bool may_be_left_off(const v1alpha1::Host& host) {
   return bmc && bmc->requests.value_or(0) > 0 && bmc->result != v1alpha1::BmcResult::done && bmc->on_due_time == reconcile::WallTime{};
 }
 
-// Returns the message of the condition Wiped=False, for a host that is taken from `machine` while its agent is silent.
-inline std::string not_wiped_message(const v1alpha1::Host& host, std::string_view machine) {
+// Returns the message of the condition Wiped=False, for a host that is taken from `machine` while its agent is silent, or reports
+// that something is `left`.
+inline std::string not_wiped_message(const v1alpha1::Host& host, std::string_view machine, std::string_view left = {}) {
+  if (!left.empty())
+    return "freed from Machine " + std::string(machine) + ", but not wiped: " + std::string(reconcile::cut(left, 700)) +
+           ". Remove the cause, or run kubectl endstate reset for this host and enrol it again";
   const auto& bmc = host.status.bmc;
   std::string remedy = "bring the agent back";
   if (is_fenced(host))

@@ -19,6 +19,7 @@
 #include "controllers/bmc/fenced_host.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/repairs.hpp"
+#include "controllers/common/what_is_left.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/plan.hpp"
 #include "controllers/machine/refusals.hpp"
@@ -61,7 +62,7 @@ void mark_unwiped(Pass& p, const api::Host& host, std::uint8_t stage) {
                         {.type = api::condition::wiped,
                          .status = ConditionStatus::false_,
                          .reason = reason::not_wiped,
-                         .message = not_wiped_message(host, p.key()),
+                         .message = not_wiped_message(host, p.key(), p.assignment ? what_is_left(*p.assignment) : ""),
                          .last_transition_time = p.now,
                          .observed_generation = {}},
                         stage);
@@ -158,7 +159,8 @@ void wait_for_wipe(Pass& p) {
     return;
   }
   const bool wiped = is_wiped(*p.assignment);
-  if (!wiped && left > left.zero()) {  // also if the Host object is gone, since what is installed still runs
+  if (!wiped && left > left.zero() &&
+      !has_given_up_wipe(*p.assignment)) {  // also if the Host object is gone, since what is installed still runs
     p.condition(api::condition::wiped, ConditionStatus::false_, reason::wiping,
                 p.silent()  ? "the agent is silent; waiting for it until the deadline"
                 : p.orphans ? "the agent gives the node back"

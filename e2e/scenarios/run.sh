@@ -58,6 +58,11 @@ begin() { # SCRIPT
     echo "0 0 1 scenario $name" >>"$TEST_RESULTS"
     return
   fi
+  if [[ $name == wipe_test ]] && ((EUID != 0)) && ! unshare --map-root-user --mount --pid --fork --mount-proc true 2>/dev/null; then
+    warn "scenario $name is skipped: it needs root, or user namespaces"
+    echo "0 0 1 scenario $name" >>"$TEST_RESULTS"
+    return
+  fi
   while [[ -v pids[slot] ]]; do slot=$((slot + 1)); done
   say "scenario $name began"
   set -m # a process group of its own

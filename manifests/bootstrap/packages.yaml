@@ -31,12 +31,12 @@ files:
 - path: /etc/endstate/kubeadm/import.sh
   content: |
     [ -f "$1" ] || { echo "$1 is missing: kubectl endstate bootstrap copies it again" >&2; exit 1; }
-    folder=$1.unpacked
-    trap 'rm -rf "$folder"' EXIT
-    mkdir -p "$folder" && tar -xf "$1" -C "$folder" || exit
+    work=$(mktemp -d "$1.XXXXXX") || exit
+    trap 'rm -rf "$work"' EXIT
+    tar -xf "$1" -C "$work" || exit
     # If the archive's own name has no registry, containerd would create no container of the image.
-    sed -i -E 's#("(io.containerd.image|org.opencontainers.image.ref).name": *")[^"]*#\1'"$2"'#g' "$folder/index.json"
-    tar -c -C "$folder" . |
+    sed -i -E 's#("(io.containerd.image|org.opencontainers.image.ref).name": *")[^"]*#\1'"$2"'#g' "$work/index.json"
+    tar -c -C "$work" . |
       /usr/local/bin/ctr --namespace k8s.io images import --local --sync-fs --index-name "$2" --label io.cri-containerd.pinned=pinned -
 hooks:
 - name: import

@@ -44,8 +44,10 @@ data:
   # A pod may run as any user, so only the folder above can keep the host's users out.
   setup: |
     mkdir -p -m 777 "$VOL_DIR" && chmod 700 "$(dirname "$VOL_DIR")"
+  # The helper pod sees the mounts of the host's folder under the path that it is given.
   teardown: |
-    rm -rf "$VOL_DIR"
+    if grep -F -e " $VOL_DIR " -e " $VOL_DIR/" /proc/self/mounts; then exit 1; fi
+    rm -rf "$VOL_DIR" # no agent
   helperPod.yaml: |
     apiVersion: v1
     kind: Pod

@@ -1,5 +1,8 @@
 # The specs of the catalog's MachinePackageVersions, in the order of installation. The plugin adds the version and the artifacts from the
 # lock, and replaces ${catalog.X}; the agent replaces ${endstate.X}.
+#
+# The agent deletes folders for the hooks. An earlier one sets no ENDSTATE_AGENT, and an upgrade of endstate doesn't touch it: there
+# rm does it, if nothing is mounted below the resolved paths.
 packageName: runc
 install: {method: File, path: /usr/local/sbin/runc}
 disruption: None
@@ -45,13 +48,18 @@ hooks:
   - /bin/sh
   - -ec
   - |
-    rm -rf /var/lib/cni /var/lib/kube-router /etc/cni/net.d/10-kuberouter.conflist
+    rm -f /etc/cni/net.d/10-kuberouter.conflist
     for link in /sys/class/net/kube-bridge /sys/class/net/tun-???????????; do
       [ ! -e "$link" ] || ip link delete "${link##*/}"
     done
     ip route flush proto 17
     ip route flush table 77 2>/dev/null || true
     while ip rule delete table 77 2>/dev/null; do :; done
+    set -- /var/lib/cni/networks /var/lib/cni/results /var/lib/cni /var/lib/kube-router
+    [ -z "${ENDSTATE_AGENT:-}" ] || exec "$ENDSTATE_AGENT" --remove "$@"
+    mounts() { findmnt -rn -o TARGET | sed 's,.*,:&/,' | grep -F "$(realpath -m "$@" | sed 's,.*,:&/,')"; }
+    if mounts "$@"; then exit 1; fi
+    rm -rf "$@" # no agent
 ---
 packageName: containerd
 install: {method: Archive, destination: /usr/local}
@@ -141,7 +149,7 @@ hooks:
     test -e /proc/sys/net/bridge/bridge-nf-call-iptables || modprobe br_netfilter
     test -e /proc/sys/net/netfilter/nf_conntrack_max || modprobe nf_conntrack
 # Shims outlive containerd (KillMode=process), and the pods' mounts and network namespaces outlive them. The kubelet's package has ended
-# the pods. Nothing here asks containerd, which may wait for ever for a task.
+# the pods. Nothing here asks containerd, which may wait for ever for a task. If its folder is a link, only what it has made there goes.
 - name: remove-containers
   point: PostUninstall
   timeoutSeconds: 300
@@ -154,10 +162,12 @@ hooks:
         */usr/local/bin/containerd-shim-*) ! grep -qzx k8s.io "$process/cmdline" || kill -KILL "${process##*/}" 2>/dev/null || true ;;
       esac
     done
-    mounts() { findmnt -rn -o TARGET | grep -E '^(/run/containerd/|/var/lib/containerd/|/run/netns/cni-)'; }
-    mounts | sort -r | xargs -r -n 1 umount --lazy --no-canonicalize || true
-    if mounts; then exit 1; fi
-    rm -rf /run/netns/cni-* /run/containerd/* /var/lib/containerd/*
+    set -- /run/netns/cni-* /run/containerd/* /var/lib/containerd/io.containerd.* /var/lib/containerd/tmpmounts
+    [ -z "${ENDSTATE_AGENT:-}" ] || exec "$ENDSTATE_AGENT" --unmount --remove "$@" --empty /var/lib/containerd
+    mounts() { findmnt -rn -o TARGET | sed 's,.*,:&/,' | grep -F "$(realpath -m "$@" | sed 's,.*,:&/,')"; }
+    mounts "$@" | sed 's,^:,,; s,/$,,' | sort -r | xargs -r -n 1 umount --lazy --no-canonicalize || true
+    if mounts "$@"; then exit 1; fi
+    rm -rf "$@" # no agent
 ---
 packageName: kubelet
 install: {method: File, path: /usr/local/bin/kubelet}
@@ -224,7 +234,7 @@ hooks:
     timeout 10 systemctl stop kubepods.slice && exit 0
     systemctl kill --signal=SIGKILL kubepods.slice || true
     systemctl stop kubepods.slice
-# Their volumes have the cluster's Secrets and tokens. Nothing is deleted while one is mounted: it may be a PersistentVolume. The agent
+# Their volumes have the cluster's Secrets and tokens. One that is mounted is only detached: it may be a PersistentVolume. The agent
 # removes the kubelet's credentials.
 - name: remove-pods
   point: PostUninstall
@@ -233,8 +243,10 @@ hooks:
   - /bin/sh
   - -ec
   - |
-    mounts() { findmnt -rn -o TARGET | grep -E '^/var/lib/kubelet/(pods|plugins)/'; }
-    mounts | sort -r | xargs -r -n 1 umount --lazy --no-canonicalize || true
-    if mounts; then exit 1; fi
-    for name in pods plugins plugins_registry device-plugins pod-resources checkpoints; do rm -rf "/var/lib/kubelet/$name"; done
-    rm -rf /var/lib/kubelet/*_state /var/log/pods/* /var/log/containers/*
+    set -- /var/lib/kubelet/pods/*-*-*-*-* /var/lib/kubelet/*_state /var/log/pods/*_*_* /var/log/containers/*.log
+    for name in pods plugins plugins_registry device-plugins pod-resources checkpoints; do set -- "$@" "/var/lib/kubelet/$name"; done
+    [ -z "${ENDSTATE_AGENT:-}" ] || exec "$ENDSTATE_AGENT" --unmount --remove "$@" --empty /var/log/pods /var/log/containers
+    mounts() { findmnt -rn -o TARGET | sed 's,.*,:&/,' | grep -F "$(realpath -m "$@" | sed 's,.*,:&/,')"; }
+    mounts "$@" | sed 's,^:,,; s,/$,,' | sort -r | xargs -r -n 1 umount --lazy --no-canonicalize || true
+    if mounts "$@"; then exit 1; fi
+    rm -rf "$@" # no agent

@@ -19,6 +19,12 @@ die() {
   printf '%s\n' "$*" >&2
   exit 1
 }
+# remove PATH...: follows no link and enters no mount. An earlier agent sets no ENDSTATE_AGENT, and neither do services and people.
+remove() {
+  [ -z "${ENDSTATE_AGENT:-}" ] || { "$ENDSTATE_AGENT" --remove "$@" && return; } || exit
+  mounts=$(findmnt -rn -o TARGET | sed 's,.*,:&/,' | grep -F "$(realpath -m "$@" | sed 's,.*,:&/,')") && die "unmount ${mounts#:}"
+  rm -rf "$@" # no agent
+}
 is_member() { [ -f $kube/manifests/kube-apiserver.yaml ]; }
 minor_of() { printf '%s\n' "$1" | cut -d . -f 2; }
 # The agent reports only the end of the output, and kubeadm's is advice and a stack.
@@ -100,7 +106,7 @@ leave_etcd_without_agent() {
 
 # The copy of the manifests is what hand edits are told by.
 step_accept() {
-  rm -rf $state/manifests
+  remove $state/manifests
   mkdir $state/manifests
   for component in etcd kube-apiserver kube-controller-manager kube-scheduler; do
     [ ! -f $kube/manifests/$component.yaml ] || cp $kube/manifests/$component.yaml $state/manifests/
@@ -137,7 +143,8 @@ step_check() {
 
 prune_copies() {
   for kind in etcd manifests; do
-    find $kube/tmp -maxdepth 1 -name "kubeadm-backup-$kind-*" 2>/dev/null | sort | head -n -1 | xargs -r rm -rf
+    find $kube/tmp -maxdepth 1 -name "kubeadm-backup-$kind-*" 2>/dev/null | sort | head -n -1 |
+      while read -r copy; do remove "$copy"; done
   done
 }
 upgrade_member() {
@@ -156,7 +163,7 @@ step_upgrade() {
   [ -f $kube/kubelet.conf ] && [ -n "$present" ] || { step_note "$1" && return; }
   [ "$present" != "$1" ] || return 0
   if [ ! -f $state/upgrading ]; then
-    rm -rf "$state/kubelet-$present" && mkdir "$state/kubelet-$present"
+    remove "$state/kubelet-$present" && mkdir "$state/kubelet-$present"
     for file in config.yaml kubeadm-flags.env; do cp -p /var/lib/kubelet/$file "$state/kubelet-$present/"; done
     : >$state/upgrading
   fi
@@ -181,15 +188,24 @@ step_leave_etcd() {
   : >$state/left
   sync
 }
+has_only_copy() { [ -d "$data/member" ] || { [ -f $kube/pki/ca.key ] && [ ! -f $given/keys ]; }; }
 put_aside() {
-  [ -d "$data/member" ] || { [ -f $kube/pki/ca.key ] && [ ! -f $given/keys ]; } || return 0
   (umask 077 && mkdir -p $kept)
   aside=$(mktemp -d "$kept/$(date -u +%Y%m%d-%H%M%S).XXX")
   [ ! -d $kube/pki ] || cp -a $kube/pki "$aside/"
   [ ! -d "$data/member" ] || mv "$data/member" "$aside/"
   sync
 }
-# kubeadm reset deletes etcd's data and the keys whether or not the member could leave. So a member leaves first, by the word of another
+# kubeadm reset would empty these folders through links and mounts, so it must find them empty. Behind a link, only these names go.
+empty_folders() {
+  [ -n "${ENDSTATE_AGENT:-}" ] || return 0
+  systemctl stop kubelet || true
+  set -- /var/lib/kubelet/pods/*-*-*-*-* /var/lib/kubelet/*_state $kube/manifests/*.yaml $kube/pki/*.crt $kube/pki/*.key $kube/pki/*.pub
+  for own in pods plugins plugins_registry device-plugins pod-resources checkpoints image_manager pki config.yaml instance-config.yaml \
+    kubeadm-flags.env; do set -- "$@" /var/lib/kubelet/$own; done
+  "$ENDSTATE_AGENT" --unmount --remove "$@" $kube/pki/etcd --empty /var/lib/kubelet $kube/manifests $kube/pki
+}
+# A reset deletes etcd's data and the keys whether or not the member could leave. So a member leaves first, by the word of another
 # one, or it isn't reset. What an unfinished first start or somebody else has left here is put aside.
 reset_node() {
   data=$(etcd_flag data-dir) && data=${data:-/var/lib/etcd}
@@ -200,10 +216,14 @@ reset_node() {
     done
     [ -f $state/left ] || die "this member can't leave etcd, so it keeps its data and keys: $(tail -n 1 "$work/why")"
   fi
-  if [ -f $state/left ]; then : >/run/endstate-member-left; else put_aside; fi # the agent drops its own copy by that file
+  # The agent drops its own copy by that file.
+  if [ ! -f $state/left ] && has_only_copy; then put_aside; else : >/run/endstate-member-left; fi
   rm -f $kube/admin.conf # or kubeadm would wait for an API server whose etcd has just stopped
-  kubeadm reset --force >$state/kubeadm.log 2>&1 || [ -f $state/joining ] || die "kubeadm reset has failed: see $state/kubeadm.log"
-  rm -rf "$data/member" $state/left
+  remove "$data/member" "$data"/before-* "$data"/restore-* # first, because only the manifest knows this folder
+  empty_folders
+  kubeadm reset --force --skip-phases remove-etcd-member >$state/kubeadm.log 2>&1 || [ -f $state/joining ] ||
+    die "kubeadm reset has failed: see $state/kubeadm.log"
+  remove "$data/member" $state/left
 }
 
 # unpack_keys [-v]: each line of the file `keys` is MODE PATH BASE64. Its static pods; with -v, all else.
@@ -270,7 +290,7 @@ step_join() {
 step_leave() {
   reset_node
   [ ! -f $given/keys ] || cut -d ' ' -f 2 $given/keys | xargs rm -f
-  rm -rf $state $kube/tmp
+  remove $state $kube/tmp
 }
 
 # ---- services of a member ----

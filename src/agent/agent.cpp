@@ -70,8 +70,11 @@ HostAgent::HostAgent(reconcile::Env& env, Engine& engine, AgentOptions options, 
 void HostAgent::start() { work(); }
 
 void HostAgent::follow() {
-  reflector_ =
-      std::make_unique<reconcile::Reflector>(env_, store_, pool_, own_assignment(options_.host_uid), reconcile::ReflectorHooks{}, log_);
+  reconcile::ReflectorHooks hooks;
+  hooks.relisted = [this] {
+    if (!assigned_) withdraw();
+  };
+  reflector_ = std::make_unique<reconcile::Reflector>(env_, store_, pool_, own_assignment(options_.host_uid), std::move(hooks), log_);
   reflector_->start();
 }
 
@@ -97,6 +100,7 @@ void HostAgent::on_assignment(const api::HostAssignment* assignment) {
     not_passed_.reset();
     reported_.clear();
     lease_.let_go();
+    if (reflector_) withdraw();  // leave() learns nothing about it
     return;
   }
   if (assignment->metadata.name != options_.host_uid) return;
@@ -107,7 +111,8 @@ void HostAgent::on_assignment(const api::HostAssignment* assignment) {
               .generation = assignment->metadata.generation.value_or(0),
               .spec = assignment->spec,
               .prefetch = prefetch_of(*assignment),
-              .created = assignment->metadata.creation_timestamp.value_or(WallTime())};
+              .created = assignment->metadata.creation_timestamp.value_or(WallTime()),
+              .host = options_.host_uid};
   // A restore of etcd brings back an earlier report, too, even if the spec is the same.
   const bool went_back = order_ && precedes(order, *order_);
   if (fresh || went_back || (!report_call_ && env_.now().mono >= echoes_until_)) reported_ = reconcile::encode(assignment->status);
@@ -115,7 +120,7 @@ void HostAgent::on_assignment(const api::HostAssignment* assignment) {
     if (!has_status_) take_up(assignment->status);
     lease_.hold(assignment_uid_, assignment->status.agent.has_value());
   }
-  const bool is_known = order_ == order;
+  const bool is_known = !std::exchange(withdrawn_, false) && order_ == order;
   order_ = std::move(order);
   pass_on(*assignment);
   if (is_known) return;
@@ -126,6 +131,10 @@ void HostAgent::on_assignment(const api::HostAssignment* assignment) {
         {"state", std::string(reconcile::name_of(order_->spec.state))},
         {"packages", std::to_string(order_->spec.packages.size())}});
   work();
+}
+
+void HostAgent::withdraw() {
+  if (!std::exchange(withdrawn_, true)) work();
 }
 
 // An earlier HostAssignment has an earlier address and CA of the cluster. Only the journal says whether it is one, and the engine's first
@@ -155,10 +164,11 @@ void HostAgent::work() {
   work_again_ = false;
   next_round_.reset();
   // Only the worker may use the engine until on_round() is called.
-  job_ = env_.compute([this, order = order_, now = env_.now(), secrets = secrets_.contents()]() -> std::function<void()> {
-    auto round = std::make_shared<Round>(engine_.round(order, now, *secrets));
-    return [this, round] { on_round(std::move(*round)); };
-  });
+  job_ = env_.compute(
+      [this, order = order_, now = env_.now(), secrets = secrets_.contents(), withdrawn = withdrawn_]() -> std::function<void()> {
+        auto round = std::make_shared<Round>(engine_.round(order, now, *secrets, withdrawn));
+        return [this, round] { on_round(std::move(*round)); };
+      });
 }
 
 void HostAgent::on_round(Round round) {

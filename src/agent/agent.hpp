@@ -1,9 +1,9 @@
 // HostAgent runs the Engine with the desired state from an API server. It watches the HostAssignment of its host, and writes only that
 // object's status and a Lease.
 //
-// The engine works on the Env's worker thread, so the Lease is renewed even while a hook takes an hour. If there is no API server or no
-// HostAssignment, the agent keeps the host in the last desired state, without a time limit. It does the same if a restore of etcd brings
-// back an earlier HostAssignment, and then reports that in status.kept.
+// The engine works on the Env's worker thread, so the Lease is renewed even while a hook takes an hour. If there is no API server, the
+// agent keeps the host in the last desired state, without a time limit. It does the same if a restore of etcd brings back an earlier
+// HostAssignment, and then reports that in status.kept. If the HostAssignment is gone, it only keeps what is installed.
 #pragma once
 #include <memory>
 
@@ -30,6 +30,7 @@ struct AgentOptions {
   std::function<void()> begin_again{};                         // called when another version of the agent must take over; may be null
   std::function<std::optional<api::CertificatePeriod>()> first_to_expire{};  // of this host's certificates; may be null
   std::chrono::seconds lease_period{60};  // between two renewals, +/- 10 %; the Lease expires after three periods
+  bool is_free = false;                   // the host has no cluster at the start, so the order in its journal is a former one
 };
 
 class HostAgent {
@@ -52,6 +53,7 @@ class HostAgent {
 
  private:
   void on_assignment(const api::HostAssignment* assignment);
+  void withdraw();
   void pass_on(const api::HostAssignment& assignment);
   void take_up(const api::HostAssignmentStatus& status);
   void work();  // starts a round; if one is running, another follows it
@@ -72,6 +74,7 @@ class HostAgent {
 
   // What the API server holds.
   bool assigned_ = false;
+  bool withdrawn_ = options_.is_free;  // there is known to be no HostAssignment
   Text assignment_uid_;
   std::optional<Order> order_;
   std::optional<Order> followed_;                  // the engine's, as of its last round

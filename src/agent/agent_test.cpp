@@ -206,6 +206,23 @@ TEST_CASE("an agent follows its own HostAssignment, reports, and renews its Leas
     r.world.run_for(10min);
     CHECK(r.sent.empty());
   }
+  SECTION("what a deleted HostAssignment has ordered isn't tried again") {
+    const auto tool = make_package(r, {.slot = "tool", .version = "1"});
+    const auto artifact = r.shop.path() + "/tool-1.tar.gz";
+    std::filesystem::rename(artifact, artifact + ".away");
+    r.assign(order_of({tool}, "g2"));
+    r.world.run_for(1min);
+    const bool restarts = GENERATE(false, true);
+    if (restarts) r.kill();
+    r.must({.verb = Verb::remove, .resource = &reconcile::resource_of<api::HostAssignment>, .name = "h-uid"});
+    if (restarts) r.start();
+    r.world.run_for(1min);
+    std::filesystem::rename(artifact + ".away", artifact);
+    r.world.run_for(20min);
+    CHECK_FALSE(outside_view(r.disk.path()).contains("/usr/local/bin/tool"));
+    r.assign(order_of({tool}, "g2"));
+    CHECK(r.until([&] { return r.is_ready("tool-1"); }));
+  }
   SECTION("drift is also repaired without an API server, after a reboot") {
     r.server.stop();
     r.kill();

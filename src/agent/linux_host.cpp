@@ -9,12 +9,14 @@
 
 #include "src/agent/host/modules.hpp"
 #include "src/agent/host/process.hpp"
+#include "src/agent/host/spawn.hpp"
 #include "src/agent/host/tree.hpp"
 #include "src/agent/packages/archive.hpp"
 #include "src/agent/packages/fetcher.hpp"
 #include "src/agent/packages/system_packages.hpp"
 #include "src/agent/services/cri.hpp"
 #include "src/agent/types/reasons.hpp"
+#include "src/common/remove_tree.hpp"
 
 namespace endstate::agent {
 namespace {
@@ -68,10 +70,9 @@ class LinuxHost final : public HostSystem {
     auto own = tree_.open_own_folder(path.substr(0, path.rfind('/')));
     if (!own && own.error().code == Code::not_found) return {};
     if (!own) return fail(own.error());
-    std::error_code error;
-    std::filesystem::remove_all(tree_.outside(path), error);
-    if (error) return fail(file_error(error.value(), "remove", path));
-    return {};
+    auto gone = endstate::remove_tree(tree_.outside(path));
+    if (!gone) gone.error().reason = reason::install_failed;
+    return gone;
   }
 
   Result<std::string> sysctl(const std::string& name) override {
@@ -162,7 +163,11 @@ class LinuxHost final : public HostSystem {
     if (const auto why = unit_output(unit); !why.empty()) done.error().message += "; " + why;
     return done;
   }
-  Result<Ended> run(const HostCommand& command) override { return run_(command); }
+  Result<Ended> run(const HostCommand& command) override {
+    if (!command.is_hook) return run_(command);
+    const auto hook = with_own_program(command);
+    return hook ? run_(*hook) : fail(hook.error());
+  }
   Result<int> http_status(const std::string& url, std::chrono::milliseconds timeout) override {
     return http_status_of(url, timeout, cancelled_);
   }
@@ -174,6 +179,21 @@ class LinuxHost final : public HostSystem {
   std::uint64_t signs_of_life() const override { return cancelled_.looks(); }
 
  private:
+  Result<HostCommand> with_own_program(HostCommand hook) {
+    auto own = program();
+    if (!own) return fail(own.error());
+    if (constexpr std::string_view replaced = " (deleted)"; own->ends_with(replaced)) own->resize(own->size() - replaced.size());
+    hook.environment.push_back("ENDSTATE_AGENT=" + *own);
+    if (!hook.guards_rm) return hook;
+    const std::string folder = "/run/endstate-hooks";  // in memory, so also on a full disk
+    for (const auto& part : {std::string("/run"), folder})
+      if (auto made = tree_.make_folder(part, 0755); !made) return fail(made.error());
+    if (auto made = tree_.link(folder + "/rm", *own); !made) return fail(made.error());
+    hook.environment.push_back(std::string(search_path).insert(std::string_view("PATH=").size(), tree_.outside(folder) + ":"));
+    if (!hook.argv.empty() && std::filesystem::path(hook.argv.front()).filename() == "rm")
+      hook.argv.front() = tree_.outside(folder + "/rm");
+    return hook;
+  }
   PackageTool& tool(PackageFormat format) { return format == PackageFormat::deb ? *dpkg_ : *rpm_; }
 
   FileTree tree_;

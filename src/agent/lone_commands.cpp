@@ -8,7 +8,6 @@
 
 #include "reconcile/parse/decode.hpp"
 #include "src/agent/state/journal_file.hpp"
-#include "src/agent/types/reasons.hpp"
 
 namespace endstate::agent {
 namespace {
@@ -64,20 +63,24 @@ int reset_command(const AgentCommandLine& options, const reconcile::Log& log) {
   const auto host = host_of(options);
   const auto journal = read_journal(*host);
   if (!journal) return refuse_lone_command(journal.error().message);
-  if (journal->slots.empty()) return 0;
+  if (journal->slots.empty() && journal->skipped.empty()) return 0;
   auto order = journal->order.value_or(Order{});
   order.spec.state = options.reset == "keep" ? api::AssignmentState::orphaned : api::AssignmentState::released;
   order.spec.requests = {};
   order.prefetch.reset();
-  Engine engine(*host, options.engine);
+  auto settings = options.engine;
+  settings.is_reset = true;
+  Engine engine(*host, settings);
   engine.confirm();
   std::string why;
   for (const auto end = present().mono + longest_reset; present().mono < end;) {
     const auto round = logged_round(engine, order, log);
     if (round.error) return refuse_lone_command(round.error->message);
-    for (const auto& event : round.events)  // a hook that has failed in several runs
-      if (event.warning && event.reason == reason::hook_failed) std::cout << "skipped: " << event.note << std::endl;
-    if (engine.journal().slots.empty()) return 0;
+    if (engine.journal().slots.empty() && !round.did) {
+      for (const auto& hooks : engine.journal().skipped)
+        std::cout << "skipped: slot " << hooks.slot.view() << ": " << hooks.message.view() << std::endl;
+      return 0;
+    }
     for (const auto& package : round.plan.packages)
       if (!package.message.empty()) why = "; package " + package.name.str() + ": " + package.message.str();
     if (!round.did) std::this_thread::sleep_for(round.plan.again - present().mono);

@@ -53,6 +53,8 @@ class Program {
       file_ = std::move(*file);
       if (auto pem = identity_.pem(host_certificate_file)) began_with_ = std::move(*pem);
       if (file_) agent.host_uid = file_->host_uid;
+      const auto cluster = identity_.cluster();
+      agent.is_free = file_ && cluster && !*cluster;
     }
     make_agent(std::move(agent));
     if (!options_.kubeconfig.empty()) {
@@ -177,6 +179,7 @@ int run(const AgentCommandLine& options, bool& begins_again) {
         {{"option", name}});
   if (!options.enrol.empty()) return enrol_command(options, log);
   if (const auto& words = options.leave_etcd; !words.empty()) return leave_etcd_command(words[0], words[1], words[2]);
+  if (!options.remove.paths.empty() || !options.remove.folders.empty()) return remove_command(options.remove);
   if (!options.seed.empty()) return seed_command(options, log);
   if (!options.reset.empty()) return reset_command(options, log);
   std::optional<reconcile::Credentials> credentials;
@@ -198,6 +201,7 @@ int run(const AgentCommandLine& options, bool& begins_again) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (const auto code = run_as_rm(argv)) return *code;
   endstate::agent::become_current(argv);
   endstate::keep_memory_small();
   endstate::block_stop_signals();

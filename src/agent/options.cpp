@@ -63,6 +63,12 @@ std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* con
   app.add_option("--leave-etcd", c.leave_etcd,
                  "For kubeadm's hooks: PEER-URL API-SERVER PEM-FILE. Removes that member and lost ones, and exits")
       ->expected(3);
+  app.add_option("--remove", c.remove.paths,
+                 "For hooks: deletes these files and folders, and exits. It follows no link and enters no mount")
+      ->configurable(false);
+  app.add_option("--empty", c.remove.folders, "The same for the contents of these folders, which may be mount points")->configurable(false);
+  app.add_flag("--unmount", c.remove.unmounts, "With --remove or --empty: first detaches what is mounted below, whose files stay")
+      ->configurable(false);
   app.set_version_flag("--version", std::string(version));
   app.set_config("--config", "", "A file with these options, one a line: host-uid = \"...\"");
   app.config_formatter(std::make_shared<OptionsFile>(app, c.unknown_options));
@@ -129,6 +135,10 @@ std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* con
   // The operator would deny a longer one.
   c.certificate_life = std::min<std::chrono::seconds>(std::chrono::seconds(certificate_seconds), v1alpha1::enrolment::certificate_life);
   c.enrol_timeout = std::chrono::seconds(enrol_seconds);
+  if (c.remove.unmounts && c.remove.paths.empty() && c.remove.folders.empty())
+    return wrong_usage(app, "--unmount needs --remove or --empty");
+  if (c.root != "/" && !(c.remove.paths.empty() && c.remove.folders.empty()))
+    return wrong_usage(app, "--remove and --empty take whole paths, and no --root");
   if (uid.empty() != c.kubeconfig.empty()) return wrong_usage(app, "--kubeconfig and --host-uid go together; without both the host enrols");
   if (!c.kubeconfig.empty() && !c.enrol.empty()) return wrong_usage(app, "--enrol is for a host without --kubeconfig");
   return c;

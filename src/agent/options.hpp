@@ -6,6 +6,7 @@
 #include "reconcile/base/log.hpp"
 #include "src/agent/agent.hpp"
 #include "src/agent/linux_host.hpp"
+#include "src/agent/remove_command.hpp"
 #include "src/agent/services/process_services.hpp"
 #include "src/agent/services/systemd.hpp"
 
@@ -17,6 +18,7 @@ struct AgentCommandLine {
   std::string seed;                     // file with the spec of a HostAssignment: install it and exit
   std::string reset;                    // "remove" or "keep": do that with all packages and exit
   std::vector<std::string> leave_etcd;  // the three arguments of etcd/command.hpp: do that and exit
+  RemoveArguments remove;               // if it names anything: delete that and exit
   bool check_server = false;            // with `enrol`: only check that its API server answers
   std::chrono::seconds enrol_timeout{300};
   std::chrono::seconds certificate_life{v1alpha1::enrolment::certificate_life};

@@ -37,8 +37,8 @@ struct Entry {
 void make_archive(const std::string& file, const std::vector<Entry>& entries);  // .tar.gz
 std::string sha256_of_file(const std::string& file);
 
-// Returns what other programs see of a host: every path outside the agent's state, /proc, /sys, /var/log and the package databases, with
-// links replaced by the contents of their targets.
+// Returns what other programs see of a host: every path outside the agent's state, /proc, /sys, /run, /var/log and the package databases,
+// with links replaced by the contents of their targets.
 std::map<std::string, std::string> outside_view(const std::string& root);
 
 // The states of units, recorded without any process. A unit whose file contains "# fails" doesn't start; one with "# never" stays in the

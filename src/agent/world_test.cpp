@@ -79,7 +79,7 @@ std::string sha256_of_file(const std::string& file) {
 
 std::map<std::string, std::string> outside_view(const std::string& root) {
   std::map<std::string, std::string> view;
-  const std::array<fs::path, 6> others{root + std::string(state_folder), root + "/proc",        root + "/sys",
+  const std::array<fs::path, 7> others{root + std::string(state_folder), root + "/run",         root + "/proc",   root + "/sys",
                                        root + "/var/lib/dpkg",           root + "/var/lib/rpm", root + "/var/log"};
   for (auto i = fs::recursive_directory_iterator(root); i != fs::recursive_directory_iterator(); ++i) {
     const auto path = i->path();

@@ -1288,6 +1288,23 @@ TEST_CASE_METHOD(Ready, "hooks hold up a deletion, and other annotations shorten
   }
 }
 
+TEST_CASE_METHOD(Ready, "a host on which something is left is marked with the cause, at once if its agent has given up", "[machine]") {
+  const std::string host = host_name();
+  const bool has_given_up = GENERATE(false, true);
+  on_report = [&](const api::Host&, const api::HostAssignment& assignment, api::HostAssignmentStatus& status) {
+    if (!has_ended(assignment.spec.state)) return;
+    status.packages.push_back({.name = "kubelet", .state = api::PackageState::failed, .message = "a volume is mounted"});
+    if (has_given_up) status.conditions = {{.type = "Wiped", .status = ConditionStatus::false_, .reason = "NotWiped"}};
+  };
+  remove("m1");
+  CHECK(settle([&] { return !m("m1"); }, 100) == has_given_up);
+  REQUIRE(settle([&] { return !m("m1"); }, 500));
+  CHECK_FALSE(claimable(*get<api::Host>(host)));
+  CHECK(has(find_condition(get<api::Host>(host)->status.conditions, "Wiped")->message.str(), "package kubelet: a volume is mounted"));
+  on_report = nullptr;
+  CHECK(settle([&] { return claimable(*get<api::Host>(host)); }, 60));
+}
+
 TEST_CASE_METHOD(Ready, "a silent host is freed after the deadline, but nothing claims it before it is wiped", "[machine]") {
   const std::string host = host_name();
   hosts_state[host].alive = false;

@@ -110,10 +110,25 @@ manifest: |
           image: "${catalog.image.kube-router}"
           # With reflectors, a node is a peer only once endstate has annotated it, and the others notice that at their next sync. Routes
           # outlast all reflectors long enough for endstate to choose others.
+          #
+          # kube-router writes the rule that lets pods out only at its start, and firewalld 1.3 removes all rules at a reload. So it is
+          # ended when a rule that it once had is gone, after kube-proxy has written its own again, which it does within 30 s.
           command:
           - /bin/sh
           - -c
-          - exec kube-router ${REFLECTORS:+--nodes-full-mesh=false --routes-sync-period=30s --bgp-graceful-restart-time=10m} "$@"
+          - |
+            rule="POSTROUTING -s $POD_RANGE -d $POD_RANGE -m mark --mark 0/0x6000 -m comment --comment kube-router-pods -j RETURN"
+            masquerades() { iptables -w -t nat -S POSTROUTING 2>/dev/null | grep -q kube-router-pod-subnets; }
+            is_flushed() { iptables -w -t nat -S POSTROUTING >/dev/null 2>&1 && ! masquerades; }
+            {
+              until grep -qs ':00B3 [0:]* 0A ' /proc/net/tcp* && masquerades; do sleep 2; done
+              until is_flushed && sleep 2 && is_flushed; do sleep 5; done
+              echo "The node's rules of iptables were removed, as by a reload of firewalld. kube-router starts again." >&2
+              timeout 40 sh -c 'until iptables -w -t nat -S KUBE-SERVICES >/dev/null 2>&1; do sleep 1; done'
+              iptables -w -t nat -C $rule 2>/dev/null || iptables -w -t nat -I $rule
+              kill 1
+            } &
+            exec kube-router ${REFLECTORS:+--nodes-full-mesh=false --routes-sync-period=30s --bgp-graceful-restart-time=10m} "$@"
           - kube-router
           args:
           - --run-router=true
@@ -128,6 +143,7 @@ manifest: |
           - --disable-source-dest-check=false
           env:
           - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+          - {name: POD_RANGE, value: "${endstate.podCIDR}"}
           - {name: REFLECTORS, value: "${endstate.values.reflectors}"}
           - {name: KUBE_ROUTER_CNI_CONF_FILE, value: /etc/cni/net.d/10-kuberouter.conflist}
           - {name: KUBERNETES_SERVICE_HOST, value: "${endstate.apiHost}"}
@@ -224,7 +240,19 @@ manifest: |
           command:
           - /bin/sh
           - -c
-          - exec kube-router ${REFLECTORS:+--nodes-full-mesh=false --routes-sync-period=30s --bgp-graceful-restart-time=10m} "$@"
+          - |
+            rule="POSTROUTING -s $POD_RANGE -d $POD_RANGE -m mark --mark 0/0x6000 -m comment --comment kube-router-pods -j RETURN"
+            masquerades() { iptables -w -t nat -S POSTROUTING 2>/dev/null | grep -q kube-router-pod-subnets; }
+            is_flushed() { iptables -w -t nat -S POSTROUTING >/dev/null 2>&1 && ! masquerades; }
+            {
+              until grep -qs ':00B3 [0:]* 0A ' /proc/net/tcp* && masquerades; do sleep 2; done
+              until is_flushed && sleep 2 && is_flushed; do sleep 5; done
+              echo "The node's rules of iptables were removed, as by a reload of firewalld. kube-router starts again." >&2
+              timeout 40 sh -c 'until iptables -w -t nat -S KUBE-SERVICES >/dev/null 2>&1; do sleep 1; done'
+              iptables -w -t nat -C $rule 2>/dev/null || iptables -w -t nat -I $rule
+              kill 1
+            } &
+            exec kube-router ${REFLECTORS:+--nodes-full-mesh=false --routes-sync-period=30s --bgp-graceful-restart-time=10m} "$@"
           - kube-router
           args:
           - --run-router=true
@@ -238,6 +266,7 @@ manifest: |
           - --disable-source-dest-check=false
           env:
           - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+          - {name: POD_RANGE, value: "${endstate.podCIDR}"}
           - {name: REFLECTORS, value: "${endstate.values.reflectors}"}
           - {name: KUBE_ROUTER_CNI_CONF_FILE, value: /etc/cni/net.d/10-kuberouter.conflist}
           - {name: KUBERNETES_SERVICE_HOST, value: "${endstate.apiHost}"}

@@ -16,11 +16,13 @@ Ending finish(SlotRecord& record) {
     record.good = {};
     record.previous = {};
     record.repairs.clear();
-    return record.failure ? Ending::done : Ending::removed;
+    return record.failure || !record.unfinished.empty() ? Ending::done : Ending::removed;
   }
   if (done.work == Work::install || done.work == Work::update) {
     record.previous = record.good;
     record.good = done.to;
+    record.unfinished = {};
+    record.was_started = false;
     record.failure.reset();
     record.repairs.clear();
   }
@@ -47,6 +49,7 @@ Ending advance(SlotRecord& record) {
   if (last) return finish(record);
   a.phase = static_cast<InstallPhase>(static_cast<std::uint8_t>(a.phase) + 1);
   a.tries = 0;
+  if (a.work == Work::install && a.phase == InstallPhase::start && !record.unfinished.empty()) record.was_started = true;
   return Ending::goes_on;
 }
 
@@ -75,7 +78,7 @@ bool give_up(SlotRecord& record, const reconcile::Error& error, int tries, const
     case Work::remove:
       if (a.phase == InstallPhase::change || a.phase == InstallPhase::start || tries < max_revert_tries) return false;
       if (error.code == reconcile::Code::conflict) return false;  // member_data.hpp
-      (void)advance(record);                                      // a hook that always fails must not keep a host from being released
+      (void)advance(record);                                      // a hook that always fails must not keep the other packages on the host
       return true;
   }
   return false;

@@ -6,7 +6,8 @@
 //   Repair            A failure ends the attempt. The next round finds what is still wrong.
 //   Revert            Is tried until the files are restored. If the service fails, the Revert ends after max_revert_tries.
 //                     A newer order replaces a Revert that is stuck.
-//   Remove            Is tried until it succeeds, but a hook that fails is skipped after max_revert_tries.
+//   Remove            Is tried until it succeeds, but a hook that fails is skipped after max_revert_tries (Journal::skipped).
+//                     It also undoes a first installation that has not succeeded. A Revert doesn't: the host may have run it before.
 #pragma once
 #include <optional>
 

@@ -17,8 +17,11 @@ class AttemptRunner {
   // must succeed. If it fails, it stays installed, because only another reboot could take it back. It is checked again after a new order
   // and another boot.
   Result<void> check_after_boot(const TargetSlot& target);
+  // Runs the hooks PostUninstall that were given up for a slot once more.
+  Result<void> run_skipped(const Text& slot);
 
  private:
+  Result<void> bring_back_unfinished(Journal& journal, SlotRecord& record);
   Result<std::optional<std::chrono::nanoseconds>> probe_slot(const SlotRecord& record, SlotMemory& memory);
   Result<void> end_phase(Journal& journal, SlotRecord& record, const PhaseContext& context);
   Result<void> phase_failed(const std::string& slot, const Error& error);

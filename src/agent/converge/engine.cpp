@@ -4,6 +4,7 @@
 
 #include "src/agent/converge/attempt.hpp"
 #include "src/agent/converge/attempt_runner.hpp"
+#include "src/agent/converge/foreign_order.hpp"
 #include "src/agent/converge/give_back.hpp"
 #include "src/agent/converge/plan.hpp"
 #include "src/agent/converge/report.hpp"
@@ -108,10 +109,13 @@ Result<std::optional<Order>> Engine::understand(const Order& order, Round& out) 
 }
 
 // Stores a new order and forgets earlier failures, because they may not apply to it.
-Result<void> Engine::take(const Order& order) {
+Result<void> Engine::take(const Order& order, const Seen& seen) {
   auto next = state_.journal;
   next.order = order;
-  if (next.machine_uid.empty() && order.spec.state == api::AssignmentState::active) next.machine_uid = order.spec.machine_uid;
+  if (next.machine_uid.empty() && order.spec.state == api::AssignmentState::active && !refuses(order, seen)) {
+    next.machine_uid = order.spec.machine_uid;
+    next.skipped.clear();
+  }
   std::vector<RequestRecord> requests;
   for (const auto& wanted : order.spec.requests) {
     const auto old = std::find_if(next.requests.begin(), next.requests.end(), [&](const auto& r) { return r.id == wanted.id; });
@@ -128,19 +132,31 @@ Result<void> Engine::take(const Order& order) {
   return {};
 }
 
+// The order of `--seed` never was a HostAssignment.
+void Engine::note_withdrawal(bool is_withdrawn) {
+  const auto& order = state_.journal.order;
+  if (state_.journal.withdrawn == is_withdrawn || !order || (is_withdrawn && order->spec.machine_uid.empty())) return;
+  auto next = state_.journal;
+  next.withdrawn = is_withdrawn;
+  if (!state_.save(next)) state_.journal = next;  // it holds on a full disk, too
+}
+
+bool Engine::refuses(const Order& order, const Seen& seen) const { return !settings_.is_reset && is_foreign(order, state_.journal, seen); }
+
 // ---- a round ----
 
-Round Engine::round(const std::optional<Order>& order, Now now, const SecretContents& secrets) {
+Round Engine::round(const std::optional<Order>& order, Now now, const SecretContents& secrets, bool is_withdrawn) {
   Round out;
   // Only look() creates the state folders, so there may be no journal yet: it then counts as empty.
   auto ready = load(now);
   auto seen = ready ? observer_.look(state_.journal) : Result<Seen>(fail(ready.error()));
-  if (seen && order && state_.journal.order && precedes(*order, *state_.journal.order)) {
+  if (seen && (order || is_withdrawn)) note_withdrawal(is_withdrawn);
+  if (seen && order && state_.journal.order && precedes(*order, *state_.journal.order) && !refuses(*state_.journal.order, *seen)) {
     out.ignored = order;
   } else if (seen && order && !(state_.journal.order == order)) {
     const auto known = understand(*order, out);
     const bool is_new = known && !(state_.journal.order == *known);
-    auto taken = is_new ? take(**known) : known ? Result<void>() : fail(known.error());
+    auto taken = is_new ? take(**known, *seen) : known ? Result<void>() : fail(known.error());
     if (is_new || !taken) seen = taken ? observer_.look(state_.journal) : Result<Seen>(fail(taken.error()));
   }
   if (!seen) {
@@ -154,6 +170,8 @@ Round Engine::round(const std::optional<Order>& order, Now now, const SecretCont
   out.free_bytes = seen->free_bytes;
   auto target =
       state_.journal.order ? target_of(*state_.journal.order, state_.journal.machine_uid, settings_.arch, seen->resolv_conf) : HostTarget{};
+  if (state_.journal.order && refuses(*state_.journal.order, *seen)) target = {.arch = settings_.arch, .wipe = true, .is_foreign = true};
+  target.is_reset = settings_.is_reset;
   target.secrets = &secrets;
   out.plan = plan({.now = now, .journal = state_.journal, .target = target, .seen = *seen, .memory = state_.memory});
   const auto& host_conditions = health_.look(package_units(*seen, target), now);
@@ -210,6 +228,7 @@ Result<void> Engine::perform(const ConvergeStep& step, const HostTarget& target,
     case Do::reserve: return state_.host.write(state_path("reserve"), std::string(settings_.reserve, '\0'), 0600);
     case Do::request: return request(step, seen, now);
     case Do::leave: return leave_slot(state_, step, seen);
+    case Do::hooks_again: return AttemptRunner(state_, seen, now, out).run_skipped(step.slot);
     case Do::forget: return forget();
     case Do::check_boot: return AttemptRunner(state_, seen, now, out).check_after_boot(*target.find(step.slot));
   }
@@ -255,6 +274,9 @@ Result<void> Engine::abandon(const ConvergeStep& step, Round& out) {
 Result<void> Engine::forget() {
   auto next = state_.journal;
   const auto& order = next.order->spec;
+  // Another Machine gets a host that isn't wiped only by a person's word.
+  if (order.state == api::AssignmentState::orphaned || (!has_ended(order.state) && order.machine_uid != next.machine_uid))
+    next.skipped.clear();
   next.machine_uid = order.state == api::AssignmentState::active ? order.machine_uid : Text();
   for (auto& r : next.requests)
     if (is_running_wipe(r)) r.state = api::RequestState::done;

@@ -20,6 +20,7 @@ struct EngineSettings {
   std::string arch = "amd64";  // a GOARCH
   ArtifactSources sources;
   std::size_t reserve = std::size_t{4} << 20U;  // size of the file that is deleted when the disk is full
+  bool is_reset = false;                        // HostTarget::is_reset
 };
 
 class Engine {
@@ -27,7 +28,8 @@ class Engine {
   Engine(HostSystem& host, EngineSettings settings)
       : state_{.host = host}, settings_(std::move(settings)), observer_(host), health_(host, [this] { return clock_offset(); }) {}
 
-  Round round(const std::optional<Order>& order, Now now, const SecretContents& secrets = {});
+  // `is_withdrawn`: the host is known to have no HostAssignment. That holds until a round gets an order without it.
+  Round round(const std::optional<Order>& order, Now now, const SecretContents& secrets = {}, bool is_withdrawn = false);
   const Journal& journal() const { return state_.journal; }
   std::vector<std::string> owned_paths() const { return observer_.owned_paths(state_.journal); }
   // Reports that this agent has read its HostAssignment and written its status (own_version.hpp). May be called from any thread.
@@ -38,7 +40,9 @@ class Engine {
  private:
   Result<void> load(Now now);
   Result<std::optional<Order>> understand(const Order& order, Round& out) const;
-  Result<void> take(const Order& order);
+  Result<void> take(const Order& order, const Seen& seen);
+  void note_withdrawal(bool is_withdrawn);
+  bool refuses(const Order& order, const Seen& seen) const;
   Result<void> perform(const ConvergeStep& step, const HostTarget& target, const Seen& seen, Now now, Round& out);
   Result<void> prepare(const ConvergeStep& step, const HostTarget& target, const Seen& seen);
   Result<void> abandon(const ConvergeStep& step, Round& out);

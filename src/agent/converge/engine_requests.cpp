@@ -6,6 +6,7 @@
 #include "src/agent/converge/engine.hpp"
 #include "src/agent/converge/phases.hpp"
 #include "src/agent/converge/report.hpp"
+#include "src/agent/converge/secret_text.hpp"
 
 namespace endstate::agent {
 namespace {
@@ -28,7 +29,8 @@ Result<void> restart_units(const EngineState& state, const RequestRecord& r, con
     any = true;
     auto asked = record;
     asked.attempt = Attempt{.work = Work::repair, .phase = InstallPhase::start, .to = record.good, .order = r.id, .restart = true};
-    if (auto done = start_service(state.host, context_of(asked, seen)); !done) return done;
+    if (auto done = start_service(state.host, context_of(asked, seen)); !done)
+      return fail(without_secret_files(state.host, seen, done.error()));
   }
   if (any || all) return {};
   const auto* record = find_slot(state.journal, r.slot);

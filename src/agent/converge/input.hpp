@@ -43,7 +43,22 @@ struct SlotMemory {
 };
 using Memory = std::map<std::string, SlotMemory, std::less<>>;
 
-enum class Do : std::uint8_t { fetch, prefetch, stage, begin, drop, phase, sweep, reserve, request, forget, abandon, check_boot, leave };
+enum class Do : std::uint8_t {
+  fetch,
+  prefetch,
+  stage,
+  begin,
+  drop,
+  phase,
+  sweep,
+  reserve,
+  request,
+  forget,
+  abandon,
+  check_boot,
+  leave,
+  hooks_again
+};
 struct ConvergeStep {
   Do what{};
   Text slot{};

@@ -56,7 +56,8 @@ std::vector<const api::Hook*> hooks_of(const api::MachinePackageVersionSpec& spe
 }
 
 Result<void> run_hook(HostSystem& host, const api::Hook& hook) {
-  auto ended = host.run({.argv = argv_of(hook.command), .timeout = timeout(hook)});
+  const bool uninstalls = hook.point == api::HookPoint::pre_uninstall || hook.point == api::HookPoint::post_uninstall;
+  auto ended = host.run({.argv = argv_of(hook.command), .timeout = timeout(hook), .is_hook = true, .guards_rm = uninstalls});
   if (!ended && ended.error().code == Code::cancelled) return fail(ended.error());
   if (on_failure(hook) == api::HookFailure::ignore) return {};
   if (!ended) return fail(bad(reason::hook_failed, "hook " + hook.name.str() + ": " + ended.error().message));
@@ -125,6 +126,8 @@ PhaseContext context_of(const SlotRecord& record, const Seen& seen) {
     context.all.push_back(generation.manifest.get());
     if (record.attempt->to == id) context.to = generation.manifest.get();
     if (record.good == id) context.good = generation.manifest.get();
+    if (record.unfinished == id && (record.was_started || !hooks_at(*generation.manifest, api::HookPoint::pre_install).empty()))
+      context.unfinished = generation.manifest.get();
     const auto spec = record.good == id || record.attempt->to == id || record.attempt->work == Work::revert
                           ? spec_of(*generation.manifest)
                           : api::MachinePackageVersionSpec{};
@@ -135,15 +138,35 @@ PhaseContext context_of(const SlotRecord& record, const Seen& seen) {
   return context;
 }
 
+std::vector<api::Hook> hooks_at(const PackageManifest& manifest, api::HookPoint point) {
+  std::vector<api::Hook> hooks;
+  if (const auto spec = spec_of(manifest))
+    for (const auto* hook : hooks_of(*spec, point)) hooks.push_back(*hook);
+  return hooks;
+}
+
+std::vector<api::Hook> uninstall_hooks(const PhaseContext& context) {
+  const auto* of = context.good != nullptr ? context.good : context.unfinished;
+  return of == nullptr ? std::vector<api::Hook>() : hooks_at(*of, *hook_point(Work::remove, context.record.attempt->phase));
+}
+
+Result<void> run_uninstall_hooks(HostSystem& host, const std::vector<api::Hook>& hooks) {
+  if (hooks.empty()) return {};
+  return keeping_member_data(host, [&]() -> Result<void> {
+    for (const auto& hook : hooks)
+      if (auto ran = run_hook(host, hook); !ran) return ran;
+    return {};
+  });
+}
+
 Result<void> run_hooks(HostSystem& host, const PhaseContext& context) {
   const auto& attempt = *context.record.attempt;
+  if (attempt.work == Work::remove) return run_uninstall_hooks(host, uninstall_hooks(context));
   const auto point = hook_point(attempt.work, attempt.phase);
-  const auto* of = attempt.work == Work::remove ? context.good : context.to;
-  if (!point || of == nullptr) return {};
-  auto spec = spec_of(*of);
+  if (!point || context.to == nullptr) return {};
+  auto spec = spec_of(*context.to);
   if (!spec) return fail(spec.error());
-  const auto run = [&] { return run_hooks_at(host, *spec, *point); };
-  return attempt.work == Work::remove && !hooks_of(*spec, *point).empty() ? keeping_member_data(host, run) : run();
+  return run_hooks_at(host, *spec, *point);
 }
 
 namespace {

@@ -12,10 +12,11 @@ namespace endstate::agent {
 // The input that all phases of a slot need.
 struct PhaseContext {
   const SlotRecord& record;
-  const PackageManifest* to = nullptr;      // the version to install; null: the package is removed
-  const PackageManifest* good = nullptr;    // the last good version; null: none
-  std::vector<const PackageManifest*> all;  // all staged versions of the slot
-  std::set<std::string> restarts{};         // the units of other slots that read the files of one of them
+  const PackageManifest* to = nullptr;          // the version to install; null: the package is removed
+  const PackageManifest* good = nullptr;        // the last good version; null: none
+  const PackageManifest* unfinished = nullptr;  // SlotRecord::unfinished, if it has run anything; null: there is nothing to undo
+  std::vector<const PackageManifest*> all;      // all staged versions of the slot
+  std::set<std::string> restarts{};             // the units of other slots that read the files of one of them
 };
 // The version of the running agent, and the current trial (own_version.hpp).
 struct OwnVersion {
@@ -31,6 +32,10 @@ Result<std::optional<std::chrono::nanoseconds>> confirm_version(const SlotRecord
 PhaseContext context_of(const SlotRecord& record, const Seen& seen);
 
 Result<void> run_hooks(HostSystem& host, const PhaseContext& context);  // of the phases Prepare and Finish
+Result<void> run_uninstall_hooks(HostSystem& host, const std::vector<api::Hook>& hooks);
+std::vector<api::Hook> hooks_at(const PackageManifest& manifest, api::HookPoint point);  // in their order
+// Returns the uninstall hooks of the phase in which a removal is.
+std::vector<api::Hook> uninstall_hooks(const PhaseContext& context);
 Result<void> start_service(HostSystem& host, const PhaseContext& context);
 const PatchPlan* patches_to_apply(const PhaseContext& context);  // null: none, as on each way back
 bool needs_boot(HostSystem& host, const PhaseContext& context);  // the attempt installs a version that takes effect with the next boot

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "src/agent/converge/attempt.hpp"
+#include "src/agent/converge/leftovers.hpp"
 #include "src/agent/converge/report.hpp"
 #include "src/agent/converge/unneeded.hpp"
 #include "src/agent/types/backoff.hpp"
@@ -46,6 +47,22 @@ Text free_id(const ConvergeInput& in, const TargetSlot& t) {
   }
 }
 
+// The order was withdrawn or is refused. A change whose files are being switched is brought to its end, and drift is repaired.
+bool is_halted(const ConvergeInput& in) { return in.journal.withdrawn || in.target.is_foreign; }
+
+// Returns why an attempt that hasn't changed a file yet is dropped, or null if it goes on.
+const char* why_dropped(const ConvergeInput& in, const SlotRecord& record) {
+  if (record.attempt->phase != InstallPhase::prepare) return nullptr;
+  if (is_halted(in)) return "its order doesn't hold any more";
+  if (in.target.keeps) return "the node is given back";
+  const bool is_wanted = !is_wiping(in) && in.target.find(record.slot) != nullptr;
+  return record.attempt->work == Work::remove && is_wanted ? "it is wanted again" : nullptr;
+}
+
+bool is_at_rest(const ConvergeInput& in, const Attempt& a) {
+  return is_halted(in) && a.work == Work::remove && a.phase == InstallPhase::finish && a.tries > 0;
+}
+
 class Planning {
  public:
   explicit Planning(const ConvergeInput& in) : in_(in), again_(in.now.mono + look_period) {}
@@ -65,15 +82,17 @@ class Planning {
  private:
   std::optional<ConvergeStep> next() {
     for (const auto& record : in_.journal.slots)
-      if (record.attempt) return go_on(record);
-    if (auto step = do_requests()) return step;
-    if (is_wiping(in_)) return wipe();
-    if (auto step = remove_unwanted()) return step;
+      if (record.attempt && !is_at_rest(in_, *record.attempt)) return go_on(record);
+    if (!is_halted(in_)) {
+      if (auto step = do_requests()) return step;
+      if (is_wiping(in_)) return wipe();
+      if (auto step = remove_unwanted()) return step;
+    }
     if (auto step = get_ready()) return step;
     if (auto step = bring_in()) return step;
     if (auto step = repair()) return step;
     if (auto step = check_boot()) return step;
-    if (auto step = prefetch()) return step;
+    if (auto step = is_halted(in_) ? std::nullopt : prefetch()) return step;
     return tidy();
   }
 
@@ -83,8 +102,8 @@ class Planning {
     const auto& a = *record.attempt;
     const bool forward = a.work == Work::install || a.work == Work::update;
     const auto* t = is_wiping(in_) ? nullptr : in_.target.find(record.slot);
-    if (in_.target.keeps && forward && a.phase == InstallPhase::prepare) return drop(record, "the node is given back");
-    if (t == nullptr && a.work != Work::remove && !in_.target.keeps)
+    if (const auto* why = why_dropped(in_, record)) return drop(record, why);
+    if (t == nullptr && a.work != Work::remove && !in_.target.keeps && !is_halted(in_))
       return begin(record.slot, Work::remove, {}, {}, true, "it is not wanted any more");
     const bool superseded = t != nullptr && manifest_key(in_, a.to) != t->key;
     if (superseded && forward && a.phase == InstallPhase::prepare) return drop(record, "another version is wanted");
@@ -145,8 +164,18 @@ class Planning {
 
   // ---- removing ----
 
+  // The agent's own package goes last, and only from a clean host: the version that takes over may know less of wiping.
   std::optional<ConvergeStep> wipe() {
-    if (!in_.journal.slots.empty()) return in_.target.keeps ? leave(in_.journal.slots.back()) : remove(in_.journal.slots.back());
+    const auto& slots = in_.journal.slots;
+    if (in_.target.keeps && !slots.empty()) return leave(slots.back());
+    for (auto r = slots.rbegin(); r != slots.rend(); ++r)
+      if (r->slot != agent_slot) return remove(*r);
+    if (!leftovers_of(in_).empty()) {
+      for (const auto& s : in_.journal.skipped)
+        if (!s.again.empty() && !waits(s.slot)) return ConvergeStep{.what = Do::hooks_again, .slot = s.slot, .why = "they were skipped"};
+      if (!in_.target.is_reset) return tidy();
+    }
+    if (!slots.empty()) return remove(slots.back());
     const bool owned = !in_.journal.machine_uid.empty();
     const bool asked = std::any_of(in_.journal.requests.begin(), in_.journal.requests.end(), is_running_wipe);
     if (owned || asked) return ConvergeStep{.what = Do::forget, .why = "nothing is left"};
@@ -172,7 +201,7 @@ class Planning {
   // ---- installing ----
 
   bool is_wanted_now(const TargetSlot& t) const {  // it must be installed, and may be tried now
-    return !t.error && !is_good(in_, t) && !has_failed(in_, t);
+    return !is_halted(in_) && !t.error && !is_good(in_, t) && !has_failed(in_, t);
   }
 
   std::optional<ConvergeStep> get_ready() {
@@ -239,7 +268,7 @@ class Planning {
   std::optional<ConvergeStep> repair() {
     for (const auto& record : in_.journal.slots) {
       const auto what = drift_of(in_, record);
-      if (what.empty() || only_crashes(record) || repairs_used_up(record.slot) || waits(record.slot)) continue;
+      if (record.attempt || what.empty() || only_crashes(record) || repairs_used_up(record.slot) || waits(record.slot)) continue;
       const auto* t = in_.target.find(record.slot);
       const bool damaged = !in_.seen.generations.at(record.good.str()).damage.empty();
       const bool is_wanted = t != nullptr && is_good(in_, *t);

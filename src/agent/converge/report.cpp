@@ -6,6 +6,7 @@
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/encode.hpp"
 #include "src/agent/converge/attempt.hpp"
+#include "src/agent/converge/leftovers.hpp"
 #include "src/agent/types/reasons.hpp"
 
 namespace endstate::agent {
@@ -169,7 +170,11 @@ void prefetch_condition(const ConvergeInput& in, ConvergePlan& out) {
 // network, it is ready with the runtime.
 void conditions(const ConvergeInput& in, ConvergePlan& out) {
   if (has_ended(in.journal.order->spec.state)) {
-    if (in.journal.slots.empty() && in.journal.machine_uid.empty() && !in.target.keeps)
+    const auto left = leftovers_of(in);
+    out.packages.insert(out.packages.end(), left.begin(), left.end());
+    if (!left.empty())
+      out.conditions.push_back(condition("Wiped", false, api::reason::not_wiped, left.front().message));
+    else if (in.journal.slots.empty() && in.journal.machine_uid.empty() && !in.target.keeps)
       out.conditions.push_back(condition("Wiped", true, "Released", "nothing of the machine is left on the host"));
     return;
   }
@@ -185,6 +190,19 @@ void conditions(const ConvergeInput& in, ConvergePlan& out) {
   out.conditions.push_back(condition("NetworkReady", network_ready, network_ready ? "NetworkConfigured" : "NetworkNotConfigured",
                                      network_ready ? "" : "the pod network is not configured"));
   prefetch_condition(in, out);
+}
+
+// Its Machine fails at once, and its Host doesn't count as wiped.
+void report_refusal(const ConvergeInput& in, ConvergePlan& out) {
+  const auto& spec = in.journal.order->spec;
+  const auto message = "this server is a member of a control plane (it has " + in.seen.member_data +
+                       "), and this order is another Machine's: nothing of it is carried out";
+  for (const auto& package : spec.packages) out.packages.push_back({.name = package.name});
+  if (out.packages.empty()) out.packages.push_back({.name = "control-plane"});
+  for (auto& r : out.packages) set_state(r, State::failed, reason::order_refused, message);
+  for (const auto& r : spec.requests) out.requests.push_back({.id = r.id, .state = api::RequestState::failed, .message = Text(message)});
+  out.conditions.push_back(has_ended(spec.state) ? condition("Wiped", false, api::reason::not_wiped, message)
+                                                 : condition("HostWorkable", false, reason::order_refused, message));
 }
 
 }  // namespace
@@ -286,6 +304,7 @@ std::size_t recent_repairs(const SlotRecord& record, WallTime now) {
 std::string prefetch_key(const api::Artifact& artifact) { return "prefetch " + artifact.sha256.str(); }
 
 void report(const ConvergeInput& in, ConvergePlan& out) {
+  if (in.target.is_foreign) return report_refusal(in, out);
   if (!is_wiping(in))
     for (const auto& t : in.target.slots)
       if (t.slot != machine_files_slot) out.packages.push_back(report_of(in, t));

@@ -9,7 +9,7 @@ namespace {
 
 bool is_needed(const ConvergeInput& in, const std::string& id, const GenerationSeen& generation) {
   for (const auto& r : in.journal.slots)
-    if (r.good == id || r.previous == id || (r.attempt && r.attempt->to == id)) return true;
+    if (r.good == id || r.previous == id || r.unfinished == id || (r.attempt && r.attempt->to == id)) return true;
   const auto slot = in.seen.slots.find(generation.manifest->slot.view());
   if (slot != in.seen.slots.end() && slot->second.current == id) return true;  // left in effect by a repair that failed
   const auto* t = in.target.find(generation.manifest->slot);

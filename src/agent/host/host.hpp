@@ -75,6 +75,8 @@ struct HostCommand {
   // For a command that must not be interrupted (dpkg, rpm): cancel() doesn't end it. With systemd it outlives the agent, and the next such
   // command waits for its end. For all other commands, what a dead agent left running is killed first.
   bool finishes = false;
+  bool is_hook = false;    // ENDSTATE_AGENT is the path of this program
+  bool guards_rm = false;  // of a hook: `rm` is this program, too (remove_command.hpp)
 };
 struct Ended {
   int code = 0;  // exit code, or 128 + n if signal n ended it

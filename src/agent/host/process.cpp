@@ -10,6 +10,7 @@
 #include <csignal>
 #include <cstring>
 
+#include "src/agent/host/last_lines.hpp"
 #include "src/agent/host/spawn.hpp"
 #include "src/agent/host/tree.hpp"
 #include "src/agent/types/reasons.hpp"
@@ -23,7 +24,11 @@ constexpr std::chrono::milliseconds look_around{200};  // how often cancel() is 
 }  // namespace
 
 std::string last_words(const std::string& output) {
-  std::string text = output.size() > 300 ? output.substr(output.size() - 300) : output;
+  std::string text = lines_without_secrets(output);
+  if (text.size() > 300) {
+    text.erase(0, text.size() - 300);
+    if (const auto blank = text.find_first_of(" \n"); blank < 8) text.erase(0, blank + 1);  // too short to be known as a part of a Secret
+  }
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; };
   std::replace_if(text.begin(), text.end(), is_control, ' ');  // users read it in a terminal, which would obey colours and the like
   while (text.ends_with(' ')) text.pop_back();
@@ -31,7 +36,9 @@ std::string last_words(const std::string& output) {
 }
 
 std::vector<std::string> environment_of(const HostCommand& command) {
-  std::vector<std::string> environment{search_path, "LANG=C.UTF-8", "HOME=/root"};
+  std::vector<std::string> environment{"LANG=C.UTF-8", "HOME=/root"};
+  if (std::ranges::none_of(command.environment, [](const auto& v) { return v.starts_with("PATH="); }))
+    environment.emplace_back(search_path);
   environment.insert(environment.end(), command.environment.begin(), command.environment.end());
   return environment;
 }

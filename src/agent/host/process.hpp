@@ -8,7 +8,8 @@ namespace endstate::agent {
 
 using Run = std::function<Result<Ended>(const HostCommand&)>;  // like HostSystem::run
 
-std::string last_words(const std::string& output);  // the last 300 bytes at most, in one line without control characters
+// Returns the last 300 bytes at most, in one line without control characters, and without what looks like a secret (last_lines.hpp).
+std::string last_words(const std::string& output);
 Result<Ended> run_command(const HostCommand& command, const Cancelled& cancelled);
 
 // Returns the whole environment of a command, which has nothing of the agent's own.

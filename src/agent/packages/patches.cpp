@@ -1,9 +1,9 @@
 #include "src/agent/packages/patches.hpp"
 
 #include "apis/v1alpha1/proxy.hpp"
+#include "src/agent/host/last_lines.hpp"
 #include "src/agent/packages/kernel.hpp"
 #include "src/agent/packages/system_packages.hpp"
-#include "src/agent/services/last_lines.hpp"
 #include "src/agent/types/reasons.hpp"
 
 namespace endstate::agent {

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "src/agent/services/last_lines.hpp"
+#include "src/agent/host/last_lines.hpp"
 
 namespace endstate::agent {
 namespace {

@@ -5,7 +5,7 @@
 #include <cstring>
 #include <thread>
 
-#include "src/agent/services/last_lines.hpp"
+#include "src/agent/host/last_lines.hpp"
 #include "src/agent/services/logind.hpp"
 #include "src/agent/services/transient_unit.hpp"
 

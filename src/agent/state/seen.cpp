@@ -231,6 +231,12 @@ std::optional<PatchPlan> read_patch_plan(HostSystem& host, std::string_view blob
   return plan ? std::optional(std::move(*plan)) : std::nullopt;
 }
 
+std::string member_data_on(HostSystem& host) {
+  for (const char* path : {"/var/lib/etcd/member", "/etc/kubernetes/manifests/etcd.yaml", "/etc/kubernetes/pki/ca.key"})
+    if (const auto info = host.look(path); !info || info->has_value()) return path;
+  return {};
+}
+
 Result<std::optional<Trial>> read_trial(HostSystem& host) {
   auto text = host.read(trial_path(), 4096);
   if (!text && text.error().code == Code::not_found) return std::optional<Trial>();
@@ -291,6 +297,9 @@ Result<Seen> Observer::look(const Journal& journal) {
   auto reserve = host_.look(state_path("reserve"));
   if (!reserve) return fail(reserve.error());
   seen.reserve = reserve->has_value();
+  seen.member_data = member_data_on(host_);
+  const auto copies = host_.list(std::string(kept_folder));
+  seen.has_kept_copies = !copies || !copies->empty();
   return seen;
 }
 

@@ -38,8 +38,10 @@ struct Seen {
   std::string resolv_conf;  // resolv_conf.hpp
   std::uint64_t free_bytes = 0;
   bool reserve = false;
-  Text agent_generation;       // of the running agent; empty: the first version
-  std::optional<Trial> trial;  // of a new agent version
+  Text agent_generation;         // of the running agent; empty: the first version
+  std::optional<Trial> trial;    // of a new agent version
+  std::string member_data;       // member_data_on()
+  bool has_kept_copies = false;  // in kept_folder
 };
 
 inline bool awaits_boot(const SlotRecord& record, const Seen& seen) {
@@ -54,6 +56,9 @@ Result<std::string> damage_of(HostSystem& host, const std::string& id, const Pac
 
 // Returns whether `there` is what the agent makes on the host of an entry that is copied.
 bool is_copy_of(const FileInfo& there, const ManifestEntry& entry);
+
+// Returns the first path that shows the host to be a member of a control plane, or that can't be looked at. Empty: it is none.
+std::string member_data_on(HostSystem& host);
 
 Result<std::optional<Trial>> read_trial(HostSystem& host);
 std::optional<PatchPlan> read_patch_plan(HostSystem& host, std::string_view blob);  // nullopt: it can't be read

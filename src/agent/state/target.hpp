@@ -33,9 +33,11 @@ api::Artifact patches_as_artifact(const Text& uid);
 using SecretContents = std::map<std::string, std::string, std::less<>>;  // by the keys of apis/v1alpha1/secret_files.hpp
 
 struct HostTarget {
-  std::string arch;    // GOARCH of this machine
-  bool wipe = false;   // remove everything: the host was released, or its disk belongs to another Machine
-  bool keeps = false;  // with `wipe`: the node is given back, so the packages are only forgotten
+  std::string arch;         // GOARCH of this machine
+  bool wipe = false;        // remove everything: the host was released, or its disk belongs to another Machine
+  bool keeps = false;       // with `wipe`: the node is given back, so the packages are only forgotten
+  bool is_reset = false;    // with `wipe`: a person removes endstate from the host, whatever is left
+  bool is_foreign = false;  // foreign_order.hpp
   std::vector<TargetSlot> slots;
   std::vector<api::Artifact> prefetch;      // artifacts for this machine's architecture that will be needed later
   const SecretContents* secrets = nullptr;  // for staging only

@@ -14,6 +14,7 @@ inline constexpr std::string_view hook_failed = "HookFailed";
 inline constexpr std::string_view install_failed = "InstallFailed";
 inline constexpr std::string_view interrupted = "Interrupted";
 inline constexpr std::string_view order_not_understood = "OrderNotUnderstood";
+inline constexpr std::string_view order_refused = "OrderRefused";
 inline constexpr std::string_view other_kernel_booted = "OtherKernelBooted";
 inline constexpr std::string_view package_probe_failed = "PackageProbeFailed";
 inline constexpr std::string_view patch_failed = "PatchFailed";

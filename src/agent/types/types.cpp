@@ -7,6 +7,7 @@
 namespace endstate::agent {
 
 bool precedes(const Order& order, const Order& other) {
+  if (!order.host.empty() && !other.host.empty() && order.host != other.host) return false;  // each Host has its own numbers
   const auto age_of = [](const Order& o) { return AssignmentAge{o.spec.sequence, o.uid, o.generation, o.created}; };
   return is_earlier(age_of(order), age_of(other));
 }

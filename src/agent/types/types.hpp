@@ -129,13 +129,15 @@ struct Order {
   api::HostAssignmentSpec spec;
   std::optional<api::Prefetch> prefetch;
   WallTime created{};
+  Text host{};
   friend bool operator==(const Order&, const Order&) = default;
 };
 consteval auto describe(const Order*) {
   return object("Order is a HostAssignment that the agent has accepted.", field<&Order::uid>("uid", ""),
                 field<&Order::generation>("generation", ""), field<&Order::spec>("spec", ""),
                 field<&Order::prefetch>("prefetch", "prefetch lists the artifacts that will be needed later."),
-                field<&Order::created>("created", "created is the creationTimestamp of the HostAssignment."));
+                field<&Order::created>("created", "created is the creationTimestamp of the HostAssignment."),
+                field<&Order::host>("host", "host is the uid of its Host. It is empty if that is not known."));
 }
 bool precedes(const Order& order, const Order& other);  // it was written before the other one, so only a restore can bring it afterwards
 
@@ -230,6 +232,9 @@ struct SlotRecord {
   std::vector<PackageBefore> packages;
   std::vector<WallTime> repairs;  // times of the latest repairs (repair_window); at most max_repairs
   Text installed_in_boot{};       // set until a good version that needs a reboot has been checked in a later boot
+  // A first installation that has begun and not succeeded, if it has uninstall hooks: they undo it when the slot is removed.
+  Text unfinished{};
+  bool was_started = false;  // such an installation has got as far as the phase Start
   friend bool operator==(const SlotRecord&, const SlotRecord&) = default;
 };
 consteval auto describe(const SlotRecord*) {
@@ -245,7 +250,9 @@ consteval auto describe(const SlotRecord*) {
       field<&S::sysctls>("sysctls", "sysctls lists the kernel parameters as they were before the package was installed."),
       field<&S::packages>("packages", "packages lists the packages of the distribution as they were before the slot changed them."),
       field<&S::repairs>("repairs", "repairs lists the times of the latest repairs."),
-      field<&S::installed_in_boot>("installedInBoot", "installedInBoot is the boot after which the good generation must be checked."));
+      field<&S::installed_in_boot>("installedInBoot", "installedInBoot is the boot after which the good generation must be checked."),
+      field<&S::unfinished>("unfinished", "unfinished is the generation whose hooks undo a first installation that has not succeeded."),
+      field<&S::was_started>("wasStarted", "wasStarted says whether such an installation has got as far as the phase Start."));
 }
 
 struct RequestRecord {
@@ -285,6 +292,19 @@ consteval auto describe(const Preparation*) {
                 field<&Preparation::starts>("starts", "starts counts how often it has begun."));
 }
 
+// The uninstall hooks of one point of a slot, which were given up. What they should have deleted is still on the host.
+struct SkippedHooks {
+  Text slot, message;
+  std::vector<api::Hook> again{};  // those of PostUninstall, which need nothing of their package and can be run later
+  friend bool operator==(const SkippedHooks&, const SkippedHooks&) = default;
+};
+consteval auto describe(const SkippedHooks*) {
+  using S = SkippedHooks;
+  return object("SkippedHooks are uninstall hooks that were given up.", field<&S::slot>("slot", ""),
+                field<&S::message>("message", "message says how they failed."),
+                field<&S::again>("again", "again lists the hooks that can be run without their package."));
+}
+
 // New versions may add fields and enum values. An agent ignores fields that it doesn't know, but refuses the journal if the work or phase
 // of an attempt is unknown. `format` changes only if older agents must not read the journal at all.
 inline constexpr std::int64_t journal_format = 1;
@@ -295,6 +315,8 @@ struct Journal {
   std::vector<SlotRecord> slots;  // in the order in which they were added
   std::vector<RequestRecord> requests;
   std::vector<Preparation> preparations;
+  std::vector<SkippedHooks> skipped{};
+  bool withdrawn = false;  // `order` is known not to exist any more: what is installed is kept, and nothing else of it is carried out
   friend bool operator==(const Journal&, const Journal&) = default;
 };
 consteval auto describe(const Journal*) {
@@ -302,7 +324,9 @@ consteval auto describe(const Journal*) {
   return object("Journal is what the agent remembers across restarts.", field<&S::format>("format", "format is the format of this file."),
                 field<&S::machine_uid>("machineUID", "machineUID is the UID of the Machine that owns the disk."),
                 field<&S::order>("order", "order is the last HostAssignment that the agent has accepted."), field<&S::slots>("slots", ""),
-                field<&S::requests>("requests", ""), field<&S::preparations>("preparations", ""));
+                field<&S::requests>("requests", ""), field<&S::preparations>("preparations", ""),
+                field<&S::skipped>("skipped", "skipped lists the uninstall hooks that were given up."),
+                field<&S::withdrawn>("withdrawn", "withdrawn says whether the HostAssignment is known to be gone."));
 }
 
 SlotRecord* find_slot(Journal& journal, std::string_view slot);
@@ -311,10 +335,11 @@ const SlotRecord* find_slot(const Journal& journal, std::string_view slot);
 // ---- paths ----
 
 inline constexpr std::string_view state_folder = "/var/lib/endstate";
-std::string state_path(std::string_view rest);                            // "/var/lib/endstate/" + rest
-std::string generation_path(std::string_view id, std::string_view rest);  // ".../generations/ID/" + rest
-std::string package_path(std::string_view id);                            // the .deb or .rpm file of a generation
-std::string part_path(std::string_view id);                               // the folder in which a generation is staged
+inline constexpr std::string_view kept_folder = "/var/lib/endstate-kept";  // member_data.hpp
+std::string state_path(std::string_view rest);                             // "/var/lib/endstate/" + rest
+std::string generation_path(std::string_view id, std::string_view rest);   // ".../generations/ID/" + rest
+std::string package_path(std::string_view id);                             // the .deb or .rpm file of a generation
+std::string part_path(std::string_view id);                                // the folder in which a generation is staged
 std::string blob_path(std::string_view sha256);
 std::string current_path(std::string_view slot);
 std::string link_target(std::string_view slot, std::string_view path);  // the target of the link at `path`

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "reconcile/base/result.hpp"
+#include "src/common/remove_tree.hpp"
 
 namespace endstate::kubectl {
 
@@ -17,7 +18,7 @@ class TemporaryFolder {
     return *this;
   }
   ~TemporaryFolder() {
-    if (std::error_code ignored; !path_.empty()) std::filesystem::remove_all(path_, ignored);
+    if (!path_.empty()) (void)remove_tree(path_);
   }
 
   static reconcile::Result<TemporaryFolder> make() {

@@ -5,6 +5,7 @@
 
 #include "controllers/backup/report.hpp"
 #include "controllers/model/cluster_size.hpp"
+#include "src/common/remove_tree.hpp"
 #include "src/kubectl/backup/programs.hpp"
 
 namespace endstate::kubectl {
@@ -25,6 +26,12 @@ Result<void> on_disk(const fs::path& root, const Work& work) {
   return {};
 }
 
+// Returns what is left of it, as a refusal for on_disk().
+std::string left_of(const fs::path& path) {
+  const auto gone = remove_tree(path);
+  return gone ? "" : gone.error().message;
+}
+
 }  // namespace
 
 MemberVolume::MemberVolume(fs::path root, const std::string& id)
@@ -36,7 +43,7 @@ MemberVolume::MemberVolume(fs::path root, const std::string& id)
 
 Result<void> MemberVolume::make_room(std::int64_t bytes) const {
   return on_disk(root_, [&]() -> std::string {
-    fs::remove_all(next_);
+    if (auto left = left_of(next_); !left.empty()) return left;
     fs::remove(download_);
     const auto needed = sizing::room_for_restore(bytes), free = static_cast<std::int64_t>(fs::space(root_).available);
     if (free >= needed) return {};
@@ -73,16 +80,14 @@ Result<void> MemberVolume::swap_back() const {
 }
 
 Result<void> MemberVolume::drop_restored() const {
-  return on_disk(root_, [&] {
-    if (!fs::exists(former_)) fs::remove_all(next_);
-    return "";
-  });
+  return on_disk(root_, [&] { return fs::exists(former_) ? "" : left_of(next_); });
 }
 
 Result<void> MemberVolume::clean() const {
-  return on_disk(root_, [&] {
+  return on_disk(root_, [&]() -> std::string {
     if (fs::exists(former_) && !fs::exists(data_)) return "the member has no other data than that from before the restore";
-    for (const auto* path : {&download_, &next_, &former_}) fs::remove_all(*path);
+    for (const auto* path : {&download_, &next_, &former_})
+      if (auto left = left_of(*path); !left.empty()) return left;
     return "";
   });
 }

@@ -42,7 +42,7 @@ settle_firewall() {
   protocols="4${is_member:+ 112}"
   policy=$root/etc/firewalld/policies/endstate.xml
   if [ -L "$root/run/systemd/units/invocation:firewalld.service" ]; then
-    # A new policy needs a reload, which would remove the rules of a running node's pod network.
+    # A new policy needs a reload, which would interrupt a running node's pod network.
     if [ -f "$policy" ]; then
       open_firewalld firewall-cmd --permanent && open_zone firewall-cmd
     else

@@ -186,7 +186,8 @@ check_server() {
 }
 
 # put FROM TO: a copy gets the SELinux label of its folder, and renaming it leaves a running program alone.
-put() { mkdir -p "${2%/*}" && rm -rf "$2.new" && cp -R "$1" "$2.new" && { [ ! -d "$2" ] || rm -rf "$2"; } && mv -f "$2.new" "$2"; }
+put() { mkdir -p "${2%/*}" && drop "$2.new" && cp -R "$1" "$2.new" && { [ ! -d "$2" ] || drop "$2"; } && mv -f "$2.new" "$2"; }
+drop() { "$work/bin/endstate-agent" --remove "$@"; }
 
 # The agent joins lines of the same option only if they follow each other, so ours goes before the host's own.
 configure() {

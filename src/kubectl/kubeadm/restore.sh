@@ -25,12 +25,22 @@ look() {
   say "endstate: done"
 }
 
+# The host may have no agent to delete a folder, so only what `fill` makes there goes.
+drop_restores() {
+  for folder; do
+    [ ! -L "$folder" ] || continue
+    rm -f "$folder"/etcd.db "$folder"/data/member/*/*
+    rmdir "$folder"/data/member/* "$folder"/data/member "$folder"/data "$folder"/done "$folder" 2>/dev/null || true
+  done
+}
+
 # The kubelet runs etcdutl, so any runtime will do. It makes the folder `done` when it starts the second container.
 fill() {
   data=$(etcd_flag data-dir) pod=$kube/manifests/endstate-restore.yaml
   [ -n "$data" ] || die "etcd has no --data-dir"
   trap 'rm -f "$pod" "$snapshot"' EXIT
-  rm -rf "$data"/restore-* && mkdir -p "$data/restore-$run" && mv "$snapshot" "$data/restore-$run/etcd.db" || die "no room in $data"
+  drop_restores "$data"/restore-*
+  mkdir -p "$data/restore-$run" && mv "$snapshot" "$data/restore-$run/etcd.db" || die "no room in $data"
   cat >"$pod" <<YAML
 apiVersion: v1
 kind: Pod
@@ -104,7 +114,7 @@ switch() {
   stop_pod etcd "--data-dir=$data"
   [ ! -d "$data/member" ] || mv "$data/member" "$data/before-$run" || die "can't move $data/member"
   mv "$data/restore-$run/data/member" "$data/member" && sync || die "can't move the restored data; the former are in $data/before-$run"
-  rm -rf "$data/restore-$run"
+  drop_restores "$data/restore-$run"
   mv "$aside"/*.yaml "$kube"/manifests/
   port=$(manifest kube-apiserver | sed -n 's/.*- --secure-port=//p')
   for _ in $(seq 300); do

@@ -10,6 +10,10 @@
 state=/var/lib/endstate-kubeadm
 init=$state/revival
 
+drop_init() {
+  [ ! -d $init/patches ] || { rm -f $init/patches/* && rmdir $init/patches; } || return
+  [ ! -d $init ] || { rm -f $init/* && rmdir $init; }
+}
 init_phase() {
   kubeadm init phase "$@" --config $init/config.yaml >$state/kubeadm.log 2>&1 ||
     die "kubeadm init phase $*: $(grep -i error $state/kubeadm.log | head -n 1)"
@@ -41,7 +45,7 @@ look_at_server() {
 # An API server must never answer without the data, or the other kubelets would stop their pods. So the manifests wait for `switch`.
 lay_out() {
   systemctl stop kubelet.service
-  (umask 077 && mkdir -p $state) && rm -rf $init && mkdir -p $init/patches "$aside" && put_keys -v || die "can't write the cluster's keys"
+  (umask 077 && mkdir -p $state) && drop_init && mkdir -p $init/patches "$aside" && put_keys -v || die "can't write the cluster's keys"
   say "$patches" | while read -r file content; do [ -z "$file" ] || say "$content" | base64 -d >"$init/patches/$file"; done
   cat >$init/config.yaml <<YAML
 apiVersion: kubeadm.k8s.io/v1beta4
@@ -86,6 +90,6 @@ register() {
 
 # From here on it is a member like any other, and isn't taken for an empty server.
 forget_revival() {
-  rm -rf $init
+  drop_init || die "can't remove $init"
   say "endstate: done"
 }

@@ -80,50 +80,33 @@ begin() {
   say "endstate: done"
 }
 
-mounts_below() { findmnt -rn -o TARGET | awk -v folder="$(realpath -m "$1")/" 'index($0, folder) == 1'; }
-# What is mounted there belongs to others, and find's -xdev doesn't stop at a bind mount.
-unmount_below() {
-  [ ! -L "$1" ] || die "$1 is a link, and its target may have files of others"
-  mounts_below "$1" | sort -r | xargs -r -n 1 umount --lazy --no-canonicalize
-  [ -z "$(mounts_below "$1")" ] || die "$(mounts_below "$1" | head -n 1) can't be unmounted"
-}
-# A folder itself may be a mount point.
+by_agent() { "$agent" "$@" 2>"$work/log" || die "$(tail -n 1 "$work/log" | sed 's/^endstate-agent: //')"; }
+# What is mounted below belongs to others, and is only detached. A folder itself may be a mount point.
 empty() {
-  for folder; do
-    [ -d "$folder" ] || continue
-    unmount_below "$folder"
-    find "$folder" -xdev -mindepth 1 ! -path "$mark" ! -path "$skipped" -delete || die "can't empty $folder"
-    rmdir "$folder" 2>/dev/null || true
-  done
+  by_agent --unmount --empty "$@"
+  rmdir "$@" 2>/dev/null || true
 }
 # The hook that resets a member would first leave etcd, which the last one can't.
 end_control_plane() {
   systemctl stop kubelet.service 2>/dev/null
   systemctl kill --signal=SIGKILL kubepods.slice 2>/dev/null
   systemctl stop kubepods.slice 2>/dev/null
-  unmount_below /var/lib/kubelet
+  by_agent --unmount --empty /var/lib/kubelet # or kubeadm reset would
   data=$(etcd_flag data-dir)
   [ -z "$data" ] || empty "$data/member" # only the manifest knows this folder, in which others may have files
   rm -f "$kube"/admin.conf "$kube"/manifests/etcd.yaml "$kube"/manifests/kube-apiserver.yaml
   empty /var/lib/etcd "$kube"/pki "$kube"/encryption "$kube"/tmp "$aside"
   mkdir -p "$own-kubeadm" && : >"$own-kubeadm/left"
 }
-remove_packages() {
-  make_work
-  unpack
-  [ -z "$failed" ] && [ -n "$agent" ] || die "the agent can't run here"
-  "$agent" --reset "$1" --root "${root:-/}" ${root:+--services process} >>"$skipped" 2>"$work/log" ||
-    die "$(tail -n 1 "$work/log" | sed 's/^endstate-agent: //')"
-  rm -rf "$work"
-}
+remove_packages() { by_agent --reset "$1" --root "${root:-/}" ${root:+--services process} >>"$skipped"; }
 # The host's own options stay.
 remove_agent() {
   if [ -f "$conf" ]; then
     sed -i '/^# kubectl endstate enrol replaces the next line/,+1d' "$conf"
     grep -qvx 'follow-redirects = true' "$conf" || rm -f "$conf"
   fi
-  rm -rf "$root"/usr/local/bin/endstate-agent "$root"/usr/local/lib/endstate "$root"/usr/local/share/doc/endstate-agent \
-    "$root"/etc/systemd/system/endstate-agent.service || die "can't remove the agent"
+  rm -f "$root"/usr/local/bin/endstate-agent "$root"/etc/systemd/system/endstate-agent.service || die "can't remove the agent"
+  by_agent --remove "$root"/usr/local/lib/endstate "$root"/usr/local/share/doc/endstate-agent
   rmdir "${conf%/*}" 2>/dev/null
   systemctl daemon-reload
 }
@@ -135,6 +118,9 @@ reset_host() {
   exec 9>"$root/run/endstate-seed.lock"
   flock -w 1800 9 || die "an earlier command doesn't end on this host"
   mkdir -p "$own" && say "$depth" >"$mark" && sync "$mark" || die "can't write $mark"
+  make_work
+  unpack
+  [ -z "$failed" ] && [ -n "$agent" ] || die "the agent can't run here"
   systemctl disable -q endstate-agent.service 2>/dev/null
   systemctl stop endstate-agent.service 2>/dev/null
   [ -n "$root" ] || ! systemctl -q is-active endstate-agent.service || die "the agent doesn't stop"
@@ -152,11 +138,15 @@ reset_host() {
   fi
   ! loses_volumes || empty "$own-volumes"
   remove_agent
-  empty "$own-images" "$own"
+  empty "$own-images"
+  for path in "$own"/* "$own"/.[!.]*; do
+    case $path in "$mark" | "$skipped" | "$work") ;; *) by_agent --unmount --remove "$path" ;; esac
+  done
+  rm -rf "$work"
   # If the connection is lost, this fails, and the next run reports them.
-  [ ! -s "$skipped" ] || sed -n 's/^skipped: //p' "$skipped" | fact skipped || exit 1
+  [ ! -s "$skipped" ] || sed -n 's/^skipped: //p' "$skipped" | sort -u | fact skipped || exit 1
   rm -f "$skipped" "$mark"
-  empty "$own"
+  rmdir "$own" 2>/dev/null
   sync
   say "endstate: done"
 }

@@ -100,14 +100,11 @@ class Resetter {
     return fail(Code::conflict, "nothing was changed:\n- " + join_with(plan.refusals, "\n- "));
   }
 
-  // Only the agent can remove packages, and the one on the host may be older than that command.
-  static bool needs_agent(const RemoteJob& server) {
-    return fact_of(server.facts, "depth") != "agent" || !fact_of(server.facts, "packages").empty();
-  }
+  // Only the agent can remove packages and folders, and the one on the host may be older than these commands.
   Result<void> load_bundles() {
     for (const auto& server : servers_) {
       const auto machine = fact_of(server.facts, "machine");
-      if (!needs_agent(server) || bundles_.contains(machine)) continue;
+      if (bundles_.contains(machine)) continue;
       auto setup = args_.setup;
       setup.arch = architecture_of(machine);
       auto bundle = load_agent_bundle(setup);
@@ -190,7 +187,7 @@ class Resetter {
     for (auto next = servers_.begin(); next != servers_.end();) {
       std::vector<RemoteJob> jobs;
       for (; next != servers_.end() && std::ssize(jobs) < args_.setup.parallel; ++next) {
-        const auto bundle = step == "begin" || !needs_agent(*next) ? AgentBundle{} : bundles_.at(fact_of(next->facts, "machine"));
+        const auto bundle = step == "begin" ? AgentBundle{} : bundles_.at(fact_of(next->facts, "machine"));
         jobs.push_back({next->name, next->address, script(*next, step.c_str(), bundle)});
       }
       run_remotely(jobs, args_.setup, "is reset", out_);

@@ -13,4 +13,7 @@ std::string last_lines(std::string_view output, std::size_t lines = 5, std::size
 // and passwords in URLs, and long words that look random. It rather removes too much than too little.
 std::string without_secrets(std::string line);
 
+// The same for each line of a program's output. The bodies of PEM blocks go as well.
+std::string lines_without_secrets(std::string_view output);
+
 }  // namespace endstate::agent

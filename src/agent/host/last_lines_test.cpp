@@ -1,4 +1,4 @@
-#include "src/agent/services/last_lines.hpp"
+#include "src/agent/host/last_lines.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,4 +1,4 @@
-#include "src/agent/services/last_lines.hpp"
+#include "src/agent/host/last_lines.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -26,6 +26,7 @@ constexpr RedactionRule rules[] = {
     {"(--[\\w-]*" SECRET "\\s+)[^\\s-]\\S*"},        // --token ...
     {"(\\b[A-Z][A-Z0-9_]{2,}=)[^\\s]+", false},      // A_VARIABLE=...
     {"()\\b[a-z0-9]{6}\\.[a-z0-9]{16}\\b", false},   // a bootstrap token of Kubernetes
+    {"^()[A-Za-z0-9+/]{60,}={0,2}\\s*$", false},     // a line of a PEM block
 };
 #undef SECRET
 
@@ -73,13 +74,26 @@ std::string without_secrets(std::string line) {
   return without_random_words(line);
 }
 
+std::string lines_without_secrets(std::string_view output) {
+  constexpr std::size_t longest_output = 1024;  // std::regex needs stack for each character
+  if (output.size() > longest_output) output.remove_prefix(output.size() - longest_output);
+  std::string out;
+  while (!output.empty()) {
+    const auto line = output.substr(0, output.find('\n'));
+    output.remove_prefix(std::min(line.size() + 1, output.size()));
+    out.append(output.starts_with("-----END") ? "***" : without_secrets(std::string(line))) += '\n';
+  }
+  return out;
+}
+
 std::string last_lines(std::string_view output, std::size_t lines, std::size_t bytes) {
   std::vector<std::string> kept;
   std::size_t size = 0;
   while (!output.empty() && kept.size() < lines && size < bytes) {
     while (output.ends_with('\n')) output.remove_suffix(1);
     const auto from = output.rfind('\n') + 1;  // npos + 1: the beginning
-    auto line = without_secrets(printable(output.substr(from, longest_line)));
+    const bool ends_pem = !kept.empty() && kept.back().starts_with("-----END");
+    auto line = ends_pem ? std::string("***") : without_secrets(printable(output.substr(from, longest_line)));
     output = output.substr(0, from);
     if (line.find_first_not_of(' ') == std::string::npos) continue;
     line = line.substr(0, std::max<std::size_t>(bytes - size, 1));
