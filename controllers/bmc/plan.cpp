@@ -64,7 +64,7 @@ reconcile::Plan plan(const BmcSnapshot& s) {
     if (!is_paused_now(s)) carry_out(p, *op);
   } else if (is_on_due(p.host)) {
     // A person who pauses a Machine or takes a Host into maintenance may have their hands in it.
-    if (is_paused_now(s) || p.host.spec.maintenance)
+    if (is_paused_now(s) || is_in_maintenance(p.host))
       reconcile::look_again(p.out.again, look_while_ill);
     else
       give_power_back(p);

@@ -39,6 +39,7 @@ enum class Isolation : std::uint8_t { unknown, there, missing, unreadable };
 struct EnrolmentInput {
   reconcile::Now now;
   Ref<api::Host> host;
+  Ref<api::Host> twin;                      // another Host of the same server, which prevails; usually null
   Ref<reconcile::Secret> token, hand_over;  // the two Secrets in endstate-system, or null
   std::vector<EnrolmentRequest> requests;   // the approved ones, then the pending ones by their creation
   bool sees_meta_roles = false;

@@ -7,7 +7,9 @@
 #include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
+#include "apis/v1alpha1/reasons/host.hpp"
 #include "apis/v1alpha1/reasons/info.hpp"
+#include "controllers/common/twins.hpp"
 #include "controllers/enrolment/objects.hpp"
 #include "controllers/enrolment/requests.hpp"
 #include "reconcile/json/encode.hpp"
@@ -30,6 +32,41 @@ bool has_certificate(const EnrolmentInput& in) {
   });
 }
 
+void close_token(const EnrolmentInput& in, std::string why, EnrolmentDraft& out) {
+  const auto& meta = in.host->metadata;
+  out.act(withdraw_token(*in.token, {}, 1));
+  if (meta.name_space != api::system_namespace) out.act(remove_copy(*in.host, names::token_secret(api::identity_of(meta)), 1));
+  out.act(remove_secret(*in.token, 2, std::move(why)));
+}
+
+void answer_request(const api::Host& host, std::string why, EnrolmentDraft& out) {
+  auto done = reconcile::write::annotate(kind_of<api::Host>, host.metadata, names::wanted, {}, std::move(why));
+  done.stage = 3;
+  out.act(std::move(done));
+}
+
+// Without a token it can't enrol, and while Enrolled is False no Machine claims it.
+reconcile::Plan refuse_duplicate(const EnrolmentInput& in) {
+  const auto& host = *in.host;
+  const auto message = twin_for_readers_of(host, *in.twin) + " has the address " + host.spec.address.str() +
+                       " already, and a server can be only one Host. Delete Host " + host.metadata.key().str() +
+                       ", or correct its address; if it is another server, in a separate network, name that in its spec.network";
+  auto conditions = host.status.conditions;
+  reconcile::set_condition(
+      conditions,
+      {.type = api::condition::enrolled, .status = ConditionStatus::false_, .reason = api::reason::duplicate_host, .message = message},
+      std::chrono::floor<std::chrono::seconds>(in.now.wall));
+  EnrolmentDraft out;
+  if (conditions != host.status.conditions) {
+    auto changes = reconcile::MergePatch().set({"status", "phase"}, host.status.phase).set({"status", "conditions"}, std::move(conditions));
+    out.act(reconcile::write::on(kind_of<api::Host>, host.metadata, reconcile::write::Patch{std::move(changes), "status"},
+                                 "another Host stands for its server"));
+  }
+  if (in.token) close_token(in, "another Host stands for its server", out);
+  if (host.metadata.annotations.has(names::wanted)) answer_request(host, "it gets no token", out);
+  return std::move(out.plan);
+}
+
 class EnrolmentPlanner {
  public:
   explicit EnrolmentPlanner(const EnrolmentInput& in)
@@ -41,6 +78,7 @@ class EnrolmentPlanner {
 
   reconcile::Plan make() {
     if (host_.metadata.deleting()) return {};  // the garbage collector deletes what it owns
+    if (duplicate_mark(host_)) drop_condition(api::condition::enrolled);
     plan_requests(in_, identity_, now_, out_);
     token();
     hand_over();
@@ -157,11 +195,7 @@ class EnrolmentPlanner {
     out_.act(host_role(host_, 0, 1));  // an older agent reads its hand-over in the namespace of its Host
     out_.act(host_binding(host_, 0, 2));
   }
-  void close(std::string why) {
-    out_.act(withdraw_token(*in_.token, {}, 1));
-    beside_host(remove_copy(host_, names::token_secret(uid_), 1));
-    out_.act(remove_secret(*in_.token, 2, std::move(why)));
-  }
+  void close(std::string why) { close_token(in_, std::move(why), out_); }
   void open(const std::string& request_id, const reconcile::Secret* secret) {
     if (secret && secret->metadata.annotations.get(names::wanted) != request_id) return close("another token is requested");
     if (!secret) return out_.act(enrolment_secret(host_, request_id, now_, 1));
@@ -171,9 +205,7 @@ class EnrolmentPlanner {
       beside_host(copy_token(host_, *secret, 1));
       out_.act(mark_published(*secret, 2));
     }
-    auto done = reconcile::write::annotate(kind_of<api::Host>, host_.metadata, names::wanted, {}, "the token is there");
-    done.stage = 3;
-    out_.act(std::move(done));
+    answer_request(host_, "the token is there", out_);
   }
 
   // ---- the hand-over ----
@@ -336,7 +368,9 @@ bool is_managed(const api::Host& host) {
   return host.metadata.annotations.has(names::wanted) || reconcile::find_condition(host.status.conditions, api::condition::enrolled);
 }
 
-reconcile::Plan plan(const EnrolmentInput& in) { return EnrolmentPlanner(in).make(); }
+reconcile::Plan plan(const EnrolmentInput& in) {
+  return in.twin && !in.host->metadata.deleting() ? refuse_duplicate(in) : EnrolmentPlanner(in).make();
+}
 
 reconcile::Plan plan_remains(const HostRemains& remains) {
   reconcile::Plan out;

@@ -1,7 +1,7 @@
 // The plan for a Host's credentials: one-time tokens, the hand-over when a Machine claims the Host, the certificates that it gets, and what
 // it may read. Pure. docs/decisions/0010-enrolment.md describes the whole process.
 //
-// If no user has enrolled a Host, this plan does nothing for it.
+// If no user has enrolled a Host, this plan does nothing for it, unless it is a second Host of one server.
 #pragma once
 #include <vector>
 

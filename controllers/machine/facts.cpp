@@ -228,8 +228,7 @@ bool uses_value(const api::MachinePackageVersionSpec& package, std::string_view 
          std::ranges::any_of(package.kernel_modules, [&](const auto& module) { return has_it(module.parameters); });
 }
 
-// Values are written only with an assignment that changes anyway, so one that has changed starts no update. But it makes the agent install
-// the packages that use it again.
+// A value that has changed makes the agent install the packages that use it again. Only the Host's address starts an update by itself.
 void assess_values(Pass& p) {
   const auto values = package_values(p.in);
   if (!values) return leave_unresolved(p, reason::cluster_network_missing, values.error().message);
@@ -304,6 +303,7 @@ void assess(Pass& p) {
     if (!p.differs && (p.retry || is_retry_draining(p, *p.assignment) || resumes_reboot(p))) change_all(p);
     if (p.outdated && !can_restore(p)) change_all(p);  // the assignment says nothing about what the host has
   }
+  assess_address(p);
   if (would_lose_all_packages(p))
     leave_unresolved(p, reason::invalid_spec,
                      "spec.packages is empty, but the host has packages and keeps them: list them again, or delete the Machine to wipe it");

@@ -114,6 +114,9 @@ struct MachineRemains {
   Ref<api::Machine> successor{};  // the Machine that has claimed that Host since; null if none has
 };
 
+// Query::id of the pods of a Node that is drained for a maintenance. An answer from before the last edit of the Host has another one.
+inline std::string maintenance_query(const api::Host& host) { return "pods-at-" + std::to_string(host.metadata.generation.value_or(0)); }
+
 struct MachineInput {
   Now now;
   Ref<api::Machine> machine;  // never null
@@ -128,6 +131,7 @@ struct MachineInput {
   // The Host that is claimed for this machine. There can be more than one after a lost reply.
   Ref<api::Host> host;
   std::vector<Ref<api::Host>> more_hosts;
+  Ref<api::Host> twin;         // while its address isn't the one in the status: another Host that has it, and is enrolled or claimed
   Ref<api::Host> former_host;  // if no Host is claimed: the one that status.hostRef or the assignment names; null if that is gone, too
   Ref<api::Host> candidate;    // the Host to claim next (host_pool.hpp, or spec.hostName), or null
   std::string no_candidate;    // why there is no candidate

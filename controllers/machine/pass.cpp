@@ -12,6 +12,7 @@
 #include "controllers/common/cut.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_permit.hpp"
+#include "controllers/common/maintenances.hpp"
 #include "controllers/model/consent.hpp"
 #include "controllers/model/kubeadm_layout.hpp"
 
@@ -222,8 +223,7 @@ void Pass::free_host(const api::Host& host, std::uint8_t stage) {
       .remove({"metadata", "annotations", std::string(api::annotation::grant)})
       .set({"metadata", "finalizers"}, std::move(finalizers))
       .remove({"spec", "consumerRef"});
-  if (orphans && !host.spec.maintenance)
-    changes.set({"spec", "maintenance"}, api::Maintenance{.reason = api::kubeadm::given_back, .owner = "endstate"});
+  if (orphans) put_maintenance(changes, host, {.reason = api::kubeadm::given_back, .owner = "endstate"});
   Action action = write::patch(kind_of<api::Host>, host.metadata, std::move(changes), "free host " + host.metadata.name.str());
   action.stage = stage;
   out.actions.push_back(std::move(action));

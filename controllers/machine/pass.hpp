@@ -72,6 +72,7 @@ struct Pass : MachineDraft {
   std::string_view unresolved_reason;
   std::string unresolved_message;
   bool differs = false;                                // the assignment isn't what the spec asks for
+  bool readdresses = false;                            // it differs only by the Host's new address
   api::Disruption disruption = api::Disruption::none;  // of the packages that differ
   bool retry = false;                                  // a user asks to try the failed revision again (annotation endstate.dev/retry)
   PackageFacts packages;
@@ -211,6 +212,8 @@ bool carries_operator_alone(const Pass& p);  // it is the only member of the met
 bool is_drain_skipped(const Pass& p);        // an annotation asks for that
 bool holds_drain(const Pass& p, const api::Operation& op);  // that operation never goes on under pods
 bool drain(Pass& p, const api::Operation& op);              // returns whether the drain is over
+// Looks once, outside of an operation, with a query of that id. nullopt: the answer isn't there yet.
+std::optional<bool> has_pods_to_evict(Pass& p, std::string_view query);
 // Returns the beginning of Action::mark for evictions of pods that came back to the node during that operation.
 std::string comeback_mark(std::string_view operation, std::string_view controller);
 std::optional<api::OnDrainTimeout> on_drain_timeout(const Pass& p);  // the Machine's own, or else its set's
@@ -288,6 +291,10 @@ bool continue_maintenance(Pass& p);  // returns whether its drain is in progress
 bool begin_maintenance(Pass& p);     // returns whether its drain begins, or waits for a permit
 void show_maintenance(Pass& p);      // sets the condition Maintenance
 inline bool stays_isolated(const Pass& p) { return is_isolated_for_repair(p) || wants_maintenance_drain(p); }
+
+// outside/edits.cpp
+void assess_address(Pass& p);  // a new address of the Host makes the assignment differ
+void show_edits(Pass& p);      // sets the condition EditApplied
 
 // outside/pause.cpp
 bool is_withheld(Pass& p, api::OperationType type);  // its set or its Host doesn't allow that operation now; blockedBy says why

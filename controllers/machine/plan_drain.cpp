@@ -313,6 +313,13 @@ bool is_drain_skipped(const Pass& p) {
   return p.orphans || p.machine.metadata.annotations.has(api::annotation::exclude_node_draining) || !p.forced().empty();
 }
 
+std::optional<bool> has_pods_to_evict(Pass& p, std::string_view query) {
+  ask_for_pods(p, query, "");
+  if (!p.in.pods_now || !*p.in.pods_now) return std::nullopt;
+  const api::Operation none{.owner = maintenance_owner};
+  return !left_on_node(p, **p.in.pods_now, {none, p.now, {}}).waiting.empty();
+}
+
 bool drain(Pass& p, const api::Operation& op) {
   const bool excluded = op.type == api::OperationType::delete_ ? is_drain_skipped(p) : carries_operator_alone(p);
   if (p.node_is != NodeIs::ours || !p.in_service || excluded) {

@@ -265,7 +265,8 @@ std::chrono::milliseconds settle(const api::MachineStatus& before, const api::Ma
     const auto* c = find_condition(s.conditions, api::condition::maintenance);
     return c ? c->reason : Text();
   };
-  if (!(maintenance(before) == maintenance(after))) return {};
+  if (!(maintenance(before) == maintenance(after)) || before.host_generation != after.host_generation) return {};
+  if (!before.host_address.empty() && !(before.host_address == after.host_address)) return {};  // the next edit is told by it
   if (!same_signs(before.signs, after.signs)) return {};  // repairs wait for them, and their times begin when they are stored
   // An open node is closed when a gate has been False for some time, so the transition must be written at once. Under a lock no node is
   // closed, and the status says already that the machine isn't Ready.
@@ -300,6 +301,7 @@ void finish_status(Pass& p) {
   show_node(p);
   show_cordon(p);
   if (!find_condition(p.status.conditions, api::condition::maintenance)) show_maintenance(p);
+  show_edits(p);
   show_packages(p);
   show_revision(p);
   summarize(p);

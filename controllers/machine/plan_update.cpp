@@ -15,7 +15,7 @@ namespace {
 // either it has rejected the revision that the host has, or it takes the machine back to just this revision. A machine that comes late to
 // the current revision of its set is updated.
 bool is_rollback(const Pass& p) {
-  if (!p.in.set || !p.assignment) return false;
+  if (!p.in.set || !p.assignment || p.readdresses) return false;
   if (p.machine.metadata.annotations.get(api::annotation::rollback_to) == p.revision) return true;
   const auto& rejected = p.in.set->status.rejected_revisions;
   // A revision that was reached without an operation is only in the status.
@@ -100,7 +100,8 @@ void begin_update(Pass& p) {
   p.status.phase = drains ? api::MachinePhase::draining : api::MachinePhase::updating;
   p.status.operation = std::move(op);
   p.lock();
-  p.note(type == api::OperationType::rollback ? "RollingBack" : "Updating", "Update", "to revision " + p.revision);
+  p.note(type == api::OperationType::rollback ? "RollingBack" : "Updating", "Update",
+         p.readdresses ? "to the address " + p.in.host->spec.address.str() : "to revision " + p.revision);
   p.keep_claim(1, {});
   if (drains)
     close_for_drain(p, 1);

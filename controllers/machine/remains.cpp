@@ -21,7 +21,7 @@ bool was_given_up(const MachineRemains& r) {
 }
 
 bool was_given_back(const MachineRemains& r) {
-  const bool is_kept = r.host && r.host->spec.maintenance && r.host->spec.maintenance->reason == api::kubeadm::given_back;
+  const bool is_kept = r.host && has_maintenance(*r.host, api::kubeadm::given_back);
   return r.assignment->spec.state == api::AssignmentState::orphaned || is_kept;
 }
 

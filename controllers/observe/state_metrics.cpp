@@ -156,7 +156,7 @@ void count_set(const api::MachineSet& s, SetFamilies& out) {
 // A free host can only be claimed in phase Ready.
 std::string_view state_of(const api::Host& h) {
   if (h.spec.consumer_ref) return "claimed";
-  if (h.spec.maintenance) return "maintenance";
+  if (is_in_maintenance(h)) return "maintenance";
   return "free";
 }
 

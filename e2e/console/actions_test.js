@@ -29,7 +29,7 @@ export default {
     await newSet('carts', 3);
     await changeKubelet('carts', 'kubelet-1.34.4');
     const {currentRevision: first} = await untilSet('carts', 'waits', (status) => waitsForPromotion(status) && status);
-    const [act] = await actingOn(world, 'machinesets/shop/carts', 'patch machinesets');
+    const [act, page] = await actingOn(world, 'machinesets/shop/carts', 'patch machinesets');
     await act('Pause');
     await untilSet('carts', 'is paused', (status) => status.conditions.some((c) => c.type === 'Paused' && c.status === 'True'));
     await act('Resume');
@@ -43,6 +43,12 @@ export default {
     await act('Undo', {preview: /no effect yet.*kubelet-1\.34\.4 -> kubelet-1\.34\.3/s});
     await act('Resume');
     await untilSet('carts', 'goes back', (status) => status.updateRevision === first);
+    const again = await begin(page, 'Undo');
+    await sees(again, 'already');
+    await again.locator('button[type=submit]').click();
+    await sees(page.locator('.result'), 'already');
+    await page.getByRole('button', {name: 'Dismiss'}).click();
+    assert.equal((await get('machinesets.endstate.dev carts -n shop')).status.updateRevision, first);
     await act('Scale', {text: '5', preview: /from 3 to 5/});
     await untilSet('carts', 'has grown', (status) => status.readyReplicas === 5);
   },
@@ -76,9 +82,16 @@ export default {
     const host = `hosts.endstate.dev ${name} -n shop`;
     const [act, page] = await actingOn(world, `hosts/shop/${name}`, 'patch hosts');
     await act('Put into maintenance', {text: 'new fan'});
-    assert.equal((await get(host)).spec.maintenance.reason, 'new fan');
+    const {reason, drain, startedBy} = (await get(host)).spec.maintenance;
+    assert.deepEqual([reason, drain, startedBy], ['new fan', true, world.ada.name]);
     await act('End maintenance');
     assert.equal((await get(host)).spec.maintenance, undefined);
+    await patch(host, {spec: {maintenance: {reason: 'its node was given back, and still runs', owner: 'endstate'}}});
+    await sees(page, 'still runs');
+    await page.locator('.offers').getByRole('button', {name: 'End maintenance', exact: true}).click();
+    await sees(page.getByRole('dialog'), 'would claim and wipe it');
+    await page.keyboard.press('Escape');
+    await patch(host, {spec: {maintenance: null}});
     const quarantine = {
       type: 'Quarantined',
       status: 'True',

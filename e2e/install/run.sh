@@ -39,6 +39,7 @@ story_workstations() {
     check "$release: the plugin imports hosts" plugin hosts import -n "$release" hosts.csv
     check "$release: which the API server has" kubectl_admin -n "$release" get host h1
     check "$release: enrol finds the agent's bundle" plugin enrol -n "$release" h1 --ssh --dry-run --server https://meta.test
+    kubectl_admin -n "$release" delete host h1 # the next import is of the same server
     refuses "$release: bootstrap finds the image, and goes on to the mirror" "can't get $nowhere" \
       plugin bootstrap hosts.csv --meta h1 --kubernetes v1.37.3 --mirror "$nowhere" -o yaml
     there /opt/endstate/libexec/endstate/age-keygen -o /key 2>/dev/null

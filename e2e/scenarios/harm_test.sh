@@ -79,11 +79,28 @@ check "it isn't rebooted" answers "$boot" boot_of "$host"
 check "all other Hosts go into another maintenance" plugin maintenance start -l '!absent' --reason cabling --drain=false --wait=false
 refuses "a selector doesn't end both" "one of 'cabling', 'firmware'" plugin maintenance end -l '!absent'
 check "with its reason, the second one ends" plugin maintenance end -l '!absent' --reason cabling --timeout 60s
-check "and the first goes on" answers '{"drain":true,"reason":"firmware"}' kubectl_admin get host "$host" -o 'jsonpath={.spec.maintenance}'
+check "and the first goes on" answers 'firmware true' kubectl_admin get host "$host" -o 'jsonpath={.spec..reason} {.spec..drain}'
+refuses "no manifest replaces it" "another reason" \
+  kubectl_admin patch host "$host" --type merge -p '{"spec": {"maintenance": {"reason": "x"}}}'
+refuses "a reason must be UTF-8" "isn't valid UTF-8" plugin maintenance start "$host" --reason $'L\xfcfter'
+kill -STOP "$(process_pid operator)"
+refuses "without the operator, no host is called drained" "waits for the operator" \
+  plugin maintenance start "$host" --reason firmware --timeout 2s
+kill -CONT "$(process_pid operator)"
+begun=()
+for reason in disk power fan; do
+  plugin maintenance start "$host" --reason $reason --timeout 60s &
+  begun+=($!)
+done
+for pid in "${begun[@]}"; do check "one of three maintenances that are begun at once succeeds" wait "$pid"; done
+for reason in firmware disk power; do check "$reason ends" plugin maintenance end "$host" --reason $reason; done
+check "the last one keeps the Node closed" holds 3 answers true kubectl_admin get node "$host" -o 'jsonpath={.spec.unschedulable}'
 check "enrol -o yaml prints its request" says "endstate.dev/enrol:" plugin enrol "$host" --server https://meta.test -o yaml
 check "afterwards it catches up" plugin maintenance end "$host" --timeout 120s
 check "with its reboot" answers_other "$boot" boot_of "$host"
 check "and the rollout ends" rolled_out
+refuses "a Machine isn't told to move" "doesn't move" kubectl_admin patch "$(kubectl_admin get machines -o name | head -n 1)" \
+  --type merge -p '{"spec": {"hostName": "elsewhere"}}'
 
 kubectl_admin apply -f - <<<'{apiVersion: endstate.dev/v1alpha1, kind: ChangeBudget, metadata: {name: deletions}, spec: {
   clusterSelector: {}, limits: [{name: deletions, operations: [MachineDelete], windows: [{durationSeconds: 600, max: 1}]}]}}'

@@ -110,7 +110,9 @@ check "ssh gets the user's options first" has ssh.log "-o Port=2222 -o User=root
 rm -r "${work:?}/$h2"
 machine $h2
 cp -a "$work/$h1" "$work/$h3"
-refuses "a copy of an enrolled machine is refused" "identity of another Host (h1)" enrol h3 --ssh
+refuses "a copy of an enrolled machine is refused" "identity of Host default/h1" enrol h3 --ssh
+mkdir -p "$work/$h3/var/lib/endstate/current/kubelet"
+refuses "with a Machine's packages, no flag makes it another Host" "can't become another Host" enrol h3 --ssh --skip-check identity,ports
 rm -r "$work/$h3/var/lib/endstate"
 machine $h3
 printf 'Filename Type\n/dev/sda3 partition\n' >"$work/$h2/proc/swaps"
@@ -140,6 +142,16 @@ install /dev/stdin "$work/bin/uname" <<<$'#!/bin/sh\necho '"${other[1]}"
 BUILD_BIN=$work/plugin check "a host of another architecture gets its own agent" enrol h2 --ssh
 rm "$work/bin/uname"
 check "and that label" field_is h2 '.metadata.labels.kubernetes\.io/arch' "${other[0]}"
+
+# --- another namespace ---
+kubectl_admin create namespace team >/dev/null
+row=$'name,address\n'h2,$h2
+check "a server that is a Host elsewhere is skipped" prints "h2 skipped: this server is Host default/h2" import "$row" -n team
+move_h2() { # FROM TO
+  kubectl_admin delete host h2 -n "$1" && import "$row" -n "$2" && enrol h2 -n "$2" --ssh --skip-check identity
+}
+check "a free Host moves to another namespace" prints "h2: enrolled" move_h2 default team
+check "and back" prints "h2: enrolled" move_h2 team default
 
 # --- support ---
 install /dev/stdin "$work/bin/journalctl" <<<$'#!/bin/sh\necho "a login with hush-hush at http://me:other@proxy:3128"'

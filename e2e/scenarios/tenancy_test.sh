@@ -142,7 +142,7 @@ Y
   check "b's cluster doesn't claim a's host by a forged assignment" holds 5 is_free
   nothing_installed() { ! test -L "$work/a/etc/cron.d/forged"; }
   check "and its agent installs nothing" nothing_installed
-  host q | kubectl_as a apply -f - >/dev/null
+  host q 10.1.0.2 | kubectl_as a apply -f - >/dev/null
   patch_host_status a q '{"phase":"Failed","conditions":[
     {"type":"Wiped","status":"False","reason":"NotWiped","lastTransitionTime":"2026-01-01T00:00:00Z"}]}'
   kubectl_other apply -f - >/dev/null <<Y
@@ -155,9 +155,18 @@ Y
   check "nor does it lift the quarantine of a's host" holds 4 phase_is a host q Failed
 }
 
+story_one_server_is_one_host() {
+  host twin | kubectl_as b apply -f - >/dev/null
+  check "b's Host of a's server is a duplicate" within 10 condition_is b host twin Enrolled DuplicateHost
+  refuses "it gets no token, and b doesn't learn whose the server is" "a Host of another namespace has the address" enrolment b twin
+  patch_host_status b twin '{"agent":{"version":"1"}}'
+  check "whatever b's Host says, a's stays enrolled" holds 3 condition_is a host a Enrolled HostEnrolled
+  kubectl_as b delete host.endstate.dev twin >/dev/null
+}
+
 story_claims_are_written_by_endstate() {
   local claim
-  host spare | kubectl_as b apply -f - >/dev/null
+  host spare 10.1.0.3 | kubectl_as b apply -f - >/dev/null
   machine waits nowhere | kubectl_as a apply -f - >/dev/null
   claim=$(jq -cn --arg u "$(uid a machine waits)" '{spec: {consumerRef: {kind: "Machine", namespace: "a", name: "waits", uid: $u}}}')
   refuses "b doesn't write a claim of a's Machine into his own Host" "only endstate may write" \
@@ -472,6 +481,7 @@ Y
 }
 
 story_far_cluster_claims
+story_one_server_is_one_host
 story_claims_are_written_by_endstate
 story_meta_cluster_is_joined_by_right
 story_endpoints

@@ -12,7 +12,7 @@ set(folders . model pages actions)
 folder_sources(files ${folders})
 add_library(endstate_console STATIC ${files})
 set_source_files_properties(server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # the only one with httplib's header
-target_link_libraries(endstate_console PUBLIC endstate_kubectl_parts nlohmann_json::nlohmann_json
+target_link_libraries(endstate_console PUBLIC endstate_kubectl_ground nlohmann_json::nlohmann_json
   PRIVATE endstate_console_assets PkgConfig::HTTPLIB OpenSSL::Crypto)
 
 unit_test(console_tests FOLDERS ${folders} LINK endstate_console)

@@ -308,7 +308,7 @@ components:
         name: {type: string}
         text: {type: string, description: "A comment or reason, at most 256 bytes."}
         replicas: {type: integer, description: "For scale."}
-        to: {type: string, description: "For undo: a revision's number, or a release's id."}
+        to: {type: string, description: "For undo: a revision's number, or a release's id. Absent: as the plugin chooses."}
         wave: {type: string}
         gate: {type: string, enum: [Before, After]}
         release: {type: string, description: "For approve and reject: the id that the channel must have."}
@@ -642,9 +642,10 @@ components:
     HostPage:
       type: object
       additionalProperties: false
-      required: [host, state]
+      required: [host, state, notReadyForWork]
       properties:
         host: {$ref: '#/components/schemas/Host'}
+        notReadyForWork: {type: string, description: "During a maintenance: why the host may not be switched off yet. Else empty."}
         state: {$ref: '#/components/schemas/HostState'}
     Period:
       type: object

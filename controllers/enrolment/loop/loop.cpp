@@ -11,6 +11,7 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/network.hpp"
+#include "controllers/common/twins.hpp"
 #include "controllers/enrolment/loop/request.hpp"
 #include "controllers/enrolment/plan.hpp"
 #include "controllers/model/members.hpp"
@@ -193,7 +194,23 @@ void read_facts(EnrolmentInput& in) {
 
 // ---- sources ----
 
-void itself(const View&, std::string_view, const api::Host* before, const api::Host* after, const Enqueue& enqueue) {
+// Whether a Host is a duplicate depends on its twins, so they are woken, too.
+void enqueue_twins(const View& view, const api::Host* before, const api::Host* after, const Enqueue& enqueue) {
+  const auto is_same = [](const api::Host& a, const api::Host& b) {
+    return a.metadata.uid == b.metadata.uid && a.spec.address == b.spec.address && a.spec.network == b.spec.network &&
+           a.status.phase == b.status.phase && is_established(a) == is_established(b);
+  };
+  if (before && after && is_same(*before, *after)) return;
+  for (const auto* host : {before, after}) {
+    if (!host) continue;
+    const auto twins = hosts_of_server(view, *host);
+    for (const auto& twin : twins)
+      if (duplicate_mark(*twin) || (twins.size() > 1 && !is_established(*twin))) enqueue(twin->metadata.key());
+  }
+}
+
+void itself(const View& view, std::string_view, const api::Host* before, const api::Host* after, const Enqueue& enqueue) {
+  enqueue_twins(view, before, after, enqueue);
   for (const auto* host : {before, after})
     if (host && is_managed(*host)) return enqueue(host->metadata.key());
 }
@@ -292,6 +309,7 @@ std::function<reconcile::Plan()> EnrolmentLoop::observe(const reconcile::Snapsho
   if (!s.view.synced<Secret>("") || !s.view.synced<CertificateSigningRequest>("")) return nullptr;
   if (auto remains = observe_remains(s, key, in.host.get())) return remains;
   if (!in.host) return nullptr;
+  if (!is_established(*in.host)) in.twin = prevailing_twin(*in.host, hosts_of_server(s.view, *in.host));
   const auto& uid = api::identity_of(in.host->metadata);
   in.token = s.view.get<Secret>("", api::system_namespace, names::token_secret(uid));
   in.hand_over = s.view.get<Secret>("", api::system_namespace, names::hand_over_secret(uid));
@@ -307,7 +325,7 @@ std::function<reconcile::Plan()> EnrolmentLoop::observe(const reconcile::Snapsho
       add_requests(s.view, connection, std::string(node_mark) + in.assignment->spec.node_name, in);
   }
   keep(in.requests);
-  if (!is_managed(*in.host) && !in.token && !in.hand_over && in.requests.empty()) return nullptr;
+  if (!is_managed(*in.host) && !in.twin && !in.token && !in.hand_over && in.requests.empty()) return nullptr;
   return [in = std::move(in)]() mutable {
     read_facts(in);
     return plan(in);

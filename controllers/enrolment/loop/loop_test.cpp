@@ -797,3 +797,28 @@ TEST_CASE("enrolments succeed although the operator is killed at any moment and 
     CHECK(r.decision(r.business, "second") == "Approved");
   });
 }
+
+TEST_CASE("a second Host of a server gets no token and can't be claimed, until the first one is gone", "[enrolment]") {
+  Rig r;
+  r.request_token();
+  REQUIRE(r.until([&] { return r.condition("Enrolled") == "False/EnrolmentOpen"; }));
+  r.create<api::Host>(
+      r.meta, "secret-team",
+      {{"metadata", {{"name", "secret-name"}}},
+       {"spec",
+        {{"address", "10.0.0.2"}, {"consumerRef", {{"kind", "Machine"}, {"namespace", "secret-team"}, {"name", "m"}, {"uid", "u"}}}}}});
+  r.patch<api::Host>(r.meta, "default", "h1", {{"spec", {{"address", "10.0.0.2"}}}});
+  r.world.run_for(30s);
+  r.request_token("w2");
+  r.world.run_for(30s);
+  CHECK(r.condition("Enrolled") == "False/DuplicateHost");
+  CHECK(r.host().dump().find("secret-") == std::string::npos);
+  CHECK(r.token_user(r.meta).empty());
+  CHECK(endstate::testing::condition_of(r.object<api::Host>(r.meta, "secret-team", "secret-name"), "Enrolled").empty());
+
+  SECTION("the first one is deleted") { r.remove<api::Host>(r.meta, "secret-team", "secret-name"); }
+  SECTION("it is in another network") { r.patch<api::Host>(r.meta, "default", "h1", {{"spec", {{"network", "site-b"}}}}); }
+  REQUIRE(r.until([&] { return r.condition("Enrolled").empty(); }));
+  r.request_token("w3");
+  CHECK(r.until([&] { return !r.token_user(r.meta).empty(); }));
+}

@@ -95,9 +95,6 @@ TEST_CASE_METHOD(Place, "an assignment has the values that its packages use", "[
 
   patch(resource_of<api::Host>, "default", "h1", "", R"({"spec":{"address":"h1.corp"}})");
   idle();
-  CHECK(assignment_of("m1")->spec.values == values);  // a value alone starts no update
-  update("m1", "k-2", "rev3");
-  run("m1", "rev3");
   CHECK(assignment_of("m1")->spec.values.has("nodeIP"));
   CHECK(assignment_of("m1")->spec.values.get("nodeIP").empty());
 }

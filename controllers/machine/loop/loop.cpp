@@ -12,6 +12,7 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/repairs.hpp"
+#include "controllers/common/twins.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/refusals.hpp"
 #include "controllers/model/consent.hpp"
@@ -111,6 +112,9 @@ void read_host(const Snapshot& s, MachineInput& in) {
     in.host = assigned != hosts.end() ? *assigned : hosts.front();
     for (const auto& h : hosts)
       if (h != in.host) in.more_hosts.push_back(h);
+    if (!(in.host->spec.address == in.machine->status.host_address))
+      for (const auto& twin : hosts_of_server(s.view, *in.host))
+        if (!(twin->metadata.uid == in.host->metadata.uid) && is_established(*twin)) in.twin = twin;
     if (in.cluster) in.assignment = s.view.get<api::HostAssignment>(in.connection, {}, api::identity_of(in.host->metadata));
     return;
   }
@@ -197,6 +201,7 @@ std::optional<Result<AttachedTo>> read_node_volumes(const Snapshot& s) {
 
 void read_drain(const Snapshot& s, MachineInput& in) {
   const auto& op = in.machine->status.operation;
+  if (!op && in.host && is_in_maintenance(*in.host)) in.pods_now = listed<DrainPod>(s, maintenance_query(*in.host));
   if (!op && !in.machine->metadata.deleting()) return;
   in.pods = listed<DrainPod>(s, pods_query);
   if (const auto fact = s.memory.facts.find(local_volumes_query);

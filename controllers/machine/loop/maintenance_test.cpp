@@ -76,3 +76,40 @@ TEST_CASE_METHOD(MaintainedWorld, "each maintenance of a failed machine has a pe
   }
   CHECK(ids.size() == 2);
 }
+
+TEST_CASE_METHOD(MaintainedWorld, "a host stays drained until the last of its maintenances has ended", "[machine]") {
+  const auto further = [&](const std::string& value) {
+    patch(reconcile::resource_of<api::Host>, "default", "h1", "", R"({"spec":{"maintenances":)" + value + "}}");
+  };
+  protects = false;
+  maintain(R"({"reason":"disk"})");
+  further(R"([{"reason":"power","drain":true}])");
+  REQUIRE(settle([&] { return condition("m1", "Maintenance") == "True/Drained"; }, 60));
+  granted.clear();
+  maintain("null");
+  update("m1", "k-2", "rev2");
+  steps(30);
+  CHECK(is_cordoned());
+  CHECK(granted.empty());
+  CHECK(m("m1")->status.host_generation == get<api::Host>("h1")->metadata.generation);
+  further("null");
+  CHECK(settle([&] { return running("m1", "rev2") && !is_cordoned(); }, 60));
+  CHECK_FALSE(m("m1")->status.host_generation);
+}
+
+TEST_CASE_METHOD(MaintainedWorld, "a new request isn't answered by an earlier drain if a pod has come since", "[machine]") {
+  const auto is_confirmed = [&] { return m("m1")->status.host_generation == get<api::Host>("h1")->metadata.generation; };
+  protects = false;
+  maintain(R"({"reason":"disk","drain":true})");
+  REQUIRE(settle(is_confirmed, 60));
+  protects = true;
+  pod("h1", "late");
+  step(std::chrono::seconds(20));  // TestWorld keeps the list of pods from the drain before, until it is too old
+  maintain(R"({"requestTime":"2027-01-01T00:00:00Z"})");
+  steps(30);
+  CHECK_FALSE(is_confirmed());
+  CHECK(condition("m1", "Maintenance") == "False/Draining");
+  protects = false;
+  REQUIRE(settle(is_confirmed, 60));
+  CHECK_FALSE(get<Pod>("late"));
+}

@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
+#include "controllers/common/cut.hpp"
 #include "controllers/machine/pass.hpp"
 
 namespace endstate::machine {
@@ -18,6 +19,23 @@ bool is_drained_for_maintenance(const Pass& p) {
   return shown && (shown->reason == reason::drained || shown->reason == reason::pods_come_back) && isolated_by_us(*p.in.node);
 }
 
+void confirm_maintenance(Pass& p) { p.status.host_generation = p.in.host->metadata.generation; }
+
+// Each request is an edit of the Host, and whoever has made it is about to switch the host off. So what an earlier drain has found isn't
+// passed on without a look at the pods. That needs no permit, and the condition stays True meanwhile, because people may be at work.
+// Returns whether the Node must be drained again.
+bool has_got_pods_again(Pass& p) {
+  if (p.machine.status.host_generation == p.in.host->metadata.generation) return false;
+  const auto has_pods = has_pods_to_evict(p, maintenance_query(*p.in.host));
+  if (!has_pods)
+    p.again(std::chrono::seconds(5));
+  else if (*has_pods)
+    p.condition(api::condition::maintenance, ConditionStatus::false_, reason::draining, "pods have come since its drain");
+  else
+    confirm_maintenance(p);
+  return has_pods.value_or(false);
+}
+
 // The set judges its revision by the last operation, so the failure of an update stays there.
 void end_maintenance_drain(Pass& p, const api::Operation& op, api::OperationResult result, std::string_view why) {
   if (has_failed(p))
@@ -30,16 +48,17 @@ void end_maintenance_drain(Pass& p, const api::Operation& op, api::OperationResu
 }  // namespace
 
 std::string maintenance_of(const MachineInput& in) {
-  if (!in.host || !in.host->spec.maintenance || in.machine->metadata.deleting()) return {};
-  return "Host " + in.host->metadata.name.str() + " is in maintenance: " + in.host->spec.maintenance->reason.str();
+  if (!in.host || !is_in_maintenance(*in.host) || in.machine->metadata.deleting()) return {};
+  return "Host " + in.host->metadata.name.str() + " is in maintenance: " + std::string(cut(maintenance_reasons(*in.host), 800));
 }
 
 bool wants_maintenance_drain(const Pass& p) {
-  return p.in.host && p.in.host->spec.maintenance && p.in.host->spec.maintenance->drain.value_or(false);
+  return p.in.host && std::ranges::any_of(maintenances_of(*p.in.host), [](const auto& one) { return one.drain.value_or(false); });
 }
 
 bool begin_maintenance(Pass& p) {
-  if (!has_pods_to_move(p) || p.machine.status.operation || is_drained_for_maintenance(p) || carries_operator_alone(p)) return false;
+  if (!has_pods_to_move(p) || p.machine.status.operation || carries_operator_alone(p)) return false;
+  if (is_drained_for_maintenance(p)) return has_got_pods_again(p);
   auto op = next_operation(p, api::OperationType::repair, maintenance_owner, maintenance_owner);
   op.drain_start_time = p.now;
   if (!p.hold(op)) return true;
@@ -63,6 +82,7 @@ bool continue_maintenance(Pass& p) {
     const bool has_pods = drained.reason == reason::pods_come_back;
     p.condition(api::condition::maintenance, ConditionStatus::true_, has_pods ? reason::pods_come_back : reason::drained,
                 has_pods ? drained.message.str() : maintenance_of(p.in));
+    confirm_maintenance(p);
   }
   return true;
 }
@@ -71,8 +91,9 @@ void show_maintenance(Pass& p) {
   const auto text = maintenance_of(p.in);
   const auto show = [&](bool is_ready, std::string_view why, std::string_view message) {
     p.condition(api::condition::maintenance, is_ready ? ConditionStatus::true_ : ConditionStatus::false_, why, message);
+    if (is_ready) confirm_maintenance(p);
   };
-  if (text.empty()) return;
+  if (text.empty()) return p.status.host_generation.reset();
   const auto& op = p.status.operation;
   if (wants_maintenance_drain(p) && !p.seen())
     show(false, reason::connection_lost, "its cluster can't be seen");
@@ -85,7 +106,8 @@ void show_maintenance(Pass& p) {
   else if (!has_pods_to_move(p))
     show(true, wants_maintenance_drain(p) ? reason::drain_not_needed : reason::in_maintenance, text);
   else if (const auto* shown = find_condition(p.machine.status.conditions, api::condition::maintenance); is_drained_for_maintenance(p))
-    show(true, shown->reason, shown->reason == reason::drained ? text : shown->message.str());
+    p.condition(api::condition::maintenance, ConditionStatus::true_, shown->reason,
+                shown->reason == reason::drained ? text : shown->message.str());
   else
     show(false, reason::draining, op ? "its pods are being evicted" : "its drain waits for a permit");
 }

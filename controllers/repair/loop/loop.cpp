@@ -88,7 +88,7 @@ void replace_budget_changed(const View& view, std::string_view, const api::Chang
 }
 
 void host_changed(const View& view, std::string_view, const api::Host* before, const api::Host* after, const Enqueue& enqueue) {
-  if (!before || !after || before->spec.maintenance == after->spec.maintenance) return;
+  if (!before || !after || is_in_maintenance(*before) == is_in_maintenance(*after)) return;
   const auto* claim = claim_of(*after);
   const auto machine = claim ? view.get<api::Machine>("", claim->name_space, claim->name) : nullptr;
   if (machine && is_case(view, *machine)) enqueue({machine->metadata.name_space, machine->spec.cluster_name});

@@ -16,7 +16,7 @@ std::optional<api::BlockedBy> stopped_by_user(const api::Machine& machine, const
   if (is_paused(machine)) return blocked_by("Machine", name, api::reason::remediation_skipped, "the Machine is paused");
   if (machine.metadata.annotations.has(api::annotation::skip_remediation))
     return blocked_by("Machine", name, api::reason::remediation_skipped, "the Machine has the annotation endstate.dev/skip-remediation");
-  if (host && host->spec.maintenance)
+  if (host && is_in_maintenance(*host))
     return blocked_by("Host", host->metadata.name, api::reason::remediation_skipped, "the Host is in maintenance");
   if (set && is_paused(*set))
     return blocked_by("MachineSet", set->metadata.name, api::reason::remediation_skipped, "the MachineSet is paused");

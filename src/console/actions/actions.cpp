@@ -7,11 +7,13 @@
 #include "src/console/actions/commands.hpp"
 #include "src/kubectl/client/decision.hpp"
 #include "src/kubectl/commands/run.hpp"
+#include "src/kubectl/maintenance/run.hpp"
 #include "src/kubectl/release/preview.hpp"
 #include "src/kubectl/release/requests.hpp"
 #include "src/kubectl/release/run.hpp"
 #include "src/kubectl/repair/run.hpp"
 #include "src/kubectl/rollout/run.hpp"
+#include "src/kubectl/rollout/verbs.hpp"
 #include "src/kubectl/text/preview_text.hpp"
 
 namespace endstate::console {
@@ -44,29 +46,24 @@ int run_words(const kubectl::Session& s, std::vector<std::string> words) {
   if (const auto* rollout = std::get_if<kubectl::RolloutArgs>(&command)) return run_rollout(s, *rollout);
   if (const auto* release = std::get_if<kubectl::ReleaseArgs>(&command)) return run_release(s, *release);
   if (const auto* repair = std::get_if<kubectl::RepairArgs>(&command)) return run_repair(s, *repair);
+  if (const auto* maintenance = std::get_if<kubectl::MaintenanceArgs>(&command)) return run_maintenance(s, *maintenance);
   std::istringstream nothing;
   return run_diff(s, std::get<kubectl::DiffArgs>(command), nothing);
 }
 
-int send_patch(const kubectl::Session& s, const ActionCommand& c, bool is_dry) {
-  const bool scales = c.action == "scale";
-  std::string what =
-      "host/" + c.name + (c.action == "maintain" ? " is in maintenance: no Machine claims it" : " isn't in maintenance any more");
-  if (scales) {
-    const auto set = s.client.get<api::MachineSet>(c.name_space, c.name);
-    if (!set) return s.fail(set.error());
-    what =
-        "machineset/" + c.name + " scaled from " + std::to_string(api::replicas(**set)) + " to " + std::to_string(c.replicas) + " machines";
-  }
-  const auto reply =
-      s.client.send({.verb = reconcile::Verb::merge_patch,
-                     .resource = scales ? &reconcile::resource_of<api::MachineSet> : &reconcile::resource_of<api::Host>,
-                     .name_space = c.name_space,
-                     .name = c.name,
-                     .query = reconcile::encode_query({{"fieldManager", kubectl::field_manager}, {"dryRun", is_dry ? "All" : ""}}),
-                     .body = c.patch});
+// As `kubectl scale`, for which the plugin has no command.
+int scale_set(const kubectl::Session& s, const ActionCommand& c) {
+  const auto set = s.client.get<api::MachineSet>(c.name_space, c.name);
+  if (!set) return s.fail(set.error());
+  const auto reply = s.client.send({.verb = reconcile::Verb::merge_patch,
+                                    .resource = &reconcile::resource_of<api::MachineSet>,
+                                    .name_space = c.name_space,
+                                    .name = c.name,
+                                    .query = reconcile::encode_query({{"fieldManager", kubectl::field_manager}}),
+                                    .body = json{{"spec", {{"replicas", c.replicas}}}}.dump()});
   if (!reply) return s.fail(reply.error());
-  s.out << what << (is_dry ? " (server dry run: nothing is stored)\n" : "\n");
+  s.out << "machineset/" << c.name << " scaled from " << api::replicas(**set) << " to " << c.replicas << " machines"
+        << (s.client.is_dry_run() ? " (server dry run: nothing is stored)\n" : "\n");
   return exit_code::good;
 }
 
@@ -78,11 +75,11 @@ CommandOutput output_of(kubectl::Client& client, const ActionCommand& c, const R
   return {code, out.str(), err.str(), is_held};
 }
 
-CommandOutput run_command(kubectl::Client& client, const ActionCommand& c, bool is_dry) {
+CommandOutput run_command(kubectl::Client& client, const ActionCommand& c) {
   return output_of(client, c, [&](const kubectl::Session& s) {
     auto words = c.words;
-    words.emplace_back(is_dry ? "--dry-run=server" : "--timeout=10s");
-    return c.patch.empty() ? run_words(s, std::move(words)) : send_patch(s, c, is_dry);
+    words.emplace_back(client.is_dry_run() ? "--dry-run=server" : "--timeout=10s");
+    return c.action == "scale" ? scale_set(s, c) : run_words(s, std::move(words));
   });
 }
 
@@ -95,6 +92,19 @@ int preview_scaling(const kubectl::Session& s, const ActionCommand& c) {
   if (!in) return s.fail(in.error());
   s.out << kubectl::preview_text(machine_set::preview(*in), false);
   return exit_code::good;
+}
+
+// Plays the way to the revision that the command restores, if it restores one.
+int preview_undo(const kubectl::Session& s, const ActionCommand& c) {
+  const auto set = s.client.get<api::MachineSet>(c.name_space, c.name);
+  const auto revisions = set ? kubectl::revisions_of(s, **set) : reconcile::fail(set.error());
+  if (!revisions) return s.fail(revisions.error());
+  kubectl::RolloutArgs args;
+  args.verb = kubectl::RolloutVerb::undo;
+  if (!c.to.empty()) args.revision = std::stoll(c.to);
+  const auto to = kubectl::undo_target(**set, *revisions, args.revision);
+  if (!to || kubectl::decide(args, **set, *revisions).what != kubectl::WriteDecision::What::write) return exit_code::good;
+  return run_words(s, {"diff", "machineset/" + c.name, "--to-revision=" + std::to_string((*to)->number)});
 }
 
 // Plays the rest of the release or, for an undo, the way back.
@@ -117,7 +127,7 @@ std::string consequences_of(kubectl::Client& client, const ActionCommand& c) {
   const auto output = output_of(client, c, [&](const kubectl::Session& s) {
     if (c.action == "scale") return preview_scaling(s, c);
     if (c.kind == "ReleaseChannel" && c.action != "pause" && c.action != "reject") return preview_channel(s, c);
-    return c.action == "undo" && !c.to.empty() ? run_words(s, {"diff", "machineset/" + c.name, "--to-revision=" + c.to}) : exit_code::good;
+    return c.action == "undo" ? preview_undo(s, c) : exit_code::good;
   });
   return output.out + output.err;
 }
@@ -139,9 +149,10 @@ struct DryRunResult {
   std::string digest;
 };
 // The first line names the revision, the step or the gate. Later ones may have times in them.
-DryRunResult try_command(kubectl::Client& client, const ActionCommand& c) {
-  const auto version = spec_version(client, c);
-  auto output = run_command(client, c, true);
+DryRunResult try_command(const Viewer& viewer, const ActionCommand& c) {
+  const auto client = viewer.connect(request_timeout, true);  // it stores nothing, whatever the command makes of its flag
+  const auto version = spec_version(*client, c);
+  auto output = run_command(*client, c);
   auto digest = reconcile::hash_of(version + " " + std::to_string(output.code) + output.out.substr(0, output.out.find('\n')));
   return {std::move(output), std::move(digest)};
 }
@@ -166,7 +177,7 @@ ApiReply preview_action(Viewer& viewer, const json& request) {
   const auto command = command_for(request);
   if (!command) return refusal(400, command.error().message);
   const auto client = viewer.connect(request_timeout);
-  return reply_with(preview_json(*client, *command, try_command(*client, *command)));
+  return reply_with(preview_json(*client, *command, try_command(viewer, *command)));
 }
 
 ApiReply run_action(Viewer& viewer, const json& request) {
@@ -174,8 +185,8 @@ ApiReply run_action(Viewer& viewer, const json& request) {
   if (!command) return refusal(400, command.error().message);
   const auto client = viewer.connect(request_timeout);
   if (const auto seen = reconcile::text_at(request, "digest"); !seen.empty())
-    if (const auto dry = try_command(*client, *command); dry.digest != seen) return reply_with(preview_json(*client, *command, dry), 409);
-  const auto output = run_command(*client, *command, false);
+    if (const auto dry = try_command(viewer, *command); dry.digest != seen) return reply_with(preview_json(*client, *command, dry), 409);
+  const auto output = run_command(*client, *command);
   const bool is_stored = output.code == exit_code::pending || output.is_held;
   return reply_with(outcome_json(*command, output), output.code == exit_code::good ? 200 : is_stored ? 202 : 422);
 }

@@ -38,8 +38,8 @@ constexpr ActionForm action_forms[] = {
     {"release", "Host", "repair", "release"},
     {"cancel", "Repair", "repair", "cancel"},
     {"scale", "MachineSet", "", "scale"},
-    {"maintain", "Host", "", "patch"},
-    {"end-maintenance", "Host", "", "patch"},
+    {"maintain", "Host", "maintenance", "start"},
+    {"end-maintenance", "Host", "maintenance", "end"},
 };
 
 bool has_only(const std::string& text, std::string_view others) {
@@ -70,33 +70,23 @@ std::string_view why_incomplete(const ActionCommand& c, const json& request) {
     return "gate must be Before or After, and needs wave.";
   if (c.action == "acknowledge" && text_at(request, "text").find_first_not_of(' ') == std::string::npos)
     return "text must say what you know or do.";
+  if (c.action == "maintain" && text_at(request, "text").empty()) return "text must say why the host goes into maintenance.";
   return {};
 }
 
-reconcile::Result<ActionCommand> with_patch(ActionCommand c, const json& request, const std::string& text) {
-  json spec;
-  if (c.action == "scale") {
-    const auto replicas = request.find("replicas");
-    if (replicas == request.end() || !replicas->is_number_unsigned() || *replicas > most_replicas)
-      return fail(Code::invalid, "replicas must be a whole number from 0 to 100000.");
-    spec["replicas"] = c.replicas = *replicas;
-  } else if (c.action == "maintain" && text.empty()) {
-    return fail(Code::invalid, "text must say why the host goes into maintenance.");
-  } else {
-    spec["maintenance"] = c.action == "maintain" ? json{{"reason", text}} : json();
-  }
-  c.patch = json{{"spec", spec}}.dump();
-  if (c.action == "scale")
-    c.words.push_back("--replicas=" + std::to_string(c.replicas));
-  else
-    c.words.insert(c.words.end(), {"--type=merge", "-p", c.patch});
+reconcile::Result<ActionCommand> with_replicas(ActionCommand c, const json& request) {
+  const auto replicas = request.find("replicas");
+  if (replicas == request.end() || !replicas->is_number_unsigned() || *replicas > most_replicas)
+    return fail(Code::invalid, "replicas must be a whole number from 0 to 100000.");
+  c.replicas = *replicas;
+  c.words.push_back("--replicas=" + std::to_string(c.replicas));
   return c;
 }
 
 }  // namespace
 
 std::string ActionCommand::text() const {
-  std::string out = patch.empty() ? "kubectl endstate" : "kubectl";
+  std::string out = action == "scale" ? "kubectl" : "kubectl endstate";
   for (const auto& word : words) out.append(" ").append(shell_word(word));
   return out;
 }
@@ -119,11 +109,12 @@ reconcile::Result<ActionCommand> command_for(const json& request) {
   c.words.insert(c.words.end(),
                  {std::string(form->verb), reconcile::lower(c.kind) + (form->group.empty() ? ".endstate.dev/" : "/") + c.name});
   if (has_namespace) c.words.insert(c.words.end(), {"-n", c.name_space});
-  if (form->group.empty()) return with_patch(std::move(c), request, text);
+  if (c.action == "scale") return with_replicas(std::move(c), request);
   const auto add_flag = [&](const char* flag, const std::string& value) {
     if (!value.empty()) c.words.push_back(std::string(flag) + "=" + value);
   };
   if (c.action == "undo") add_flag(has_namespace ? "--to-revision" : "--to", c.to = text_at(request, "to"));
+  if (form->group == "maintenance") add_flag("--reason", text);
   if (c.action == "repair") add_flag("--rule", text_at(request, "rule"));
   if (c.action == "approve" || c.action == "reject") {
     for (const std::string field : {"wave", "gate", "release"}) add_flag(("--" + field).c_str(), text_at(request, field.c_str()));

@@ -10,9 +10,8 @@ namespace endstate::console {
 
 struct ActionCommand {
   std::string action, kind, name_space, name;
-  std::vector<std::string> words{};  // after `kubectl endstate`, or after `kubectl` if there is a patch
-  std::string patch{};               // a merge patch, for the actions that the plugin has no command for
-  std::string to{};                  // undo: the revision's number, or the release's id
+  std::vector<std::string> words{};  // after `kubectl endstate`, or for scale after `kubectl`
+  std::string to{};                  // undo: the revision's number, or the release's id; empty: the command chooses
   std::int64_t replicas = 0;         // scale
 
   std::string text() const;  // as a shell takes it

@@ -21,8 +21,8 @@ std::string ViewerRight::text() const {
   return std::string(verb) + " " + std::string(resource) + (subresource.empty() ? "" : "/" + std::string(subresource));
 }
 
-std::unique_ptr<kubectl::Client> Viewer::connect(std::chrono::seconds timeout) const {
-  return std::make_unique<kubectl::Client>(credentials_, kubectl::Client::Options{.timeout = timeout});
+std::unique_ptr<kubectl::Client> Viewer::connect(std::chrono::seconds timeout, bool is_dry_run) const {
+  return std::make_unique<kubectl::Client>(credentials_, kubectl::Client::Options{.timeout = timeout, .is_dry_run = is_dry_run});
 }
 
 reconcile::Result<std::string> Viewer::name() {

@@ -31,7 +31,7 @@ class Viewer {
   // These return nullopt or null if the API server doesn't say.
   std::optional<bool> may(const ViewerRight& right, const Text& name_space);
   Ref<FleetPicture> part_of(const Ref<FleetPicture>& whole);
-  std::unique_ptr<kubectl::Client> connect(std::chrono::seconds timeout) const;
+  std::unique_ptr<kubectl::Client> connect(std::chrono::seconds timeout, bool is_dry_run = false) const;
 
  private:
   using Clock = std::chrono::steady_clock;

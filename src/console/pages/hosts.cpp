@@ -2,6 +2,7 @@
 #include <charconv>
 
 #include "controllers/common/indexes.hpp"
+#include "controllers/common/maintenances.hpp"
 #include "reconcile/base/strings.hpp"
 #include "src/console/pages/pages.hpp"
 #include "src/kubectl/text/text.hpp"
@@ -48,10 +49,21 @@ std::string hosts_csv(const std::vector<const api::Host*>& hosts) {
 }  // namespace
 
 std::string_view state_of(const api::Host& h) {
-  if (h.spec.maintenance) return "Maintenance";
+  if (is_in_maintenance(h)) return "Maintenance";
   if (is_quarantined(h)) return "Quarantined";
   if (h.spec.consumer_ref) return "InUse";
   return claimable(h) ? "Free" : "NotReady";
+}
+
+std::string why_not_ready_for_work(const FleetPicture& p, const api::Host& h) {
+  const auto* claim = claim_of(h);
+  if (claim == nullptr || !is_in_maintenance(h)) return {};
+  const auto machine = p.find<api::Machine>(claim->name_space, claim->name);
+  if (!machine) return "The state of its machine isn't known.";
+  if (is_ready_for_work(*machine, h)) return {};
+  if (machine->status.blocked_by) return machine->status.blocked_by->message.str();
+  const auto* shown = reconcile::find_condition(machine->status.conditions, api::condition::maintenance);
+  return shown != nullptr && shown->status != api::ConditionStatus::true_ ? shown->message.str() : "The operator hasn't confirmed it.";
 }
 
 ApiReply hosts_page(const FleetPicture& p, const PageAddress& address) {

@@ -277,8 +277,8 @@ ApiReply make_page(const FleetPicture& p, const PageAddress& a) {
     });
   if (a.is({"hosts"})) return hosts_page(p, a);
   if (a.is({"hosts", "*", "*"}))
-    return page_about<api::Host>(p, a, [](const FleetPicture&, const Ref<api::Host>& h) {
-      return json{{"host", object_json(*h)}, {"state", state_of(*h)}};
+    return page_about<api::Host>(p, a, [](const FleetPicture& fleet, const Ref<api::Host>& h) {
+      return json{{"host", object_json(*h)}, {"state", state_of(*h)}, {"notReadyForWork", why_not_ready_for_work(fleet, *h)}};
     });
   if (a.is({"calendar"})) return reply_with(calendar_page(p));
   if (a.is({"search"})) return reply_with(search_page(p, a.get("q")));

@@ -13,6 +13,8 @@ ApiReply hosts_page(const FleetPicture& picture, const PageAddress& address);  /
 json calendar_page(const FleetPicture& picture);                               // calendar.cpp
 
 std::string_view state_of(const api::Host& host);
+// For a Host in maintenance: why nobody may switch it off yet. Else "".
+std::string why_not_ready_for_work(const FleetPicture& p, const api::Host& h);
 
 // Returns when the cluster was last seen, or nullopt if it is in sight or was never connected.
 std::optional<WallTime> out_of_sight_since(const api::Cluster& cluster);

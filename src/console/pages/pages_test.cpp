@@ -83,3 +83,21 @@ TEST_CASE("the search finds the exact name first", "[console]") {
   CHECK(found[0]["name"] == "h1");
   CHECK(page_at(p, {"search"})["found"].empty());
 }
+
+TEST_CASE("the page of a Host in maintenance warns until its present request is confirmed", "[console]") {
+  const auto warning = [](const std::string& status, int confirmed) {
+    FleetPicture p;
+    add_object<api::Host>(p, "shop", "h",
+                          R"("spec":{"maintenances":[{"reason":"fan"}],"consumerRef":{"namespace":"shop","name":"m","uid":"m"}})");
+    auto host = std::make_shared<api::Host>(*p.all<api::Host>()[0]);
+    host->metadata.generation = 2;
+    std::get<Refs<api::Host>>(p.objects) = {host};
+    add_object<api::Machine>(p, "shop", "m",
+                             R"("status":{"hostGeneration":)" + std::to_string(confirmed) +
+                                 R"(,"conditions":[{"type":"Maintenance","message":"a pod is left","status":")" + status + R"("}]})");
+    return page_at(p, {"hosts", "shop", "h"})["notReadyForWork"];
+  };
+  CHECK(warning("False", 2) == "a pod is left");
+  CHECK(warning("True", 1) == "The operator hasn't confirmed it.");
+  CHECK(warning("True", 2) == "");
+}

@@ -69,6 +69,7 @@ void add_import_options(CLI::App& command, ImportArgs& args) {
       ->check(CLI::IsMember({"yaml", "json"}));
   add_group_option(command, args.groups);
   command.add_option("--bmc-secret", args.bmc_secret, "The Secret with `username` and `password` for all BMCs of the file");
+  command.add_option("--network", args.network, "A name for the network of these hosts, if a separate one uses the same addresses");
   command.add_flag("--overwrite", args.overwrite, "Also changes values that another program has set, and the address of a Host in use");
 }
 
@@ -76,6 +77,8 @@ std::string check_import_options(const ImportArgs& args) {
   if (args.file.empty()) return "name a CSV file, or - for the standard input";
   if (args.bmc_secret.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-.") != std::string::npos)
     return "--bmc-secret: give the name of a Secret in the Hosts' namespace";
+  if (args.network.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos)
+    return "--network: give a name of small letters, digits and hyphens";
   return {};
 }
 

@@ -18,6 +18,7 @@ struct ImportArgs {
   std::string bmc_secret;
   bool overwrite = false;  // also fields that others have set
   std::vector<std::string> groups{};
+  std::string network{};
 };
 void add_group_option(CLI::App& command, std::vector<std::string>& groups);
 void add_import_options(CLI::App& command, ImportArgs& args);

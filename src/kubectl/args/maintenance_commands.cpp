@@ -1,6 +1,7 @@
 // The flags of the command maintenance.
 #include <CLI/CLI.hpp>
 
+#include "reconcile/json/bounds.hpp"
 #include "src/kubectl/args/args.hpp"
 #include "src/kubectl/args/command_tools.hpp"
 
@@ -12,12 +13,19 @@ struct MaintenanceFlags {
   std::string timeout = "30m";
 };
 
+bool is_all_utf8(std::string_view text) {
+  while (!text.empty() && reconcile::utf8_length(text) > 0) text.remove_prefix(reconcile::utf8_length(text));
+  return text.empty();
+}
+
 std::variant<Args, int> made_maintenance_args(const MaintenanceFlags& flags, const CommandTools& tools) {
   auto args = flags.args;
   if (args.hosts.empty() == (args.rack.empty() && args.selector.empty())) return tools.wrong("name Hosts, or give --rack or --selector");
   for (auto& host : args.hosts)
     if (const auto target = parse_target({host}, {"Host"})) host = target->name;
   if (args.starts && args.reason.empty()) return tools.wrong("say why, as in: maintenance start HOST --reason 'new firmware'");
+  for (const auto& [flag, text] : {std::pair{"--reason", args.reason}, {"--owner", args.owner}})
+    if (!is_all_utf8(text)) return tools.wrong(std::string(flag) + " isn't valid UTF-8: check the encoding of your terminal or script");
   const auto timeout = tools.seconds(flags.timeout);
   if (!timeout) return tools.wrong("--timeout: give a time like 90s, 10m or 1h");
   args.timeout = *timeout;
@@ -32,7 +40,8 @@ void add_maintenance_verb(CLI::App& parent, const CommandTools& tools, bool star
   app->add_option("hosts", args.hosts, "Names of Hosts");
   app->add_option("--rack", args.rack, "All Hosts of RACK, or of IDC/RACK");
   app->add_option("-l,--selector", args.selector, "All Hosts with these labels");
-  app->add_option("--reason", args.reason, starts ? "Why, for the others" : "Only the maintenances with this reason");
+  app->add_option("--reason", args.reason,
+                  starts ? "Why, for the others" : "The maintenance to end; needed for one of several, or another user's");
   if (starts) {
     app->add_option("--owner", args.owner, "Who does the work");
     app->add_flag("--drain,!--no-drain", args.drain, "Moves the pods away, within the budgets; --drain=false: they stay");
@@ -48,7 +57,7 @@ void add_maintenance_verb(CLI::App& parent, const CommandTools& tools, bool star
 void add_maintenance_commands(CLI::App& root, const CommandTools& tools) {
   auto* parent = root.add_subcommand("maintenance", "Keeps updates, reboots and repairs away from hosts")->require_subcommand(1);
   add_maintenance_verb(*parent, tools, true, "Drains hosts within the budgets, and waits until people may work on them");
-  add_maintenance_verb(*parent, tools, false, "Ends their maintenance, and waits until they have caught up");
+  add_maintenance_verb(*parent, tools, false, "Ends your maintenance of hosts, and waits until they have caught up");
 }
 
 }  // namespace endstate::kubectl

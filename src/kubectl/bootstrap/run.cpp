@@ -1,8 +1,11 @@
 #include "src/kubectl/bootstrap/run.hpp"
 
+#include <set>
+
 #include "apis/v1alpha1/machine.hpp"
 #include "src/kubectl/bootstrap/image.hpp"
 #include "src/kubectl/bootstrap/kubeconfig_file.hpp"
+#include "src/kubectl/bootstrap/other_hosts.hpp"
 #include "src/kubectl/bootstrap/settler.hpp"
 #include "src/kubectl/catalog/publishers.hpp"
 #include "src/kubectl/catalog/run.hpp"
@@ -12,6 +15,7 @@
 #include "src/kubectl/helm/call.hpp"
 #include "src/kubectl/hosts/bundle.hpp"
 #include "src/kubectl/hosts/input.hpp"
+#include "src/kubectl/objects/maintenances.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
@@ -48,18 +52,20 @@ Result<reconcile::Credentials> credentials_in(const Probed& probed) {
 struct KnownHosts {
   std::map<std::string, std::string> uids;
   std::set<std::string> enrolled, broken;
+  std::vector<Ref<api::Host>> all;  // of all namespaces
 };
 KnownHosts known_hosts(const Probed& probed, const std::string& name_space) {
   KnownHosts out;
   const auto credentials = credentials_in(probed);
   if (!credentials) return out;
   Client client(*credentials, {});
+  out.all = client.list<api::Host>("").value_or(out.all);
   for (const auto& place : {std::string(api::system_namespace), name_space})
     for (const auto& host : list_json(client, resource_of<api::Host>, place).value_or(std::vector<Json>())) {
       const auto name = dig_text(host, "metadata.name");
       out.uids[name] = identity_in(host);
       if (dig_text(dig_condition(host, "Enrolled"), "status") == "True") out.enrolled.insert(name);
-      if (dig_text(host, "status.phase") == "Failed" || !dig(host, "spec.maintenance").is_null()) out.broken.insert(name);
+      if (dig_text(host, "status.phase") == "Failed" || !maintenance_reasons_in(host).empty()) out.broken.insert(name);
     }
   return out;
 }
@@ -135,6 +141,7 @@ class Bootstrapper {
     probed_ = ground_.probe();
     if (auto read = read_sources_for(probed_.arch); !read) return read;
     known_ = known_hosts(probed_, name_space_);
+    if (auto checked = keep_to_one_host_each(request_, name_space_, known_.all, err_); !checked) return checked;
     std::vector<InventoryHost> fresh;
     for (const auto* hosts : {&request_.members, &request_.spares, &request_.others})
       for (const auto& host : *hosts)

@@ -78,7 +78,7 @@ void check_service_lb(const ClusterRequest& request, const std::vector<Json>& no
 
 const char* why_not_claimable(const v1alpha1::Host& host) {
   if (host.spec.consumer_ref) return "in use";
-  if (host.spec.maintenance) return "in maintenance";
+  if (is_in_maintenance(host)) return "in maintenance";
   if (is_quarantined(host)) return "in quarantine";
   if (host.metadata.deleting()) return "being deleted";
   return host.status.phase == v1alpha1::HostPhase::failed ? "failed" : "not enrolled";

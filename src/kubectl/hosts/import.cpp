@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "controllers/common/network.hpp"
+#include "controllers/common/twins.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "src/kubectl/client/decision.hpp"
 #include "src/kubectl/text/text.hpp"
@@ -16,8 +17,9 @@ struct ImportedField {
   std::string value;
 };
 
-std::vector<ImportedField> imported_fields(const InventoryHost& host, const std::string& bmc_secret) {
+std::vector<ImportedField> imported_fields(const InventoryHost& host, const std::string& bmc_secret, const std::string& network) {
   std::vector<ImportedField> all{{"address", {"spec", "address"}, host.address},
+                                 {"network", {"spec", "network"}, network},
                                  {"idc", {"spec", "hardware", "idc"}, host.idc},
                                  {"room", {"spec", "hardware", "room"}, host.room},
                                  {"rack", {"spec", "hardware", "rack"}, host.rack},
@@ -82,7 +84,7 @@ ImportWrite plan_host_update(const InventoryHost& host, const nlohmann::json& st
   if (stored_at(stored, {"metadata", "deletionTimestamp"}) != nullptr)
     plan.problems.push_back(row_problem(host, "Host " + host.name + " is being deleted: wait until it is gone, or remove the row"));
   nlohmann::ordered_json patch{{"metadata", {{"uid", stored_text(stored, {"metadata", "uid"})}}}};
-  for (const auto& field : imported_fields(host, args.bmc_secret)) {
+  for (const auto& field : imported_fields(host, args.bmc_secret, args.network)) {
     const bool is_set = stored_at(stored, field.path) != nullptr;
     const auto before = stored_text(stored, field.path);
     if (is_set && (field.title == "address" ? comparable_address(before) : before) == field.value) continue;
@@ -99,37 +101,58 @@ ImportWrite plan_host_update(const InventoryHost& host, const nlohmann::json& st
   return write;
 }
 
+std::string stored_server(const nlohmann::json& host) {
+  return server_at(stored_text(host, {"spec", "address"}), stored_text(host, {"spec", "network"}));
+}
+
 }  // namespace
 
-std::string host_manifest(const InventoryHost& host, const std::string& name_space, const std::string& bmc_secret) {
+std::string host_manifest(const InventoryHost& host, const std::string& name_space, const std::string& bmc_secret,
+                          const std::string& network) {
   nlohmann::ordered_json object{{"apiVersion", "endstate.dev/v1alpha1"}, {"kind", "Host"}, {"metadata", {{"name", host.name}}}};
   if (!name_space.empty()) object["metadata"]["namespace"] = name_space;
-  for (const auto& field : imported_fields(host, bmc_secret)) set_imported(object, field);
+  for (const auto& field : imported_fields(host, bmc_secret, network)) set_imported(object, field);
   return object.dump();
 }
 
-ImportPlan plan_import(const std::vector<InventoryHost>& hosts, const std::vector<std::string>& existing, const ImportArgs& args) {
+ImportPlan plan_import(const std::vector<InventoryHost>& hosts, const std::vector<std::string>& existing, const ImportArgs& args,
+                       const std::vector<reconcile::Ref<v1alpha1::Host>>& foreign) {
   std::map<std::string, nlohmann::json> stored;
   for (const auto& text : existing) {
     auto host = reconcile::parse_untrusted(text, 100);
     const auto name = stored_text(host, {"metadata", "name"});
     stored[name] = std::move(host);
   }
+  std::map<std::string, reconcile::Key> taken;
+  for (const auto& host : foreign)
+    if (!taken.contains(server_of(*host)) || is_established(*host)) taken[server_of(*host)] = host->metadata.key();
   ImportPlan plan;
+  std::vector<std::string> servers;  // of the rows
   for (const auto& host : hosts) {
-    if (const auto found = stored.extract(host.name))
+    const auto found = stored.extract(host.name);
+    const auto network = found && args.network.empty() ? stored_text(found.mapped(), {"spec", "network"}) : args.network;
+    const auto& server = servers.emplace_back(server_at(host.address, network));
+    const auto other = found && stored_server(found.mapped()) == server ? taken.end() : taken.find(server);
+    if (other != taken.end() && (found || !(other->second.name == host.name)))
+      plan.problems.push_back(
+          row_problem(host, "address \"" + host.address + "\" belongs to Host " + other->second.str() +
+                                ": correct or remove the row. For another server, in a separate network, give --network"));
+    if (found)
       plan.writes.push_back(plan_host_update(host, found.mapped(), args, plan));
+    else if (other != taken.end())
+      plan.writes.push_back({.row = host.row, .name = host.name, .elsewhere = other->second.str()});
     else
-      plan.writes.push_back({.row = host.row, .name = host.name, .creates = true, .body = host_manifest(host, {}, args.bmc_secret)});
+      plan.writes.push_back(
+          {.row = host.row, .name = host.name, .creates = true, .body = host_manifest(host, {}, args.bmc_secret, args.network)});
   }
   // The Hosts that are left keep their addresses. Those of the file may swap theirs.
   plan.others = stored.size();
   std::map<std::string, std::string> owners;
-  for (const auto& [name, host] : stored) owners[comparable_address(stored_text(host, {"spec", "address"}))] = name;
-  for (const auto& host : hosts)
-    if (const auto owner = owners.find(host.address); owner != owners.end())
-      plan.problems.push_back(row_problem(host, "address \"" + host.address + "\" belongs to Host " + owner->second +
-                                                    ", which isn't in the file: correct the row, or delete that Host"));
+  for (const auto& [name, host] : stored) owners[stored_server(host)] = name;
+  for (std::size_t i = 0; i < hosts.size(); ++i)
+    if (const auto owner = owners.find(servers[i]); owner != owners.end())
+      plan.problems.push_back(row_problem(hosts[i], "address \"" + hosts[i].address + "\" belongs to Host " + owner->second +
+                                                        " of this namespace, which isn't in the file: correct the row's address or name"));
   return plan;
 }
 

@@ -165,3 +165,21 @@ TEST_CASE("NetBox's export is read as it is", "[inventory]") {
   CHECK(read_inventory("name,ip,OOB IP\nh1,192.0.2.0/31,198.51.100.11/24\n").hosts.at(0).bmc == "https://198.51.100.11");
   CHECK(hosts_of("name,ip,Site,Data center\nh1,192.0.2.1,europe,fra1\n").at(0)["spec"]["hardware"]["idc"] == "fra1");
 }
+
+TEST_CASE("an import makes no second Host of a server that another namespace has", "[hosts]") {
+  auto meta = std::make_shared<endstate::v1alpha1::Host>();
+  meta->metadata.name_space = "endstate-system";
+  meta->metadata.name = "m1";
+  meta->spec.address = "10.0.0.1";
+  const auto plan = [&](const std::string& rows, const ImportArgs& args = {}) {
+    return plan_import(read_inventory("name,address\n" + rows).hosts, {stored("h2", R"({"address":"10.0.0.2"})")}, args, {meta});
+  };
+  const auto again = plan("m1,10.0.0.1\nh3,10.0.0.3");
+  CHECK(again.problems.empty());
+  CHECK(again.writes.at(0).body.empty());
+  CHECK(again.writes.at(0).elsewhere == "endstate-system/m1");
+  CHECK(again.writes.at(1).creates);
+  for (const char* row : {"h3,10.0.0.1", "h2,10.0.0.1"})
+    CHECK_THAT(joined(plan(row, {.overwrite = true}).problems), Contains("belongs to Host endstate-system/m1"));
+  CHECK(json::parse(plan("m1,10.0.0.1", {.network = "site-b"}).writes.at(0).body)["spec"]["network"] == "site-b");
+}

@@ -7,6 +7,7 @@
 
 #include "apis/v1alpha1/enrolment.hpp"
 #include "apis/v1alpha1/identity.hpp"
+#include "controllers/common/twins.hpp"
 #include "controllers/enrolment/token_life.hpp"
 #include "reconcile/json/bounds.hpp"
 #include "reconcile/transport/url.hpp"
@@ -177,6 +178,10 @@ class Enroller {
     const auto secret = secret_of(job);
     if (!secret && secret.error().code != reconcile::Code::not_found) return refuse(job, secret.error());
     if (const auto token = secret ? token_for(**secret, job.request) : std::nullopt) return deliver(job, *token);
+    // The operator removes the request when it has answered it.
+    if (const auto host = s_.client.get<v1alpha1::Host>(s_.name_space, job.name());
+        host && duplicate_mark(**host) && !(*host)->metadata.annotations.has(v1alpha1::enrolment::wanted))
+      return refuse(job, plain(duplicate_mark(**host)->message.str()));
     if (!is_late(job)) return;
     gives_up_ = gives_up_ || !has_got_token_;
     refuse(job, "no token was made within " + std::to_string(args_.timeout.count()) +
@@ -323,6 +328,7 @@ int run_enrol(const Session& s, const EnrolArgs& args, const reconcile::Credenti
   if (const auto note = no_proxy_note(setup.no_proxy); !note.empty()) s.err << "note: " << note << "\n";
   if (s.client.is_dry_run()) {
     for (const auto& host : *hosts) {
+      if (const auto* mark = duplicate_mark(*host)) return s.fail(plain(mark->message.str()), exit_code::no);
       if (const auto asked = ask_for_token(s, *host, new_token_request(s, args)); !asked) return s.fail(asked.error());
       s.out << host->metadata.name.view() << ": would be enrolled (dry run)\n";
     }

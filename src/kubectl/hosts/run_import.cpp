@@ -54,6 +54,14 @@ Result<void> check_import(const Session& s, ImportPlan& plan) {
   return {};
 }
 
+// If the user may not see them, it is left to the operator to find a second Host of a server.
+Result<std::vector<Ref<v1alpha1::Host>>> foreign_hosts(const Session& s) {
+  auto all = s.client.list<v1alpha1::Host>("");
+  if (!all && all.error().code == reconcile::Code::forbidden) return std::vector<Ref<v1alpha1::Host>>();
+  if (all) std::erase_if(*all, [&](const auto& host) { return host->metadata.name_space == s.name_space; });
+  return all;
+}
+
 void note_missing_bmc_secret(const Session& s, const std::string& name) {
   if (name.empty()) return;
   const auto secret = s.client.get<reconcile::SecretData>(s.name_space, name);
@@ -73,7 +81,7 @@ int print_import(const ImportArgs& args, const std::string& name_space, std::ist
     out << R"({"apiVersion":"v1","kind":"List","items":[)"
         << "\n";
   for (const auto& host : *hosts) {
-    const auto manifest = host_manifest(host, name_space, args.bmc_secret);
+    const auto manifest = host_manifest(host, name_space, args.bmc_secret, args.network);
     if (as_yaml)
       out << (&host == &hosts->front() ? "" : "---\n") << reconcile::json_to_yaml(manifest).value();
     else
@@ -93,7 +101,9 @@ int run_import(const Session& s, const ImportArgs& args, std::istream& standard_
                       return {};
                     });
   if (!listed) return s.fail(listed.error());
-  auto plan = plan_import(*hosts, existing, args);
+  const auto foreign = foreign_hosts(s);
+  if (!foreign) return s.fail(foreign.error());
+  auto plan = plan_import(*hosts, existing, args, *foreign);
   if (plan.problems.empty() && args.dry_run != "client")
     if (const auto checked = check_import(s, plan); !checked) return s.fail(checked.error());
   if (!plan.problems.empty()) return refuse_inventory(args, plan.problems, s.err);
@@ -106,9 +116,10 @@ int run_import(const Session& s, const ImportArgs& args, std::istream& standard_
         return s.fail("row " + std::to_string(write.row) + ": " + sent.error().message + "; run the command again to import the rest",
                       exit_code::server);
     s.out << "host.endstate.dev/" << write.name << " "
-          << (write.creates        ? "created"
-              : write.body.empty() ? "unchanged"
-                                   : "configured: " + write.changes)
+          << (write.creates              ? "created"
+              : !write.elsewhere.empty() ? "skipped: this server is Host " + write.elsewhere
+              : write.body.empty()       ? "unchanged"
+                                         : "configured: " + write.changes)
           << dry << "\n";
   }
   if (plan.others > 0)

@@ -73,9 +73,12 @@ check_selinux() {
     problem selinux "it forbids the programs of packages: make it permissive, also in /etc/selinux/config"
 }
 
+enrolled_as() { sed -n "s/.*\"$1\": *\"\([^\"]*\)\".*/\1/p" "$identity/enrolment.json" 2>/dev/null; }
+enrols_again() { grep -qsF "\"$host_uid\"" "$identity/enrolment.json"; }
+
 # Those of the kubelet and kube-proxy. On a host that enrols again, they are its own.
 check_ports() {
-  [ ! -f "$identity/enrolment.json" ] || return 0
+  ! enrols_again || return 0
   used=''
   for port in 10248 10249 10250 10256; do
     ! grep -qs ":$(printf %04X $port) [0-9A-F]*:0000 0A " "$root/proc/net/tcp" "$root/proc/net/tcp6" || used="$used $port"
@@ -83,12 +86,17 @@ check_ports() {
   [ -z "$used" ] || problem ports "in use:$used. Stop what listens there (ss -ltnp); to adopt a running node, give --skip-check ports"
 }
 
+# The check `claimed` can't be skipped. A Host that was restored with another uid has its former namespace and name.
 check_identity() {
-  [ -f "$identity/enrolment.json" ] || return 0
-  grep -qF "\"$host_uid\"" "$identity/enrolment.json" && return
-  other=$(sed -n 's/.*"host": *"\([a-z0-9-]*\)".*/\1/p' "$identity/enrolment.json")
-  problem identity "this machine has the identity of another Host ($other). Check the address of $host. If the machine is a copy of \
-an image, delete /var/lib/endstate in both; if that Host is gone, give --skip-check identity"
+  [ -f "$identity/enrolment.json" ] && ! enrols_again || return 0
+  was_in=$(enrolled_as namespace) was=$(enrolled_as host)
+  if [ -n "$(ls "$root/var/lib/endstate/current" 2>/dev/null)" ] &&
+    [ "${enrolment#*"\"namespace\":\"$was_in\",\"host\":\"$was\""}" = "$enrolment" ]; then
+    problem claimed "this server is Host $was_in/$was and has a Machine's packages, so it can't become another Host. Check $host's address"
+  else
+    problem identity "this server has the identity of Host $was_in/$was. Check $host's address. Only if that Host was deleted, or this \
+server is a copy of its disk, give --skip-check identity"
+  fi
 }
 
 check_ca() {

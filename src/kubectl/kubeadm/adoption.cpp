@@ -13,6 +13,7 @@
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/kubeadm/members_alike.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/maintenances.hpp"
 #include "src/kubectl/objects/member_keys.hpp"
 #include "src/kubectl/text/text.hpp"
 
@@ -144,11 +145,12 @@ class AdoptionPlanner {
         out.object["spec"]["hardware"]["idc"] = zone;
     } else if (const auto user = dig_text(*host, "spec.consumerRef.name"); !user.empty()) {
       return refuse(node, "Host " + out.name + " has its address, and belongs to Machine " + user);
-    } else if (const auto why = dig_text(*host, "spec.maintenance.reason"); !why.empty() && why != v1alpha1::kubeadm::given_back) {
-      return refuse(node, "its Host " + out.name + " is in maintenance: " + why);
+    } else if (auto why = maintenance_reasons_in(*host); std::erase(why, v1alpha1::kubeadm::given_back), !why.empty()) {
+      return refuse(node, "its Host " + out.name + " is in maintenance: " + why.front());
     } else {
       out.object["metadata"]["resourceVersion"] = dig_text(*host, "metadata.resourceVersion");
       out.object["spec"]["maintenance"] = nullptr;
+      if (!dig(*host, "spec.maintenances").is_null()) out.object["spec"]["maintenances"] = nullptr;
     }
     set.hosts.push_back(std::move(out));
   }
@@ -172,7 +174,7 @@ const Json* host_at(const std::vector<Json>& hosts, const Json& node) {
 
 std::int64_t adopted_replicas(const std::vector<Json>& hosts, const std::string& set) {
   return std::ranges::count_if(hosts, [&](const Json& host) {
-    const bool waits = !annotation_in(host, v1alpha1::annotation::adopt_node).empty() && dig(host, "spec.maintenance").is_null();
+    const bool waits = !annotation_in(host, v1alpha1::annotation::adopt_node).empty() && maintenance_reasons_in(host).empty();
     return reconcile::text_at(dig(host, "metadata.labels"), v1alpha1::kubeadm::reserved) == set &&
            (waits || !dig(host, "spec.consumerRef").is_null());
   });

@@ -1,11 +1,13 @@
 #include "src/kubectl/kubeadm/lost_members.hpp"
 
 #include "apis/v1alpha1/machine_set.hpp"
+#include "controllers/common/maintenances.hpp"
 #include "controllers/model/members.hpp"
 #include "src/kubectl/backup/state.hpp"
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/kubeadm/members.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/maintenances.hpp"
 #include "src/kubectl/objects/resources.hpp"
 
 namespace endstate::kubectl {
@@ -34,10 +36,10 @@ Result<Json> renewed_host(const Session& s, const std::string& set, const Revive
   const auto host = get_json(s.client, resource_of<api::Host>, s.name_space, server.host);
   if (!host) return fail(host.error());
   const bool is_older = reconcile::parse_rfc3339(dig_text(*host, "metadata.creationTimestamp")).value_or(server.time) < server.time;
-  if (is_older && (!server.has_agent || !dig(*host, "spec.consumerRef").is_null() || !dig(*host, "spec.maintenance").is_null())) {
+  if (is_older && (!server.has_agent || !dig(*host, "spec.consumerRef").is_null() || !maintenance_reasons_in(*host).empty())) {
     Json kept{{"metadata", {{"labels", dig(*host, "metadata.labels")}}}, {"spec", dig(*host, "spec")}};
     kept.merge_patch({{"metadata", {{"labels", {{api::label::cluster_name, nullptr}, {api::label::set_name, nullptr}}}}},
-                      {"spec", {{"consumerRef", nullptr}, {"maintenance", nullptr}}}});
+                      {"spec", {{"consumerRef", nullptr}, {"maintenance", nullptr}, {"maintenances", nullptr}}}});
     const auto done =
         then(unless_gone(patch_json(s.client, resource_of<api::MachineSet>, s.name_space, set, annotating(host_note, kept.dump()))),
              [&] { return delete_at_once(s.client, resource_of<api::Host>, s.name_space, server.host); });
@@ -53,18 +55,24 @@ Result<Json> renewed_host(const Session& s, const std::string& set, const Revive
   return Result<Json>(tl::in_place, std::move(out));
 }
 
+Result<void> mark_lost_member(const Session& s, const std::string& name, const api::Cluster& cluster) {
+  const auto host = s.client.get<api::Host>(s.name_space, name);
+  if (!host) return host.error().code == Code::not_found ? Result<void>() : fail(host.error());
+  reconcile::MergePatch changes;
+  put_maintenance(changes, **host, {.reason = "a lost member of Cluster " + cluster.metadata.name.str() + ": reinstall it"});
+  return unless_gone(patch_json(s.client, resource_of<api::Host>, s.name_space, name, Json::parse(changes.json())));
+}
+
 }  // namespace
 
 Result<void> forget_lost_members(const Session& s, Client& there, const api::Cluster& cluster, const RevivedServer& server) {
   const auto machines = s.client.list<api::Machine>(s.name_space);
   if (!machines) return fail(machines.error());
-  const Json maintenance{
-      {"spec", {{"maintenance", {{"reason", "a lost member of Cluster " + cluster.metadata.name.str() + ": reinstall it"}}}}}};
   for (const auto& m : *machines) {
     if (!is_member(*m, &cluster) || m->metadata.creation_timestamp >= server.time || !m->status.host_ref) continue;
     const auto host = *m->status.host_ref;
     auto done = then(
-        unless_gone(patch_json(s.client, resource_of<api::Host>, s.name_space, host.name.str(), maintenance)),
+        mark_lost_member(s, host.name.str(), cluster),
         [&] { return delete_at_once(s.client, resource_of<api::Machine>, s.name_space, m->metadata.name.str()); },
         [&] { return delete_object(there, resource_of<api::HostAssignment>, "", host.uid.str()); });
     if (!done) return done;

@@ -22,7 +22,6 @@ find_depth() {
   fi
 }
 loses_volumes() { [ "$depth" = cluster ] || { [ ! -f "$root$kube/kubelet.conf" ] && [ ! -d "$root/var/lib/etcd/member" ]; }; }
-enrolled_as() { sed -n "s/.*\"$1\": *\"\([^\"]*\)\".*/\1/p" "$identity/enrolment.json" 2>/dev/null; }
 ask_etcd() {
   curl -sf --noproxy '*' --max-time 3 --cacert "$kube"/pki/etcd/ca.crt --cert "$kube"/pki/etcd/healthcheck-client.crt \
     --key "$kube"/pki/etcd/healthcheck-client.key "$@"

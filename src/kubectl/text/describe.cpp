@@ -8,6 +8,7 @@
 #include "apis/v1alpha1/guard_ledger.hpp"
 #include "apis/v1alpha1/reasons/addons.hpp"
 #include "apis/v1alpha1/reasons/backup.hpp"
+#include "apis/v1alpha1/reasons/host.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
@@ -75,6 +76,7 @@ void add_problems(const api::Machine& m, WallTime now, TextTree& node) {
       drained && !(drained->reason == api::reason::drain_not_needed) &&
       (drained->status != api::ConditionStatus::true_ || drained->reason == api::reason::pods_come_back))
     node.add(condition_text(*drained, now));
+  if (const auto* edit = reconcile::find_condition(st.conditions, api::condition::edit_applied)) node.add(condition_text(*edit, now));
   if (!st.operation && st.last_operation && st.last_operation->result != api::OperationResult::succeeded)
     node.add("last " + std::string(name_of(st.last_operation->type)) + " " + std::string(name_of(st.last_operation->result)) + " " +
              age(st.last_operation->end_time, now) + " ago: " + st.last_operation->reason.str() +
@@ -310,7 +312,7 @@ TextTree tree_of(const api::Machine& m, const api::Host* host, WallTime now) {
   if (host) {
     auto& node = root.add("Host " + host->metadata.name.str() + " " + std::string(name_of(host->status.phase)) + ", " +
                           api::failure_domain(host->spec.hardware) + ", " + host->spec.address.str());
-    if (host->spec.maintenance) node.add("in maintenance: " + host->spec.maintenance->reason.str());
+    if (is_in_maintenance(*host)) node.add("in maintenance: " + maintenance_reasons(*host));
     for (const auto& c : host->status.conditions) node.add(condition_text(c, now));
   } else if (m.status.host_ref) {
     root.add("Host " + m.status.host_ref->name.str());

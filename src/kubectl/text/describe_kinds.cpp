@@ -75,7 +75,7 @@ TextTree tree_of(const api::Host& host, WallTime now) {
   const auto& st = host.status;
   TextTree root{std::string(name_of(st.phase)) + ", " + host.spec.address.str()};
   root.add(host.spec.consumer_ref ? "is claimed by Machine " + host.spec.consumer_ref->name.str() : "no Machine has claimed it");
-  if (host.spec.maintenance) root.add("in maintenance: " + host.spec.maintenance->reason.str());
+  if (is_in_maintenance(host)) root.add("in maintenance: " + maintenance_reasons(host));
   if (const auto waits = host.metadata.annotations.get(api::annotation::hardware_repair); !waits.empty())
     root.add("Repair " + std::string(waits) + " waits for its hardware");
   if (st.agent) add_encoded("agent", *st.agent, root);

@@ -17,7 +17,7 @@ interface Notice {
 const lastResult = new Store<Notice | undefined>(undefined);
 
 const printed = (outcome: Api['Outcome']): string =>
-  (outcome.output + outcome.notes).replace(/ \(server dry run[^)]*\)|^kubectl-endstate: /gm, '').trim();
+  (outcome.output + outcome.notes).replace(/ \((server )?dry run[^)]*\)|^kubectl-endstate: /gm, '').trim();
 
 function Input({field, value, onChange}: {field: Field; value: string; onChange: (value: string) => void}): JSX.Element {
   const changed = (event: {currentTarget: {value: string}}): void => onChange(event.currentTarget.value);

@@ -140,11 +140,13 @@ export function hostFacts({spec, status}: Api['Host']): [string, ComponentChildr
   ];
 }
 
-function HostView({host, state}: Api['HostPage']): JSX.Element {
+function HostView({host, state, notReadyForWork}: Api['HostPage']): JSX.Element {
   const {metadata, spec, status} = host;
   const machine = spec?.consumerRef?.name;
   const quarantine = conditionOf(status?.conditions, 'Quarantined');
   const isQuarantined = quarantine?.status === 'True';
+  const maintenances = [...(spec?.maintenance ? [spec.maintenance] : []), ...(spec?.maintenances ?? [])];
+  const enrolled = conditionOf(status?.conditions, 'Enrolled');
   return (
     <>
       <Head
@@ -169,14 +171,22 @@ function HostView({host, state}: Api['HostPage']): JSX.Element {
               request: {action: 'release'},
               about: 'Ends the quarantine, so that a Machine may claim the host again.',
             },
-            spec?.maintenance
-              ? {label: 'End maintenance', request: {action: 'end-maintenance'}, about: 'Lets endstate use the host again.'}
-              : {
-                  label: 'Put into maintenance',
-                  request: {action: 'maintain'},
-                  about: 'No Machine claims the host, and no repair touches it. Its pods are not evicted.',
-                  field: {name: 'text', label: 'Reason', required: true},
-                },
+            {
+              label: 'Put into maintenance',
+              request: {action: 'maintain'},
+              about: 'Drains the host within the budgets, and keeps claims, updates and repairs away from it.',
+              field: {name: 'text', label: 'Reason', required: true},
+            },
+            maintenances.length > 0 && {
+              label: 'End maintenance',
+              request: {action: 'end-maintenance'},
+              about: 'endstate uses the host again when all of its maintenances have ended.',
+              field: {
+                name: 'text',
+                label: 'Maintenance',
+                choices: [['', 'Yours'], ...maintenances.map(({reason}): [string, string] => [reason, reason])],
+              },
+            },
           ]}
         />
       </Head>
@@ -185,9 +195,19 @@ function HostView({host, state}: Api['HostPage']): JSX.Element {
           <Why reason={quarantine.reason} message={quarantine.message} />
         </Callout>
       )}
-      {spec?.maintenance && (
-        <Callout tone="wait" title={`In maintenance${spec.maintenance.owner ? `, by ${spec.maintenance.owner}` : ''}`}>
-          {spec.maintenance.reason}
+      {enrolled?.reason === 'DuplicateHost' && (
+        <Callout tone="bad" title="A second Host of one server">
+          <Why reason={enrolled.reason} message={enrolled.message} />
+        </Callout>
+      )}
+      {maintenances.map(({reason, owner, startedBy}) => (
+        <Callout key={reason} tone="wait" title={['In maintenance', owner ?? startedBy].filter(Boolean).join(', by ')}>
+          {reason}
+        </Callout>
+      ))}
+      {notReadyForWork && (
+        <Callout tone="warn" title="Don't switch it off yet">
+          {notReadyForWork}
         </Callout>
       )}
       <Section title="Host">

@@ -50,7 +50,7 @@ function offersFor(page: Page, revisions: Api['Revision'][]): (Offer | false)[] 
       label: 'Undo',
       request: {action: 'undo'},
       about: 'Sets the template back to an earlier revision.',
-      field: {name: 'to', label: 'Revision', choices},
+      field: {name: 'to', label: 'Revision', choices: [['', 'The one before the last change'], ...choices]},
     },
     {
       label: 'Scale',
