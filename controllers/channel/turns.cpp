@@ -7,6 +7,7 @@
 // Forward it needs a free place in its wave. Its way back waits for nothing: also a Cluster that is paused or out of sight gets that turn
 // at once, so that it goes back by itself as soon as it can.
 #include <algorithm>
+#include <span>
 
 #include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
@@ -145,6 +146,23 @@ std::string why_taken_back(const ChannelPass& p, const Subscriber& c) {
          (turn.result == TurnResult::failed ? " here: " + turn.message.str() : "");
 }
 
+// Returns when the Cluster first got versions that are on trial again, or nothing. The turn that has taken them back doesn't say when that
+// was, so the beginning of the wave stands for it.
+WallTime first_attempt_in(const ChannelPass& p, const Subscriber& c, const ReleaseContent& versions) {
+  const auto* turn = c.turn();
+  if (turn == nullptr) return {};
+  if (c.has(versions) && !turn->rollback.value_or(false)) return judged_since(*turn);
+  const auto& history = p.status.history;
+  if (last_completion_of(history, versions) != nullptr) return {};
+  for (const auto& record : std::span(history).first(history.size() - 1)) {
+    const auto wave = std::ranges::find(record.waves, c.wave->name, &api::WaveRecord::name);
+    if (same_versions(record.release, versions) && wave != record.waves.end() && wave->start_time != WallTime{} &&
+        turn->start_time >= wave->start_time)
+      return wave->start_time;
+  }
+  return {};
+}
+
 void begin_turn(ChannelPass& p, Subscriber& c, const Debt& debt) {
   const bool rollback = is_rollback(p, c, debt);
   api::ChannelTurn turn{.name = p.s.name,
@@ -154,6 +172,7 @@ void begin_turn(ChannelPass& p, Subscriber& c, const Debt& debt) {
                         .rollback = rollback ? std::optional(true) : std::nullopt,
                         .control_plane = p.versions.order_of(c, *debt.versions, rollback),
                         .start_time = p.s.now};
+  if (!rollback) turn.first_attempt_time = first_attempt_in(p, c, turn.release);
   if (c.has(turn.release)) turn.previous = c.turn()->previous;
   if (debt.kind == Debt::Kind::taking_back) turn.message = why_taken_back(p, c);
   c.next = std::move(turn);

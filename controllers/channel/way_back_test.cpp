@@ -152,6 +152,31 @@ TEST_CASE("a soak counts only while the cluster is well", "[channel]") {
   }
 }
 
+TEST_CASE("what an earlier attempt has broken counts against a retried release", "[channel]") {
+  auto f = released();
+  f.spec().waves[0].soak = 600s;
+  f.spec().on_failure.action = GENERATE(api::ChannelFailureAction::pause, api::ChannelFailureAction::rollback_all);
+  f.release("1.33.2");
+  f.wait(10s);
+  f.finish("test-a");
+  const api::HealthNote unwell{"3 of 4 are unwell", f.s.now};
+  for (int attempt = 2; attempt <= 3; ++attempt) {
+    f.set("test-a").status.channel->health = unwell;
+    f.wait(2h);
+    f.finish_all();
+    REQUIRE(has_failed(f.record()));
+    f.spec().release.attempt = attempt;
+    f.finish_all();
+    f.set("test-a").status.channel->health = unwell;
+    f.wait(700s);
+    CHECK((f.why() == "UnwellWithRelease" && f.changing().empty()));
+  }
+  f.set("test-a").status.channel->health = {{}, f.s.now};
+  f.wait(600s);
+  CHECK(f.changing() == Names{"prod-a"});
+  CHECK(f.turn("prod-a").first_attempt_time == WallTime{});
+}
+
 TEST_CASE("a version that only a later wave would get holds the release", "[channel]") {
   FleetScene scene;
   scene.make_hosted("prod-a");

@@ -72,7 +72,7 @@ struct ChannelFacts {
   std::optional<Problem> hold;             // why no further machine may get them now
   Text release;                            // for people: "release 2027-01-a of ReleaseChannel stable"
   WallTime turn_start{};                   // of a turn that lasts
-  WallTime given_time{};                   // the same, also of one that has ended
+  WallTime given_time{};                   // of its first attempt, also if it has ended
   bool goes_back = false;                  // the turn is a rollback, and lasts
 };
 

@@ -8,9 +8,9 @@
 namespace endstate::channel {
 namespace {
 
-// What was unwell before the turn says nothing against its versions.
+// What was unwell before the first attempt says nothing against its versions.
 void add_health(const char* kind, const Text& name, const api::HealthNote& note, const api::ChannelTurn& turn, ClusterRun& out) {
-  if (!out.unwell.empty() || note.since < turn.start_time) return;
+  if (!out.unwell.empty() || note.since < judged_since(turn)) return;
   if (note.problem.empty()) {
     out.well_since = std::max(out.well_since, note.since);
     return;

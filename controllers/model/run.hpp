@@ -12,7 +12,7 @@ struct ClusterRun {
   WallTime reached_time{};
   // Of a Cluster that has reached them. Each is for people, and empty if there is nothing to say.
   std::string behind{};   // the machines that have other versions all the same
-  std::string unwell{};   // what has become unwell since the turn began
+  std::string unwell{};   // what has become unwell since the first attempt began
   WallTime well_since{};  // when that began or, if nothing is unwell, when it ended
 };
 

@@ -71,7 +71,7 @@ ChannelFacts facts_of_turn(const api::MachineSet& set, const api::Cluster* clust
       (c->reason == api::reason::channel_not_found || c->reason == api::reason::not_permitted || c->reason == api::reason::no_wave))
     out.unsubscribed = why_no_turn(set, cluster);
   out.release = channel::release_text(turn->release) + " of ReleaseChannel " + turn->name.str();
-  out.given_time = turn->start_time;
+  out.given_time = judged_since(*turn);
   if (channel::stays_in_turn(*cluster, set)) return out;
   out.turn_start = turn->result == api::TurnResult::none ? turn->start_time : WallTime{};
   out.goes_back = channel::goes_back(*cluster);
