@@ -271,9 +271,22 @@ story_removal() {
     --for 'jsonpath={.status.conditions[?(@.type=="AddonsReady")].reason}=AddonInvalid'
 }
 
+# The plugin refuses such a Secret, so this version is written by hand.
+story_secrets() {
+  refuses "a password without quotes" "stringData.password is no text" add --set password=918273645
+  meta create secret generic addon-pin --from-literal \
+    'manifest={apiVersion: v1, kind: Secret, metadata: {name: pin}, stringData: {password: 918273645}}'
+  meta apply -f - <<<'{apiVersion: endstate.dev/v1alpha1, kind: AddonVersion, metadata: {name: pin},
+    spec: {addonName: pin, manifest: "---", secretRef: {name: addon-pin}}}'
+  endstate addon set pin --cluster edge --wait=false
+  check "the API server's refusal of it names its key" within 40 says edge AddonFailed "stringData.password is no text"
+  lacks_it() { ! grep -F 18273645 <(meta get clusters.endstate.dev,events -o json) "$RUN_DIR/operator.log"; }
+  check "and no status, event or log has its value" lacks_it
+}
+
 down >/dev/null 2>&1
 trap '[[ -n ${KEEP:-} ]] || down >/dev/null' EXIT
 make_world >/dev/null
 make_chart
-for story in bad_input from_git rollback waves own_objects addresses metallb removal; do "story_$story"; done
+for story in bad_input from_git rollback waves own_objects addresses metallb removal secrets; do "story_$story"; done
 finish

@@ -118,3 +118,10 @@ TEST_CASE("every way to write a status bounds it, and none bounds a spec", "[bou
   CHECK_THAT(body(write::Patch{MergePatch().set({"spec", "message"}, text)}), Contains(text));
   CHECK_THAT(body(write::Create{note}), Contains(text));
 }
+
+TEST_CASE("the messages of a status have no login of a URL", "[bounds]") {
+  NoteStatus status{.message = "http://me:pw@a/"};
+  CHECK(stored_as(status).message == "http://***@a/");
+  set_condition(status.conditions, {.type = "Ready", .message = "GET http://a/?token=1"}, WallTime{});
+  CHECK(status.conditions[0].message == "GET http://a/?***");
+}

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <limits>
 
+#include "reconcile/base/url_secrets.hpp"
 #include "reconcile/json/bounds.hpp"
 #include "reconcile/json/short_hash.hpp"
 
@@ -93,7 +94,11 @@ void put_field(std::string& out, const Field& field, const void* object, bool bo
   if (out.back() != '{') out += ',';
   out.append("\"").append(field.name).append("\":");  // names of fields need no escaping
   const auto start = out.size();
-  put_value(out, *field.type, at, bounds);
+  // Other fields of a status may hold a URL that must go on working.
+  if (bounded && field.type->kind == TypeKind::text && (field.name == "message" || field.name == "problem"))
+    put_text(out, without_url_secrets(as<Text>(at)), bounds);
+  else
+    put_value(out, *field.type, at, bounds);
   if (is_text_lost(out, start, bounds)) out.resize(before);
 }
 

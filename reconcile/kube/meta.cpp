@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "reconcile/base/url_secrets.hpp"
 #include "reconcile/json/bounds.hpp"
 
 namespace reconcile {
@@ -33,6 +34,7 @@ bool is_false(const std::vector<Condition>& conditions, std::string_view type) {
 void set_condition(std::vector<Condition>& conditions, Condition condition, WallTime now) {
   if (!find_condition(conditions, condition.type)) bound_in_condition(condition.type, "type");
   if (!condition.reason.empty()) bound_in_condition(condition.reason, "reason");
+  if (condition.message.view().find("://") != std::string_view::npos) condition.message = without_url_secrets(condition.message);
   bound_in_condition(condition.message, "message");
   const auto it = std::lower_bound(conditions.begin(), conditions.end(), condition,
                                    [](const Condition& a, const Condition& b) { return a.type < b.type; });

@@ -25,6 +25,7 @@ constexpr std::size_t max_documents = 1000;
 constexpr std::size_t max_oddities = 16;
 constexpr std::size_t max_written_out = 1U << 20;  // limit for expanded aliases: nested ones can double the size with each level
 constexpr std::string_view yaml_tag = "tag:yaml.org,2002:";
+constexpr std::string_view unknown_tag = "the tag is not known: put a value that begins with '!' into quotes";
 
 struct YamlRefused {  // thrown from yaml-cpp's callbacks and caught in read()
   YAML::Mark mark;
@@ -87,8 +88,7 @@ std::string plain(const YAML::Mark& mark, std::string_view text) {
   if (one_of(text, {"false", "False", "FALSE"})) return "false";
   if (one_of(text, {".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF", "-.inf", "-.Inf", "-.INF", ".nan", ".NaN", ".NAN"}))
     throw YamlRefused{mark, "infinity and not-a-number have no place in JSON"};
-  if (ambiguous(text))
-    throw YamlRefused{mark, "the number " + std::string(text) + " begins with 0: write it in quotes, or as a decimal number"};
+  if (ambiguous(text)) throw YamlRefused{mark, "the number begins with 0: write it in quotes, or as a decimal number"};
   if (auto value = number(text)) return *value;
   return quote(text);
 }
@@ -124,8 +124,7 @@ class YamlToJsonWriter final : public YAML::EventHandler {
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor, const std::string& value) override {
     const bool unquoted =
         tag == "?" || one_of(tag, {"tag:yaml.org,2002:int", "tag:yaml.org,2002:float", "tag:yaml.org,2002:bool", "tag:yaml.org,2002:null"});
-    if (!unquoted && tag != "!" && !tag.empty() && tag != std::string(yaml_tag) + "str")
-      throw YamlRefused{mark, "the tag " + tag + " is not known"};
+    if (!unquoted && tag != "!" && !tag.empty() && tag != std::string(yaml_tag) + "str") throw YamlRefused{mark, std::string(unknown_tag)};
     note_oddity(mark, value);
     if (!edit_) return keep(anchor, scalar(mark, value, unquoted));
     YamlScalar edited{value, unquoted};
@@ -199,7 +198,7 @@ class YamlToJsonWriter final : public YAML::EventHandler {
   }
   void open(const YAML::Mark& mark, const std::string& tag, std::string_view own, char bracket, YAML::anchor_t anchor) {
     if (!tag.empty() && tag != "?" && tag != "!" && tag != std::string(yaml_tag).append(own))
-      throw YamlRefused{mark, "the tag " + tag + " is not known"};
+      throw YamlRefused{mark, std::string(unknown_tag)};
     before_value(mark, false);
     if (levels_.size() == max_depth) throw YamlRefused{mark, "more than " + std::to_string(max_depth) + " levels deep"};
     levels_.push_back({.map = bracket == '{', .key_next = bracket == '{', .anchor = anchor, .from = out_.size()});
@@ -245,7 +244,7 @@ Result<std::vector<YamlDocument>> read(std::string_view yaml, YamlToJsonWriter::
   } catch (const YamlRefused& refused) {
     return refuse(yaml, refused.mark, refused.message);
   } catch (const YAML::Exception& e) {
-    return refuse(yaml, e.mark, e.msg);
+    return refuse(yaml, e.mark, e.msg.substr(0, e.msg.find(": ")));  // after that it quotes the text
   }
   return out;
 }

@@ -4,7 +4,8 @@
 // These are errors: aliases, merge keys (<<), duplicate keys, keys that aren't scalars, tags other than YAML's own, .inf and .nan, and
 // integers with a leading zero (which some readers take as octal). yes, no, on, off, y and n are strings; only true and false are booleans
 // (YAML 1.2's core schema). The limits are 16 MiB, 100 levels and 1,000 documents. Errors are Code::invalid and contain line and column.
-// If a tab, a non-breaking space or another invisible character is the cause, they name it.
+// They quote no value, because it may be a password. If a tab, a non-breaking space or another invisible character is the cause, they
+// name it.
 #pragma once
 #include <functional>
 #include <string>

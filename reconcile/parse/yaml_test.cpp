@@ -256,3 +256,12 @@ TEST_CASE("odd spaces in what parses are reported for each document", "[yaml]") 
   CHECK_THAT(all[1].oddities[0].message, Catch::StartsWith("line 4, column 1: a non-breaking space"));
   CHECK_THAT(all[1].oddities[1].message, Catch::StartsWith("line 5, column 11: a zero-width space"));
 }
+
+TEST_CASE("no error of YAML quotes a value", "[yaml]") {
+  for (const char* text :
+       {"token: 0777777", "token: !777777", "token: !777777 [a]", "token: *777777", "token: \"\\7\"", "token: \"\\U77777777\""}) {
+    const auto read = reconcile::yaml_config_to_json(text);
+    REQUIRE_FALSE(read);
+    CHECK_THAT(read.error().message.substr(read.error().message.find("column") + 9), !Catch::Matches(".*[1-9].*"));
+  }
+}

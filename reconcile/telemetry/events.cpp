@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "reconcile/base/strings.hpp"
+#include "reconcile/base/url_secrets.hpp"
 #include "reconcile/json/bounds.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/patch.hpp"
@@ -148,7 +149,7 @@ struct Events::Impl {
     e.type = note.warning ? "Warning" : "Normal";
     e.reason = bounded_bytes(note.reason, max_reason);
     e.action = bounded_bytes(note.action.empty() ? note.reason : note.action, max_reason);
-    e.note = bounded_bytes(note.note, max_note);
+    e.note = bounded_bytes(without_url_secrets(note.note), max_note);
     e.reporting_controller = options.controller;
     e.reporting_instance = instance();
     e.regarding = {about.api_version, about.kind, about.key.name_space, about.key.name, about.uid};

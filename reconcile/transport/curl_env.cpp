@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "reconcile/base/server_clock.hpp"
+#include "reconcile/base/url_secrets.hpp"
 #include "reconcile/plan/http.hpp"
 #include "reconcile/transport/curl/connection.hpp"
 #include "reconcile/transport/curl/mono_now.hpp"
@@ -335,7 +336,7 @@ Handle CurlEnv::http(HttpCall call, std::function<void(Result<HttpAnswer>)> end)
   t->plain = std::move(call);
   t->request.method = t->plain.method;
   t->request.content_type = t->plain.content_type;
-  t->label = t->plain.method + " " + t->plain.url.substr(0, t->plain.url.find('?'));  // without the query, which may contain secrets
+  t->label = t->plain.method + " " + without_url_secrets(t->plain.url.substr(0, t->plain.url.find('?')));
   t->timeout = t->plain.timeout;
   t->max_body = t->plain.max_bytes;
   t->read = t->repeatable = t->plain.method == "GET" || t->plain.method == "HEAD";

@@ -5,6 +5,8 @@
 
 #include <memory>
 
+#include "reconcile/base/url_secrets.hpp"
+
 namespace endstate {
 namespace {
 
@@ -62,7 +64,7 @@ reconcile::Log stderr_log(Level least) {
       line.append(" ").append(field.key).append("=");
       put_value(line, field.value);
     }
-    logger->log(spd_level(level), "{}", line);
+    logger->log(spd_level(level), "{}", reconcile::without_url_secrets(line));
   };
 }
 

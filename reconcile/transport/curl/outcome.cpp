@@ -5,8 +5,10 @@
 #include <string_view>
 #include <utility>
 
+#include "reconcile/base/url_secrets.hpp"
 #include "reconcile/plan/http.hpp"
 #include "reconcile/transport/api_error.hpp"
+#include "reconcile/transport/secret_error.hpp"
 
 namespace reconcile::curl {
 
@@ -25,7 +27,7 @@ bool is_lost_connection(CURLcode code) {
 Error explain(const Transfer& t, Error error) {
   std::string message = t.label;
   if (t.connection && !t.connection->id.empty()) message.append(" (cluster ").append(t.connection->id).append(")");
-  error.message = std::move(message.append(": ").append(error.message));
+  error.message = without_url_secrets(message.append(": ").append(error.message));
   return error;
 }
 
@@ -52,6 +54,9 @@ std::chrono::milliseconds retry_after(const Transfer& t) {
 
 Error rejection_of(const Transfer& t) {
   Error error = api_error(t.status, t.body, !t.read, retry_after(t));
+  const auto* resource = t.call.resource;
+  if (resource != nullptr && resource->group.empty() && resource->plural == "secrets")
+    error = without_secret_values(std::move(error), t.request.body);
   if (t.status < 400) {
     char* where = nullptr;
     curl_easy_getinfo(t.easy.get(), CURLINFO_REDIRECT_URL, &where);

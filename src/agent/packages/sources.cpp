@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "reconcile/base/strings.hpp"
+#include "reconcile/base/url_secrets.hpp"
 #include "src/agent/packages/fetcher.hpp"
 #include "src/agent/types/reasons.hpp"
 
@@ -13,7 +14,7 @@ Result<std::vector<std::string>> addresses_of(const std::string& url, const Arti
   auto all = v1alpha1::with_mirrors(url, sources);
   for (const auto& one : all) {
     if (is_allowed(one, sources)) continue;
-    const std::string address(reconcile::cut(one, 300));
+    const std::string address(reconcile::cut(reconcile::without_url_secrets(one), 300));
     return fail(Error{Code::invalid,
                       "the artifact's address " + address + " is not below one that the agent's --allow-url names",
                       {},

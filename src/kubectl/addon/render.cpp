@@ -27,6 +27,12 @@ void add_with_items(Json object, std::vector<Json>& out) {
     out.push_back(std::move(object));
 }
 
+// Helm's parser quotes the value that it can't read, which may be a password that begins with '*' or '{'. It also quotes signs like ':'.
+std::string without_quoted_yaml(const std::string& error) {
+  const bool has_line = error.find("yaml: line ") != std::string::npos && error.find('`') == std::string::npos;
+  return has_line ? error : "the document is no YAML that Helm can read: put values that begin with '*', '!' or '{' into quotes";
+}
+
 // `texts` are by their names for messages.
 Result<std::vector<Json>> read_by_helm(const std::map<std::string, std::string>& texts) {
   std::map<std::string, std::string> files{
@@ -55,7 +61,7 @@ Result<std::vector<Json>> read_by_helm(const std::map<std::string, std::string>&
   if (!all.is_array() || all.size() != places.size()) return fail(Code::invalid, "helm has printed objects that can't be read");
   std::vector<Json> out;
   for (std::size_t i = 0; i < places.size(); ++i) {
-    if (all[i].contains("Error")) return fail(Code::invalid, places[i] + ": " + dig_text(all[i], "Error"));
+    if (all[i].contains("Error")) return fail(Code::invalid, places[i] + ": " + without_quoted_yaml(dig_text(all[i], "Error")));
     if (!all[i].empty() && dig_text(all[i], "kind").empty()) return fail(Code::invalid, places[i] + ": the object has no kind");
     add_with_items(std::move(all[i]), out);
   }

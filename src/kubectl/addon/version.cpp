@@ -10,6 +10,7 @@
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/parse/yaml.hpp"
 #include "reconcile/tls/base64.hpp"
+#include "reconcile/transport/secret_error.hpp"
 #include "src/kubectl/catalog/web.hpp"
 
 namespace endstate::kubectl {
@@ -149,6 +150,9 @@ Result<MadeAddon> make_addon(const AddonSource& source, RenderedAddon rendered) 
     tidy_metadata(object, is_namespaced(object, objects), rendered.name_space);
     (has_secret_data(object) ? closed : open).push_back(std::move(object));
   }
+  for (const auto& secret : closed)
+    if (const auto fault = reconcile::secret_fault(secret.dump()); !fault.empty())
+      return fail(Code::invalid, title_of_object(secret) + ": " + fault);
   const auto manifest = open.empty() ? "---\n" : yaml_stream(open), secrets = yaml_stream(closed);
   if (manifest.size() > v1alpha1::max_addon_bytes) return fail(Code::invalid, "the add-on has more than 8 MiB");
   if (const auto why = why_unreadable(source, rendered.name_space, manifest, secrets); !why.empty()) return fail(Code::invalid, why);

@@ -67,3 +67,11 @@ TEST_CASE("the addresses of load balancers overlap nothing", "[kubectl][addons]"
   CHECK_THAT(balancer_conflict("10.0.0.24/30", used), Catch::Contains("others"));
   CHECK(balancer_conflict("10.0.0.6-10.0.0.19", used) == "");
 }
+
+TEST_CASE("a Secret with a value that is no text is refused by its key", "[kubectl][addons]") {
+  auto rendered = with_password("");
+  rendered.objects[0]["stringData"]["password"] = 918273645;
+  const auto refused = make_addon({.name = "a"}, rendered);
+  REQUIRE_FALSE(refused);
+  CHECK(refused.error().message == "Secret a: stringData.password is no text: put the value into quotes");
+}
