@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 #include <filesystem>
+#include <map>
 
 #include "apis/v1alpha1/backup.hpp"
 #include "apis/v1alpha1/machine.hpp"
@@ -69,10 +70,11 @@ class SupportArchive {
 
  private:
   void miss(const std::string& what, const std::string& why) { missing_.push_back(redaction_.cleaned(what + ": " + plain(why))); }
-  void put(const std::string& name, std::string_view text) {
+  void put(const std::string& name, std::string_view text) { put_cleaned(name, redaction_.cleaned(text)); }
+  void put_cleaned(const std::string& name, std::string_view text) {
     std::error_code ignored;  // the writing then fails
     std::filesystem::create_directories((folder_ / name).parent_path(), ignored);
-    if (const auto written = write_private(folder_ / name, redaction_.cleaned(text)); !written) miss(name, written.error().message);
+    if (const auto written = write_private(folder_ / name, text); !written) miss(name, written.error().message);
   }
   std::vector<Json> listed(const reconcile::Resource& resource, const std::string& name_space = {}, const std::string& selector = {}) {
     auto all = list_json(s_.client, resource, name_space, selector);
@@ -90,23 +92,26 @@ class SupportArchive {
   void put_objects(const reconcile::Resource& resource, std::vector<Json> objects) {
     std::string lines;
     for (auto& object : objects) {
-      drop_free_text(object);
+      redaction_.clean(object);
       lines.append(object.dump(-1, ' ', false, Json::error_handler_t::replace)) += '\n';
     }
-    put("objects/" + std::string(resource.plural) + ".jsonl", lines);
+    put_cleaned("objects/" + std::string(resource.plural) + ".jsonl", lines);
   }
 
   void read_meta_cluster() {
     const auto secrets = list_json(s_.client, core_resource::secret, "");
     if (!secrets) miss(unknown_secrets, secrets.error().message);
     for (const auto& secret : secrets.value_or(std::vector<Json>())) redaction_.learn(secret);
+    std::map<const reconcile::Resource*, std::vector<Json>> all;
     for (const auto* resource : state_resources())
-      if (resource->group == support_restores.group) put_objects(*resource, listed(*resource));
-    for (const auto* resource : {&support_restores, &core_resource::node, &core_resource::event}) put_objects(*resource, listed(*resource));
+      if (resource->group == support_restores.group) all[resource] = listed(*resource);
+    for (const auto* resource : {&support_restores, &core_resource::node, &core_resource::event}) all[resource] = listed(*resource);
     for (const auto* resource : {&core_resource::deployment, &core_resource::service, &support_sets, &support_jobs, &support_claims})
-      put_objects(*resource, own(*resource));
-    const auto pods = own(core_resource::pod);
-    put_objects(core_resource::pod, pods);
+      all[resource] = own(*resource);
+    const auto pods = all[&core_resource::pod] = own(core_resource::pod);
+    for (const auto& [resource, objects] : all)
+      for (const auto& object : objects) redaction_.keep_names(object);
+    for (auto& [resource, objects] : all) put_objects(*resource, std::move(objects));
     for (const auto& pod : pods)
       for (const char* containers : {"status.initContainerStatuses", "status.containerStatuses"})
         for (const auto& container : dig_items(pod, containers)) {
