@@ -155,9 +155,21 @@ reconcile::Result<std::map<std::string, std::string>> labels_cell(const std::str
   return labels;
 }
 
+std::string unfinished_value(const std::string& cell) {
+  const auto has = [&](std::string_view signs) { return cell.find(signs) != std::string::npos; };
+  if (has("{{") || has("{%") || has("{#") || has("${") || has("$(") || has("<%"))
+    return "is a template that nothing has filled in: give the value itself";
+  if (has("$ANSIBLE_VAULT") || cell.starts_with("!vault") || cell.starts_with("ENC[")) return "is encrypted: give it as plain text";
+  const bool is_in_brackets = cell.starts_with('[') || cell.starts_with('{') || cell.starts_with('<') || cell.starts_with("map[");
+  if (is_in_brackets && cell_is(cell, R"((map)?\[.*\]|[{].*[}]|<.*>)") && !cell_is(cell, R"(\[[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*\])"))
+    return "is a list or an object as a program prints it: give one text";
+  return {};
+}
+
 bool is_placeholder(const std::string& cell) {
   const auto text = reconcile::lower(cell);
-  return text == "-" || text == "--" || text == "\u2013" || text == "\u2014" || text == "n/a" || text == "null";
+  return text == "-" || text == "--" || text == "\u2013" || text == "\u2014" || text == "n/a" || text == "null" || text == "none" ||
+         text == "<none>" || text == "<nil>" || text == "undefined" || text == "unknown" || text == "tbd" || text == "?" || cell == "NaN";
 }
 
 }  // namespace endstate::kubectl

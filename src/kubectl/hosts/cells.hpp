@@ -16,7 +16,9 @@ reconcile::Result<std::string> text_cell(const std::string& cell, std::size_t mo
 // KEY=VALUE, separated by commas, semicolons or blanks.
 reconcile::Result<std::map<std::string, std::string>> labels_cell(const std::string& cell);
 
-// Returns whether people write this for "no value": "-", "n/a".
+// Returns why a cell of any column stands for a value instead of being one, such as a template, or "". It may hold a password.
+std::string unfinished_value(const std::string& cell);
+// Returns whether people or programs write this for "no value": "-", "n/a", "None".
 bool is_placeholder(const std::string& cell);
 
 }  // namespace endstate::kubectl

@@ -76,6 +76,7 @@ struct InventoryTable {
   CsvRow header;
   std::vector<CsvRow> rows;  // below the header
   bool is_of_ansible = false;
+  std::vector<std::string> problems{};
 };
 // The header is the first row that has the required titles, with any separator.
 std::optional<InventoryTable> find_table(std::string_view text) {
@@ -99,10 +100,10 @@ reconcile::Result<InventoryTable> table_in(std::string_view bytes, const std::ve
     return reconcile::fail(reconcile::Code::invalid,
                            "no row has the titles \"name\" and \"address\": begin with a header like name,address,idc,rack");
   }
-  const auto rows = ansible_rows(*text, groups);
-  if (!rows) return reconcile::fail(rows.error());
-  if (rows->size() == 1) return reconcile::fail(reconcile::Code::invalid, "Ansible's inventory has no hosts");
-  return InventoryTable{rows->front(), {rows->begin() + 1, rows->end()}, true};
+  const auto read = ansible_table(*text, groups);
+  if (!read) return reconcile::fail(read.error());
+  if (read->rows.size() == 1) return reconcile::fail(reconcile::Code::invalid, "Ansible's inventory has no hosts");
+  return InventoryTable{read->rows.front(), {read->rows.begin() + 1, read->rows.end()}, true, read->problems};
 }
 
 class InventoryReader {
@@ -187,6 +188,7 @@ class InventoryReader {
       const bool has_login = cell.find('@') != std::string::npos;
       problem(row, title + " " + (has_login ? "" : shown_cell(cell) + " ") + error.message);
     };
+    if (const auto why = unfinished_value(cell); !why.empty()) return problem(row, title + " " + why);
     if (column.member == nullptr) {
       auto labels = labels_cell(cell);
       if (!labels) return refuse(labels.error());
@@ -222,6 +224,7 @@ InventoryFile read_inventory(std::string_view bytes, const std::vector<std::stri
   InventoryReader reader(*table, out);
   reader.read_header();
   if (!out.problems.empty()) return out;
+  out.problems = table->problems;
   for (const auto& row : table->rows) reader.read_row(row);
   if (out.hosts.empty() && out.problems.empty()) out.problems.emplace_back("there are no hosts below the header");
   return out;

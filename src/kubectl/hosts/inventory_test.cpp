@@ -45,7 +45,7 @@ ImportPlan plan_of(const std::string& file, const std::vector<std::string>& exis
 TEST_CASE("Ansible's inventory gives Hosts with their groups, and no other variable", "[hosts]") {
   const std::string inventory = R"({"_meta": {"hostvars": {
     "a.example.com": {"ansible_host": "203.0.113.1", "ip": "10.0.0.1", "rack": 7, "ansible_password": "hush"},
-    "b": {"ansible_host": {"__ansible_unsafe": "10.0.0.2"}, "bmc": {"__ansible_vault": "hush"}}}},
+    "b": {"ansible_host": {"__ansible_unsafe": "10.0.0.2"}, "ansible_password": {"__ansible_vault": "hush"}}}},
     "all": {"children": ["ungrouped", "k8s"]}, "k8s": {"children": ["gpu", "k8s"]}, "gpu": {"hosts": ["a.example.com"]},
     "ungrouped": {"hosts": ["b", "10.0.0.3"]}})";
   CHECK(hosts_of(inventory, {"all"}) == hosts_of("name,address,rack,labels\nhost-10-0-0-3,10.0.0.3,,\n"
@@ -57,6 +57,43 @@ TEST_CASE("Ansible's inventory gives Hosts with their groups, and no other varia
   CHECK_THAT(problems_of(inventory), Contains("give --group") && Contains("gpu, k8s"));
   CHECK_THAT(problems_of(inventory, {"k8s", "gpus"}), Contains("no hosts in gpus"));
   CHECK_THAT(problems_of("name,address\nh1,10.0.0.1\n", {"k8s"}), Contains("this is a table"));
+}
+
+TEST_CASE("a variable of Ansible that is no plain text is refused, and isn't quoted", "[hosts]") {
+  for (const char* variable : {"ip", "ansible_host", "site", "room", "rack", "serial", "vendor", "model", "bmc"})
+    for (const auto& [value, cause] : std::map<std::string, std::string>{{R"("r{{ hush }}")", "is a template"},
+                                                                         {R"("{% if hush %}a{% endif %}")", "is a template"},
+                                                                         {R"({"__ansible_unsafe": "{{ hush }}"})", "is a template"},
+                                                                         {R"({"__ansible_vault": "hush"})", "vault"},
+                                                                         {R"(["hush"])", "is a list or a map"},
+                                                                         {R"({"password": "hush"})", "is a list or a map"},
+                                                                         {"false", "has become a boolean"},
+                                                                         {"1.1", "has become a fraction"}}) {
+      const auto own = "{\"" + std::string(variable) + "\": " + value + "}";
+      for (const auto& inventory : {R"({"g": {"hosts": ["b"]}, "_meta": {"hostvars": {"b": )" + own + "}}}",
+                                    R"({"_meta": {"hostvars": {}}, "g": {"hosts": ["b"], "vars": )" + own + "}}"})
+        CHECK_THAT(problems_of(inventory, {"g"}), Contains("host \"b\": ") && Contains(cause) && !Contains("hush"));
+    }
+}
+
+TEST_CASE("the variables of Ansible's groups count as they do in Ansible", "[hosts]") {
+  const std::string exported = R"({"_meta": {"hostvars": {"a": {"ansible_ssh_host": "10.0.0.1", "rack": "own\n"}, "b": {"vendor": null}}},
+    "all": {"children": ["k8s", "x", "y", "z"], "vars": {"vendor": "acme", "site": "all"}},
+    "k8s": {"children": ["gpu"], "vars": {"site": "parent", "rack": "parent", "ansible_group_priority": 9}},
+    "gpu": {"hosts": ["a"], "vars": {"site": "child"}},
+    "x": {"hosts": ["b"], "vars": {"room": "x", "ansible_group_priority": 2}},
+    "y": {"hosts": ["b"], "vars": {"room": "y", "model": "y"}}, "z": {"hosts": ["b"], "vars": {"model": "z"}}, "script": ["c"]})";
+  auto hosts = hosts_of(exported, {"all"});
+  for (auto& host : hosts) host["metadata"].erase("labels");
+  CHECK(hosts == hosts_of("name,address,idc,room,rack,vendor,model\na,10.0.0.1,child,,own,acme,\nb,b,all,x,,,z\nc,c,all,,,acme,\n"));
+}
+
+TEST_CASE("what a program has left in a table instead of a value becomes no rack", "[hosts]") {
+  for (const char* cell : {"{{ device.rack }}", "${RACK}", "!vault |", "['r1']", "{'name': 'r1'}", "<Rack: r1>", "[object Object]"})
+    CHECK_THAT(problems_of(std::string("name,address,rack\nh1,10.0.0.1,") + cell), Contains("row 2: rack is "));
+  for (const char* cell : {"None", "NaN", "undefined", "<nil>", "TBD"})
+    CHECK(hosts_of(std::string("name,address,rack\nh1,10.0.0.1,") + cell) == hosts_of("name,address\nh1,10.0.0.1"));
+  CHECK(hosts_of("name,address,rack\nh1,10.0.0.1,[A] r1")[0]["spec"]["hardware"]["rack"] == "[A] r1");
 }
 
 TEST_CASE("an inventory gives the same Hosts in each form that a spreadsheet saves", "[hosts]") {
