@@ -32,6 +32,14 @@ void block_stop_signals() {
   std::signal(SIGPIPE, SIG_IGN);  // writing to a closed connection then returns an error instead
 }
 
+SignalsHeld::SignalsHeld() {
+  sigset_t all;
+  sigfillset(&all);
+  pthread_sigmask(SIG_BLOCK, &all, &before_);
+}
+
+SignalsHeld::~SignalsHeld() { pthread_sigmask(SIG_SETMASK, &before_, nullptr); }
+
 StopSignal::StopSignal(std::function<void()> on_stop)
     : thread_([on_stop = std::move(on_stop)] {
         if (wait_for_one() == SIGUSR1) return;

@@ -2,6 +2,7 @@
 // thread, because threads inherit the signal mask that reserves these signals for it. A second signal ends the process at once, for a user
 // who doesn't want to wait.
 #pragma once
+#include <csignal>
 #include <functional>
 #include <thread>
 
@@ -17,6 +18,18 @@ class StopSignal {
 
  private:
   std::thread thread_;
+};
+
+// While it lives, signals to this thread wait. For short steps that would leave a file behind if the program ended in their middle.
+class SignalsHeld {
+ public:
+  SignalsHeld();
+  ~SignalsHeld();
+  SignalsHeld(const SignalsHeld&) = delete;
+  SignalsHeld& operator=(const SignalsHeld&) = delete;
+
+ private:
+  sigset_t before_{};
 };
 
 // Must be called first in main(). Blocks the signals in this thread and in all threads that it starts.

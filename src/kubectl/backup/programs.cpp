@@ -11,6 +11,7 @@
 #include <cerrno>
 #include <system_error>
 
+#include "reconcile/base/url_secrets.hpp"
 #include "src/kubectl/hosts/bundle.hpp"
 
 namespace endstate::kubectl {
@@ -30,7 +31,9 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
 
 OpenFile OpenFile::in_memory(std::string_view content) {
   OpenFile out(::memfd_create("endstate", MFD_CLOEXEC));
-  if (out.descriptor_ < 0 || ::pwrite(out.descriptor_, content.data(), content.size(), 0) != std::ssize(content)) throw_errno("memfd");
+  errno = out.descriptor_ < 0 ? errno : EFBIG;  // a short write sets none
+  if (out.descriptor_ < 0 || ::pwrite(out.descriptor_, content.data(), content.size(), 0) != std::ssize(content))
+    throw_errno("can't hold a file in memory");
   return out;
 }
 
@@ -85,7 +88,7 @@ Result<void> RunningProgram::wait() {
     if (errno != EINTR) throw_errno("waitpid");
   pid_ = -1;
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
-  auto said = errors_.content();
+  auto said = reconcile::without_url_secrets(errors_.content());
   if (const auto advice = said.find(name_ + ": report unexpected"); advice != std::string::npos) said.erase(advice);
   said.erase(said.find_last_not_of(" \n") + 1);
   return fail(Code::unavailable, said.empty() ? name_ + " has ended without a word" : said);

@@ -9,11 +9,28 @@
 
 #include "apis/v1alpha1/names.hpp"
 #include "reconcile/tls/base64.hpp"
+#include "src/common/signals.hpp"
 
 namespace endstate::kubectl {
 
 namespace api = v1alpha1;
 using reconcile::Code, reconcile::Result;
+
+namespace {
+
+// If it fails, errno says why.
+bool write_and_close(const std::string& file, int flags, std::string_view text) {
+  const int fd = open(file.c_str(), O_WRONLY | O_CLOEXEC | flags, 0600);  // NOLINT(cppcoreguidelines-pro-type-vararg)
+  if (fd < 0) return false;
+  while (!text.empty()) {
+    const auto n = ::write(fd, text.data(), text.size());
+    if (n < 0 && errno != EINTR) break;
+    if (n > 0) text.remove_prefix(static_cast<std::size_t>(n));
+  }
+  return close(fd) == 0 && text.empty();
+}
+
+}  // namespace
 
 Result<std::string> kubeconfig_secret(const api::Cluster& cluster) {
   const auto& plane = cluster.spec.control_plane;
@@ -44,27 +61,18 @@ Result<std::string> kubeconfig_of(std::string_view secret) {
 }
 
 Result<void> write_private(const std::string& file, std::string_view text) {
-  const auto part = file + ".part-" + std::to_string(getpid());
-  const auto failure = [&](const char* what) {
-    const std::string why = std::strerror(errno);
-    unlink(part.c_str());
-    return reconcile::fail(Code::invalid, std::string(what) + " " + file + ": " + why);
-  };
-  const int fd =
-      open(part.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);  // NOLINT(cppcoreguidelines-pro-type-vararg)
-  if (fd < 0) return failure("can't write");
-  while (!text.empty()) {
-    const auto n = ::write(fd, text.data(), text.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) {
-      close(fd);
-      return failure("can't write");
-    }
-    text.remove_prefix(static_cast<std::size_t>(n));
+  const auto failure = [&](const char* what) { return reconcile::fail(Code::invalid, what + (" " + file) + ": " + std::strerror(errno)); };
+  if (file.starts_with("/dev/") && !file.starts_with("/dev/shm/")) {  // such as /dev/stdout, which must not be replaced
+    if (write_and_close(file, O_APPEND, text)) return {};
+    return failure("can't write");
   }
-  if (close(fd) != 0) return failure("can't write");
-  if (rename(part.c_str(), file.c_str()) != 0) return failure("can't create");
-  return {};
+  const SignalsHeld held;
+  const auto part = file + ".part-" + std::to_string(getpid());
+  const bool is_written = write_and_close(part, O_CREAT | O_EXCL | O_NOFOLLOW, text);
+  if (is_written && rename(part.c_str(), file.c_str()) == 0) return {};
+  auto error = failure(is_written ? "can't create" : "can't write");
+  unlink(part.c_str());
+  return error;
 }
 
 }  // namespace endstate::kubectl

@@ -14,7 +14,7 @@ reconcile::Result<std::string> kubeconfig_secret(const v1alpha1::Cluster& cluste
 std::string why_no_kubeconfig(const v1alpha1::Cluster& cluster);
 // Extracts the kubeconfig from the Secret's JSON. Error messages don't contain any of its data.
 reconcile::Result<std::string> kubeconfig_of(std::string_view secret);
-// Creates the file with mode 0600 before writing to it, and replaces an existing file atomically.
+// Creates the file with mode 0600 before writing to it, and replaces an existing file atomically. A device is written to.
 reconcile::Result<void> write_private(const std::string& file, std::string_view text);
 
 }  // namespace endstate::kubectl

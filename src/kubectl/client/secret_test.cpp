@@ -1,5 +1,6 @@
 #include "src/kubectl/client/secret.hpp"
 
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -66,4 +67,14 @@ TEST_CASE("a file that only its owner can read, even if it replaces another one"
   CHECK(bad.error().message.find("No such file") != std::string::npos);
   CHECK(unlink(file.c_str()) == 0);
   CHECK(rmdir(folder.c_str()) == 0);
+}
+
+TEST_CASE("a device is written to, and a full one is an error", "[kubeconfig]") {
+  for (const std::string device : {"/dev/null", "/dev/full"}) {
+    const int descriptor = ::open(device.c_str(), O_WRONLY | O_CLOEXEC);
+    const auto written = write_private("/dev/fd/" + std::to_string(descriptor), "x");
+    ::close(descriptor);
+    CHECK(written.has_value() == (device == "/dev/null"));
+    if (!written) CHECK_THAT(written.error().message, Catch::Contains("No space left"));
+  }
 }

@@ -67,6 +67,7 @@ inspect_keys() {
 }
 
 inspect() {
+  trap 'exit 1' HUP INT PIPE TERM
   trap 'rm -rf "$work"' EXIT
   for check in systemd address selinux identity ca; do "check_$check"; done
   [ -z "$failed" ] || exit 1
