@@ -18,6 +18,7 @@
 #include "src/agent/state/own_version.hpp"
 #include "src/common/logging.hpp"
 #include "src/common/memory.hpp"
+#include "src/common/output.hpp"
 #include "src/common/signals.hpp"
 #include "src/common/version.hpp"
 
@@ -206,10 +207,10 @@ int main(int argc, char** argv) {
   endstate::keep_memory_small();
   endstate::block_stop_signals();
   const auto parsed = parse_command_line(argc, argv);
-  if (const auto* code = std::get_if<int>(&parsed)) return *code;
+  if (const auto* code = std::get_if<int>(&parsed)) return endstate::with_output_checked("endstate-agent", *code);
   bool begins_again = false;
   const int code = run(std::get<AgentCommandLine>(parsed), begins_again);
-  if (!begins_again) return code;
+  if (!begins_again) return endstate::with_output_checked("endstate-agent", code);
   endstate::agent::begin_again(argv);
   return 1;  // the supervisor (systemd) starts the agent again
 }

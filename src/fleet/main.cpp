@@ -9,6 +9,7 @@
 #include "reconcile/tls/credentials.hpp"
 #include "reconcile/transport/curl_env.hpp"
 #include "src/common/logging.hpp"
+#include "src/common/output.hpp"
 #include "src/common/signals.hpp"
 #include "src/common/version.hpp"
 #include "src/fleet/fleet.hpp"
@@ -64,6 +65,7 @@ int run(const endstate::fleet::FleetCommandLine& options) {
 int main(int argc, char** argv) {
   endstate::block_stop_signals();
   const auto parsed = endstate::fleet::parse_command_line(argc, argv);
-  if (const auto* code = std::get_if<int>(&parsed)) return *code;
-  return run(std::get<endstate::fleet::FleetCommandLine>(parsed));
+  const auto* code = std::get_if<int>(&parsed);
+  return endstate::with_output_checked("endstate-fleet",
+                                       code != nullptr ? *code : run(std::get<endstate::fleet::FleetCommandLine>(parsed)));
 }

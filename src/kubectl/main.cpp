@@ -1,7 +1,10 @@
 // kubectl-endstate: the kubectl plugin (`kubectl endstate ...`). This file only connects the parts; their headers describe them.
+#include <csignal>
 #include <cstdlib>
 #include <iostream>
+#include <system_error>
 
+#include "src/common/output.hpp"
 #include "src/common/signals.hpp"
 #include "src/console/run.hpp"
 #include "src/kubectl/access/run.hpp"
@@ -67,11 +70,7 @@ int run_in_session(const Session& session, const Args& args, const reconcile::Cr
   return run_describe(session, std::get<DescribeArgs>(args.command));
 }
 
-}  // namespace
-}  // namespace endstate::kubectl
-
-int main(int argc, char** argv) {
-  using namespace endstate::kubectl;
+int run_command(int argc, char** argv) {
   if (argc > 1 && std::string_view(argv[1]) == "__complete") return run_complete({argv + 2, argv + argc});
   const auto parsed = parse_args(argc, argv);
   if (const auto* code = std::get_if<int>(&parsed)) return *code;
@@ -129,4 +128,17 @@ int main(int argc, char** argv) {
                                      : run_in_session(session, args, *credentials, interruption);
   if (args.common.prints_yaml) print_unstored(client, std::cout);
   return code;
+}
+
+}  // namespace
+}  // namespace endstate::kubectl
+
+int main(int argc, char** argv) {
+  std::signal(SIGXFSZ, SIG_IGN);  // a write beyond the limit for files then fails as on a full disk
+  try {
+    return endstate::with_output_checked("kubectl-endstate", endstate::kubectl::run_command(argc, argv));
+  } catch (const std::system_error& error) {  // that limit also holds for files in memory
+    std::cerr << "kubectl-endstate: " << error.what() << "\n";
+    return endstate::kubectl::exit_code::usage;
+  }
 }

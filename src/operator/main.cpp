@@ -13,6 +13,7 @@
 #include "src/common/descriptors.hpp"
 #include "src/common/logging.hpp"
 #include "src/common/memory.hpp"
+#include "src/common/output.hpp"
 #include "src/common/signals.hpp"
 #include "src/common/version.hpp"
 #include "src/operator/options.hpp"
@@ -29,7 +30,11 @@ int refuse(const std::string& why) {
 
 // The file is opened for each line, so that it can be rotated.
 observe::WriteLine change_writer(const std::string& path) {
-  if (path.empty()) return [](const std::string& line) { return (std::cout << line + "\n" << std::flush).good(); };
+  if (path.empty())
+    return [](const std::string& line) {
+      std::cout.clear();  // the disk may have room again
+      return (std::cout << line + "\n" << std::flush).good();
+    };
   return [path](const std::string& line) { return (std::ofstream(path, std::ios::app) << line + "\n" << std::flush).good(); };
 }
 
@@ -125,7 +130,7 @@ int main(int argc, char** argv) {
   keep_memory_small();
   raise_descriptor_limit();
   const auto parsed = parse_options(argc, argv);
-  if (const auto* code = std::get_if<int>(&parsed)) return *code;
+  if (const auto* code = std::get_if<int>(&parsed)) return with_output_checked("endstate-operator", *code);
   const auto& options = std::get<OperatorOptions>(parsed);
 
   const auto credentials = reconcile::default_credentials(options.kubeconfig, options.context);
@@ -149,5 +154,5 @@ int main(int argc, char** argv) {
   });
   program.run();
   log(reconcile::Level::info, "endstate-operator has stopped", {});
-  return 0;
+  return with_output_checked("endstate-operator", 0);
 }

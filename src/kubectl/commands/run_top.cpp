@@ -134,6 +134,7 @@ class Top {
       Screen::draw(text);
     else
       std::cout << text << (live_ ? "\n" : "") << std::flush;
+    if (!std::cout) env_.stop();  // main() reports it
   }
 
   // Ends after a single output. It is an error if the machines could not be read.
