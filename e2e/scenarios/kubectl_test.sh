@@ -387,4 +387,13 @@ check "and sees the fleet" gives 0 "default/hz-a" endstate top --once -A
 check "and the repairs that ended" gives 0 "Recovered" endstate repair list --all
 check "but can't pause: exit code 5" gives 5 "forbidden" endstate rollout pause machineset/pool
 check "nor ask for a repair" gives 5 "forbidden" endstate repair start "$machine"
+
+# --- no false success ---
+unset KUBECONFIG_OF
+on_full_disk() { endstate "$@" >/dev/full; }
+check "output that can't be written: exit code 2" gives 2 "can't be written" on_full_disk fleet -o csv
+check "a set is complete" gives 0 "is complete" endstate rollout status machineset/pool --timeout 90s
+kill -STOP "$(process_pid operator)"
+check "but not while the operator hangs" gives 4 "no operator is at work" endstate rollout status machineset/pool --watch=false
+stop_processes 0 operator
 finish

@@ -56,9 +56,14 @@ Result<void> merge_entry(const Json& cluster, const Json& entry, bool takes_owne
   return {};
 }
 
-std::string why_addon_waits(const api::Cluster& cluster, const api::AddonStatus* status) {
+// Returns why the status of the add-ons may be old, or "".
+std::string why_addons_unseen(const api::Cluster& cluster) {
   if (is_paused(cluster)) return "the Cluster is paused";
-  if (!reconcile::is_true(cluster.status.conditions, api::condition::connected)) return "the cluster can't be reached";
+  if (cluster.status.observed_generation < cluster.metadata.generation) return "the operator hasn't seen the last edit yet";
+  return reconcile::is_true(cluster.status.conditions, api::condition::connected) ? "" : "the cluster can't be reached";
+}
+
+std::string why_addon_waits(const api::Cluster& cluster, const api::AddonStatus* status) {
   if (status == nullptr) return cluster.status.blocked_by ? cluster.status.blocked_by->message.str() : "the operator hasn't begun";
   return status->health.problem.empty() ? "it must stay healthy for a while" : status->health.problem.str();
 }
@@ -69,7 +74,10 @@ void look_at_addon(const api::Cluster& cluster, const api::ClusterAddon& wanted,
   const auto* status = addons::entry_named(cluster.status.addons, name);
   const auto* rollout = addons::entry_named(cluster.status.control_plane.addon_rollouts, name);
   const auto result = addons::result_of(cluster, wanted);
-  if (result == api::AddonResult::complete) {
+  if (const auto unseen = why_addons_unseen(cluster); !unseen.empty()) {
+    out.lines.emplace_back(name, "waits: " + unseen);
+    out.is_done = false;
+  } else if (result == api::AddonResult::complete) {
     out.lines.emplace_back(name, "has " + version_of(wanted).str());
     if (!status->health.problem.empty()) failure = "add-on " + name + " is unhealthy: " + status->health.problem.str();
   } else if (rollout != nullptr && rollout->rejected && addons::revision_of(*rollout->rejected) == revision) {
@@ -101,6 +109,7 @@ Result<Awaited> look_at_removal(const Session& s, const AddonArgs& args) {
   const auto& name = args.source.name;
   const auto* settings = addons::in_force(**cluster, name);
   const auto* status = addons::entry_named((*cluster)->status.addons, name);
+  if (const auto unseen = why_addons_unseen(**cluster); !unseen.empty()) return Awaited{{{name, "waits: " + unseen}}};
   if (settings == nullptr || enabled(*settings)) return Awaited{{{name, "waits: " + why_addon_waits(**cluster, nullptr)}}};
   if (status == nullptr) return Awaited{{{name, "is removed"}}, true};
   const auto* ready = reconcile::find_condition((*cluster)->status.conditions, api::condition::addons_ready);
@@ -132,7 +141,7 @@ int set_addons(const Session& s, const AddonArgs& args, const std::vector<Json>&
   s.out << kubectl_name(*written) << " configured" << (s.client.is_dry_run() ? " (dry run)" : "") << std::endl;
   if (!args.wait || s.client.is_dry_run()) return exit_code::good;
   std::string failure;
-  const int code = GroundWatch(s, args.timeout).until([&]() -> Result<Awaited> {
+  const int code = GroundWatch(s, args.timeout).until_reported([&]() -> Result<Awaited> {
     const auto cluster = s.client.get<api::Cluster>(s.name_space, args.cluster);
     if (!cluster) return fail(cluster.error());
     Awaited out{.lines = {}, .is_done = true};
@@ -173,7 +182,7 @@ int remove_addon(const Session& s, const AddonArgs& args, std::istream& answers)
   });
   if (!written) return report_addon_error(s, written.error());
   if (!args.wait || s.client.is_dry_run()) return exit_code::good;
-  return GroundWatch(s, args.timeout).until([&] { return look_at_removal(s, args); });
+  return GroundWatch(s, args.timeout).until_reported([&] { return look_at_removal(s, args); });
 }
 
 }  // namespace endstate::kubectl

@@ -66,6 +66,9 @@ CreationProgress creation_progress(const Json& cluster, const Json& set, const s
   out.control_plane_ready = condition_holds(cluster, condition::control_plane_ready) &&
                             (condition_holds(cluster, condition::addons_ready) || (ready == 0 && lacks_only_own_addons(cluster)));
   out.workers_ready = ready >= wanted;
+  for (const auto* object : {&cluster, &set})
+    if (const auto& seen = dig(*object, "status.observedGeneration"); seen > 0 && seen < dig(*object, "metadata.generation"))
+      out.lines["operator"] = "hasn't seen the last edit yet";
   out.lines["control plane"] = control_plane_state(cluster);
   out.waits_for_balancer = dig_text(cluster, "spec.controlPlane.exposure.type") == "LoadBalancer" &&
                            !dig_items(cluster, "status.conditions").empty() &&

@@ -15,6 +15,7 @@
 #include "src/kubectl/create/node_ports.hpp"
 #include "src/kubectl/create/obstacles.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/rollout/operator_pulse.hpp"
 #include "src/kubectl/text/progress_lines.hpp"
 #include "src/kubectl/text/text.hpp"
 
@@ -149,7 +150,9 @@ class CreationWatch {
       if (!looked && (looked.error().code == Code::not_found || looked.error().code == Code::forbidden)) return s_.fail(looked.error());
       const auto now = s_.client.mono();
       if (looked) progress_ = *looked;
-      const bool done = looked && progress_.control_plane_ready && (progress_.workers_ready || !with_workers_);
+      const bool is_ready = looked && progress_.control_plane_ready && (progress_.workers_ready || !with_workers_);
+      if (const auto doubt = is_ready ? pulse_.doubt() : ""; !doubt.empty()) progress_.lines["operator"] = doubt;
+      const bool done = is_ready && !progress_.lines.contains("operator");
       ProgressLines::Lines lines(progress_.lines.begin(), progress_.lines.end());
       std::stable_partition(lines.begin(), lines.end(), [](const auto& line) { return !line.first.starts_with("machine "); });
       if (done) {
@@ -205,6 +208,7 @@ class CreationWatch {
   reconcile::MonoTime start_, unstalled_;
   CreationProgress progress_;
   ProgressLines shown_;
+  OperatorPulse pulse_{s_.client};
 };
 
 int finish_creation(const Session& s, const ClusterRequest& request, Interruption& interruption) {

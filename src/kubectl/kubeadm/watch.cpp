@@ -6,6 +6,7 @@
 #include "reconcile/transport/url.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/rollout/operator_pulse.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -80,8 +81,20 @@ int GroundWatch::until(const std::function<Result<Awaited>()>& look) const {
   }
 }
 
+int GroundWatch::until_reported(const std::function<Result<Awaited>()>& look) const {
+  OperatorPulse pulse(s_.client);
+  return until([&] {
+    auto seen = look();
+    if (const auto doubt = seen && seen->is_done ? pulse.doubt() : ""; !doubt.empty()) {
+      seen->lines.emplace_back("operator", doubt);
+      seen->is_done = false;
+    }
+    return seen;
+  });
+}
+
 int GroundWatch::until_connected(const std::string& cluster) const {
-  return until([&]() -> Result<Awaited> {
+  return until_reported([&]() -> Result<Awaited> {
     const auto found = s_.client.get<api::Cluster>(s_.name_space, cluster);
     if (!found) return reconcile::fail(found.error());
     const auto* link = reconcile::find_condition((*found)->status.conditions, api::condition::connected);
@@ -92,7 +105,7 @@ int GroundWatch::until_connected(const std::string& cluster) const {
 }
 
 int GroundWatch::until_ready(const std::vector<std::string>& sets) const {
-  return until([&]() -> Result<Awaited> {
+  return until_reported([&]() -> Result<Awaited> {
     Awaited out{.lines = {}, .is_done = true};
     for (const auto& name : sets) {
       const auto set = s_.client.get<api::MachineSet>(s_.name_space, name);

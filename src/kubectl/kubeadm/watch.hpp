@@ -23,6 +23,8 @@ class GroundWatch {
 
   // These return an exit code, and print why if it isn't 0.
   int until(const std::function<Result<Awaited>()>& look) const;
+  // For a look at statuses, which count only while an operator is at work.
+  int until_reported(const std::function<Result<Awaited>()>& look) const;
   int until_connected(const std::string& cluster) const;
   // All Machines of the sets are in service, and have their set's revision.
   int until_ready(const std::vector<std::string>& sets) const;

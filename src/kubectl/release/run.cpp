@@ -7,6 +7,7 @@
 #include "src/kubectl/release/fleet.hpp"
 #include "src/kubectl/release/requests.hpp"
 #include "src/kubectl/release/texts.hpp"
+#include "src/kubectl/rollout/operator_pulse.hpp"
 #include "src/kubectl/rollout/run.hpp"
 #include "src/kubectl/text/text.hpp"
 
@@ -44,6 +45,7 @@ int follow_release(const Session& s, const ReleaseArgs& args) {
   const auto began = s.client.mono();
   auto answered = began;
   std::string last;
+  OperatorPulse pulse(s.client);
   for (;; s.client.sleep(channel_look_period)) {
     const auto channel = s.client.get<api::ReleaseChannel>("", args.channel);
     if (!channel) {
@@ -52,7 +54,7 @@ int follow_release(const Session& s, const ReleaseArgs& args) {
       continue;
     }
     answered = s.client.mono();
-    const auto p = progress_of(**channel);
+    const auto p = pulse.confirmed(progress_of(**channel));
     if (p.line != last && args.output.empty()) s.out << "releasechannel/" << args.channel << " " << plain(p.line) << std::endl;
     last = p.line;
     const bool is_over = p.verdict == Progress::Verdict::complete ||

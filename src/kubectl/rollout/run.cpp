@@ -6,6 +6,7 @@
 #include "reconcile/json/encode.hpp"
 #include "src/kubectl/client/effect.hpp"
 #include "src/kubectl/client/world.hpp"
+#include "src/kubectl/rollout/operator_pulse.hpp"
 #include "src/kubectl/text/history.hpp"
 #include "src/kubectl/text/progress.hpp"
 #include "src/kubectl/text/text.hpp"
@@ -38,7 +39,8 @@ bool is_on_the_way_back(const api::MachineSet& set) {
   return set.status.rollout && set.status.rollout->phase == api::RolloutPhase::rolling_back;
 }
 
-int status(const Session& s, const RolloutArgs& args, const std::string& name, const std::string& title, reconcile::MonoTime began) {
+int status(const Session& s, const RolloutArgs& args, const std::string& name, const std::string& title, reconcile::MonoTime began,
+           OperatorPulse& pulse) {
   std::string last;
   int lost = 0;
   while (true) {
@@ -49,7 +51,7 @@ int status(const Session& s, const RolloutArgs& args, const std::string& name, c
       if (!args.watch || !may_come_back || ++lost > max_lost_looks) return s.fail(error);
     } else {
       lost = 0;
-      const auto p = progress_of(**set);
+      const auto p = pulse.confirmed(progress_of(**set));
       if (p.line != last && args.output.empty()) s.out << title << " " << plain(p.line) << std::endl;
       last = p.line;
       const bool over = p.verdict == Verdict::complete || (p.verdict == Verdict::failed && !(args.watch && is_on_the_way_back(**set)));
@@ -85,13 +87,14 @@ int show_rollouts(const Session& s, const RolloutArgs& args, const std::vector<S
   const auto began = s.client.mono();
   auto items = nlohmann::ordered_json::array();
   int code = exit_code::good;
+  OperatorPulse pulse(s.client);
   for (const auto& set : sets) {
     std::ostringstream collected;
     const Session one{s.client, set.name_space, collects ? collected : s.out, s.err};
     const auto title = "machineset/" + set.name + (args.scope.all_namespaces ? " in " + set.name_space : "");
     if (is_list && !collects && args.verb == RolloutVerb::history) s.out << (&set == &sets.front() ? "" : "\n") << title << "\n";
-    code =
-        worse_exit_code(code, args.verb == RolloutVerb::status ? status(one, args, set.name, title, began) : history(one, args, set.name));
+    code = worse_exit_code(
+        code, args.verb == RolloutVerb::status ? status(one, args, set.name, title, began, pulse) : history(one, args, set.name));
     if (collected.view().empty()) continue;
     items.push_back({{"namespace", set.name_space}, {"name", set.name}});
     items.back().update(nlohmann::ordered_json::parse(collected.str()));

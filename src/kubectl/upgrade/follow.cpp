@@ -3,6 +3,7 @@
 #include "apis/v1alpha1/reasons/addons.hpp"
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "controllers/model/run.hpp"
+#include "src/kubectl/rollout/operator_pulse.hpp"
 #include "src/kubectl/text/progress_lines.hpp"
 
 namespace endstate::kubectl {
@@ -19,6 +20,7 @@ constexpr auto addon_patience = 15min;   // with pods of an add-on that aren't r
 Progress progress_of_control_plane(const api::Cluster& c) {
   using Is = Progress::Verdict;
   const auto& plane = c.status.control_plane;
+  if (c.status.observed_generation < c.metadata.generation) return {Is::going, "waits for the operator"};
   if (!c.spec.package_version || (plane.package_version == c.spec.package_version->name && c.status.phase == api::ClusterPhase::running))
     return {Is::complete, "has Kubernetes " + plane.version.str()};
   const auto* stalled = reconcile::find_condition(c.status.conditions, api::condition::stalled);
@@ -79,6 +81,7 @@ Progress progress_of_addons(const api::Cluster& cluster, reconcile::WallTime now
 int follow_upgrade(const Session& s, const UpgradeArgs& args) {
   const auto began = s.client.mono();
   auto well = began;
+  OperatorPulse pulse(s.client);
   ProgressLines shown(s.out, terminal_of(s.out), began);
   for (;; s.client.sleep(upgrade_poll)) {
     const auto in = read_upgraded(s, args.cluster);
@@ -104,6 +107,7 @@ int follow_upgrade(const Session& s, const UpgradeArgs& args) {
         for (const auto& set : in->sets)
           if ((set->metadata.name == members) == first) show("machineset/" + set->metadata.name.str(), progress_of(*set));
     if (has_control_plane && in->cluster->spec.package_version) show("add-ons", progress_of_addons(*in->cluster, s.client.now()));
+    if (const auto doubt = is_complete ? pulse.doubt() : ""; !doubt.empty()) show("operator", {Progress::Verdict::going, doubt});
     if (!has_failed) well = now;
     const bool needs_help = now - well >= upgrade_patience;
     if (!is_complete && !needs_help && (args.timeout == 0s || now - began < args.timeout)) {
