@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <system_error>
 
+#include "src/common/remove_tree.hpp"
 #include "src/common/signals.hpp"
 
 namespace endstate::kubectl {
@@ -59,8 +60,8 @@ void handle_ending_signals() {
   ::closefrom(STDIN_FILENO + 1);
   for (char nothing = 0; ::read(STDIN_FILENO, &nothing, 1) < 0 && errno == EINTR;) {
   }
-  std::error_code error;
-  for (int i = 0; i == 0 || (error && i < removal_tries); ++i) std::filesystem::remove_all(folder, error);
+  for (int i = 0; i < removal_tries && !remove_tree(folder); ++i) {
+  }
   ::_exit(0);
 }
 
