@@ -22,7 +22,9 @@ hosts=${UPGRADE_HOSTS:-200}
 present=$BUILD_BIN
 
 if [[ -z ${UPGRADE_FROM:-} ]]; then
-  for format in ${UPGRADE_FORMATS:-7ba4c7f 4189df8 e6e33655 5bbda60c}; do UPGRADE_FROM=$format e2e/upgrade/run.sh || cases_failed=1; done
+  for format in ${UPGRADE_FORMATS:-7ba4c7f 4189df8 e6e33655 5bbda60c 26ec9261}; do
+    UPGRADE_FROM=$format e2e/upgrade/run.sh || cases_failed=1
+  done
   finish
 fi
 
