@@ -35,8 +35,13 @@ consteval auto describe(const S3Bucket*) {
                         "set, the CA certificates of endstate's image are used."),
       field<&S::options>("options",
                          "options lists options of rclone's S3 backend as NAME=VALUE, such as force_path_style=false or "
-                         "server_side_encryption=aws:kms. Everybody who can read the BackupTarget sees them.",
-                         {.max_length = 512, .max_items = 32, .pattern = "^[a-z0-9_]+=[ -~]*$", .atomic = true}),
+                         "server_side_encryption=aws:kms. Everybody who can read the BackupTarget sees them, so none may be a secret.",
+                         {.max_length = 512,
+                          .max_items = 32,
+                          .pattern = "^[a-z0-9_]+=[ -~]*$",
+                          .atomic = true,
+                          .cel = {{{"self.all(o, !o.matches('^(secret_access_key|session_token|sse_customer_key(_base64)?|ibm_api_key)='))",
+                                    "an option may not be a secret: put credentials into the Secret of secretRef"}}}}),
       field<&S::proxy>("proxy", "proxy is the URL of an HTTP proxy, through which endstate's Jobs reach the server.",
                        {.max_length = 512, .pattern = "^https?://[^ /@]+/?$"}));
 }

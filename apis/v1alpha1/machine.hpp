@@ -620,7 +620,7 @@ consteval auto describe(const Maintenance*) {
       "Maintenance says that people are working on a Host. It is not claimed, updated, rebooted or repaired meanwhile.",
       field<&Maintenance::drain>("drain",
                                  "drain says whether the Host's Node is drained, within the change budgets, and kept closed. That "
-                                 "drain never overrides a PodDisruptionBudget. Defaults to false."),
+                                 "drain never overrides a PodDisruptionBudget. Defaults to true."),
       field<&Maintenance::reason>("reason",
                                   "reason is a human-readable explanation of why the Host is in maintenance. It tells the maintenances "
                                   "of a Host apart.",

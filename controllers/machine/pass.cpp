@@ -223,7 +223,7 @@ void Pass::free_host(const api::Host& host, std::uint8_t stage) {
       .remove({"metadata", "annotations", std::string(api::annotation::grant)})
       .set({"metadata", "finalizers"}, std::move(finalizers))
       .remove({"spec", "consumerRef"});
-  if (orphans) put_maintenance(changes, host, {.reason = api::kubeadm::given_back, .owner = "endstate"});
+  if (orphans) put_maintenance(changes, host, {.reason = api::kubeadm::given_back, .owner = "endstate", .drain = false});
   Action action = write::patch(kind_of<api::Host>, host.metadata, std::move(changes), "free host " + host.metadata.name.str());
   action.stage = stage;
   out.actions.push_back(std::move(action));

@@ -224,6 +224,8 @@ bool volumes_detached(Pass& p);  // after the drain: returns whether there are n
 
 // Returns whether the Host may be freed in this pass: its local volumes are known, and it is marked if it has any.
 bool local_volumes_recorded(Pass& p, std::chrono::nanoseconds left);
+// Returns which local volume the host has or may have, in words, or "" if it has none. nullopt: they have been asked for.
+std::optional<std::string> local_volume_on_host(Pass& p);
 
 // silence.cpp
 inline constexpr std::string_view out_of_service_taint = "node.kubernetes.io/out-of-service";

@@ -74,6 +74,9 @@ std::vector<Text> required_types(const Pass& p) {
   if (is_member(p.machine, p.in.cluster.get())) add({{.condition_type = api::kubeadm::member_healthy}});
   for (const Package& package : p.in.packages)
     if (package.version) add(package.version->spec.readiness_gates);
+  for (const auto& pod : p.in.gate_pods)  // the pods of add-ons count without being listed
+    if (const auto type = pod->metadata.labels.get(api::label::readiness_gate); type.starts_with("addon.") && p.node_is == NodeIs::ours)
+      add({{.condition_type = Text(type)}});
   return types;
 }
 

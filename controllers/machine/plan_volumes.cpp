@@ -97,26 +97,33 @@ bool volumes_detached(Pass& p) {
               name_some(**p.in.volumes, [](const auto& a) { return name_of_attachment(*a); }), left);
 }
 
+std::optional<std::string> local_volume_on_host(Pass& p) {
+  const auto node = p.node_is == NodeIs::ours ? p.in.node->metadata : node_named(node_name_of(*p.in.host));
+  const auto& answer = p.in.local_volumes;
+  if (!answer || !answer->body) {
+    p.out.queries.push_back(ask_for_local_volumes(p.in.connection, detach_again / 2, &node));
+    p.again(detach_again);
+  }
+  if (!answer) return std::nullopt;
+  const auto of = " of Cluster " + p.machine.spec.cluster_name.str();
+  if (!answer->body) return "it may have local volumes" + of + ", which can't be listed (" + message_of(answer->body.error()) + ")";
+  const auto claim = LocalVolumeIndex(*answer).claim_on(node);
+  return claim.empty() ? claim : "it has the local volume of the claim " + claim + of;
+}
+
 // A wipe leaves the data of volumes alone, so the next cluster would get them with the host.
 bool local_volumes_recorded(Pass& p, std::chrono::nanoseconds left) {
   if (!p.in.host || !p.seen() || !p.in_service || p.orphans || keeps_local_volumes(*p.in.host)) return true;
   const auto& host = *p.in.host;
-  const auto node = p.node_is == NodeIs::ours ? p.in.node->metadata : node_named(node_name_of(host));
   const auto& answer = p.in.local_volumes;
   const bool may_pass = answer && !answer->body && answer->body.error().code != reconcile::Code::forbidden && left.count() > 0;
-  if (!answer || may_pass) {
-    p.out.queries.push_back(ask_for_local_volumes(p.in.connection, detach_again / 2, &node));
-    p.condition(api::condition::deleting, ConditionStatus::true_, reason::deleting,
-                may_pass ? "local volumes can't be listed: " + message_of(answer->body.error()) : "looking for local volumes");
-    p.again(detach_again);
+  const auto found = local_volume_on_host(p);
+  if (!found || may_pass) {
+    p.condition(api::condition::deleting, ConditionStatus::true_, reason::deleting, found.value_or("looking for local volumes"));
     return false;
   }
-  const auto claim = LocalVolumeIndex(*answer).claim_on(node);
-  if (answer->body && claim.empty()) return true;
-  const auto message = (answer->body ? "it has the local volume of the claim " + claim
-                                     : "it may have local volumes, which can't be listed (" + message_of(answer->body.error()) + "),") +
-                       " of Cluster " + p.machine.spec.cluster_name.str() +
-                       ": delete their data on the host, and set status.phase to Ready";
+  if (found->empty()) return true;
+  const auto message = *found + ": delete their data on the host, and set status.phase to Ready";
   p.out.actions.push_back(host_phase(host, api::HostPhase::failed,
                                      {.type = api::condition::wiped,
                                       .status = ConditionStatus::false_,

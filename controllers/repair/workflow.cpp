@@ -8,6 +8,7 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
+#include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/bmc/fenced_host.hpp"
 #include "controllers/common/cut.hpp"
@@ -435,7 +436,10 @@ class CaseWalk {
     if (machine.operation && machine.operation->revision == order.id) return work(machine.blocked_by);
     if (last && last->revision == order.id && order.end_time == WallTime{}) {
       if (last->result == api::OperationResult::superseded) return st_.order.reset();  // the same step is ordered again, by another id
-      if (last->reason == api::reason::drain_blocked && is_last_word(step_of(c_, st_))) return stop_for_pods(last->message);
+      if (last->reason == api::reason::drain_blocked && is_last_word(step_of(c_, st_)))
+        return stop_before_harm(*last, "the next step would stop pods that may be protected; `repair release` lets it. ");
+      if (last->reason == api::reason::local_volumes)
+        return stop_before_harm(*last, "Reinstall would wipe the host's data; `repair release` goes on with the next step. ");
       // The host of a lost operation may have done it, and only needs longer to come back.
       const auto bad = last->result == api::OperationResult::lost ? StepResult::timed_out : StepResult::failed;
       if (last->result != api::OperationResult::succeeded)
@@ -453,13 +457,11 @@ class CaseWalk {
     return step != nullptr && api::holds_drains(step->on_drain_timeout) && st_.attempt + 1 >= api::tries(*step);
   }
 
-  // The Repair stays at its step Evict, so that `release` goes on with the next one.
-  void stop_for_pods(const Text& message) {
-    record_try(c_, st_, StepResult::failed, message);
+  // The Repair stays at its step, so that `release` goes on with the next one.
+  void stop_before_harm(const api::LastOperation& last, const std::string& harm) {
+    record_try(c_, st_, StepResult::failed, last.message);
     st_.order.reset();
-    call_person(c_, out_,
-                blocked_by("Machine", c_.machine->metadata.name, api::reason::drain_blocked,
-                           "the next step would stop pods that may be protected; `repair release` lets it. " + message.str()));
+    call_person(c_, out_, blocked_by("Machine", c_.machine->metadata.name, last.reason, harm + last.message.str()));
   }
 
   // The Machine hasn't begun. What may be ordered can change until then: plan.cpp asks again in each pass, and hold() takes the order back.

@@ -840,6 +840,18 @@ TEST_CASE("after an eviction that has left protected pods, a person decides whet
   CHECK(p.status().order->step == Step::reboot);
 }
 
+TEST_CASE("a Reinstall that local volumes have stopped calls a person", "[repair]") {
+  Patient p({step_of(Step::reinstall), step_of(Step::replace)});
+  p.pass();
+  p.take();
+  p.end(OperationResult::failed, "it has the local volume of the claim shop/data");
+  p.machine.status.last_operation->reason = "LocalVolumes";
+  p.pass();
+  CHECK(p.status().phase == RepairPhase::needs_human);
+  CHECK(p.status().blocked_by->reason == "LocalVolumes");
+  CHECK_FALSE(p.status().order);
+}
+
 TEST_CASE("after a step a machine is well only if its readiness gates are True", "[repair]") {
   Patient p({step_of(Step::reboot), step_of(Step::escalate)});
   p.pass();

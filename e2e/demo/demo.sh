@@ -183,13 +183,21 @@ others=$(kubectl get machines.endstate.dev --all-namespaces -o json |
   jq '[.items[] | select(.metadata.labels | .["endstate.dev/set-name"] != "workers" and .demo == null)] | length')
 ((others == 0)) ||
   fail "this cluster has $others machines that are not the demo's: 'make down' first, or give another RUN_DIR and PORT_BASE"
+# The API server accepts the deletion of a budget when the operator has seen that all its Clusters may go.
+delete_everything() { # kubectl's flags
+  local -a files=("$@")
+  kubectl annotate --overwrite clusters.endstate.dev --all endstate.dev/delete-protection=Cascading >/dev/null
+  await 60 is_deletion_accepted
+  await 600 nothing_left
+}
+is_deletion_accepted() { kubectl delete "${files[@]}" --wait=false >/dev/null 2>&1; }
+
 write_subscribers
 earlier=(-f manifests/samples -f "$subscribers_file" -f e2e/demo/showcase.yaml --ignore-not-found)
 if [[ -n $(kubectl get "${earlier[@]}" -o name) ]]; then
   begin "Clear away what an earlier demo left"
   heal_hosts
-  kubectl delete "${earlier[@]}" --wait=false >/dev/null 2>&1
-  await 300 nothing_left
+  delete_everything "${earlier[@]}"
 fi
 
 set_package() { # set_package SLOT VERSION: what a user would do by editing the set
@@ -259,8 +267,7 @@ end
 chapter_releases
 
 begin "Delete everything"
-kubectl delete -f "$RUN_DIR/demo.yaml" -f "$subscribers_file" --wait=false >/dev/null 2>&1
-await 600 nothing_left
+delete_everything -f "$RUN_DIR/demo.yaml" -f "$subscribers_file" --ignore-not-found
 expect "$(hosts)" "$fleet_size" "the number of Hosts"
 end
 

@@ -189,7 +189,7 @@ spec:
                   type: object
                   properties:
                     drain:
-                      description: "drain says whether the Host's Node is drained, within the change budgets, and kept closed. That drain never overrides a PodDisruptionBudget. Defaults to false."
+                      description: "drain says whether the Host's Node is drained, within the change budgets, and kept closed. That drain never overrides a PodDisruptionBudget. Defaults to true."
                       type: boolean
                     reason:
                       description: reason is a human-readable explanation of why the Host is in maintenance. It tells the maintenances of a Host apart.
@@ -221,7 +221,7 @@ spec:
                     type: object
                     properties:
                       drain:
-                        description: "drain says whether the Host's Node is drained, within the change budgets, and kept closed. That drain never overrides a PodDisruptionBudget. Defaults to false."
+                        description: "drain says whether the Host's Node is drained, within the change budgets, and kept closed. That drain never overrides a PodDisruptionBudget. Defaults to true."
                         type: boolean
                       reason:
                         description: reason is a human-readable explanation of why the Host is in maintenance. It tells the maintenances of a Host apart.

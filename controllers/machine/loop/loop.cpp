@@ -202,11 +202,10 @@ std::optional<Result<AttachedTo>> read_node_volumes(const Snapshot& s) {
 void read_drain(const Snapshot& s, MachineInput& in) {
   const auto& op = in.machine->status.operation;
   if (!op && in.host && is_in_maintenance(*in.host)) in.pods_now = listed<DrainPod>(s, maintenance_query(*in.host));
-  if (!op && !in.machine->metadata.deleting()) return;
-  in.pods = listed<DrainPod>(s, pods_query);
   if (const auto fact = s.memory.facts.find(local_volumes_query);
       fact != s.memory.facts.end() && s.now.mono - fact->second.at <= std::chrono::seconds(10))
     in.local_volumes = fact->second;
+  if (op || in.machine->metadata.deleting()) in.pods = listed<DrainPod>(s, pods_query);
   if (!op) return;
   in.pods_now = listed<DrainPod>(s, pods_now_query);
   in.volumes = listed<Attachment>(s, volumes_query);

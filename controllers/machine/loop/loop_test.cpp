@@ -661,6 +661,15 @@ TEST_CASE_METHOD(Ready, "pods of DaemonSets are gates of their node", "[machine]
     CHECK(running("m1", "rev1"));
     CHECK_FALSE(has_taint(*node_of("m1"), "endstate.dev/not-ready"));
   }
+  SECTION("the pod of an add-on is a gate that needn't be listed") {
+    pod(host_name(), "net-1", label("NetworkReady") + of_daemon_set);
+    pod(host_name(), "router", label("addon.network") + of_daemon_set);
+    ready("net-1", "True");
+    CHECK(has_taint(*node_of("m1"), "endstate.dev/not-ready"));
+    ready("router", "True");
+    CHECK(running("m1", "rev1"));
+    CHECK_FALSE(has_taint(*node_of("m1"), "endstate.dev/not-ready"));
+  }
   SECTION("the gate of an add-on that the Cluster has disabled isn't waited for") {
     patch(resource_of<api::Machine>, "default", "m1", "", R"({"spec":{"readinessGates":[{"conditionType":"addon.network"}]}})");
     for (int i = 0; i < 3; ++i) step();

@@ -19,7 +19,7 @@ struct MaintainedWorld : ProtectedWorld {
 TEST_CASE_METHOD(MaintainedWorld, "a host in maintenance gets its update afterwards, also one whose drain had begun", "[machine]") {
   update("m1", "k-2", "rev2");
   steps(GENERATE(0, 10));
-  maintain(R"({"reason":"firmware"})");
+  maintain(R"({"reason":"firmware","drain":false})");
   protects = false;
   steps(30);
   CHECK(assignment_of("m1")->spec.revision == "rev1");
@@ -27,6 +27,17 @@ TEST_CASE_METHOD(MaintainedWorld, "a host in maintenance gets its update afterwa
   CHECK_FALSE(is_cordoned());
   maintain("null");
   CHECK(settle([&] { return running("m1", "rev2"); }, 60));
+}
+
+TEST_CASE_METHOD(MaintainedWorld, "a maintenance drains by default, unless it is already under way without a drain", "[machine]") {
+  protects = false;
+  const bool is_under_way = GENERATE(false, true);
+  if (is_under_way) maintain(R"({"reason":"firmware","drain":false})");
+  steps(5);
+  maintain(is_under_way ? R"({"drain":null})" : R"({"reason":"firmware"})");
+  steps(60);
+  CHECK(condition("m1", "Maintenance") == (is_under_way ? "True/InMaintenance" : "True/Drained"));
+  CHECK(is_cordoned() == !is_under_way);
 }
 
 TEST_CASE_METHOD(MaintainedWorld, "the drain for a maintenance waits for the guard, and for a protected pod as long as it takes",

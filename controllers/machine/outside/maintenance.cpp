@@ -52,8 +52,12 @@ std::string maintenance_of(const MachineInput& in) {
   return "Host " + in.host->metadata.name.str() + " is in maintenance: " + std::string(cut(maintenance_reasons(*in.host), 800));
 }
 
+// The default doesn't apply to a maintenance that is under way without a drain, as those of format 5 are: people may be at work.
 bool wants_maintenance_drain(const Pass& p) {
-  return p.in.host && std::ranges::any_of(maintenances_of(*p.in.host), [](const auto& one) { return one.drain.value_or(false); });
+  if (!p.in.host || !is_in_maintenance(*p.in.host)) return false;
+  const auto* shown = find_condition(p.machine.status.conditions, api::condition::maintenance);
+  const bool by_default = !shown || shown->reason != reason::in_maintenance;
+  return std::ranges::any_of(maintenances_of(*p.in.host), [&](const auto& one) { return one.drain.value_or(by_default); });
 }
 
 bool begin_maintenance(Pass& p) {

@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "apis/v1alpha1/reasons/machine.hpp"
+#include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/machine/repair/evidence.hpp"
@@ -329,6 +330,11 @@ bool begin_repair(Pass& p) {
   if (const auto no = refusal_of(*order, contact, *p.in.host)) {
     refuse_order(p, *order, no->reason, no->message);
     return true;
+  }
+  if (order->step == RepairStep::reinstall && p.in_service && !p.refused_wait) {
+    const auto volume = local_volume_on_host(p);
+    if (volume && !volume->empty()) refuse_order(p, *order, reason::local_volumes, *volume);
+    if (!volume || !volume->empty()) return volume.has_value();
   }
   auto op = lock_for(p, *order, by_bmc);
   auto request = p.request(operation_name(op), op.revision, op.attempt);

@@ -40,6 +40,19 @@ void put_into_quarantine(RepairWorld& w, const char* reason) {
 
 }  // namespace
 
+TEST_CASE("a host isn't reinstalled while local volumes can't be ruled out", "[repair]") {
+  RepairWorld w;
+  w.local_volumes.reset();
+  w.order(Step::reinstall);
+  w.pass();
+  CHECK_FALSE(w.last.permit);
+  CHECK(std::ranges::count(w.last.queries, "local-volumes", &reconcile::Query::id) == 1);
+  w.local_volumes.emplace().body = reconcile::fail(reconcile::Code::forbidden, "no right");
+  w.pass();
+  CHECK_FALSE(w.machine.status.operation);
+  CHECK(result_of(w) == "5ca1ab1e-1 Failed LocalVolumes");
+}
+
 TEST_CASE("the agent carries out an order, or the BMC if the agent can't", "[repair]") {
   struct Case {
     Step step;

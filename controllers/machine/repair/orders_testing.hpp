@@ -133,6 +133,7 @@ class RepairWorld {
   Evidence evidence{.was_read = true};        // the caches have the newest state
   std::vector<reconcile::Outcome> failures;   // of the last pass
   std::vector<api::HostRequest> carried_out;  // by the agent
+  std::optional<reconcile::Fact> local_volumes = reconcile::Fact{};
   InstallerFacts installer;
   std::vector<std::string> jobs;  // that were created
   reconcile::Plan last;
@@ -159,6 +160,7 @@ class RepairWorld {
     for (const auto& pod : pods) listed.push_back(std::make_shared<DrainPod>(pod));
     in.pods = Result<std::vector<Ref<DrainPod>>>(listed);
     in.pods_now = in.pods;
+    in.local_volumes = local_volumes;
     in.refused = refused_;
     in.refused_at = refused_at_;
     return in;

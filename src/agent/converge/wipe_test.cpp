@@ -53,7 +53,7 @@ struct HookedHost : Machine {
     for (const auto end = mono + std::chrono::minutes(20); mono < end || last.did;) {
       last = engine.round(order, now(), secrets, is_withdrawn);
       for (const auto& event : last.events) told += event.note + "\n";
-      told += reconcile::encode(last.plan.packages);
+      for (const auto& report : last.plan.packages) told += report.message.str();
       pass(last.did ? std::chrono::seconds(1) : std::chrono::seconds(60));
     }
     return last;

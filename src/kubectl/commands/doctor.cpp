@@ -139,7 +139,8 @@ class Doctor {
       const auto selects = [&](const auto& b) { return api::matches(b->spec.cluster_selector, c->metadata.labels); };
       if (std::none_of(f_.budgets.begin(), f_.budgets.end(), selects))
         add(Severity::note,
-            "no ChangeBudget selects Cluster " + c->metadata.key().str() + ": only its sets' maxUnavailable and the default limit on deletions hold",
+            "no ChangeBudget selects Cluster " + c->metadata.key().str() +
+                ": only its sets' maxUnavailable and the default limit on deletions hold",
             "kubectl explain changebudget.spec");
     }
   }

@@ -59,7 +59,8 @@ Result<void> mark_lost_member(const Session& s, const std::string& name, const a
   const auto host = s.client.get<api::Host>(s.name_space, name);
   if (!host) return host.error().code == Code::not_found ? Result<void>() : fail(host.error());
   reconcile::MergePatch changes;
-  put_maintenance(changes, **host, {.reason = "a lost member of Cluster " + cluster.metadata.name.str() + ": reinstall it"});
+  put_maintenance(changes, **host,
+                  {.reason = "a lost member of Cluster " + cluster.metadata.name.str() + ": reinstall it", .drain = false});
   return unless_gone(patch_json(s.client, resource_of<api::Host>, s.name_space, name, Json::parse(changes.json())));
 }
 

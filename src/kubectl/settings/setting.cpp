@@ -153,6 +153,8 @@ reconcile::Result<void> set_sysctls(const SettingsArgs& args, const SettingInput
 reconcile::Result<void> set_file(const SettingsArgs& args, const SettingInput& in, SettingPackage& out) {
   constexpr std::size_t longest_content = 65'536;
   if (!args.words.front().starts_with('/')) return wrong_setting("give the absolute path of the file on the hosts");
+  if (args.words.front().starts_with("/etc/kubernetes/kubelet.conf.d/") && !args.words.front().ends_with(".conf"))
+    return wrong_setting("the kubelet ignores a file in that folder unless its name ends in .conf");
   if (in.content.size() > longest_content)
     return wrong_setting("--from: a file of a package may have 64 KiB; a larger one needs an Archive");
   if (!args.is_secret && Json::parse(reconcile::quote(in.content)) != in.content)

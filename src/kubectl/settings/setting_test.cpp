@@ -42,6 +42,7 @@ TEST_CASE("a wrong setting is refused, and its password isn't repeated", "[setti
   CHECK_THAT(refusal({.what = Setting::registry, .words = {"r.example"}}), Contains("add --mirror"));
   CHECK_THAT(refusal({.what = Setting::sysctl, .words = {"vm.a"}}), Contains("NAME=VALUE"));
   CHECK_THAT(refusal({.what = Setting::patches}), Contains("add --upgrade"));
+  CHECK_THAT(refusal({.what = Setting::file, .words = {"/etc/kubernetes/kubelet.conf.d/pods.yaml"}}), Contains("ends in .conf"));
 }
 
 TEST_CASE("a new setting comes before the kubelet, and a known one keeps its place", "[settings]") {

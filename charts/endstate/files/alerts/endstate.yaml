@@ -419,6 +419,15 @@ groups:
       summary: "BackupTarget {{ $labels.target }} has {{ if $value }}a proven backup of {{ $labels.subject }} that is {{ $value | humanizeDuration }} old{{ else }}no proven backup of {{ $labels.subject }}{{ end }}."
       description: Two backups or two drills were missed. The target's condition BackupProven has the cause.
       runbook_url: docs/runbook/alerts/EndstateBackupOverdue.md
+  - alert: EndstateClusterWithoutBackups
+    expr: max by (namespace, cluster) (endstate_cluster_condition{condition="BackupProven",reason="NoBackupTarget"}) == 1
+    for: 1h
+    labels: {severity: warning}
+    annotations:
+      summary: "Cluster {{ $labels.namespace }}/{{ $labels.cluster }} has no backups."
+      description: No BackupTarget selects it, so it would be lost with its disks. Set up backups, or declare that it needs none.
+      runbook_url: docs/runbook/alerts/EndstateClusterWithoutBackups.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateEtcdFull
     expr: max by (namespace, cluster) (endstate_cluster_condition{condition="EtcdSpaceLow",status="True",reason="EtcdFull"}) == 1
     for: 5m

@@ -114,7 +114,7 @@ spec:
                       required:
                         - name
                     options:
-                      description: "options lists options of rclone's S3 backend as NAME=VALUE, such as force_path_style=false or server_side_encryption=aws:kms. Everybody who can read the BackupTarget sees them."
+                      description: "options lists options of rclone's S3 backend as NAME=VALUE, such as force_path_style=false or server_side_encryption=aws:kms. Everybody who can read the BackupTarget sees them, so none may be a secret."
                       type: array
                       items:
                         type: string
@@ -122,6 +122,9 @@ spec:
                         pattern: "^[a-z0-9_]+=[ -~]*$"
                       maxItems: 32
                       x-kubernetes-list-type: atomic
+                      x-kubernetes-validations:
+                        - rule: "self.all(o, !o.matches('^(secret_access_key|session_token|sse_customer_key(_base64)?|ibm_api_key)='))"
+                          message: "an option may not be a secret: put credentials into the Secret of secretRef"
                     proxy:
                       description: "proxy is the URL of an HTTP proxy, through which endstate's Jobs reach the server."
                       type: string

@@ -46,8 +46,8 @@ spec:
       request.resource.resource == 'secrets' ? variables.isKey :
       request.resource.resource == 'persistentvolumeclaims' ? variables.isVolume :
       request.resource.resource == 'machinesets' ? !variables.deleted && variables.name == variables.plane.?machineSetRef.?name.orValue('') :
-      !variables.forced && (variables.ofKubeadm ||
-      (variables.hosted && !variables.hasMachines && dyn(params).?status.?controlPlane.?packageVersion.hasValue()))
+      !variables.forced &&
+      (variables.hosted ? !variables.hasMachines && dyn(params).?status.?controlPlane.?packageVersion.hasValue() : variables.hasMachines)
   validations:
   - expression: "!variables.isNeeded || (variables.deleted && (variables.forced || !variables.hasMachines))"
     messageExpression: >-
@@ -207,6 +207,86 @@ metadata:
   name: live-slots.endstate.dev
 spec:
   policyName: live-slots.endstate.dev
+  validationActions: [Deny]
+---
+# A tool that prunes a file deletes its ChangeBudget together with what that limits. The operator counts the Clusters, and sets the finalizer
+# when they may go (controllers/guard/retention.hpp).
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: live-budget.endstate.dev
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [endstate.dev], apiVersions: ["*"], operations: [DELETE], resources: [changebudgets]}
+  validations:
+  - expression: >-
+      dyn(oldObject).?status.?liveClusters.orValue(0) == 0 || 'endstate.dev/in-use' in dyn(oldObject).metadata.?finalizers.orValue([]) ||
+      dyn(oldObject).metadata.?annotations[?'endstate.dev/confirm-delete'].orValue('') == 'true'
+    messageExpression: >-
+      'it limits the changes of a live Cluster. Delete that Cluster first or, to lift the limits on purpose, run: ' +
+      'kubectl annotate changebudget ' + string(dyn(oldObject).metadata.name) + ' endstate.dev/confirm-delete=true'
+    message: "it limits the changes of a live Cluster; to delete it on purpose, annotate it endstate.dev/confirm-delete=true"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: live-budget.endstate.dev
+spec:
+  policyName: live-budget.endstate.dev
+  validationActions: [Deny]
+---
+# Evaluated once for each ChangeBudget: a live Cluster leaves one by its labels only on purpose, and only by somebody who could edit it.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: live-labels.endstate.dev
+spec:
+  failurePolicy: Ignore
+  paramKind: {apiVersion: endstate.dev/v1alpha1, kind: ChangeBudget}
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [endstate.dev], apiVersions: ["*"], operations: [UPDATE], resources: [clusters]}
+  matchConditions:
+  - name: labels-change
+    expression: "dyn(object).metadata.?labels.orValue({}) != dyn(oldObject).metadata.?labels.orValue({})"
+  - name: has-machines
+    expression: "dyn(oldObject).?status.?machines.?replicas.orValue(0) > 0"
+  variables:
+  - {name: budget, expression: "string(dyn(params.metadata).name)"}
+  - {name: wanted, expression: "dyn(params).spec.?clusterSelector.?matchLabels.orValue({})"}
+  - {name: rules, expression: "dyn(params).spec.?clusterSelector.?matchExpressions.orValue([])"}
+  - name: selected # before and after
+    expression: >-
+      [dyn(oldObject).metadata.?labels.orValue({}), dyn(object).metadata.?labels.orValue({})].map(labels,
+      variables.wanted.all(key, key in labels && labels[key] == variables.wanted[key]) &&
+      variables.rules.all(rule, (rule.operator in ['In', 'Exists']) ==
+      (rule.key in labels && (rule.operator in ['Exists', 'DoesNotExist'] || labels[rule.key] in rule.values))))
+  - {name: leaves, expression: "variables.selected[0] && !variables.selected[1]"}
+  validations:
+  - expression: >-
+      !variables.leaves || authorizer.group('endstate.dev').resource('changebudgets').name(variables.budget).check('update').allowed()
+    messageExpression: "'the Cluster would leave the ChangeBudget ' + variables.budget + ', which only those may do who can edit that budget'"
+    message: "the Cluster would leave a ChangeBudget, which only those may do who can edit that budget"
+    reason: Forbidden
+  - expression: >-
+      !variables.leaves ||
+      variables.budget in string(dyn(object).metadata.?annotations[?'endstate.dev/confirm-removal'].orValue('')).split(',')
+    messageExpression: >-
+      'the Cluster would leave the ChangeBudget ' + variables.budget + '. To do that on purpose, annotate the Cluster ' +
+      'endstate.dev/confirm-removal=' + variables.budget
+    message: "the Cluster would leave a ChangeBudget; to do that on purpose, annotate it endstate.dev/confirm-removal=BUDGET"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: live-labels.endstate.dev
+spec:
+  policyName: live-labels.endstate.dev
+  paramRef: {selector: {}, parameterNotFoundAction: Allow}
   validationActions: [Deny]
 ---
 # No backup is deleted because a field was left out. The numbers are the defaults of spec.keep.

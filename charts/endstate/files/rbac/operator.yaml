@@ -133,6 +133,10 @@ rules:
 - apiGroups: [storage.k8s.io]
   resources: [volumeattachments]
   verbs: [list]
+# A host with local volumes isn't given up. Without this right, a set deletes no machine that has a node.
+- apiGroups: [""]
+  resources: [persistentvolumes]
+  verbs: [list]
 # The probes of a rollout step (analysis.probes) are Jobs. The operator creates them, reads them by name, and deletes those of an earlier
 # attempt. The right to create Jobs includes running any pod, so don't grant it in a workload cluster without probes.
 - apiGroups: [batch]

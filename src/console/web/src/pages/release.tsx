@@ -46,7 +46,11 @@ function offersFor(page: Page): (Offer | false | undefined)[] {
       label: 'Undo',
       request: {action: 'undo'},
       about: 'Takes all clusters back to a release that was complete.',
-      field: {name: 'to', label: 'Release', choices: [['', 'The one before the last change'], ...[...complete].map((id): [string, string] => [id, id])]},
+      field: {
+        name: 'to',
+        label: 'Release',
+        choices: [['', 'The one before the last change'], ...[...complete].map((id): [string, string] => [id, id])],
+      },
     },
     gate && {
       label: 'Reject',
