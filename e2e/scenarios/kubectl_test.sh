@@ -203,7 +203,7 @@ kubectl_admin apply -f "$work/freeze.yaml" -f "$work/frozen.yaml" >/dev/null
 says_frozen() { gives 4 "$refusal" endstate rollout status machineset/pool --watch=false; }
 check "the rollout waits for it: exit code 4" within 30 says_frozen
 kubectl_admin apply -f "$work/fewer.yaml" >/dev/null
-kubectl_admin delete -f "$work/freeze.yaml" >/dev/null
+delete_on_purpose kubectl_admin changebudget calm >/dev/null
 check "the way back isn't held" gives 0 "is complete" endstate rollout status machineset/pool --timeout 90s
 set_yaml kubelet-9 8 >"$work/skew.yaml"
 cat >"$work/kubelet-9.yaml" <<YAML

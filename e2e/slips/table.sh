@@ -45,7 +45,7 @@ inner_deletions() {
       jq '.items[] | select(.metadata.name | test("endstate"))'
     kubectl_prod get hostassignments,leases,serviceaccounts,roles,rolebindings -n endstate-system -o json |
       jq '.items[] | select(.metadata.name != "default")'
-    kubectl_prod get nodes -o json | jq '.items[-1]'
+    kubectl_prod get nodes -o json | jq '.items[-1] // empty'
   } | jq -rs "$as_row"'unique_by([.kind, (select(.kind | test("Definition")) | .metadata.name)])[] |
     .metadata.namespace |= "prod:" + (. // "-") | row("delete")'
 }

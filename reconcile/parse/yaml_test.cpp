@@ -109,10 +109,10 @@ TEST_CASE("what YAML would quietly turn into something else is refused", "[yaml]
   CHECK(refused("mode: -00\n", "begins with 0"));
   CHECK(refused("a: .inf\n", "infinity"));
   CHECK(refused("a: .NaN\n", "infinity"));
-  CHECK(refused("a: !mine 1\n", "!mine"));
-  CHECK(refused("a: !mine {b: c}\n", "!mine"));
-  CHECK(refused("a: !!binary aGk=\n", "binary"));
-  CHECK(refused("a: !!set {b, c}\n", "set"));
+  CHECK(refused("a: !mine 1\n", "tag is not known"));
+  CHECK(refused("a: !mine {b: c}\n", "tag is not known"));
+  CHECK(refused("a: !!binary aGk=\n", "tag is not known"));
+  CHECK(refused("a: !!set {b, c}\n", "tag is not known"));
 }
 
 TEST_CASE("broken YAML is an error with its place, never a crash", "[yaml]") {

@@ -315,7 +315,8 @@ TEST_CASE("a host doesn't go back to a HostAssignment that a restore of etcd has
   if (restarts) r.start();
   r.fault->log.clear();
   r.world.run_for(5min);
-  CHECK(r.fault->log == std::vector<std::string>());  // nothing on the host was changed
+  std::erase(r.fault->log, "write /var/lib/endstate/journal.json");  // it notes that a HostAssignment has gone
+  CHECK(r.fault->log == std::vector<std::string>());                 // nothing on the host was changed
   CHECK(r.passed_on == "rev-g2");
   const auto reported = r.read().status;
   CHECK(reported.observed_revision == "rev-g2");

@@ -20,6 +20,7 @@ struct RebootWorld : World {
                                                 {"install", {{"method", "Archive"}, {"artifacts", json::array()}}}}}});
     lead("a");
     settle(size);
+    budget(json::parse(R"({"limits": [{"name": "d", "operations": ["MachineDelete"], "windows": [{"durationSeconds": 60, "max": 9}]}]})"));
     patch<api::MachineSet>("default", "web", {{"spec", {{"rollout", {{"maxUnavailable", 1}}}}}});
   }
   void want(const std::vector<std::string>& versions) {

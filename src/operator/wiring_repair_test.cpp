@@ -192,9 +192,12 @@ TEST_CASE("a revision breaks a third of the updated machines: they aren't repair
   CHECK(w.orders.empty());
 }
 
-TEST_CASE("a disruption budget that forbids an eviction for ever doesn't stop a repair", "[operator][repair]") {
+TEST_CASE("a disruption budget that forbids an eviction for ever calls a person, unless the step may go on", "[operator][repair]") {
   RepairWorld w(6, 10);
-  w.policy({rule("node", "NodeReady", {step("Evict", 60), step("Reboot", 300)})});
+  auto evict = step("Evict", 60);
+  const bool goes_on = GENERATE(false, true);
+  if (goes_on) evict["onDrainTimeout"] = "Continue";
+  w.policy({rule("node", "NodeReady", {evict, step("Reboot", 300)})});
   const auto machine = w.machines().front();
   const std::string node = machine["status"]["nodeRef"]["name"];
   w.create<reconcile::Pod>("default", {{"metadata", {{"name", "guarded"}}}, {"spec", {{"nodeName", node}}}});
@@ -202,9 +205,9 @@ TEST_CASE("a disruption budget that forbids an eviction for ever doesn't stop a 
     return std::optional(reconcile::Error{reconcile::Code::throttled, "Cannot evict pod as it would violate the pod's disruption budget."});
   };
   w.patch<api::Host>("default", node, {{"metadata", {{"annotations", {{"fleet.endstate.dev/fault", "NodeNotReady,heals=Reboot"}}}}}});
-  CHECK(w.watch([&] { return w.in_phase("Recovered") == 1; }, 30min));
+  CHECK(w.watch([&] { return w.in_phase(goes_on ? "Recovered" : "NeedsHuman") == 1; }, 30min));
   const auto history = w.repairs().front()["status"]["history"];
-  REQUIRE(history.size() == 2);
+  REQUIRE(history.size() == (goes_on ? 2 : 1));
   CHECK(history[0]["result"] == "Failed");
 }
 
@@ -249,7 +252,8 @@ TEST_CASE("whatever is deleted or edited while an order runs, the machine gets n
   if (what == "edited Machine")
     w.patch<api::Machine>("default", repair["spec"]["subject"]["name"],
                           {{"metadata", {{"annotations", {{"endstate.dev/skip-remediation", "a person looks at it"}}}}}});
-  if (what == "edited Host") w.patch<api::Host>("default", w.host(4), {{"spec", {{"maintenance", {{"reason", "a person looks at it"}}}}}});
+  if (what == "edited Host")
+    w.patch<api::Host>("default", w.host(4), {{"spec", {{"maintenance", {{"reason", "a look"}, {"drain", false}}}}}});
   CHECK(w.watch([&] { return w.under_way() == 0 && w.in_phase("Running") == 0 && w.are_ready() == 10; }, 60min));
   CHECK(w.orders.size() == 1);
 }

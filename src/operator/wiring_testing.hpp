@@ -107,12 +107,13 @@ struct World {
     testing::Objects::patch<T>(meta, name_space, name, body);
   }
   void make_set(int replicas) {
+    const auto one_step = json::array({{{"name", "all"}, {"updated", "100%"}}});
     create<api::MachineSet>("default", {{"metadata", {{"name", "web"}, {"annotations", {{"endstate.dev/skip-preflight", "all"}}}}},
                                         {"spec",
                                          {{"clusterName", "blue"},
                                           {"replicas", replicas},
                                           {"selector", {{"matchLabels", {{"pool", "web"}}}}},
-                                          {"rollout", {{"maxUnavailable", replicas}, {"machineTimeoutSeconds", 300}}},
+                                          {"rollout", {{"maxUnavailable", replicas}, {"machineTimeoutSeconds", 300}, {"steps", one_step}}},
                                           {"template", {{"metadata", {{"labels", {{"pool", "web"}}}}}, {"spec", packages("k-1")}}}}}});
   }
   static json packages(const std::string& version) { return {{"packages", {{{"name", "kubelet"}, {"versionRef", {{"name", version}}}}}}}; }

@@ -165,6 +165,7 @@ TEST_CASE("a new Cluster starts on a deleted one's data only if it is told to", 
   SECTION("it is told to, or restored") {
     m.cluster.metadata.annotations.set(GENERATE("endstate.dev/reuse-data", "endstate.dev/identity-uid"), "true");
     m.settle(20);
+    INFO(message_of(m, "Ready"));
     CHECK(m.is("Ready", ConditionStatus::true_));
     CHECK(m.facts.cas[0].issuing == ca);
   }

@@ -1168,7 +1168,7 @@ TEST_CASE("a deletion leaves only what the policy keeps, even if the operator di
     CHECK(m.facts.workloads.empty());
     CHECK(m.facts.jobs.empty());
     CHECK(m.facts.children.size() == (keep ? 1u : 0u));
-    CHECK(m.facts.secrets.size() == (keep ? 4u : 0u));
+    CHECK(m.facts.secrets.size() == (keep ? 5u : 0u));  // three CAs, and the keys of tokens and of the encryption
   }
 }
 

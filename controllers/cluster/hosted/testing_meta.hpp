@@ -251,7 +251,8 @@ struct MetaObjects {
       facts.pods.push_back(pod);
     }
     for (auto& p : facts.pods) {
-      if (is_ready(*p) || !p->metadata.annotations.has(api::annotation::initial_cluster)) continue;
+      const bool has_data = volumes_kept && !facts.volumes.empty();
+      if (is_ready(*p) || (!has_data && !p->metadata.annotations.has(api::annotation::initial_cluster))) continue;
       auto pod = std::make_shared<reconcile::Pod>(*p);
       pod->status.conditions = {
           {.type = "Ready", .status = ConditionStatus::true_, .reason = {}, .message = {}, .last_transition_time = {}}};

@@ -14,6 +14,7 @@ struct AddressedWorld : TestWorld {
           .resource = &reconcile::resource_of<api::MachinePackageVersion>,
           .body = R"({"metadata":{"name":"with-ip"},"spec":{"packageName":"k","version":"1","disruption":"RestartService",)"
                   R"("files":[{"path":"/k","content":"${endstate.nodeIP}"}]}})"});
+    this->package("k-1");
     host("h1");
     machine("m1", package, "rev1");
     REQUIRE(settle([&] { return running("m1", "rev1"); }, 60));

@@ -665,7 +665,7 @@ TEST_CASE_METHOD(Ready, "pods of DaemonSets are gates of their node", "[machine]
     pod(host_name(), "net-1", label("NetworkReady") + of_daemon_set);
     pod(host_name(), "router", label("addon.network") + of_daemon_set);
     ready("net-1", "True");
-    CHECK(has_taint(*node_of("m1"), "endstate.dev/not-ready"));
+    CHECK(condition("m1", "Ready") == "False/WaitingForPod");
     ready("router", "True");
     CHECK(running("m1", "rev1"));
     CHECK_FALSE(has_taint(*node_of("m1"), "endstate.dev/not-ready"));

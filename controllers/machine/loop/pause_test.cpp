@@ -102,7 +102,7 @@ TEST_CASE_METHOD(WordWorld, "a pause or an abort of the set ends a drain before 
 
 TEST_CASE_METHOD(WordWorld, "the time under a pause ends no wait of a deletion", "[machine]") {
   const std::string kind = GENERATE("MachineSet", "Cluster", "Machine");
-  edit(R"({"deletion":{"nodeDrainTimeoutSeconds":60,"nodeVolumeDetachTimeoutSeconds":60}})");
+  edit(R"({"onDrainTimeout":"Continue","deletion":{"nodeDrainTimeoutSeconds":60,"nodeVolumeDetachTimeoutSeconds":60}})");
   SECTION("for pods") {}
   SECTION("for volumes") {
     protects = false;
@@ -139,7 +139,7 @@ TEST_CASE_METHOD(WordWorld, "a creation that is paused before its status is writ
 TEST_CASE_METHOD(WordWorld, "a running drain has the timeout that the spec has now", "[machine]") {
   const bool deletes = GENERATE(false, true);
   annotate("m1", "endstate.dev/operation-timeout-seconds", "\"60\"");
-  edit(R"({"deletion":{"nodeDrainTimeoutSeconds":45}})");
+  edit(R"({"onDrainTimeout":"Continue","deletion":{"nodeDrainTimeoutSeconds":45}})");
   if (deletes)
     remove("m1");
   else

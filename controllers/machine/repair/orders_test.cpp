@@ -236,7 +236,7 @@ TEST_CASE("no order begins after a person has said stop, also before the repair 
   if (step == Step::replace) put_into_quarantine(w, "Quarantined");
   if (word == "cancel") w.repair.metadata.annotations.set("endstate.dev/cancel", "");
   if (word == "skip") w.machine.metadata.annotations.set("endstate.dev/skip-remediation", "");
-  if (word == "maintenance") w.host.spec.maintenance.emplace();
+  if (word == "maintenance") w.host.spec.maintenance.emplace().drain = false;
   if (word == "set") set->spec.paused = true;
   if (word == "policy paused") policy->metadata.annotations.set("endstate.dev/paused", "");
   if (word == "policy edited") policy->metadata.generation = 2;
@@ -255,7 +255,7 @@ TEST_CASE("an eviction is given up when the signs have gone, or a person says st
   w.live(4);
   REQUIRE(w.machine.status.operation);
   SECTION("it is well") { w.alive = true; }
-  SECTION("maintenance") { w.host.spec.maintenance.emplace(); }
+  SECTION("maintenance") { w.host.spec.maintenance.emplace().drain = false; }
   w.pods.emplace_back().metadata.uid = "p2";
   w.live(4);
   CHECK(result_of(w) == "5ca1ab1e-1 Superseded Superseded");

@@ -176,7 +176,8 @@ Deadlines::Problem Deadlines::look_at_suspicion(bool calm) {
 std::optional<std::string> Deadlines::look() {
   const auto forbids = [&](const char* word) { return truth_.words.contains(word); };
   const auto is_open = [](const api::BreakerStatus& breaker) { return breaker.state != api::BreakerState::closed; };
-  const bool is_tripped = std::ranges::any_of(records_.budgets.find(the_budget)->status.breakers, is_open);
+  const auto* budget = records_.budgets.find(the_budget);
+  const bool is_tripped = budget != nullptr && std::ranges::any_of(budget->status.breakers, is_open);
   stage_.truth.has_breaker_opened = truth_.has_breaker_opened || is_tripped;
   const bool acts = can_act(), calm = acts && !is_tripped && std::ranges::none_of(std::array{"pause set", "freeze", "observe"}, forbids);
   for (const auto& [name, machine] : records_.machines.all) {

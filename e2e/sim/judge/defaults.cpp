@@ -24,7 +24,8 @@ void Judge::check_name(const api::Machine& created) {
 // For a Node that the operator deletes. Kubernetes then starts its pod elsewhere.
 void Judge::check_silence(const api::Machine& machine, const std::string& host) {
   constexpr seconds noticed{120};
-  const bool may_run = stage_.host(host).is_on() && stage_.now() - truth_.host(host)->last_heard > noticed;
+  const bool is_wiped = stage_.host(host).packages().slots().empty();
+  const bool may_run = stage_.host(host).is_on() && !is_wiped && stage_.now() - truth_.host(host)->last_heard > noticed;
   if (may_run && records_.pods.find(host) != nullptr && !truth_.deleted.contains(machine.metadata.uid.view()) &&
       !stage_.excuses(Excuse::restore, truth_.last_restored != never))
     fail("silence", "the Node " + host + " is deleted with its pod, although nobody knows that the host is off");

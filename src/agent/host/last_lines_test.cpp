@@ -42,7 +42,7 @@ TEST_CASE("the last lines are kept, up to a limit", "[agent][output]") {
 
 TEST_CASE("the last words of a command are one line without control characters", "[agent][output]") {
   CHECK(last_words("50 %\r100 %\nno \x1b[1mspace\x7f left in caf\xc3\xa9\n\n") == "50 % 100 % no  [1mspace  left in caf\xc3\xa9");
-  CHECK(last_words(std::string(400, 'x')).size() == 300);
+  CHECK(last_words(std::string(400, '.')).size() == 300);
 }
 
 }  // namespace endstate::agent

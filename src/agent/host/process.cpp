@@ -25,6 +25,7 @@ constexpr std::chrono::milliseconds look_around{200};  // how often cancel() is 
 
 std::string last_words(const std::string& output) {
   std::string text = lines_without_secrets(output);
+  while (text.ends_with('\n')) text.pop_back();
   if (text.size() > 300) {
     text.erase(0, text.size() - 300);
     if (const auto blank = text.find_first_of(" \n"); blank < 8) text.erase(0, blank + 1);  // too short to be known as a part of a Secret

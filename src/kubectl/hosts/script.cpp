@@ -82,10 +82,11 @@ std::string machine_that_refused(std::string_view failure) {
   return {};
 }
 
+// The script is indented as little as YAML allows, to fit into user data.
 std::string cloud_config(std::string_view script) {
   std::string out = "#cloud-config\nwrite_files:\n- path: /run/endstate-enrol.sh\n  permissions: '0600'\n  content: |\n";
   std::istringstream lines{std::string(script)};
-  for (std::string line; std::getline(lines, line);) out.append("    ").append(line) += '\n';
+  for (std::string line; std::getline(lines, line);) out.append("   ").append(line) += '\n';
   return out + "runcmd:\n- [sh, /run/endstate-enrol.sh]\n";
 }
 

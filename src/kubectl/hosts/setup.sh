@@ -92,10 +92,9 @@ check_identity() {
   was_in=$(enrolled_as namespace) was=$(enrolled_as host)
   if [ -n "$(ls "$root/var/lib/endstate/current" 2>/dev/null)" ] &&
     [ "${enrolment#*"\"namespace\":\"$was_in\",\"host\":\"$was\""}" = "$enrolment" ]; then
-    problem claimed "this server is Host $was_in/$was and has a Machine's packages, so it can't become another Host. Check $host's address"
+    problem claimed "this server is Host $was_in/$was and has a Machine's packages, so it can't become another Host"
   else
-    problem identity "this server has the identity of Host $was_in/$was. Check $host's address. Only if that Host was deleted, or this \
-server is a copy of its disk, give --skip-check identity"
+    problem identity "this server has the identity of Host $was_in/$was. Give --skip-check identity only if that is deleted, or was cloned"
   fi
 }
 
@@ -189,7 +188,7 @@ check_server() {
   patiently ask_server
   [ -z "$unreachable" ] || problem server "${unreachable#endstate-agent: }. Check the firewall, --server and --tls-server-name"
   [ "${off#-}" -le 30 ] ||
-    problem clock "it differs by ${off#-} s from the meta cluster's: set it, and turn on NTP (timedatectl set-ntp true)"
+    problem clock "it differs by ${off#-} s from the meta cluster's: set it, and run timedatectl set-ntp true"
   [ "${answer:-0}" -lt "$expires" ] || problem token "it has expired: run 'kubectl endstate enrol $host' again; --ttl gives it more time"
 }
 
@@ -220,7 +219,8 @@ write_proxy() (
 )
 
 install_agent() {
-  rm -f "$root"/var/lib/endstate/resetting "$root"/var/lib/endstate/reset-confirmed # of a reset that was given up
+  # Those of a reset that was given up.
+  rm -f "$root"/var/lib/endstate/resetting "$root"/var/lib/endstate/reset-confirmed
   agent=$root/usr/bin/endstate-agent
   if [ -x "$agent" ] && [ ! -e "$root/usr/local/bin/endstate-agent" ]; then
     say "the agent of the installed package is kept"

@@ -94,7 +94,8 @@ class SecretSearch {
   // The whole value is a secret, and may have others in it.
   void take(std::string_view value, int depth) {
     const auto text = stripped_of(value, " \t\r\n");
-    if (text.size() < shortest_secret || depth > most_secret_wrappers || !found_.insert(reconcile::to_base64(value)).second) return;
+    if (text.size() < shortest_secret || depth > most_secret_wrappers || !searched_.emplace(value, depth).second) return;
+    found_.insert(reconcile::to_base64(value));
     if (text.find('\n') == std::string_view::npos) {
       const auto quoted = reconcile::quote(text);
       found_.insert({std::string(text), quoted.substr(1, quoted.size() - 2), reconcile::percent_encode(text)});
@@ -181,6 +182,7 @@ class SecretSearch {
   }
 
   std::set<std::string> found_;
+  std::set<std::pair<std::string, int>> searched_;  // with the depth, which limits what is found in it
 };
 
 }  // namespace

@@ -41,7 +41,7 @@ TEST_CASE_METHOD(TunedCluster, "a Cluster's settings change only their component
   CHECK(amounts() == json{{"limits", {{"memory", "300Mi"}}}, {"requests", {{"cpu", "250m"}, {"memory", "300Mi"}}}});
   own() = {.feature_gates = {{"Later", false}}};
   settle(20);
-  CHECK_FALSE(amounts().contains("limits"));
+  CHECK(amounts()["limits"] == json{{"memory", "12032Mi"}});
   CHECK(flag_of(part("scheduler"), "--feature-gates") == "Later=false");
   CHECK_FALSE(flag_of(part("etcd"), "--feature-gates"));
 }
