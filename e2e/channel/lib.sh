@@ -42,7 +42,8 @@ kubelet_package() { # VERSION
 }
 cluster_with_set() { # NAME
   object Cluster "name: $1, labels: {tier: $1}" "controlPlane: {type: External}"
-  object MachineSet "name: $1" "clusterName: $1, replicas: 2, selector: {matchLabels: {pool: $1}}, rollout: {maxUnavailable: 2},
+  object MachineSet "name: $1" "clusterName: $1, replicas: 2, selector: {matchLabels: {pool: $1}},
+    rollout: {maxUnavailable: 2, steps: [{name: all, updated: 100%}]},
     template: {metadata: {labels: {pool: $1}}, spec: {packages: [
       {name: runtime, versionRef: {name: containerd-1.7.20}}, {name: kubelet, versionRef: {name: kubelet-1.34.3}}]}}"
 }

@@ -177,7 +177,7 @@ lasts_a_day() {
 }
 check "its token lasts a day" lasts_a_day
 check "a second run keeps the token" prints "as before" user_data
-sed -n 's/^    //p' "$work/data/h4.yaml" | sed 's/^patience=.*/patience=0/' >"$work/h4.sh"
+sed -n 's/^   //p' "$work/data/h4.yaml" | sed 's/^patience=.*/patience=0/' >"$work/h4.sh"
 edited() { sed "$1" "$work/h4.sh" | run_on_h4; }
 cut_off() { head -c -2 "$work/h4.sh" | run_on_h4; }
 refuses "a script without its last line does nothing" "yntax error" cut_off

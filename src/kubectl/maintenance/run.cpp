@@ -73,6 +73,7 @@ void add_maintained(const std::string& title, const api::Machine& m, const api::
   const auto* shown = find_condition(conditions, args.starts ? api::condition::maintenance : api::condition::ready);
   const bool is_open = shown != nullptr && shown->status != api::ConditionStatus::true_;
   auto why = m.status.blocked_by ? m.status.blocked_by->message.str() : is_open ? shown->message.str() : "";
+  if (args.starts && shown != nullptr && !is_open) why.clear();  // it is True for an earlier request
   bool needs_person = shown != nullptr && shown->reason == api::reason::drain_skipped;
   for (const auto type : {api::condition::stalled, api::condition::paused})
     if (reconcile::is_true(conditions, type)) {
