@@ -342,8 +342,10 @@ class ClusterStatusWriter {
 };
 
 // Returns whether the statuses differ only in counters of machines. Such a change may be written later; everything else is written at once,
-// because users and other loops act on it.
+// because users and other loops act on it. The admission policies act on whether there are any machines.
 bool only_counters(const api::ClusterStatus& a, const api::ClusterStatus& b) {
+  const auto has_machines = [](const api::ClusterStatus& s) { return s.machines && s.machines->replicas > 0; };
+  if (has_machines(a) != has_machines(b)) return false;
   const auto without_counters = [](const api::ClusterStatus& s) {
     auto copy = s;
     copy.machines.reset();

@@ -189,6 +189,7 @@ TEST_CASE("machines are counted, and a change of the counters alone may be writt
   Scene scene;
   scene.pass();
   scene.add_machine("m1", true);
+  CHECK(scene.pass().plan.status->settle.count() == 0);  // the first one makes the Cluster live
   scene.add_machine("m2", false);
   const auto p = scene.plan();
   REQUIRE(p.status->machines);

@@ -11,10 +11,10 @@ namespace {
 constexpr reconcile::Index hosts_by_server =
     reconcile::index<v1alpha1::Host>("server", [](const v1alpha1::Host& h, auto& emit) { emit(server_of(h)); });
 
-// Its credentials were installed by hand, and no Machine has used it yet.
+// Its credentials were installed by hand, and no Machine has used it yet. It may have been marked as a duplicate before that.
 bool is_readied_by_hand(const v1alpha1::Host& h) {
   return h.status.phase != v1alpha1::HostPhase::registered &&
-         reconcile::find_condition(h.status.conditions, v1alpha1::condition::enrolled) == nullptr;
+         (reconcile::find_condition(h.status.conditions, v1alpha1::condition::enrolled) == nullptr || duplicate_mark(h) != nullptr);
 }
 
 bool prevails(const v1alpha1::Host& twin, const v1alpha1::Host& host) {

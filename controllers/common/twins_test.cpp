@@ -36,6 +36,9 @@ TEST_CASE("of two Hosts of one server, the one that works prevails, or else the 
 
 TEST_CASE("no tenant disables a Host of another one that can be used", "[hosts]") {
   CHECK(duplicates(twin("a", 1, Is::claimed), twin("b", 2, GENERATE(Is::readied, Is::claimed))).empty());
+  auto marked = std::make_shared<api::Host>(*twin("b", 2, Is::readied));  // in the moment before it was readied
+  marked->status.conditions = {{.type = "Enrolled", .status = reconcile::ConditionStatus::false_, .reason = "DuplicateHost"}};
+  CHECK(duplicates(twin("a", 1, Is::claimed), marked).empty());
 }
 
 TEST_CASE("a server is known by its address in any spelling, within its network", "[hosts]") {
