@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "controllers/guard/plan.hpp"
 #include "controllers/model/verdict.hpp"
 
 namespace endstate::guard {
@@ -11,8 +10,8 @@ namespace api = v1alpha1;
 
 bool limits_deletions(const std::vector<reconcile::Ref<api::ChangeBudget>>& budgets) {
   const auto is_rate = [](const api::BudgetLimit& limit) {
-    return covers(limit.operations, api::operation::machine_delete) && api::scope(limit) == api::LimitScope::cluster &&
-           !limit.windows.empty();
+    return std::ranges::count(limit.operations, api::BudgetOperation::machine_delete) > 0 &&
+           api::scope(limit) == api::LimitScope::cluster && !limit.windows.empty();
   };
   return std::ranges::any_of(budgets, [&](const auto& budget) { return std::ranges::any_of(budget->spec.limits, is_rate); });
 }

@@ -279,6 +279,28 @@ std::string findings(const Case& c, const api::RepairStatus& status) {
 
 // ---- the progress ----
 
+void note_acknowledgement(const Case& c, api::RepairStatus& status) {
+  const Text text = cut(c.repair.metadata.annotations.get(api::annotation::acknowledge), max_annotation);
+  if (text.empty())
+    status.acknowledged.reset();
+  else if (!status.acknowledged || !(status.acknowledged->text == text))
+    status.acknowledged = api::Acknowledgement{.text = text, .time = c.now};
+}
+
+// Calls a person if the order has met protected pods or local volumes. The Repair stays at its step, so `release` goes on with the next.
+bool stops_before_harm(const Case& c, RepairProgress& out, const api::LastOperation& last) {
+  const auto* step = step_of(c, out.status);
+  const bool holds = step != nullptr && api::holds_drains(step->on_drain_timeout) && out.status.attempt + 1 >= api::tries(*step);
+  const bool has_pods = holds && last.reason == api::reason::drain_blocked;
+  if (!has_pods && last.reason != api::reason::local_volumes) return false;
+  const std::string harm = has_pods ? "the next step would stop pods that may be protected; `repair release` lets it. "
+                                    : "Reinstall would wipe the host's data; `repair release` goes on with the next step. ";
+  record_try(c, out.status, StepResult::failed, last.message);
+  out.status.order.reset();
+  call_person(c, out, blocked_by("Machine", c.machine->metadata.name, last.reason, harm + last.message.str()));
+  return true;
+}
+
 class CaseWalk {
  public:
   CaseWalk(const Case& c, RepairProgress& out) : c_(c), out_(out), st_(out.status) {}
@@ -300,7 +322,7 @@ class CaseWalk {
     if (is_final(st_.phase)) return false;
     restore_begun_order(c_, st_);
     see_begin(c_, st_);
-    acknowledge();
+    note_acknowledgement(c_, st_);
     if (is_behind(c_, st_)) return false;
     if (!c_.machine && c_.repair.spec.subject.kind == api::RepairSubjectKind::machine)
       end(was_replaced() ? RepairPhase::replaced : RepairPhase::cancelled, "the Machine is gone");
@@ -362,14 +384,6 @@ class CaseWalk {
   }
 
  private:
-  void acknowledge() {
-    const Text text = cut(c_.repair.metadata.annotations.get(api::annotation::acknowledge), max_annotation);
-    if (text.empty())
-      st_.acknowledged.reset();
-    else if (!st_.acknowledged || !(st_.acknowledged->text == text))
-      st_.acknowledged = api::Acknowledgement{.text = text, .time = c_.now};
-  }
-
   bool was_replaced() const {
     if (st_.order) return st_.order->step == RepairStepType::replace;
     const auto* last = st_.history.empty() ? nullptr : &st_.history.back();
@@ -436,10 +450,7 @@ class CaseWalk {
     if (machine.operation && machine.operation->revision == order.id) return work(machine.blocked_by);
     if (last && last->revision == order.id && order.end_time == WallTime{}) {
       if (last->result == api::OperationResult::superseded) return st_.order.reset();  // the same step is ordered again, by another id
-      if (last->reason == api::reason::drain_blocked && is_last_word(step_of(c_, st_)))
-        return stop_before_harm(*last, "the next step would stop pods that may be protected; `repair release` lets it. ");
-      if (last->reason == api::reason::local_volumes)
-        return stop_before_harm(*last, "Reinstall would wipe the host's data; `repair release` goes on with the next step. ");
+      if (stops_before_harm(c_, out_, *last)) return;
       // The host of a lost operation may have done it, and only needs longer to come back.
       const auto bad = last->result == api::OperationResult::lost ? StepResult::timed_out : StepResult::failed;
       if (last->result != api::OperationResult::succeeded)
@@ -451,17 +462,6 @@ class CaseWalk {
     // The BMC hasn't heard of the order that the Machine has forgotten, and no later step would switch the host on.
     if (order.step != RepairStepType::evict && is_left_off(c_, st_)) return st_.order.reset();
     end_try(StepResult::failed, "the Machine doesn't say how the order ended");
-  }
-
-  bool is_last_word(const api::WorkflowStep* step) const {
-    return step != nullptr && api::holds_drains(step->on_drain_timeout) && st_.attempt + 1 >= api::tries(*step);
-  }
-
-  // The Repair stays at its step, so that `release` goes on with the next one.
-  void stop_before_harm(const api::LastOperation& last, const std::string& harm) {
-    record_try(c_, st_, StepResult::failed, last.message);
-    st_.order.reset();
-    call_person(c_, out_, blocked_by("Machine", c_.machine->metadata.name, last.reason, harm + last.message.str()));
   }
 
   // The Machine hasn't begun. What may be ordered can change until then: plan.cpp asks again in each pass, and hold() takes the order back.

@@ -58,7 +58,7 @@ check "the manifests give a cluster" start table
 ground() { keeps_five table && echo "at most three machines are lost"; }
 is_whole() { all_are_ready && is_ready table; }
 play_slips '^delete Machine default'
-play_slips '^(remove|unslot|scale|unlabel) (Cluster|MachineSet)|^delete (Cluster|MachineSet|GuardLedger|ControllerRevision) |^delete Namespace - '
+play_slips '^(remove|unslot|scale|unlabel) (Cluster|MachineSet)|^delete (Cluster|MachineSet|GuardLedger|ControllerRevision|Namespace) '
 play_slips '^delete (Host|MachinePackageVersion) '
 
 # ---- whole files ----
@@ -78,7 +78,10 @@ done
 
 kubectl_admin create namespace team
 kubectl_admin apply -n team -f - <<'YAML'
-{apiVersion: endstate.dev/v1alpha1, kind: Cluster, metadata: {name: shop, labels: {stage: production}}, spec: {controlPlane: {type: External}}}
+apiVersion: endstate.dev/v1alpha1
+kind: Cluster
+metadata: {name: shop, labels: {stage: production}}
+spec: {controlPlane: {type: External}}
 ---
 {apiVersion: endstate.dev/v1alpha1, kind: Machine, metadata: {name: worker}, spec: {clusterName: shop}}
 ---
@@ -89,7 +92,8 @@ spec: {clusterSelector: {matchExpressions: [{key: stage, operator: In, values: [
 YAML
 kubectl_admin create rolebinding team -n team --clusterrole admin --user team
 label() { kubectl_admin label -n team clusters.endstate.dev shop --overwrite --dry-run=server "$@"; }
-check "the budget counts its live Cluster" within 60 answers 1 kubectl_admin get changebudget production -o 'jsonpath={.status.liveClusters}'
+check "the budget counts its live Cluster" \
+  within 60 answers 1 kubectl_admin get changebudget production -o 'jsonpath={.status.liveClusters}'
 refuses "the namespace stays" "the live Cluster shop needs it" kubectl_admin delete namespace team
 refuses "so does the budget" "confirm-delete=true" kubectl_admin delete changebudget production
 for edit in stage- stage=test free=yes; do refuses "the label $edit doesn't lift it" "confirm-removal=production" label "$edit"; done

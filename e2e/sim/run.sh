@@ -45,7 +45,8 @@ play() { # STORIES
 
 failed=0
 for stories in ${E2E_STORIES:-machines releases limits minimal members}; do
-  [[ $stories == @(machines|releases|limits|minimal|members) ]] || fail "E2E_STORIES may have machines, releases, limits, minimal, members; not '$stories'"
+  [[ $stories == @(machines|releases|limits|minimal|members) ]] ||
+    fail "E2E_STORIES may have machines, releases, limits, minimal, members; not '$stories'"
   play "$stories" || failed=1
 done
 exit "$failed"

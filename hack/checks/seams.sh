@@ -48,7 +48,7 @@ sum='\bnow_?(\.wall)? *-[^>]|(_time|_timestamp|deadline)\b *[-+] |- [*a-z_.>()-]
 # What may: our own clock alone, sight itself, the clock's own inputs, what is only reported, and what can't be seen and has no other clock.
 may='s\.now\.wall - in\.sight\.since|sight_settle - \(now - std::min\(in\.sight\.since|s\.now\.mono - '
 may+='|in\.now\.mono|left\(op\.start_time, op\.deadline - op\.start_time\)'
-may+='|since \+ abandon_after|deletion_timestamp \+ abandon_after|\.deadline = '
+may+='|since \+ abandon_after|deletion_timestamp \+ abandon_after|deletion_timestamp\) >= comes_back|\.deadline = '
 may+='|op\.deadline \+= (elapsed\(|drain_timeout\()'
 may+='|change->start_time > ask_editor_for|\.duration = last\.end_time - last\.start_time|pause = s_\.now - paused->last_transition_time'
 mapfile -t planned < <(sources | grep -E '^controllers/machine(_set)?/' | grep -vE '/(preview/|loop/host_pool)')

@@ -47,6 +47,22 @@ std::optional<api::Prefetch> prefetch_of(const api::HostAssignment& assignment) 
   return prefetch ? std::optional(std::move(*prefetch)) : std::nullopt;
 }
 
+Order order_in(const api::HostAssignment& assignment) {
+  return {.uid = assignment.metadata.uid,
+          .generation = assignment.metadata.generation.value_or(0),
+          .spec = assignment.spec,
+          .prefetch = prefetch_of(assignment),
+          .created = assignment.metadata.creation_timestamp.value_or(WallTime()),
+          .host = assignment.metadata.name};
+}
+
+reconcile::Condition not_workable(const Error& error) {
+  return {.type = "HostWorkable",
+          .status = reconcile::ConditionStatus::false_,
+          .reason = "HostNotWorkable",
+          .message = reconcile::cut(error.message, 1000)};
+}
+
 }  // namespace
 
 HostAgent::HostAgent(reconcile::Env& env, Engine& engine, AgentOptions options, reconcile::Log log, Emit emit)
@@ -107,12 +123,7 @@ void HostAgent::on_assignment(const api::HostAssignment* assignment) {
   const bool fresh = !assigned_ || assignment->metadata.uid != assignment_uid_;
   assigned_ = true;
   assignment_uid_ = assignment->metadata.uid;
-  Order order{.uid = assignment_uid_,
-              .generation = assignment->metadata.generation.value_or(0),
-              .spec = assignment->spec,
-              .prefetch = prefetch_of(*assignment),
-              .created = assignment->metadata.creation_timestamp.value_or(WallTime()),
-              .host = options_.host_uid};
+  auto order = order_in(*assignment);
   // A restore of etcd brings back an earlier report, too, even if the spec is the same.
   const bool went_back = order_ && precedes(order, *order_);
   if (fresh || went_back || (!report_call_ && env_.now().mono >= echoes_until_)) reported_ = reconcile::encode(assignment->status);
@@ -225,12 +236,7 @@ void HostAgent::make_report(const Round& round) {
   if (round.error) {
     // The reported states of packages stay as they are last known. The condition says that the agent can't work on the host.
     has_status_ = has_status_ || assigned_;
-    reconcile::Condition c;
-    c.type = "HostWorkable";
-    c.status = reconcile::ConditionStatus::false_;
-    c.reason = "HostNotWorkable";
-    c.message = reconcile::cut(round.error->message, 1000);
-    reconcile::set_condition(status_.conditions, std::move(c), now);
+    reconcile::set_condition(status_.conditions, not_workable(*round.error), now);
     return send_report();
   }
   if (!round.order) return;

@@ -57,6 +57,39 @@ RequestRecord request_of(const api::HostRequest& wanted) {
   return r;
 }
 
+// Stores a new order and forgets earlier failures, because they may not apply to it.
+Result<void> store_order(EngineState& state, const Order& order, bool is_refused) {
+  auto next = state.journal;
+  next.order = order;
+  if (next.machine_uid.empty() && order.spec.state == api::AssignmentState::active && !is_refused) {
+    next.machine_uid = order.spec.machine_uid;
+    next.skipped.clear();
+  }
+  std::vector<RequestRecord> requests;
+  for (const auto& wanted : order.spec.requests) {
+    const auto old = std::find_if(next.requests.begin(), next.requests.end(), [&](const auto& r) { return r.id == wanted.id; });
+    if (old != next.requests.end())
+      requests.push_back(*old);
+    else
+      requests.push_back(request_of(wanted));
+  }
+  next.requests = std::move(requests);
+  if (const auto& old = state.journal.order; old && old->prefetch && !(old->prefetch == order.prefetch))
+    std::erase_if(next.preparations, [&](const Preparation& p) { return counts_download_of(p, *old->prefetch); });
+  if (auto saved = state.save(next); !saved) return saved;
+  state.memory.clear();
+  return {};
+}
+
+// The order of `--seed` never was a HostAssignment.
+void note_withdrawal(EngineState& state, bool is_withdrawn) {
+  const auto& order = state.journal.order;
+  if (state.journal.withdrawn == is_withdrawn || !order || (is_withdrawn && order->spec.machine_uid.empty())) return;
+  auto next = state.journal;
+  next.withdrawn = is_withdrawn;
+  if (!state.save(next)) state.journal = next;  // it holds on a full disk, too
+}
+
 }  // namespace
 
 // ---- the journal ----
@@ -108,39 +141,6 @@ Result<std::optional<Order>> Engine::understand(const Order& order, Round& out) 
   return std::optional(std::move(known));
 }
 
-// Stores a new order and forgets earlier failures, because they may not apply to it.
-Result<void> Engine::take(const Order& order, const Seen& seen) {
-  auto next = state_.journal;
-  next.order = order;
-  if (next.machine_uid.empty() && order.spec.state == api::AssignmentState::active && !refuses(order, seen)) {
-    next.machine_uid = order.spec.machine_uid;
-    next.skipped.clear();
-  }
-  std::vector<RequestRecord> requests;
-  for (const auto& wanted : order.spec.requests) {
-    const auto old = std::find_if(next.requests.begin(), next.requests.end(), [&](const auto& r) { return r.id == wanted.id; });
-    if (old != next.requests.end())
-      requests.push_back(*old);
-    else
-      requests.push_back(request_of(wanted));
-  }
-  next.requests = std::move(requests);
-  if (const auto& old = state_.journal.order; old && old->prefetch && !(old->prefetch == order.prefetch))
-    std::erase_if(next.preparations, [&](const Preparation& p) { return counts_download_of(p, *old->prefetch); });
-  if (auto saved = state_.save(next); !saved) return saved;
-  state_.memory.clear();
-  return {};
-}
-
-// The order of `--seed` never was a HostAssignment.
-void Engine::note_withdrawal(bool is_withdrawn) {
-  const auto& order = state_.journal.order;
-  if (state_.journal.withdrawn == is_withdrawn || !order || (is_withdrawn && order->spec.machine_uid.empty())) return;
-  auto next = state_.journal;
-  next.withdrawn = is_withdrawn;
-  if (!state_.save(next)) state_.journal = next;  // it holds on a full disk, too
-}
-
 bool Engine::refuses(const Order& order, const Seen& seen) const { return !settings_.is_reset && is_foreign(order, state_.journal, seen); }
 
 // ---- a round ----
@@ -150,13 +150,13 @@ Round Engine::round(const std::optional<Order>& order, Now now, const SecretCont
   // Only look() creates the state folders, so there may be no journal yet: it then counts as empty.
   auto ready = load(now);
   auto seen = ready ? observer_.look(state_.journal) : Result<Seen>(fail(ready.error()));
-  if (seen && (order || is_withdrawn)) note_withdrawal(is_withdrawn);
+  if (seen && (order || is_withdrawn)) note_withdrawal(state_, is_withdrawn);
   if (seen && order && state_.journal.order && precedes(*order, *state_.journal.order) && !refuses(*state_.journal.order, *seen)) {
     out.ignored = order;
   } else if (seen && order && !(state_.journal.order == order)) {
     const auto known = understand(*order, out);
     const bool is_new = known && !(state_.journal.order == *known);
-    auto taken = is_new ? take(**known, *seen) : known ? Result<void>() : fail(known.error());
+    auto taken = is_new ? store_order(state_, **known, refuses(**known, *seen)) : known ? Result<void>() : fail(known.error());
     if (is_new || !taken) seen = taken ? observer_.look(state_.journal) : Result<Seen>(fail(taken.error()));
   }
   if (!seen) {

@@ -40,8 +40,6 @@ class Engine {
  private:
   Result<void> load(Now now);
   Result<std::optional<Order>> understand(const Order& order, Round& out) const;
-  Result<void> take(const Order& order, const Seen& seen);
-  void note_withdrawal(bool is_withdrawn);
   bool refuses(const Order& order, const Seen& seen) const;
   Result<void> perform(const ConvergeStep& step, const HostTarget& target, const Seen& seen, Now now, Round& out);
   Result<void> prepare(const ConvergeStep& step, const HostTarget& target, const Seen& seen);
