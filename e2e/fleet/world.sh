@@ -125,6 +125,7 @@ world_up() {
   local name port=$((PORT_BASE + 700)) targets=''
   COMPONENTS="etcd apiserver controller-manager" SIM_HOSTS=$(((${#clusters[@]} - ${#measured[@]}) * machines)) FLEET_DELAY_SCALE=0 \
     FLEET_ARGS="--lease-seconds $lease" hack/up.sh >/dev/null # there is nothing to schedule
+  allow_deletions kubectl_admin >/dev/null # some sets are of the type Recreate
   start_watching
   for name in "${measured[@]}"; do
     kubectl create namespace "$name" >/dev/null

@@ -75,13 +75,16 @@ func (k *kustomization) wait() error {
 	return k.manager.Wait(k.objects, ssa.WaitOptions{Interval: interval, Timeout: patience, FailFast: true})
 }
 
-// prune deletes all objects of the last apply at once, and waits until they are gone.
+// prune deletes all objects of the last apply at once, and waits until they are gone. As Flux does, it tries again what was
+// refused, which a ChangeBudget is until its Cluster is being deleted.
 func (k *kustomization) prune(t *testing.T) {
 	t.Helper()
 	options := ssa.DefaultDeleteOptions()
 	options.Inclusions = k.manager.GetOwnerLabels(k.name, "flux-system")
-	_, err := k.manager.DeleteAll(ctx, k.objects, options)
-	must(t, err)
+	eventually(t, func() error {
+		_, err := k.manager.DeleteAll(ctx, k.objects, options)
+		return err
+	})
 	must(t, k.manager.WaitForTermination(k.objects, ssa.WaitOptions{Interval: interval, Timeout: patience}))
 }
 

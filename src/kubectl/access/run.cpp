@@ -43,7 +43,7 @@ reconcile::Result<std::string> kubeconfig_for_bearer(const Session& s, const v1a
     return reconcile::fail(signer.error().code,
                            "no certificate can be signed: " + signer.error().message + ". --admin gives the Cluster's lasting kubeconfig");
   const auto user = args.user.empty() ? name_of_caller(s.client) : args.user;
-  if (!user) return user;
+  if (!user) return reconcile::fail(user.error());
   const Bearer bearer{*user, args.user.empty() && args.groups.empty() ? std::vector{signer->administrators} : args.groups, args.ttl};
   const auto now = s.client.now();
   auto made = signed_kubeconfig(stored, signer->ca, bearer, now);
