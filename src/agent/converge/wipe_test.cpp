@@ -18,9 +18,10 @@ using Names = std::vector<std::string>;
 // Each hook is the program of its point's name.
 api::ResolvedPackage with_hooks(const std::string& slot, const Names& points, const std::string& more = {}) {
   std::string hooks;
-  for (const auto& point : points)
-    hooks += std::string(hooks.empty() ? "" : ",") + R"({"name":"h)" + std::to_string(hooks.size()) + R"(","point":")" + point +
-             R"(","command":[")" + point + R"("]})";
+  for (const auto& point : points) {
+    hooks += std::string(hooks.empty() ? "" : ",") + R"({"name":"h)" + std::to_string(hooks.size());
+    hooks.append(R"(","point":")").append(point).append(R"(","command":[")").append(point).append(R"("]})");
+  }
   api::ResolvedPackage r{.name = Text(slot), .version = {Text(slot + "-1"), Text("uid-" + slot), "d"}};
   r.spec.raw = Text(R"({"packageName":")" + slot + R"(","version":"1","files":[{"path":"/etc/)" + slot + R"(","content":"x"})" + more +
                     R"(],"hooks":[)" + hooks + "]}");
