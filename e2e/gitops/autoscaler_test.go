@@ -149,7 +149,7 @@ func TestAutoscaler(t *testing.T) {
 	flux := newKustomization(t, name)
 	files := func(template string) []string {
 		workers := annotated(set{name: name, version: name, template: template}.String(), minSize+`: "2", `+maxSize+`: "9"`)
-		return []string{cluster(name), kubelet(name), workers}
+		return []string{cluster(name), fastDeletions(name), kubelet(name), workers}
 	}
 	var g *nodeGroup
 	step(t, "a set without replicas is a node group of the smallest size", func(t *testing.T) {

@@ -143,6 +143,12 @@ func cluster(name string) string {
 	return document("Cluster", name, "{controlPlane: {type: External}}")
 }
 
+// fastDeletions returns a ChangeBudget that lifts the default limit on deletions for the Clusters of this Kustomization.
+func fastDeletions(name string) string {
+	return document("ChangeBudget", name, "{clusterSelector: {matchLabels: {kustomize.toolkit.fluxcd.io/name: "+name+"}}, "+
+		"limits: [{name: deletions, operations: [MachineDelete], windows: [{durationSeconds: 60, max: 100}]}]}")
+}
+
 func kubelet(name string) string {
 	return document("MachinePackageVersion", name, fmt.Sprintf(`{packageName: kubelet, version: 1.34.4, disruption: RestartService,
   install: {method: Archive, artifacts: [{arch: amd64, url: "https://packages.example.com/%s.tar.gz", sha256: "%s"}]}}`,

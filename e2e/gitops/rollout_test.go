@@ -170,7 +170,7 @@ func TestReplicasLeftOut(t *testing.T) {
 	const name = "scaled"
 	flux := newKustomization(t, name)
 	files := func(more string) []string {
-		return []string{cluster(name), kubelet(name), set{name: name, version: name, more: more}.String()}
+		return []string{cluster(name), fastDeletions(name), kubelet(name), set{name: name, version: name, more: more}.String()}
 	}
 	keeps := func(t *testing.T, wanted int) {
 		t.Helper()

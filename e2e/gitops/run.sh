@@ -10,8 +10,6 @@ set -euo pipefail
 export RUN_DIR=${RUN_DIR:-.run/gitops} PORT_BASE=${PORT_BASE:-27000}
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
-# shellcheck source=e2e/lib.sh
-source "$ROOT/e2e/lib.sh"
 cd "$ROOT/e2e/gitops"
 unset ENDSTATE_KUBECONFIG # no cluster but its own
 
@@ -20,7 +18,6 @@ tests=${E2E_STORIES:-.}
 "$ROOT/hack/down.sh" >/dev/null
 [[ -n ${KEEP:-} ]] || trap '"$ROOT/hack/down.sh" >/dev/null' EXIT
 SIM_HOSTS=20 FLEET_DELAY_SCALE=0 "$ROOT/hack/up.sh" >/dev/null
-allow_deletions kubectl_admin >/dev/null
 PATH=$(kube_bin_dir):$BUILD_BIN:$PATH ENDSTATE_TEST_KUBECONFIG=$RUN_DIR/kubeconfig \
   "$ROOT/.cache/gitops/tests" -test.v -test.parallel 4 -test.timeout 10m -test.run "${tests// /|}" 2>&1 |
   sed -uE '/^=== /d; /^--- PASS/d; s/^ +--- PASS: Test/ok - /; s/^ *--- FAIL: Test/not ok - /; /^(not )?ok - /y/_/ /'

@@ -86,6 +86,7 @@ keeps_volumes() {
 }
 story_shrink() {
   local since
+  allow_deletions kubectl_admin
   kubectl_prod -n shop delete pods on-h{3,4,6} --ignore-not-found --grace-period 1
   start_caller h6 && start_caller h7 "$(pod_address h6)"
   since=$EPOCHSECONDS

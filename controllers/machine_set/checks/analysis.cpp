@@ -86,10 +86,9 @@ class StepAnalysis {
       metrics::advance(status, spec, it->second);
     if (status.result != CheckResult::running) return;
     const auto due = metrics::due_in(spec, status, s_.now);
-    if (due.count() == 0)
-      out_.queries.push_back(std::move(query));
-    else
-      reconcile::look_again(out_.again, due);
+    if (due.count() == 0) out_.queries.push_back(std::move(query));
+    // An answer that doesn't count, as after the clock was corrected, is asked for again only when it is old, and wakes nobody until then.
+    reconcile::look_again(out_.again, due.count() == 0 ? decltype(due)(api::interval(spec)) : due);
   }
   // The id includes a hash of the question, so an answer from before an edit doesn't count.
   reconcile::Query question(const api::MetricCheck& spec, const api::MetricSource& source) const {
