@@ -18,12 +18,17 @@ expose_writers() {
   in_shop create service loadbalancer writer --tcp 80:9376 --dry-run=client -o yaml | in_shop apply -f - && patiently 60 answers_outside
 }
 
+has_good_metallb() {
+  kubectl_admin get clusters.endstate.dev prod -o json | jq -e 'any(.status.controlPlane.addonRollouts[]; .name == "metallb" and .lastGood)'
+}
+
 story_addons() {
   local metallb=(addon add metallb --chart "$cache/metallb-chart.tgz" --registry "$registry" --cluster prod --timeout 280s)
   check "the workload's claims have volumes" answers 'Bound Bound' in_shop get pvc -o 'jsonpath={.items[*].status.phase}'
   check "it is called from outside, at an address of MetalLB" expose_writers
   refuses "a range with a host's address is refused" "overlaps the address of Host" \
     plugin "${metallb[@]}" --addresses "$(host_address h6)-$(host_address h7)"
+  check "its first version has stayed healthy, and counts as good" patiently 90 has_good_metallb
   kubectl_admin get clusters.endstate.dev prod -o json | jq '(.spec.addons[] | select(.name == "metallb")).progressDeadlineSeconds = 90' |
     kubectl_admin replace -f -
   start_prober -fs --noproxy '*' "$(balancer_url)"
