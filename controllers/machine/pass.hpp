@@ -288,6 +288,8 @@ void show_cordon(Pass& p);                                         // sets statu
 
 // outside/maintenance.cpp
 std::string maintenance_of(const MachineInput& in);  // returns a message; "" if there is none, or the machine is being deleted
+// Returns a write to the Host that must come before any other of the machine, also during a pause; usually there is none.
+std::optional<reconcile::Action> note_maintenance(const MachineInput& in);
 bool wants_maintenance_drain(const Pass& p);
 bool continue_maintenance(Pass& p);  // returns whether its drain is in progress
 bool begin_maintenance(Pass& p);     // returns whether its drain begins, or waits for a permit

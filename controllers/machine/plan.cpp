@@ -203,6 +203,11 @@ reconcile::Plan plan_active(const MachineInput& in) {
 namespace {
 
 reconcile::Plan plan_own(const MachineInput& in) {
+  if (auto note = note_maintenance(in)) {
+    reconcile::Plan out;
+    out.actions.push_back(std::move(*note));
+    return out;
+  }
   if (const auto message = who_pauses(in); !message.empty()) return plan_paused(in, message);
   const auto resumed = after_pause(in);
   return plan_active(resumed ? *resumed : in);

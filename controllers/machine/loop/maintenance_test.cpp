@@ -12,6 +12,12 @@ struct MaintainedWorld : ProtectedWorld {
   void maintain(const std::string& value) {
     patch(reconcile::resource_of<api::Host>, "default", "h1", "", R"({"spec":{"maintenance":)" + value + "}}");
   }
+  void further(const std::string& value) {
+    patch(reconcile::resource_of<api::Host>, "default", "h1", "", R"({"spec":{"maintenances":)" + value + "}}");
+  }
+  void set_status(const std::string& value) {
+    patch(reconcile::resource_of<api::Machine>, "default", "m1", "status", R"({"status":)" + value + "}");
+  }
 };
 
 }  // namespace
@@ -29,15 +35,45 @@ TEST_CASE_METHOD(MaintainedWorld, "a host in maintenance gets its update afterwa
   CHECK(settle([&] { return running("m1", "rev2"); }, 60));
 }
 
-TEST_CASE_METHOD(MaintainedWorld, "a maintenance drains by default, unless it is already under way without a drain", "[machine]") {
+TEST_CASE_METHOD(MaintainedWorld, "a maintenance drains by default, also beside one that doesn't, or if the status is lost", "[machine]") {
+  guard = [](const auto&) { return reconcile::Refused{"ChangeBudget", "b", "ScheduleClosed", "a freeze", std::chrono::seconds(2)}; };
   protects = false;
-  const bool is_under_way = GENERATE(false, true);
-  if (is_under_way) maintain(R"({"reason":"firmware","drain":false})");
+  if (GENERATE(false, true)) further(R"([{"reason":"power","drain":false}])");
   steps(5);
-  maintain(is_under_way ? R"({"drain":null})" : R"({"reason":"firmware"})");
+  maintain(R"({"reason":"firmware"})");
+  steps(5);
+  if (GENERATE(false, true)) set_status("null");
+  guard = nullptr;
   steps(60);
-  CHECK(condition("m1", "Maintenance") == (is_under_way ? "True/InMaintenance" : "True/Drained"));
-  CHECK(is_cordoned() == !is_under_way);
+  CHECK(condition("m1", "Maintenance") == "True/Drained");
+  CHECK(is_cordoned());
+}
+
+TEST_CASE_METHOD(MaintainedWorld, "a maintenance of format 5 isn't drained, whatever the status says, but the next one is", "[machine]") {
+  const auto pause = [&](const std::string& value) { annotate("m1", std::string(api::annotation::paused), value); };
+  protects = false;
+  maintain(R"({"reason":"firmware"})");
+  const std::string why = GENERATE("InMaintenance", "Progressing", "RebootRequired", "");
+  set_status(why.empty() ? "null"
+                         : R"({"hostAddress":null,"conditions":[{"type":"Maintenance","status":"False","reason":")" + why +
+                               R"(","message":"","lastTransitionTime":"2026-11-23T00:00:00Z"}]})");
+  if (GENERATE(false, true)) pause(R"("true")");
+  steps(30);
+  pause("null");
+  steps(30);
+  set_status("null");
+  steps(30);
+  CHECK(condition("m1", "Maintenance") == "True/InMaintenance");
+  CHECK_FALSE(is_cordoned());
+  CHECK(get<Pod>("db"));
+  SECTION("one beside it") { further(R"([{"reason":"power"}])"); }
+  SECTION("one after it, with the same reason") {
+    maintain("null");
+    steps(5);
+    maintain(R"({"reason":"firmware"})");
+  }
+  steps(60);
+  CHECK(condition("m1", "Maintenance") == "True/Drained");
 }
 
 TEST_CASE_METHOD(MaintainedWorld, "the drain for a maintenance waits for the guard, and for a protected pod as long as it takes",
@@ -89,9 +125,6 @@ TEST_CASE_METHOD(MaintainedWorld, "each maintenance of a failed machine has a pe
 }
 
 TEST_CASE_METHOD(MaintainedWorld, "a host stays drained until the last of its maintenances has ended", "[machine]") {
-  const auto further = [&](const std::string& value) {
-    patch(reconcile::resource_of<api::Host>, "default", "h1", "", R"({"spec":{"maintenances":)" + value + "}}");
-  };
   protects = false;
   maintain(R"({"reason":"disk"})");
   further(R"([{"reason":"power","drain":true}])");

@@ -11,6 +11,13 @@ namespace endstate::machine {
 
 namespace {
 
+// On a Host: what an unset spec.maintenance.drain means for the maintenance with that reason. It outlives the Machine's status.
+constexpr std::string_view drain_note = "endstate.dev/maintenance-drain";
+
+std::string note_for(const api::Maintenance& maintenance, bool drains) {
+  return (drains ? "true: " : "false: ") + maintenance.reason.str();
+}
+
 bool has_pods_to_move(const Pass& p) { return wants_maintenance_drain(p) && p.in_service && p.node_is == NodeIs::ours; }
 
 // Pods may have come back if somebody has removed the taint.
@@ -52,12 +59,29 @@ std::string maintenance_of(const MachineInput& in) {
   return "Host " + in.host->metadata.name.str() + " is in maintenance: " + std::string(cut(maintenance_reasons(*in.host), 800));
 }
 
-// The default doesn't apply to a maintenance that is under way without a drain, as those of format 5 are: people may be at work.
+// Format 5 didn't drain by default, and the upgrade must not evict pods while people are at work. So the default needs proof that the
+// maintenance is younger: a status from before it, with the field hostAddress, which that format lacks.
+std::optional<reconcile::Action> note_maintenance(const MachineInput& in) {
+  if (!in.host) return std::nullopt;
+  const auto& meta = in.host->metadata;
+  const auto& first = in.host->spec.maintenance;
+  const auto noted = meta.annotations.get(drain_note);
+  const bool needs_note = first && !first->drain.has_value();
+  if (needs_note ? noted == note_for(*first, true) || noted == note_for(*first, false) : noted.empty()) return std::nullopt;
+  Pass p(in);
+  assess(p);
+  p.check_namespace(*in.host);
+  const bool drains = !p.in_service || !p.machine.status.host_address.empty();
+  return reconcile::write::annotate(reconcile::kind_of<api::Host>, meta, drain_note,
+                                    needs_note ? reconcile::Value(note_for(*first, drains)) : reconcile::Value(),
+                                    "note whether the maintenance of host " + meta.name.str() + " drains");
+}
+
 bool wants_maintenance_drain(const Pass& p) {
-  if (!p.in.host || !is_in_maintenance(*p.in.host)) return false;
-  const auto* shown = find_condition(p.machine.status.conditions, api::condition::maintenance);
-  const bool by_default = !shown || shown->reason != reason::in_maintenance;
-  return std::ranges::any_of(maintenances_of(*p.in.host), [&](const auto& one) { return one.drain.value_or(by_default); });
+  if (!p.in.host) return false;
+  const auto noted = p.in.host->metadata.annotations.get(drain_note);
+  return std::ranges::any_of(maintenances_of(*p.in.host),
+                             [&](const auto& one) { return one.drain.value_or(noted != note_for(one, false)); });
 }
 
 bool begin_maintenance(Pass& p) {
