@@ -223,7 +223,7 @@ std::optional<std::string> pods_in_the_way(Pass& p, bool unless_evicted);
 bool volumes_detached(Pass& p);  // after the drain: returns whether there are no more volumes to wait for
 
 // Returns whether the Host may be freed in this pass: its local volumes are known, and it is marked if it has any.
-bool local_volumes_recorded(Pass& p, std::chrono::nanoseconds left);
+bool local_volumes_recorded(Pass& p);
 // Returns which local volume the host has or may have, in words, or "" if it has none. nullopt: they have been asked for.
 std::optional<std::string> local_volume_on_host(Pass& p);
 

@@ -115,7 +115,7 @@ void finish(Pass& p, bool wiped) {
   // If the agent comes back later, it must still find that its host is released, even if the Host object is gone.
   const bool keep_assignment = !wiped;
   const bool disturbs = p.seen() && (p.node_is == NodeIs::ours || (p.assignment && !keep_assignment));
-  if ((!wiped && waits_for_silent_host(p)) || !local_volumes_recorded(p, left_for_node(p))) return;
+  if ((!wiped && waits_for_silent_host(p)) || !local_volumes_recorded(p)) return;
   if (disturbs && !p.ask(deletion_request(p))) return;
   if (!remove_node(p)) return;
   if (p.assignment && !keep_assignment && p.seen()) {  // after the Node, because the assignment shows whose Node that is

@@ -97,6 +97,7 @@ bool volumes_detached(Pass& p) {
               name_some(**p.in.volumes, [](const auto& a) { return name_of_attachment(*a); }), left);
 }
 
+// A listing that fails is tried again for the time limit of a wipe. After that, the host counts as one that may have volumes.
 std::optional<std::string> local_volume_on_host(Pass& p) {
   const auto node = p.node_is == NodeIs::ours ? p.in.node->metadata : node_named(node_name_of(*p.in.host));
   const auto& answer = p.in.local_volumes;
@@ -104,22 +105,27 @@ std::optional<std::string> local_volume_on_host(Pass& p) {
     p.out.queries.push_back(ask_for_local_volumes(p.in.connection, detach_again / 2, &node));
     p.again(detach_again);
   }
-  if (!answer) return std::nullopt;
-  const auto of = " of Cluster " + p.machine.spec.cluster_name.str();
-  if (!answer->body) return "it may have local volumes" + of + ", which can't be listed (" + message_of(answer->body.error()) + ")";
-  const auto claim = LocalVolumeIndex(*answer).claim_on(node);
-  return claim.empty() ? claim : "it has the local volume of the claim " + claim + of;
+  const auto& shown = p.machine.status.blocked_by;
+  const bool has_failed_before = shown && shown->reason == reason::local_volumes;
+  if (!answer) {
+    if (has_failed_before) p.status.blocked_by = shown;
+    return std::nullopt;
+  }
+  const auto& cluster = p.machine.spec.cluster_name;
+  auto found = local_volume_in(*answer, node, cluster);
+  const auto left = p.left(has_failed_before ? shown->since : p.now, node_deletion_timeout(p.limits()));
+  if (!is_worth_asking_again(*answer) || !p.forced().empty() || left <= left.zero()) return found;
+  p.block("Cluster", cluster, reason::local_volumes, found);
+  return std::nullopt;
 }
 
 // A wipe leaves the data of volumes alone, so the next cluster would get them with the host.
-bool local_volumes_recorded(Pass& p, std::chrono::nanoseconds left) {
+bool local_volumes_recorded(Pass& p) {
   if (!p.in.host || !p.seen() || !p.in_service || p.orphans || keeps_local_volumes(*p.in.host)) return true;
   const auto& host = *p.in.host;
-  const auto& answer = p.in.local_volumes;
-  const bool may_pass = answer && !answer->body && answer->body.error().code != reconcile::Code::forbidden && left.count() > 0;
   const auto found = local_volume_on_host(p);
-  if (!found || may_pass) {
-    p.condition(api::condition::deleting, ConditionStatus::true_, reason::deleting, found.value_or("looking for local volumes"));
+  if (!found) {
+    p.condition(api::condition::deleting, ConditionStatus::true_, reason::deleting, "looking for local volumes");
     return false;
   }
   if (found->empty()) return true;

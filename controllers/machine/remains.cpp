@@ -7,6 +7,8 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/plan.hpp"
+#include "controllers/machine/refusals.hpp"
+#include "controllers/model/local_volumes.hpp"
 
 namespace endstate::machine {
 
@@ -68,6 +70,17 @@ bool is_marked(const api::Host& host) {
 
 bool keeps_local_volumes(const api::Host& host) {
   return is_marked(host) && find_condition(host.status.conditions, api::condition::wiped)->reason == reason::local_volumes;
+}
+
+std::string local_volume_in(const reconcile::Fact& listing, const reconcile::ObjectMeta& node, const Text& cluster) {
+  const auto of = " of Cluster " + cluster.str();
+  if (!listing.body) return "it may have local volumes" + of + ", which can't be listed (" + message_of(listing.body.error()) + ")";
+  const auto claim = LocalVolumeIndex(listing).claim_on(node);
+  return claim.empty() ? claim : "it has the local volume of the claim " + claim + of;
+}
+
+bool is_worth_asking_again(const reconcile::Fact& listing) {
+  return !listing.body && listing.body.error().code != reconcile::Code::forbidden;
 }
 
 bool is_long_gone(const MachineRemains& r) {

@@ -43,7 +43,10 @@ bool waits_for_silent_host(Pass& p) {
   if (pods && pods->empty()) return false;
   p.again(look_again);
   const auto* before = held_drain(p.machine.status);
-  if (!pods && before == nullptr) return true;
+  if (!pods && before == nullptr) {
+    p.status.blocked_by = p.machine.status.blocked_by;  // the wait for local volumes is timed by it
+    return true;
+  }
   const auto message = !pods ? before->message.str()
                              : "its host can't be reached, and may still run " + *pods +
                                    ". Make sure that it is off, and then annotate the Machine endstate.dev/force-delete=WHY";

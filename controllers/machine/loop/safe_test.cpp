@@ -153,3 +153,16 @@ TEST_CASE_METHOD(SafeWorld, "an agent's late wipe doesn't free a host with volum
   CHECK_FALSE(claimable(*get<api::Host>("h1")));
   CHECK_THAT(wiped(), Catch::StartsWith("LocalVolumes"));
 }
+
+TEST_CASE_METHOD(SafeWorld, "a deletion asks again for volumes that can't be listed, until its time limit", "[machine]") {
+  protects = false;
+  query_errors[std::string(local_volumes_query)] = {reconcile::Code::throttled, "too many requests"};
+  remove("m1");
+  minutes(4);
+  REQUIRE(m("m1"));
+  const bool heals = GENERATE(false, true);
+  if (heals) query_errors.clear();
+  minutes(3);
+  CHECK_FALSE(m("m1"));
+  CHECK(claimable(*get<api::Host>("h1")) == heals);
+}

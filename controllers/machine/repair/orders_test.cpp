@@ -53,6 +53,30 @@ TEST_CASE("a host isn't reinstalled while local volumes can't be ruled out", "[r
   CHECK(result_of(w) == "5ca1ab1e-1 Failed LocalVolumes");
 }
 
+TEST_CASE("a Reinstall asks again for volumes that can't be listed, until its time limit", "[repair]") {
+  RepairWorld w;
+  w.local_volumes->body = reconcile::fail(reconcile::Code::throttled, "too many requests");
+  w.order(Step::reinstall);
+  const auto start = w.now;
+  for (; w.now < start + 290s; w.now += 10s) w.pass();
+  CHECK_FALSE(w.machine.status.operation);
+  REQUIRE(w.machine.status.blocked_by);
+  CHECK(w.machine.status.blocked_by->reason == "LocalVolumes");
+  SECTION("they can be listed again") {
+    w.local_volumes.emplace();
+    w.pass();
+    CHECK(w.machine.status.operation);
+  }
+  SECTION("they can't") {
+    const auto failure = std::exchange(w.local_volumes, std::nullopt);  // an answer that is late doesn't restart the clock
+    w.pass();
+    w.local_volumes = failure;
+    w.now += 20s;
+    w.pass();
+    CHECK(result_of(w) == "5ca1ab1e-1 Failed LocalVolumes");
+  }
+}
+
 TEST_CASE("the agent carries out an order, or the BMC if the agent can't", "[repair]") {
   struct Case {
     Step step;
