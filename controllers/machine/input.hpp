@@ -111,8 +111,12 @@ struct MachineRemains {
   Ref<api::HostAssignment> assignment;
   Ref<api::Host> host;  // of that namespace, with the assignment's name as uid; null if it is gone
   Ref<Node> node;
-  Ref<api::Machine> successor{};  // the Machine that has claimed that Host since; null if none has
+  Ref<api::Machine> successor{};                   // the Machine that has claimed that Host since; null if none has
+  std::optional<reconcile::Fact> local_volumes{};  // the answer to remains_query(), unless it is too old
 };
+
+// Query::id of the local volumes of the host that has this assignment.
+inline std::string remains_query(const api::HostAssignment& a) { return "volumes-of-" + a.metadata.name.str(); }
 
 // Query::id of the pods of a Node that is drained for a maintenance. An answer from before the last edit of the Host has another one.
 inline std::string maintenance_query(const api::Host& host) { return "pods-at-" + std::to_string(host.metadata.generation.value_or(0)); }

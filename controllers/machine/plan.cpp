@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
@@ -222,6 +223,7 @@ reconcile::Plan plan(const MachineInput& in) {
   auto left = plan_remains(in.remains, std::chrono::floor<std::chrono::seconds>(in.now.wall));
   out.permit = std::move(left.permit);
   out.actions = std::move(left.actions);
+  std::ranges::move(left.queries, std::back_inserter(out.queries));
   if (left.again) reconcile::look_again(out.again, *left.again);
   return out;
 }

@@ -119,7 +119,8 @@ std::optional<std::string> local_volume_on_host(Pass& p) {
   return std::nullopt;
 }
 
-// A wipe leaves the data of volumes alone, so the next cluster would get them with the host.
+// A wipe leaves the data of volumes alone, so the next cluster would get them with the host. If the cluster can't be seen, the
+// Host stays marked as not wiped, and plan_remains() looks for volumes before it ends that.
 bool local_volumes_recorded(Pass& p) {
   if (!p.in.host || !p.seen() || !p.in_service || p.orphans || keeps_local_volumes(*p.in.host)) return true;
   const auto& host = *p.in.host;
@@ -129,16 +130,8 @@ bool local_volumes_recorded(Pass& p) {
     return false;
   }
   if (found->empty()) return true;
-  const auto message = *found + ": delete their data on the host, and set status.phase to Ready";
-  p.out.actions.push_back(host_phase(host, api::HostPhase::failed,
-                                     {.type = api::condition::wiped,
-                                      .status = ConditionStatus::false_,
-                                      .reason = reason::local_volumes,
-                                      .message = message,
-                                      .last_transition_time = p.now},
-                                     0));
-  p.out.actions.back().why = "host " + host.metadata.name.str() + " must not take its volumes to another cluster";
-  p.warn(reason::not_wiped, "Delete", "Host " + host.metadata.name.str() + " is kept from being claimed: " + message);
+  p.out.actions.push_back(mark_local_volumes(host, *found, p.now));
+  p.warn(reason::not_wiped, "Delete", "Host " + host.metadata.name.str() + " is kept from being claimed: " + *found);
   return false;
 }
 

@@ -51,6 +51,28 @@ Action release_remains(const MachineRemains& r) {
   return a;
 }
 
+// Returns whether the Host is marked as not wiped, and its agent's report ends that.
+bool frees_host(const MachineRemains& r) {
+  const auto& kept = r.assignment->status.kept;
+  return r.host && is_marked(*r.host) && !keeps_local_volumes(*r.host) && (!is_long_gone(r) || (kept && kept->machine_uid.empty()));
+}
+
+// Returns whether the host is known to have no local volumes, and marks it if it has. Its machine may have gone while the cluster couldn't
+// be seen, so that nobody has looked yet.
+bool rule_out_volumes(const MachineRemains& r, WallTime now, reconcile::Plan& out) {
+  constexpr std::chrono::seconds period{10};
+  const auto node = r.node ? r.node->metadata : node_named(r.assignment->spec.node_name);
+  out.queries.push_back(ask_for_local_volumes(r.connection, period / 2, &node));
+  out.queries.back().id = remains_query(*r.assignment);
+  if (r.local_volumes && !is_worth_asking_again(*r.local_volumes)) {
+    const auto found = local_volume_in(*r.local_volumes, node, r.cluster.name);
+    if (found.empty()) return true;
+    out.actions.push_back(mark_local_volumes(*r.host, found, now));
+  }
+  reconcile::look_again(out.again, period);
+  return false;
+}
+
 }  // namespace
 
 Action host_phase(const api::Host& host, api::HostPhase phase, Condition wiped, std::uint8_t stage) {
@@ -83,6 +105,18 @@ bool is_worth_asking_again(const reconcile::Fact& listing) {
   return !listing.body && listing.body.error().code != reconcile::Code::forbidden;
 }
 
+Action mark_local_volumes(const api::Host& host, const std::string& found, WallTime now) {
+  Action a = host_phase(host, api::HostPhase::failed,
+                        {.type = api::condition::wiped,
+                         .status = ConditionStatus::false_,
+                         .reason = reason::local_volumes,
+                         .message = found + ": delete their data on the host, and set status.phase to Ready",
+                         .last_transition_time = now},
+                        0);
+  a.why = "host " + host.metadata.name.str() + " must not take its volumes to another cluster";
+  return a;
+}
+
 bool is_long_gone(const MachineRemains& r) {
   const auto& a = *r.assignment;
   return is_ignored(a) ? !(a.status.kept->machine_uid == a.spec.machine_uid) : was_succeeded(r);
@@ -97,6 +131,7 @@ reconcile::Plan plan_remains(const std::vector<MachineRemains>& remains, WallTim
       out.again = std::chrono::milliseconds(1'000);
       break;
     }
+    if (!given_up && frees_host(r) && !was_given_back(r) && !rule_out_volumes(r, now, out)) continue;
     out.permit = reconcile::PermitRequest{.cluster = r.cluster,
                                           .operation = api::operation::machine_delete,
                                           .subject = {r.cluster.name_space, r.assignment->spec.node_name},
@@ -116,8 +151,7 @@ reconcile::Plan plan_remains(const std::vector<MachineRemains>& remains, WallTim
         r.node->metadata.annotations.get(api::annotation::machine_uid) == r.assignment->spec.machine_uid.view())
       remove(kind_of<Node>, r.node->metadata);
     remove(kind_of<api::HostAssignment>, r.assignment->metadata);
-    const auto& kept = r.assignment->status.kept;
-    if (!r.host || !is_marked(*r.host) || keeps_local_volumes(*r.host) || (long_gone && (!kept || !kept->machine_uid.empty()))) continue;
+    if (!frees_host(r)) continue;
     Action a = host_phase(*r.host, api::HostPhase::ready,
                           {.type = api::condition::wiped,
                            .status = ConditionStatus::true_,

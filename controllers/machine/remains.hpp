@@ -15,6 +15,7 @@ bool keeps_local_volumes(const api::Host& host);  // it is marked for these, whi
 // Returns which local volume the node has or may have by this listing, in words, or "" if it has none.
 std::string local_volume_in(const reconcile::Fact& listing, const reconcile::ObjectMeta& node, const Text& cluster);
 bool is_worth_asking_again(const reconcile::Fact& listing);  // it has failed, and not for lack of a right
+reconcile::Action mark_local_volumes(const api::Host& host, const std::string& found, WallTime now);
 
 // Returns whether a restore has brought the assignment back, and the host has been wiped of that machine since.
 bool is_long_gone(const MachineRemains& r);

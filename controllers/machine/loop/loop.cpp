@@ -199,12 +199,16 @@ std::optional<Result<AttachedTo>> read_node_volumes(const Snapshot& s) {
   return decode<AttachedTo>(*fact->second.body, pool);
 }
 
+std::optional<reconcile::Fact> recent_answer(const Snapshot& s, std::string_view query) {
+  const auto fact = s.memory.facts.find(query);
+  if (fact == s.memory.facts.end() || s.now.mono - fact->second.at > std::chrono::seconds(10)) return std::nullopt;
+  return fact->second;
+}
+
 void read_drain(const Snapshot& s, MachineInput& in) {
   const auto& op = in.machine->status.operation;
   if (!op && in.host && is_in_maintenance(*in.host)) in.pods_now = listed<DrainPod>(s, maintenance_query(*in.host));
-  if (const auto fact = s.memory.facts.find(local_volumes_query);
-      fact != s.memory.facts.end() && s.now.mono - fact->second.at <= std::chrono::seconds(10))
-    in.local_volumes = fact->second;
+  in.local_volumes = recent_answer(s, local_volumes_query);
   if (op || in.machine->metadata.deleting()) in.pods = listed<DrainPod>(s, pods_query);
   if (!op) return;
   in.pods_now = listed<DrainPod>(s, pods_now_query);
@@ -317,6 +321,7 @@ bool read_remains(const Snapshot& s, const Key& key, const api::Cluster& cluster
     if (!hosts.empty()) r.host = hosts.front();
     if (const auto* claim = r.host ? claim_of(*r.host) : nullptr) r.successor = s.view.get<api::Machine>("", key.name_space, claim->name);
     if (!a->spec.node_name.empty()) r.node = s.view.get<Node>(connection, {}, a->spec.node_name);
+    r.local_volumes = recent_answer(s, remains_query(*a));
     out.push_back(std::move(r));
   }
   return true;

@@ -166,3 +166,22 @@ TEST_CASE_METHOD(SafeWorld, "a deletion asks again for volumes that can't be lis
   CHECK_FALSE(m("m1"));
   CHECK(claimable(*get<api::Host>("h1")) == heals);
 }
+
+TEST_CASE_METHOD(SafeWorld, "a host that was given up while its cluster couldn't be seen is freed only without volumes", "[machine]") {
+  const bool has_volume = GENERATE(false, true);
+  patch(resource_of<Node>, "", "h1", "", R"({"metadata":{"labels":{"disks":"fast"}}})");
+  volume(pinned(R"("local":{"path":"/mnt/db"})", label_in("disks", has_volume ? "fast" : "slow")));
+  query_errors[remains_query(*assignment_of("m1"))] = {reconcile::Code::throttled, "too many requests"};
+  blind();
+  annotate("m1", std::string(api::annotation::force_delete), R"("the site is cut off")");
+  remove("m1");
+  REQUIRE(settle([&] { return !m("m1"); }, 10));
+  sees_again();
+  minutes(2);
+  CHECK_THAT(wiped(), Catch::StartsWith("NotWiped"));
+  query_errors.clear();
+  minutes(1);
+  CHECK(view.list<api::HostAssignment>("").empty());
+  CHECK(claimable(*get<api::Host>("h1")) == !has_volume);
+  if (has_volume) CHECK_THAT(wiped(), Catch::StartsWith("LocalVolumes") && Catch::Contains("shop/data"));
+}
