@@ -20,9 +20,9 @@ bool is_readied_by_hand(const v1alpha1::Host& h) {
 bool prevails(const v1alpha1::Host& twin, const v1alpha1::Host& host) {
   const auto &its = twin.metadata, &own = host.metadata;
   if (its.key() == own.key()) return false;
+  if (is_established(twin)) return true;
   const bool is_trusted = its.name_space == own.name_space || its.name_space == v1alpha1::system_namespace;
   if (is_readied_by_hand(host) && !is_trusted) return false;
-  if (is_established(twin)) return true;
   if (is_readied_by_hand(twin) != is_readied_by_hand(host)) return is_readied_by_hand(twin);
   return its.creation_timestamp != own.creation_timestamp ? its.creation_timestamp < own.creation_timestamp : its.key() < own.key();
 }

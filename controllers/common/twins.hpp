@@ -19,7 +19,8 @@ std::vector<reconcile::Ref<v1alpha1::Host>> hosts_of_server(const reconcile::Vie
 // Returns whether a Machine uses the Host, or an agent has proved that there is a server behind it.
 bool is_established(const v1alpha1::Host& host);
 // Returns the twin because of which the Host may neither enrol nor be claimed, or null. Whoever may write Hosts in one namespace can give
-// them any address and any status. So no twin from another tenant's namespace counts against a Host that could be used already.
+// them any address and any status, so no twin counts against an established Host. Against one that was set Ready by hand, a twin from
+// another tenant's namespace counts as soon as it is established.
 reconcile::Ref<v1alpha1::Host> prevailing_twin(const v1alpha1::Host& host, const std::vector<reconcile::Ref<v1alpha1::Host>>& twins);
 // For a message to the readers of `host`, who may not learn what other namespaces have.
 std::string twin_for_readers_of(const v1alpha1::Host& host, const v1alpha1::Host& twin);

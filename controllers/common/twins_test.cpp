@@ -34,11 +34,19 @@ TEST_CASE("of two Hosts of one server, the one that works prevails, or else the 
   CHECK(duplicates(twin("a", 1, Is::readied), twin("endstate-system", 2, Is::claimed)) == "first");
 }
 
-TEST_CASE("no tenant disables a Host of another one that can be used", "[hosts]") {
-  CHECK(duplicates(twin("a", 1, Is::claimed), twin("b", 2, GENERATE(Is::readied, Is::claimed))).empty());
-  auto marked = std::make_shared<api::Host>(*twin("b", 2, Is::readied));  // in the moment before it was readied
-  marked->status.conditions = {{.type = "Enrolled", .status = reconcile::ConditionStatus::false_, .reason = "DuplicateHost"}};
-  CHECK(duplicates(twin("a", 1, Is::claimed), marked).empty());
+TEST_CASE("no tenant disables a Host of another one that is in use", "[hosts]") {
+  CHECK(duplicates(twin("a", 1, Is::claimed), twin("b", 2, Is::claimed)).empty());
+}
+
+TEST_CASE("to set a Host Ready by hand doesn't make it a second Host of a server that another tenant uses", "[hosts]") {
+  auto readied = std::make_shared<api::Host>(*twin("b", GENERATE(1, 3), Is::readied));
+  if (GENERATE(false, true))
+    readied->status.conditions = {{.type = "Enrolled", .status = reconcile::ConditionStatus::false_, .reason = "DuplicateHost"}};
+  auto enrolled = std::make_shared<api::Host>(*twin("a", 2, Is::readied));
+  enrolled->status.conditions = {{.type = "Enrolled", .status = reconcile::ConditionStatus::true_}};
+  CHECK(duplicates(enrolled, readied) == "second");
+  CHECK(duplicates(twin("a", 2, Is::claimed), readied) == "second");
+  CHECK(duplicates(twin("a", 2, Is::readied), readied).empty());  // until one of them is claimed
 }
 
 TEST_CASE("a server is known by its address in any spelling, within its network", "[hosts]") {
