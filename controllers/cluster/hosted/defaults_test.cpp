@@ -153,6 +153,7 @@ TEST_CASE("a new Cluster starts on a deleted one's data only if it is told to", 
   auto m = running(1);
   const bool has_volumes = GENERATE(true, false);
   if (has_volumes) add_volumes(m);
+  const auto before = m.cluster;
   delete_and_create_again(m);
   const auto ca = m.facts.cas[0].issuing;
   m.cluster.metadata.annotations.set(api::annotation::reuse_data, "false");
@@ -162,8 +163,25 @@ TEST_CASE("a new Cluster starts on a deleted one's data only if it is told to", 
   CHECK(m.is("Ready", ConditionStatus::false_));
   CHECK_THAT(message_of(m, "Stalled"), Contains("secret/hz-a-ca") && Contains("reuse-data=true") && Contains("kubectl delete"));
   CHECK(Contains("pvc/data-hz-a-etcd-0").match(message_of(m, "Stalled")) == has_volumes);
-  SECTION("it is told to, or restored") {
-    m.cluster.metadata.annotations.set(GENERATE("endstate.dev/reuse-data", "endstate.dev/identity-uid"), "true");
+  SECTION("its manifest was exported from a restored Cluster") {
+    m.cluster.metadata.annotations.set("endstate.dev/identity-uid", before.metadata.uid);
+    m.settle(10);
+    CHECK(m.writes == 0);
+    CHECK(m.why("Stalled") == api::reason::retained_data);
+  }
+  SECTION("it is restored from a backup, with its keys and its status") {
+    m.cluster.metadata.annotations.set("endstate.dev/identity-uid", before.metadata.uid);
+    m.cluster.status = before.status;
+    m.cluster.status.control_plane.etcd.reset();
+    m.facts.volumes.clear();
+    m.settle(20);
+    CHECK(m.why("Stalled") != api::reason::retained_data);
+    CHECK(message_of(m, "Ready") == "not ready: etcd 0 of 1");  // it waits for the data of its ClusterRestore
+    CHECK_FALSE(m.facts.workloads.empty());
+    CHECK(m.facts.cas[0].issuing == ca);
+  }
+  SECTION("it is told to") {
+    m.cluster.metadata.annotations.set(api::annotation::reuse_data, "true");
     m.settle(20);
     INFO(message_of(m, "Ready"));
     CHECK(m.is("Ready", ConditionStatus::true_));

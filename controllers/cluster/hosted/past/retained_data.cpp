@@ -1,6 +1,5 @@
 #include "controllers/cluster/hosted/past/retained_data.hpp"
 
-#include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "controllers/cluster/hosted/children/secret_requests.hpp"
 #include "controllers/cluster/hosted/past/volume_notes.hpp"
@@ -30,9 +29,9 @@ bool is_made_for(const reconcile::Secret& key, const v1alpha1::Cluster& cluster)
 }
 
 std::optional<HostedProblem> retained_data(const HostedInput& in) {
-  using v1alpha1::annotation::identity_uid, v1alpha1::annotation::reuse_data;
+  using v1alpha1::annotation::reuse_data;
   const auto& meta = in.cluster.metadata;
-  if (meta.annotations.get(reuse_data) == "true" || meta.annotations.has(identity_uid)) return std::nullopt;
+  if (meta.annotations.get(reuse_data) == "true") return std::nullopt;
   if (std::ranges::any_of(in.facts.workloads, [](const auto& one) { return !one.second.metadata.deleting(); })) return std::nullopt;
   std::vector<std::string> found;
   bool has_own_keys = false;

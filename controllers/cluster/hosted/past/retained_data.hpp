@@ -13,8 +13,8 @@ std::string retained_text(const std::string& name_space, const std::string& clus
 
 bool is_made_for(const reconcile::Secret& key, const v1alpha1::Cluster& cluster);
 
-// For a Cluster without a status. Returns nullopt if there is no such data, if the Cluster says that it wants it or is restored from a
-// backup, or if the control plane still runs: then only the Cluster's object was lost.
+// For a Cluster without a status. Returns nullopt if there is no such data, if the Cluster says that it wants it, or if the control
+// plane still runs: then only the Cluster's object was lost. A Cluster that is restored from a backup has its status.
 std::optional<HostedProblem> retained_data(const HostedInput& input);
 
 }  // namespace endstate::cluster
