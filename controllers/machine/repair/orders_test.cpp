@@ -394,6 +394,12 @@ TEST_CASE("an order that ends badly says why", "[repair]") {
     w.live(4);
     CHECK(result_of(w) == "5ca1ab1e-1 Lost HostLost");
   }
+  SECTION("pods that can't be listed") {
+    w.pods_error = reconcile::Error{reconcile::Code::throttled, "too many requests"};
+    w.order(Step::evict).timeout = 60s;
+    w.live(20);
+    CHECK(result_of(w) == "5ca1ab1e-1 Failed DrainBlocked");
+  }
   SECTION("a pod that can't be evicted") {
     w.alive = false;
     w.pods.emplace_back().metadata.uid = "p1";

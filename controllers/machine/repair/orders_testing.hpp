@@ -134,6 +134,7 @@ class RepairWorld {
   std::vector<reconcile::Outcome> failures;   // of the last pass
   std::vector<api::HostRequest> carried_out;  // by the agent
   std::optional<reconcile::Fact> local_volumes = reconcile::Fact{};
+  std::optional<reconcile::Error> pods_error;  // set: they can't be listed
   InstallerFacts installer;
   std::vector<std::string> jobs;  // that were created
   reconcile::Plan last;
@@ -159,6 +160,7 @@ class RepairWorld {
     std::vector<Ref<DrainPod>> listed;
     for (const auto& pod : pods) listed.push_back(std::make_shared<DrainPod>(pod));
     in.pods = Result<std::vector<Ref<DrainPod>>>(listed);
+    if (pods_error) in.pods = Result<std::vector<Ref<DrainPod>>>(reconcile::fail(*pods_error));
     in.pods_now = in.pods;
     in.local_volumes = local_volumes;
     in.refused = refused_;
