@@ -55,11 +55,39 @@ std::string from(std::string_view source, std::string_view message) {
   return text;
 }
 
+constexpr std::string_view addon_prefix = "addon.";
+
+Text gate_of_addon(const Text& name) { return Text(std::string(addon_prefix) + name.str()); }
+
 // The gate addon.NAME belongs to the add-on NAME. If the Cluster has disabled that, no pod would ever report it.
 bool is_of_disabled_addon(const Pass& p, const Text& type) {
   if (!p.in.cluster) return false;
   const auto& all = p.in.cluster->status.control_plane.addons;
-  return std::any_of(all.begin(), all.end(), [&](const auto& a) { return !api::enabled(a) && type.str() == "addon." + a.name.str(); });
+  return std::any_of(all.begin(), all.end(), [&](const auto& a) { return !api::enabled(a) && type == gate_of_addon(a.name); });
+}
+
+bool has_only_ready_pods(const Pass& p, std::string_view type) {
+  const auto says_ready = [](const auto& c) { return c.type == "Ready" && c.status == ConditionStatus::true_; };
+  return std::ranges::all_of(p.in.gate_pods, [&](const auto& pod) {
+    return pod->metadata.labels.get(api::label::readiness_gate) != type ||
+           (!pod->metadata.deleting() && std::ranges::any_of(pod->status.conditions, says_ready));
+  });
+}
+
+// The pods of add-ons count without being listed. On a node that serves, they do so from when they are Ready, which the gate's condition
+// remembers: an upgrade of endstate from format 5 must neither close nor repair a node whose pod was broken before.
+bool counts_unlisted(const Pass& p, std::string_view type) {
+  if (!type.starts_with(addon_prefix) || p.node_is != NodeIs::ours) return false;
+  return !is_open(p) || p.updating() || find_condition(p.machine.status.conditions, type) != nullptr || has_only_ready_pods(p, type);
+}
+
+// That memory must outlast the time between a pod and its successor.
+void remember_unlisted(Pass& p) {
+  for (const auto& addon : p.in.cluster->status.addons) {
+    const Text type = gate_of_addon(addon.name);
+    if (find_condition(p.machine.status.conditions, type) && !find_condition(p.status.conditions, type) && !is_of_disabled_addon(p, type))
+      p.condition(type, ConditionStatus::unknown, reason::waiting_for_pod, "no pod of this add-on is seen on the node");
+  }
 }
 
 std::vector<Text> required_types(const Pass& p) {
@@ -74,8 +102,8 @@ std::vector<Text> required_types(const Pass& p) {
   if (is_member(p.machine, p.in.cluster.get())) add({{.condition_type = api::kubeadm::member_healthy}});
   for (const Package& package : p.in.packages)
     if (package.version) add(package.version->spec.readiness_gates);
-  for (const auto& pod : p.in.gate_pods)  // the pods of add-ons count without being listed
-    if (const auto type = pod->metadata.labels.get(api::label::readiness_gate); type.starts_with("addon.") && p.node_is == NodeIs::ours)
+  for (const auto& pod : p.in.gate_pods)
+    if (const auto type = pod->metadata.labels.get(api::label::readiness_gate); counts_unlisted(p, type))
       add({{.condition_type = Text(type)}});
   return types;
 }
@@ -334,6 +362,7 @@ void judge_gates(Pass& p) {
       p.worst_gate = i;
     }
   }
+  remember_unlisted(p);
   if (p.in.agent_silence && !p.silent()) p.again(p.in.agent_lasts - *p.in.agent_silence + std::chrono::seconds(1));
   if (const auto left = left_for_new_lease(p); left && left->count() > 0) p.again(*left);
 }

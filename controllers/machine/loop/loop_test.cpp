@@ -665,10 +665,42 @@ TEST_CASE_METHOD(Ready, "pods of DaemonSets are gates of their node", "[machine]
     pod(host_name(), "net-1", label("NetworkReady") + of_daemon_set);
     pod(host_name(), "router", label("addon.network") + of_daemon_set);
     ready("net-1", "True");
+    for (int i = 0; i < 60; ++i) step();  // as after an upgrade of endstate, the node serves, and the pod was never seen Ready
+    CHECK(condition("m1", "Ready") == "True/Ready");
+    CHECK(m("m1")->status.signs.empty());
+    CHECK_FALSE(has_taint(*node_of("m1"), "endstate.dev/not-ready"));
+    SECTION("it has been Ready") {
+      ready("router", "True");
+      ready("router", "False");
+    }
+    SECTION("its predecessor has been Ready") {
+      patch(resource_of<api::Cluster>, "default", "c", "status", R"({"status":{"addons":[{"name":"network"}]}})");
+      ready("router", "True");
+      must({.verb = Verb::remove, .resource = &resource_of<Pod>, .name_space = "default", .name = "router"});
+      for (int i = 0; i < 10; ++i) step();
+      CHECK(condition("m1", "Ready") == "True/Ready");
+      pod(host_name(), "router", label("addon.network") + of_daemon_set);
+    }
+    SECTION("the node is closed") {
+      ready("net-1", "False");
+      REQUIRE(settle([&] { return has_taint(*node_of("m1"), "endstate.dev/not-ready"); }, 40));
+      ready("net-1", "True");
+    }
+    for (int i = 0; i < 40; ++i) step();
     CHECK(condition("m1", "Ready") == "False/WaitingForPod");
+    CHECK(has_taint(*node_of("m1"), "endstate.dev/not-ready"));
     ready("router", "True");
     CHECK(running("m1", "rev1"));
     CHECK_FALSE(has_taint(*node_of("m1"), "endstate.dev/not-ready"));
+  }
+  SECTION("an update doesn't end while the pod of an add-on isn't Ready") {
+    pod(host_name(), "net-1", label("NetworkReady") + of_daemon_set);
+    pod(host_name(), "router", label("addon.network") + of_daemon_set);
+    ready("net-1", "True");
+    update("m1", "k-2", "rev2");
+    CHECK_FALSE(settle([&] { return running("m1", "rev2"); }, 60));
+    ready("router", "True");
+    CHECK(settle([&] { return running("m1", "rev2"); }, 60));
   }
   SECTION("the gate of an add-on that the Cluster has disabled isn't waited for") {
     patch(resource_of<api::Machine>, "default", "m1", "", R"({"spec":{"readinessGates":[{"conditionType":"addon.network"}]}})");
