@@ -354,6 +354,32 @@ TEST_CASE("packages whose digests another version of endstate has computed haven
   CHECK(plan(in).actions.empty());
 }
 
+TEST_CASE("an agent of the previous release gets an update, and an older one keeps its machine as it is", "[machine]") {
+  const std::string has = GENERATE("0.1.0", "0.2.0", "0.10.0");
+  auto in = in_service();
+  in.assignment = changed<api::HostAssignment>(in.assignment, [&](auto& a) { a.status.agent = api::Agent{.version = has}; });
+  const auto at_rest = status_after(in);
+  CHECK((reconcile::is_true(at_rest.conditions, "Ready") && !at_rest.blocked_by));
+
+  in.packages = {{"kubelet", "k-2", version("k-2", api::Disruption::drain)}};
+  in.machine = changed<api::Machine>(in.machine, [](api::Machine& m) {
+    m.metadata.labels = {{"endstate.dev/revision", "rev2"}};
+    m.spec.packages = {{"kubelet", {"k-2"}}};
+  });
+  if (has == "0.1.0") {
+    const auto out = plan(in);
+    CHECK((out.actions.empty() && !out.permit));
+    const auto status = status_after(in);
+    CHECK((status.phase == api::MachinePhase::running && !status.operation));
+    REQUIRE(status.blocked_by);
+    CHECK(status.blocked_by->reason == "VersionSkew");
+    CHECK_THAT(status.blocked_by->message.str(), Catch::StartsWith("its agent has version 0.1.0, and endstate needs 0.2.0 or newer"));
+  } else {
+    in.packages = {{"kubelet", "k-2", version("k-2", api::Disruption::none)}};
+    CHECK(plan(in).permit.value().operation == "MachineUpdate");
+  }
+}
+
 TEST_CASE("an update keeps its id while it waits, and never gets that of an earlier one", "[machine]") {
   auto in = in_service();
   in.packages = {{"kubelet", "k-2", version("k-2", api::Disruption::none)}};

@@ -3,6 +3,7 @@
 // follows the new assignment.
 #include <algorithm>
 
+#include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/machine/pass.hpp"
@@ -35,21 +36,32 @@ std::string name_operation(const api::Operation& op) {
   return std::string(reconcile::name_of(op.type)) + " to revision " + op.revision.str();
 }
 
+// endstate works with its own agents and those of the previous release. All earlier ones report 0.1.0. Their hosts keep what they have.
+bool has_old_agent(Pass& p) {
+  if (!p.assignment || !p.assignment->status.agent) return false;
+  const auto& version = p.assignment->status.agent->version;
+  if (!version.view().starts_with("0.1.")) return false;
+  p.block("Host", p.in.host->metadata.name, reason::version_skew,
+          "its agent has version " + version.str() +
+              ", and endstate needs 0.2.0 or newer: upgrade the agent with endstate 0.2.0, or delete the Machine and enrol its host again");
+  return true;
+}
+
 // A machine that is being created isn't in service yet. So it needs no lock, and the grant of the creation covers the new assignment.
 void reassign_new(Pass& p) {
   auto request = p.creation_request();
   const std::string grant = request.id();
   p.status.phase = api::MachinePhase::provisioning;
-  if (is_withheld(p, api::OperationType::create) || !p.ask(std::move(request))) return;
+  if (has_old_agent(p) || is_withheld(p, api::OperationType::create) || !p.ask(std::move(request))) return;
   p.keep_claim(0, grant);  // the lock of a creation
   p.assign(1, grant);
   p.accept_retry(2);
 }
 
-// Returns whether the set doesn't want the change now. An update in progress ends then, unless the host is still at work on it, and its
+// Returns whether the change may not be made now. An update in progress ends then, unless the host is still at work on it, and its
 // Node is opened again (open_while_waiting).
 bool is_called_off(Pass& p, api::OperationType type) {
-  if (!is_withheld(p, type)) return false;
+  if (!has_old_agent(p) && !is_withheld(p, type)) return false;
   const auto& op = p.machine.status.operation;
   if (!p.updating()) return true;
   if (op->id == p.assignment->spec.grant_id && p.gates_status != ConditionStatus::true_ && p.packages.failed.empty()) {

@@ -19,7 +19,7 @@ namespace endstate::fleet {
 struct Settings {  // of all hosts
   Pace pace;
   std::chrono::seconds lease_period{60};  // between two renewals, ± 10 %; a lease expires after three periods
-  std::string agent_version = "0.1.0";
+  std::string agent_version = "0.2.0";
   std::uint32_t node_images = 0;  // in the status of each Node
   // Set when the API server has refused fields that its older CRDs don't have. No host reports them any more, until the fleet is restarted.
   mutable bool old_schema = false;
