@@ -215,9 +215,7 @@ Action copy(const api::Host& host, const Secret& from, const std::string& name, 
 }  // namespace
 
 Action host_role(const api::Host& host, std::int64_t identity, std::uint8_t stage) {
-  std::vector<PolicyRule> rules{reads_host(host)};
-  if (identity == 0) rules.push_back(reads_hand_over(api::identity_of(host.metadata)));
-  return role(kind_of<reconcile::Role>, beside(host, identity), std::move(rules), stage);
+  return role(kind_of<reconcile::Role>, beside(host, identity), {reads_host(host)}, stage);
 }
 Action host_binding(const api::Host& host, std::int64_t identity, std::uint8_t stage) {
   return binding(kind_of<reconcile::RoleBinding>, "Role", beside(host, identity), stage);

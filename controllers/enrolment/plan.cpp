@@ -184,16 +184,13 @@ class EnrolmentPlanner {
     std::int64_t number = 0;
     if (r.facts)
       for (const auto& o : r.facts->organizations) number = std::max(number, names::identity_in(o, uid_).value_or(0));
-    if (number > 0 && identity_ == 0) beside_host(remove_copy(host_, names::hand_over_secret(uid_), 1));  // a newer agent doesn't read it
+    if (needs_copy()) beside_host(remove_copy(host_, names::hand_over_secret(uid_), 1));
     identity_ = std::max(identity_, number);
     drop_condition(api::condition::enrolled);
     condition(api::condition::enrolled, ConditionStatus::true_, api::reason::enrolled, "");
     // A user has set up the host, so it can be claimed now. If the phase isn't the first one any more, a user or a controller has set it.
     if (phase_ == api::HostPhase::registered) phase_ = api::HostPhase::ready;
     out_.emit(false, api::reason::enrolled, "Enrol", "the host has its certificate");
-    if (identity_ > 0) return;
-    out_.act(host_role(host_, 0, 1));  // an older agent reads its hand-over in the namespace of its Host
-    out_.act(host_binding(host_, 0, 2));
   }
   void close(std::string why) { close_token(in_, std::move(why), out_); }
   void open(const std::string& request_id, const reconcile::Secret* secret) {
@@ -240,7 +237,7 @@ class EnrolmentPlanner {
     return !is_valid(&secret, now_) || (used && now_ >= *used + names::used_token_life);
   }
   bool has_condition(std::string_view type) const { return reconcile::find_condition(conditions_, type) != nullptr; }
-  // An older agent reads a copy in the namespace of its Host.
+  // With a certificate that has no number, any agent may only read a copy in the namespace of its Host.
   bool needs_copy() const { return identity_ == 0; }
   void take_back(const reconcile::Secret* secret, std::string why) {
     if (needs_copy()) beside_host(remove_copy(host_, names::hand_over_secret(uid_), 1));

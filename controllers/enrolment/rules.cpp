@@ -92,11 +92,10 @@ class CsrJudge {
     if (!agent && !h_.meta) return deny(purpose, "endstate:hosts is for the meta cluster only");
     return agent ? agent_certificate(*as_agent, by_token) : host_certificate(*as_host, by_token);
   }
-  // With the token, a certificate must have the number of this enrolment. An older agent requests one without a number, which is allowed
-  // only if the host never had a number.
+  // With the token, a certificate must have the number of this enrolment. One without a number is only renewed.
   Judgement host_certificate(std::int64_t number, bool by_token) const {
     if (!by_token) return renewal(Purpose::host, number, "the Host's own certificate for its enrolment");
-    if (number != h_.enrolment && (number != 0 || h_.identity != 0))
+    if (number != h_.enrolment || number == 0)
       return deny(Purpose::host, "this enrolment has the number " + std::to_string(h_.enrolment) + ", and " + std::to_string(number) +
                                      " is asked for: use the file that kubectl endstate enrol prints, with an agent of this version");
     return {CsrVerdict::approve, Purpose::host, "the Host's own certificate for its enrolment", true};

@@ -48,9 +48,10 @@ RequestingHost assigned() {
 
 TEST_CASE("a host's own certificate is requested with its token or by itself, and only in the meta cluster", "[enrolment]") {
   CHECK(verdict({}) == CsrVerdict::approve);  // a renewal
-  Case by_token{.user = "system:bootstrap:aaaaaa"};
+  Case by_token{.user = "system:bootstrap:aaaaaa", .os = {"endstate:host:u1:1"}};
   CHECK(verdict(by_token) == CsrVerdict::deny);  // a token of another host, or one that has expired
   by_token.host.enrolment_token = "system:bootstrap:aaaaaa";
+  by_token.host.enrolment = 1;
   CHECK(verdict(by_token) == CsrVerdict::approve);
   CHECK(judged(by_token).by_token);
   CHECK(verdict({.user = "endstate:host:u2"}) == CsrVerdict::deny);
@@ -90,7 +91,7 @@ TEST_CASE("a certificate must have the number of the host's last enrolment", "[e
     return verdict(c);
   };
   for (const char* o : {"endstate:hosts", "endstate:agents"}) {
-    CHECK(asked(0, {}, {}, o) == CsrVerdict::approve);  // an older agent
+    CHECK(asked(0, {}, {}, o) == CsrVerdict::approve);  // a stored certificate without a number is renewed
     CHECK(asked(2, {number(2)}, {number(2)}, o) == CsrVerdict::approve);
     CHECK(asked(2, {number(1)}, {number(1)}, o) == CsrVerdict::deny);
     CHECK(asked(2, {number(1)}, {number(2)}, o) == CsrVerdict::deny);
@@ -117,7 +118,7 @@ TEST_CASE("a certificate must have the number of the host's last enrolment", "[e
   token.os = {};
   token.host.identity = 0;
   token.host.enrolment = 1;
-  CHECK(verdict(token) == CsrVerdict::approve);  // an older agent on a host that never had a number
+  CHECK(verdict(token) == CsrVerdict::deny);  // also on a host that never had a number
   // The first certificate of a kubelet is requested by the agent, too.
   Case kubelet_by_thief{
       .signer = std::string(kubelet), .cn = "system:node:h1", .o = "system:nodes", .groups = {number(1)}, .host = assigned()};

@@ -82,10 +82,6 @@ std::optional<Distrust> find_unknown_work(const api::GuardLedgerStatus& ledger, 
 
 void seal(api::GuardLedgerStatus& ledger, WallTime now) {
   ledger.time = std::max<WallTime>(ledger.time, std::chrono::floor<std::chrono::seconds>(now));
-  for (auto& grant : ledger.grants) {  // some earlier versions don't know these, so their digest would differ after a rollback
-    grant.attempt.reset();
-    grant.unavailable.reset();
-  }
   ledger.digest = digest_of(ledger);
 }
 

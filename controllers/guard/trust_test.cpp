@@ -141,21 +141,6 @@ TEST_CASE("after the ledger was lost, operations under way still count, whether 
   CHECK(w.ledger.distrusted.has_value() == !is_new);
 }
 
-TEST_CASE("after a helm rollback, the older operator sees the ledger as edited, and doesn't trust it", "[guard][trust]") {
-  auto w = begun();
-  w.decide({});
-  // An older operator decodes only the fields that it knows.
-  auto known = w.ledger;
-  known.domains.clear();
-  known.domain_windows.clear();
-  known.open = {};
-  known.seen = {};
-  known.checks.clear();
-  w.ledger = known;
-  CHECK(w.one(w.ask(*w.machines[1], api::operation::machine_repair)) == "granted");  // no limit names it
-  CHECK(trust(w) == "LedgerEdited");
-}
-
 TEST_CASE("a ledger of an older version is converted: no grant is added, and no window counts as full", "[guard][trust]") {
   World w;
   for (int i = 0; i < 6; ++i) w.machine(i == 5 ? State::fresh : State::available, i < 3 ? "rack-1" : "rack-2");

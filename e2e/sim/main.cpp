@@ -93,8 +93,6 @@ int main(int argc, char** argv) {
   app.add_option("--stride", options.stride, "Plays only each Nth of them, so that N processes can share them")->check(CLI::PositiveNumber);
   app.add_option("--stories", options.stories, "How many failing seeds are shrunk and told");
   app.add_option("--kind", options.kind, "Of the stories")->check(CLI::IsMember(story_kinds));
-  app.add_flag_callback(
-      "--releases", [&] { options.kind = "releases"; }, "The same as --kind releases");
   app.add_flag("--tell", options.tell, "Tells the story of a good seed, too");
   app.add_flag("--whole", options.whole, "Doesn't shrink");
   app.add_flag("--log", options.watching.log, "Adds the operators' log to the story");

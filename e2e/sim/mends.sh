@@ -158,10 +158,8 @@ make_switchable() {
 
 # --- playing ---
 play() ( # SEED [NAME], of the kind in $stories
-  flags=()
-  [[ $stories == machines ]] || flags=(--releases)
   ulimit -t 300 # seconds of CPU time: with a fault, a loop may never come to rest
-  TAKEN_OUT=${2:-} "$tree/build/release/whole_sim" --first "$1" --stories 0 "${flags[@]}" 2>&1
+  TAKEN_OUT=${2:-} "$tree/build/release/whole_sim" --first "$1" --stories 0 --kind "$stories" 2>&1
 )
 status=0
 declare -A tries=() # by name, of the faults that aren't found yet: the seeds that were played with it

@@ -52,54 +52,11 @@ api() {
   shift
   curl -sS --noproxy '*' --max-time 15 --retry 4 --retry-connrefused --cacert $kube/pki/ca.crt --cert "$work/admin.pem" "$@" "$server$path"
 }
-# leave_etcd PEER-URL NAME: the agent that runs decides (src/agent/etcd/members.hpp).
+# leave_etcd PEER-URL: the agent that runs decides (src/agent/etcd/members.hpp), or the installed one if its service is stopped.
 leave_etcd() {
-  agent=/proc/$(systemctl show -p MainPID --value endstate-agent.service)/exe
-  if "$agent" --help 2>/dev/null | grep -q -e --leave-etcd; then
-    "$agent" --leave-etcd "$1" "$server" "$work/admin.pem"
-  else
-    leave_etcd_without_agent "$@"
-  fi
-}
-
-# ---- the same on a host whose agent is of format 4, which an upgrade of endstate doesn't touch ----
-
-node_is_gone() { [ "$(api "/api/v1/nodes/$1" -o /dev/null -w '%{http_code}')" = 404 ]; }
-# etcd URL [OPTION...]
-etcd() {
-  curl -sSf --noproxy '*' --max-time 10 --cacert $kube/pki/etcd/ca.crt --cert $kube/pki/etcd/healthcheck-client.crt \
-    --key $kube/pki/etcd/healthcheck-client.key "$@"
-}
-# Never the one on this host.
-healthy_etcd() {
-  for url in $(api '/api/v1/namespaces/kube-system/pods?labelSelector=component%3Detcd&pretty=true' -f |
-    sed -n 's/.*"kubeadm.kubernetes.io\/etcd.advertise-client-urls": "\(https[^",]*\).*/\1/p'); do
-    [ "$url" != "$(etcd_flag advertise-client-urls)" ] || continue
-    ! etcd "$url/health" >/dev/null 2>&1 || { echo "$url" && return; }
-  done
-  die "no other member of etcd is healthy"
-}
-# remove_lost_members [NAME]: those that are silent and have no Node, those that never started, and the one of that name. A new member would
-# raise the quorum beside them.
-remove_lost_members() {
-  healthy=$(healthy_etcd)
-  etcd "$healthy/v3/cluster/member/list" -d '{}' >"$work/list"
-  sed 's/{"ID"/\n&/g' "$work/list" | grep '^{"ID"' >"$work/members"
-  while read -r member; do
-    id=$(printf %s "$member" | sed 's/^{"ID": *"\([0-9]*\)".*/\1/')
-    its_name=$(printf %s "$member" | sed -n 's/.*"name": *"\([^"]*\)".*/\1/p')
-    its_url=$(printf %s "$member" | sed -n 's/.*"clientURLs": *\["\([^"]*\)".*/\1/p')
-    if [ -n "$its_name" ] && [ "$its_name" != "${1:-}" ]; then
-      if etcd "$its_url/version" >/dev/null 2>&1 || ! node_is_gone "$its_name"; then continue; fi
-    fi
-    etcd "$healthy/v3/cluster/member/remove" -d "{\"ID\":\"$id\"}" >/dev/null
-  done <"$work/members"
-}
-leave_etcd_without_agent() {
-  remove_lost_members
-  remove_lost_members "$2"
-  etcd "$healthy/v3/cluster/member/list" -d '{}' >"$work/list"
-  [ -n "$1" ] && ! grep -qF "\"$1\"" "$work/list" || die "etcd still lists a member at '$1'"
+  agent=${ENDSTATE_AGENT:-/proc/$(systemctl show -p MainPID --value endstate-agent.service)/exe}
+  [ -x "$agent" ] || agent=$(PATH=/usr/local/bin:/usr/bin command -v endstate-agent) || die "endstate-agent isn't installed"
+  "$agent" --leave-etcd "$1" "$server" "$work/admin.pem"
 }
 
 # ---- versions ----
@@ -184,7 +141,7 @@ step_upgrade() {
 
 step_leave_etcd() {
   use_credentials $kube/admin.conf
-  leave_etcd "$(etcd_flag initial-advertise-peer-urls)" "$(etcd_flag name)"
+  leave_etcd "$(etcd_flag initial-advertise-peer-urls)"
   : >$state/left
   sync
 }
@@ -244,7 +201,7 @@ join_member() {
   run_kubeadm init phase certs etcd-healthcheck-client $known
   use_credentials "$work/admin.conf"
   [ -z "$again" ] || api "/api/v1/nodes/$name" -X DELETE >/dev/null
-  leave_etcd "https://$address:2380" "$name"
+  leave_etcd "https://$address:2380"
   token=$(kubeadm token create --ttl 20m --kubeconfig "$work/admin.conf")
   cat >"$work/join.yaml" <<YAML
 apiVersion: kubeadm.k8s.io/v1beta4

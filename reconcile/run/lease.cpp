@@ -32,8 +32,8 @@ Result<void> validate(const LeaseOptions& o) {
 namespace {
 
 // The duration in a free Lease whose last holder had finished its work. As in leaderelection.go, release(), it is so short that other
-// clients acquire the Lease soon even if they ignore the empty holder. It isn't one second, because a Lease with that duration says
-// nothing: released format 1 (docs/upgrading.md) writes it whether or not its holder has finished.
+// clients acquire the Lease soon even if they ignore the empty holder. It isn't one second, because release() writes that whether or not
+// its holder has finished.
 constexpr std::chrono::seconds finished_duration{2};
 
 struct LeaseEvent {

@@ -7,7 +7,6 @@
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/parse/decode.hpp"
-#include "reconcile/transport/api_error.hpp"
 #include "reconcile/transport/url.hpp"
 #include "src/agent/types/backoff.hpp"
 
@@ -18,24 +17,11 @@ using namespace std::chrono_literals;
 using reconcile::Call, reconcile::Level, reconcile::Verb;
 
 constexpr std::string_view free_disk_key = "endstate.dev/free-disk";
-constexpr auto old_schema_lasts = 1h;     // then all fields are reported again, because the CRDs may have been upgraded
 constexpr auto echo_lasts = 10s;          // from a report until the watch has shown it
 constexpr int max_rounds_in_a_row = 500;  // an assignment of 32 packages needs far fewer rounds without a pause
 
 reconcile::ReflectorOptions own_assignment(const Text& uid) {
   return {.selector = "fieldSelector=" + reconcile::percent_encode("metadata.name=" + uid.str())};
-}
-
-// Removes what CRDs of earlier versions don't have. An API server with such CRDs refuses the whole report because of one such field.
-void remove_new_fields(api::HostAssignmentStatus& status) {
-  status.observed_prefetch = {};
-  status.kept.reset();
-  if (status.agent) status.agent->system_uuid = status.agent->kernel_version = {};
-}
-
-// The same for the CRDs of format 3. Returns false if the report had nothing that these lack.
-bool remove_newest_fields(api::HostAssignmentStatus& status) {
-  return status.agent && std::exchange(status.agent->certificate, std::nullopt);
 }
 
 // If the annotation can't be read, it is ignored: prefetching is a hint, and without it a change is delayed by some minutes at most.
@@ -203,7 +189,7 @@ void HostAgent::on_round(Round round) {
     log_(event.warning ? Level::warning : Level::info, event.note, {{"reason", event.reason}});
     if (emit_ && assigned_) emit_(event, assignment_uid_);
   }
-  if (round.ignored && !status_.kept && env_.now().mono >= old_schema_until_)
+  if (round.ignored && !status_.kept)
     log_(Level::warning, "the HostAssignment is older than the one that was followed, as after a restore: the host is kept as it is", {});
   if (round.begin_again && options_.begin_again) {
     log_(Level::info, "another version of the agent takes over", {});
@@ -259,9 +245,7 @@ void HostAgent::make_report(const Round& round) {
                              .boot_id = Text(round.boot_id),
                              .system_uuid = Text(options_.system.uuid),
                              .kernel_version = Text(options_.system.kernel)};
-  if (options_.first_to_expire && env_.now().mono >= std::max(no_expiry_until_, old_schema_until_))
-    status_.agent->certificate = options_.first_to_expire();
-  if (env_.now().mono < old_schema_until_) remove_new_fields(status_);
+  if (options_.first_to_expire) status_.agent->certificate = options_.first_to_expire();
   status_.capacity = options_.capacity;
   status_.capacity.set(free_disk_key, Text(free_disk(round.free_bytes)));
   has_status_ = read.uid == assignment_uid_;
@@ -301,17 +285,10 @@ void HostAgent::send_report() {
           report_failures_ = 0;
           return send_report();
         }
-        const auto now = env_.now().mono;
-        if (result.error().reason == reconcile::undeclared_field && now >= old_schema_until_) {
-          log_(Level::info, "the CRDs are older than the agent: fields that they don't have are not reported", {});
-          (remove_newest_fields(status_) ? no_expiry_until_ : old_schema_until_) = now + old_schema_lasts;
-          if (now < old_schema_until_) remove_new_fields(status_);
-          return send_report();
-        }
         ++report_failures_;
         if (report_failures_ == 1) log_(Level::warning, "the report was not accepted", {{"error", result.error().message}});
         const auto wait = backoff(report_failures_, 1s, 60s);
-        report_timer_ = env_.at(now + jitter(env_, wait, wait * 5 / 4), [this] {
+        report_timer_ = env_.at(env_.now().mono + jitter(env_, wait, wait * 5 / 4), [this] {
           const auto over = std::move(report_timer_);
           send_report();
         });

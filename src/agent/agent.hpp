@@ -96,8 +96,6 @@ class HostAgent {
   std::uint64_t reported_free_ = 0;
   std::string sending_;
   int report_failures_ = 0;
-  reconcile::MonoTime old_schema_until_{};  // until then the report has only what older CRDs have, too
-  reconcile::MonoTime no_expiry_until_{};   // the same for the CRDs that lack only the expiry of certificates
   reconcile::Handle report_call_, report_timer_;
 
   AgentLease lease_;

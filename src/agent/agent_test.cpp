@@ -8,7 +8,6 @@
 #include "reconcile/kube/core.hpp"
 #include "reconcile/parse/decode.hpp"
 #include "reconcile/sim/sim_api.hpp"
-#include "reconcile/transport/api_error.hpp"
 #include "reconcile/transport/url.hpp"
 #include "src/agent/testing.hpp"
 
@@ -111,28 +110,6 @@ class DatedServer final : public reconcile::SimServer {
  private:
   reconcile::SimApi& api_;
   reconcile::SimWorld& world_;
-};
-
-// Its CRDs don't have the newer fields of a report. It refuses them as a real API server does (kubernetes#139253).
-class OldServer final : public reconcile::SimServer {
- public:
-  explicit OldServer(reconcile::SimApi& api) : api_(api) {}
-  bool upgraded = false;
-  int refused = 0;
-
-  Reply serve(const Call& call) override {
-    if (upgraded || call.verb != Verb::apply || call.body.find("systemUUID") == std::string::npos) return api_.serve(call);
-    ++refused;
-    const std::string why = ".status.agent.systemUUID: field not declared in schema";
-    const auto answer = reconcile::api_error(500, R"({"kind":"Status","code":500,"message":")" + why + "\"}", true);
-    return {reconcile::fail(answer), {}};
-  }
-  Result<reconcile::Handle> serve_watch(const Call& call, Push push, End end) override {
-    return api_.serve_watch(call, std::move(push), std::move(end));
-  }
-
- private:
-  reconcile::SimApi& api_;
 };
 
 }  // namespace
@@ -369,21 +346,14 @@ TEST_CASE("an agent reports which Prefetch it has read, beside the condition abo
   r.kill();
 }
 
-TEST_CASE("an agent reports to CRDs that are older than itself, and reports everything when they have been upgraded", "[agent]") {
+TEST_CASE("an agent reports its host's hardware and kernel", "[agent]") {
   Rig r;
-  OldServer old(r.server);
   r.system = {.uuid = "board-1", .kernel = "6.1.0-37-amd64"};
   r.start();
-  r.env->serve("", old);
   r.assign(order_of({make_package(r, {.slot = "runtime", .version = "1"})}));
   REQUIRE(r.until([&] { return r.is_ready("runtime-1"); }));
-  const auto before = r.read();
-  CHECK(before.status.agent->boot_id == "boot-1");
-  CHECK(before.status.agent->system_uuid.empty());
-  r.world.run_for(40min);
-  CHECK(old.refused == 1);
-  old.upgraded = true;
-  CHECK(r.until([&] { return r.read().status.agent->system_uuid == "board-1"; }, 30min));
+  const auto agent = *r.read().status.agent;
+  CHECK((agent.system_uuid == "board-1" && agent.kernel_version == "6.1.0-37-amd64"));
   r.kill();
 }
 

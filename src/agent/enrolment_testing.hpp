@@ -258,7 +258,7 @@ struct Rig : Machine, endstate::testing::Objects {
              s["metadata"]["annotations"][names::wanted] == id;
     }));
     const auto copy = object<reconcile::Secret>(meta, "default", names::token_secret(uid));
-    number = knows_numbers ? std::stoll(copy["metadata"]["annotations"][names::identity].get<std::string>()) : 0;
+    number = std::stoll(copy["metadata"]["annotations"][names::identity].get<std::string>());
     return plain(copy["data"]["token"]);
   }
   EnrolmentFile enrolment_with(const std::string& token) const {  // what `kubectl endstate enrol` prints
@@ -371,8 +371,7 @@ struct Rig : Machine, endstate::testing::Objects {
   std::string signer;  // key of the CA that signs in the business cluster; empty: a CA that no server knows
   HostEnv::Fronts fronts;
   std::string kubeconfig, uid;
-  std::int64_t number = 0;    // number of the enrolment for which request_token() was called
-  bool knows_numbers = true;  // false: the agent is of a version before enrolments had numbers
+  std::int64_t number = 0;  // number of the enrolment for which request_token() was called
   std::chrono::seconds life = std::chrono::hours(24 * 30);
   std::chrono::milliseconds restart_time{5};  // how long a kubelet takes to restart
   reconcile::MonoTime next_sign{};

@@ -101,7 +101,7 @@ struct Rig : endstate::testing::Objects {
     }
     return user;
   }
-  // The requested subject and the requester's groups contain the number of the enrolment, unless that is 0, as with older agents.
+  // The requested subject and the requester's groups contain the number of the enrolment, unless that is 0.
   void ask(SimApi& server, const std::string& name, const std::string& user, const std::string& organization, const std::string& cn = {}) {
     std::vector<std::string> organizations{organization};
     json groups = json::array();
@@ -394,18 +394,12 @@ TEST_CASE("an unused token changes nothing for a host that has enrolled", "[enro
   CHECK(r.until([&] { return r.handed_over(); }));
 }
 
-// An older agent doesn't know numbers, and reads its hand-over in the namespace of its Host.
+// Format 1 has stored such Hosts. Their agents read the hand-over in the namespace of the Host.
 TEST_CASE("a host without a number works as before until it enrols again", "[enrolment]") {
   const std::string cluster = GENERATE("own", "far");
   Rig r;
-  r.request_token();
-  REQUIRE(r.until([&] { return !r.token_user(r.meta).empty() && r.condition("Enrolled") == "False/EnrolmentOpen"; }));
-  r.ask(r.meta, "old", r.token_user(r.meta), "endstate:hosts");
-  REQUIRE(r.until([&] { return r.condition("Enrolled") == "True/HostEnrolled"; }));
-  CHECK_FALSE(r.host()["status"].contains("identity"));
-  REQUIRE(r.until([&] { return r.exists<reconcile::RoleBinding>(r.meta, "default", names::role(r.uid)); }));
-  CHECK(r.bound_to(r.object<reconcile::RoleBinding>(r.meta, "default", names::role(r.uid))) == "User " + names::user(r.uid));
-  CHECK(r.object<reconcile::Role>(r.meta, "default", names::role(r.uid))["rules"].size() == 2);
+  const json enrolled{{"type", "Enrolled"}, {"status", "True"}, {"reason", "HostEnrolled"}, {"lastTransitionTime", "2026-01-01T00:00:00Z"}};
+  r.patch<api::Host>(r.meta, "default", "h1", {{"status", {{"phase", "Ready"}, {"conditions", json::array({enrolled})}}}}, "status");
   r.claim(cluster);
   const auto beside = [&] { return r.secret(names::hand_over_secret(r.uid), "default"); };
   REQUIRE(r.until([&] { return r.handed_over() && beside().contains("metadata"); }));
@@ -422,7 +416,7 @@ TEST_CASE("a host without a number works as before until it enrols again", "[enr
     r.release(cluster);
     CHECK(r.until([&] { return !beside().contains("metadata"); }));
   }
-  SECTION("it enrols again, with an agent that knows numbers") {
+  SECTION("it enrols again, and gets a number") {
     r.enrol("w2");
     CHECK(r.until([&] { return r.handed_over() && !beside().contains("metadata"); }));
     CHECK(r.until([&] {

@@ -110,11 +110,10 @@ void Certificate::ask() {
     waiting_since_ = logged_ = env_.now().mono;
     log_(Level::info, "requesting a certificate", {{"certificate", options_.name}, {"request", request_}});
   }
-  const auto life = briefer_ ? std::chrono::seconds(v1alpha1::enrolment::former_longest_life) : options_.life;
   nlohmann::json body{{"apiVersion", "certificates.k8s.io/v1"}, {"kind", "CertificateSigningRequest"}, {"metadata", {{"name", request_}}}};
   body["spec"] = {{"request", reconcile::to_base64(*request)},
                   {"signerName", v1alpha1::enrolment::client_signer},
-                  {"expirationSeconds", life.count()},
+                  {"expirationSeconds", options_.life.count()},
                   {"usages", {"digital signature", "client auth"}}};
   Call call{.cluster = *by,
             .verb = Verb::create,
@@ -179,7 +178,7 @@ void Certificate::take(const std::string& certificate_base64) {
   validity_ = *valid;
   key_.clear();
   waiting_since_.reset();
-  early_ = briefer_ = false;
+  early_ = false;
   problem_.clear();
   failures_ = 0;
   log_(Level::info, "the certificate was issued", {{"certificate", options_.name}, {"until", reconcile::format_rfc3339(valid->to)}});
@@ -194,15 +193,12 @@ void Certificate::take(const std::string& certificate_base64) {
 
 // The request will never be signed, so another one is made after a while, with a new key.
 void Certificate::refused(const std::string& why) {
-  const bool is_too_long = !briefer_ && why.ends_with(v1alpha1::enrolment::former_life_refusal);
-  briefer_ = briefer_ || is_too_long;
   problem_ = why;
-  log_(is_too_long ? Level::info : Level::error, "a certificate was refused",
-       {{"certificate", options_.name}, {"request", request_}, {"why", why}});
+  log_(Level::error, "a certificate was refused", {{"certificate", options_.name}, {"request", request_}, {"why", why}});
   key_.clear();
   waiting_since_.reset();
   if (auto gone = identity_.remove(options_.name + ".next"); !gone) return failed("delete the used key", gone.error().message);
-  again(is_too_long ? 0s : after_denial, &Certificate::plan);
+  again(after_denial, &Certificate::plan);
 }
 
 void Certificate::failed(const std::string& doing, const std::string& why) {

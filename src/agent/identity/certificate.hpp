@@ -63,8 +63,7 @@ class Certificate {
   std::string key_, request_;  // the key for which a certificate is requested; the request's name
   std::optional<reconcile::MonoTime> waiting_since_, logged_;
   int failures_ = 0;
-  bool early_ = false;    // renew() was called
-  bool briefer_ = false;  // the operator is an earlier one, and has refused the lifetime
+  bool early_ = false;  // renew() was called
   std::string problem_;
   reconcile::Handle call_, timer_;
 };

@@ -4,10 +4,28 @@
 
 namespace endstate::agent::testing {
 
+namespace {
+
+// Stores what an enrolment of format 1 has left, on the host and in the meta cluster.
+void enrolled_without_number(Rig& r) {
+  r.enrol({});
+  const auto wanted = host_certificate_options(r.uid, 0, {});
+  const auto key = make_key().value();
+  const auto request = reconcile::to_base64(make_request(key, wanted.common_name, wanted.organizations).value());
+  const auto host = r.host();
+  REQUIRE(Identity(*host).store_pem("host.pem", plain(sign(request, r.world.wall(), r.life)) + key));
+  const json enrolled{{"type", "Enrolled"}, {"status", "True"}, {"reason", "HostEnrolled"}, {"lastTransitionTime", "2026-01-01T00:00:00Z"}};
+  r.patch<v1alpha1::Host>(r.meta, "default", "h1", {{"status", {{"phase", "Ready"}, {"conditions", json::array({enrolled})}}}}, "status");
+  const json user{{"kind", "User"}, {"name", names::user(r.uid)}};
+  r.create<reconcile::RoleBinding>(r.meta, "default", {{"metadata", {{"name", names::role(r.uid)}}}, {"subjects", json::array({user})}});
+}
+void enrol_first(Rig& r, bool with_number) { with_number ? r.enrol(r.request_token("w1")) : enrolled_without_number(r); }
+
+}  // namespace
+
 TEST_CASE("a host enrols, is claimed, works, is released, and is claimed by another cluster", "[enrolment]") {
   Rig r;
-  r.knows_numbers = GENERATE(true, false);  // false: an agent from before enrolments had numbers works with this operator
-  r.enrol(r.request_token("w1"));
+  enrol_first(r, GENERATE(true, false));
   r.start();
   REQUIRE(r.until([&] { return r.enrolment->is_enrolled(); }));
   const std::string folder = "/var/lib/endstate/identity";
@@ -163,24 +181,6 @@ TEST_CASE("a host that is off for three months just before its renewal comes bac
   CHECK(is_renewed_after(std::chrono::days(GENERATE(2, 92))));
 }
 
-TEST_CASE("an agent that an earlier operator denies its 180 days asks for 31 at once", "[enrolment]") {
-  Rig r;
-  r.life = names::certificate_life;
-  r.enrol(r.request_token("w1"));
-  r.op.reset();
-  r.start();
-  const auto requests = [&] { return r.meta.list(resource_of<CertificateSigningRequest>); };
-  REQUIRE(r.until([&] { return requests().size() == 1; }));
-  const json denial{
-      {"type", "Denied"}, {"status", "True"}, {"message", "it must say for how long (expirationSeconds), and for 31 days at most"}};
-  r.patch<CertificateSigningRequest>(r.meta, "", json::parse(requests()[0])["metadata"]["name"],
-                                     {{"status", {{"conditions", json::array({denial})}}}}, "status");
-  REQUIRE(r.until([&] { return requests().size() == 2; }, 10s));
-  std::set<std::int64_t> days;
-  for (const auto& text : requests()) days.insert(json::parse(text)["spec"]["expirationSeconds"].get<std::int64_t>() / 86'400);
-  CHECK(days == std::set<std::int64_t>{31, 180});
-}
-
 TEST_CASE("a host whose clock was far ahead for some hours keeps its certificates, and renews them", "[enrolment][clock]") {
   Rig r;
   r.life = 12h;
@@ -218,14 +218,12 @@ TEST_CASE("a host that lost its disk enrols again, and continues in its cluster"
 
 TEST_CASE("a host in service can enrol again, and only its keys change", "[enrolment]") {
   Rig r;
-  r.knows_numbers = GENERATE(true, false);
-  r.enrol(r.request_token("w1"));
+  enrol_first(r, GENERATE(true, false));
   r.start();
   r.claim("far");
   REQUIRE(r.until([&] { return r.reports("far"); }));
   const auto pem = [&](const char* name) { return get(r.at(std::string("/var/lib/endstate/identity/") + name)); };
   const auto agent = pem("agent.pem");
-  r.knows_numbers = true;
   r.kill();  // `endstate-agent --enrol` keeps the files for the business cluster
   r.enrol(r.request_token("w2"));
   r.start();

@@ -166,7 +166,6 @@ class MetaRestore {
 
   // The operator must see no object before all are there that it would look for. Control planes need no Machine, so they begin first.
   Result<void> create_control_planes() {
-    if (!recorded("objects").empty()) return {};  // by a plugin of format 4, which has created all objects at once
     if (auto stopped = stop_operator(s_.client); !stopped) return stopped;
     s_.out << "the operator manages no machine until all objects are there; if this is interrupted, run it again" << std::endl;
     return then(

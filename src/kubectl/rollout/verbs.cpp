@@ -51,7 +51,7 @@ Pausable pausable(const api::MachineSet& set) {
 }
 
 // Returns the value for an annotation that requests an action. The operator ignores a value that it has already handled, so a repeated
-// request gets a unique suffix after an @. The suffix is added only if it is needed, because older operators don't know it.
+// request gets a unique suffix after an @. A first request has none, so it equals the annotation that a user would write.
 std::string request_value(const api::MachineSet& set, const std::string& value, const Text& handled) {
   if (handled.view().substr(0, handled.view().find('@')) != value) return value;
   return value + "@" + set.metadata.resource_version.str();
