@@ -31,17 +31,18 @@ bool must_be_apart(const Site& site, const reconcile::Workload* there) {
   return !at(pods(there->spec), "/spec/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution").empty();
 }
 
-ChildObject note(ChildObject child, std::string_view package, std::string_view key = former_package) {
-  child.metadata.annotations.set(key, package);
-  return child;
+// API servers that never became ready have nothing to keep, and a tunnel or endpoint.addresses needs the present template.
+bool may_keep_api_server(const Site& site, const PartVersion& version, const reconcile::Workload& there) {
+  return !version.tunnel_server && site.endpoint_addresses.empty() && (site.created || there.status.ready_replicas > 0);
 }
 
 }  // namespace
 
-// Compares features of both templates, so that a manually edited new template isn't mistaken for a former one.
+// Compares features of both templates, so that a manually edited new template isn't mistaken for a former one. A rollback by 0.2.0, which
+// has set the annotation, may have left the constraints of the new one.
 bool has_former_pods(const reconcile::Workload& there) {
   const auto now = pods(there.spec);
-  return at(now, "/spec/topologySpreadConstraints").empty() &&
+  return (at(now, "/spec/topologySpreadConstraints").empty() || there.metadata.annotations.has("endstate.dev/former-package")) &&
          at(now, "/spec/affinity/podAntiAffinity/preferredDuringSchedulingIgnoredDuringExecution").size() == 2;
 }
 
@@ -61,60 +62,31 @@ void keep_egress(const HostedFacts& facts, Site& site) {
   site.former_egress = !types.empty() && std::find(types.begin(), types.end(), "Egress") == types.end();
 }
 
-namespace {
-
-ChildObject with_former_pods(const Site& site, ControlPlanePart part, const PartVersion& version, const reconcile::Workload* there) {
-  if (!there || !(site.placement == api::Placement{})) return workload(site, part, version);
-  auto former_site = site;
-  former_site.former_pods = true;
-  const auto package = there->metadata.annotations.get(api::annotation::package_version);
-  if (has_former_pods(*there)) {
-    auto former = workload(former_site, part, version);
-    const bool replaced = package != version.package && !covers(pods(there->spec).dump(), pods(former.spec).dump());
-    return replaced ? note(workload(site, part, version), package) : former;
-  }
-  const auto noted = there->metadata.annotations.get(former_package);
-  if (noted.empty()) return workload(site, part, version);
-  return note(workload(noted == version.package ? former_site : site, part, version), noted);
-}
-
-ChildObject api_server_after(const Site& site, const PartVersion& version, const reconcile::Workload& there) {
-  constexpr auto part = ControlPlanePart::api_server;
-  if (version.tunnel_server || !site.endpoint_addresses.empty() || (!site.created && there.status.ready_replicas == 0))
-    return workload(site, part, version);
-  auto former_site = site;
-  former_site.former_api_server = true;
-  auto present = with_former_pods(site, part, version, &there), former = with_former_pods(former_site, part, version, &there);
-  // The hash tells a present template whose annotation was removed by hand.
-  if (pod_annotation(there.spec, template_generation).empty() &&
-      there.metadata.annotations.get(spec_hash) != reconcile::hash_of(present.spec.raw)) {
-    const auto package = there.metadata.annotations.get(api::annotation::package_version);
-    const bool replaced = package != version.package && !covers(pods(there.spec).dump(), pods(former.spec).dump());
-    return replaced ? note(std::move(present), package, former_api_server_package) : former;
-  }
-  const auto noted = there.metadata.annotations.get(former_api_server_package);
-  if (noted.empty()) return present;
-  return note(noted == version.package ? std::move(former) : std::move(present), noted, former_api_server_package);
-}
-
-}  // namespace
-
 bool has_former_admission(const reconcile::Workload& api_server) {
   const auto plugins = flag_of(api_server, admission_flag);
   return plugins && !lists(*plugins, node_restriction);
 }
 
 ChildObject workload_after(Site site, ControlPlanePart part, const PartVersion& version, const reconcile::Workload* there) {
-  site.former_admission = part == ControlPlanePart::api_server && there && has_former_admission(*there) &&
-                          there->metadata.annotations.get(api::annotation::package_version) == version.package;
-  constexpr std::string_view former_signing_duration = "168h";
-  if (part == ControlPlanePart::controller_manager && there && site.signing_duration == usual_signing_duration() &&
-      flag_of(*there, "--cluster-signing-duration") == former_signing_duration &&
-      there->metadata.annotations.get(api::annotation::package_version) == version.package)
-    site.signing_duration = former_signing_duration;
   if (part == ControlPlanePart::etcd) site.members_apart = must_be_apart(site, there);
-  if (part == ControlPlanePart::api_server && there) return api_server_after(site, version, *there);
-  return with_former_pods(site, part, version, there);
+  if (!there) return workload(site, part, version);
+  const bool is_api_server = part == ControlPlanePart::api_server;
+  const bool same_package = there->metadata.annotations.get(api::annotation::package_version) == version.package;
+  site.former_admission = is_api_server && same_package && has_former_admission(*there);
+  constexpr std::string_view former_signing_duration = "168h";
+  if (part == ControlPlanePart::controller_manager && same_package && site.signing_duration == usual_signing_duration() &&
+      flag_of(*there, "--cluster-signing-duration") == former_signing_duration)
+    site.signing_duration = former_signing_duration;
+
+  auto present = workload(site, part, version);
+  if (is_api_server && !may_keep_api_server(site, version, *there)) return present;
+  site.former_pods = site.placement == api::Placement{} && has_former_pods(*there);
+  // The hash tells a present template whose annotation was removed by hand.
+  site.former_api_server = is_api_server && pod_annotation(there->spec, template_generation).empty() &&
+                           there->metadata.annotations.get(spec_hash) != reconcile::hash_of(present.spec.raw);
+  if (!site.former_pods && !site.former_api_server) return present;
+  auto former = workload(site, part, version);
+  return same_package || covers(pods(there->spec).dump(), pods(former.spec).dump()) ? std::move(former) : std::move(present);
 }
 
 }  // namespace endstate::cluster

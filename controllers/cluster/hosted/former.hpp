@@ -1,7 +1,7 @@
 // Keeps what earlier versions of endstate gave to running clusters, so that an upgrade of endstate doesn't disrupt them. Pure.
 //
 // Pods       A changed pod template isn't rolled out by itself: a workload keeps the former one until a release or an edit of `placement`
-//            replaces its pods anyway. If that release is rolled back, the workload gets exactly the former template again.
+//            replaces its pods anyway. From then on it has the present one, also if that release is rolled back.
 // API server Its former template lacks the capability that Kubernetes' image needs, and lets it write the endpoints of the Service
 //            `kubernetes`. It is kept in the same way, until a release replaces the pods or the Cluster gets a tunnel or
 //            endpoint.addresses. API servers that never became ready have nothing to keep.
@@ -17,10 +17,6 @@
 #include "controllers/cluster/hosted/children/found.hpp"
 
 namespace endstate::cluster {
-
-// Annotation of a workload: the package version that ran with the former pod template, for as long as it may be rolled back to.
-inline constexpr std::string_view former_package = "endstate.dev/former-package";
-inline constexpr std::string_view former_api_server_package = "endstate.dev/former-apiserver-package";  // the same for the API server's
 
 bool has_former_pods(const reconcile::Workload& there);
 bool has_former_admission(const reconcile::Workload& api_server);

@@ -61,9 +61,16 @@ TEST_CASE("an upgrade of endstate doesn't change a byte in the pod templates of 
   auto edited = there;
   edited.spec.raw = json::parse(former_text).patch(json::parse(R"([{"op": "replace", "path": "/replicas", "value": 1}])")).dump();
   CHECK(workload_after(site(), ControlPlanePart::etcd, version(), &edited).spec.raw == former_text);
+  // 0.2.0 has rolled a release back to it, and its apply has left a field of the new template.
+  auto taken_back = there;
+  auto left = json::parse(former_text);
+  left["template"]["spec"]["topologySpreadConstraints"] = json::parse(R"([{"maxSkew": 1}])");
+  taken_back.spec.raw = left.dump();
+  taken_back.metadata.annotations.set("endstate.dev/former-package", "v1.34.4-r1");
+  CHECK(workload_after(site(), ControlPlanePart::etcd, version(), &taken_back).spec.raw == former_text);
 }
 
-TEST_CASE("a release uses the new pod template, and its rollback exactly the former one", "[hosted]") {
+TEST_CASE("a release uses the new pod template, and so does its rollback", "[hosted]") {
   const auto before = former();
   const auto released = workload_after(site(), ControlPlanePart::etcd, version("v2", "k/x:2"), &before);
   CHECK(pod(released).contains("topologySpreadConstraints"));
@@ -71,9 +78,9 @@ TEST_CASE("a release uses the new pod template, and its rollback exactly the for
   const auto there = stored(released);
   CHECK(workload_after(site(), ControlPlanePart::etcd, version("v2", "k/x:2"), &there) == released);
   const auto back = workload_after(site(), ControlPlanePart::etcd, version(), &there);
-  CHECK(back.spec.raw == former_text);
-  const auto again = stored(back);
-  CHECK(workload_after(site(), ControlPlanePart::etcd, version(), &again).spec.raw == former_text);
+  CHECK(pod(back).contains("topologySpreadConstraints"));
+  CHECK(pod(back)["containers"][0]["image"] == "k/x:1");
+  CHECK_FALSE(is_apart(back));
 }
 
 TEST_CASE("setting `placement` brings the new pod template at once, and removing it again removes its effect", "[hosted]") {

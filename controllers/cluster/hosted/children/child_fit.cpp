@@ -60,14 +60,10 @@ bool has_surplus(const Object& there, const Object& wanted, const char* path, co
     return std::none_of(asked.begin(), asked.end(), [&](const Object& one) { return one.contains(key) && one[key] == entry[key]; });
   });
 }
-// The tunnel's server and the other parts of a newer template come with annotations.
+// The tunnel's server comes with an annotation.
 bool has_surplus_note(const Object& there, const Object& wanted) {
-  constexpr std::string_view ours[] = {template_generation, tunnel_certificate};
-  const Object::json_pointer notes("/template/metadata/annotations");
-  if (!there.is_object() || !there.contains(notes)) return false;
-  return std::any_of(std::begin(ours), std::end(ours), [&](std::string_view key) {
-    return there[notes].contains(std::string(key)) && !wanted[notes].contains(std::string(key));
-  });
+  const auto note = Object::json_pointer("/template/metadata/annotations") / std::string(tunnel_certificate);
+  return there.is_object() && there.contains(note) && !wanted.contains(note);
 }
 
 bool has_surplus_amount(const Object& there, const Object& wanted) {
