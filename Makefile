@@ -1,9 +1,7 @@
 # Every target calls a script, whose header describes its environment variables. `make help` lists the targets.
 .DEFAULT_GOAL := help
 .PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts e2e-life e2e-adopt e2e-bootstrap e2e-restore e2e-buckets e2e-install e2e-vm e2e-console screenshots bench bench-scale bench-console bench-build bench-load image release hooks sim sim-trace fuzz docs lint format generate
-export SIM_SEED SIM_SEEDS SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
-# E2E_STORIES selects the stories of any target. These are its older names.
-export E2E_STORIES ?= $(or $(SIM_STORIES),$(TROUBLE_STORIES),$(GITOPS_TESTS),$(CONSOLE_TESTS),$(FUZZ_TARGETS),$(UPGRADE_STORIES))
+export SIM_SEED SIM_SEEDS SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES E2E_STORIES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -62,7 +60,7 @@ e2e: ## run long scenarios on a real API server with E2E_HOSTS=1000 simulated ho
 	@hack/setup.sh --without-helm
 	@e2e/run.sh
 
-upgrade: ## upgrade endstate itself from UPGRADE_FROM=<a release's folder or a commit; needed if no tag v* exists>, and check that this changes none of 200 machines
+upgrade: ## upgrade endstate itself from each format, or from UPGRADE_FROM=<a release's folder or a commit>, and check that this changes none of 200 machines
 	@hack/setup.sh
 	@hack/build.sh release programs
 	@e2e/upgrade/run.sh

@@ -25,7 +25,6 @@ import_images() {
     capabilities=
     [[ $name != kube-apiserver ]] || capabilities=cap_net_bind_service=+ep # as in Kubernetes' own image
     FILE_CAPABILITIES=$capabilities import "$name:$kubernetes" "$bin/$name"
-    [[ -z ${PLAIN_IMAGE_BEFORE:-} ]] || capabilities=
     FILE_CAPABILITIES=$capabilities import "$name:$kubernetes_before" "$bin/previous/$name"
   done
   import shell:1 /bin/bash /usr/bin/timeout /bin/mv

@@ -44,7 +44,7 @@ release=$(e2e/upgrade/release.sh "${UPGRADE_FROM:-}")
 e2e/hosted/build.sh
 [[ -n ${E2E_NO_BUILD:-} ]] || hack/build.sh release programs
 trap stop_world EXIT
-PLAIN_IMAGE_BEFORE=1 start_world install_earlier # format 2 can't start an API server that has a file capability
+start_world install_earlier
 
 business=three
 cluster three 3 Delete

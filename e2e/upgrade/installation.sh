@@ -3,7 +3,7 @@
 # cluster, adopts one of kubeadm, and backs all of them up. The present `bootstrap` must then restart no control plane, and change no
 # machine of the two workload clusters.
 #
-#   UPGRADE_FROM    see release.sh; one of format 4 (default 5bbda60c)
+#   UPGRADE_FROM    see release.sh
 #   UPGRADE_WATCH   for how many seconds the new operator is watched (default 60)
 set -euo pipefail
 # shellcheck source=e2e/kubeadm/lib.sh
@@ -16,12 +16,16 @@ source e2e/kubeadm/theirs.sh
 # shellcheck source=e2e/cluster/bucket.sh
 source e2e/cluster/bucket.sh
 servers+=(h3 h4) their_config=$RUN_DIR/theirs.kubeconfig
-earlier_files=$(e2e/upgrade/release.sh "${UPGRADE_FROM:-5bbda60c}")
+earlier_files=$(e2e/upgrade/release.sh "${UPGRADE_FROM:-}")
 adopt=(adopt theirs --from-kubeconfig "$their_config" --control-plane --mirror "$mirror" "${by_ssh[@]}" "${nested[@]}")
 agnhost=$registry/e2e-test-images/agnhost:2.56
 
 earlier() { BUILD_BIN=$site/earlier/usr/bin plugin "$@"; }
 kubectl_theirs() { "$(kubectl_binary)" --kubeconfig "$their_config" "$@"; }
+deployed_revision() {
+  "$(helm_binary)" status endstate -n endstate-system --kubeconfig "$RUN_DIR/kubeconfig" -o json |
+    jq -e 'select(.info.status == "deployed") | .version'
+}
 
 set_up_all() {
   local join
@@ -39,7 +43,7 @@ set_up_all() {
 story_earlier() {
   local image=("$earlier_files"/endstate-operator-*-"$(dpkg --print-architecture)".oci.tar)
   timed "an earlier release makes the meta cluster" earlier "${bootstrap[@]/#*endstate-operator.tar/${image[0]}}" "${as_here[@]}"
-  check "which has no Helm release" is_absent kubectl_admin -n endstate-system get secrets -l owner=helm
+  check "as a Helm release" deployed_revision
   timed "and a Hosted cluster" earlier create cluster prod --kubernetes "$(version_in "$older")" --workers 1 "${from_this_site[@]}" \
     --set kube-proxy.conntrackMaxPerCore=0 --set coredns.replicas=1
   earlier kubeconfig cluster/prod --output "$RUN_DIR/prod.kubeconfig"
@@ -63,21 +67,19 @@ operator_is_present() {
     grep -Fx "$("$BUILD_BIN/endstate-operator" --version)"
 }
 story_upgrade() {
+  local revision
+  revision=$(deployed_revision)
   running_state >"$RUN_DIR/before"
   check "both control planes on the meta host are watched" answers 2 grep -cE '^."(kube-apiserver-h2|prod-etcd-0)"' "$RUN_DIR/before"
   timed "the present bootstrap upgrades endstate" plugin "${bootstrap[@]}" "${as_here[@]}"
-  check "as a Helm release" grep -x 'STATUS: deployed' \
-    <("$(helm_binary)" status endstate -n endstate-system --kubeconfig "$RUN_DIR/kubeconfig")
+  check "by a new revision of its Helm release" test "$(deployed_revision)" -gt "$revision"
   check "whose operator runs" operator_is_present
   sleep "${UPGRADE_WATCH:-60}"
   check "all clusters and sets are Ready" all_are_ready
   check "no control plane was restarted, and no other host has changed" diff "$RUN_DIR/before" <(running_state)
 }
 
-has_renewed_token() {
-  kubectl_admin get secret theirs-kubeconfig -o 'jsonpath={.data.value}' | base64 -d | grep -oE 'ey[A-Za-z0-9_.-]{100,}' |
-    jq -Re 'split(".")[1] | gsub("-"; "+") | gsub("_"; "/") | @base64d | fromjson | has("exp")'
-}
+operator_lists_volumes() { kubectl_theirs get persistentvolumes --as system:serviceaccount:endstate-system:endstate-operator; }
 reads_earlier_backup() {
   PATH=$(kube_bin_dir):$PATH plugin backup open prod --at "$(<"$RUN_DIR/backed-up")" --for 30s --output "$RUN_DIR/copy.kubeconfig" &&
     "$(kubectl_binary)" --kubeconfig "$RUN_DIR/copy.kubeconfig" get node "$worker"
@@ -90,7 +92,7 @@ gets_file() { # SET HOST
 story_afterwards() {
   local cluster
   timed "adopt is run again, as the manual says" plugin "${adopt[@]}"
-  check "the operator's token now expires" has_renewed_token
+  check "the operator may now list PersistentVolumes there" operator_lists_volumes
   check "and nothing was restarted for that" diff "$RUN_DIR/before" <(running_state)
   timed "the earlier release's backup can be read" reads_earlier_backup
   timed "new backups are taken and proven" plugin backup now --drill --timeout 15m

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# release.sh [FOLDER | REFERENCE]: prints the folder with the files of an earlier release. Of a git reference (default: the newest tag v*)
+# release.sh [FOLDER | REFERENCE]: prints the folder with the files of an earlier release (default: the previous one). Of a git reference
 # they are built first, from a checkout of its own and with its own scripts; they are kept in .cache/releases. Format 1 is older than
 # `make release`: its folder has the chart, the operator and the fleet.
 set -euo pipefail
@@ -25,8 +25,7 @@ make_release() { # COMMIT FOLDER
   rm -rf "$source"
 }
 
-from=${1:-$(git describe --tags --abbrev=0 --match 'v*' 2>/dev/null || true)}
-[[ -n $from ]] || fail "there is no release yet (no tag v*): UPGRADE_FROM=<a release's folder, or a commit>"
+from=${1:-26ec9261}
 folder=$from
 if [[ ! -d $from ]]; then
   commit=$(git rev-parse --quiet --verify "$from^{commit}") || fail "UPGRADE_FROM: there is no folder and no git reference '$from'"

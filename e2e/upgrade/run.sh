@@ -5,6 +5,8 @@
 #   idle      until a user changes something, the new operator must give no grant and write no spec
 #   rollout   in the middle of a rollout: the used windows of its budget go on after the upgrade, and after a rollback
 #
+# Users upgrade from the previous release, and roll back only to it. The earlier formats are played to show that their stored data opens.
+#
 #   UPGRADE_FROM      the folder of a release (written by `make release`), or a git reference, from which a release is built first
 #                     (default: all released formats, one after the other)
 #   UPGRADE_FORMATS   the git references that this default means
@@ -125,12 +127,10 @@ updated() {
 }
 stops_at() { within 120 answers "$1" updated && holds 5 answers "$1" updated; }
 of_ledger() { kubectl_admin get guardledger hz-a -n default -o jsonpath="{.status.$1}"; }
-has_packed_windows() { kubectl_admin get crd guardledgers.endstate.dev -o json | jq 'any(.. | objects; has("domainWindows"))'; }
+is_before() { [[ ! -d $UPGRADE_FROM ]] && ! git merge-base --is-ancestor "$1" "$UPGRADE_FROM"; } # COMMIT
 explain() { kubectl_admin get guardledgers,machinesets -n default -o json | jq -c '.items[].status'; }
 
 story_rollout() {
-  local packed
-  packed=$(has_packed_windows)
   allow_updates 4
   kubectl_admin patch machineset workers -n default --type json \
     -p '[{"op": "replace", "path": "/spec/template/spec/packages/1/versionRef/name", "value": "kubelet-1.34.4"}]' >/dev/null
@@ -145,20 +145,21 @@ story_rollout() {
   allow_updates 8
   check "it goes on when the limit is raised" stops_at 8
   check "it trusts the ledger" answers '' of_ledger distrusted
+  if is_before 26ec9261; then return; fi
 
   stop_processes 20 operator
   check "the chart is rolled back" helm rollback endstate --timeout 120s
   check "the earlier operator runs" start_operator "$earlier"
-  [[ $packed == true ]] ||
-    check "it can't read the windows, so it counts them as full" within 90 answers LedgerEdited of_ledger distrusted.reason
   check "it lets no more go" holds 10 answers 8 updated
   allow_updates 10
   check "it goes on when the limit is raised" stops_at 10
-  [[ $packed != true ]] || check "it trusts the ledger" answers '' of_ledger distrusted
+  check "it trusts the ledger" answers '' of_ledger distrusted
 }
 
+usual='idle rollout'
+if is_before 4189df8; then usual=idle; fi # format 1 has a fleet of its own, whose agents are too old for an update
 trap hack/down.sh EXIT
-for story in ${E2E_STORIES:-idle rollout}; do
+for story in ${E2E_STORIES:-$usual}; do
   require_stories "$story"
   say "--- $story, from $UPGRADE_FROM"
   start_fleet
