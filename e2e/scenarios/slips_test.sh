@@ -16,6 +16,7 @@ hack/down.sh
 trap hack/down.sh EXIT
 hack/up.sh >/dev/null
 site=$RUN_DIR
+rm -f "$site/slips.tsv" # its rows would be left out
 explain() { kubectl_admin get clusters.endstate.dev,machinesets,machines,changebudgets -o wide; }
 kubectl_prod() { echo '{"items": []}'; } # there is no other cluster to make slips in
 

@@ -46,7 +46,12 @@ LedgerGuard::LedgerGuard(reconcile::Env& env, reconcile::Caches& caches, std::fu
   };
   fleets_.follow(caches);
   caches.on_change([this](std::string_view connection, const reconcile::Kind& kind, const auto& before, const auto& after) {
-    if (!leading_ || !connection.empty() || &kind != &reconcile::kind_of<api::Cluster> || !after) return;
+    if (!leading_ || !connection.empty()) return;
+    if (&kind == &reconcile::kind_of<api::GuardLedger> && !after) {
+      const auto& gone = kind.meta(before.get());
+      if (const auto at = books_.find(gone.key()); at != books_.end()) at->second->ledger_deleted(gone.uid);
+    }
+    if (&kind != &reconcile::kind_of<api::Cluster> || !after) return;
     const auto& now = static_cast<const api::Cluster*>(after.get())->metadata;
     if (!before || !(static_cast<const api::Cluster*>(before.get())->metadata.uid == now.uid)) book(now.key()).cluster_created();
   });

@@ -71,6 +71,15 @@ void LedgerBook::set_checks(std::vector<api::LedgerChecks> checks) {
   wake();
 }
 
+// Sets read the stored ledger before they delete machines, so they must soon find one that says that its windows are unknown. A call that
+// is under way finds the loss by itself.
+void LedgerBook::ledger_deleted(const Text& uid) {
+  const auto cluster = context_.find_cluster();
+  if (call_ || !copy_.ledger() || !(copy_.ledger()->metadata.uid == uid) || !cluster || cluster->metadata.deleting()) return;
+  copy_.set_deleted();
+  wake();
+}
+
 // Decides soon, even without requests, so that ended operations are counted and breakers change their states.
 void LedgerBook::wake() {
   if (!call_) questions_.wake();

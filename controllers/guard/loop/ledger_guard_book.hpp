@@ -43,6 +43,7 @@ class LedgerBook {
   void change_leader(bool leads);                               // `leads`: whether this process is the leader now
   void cluster_changed() { invitations_.look_soon(); }          // something in the cluster has changed, so there may be room
   void cluster_created() { wake(); }                            // it gets its ledger while it is new
+  void ledger_deleted(const reconcile::Text& uid);
 
   // The results of the breakers' checks, if they are newer than the ledger.
   const std::vector<v1alpha1::LedgerChecks>& checks() const { return copy_.checks(); }

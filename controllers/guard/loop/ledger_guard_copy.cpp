@@ -213,9 +213,10 @@ void LedgerCopy::set_stored(api::GuardLedger ledger) {
 }
 
 void LedgerCopy::set_deleted() {
+  const bool was_used = ledger_ && ledger_->status.generation > 0;
   ledger_.reset();
   const auto cluster = context_.find_cluster();
-  if (!cluster || !is_new(*cluster)) distrust_ = Distrust{api::reason::ledger_missing, std::string(was_missing)};
+  if (was_used || !cluster || !is_new(*cluster)) distrust_ = Distrust{api::reason::ledger_missing, std::string(was_missing)};
 }
 
 void LedgerCopy::keep_in_memory() {

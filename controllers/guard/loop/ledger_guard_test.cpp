@@ -278,8 +278,14 @@ TEST_CASE("a ledger that is missing counts as full, unless the Cluster is new", 
   SECTION("deleted while the Cluster is new") {
     w.world.run_for(1min);
     remove();
-    CHECK(w.ask(p, {w.request(1)}) == "granted");
-    CHECK(w.untrusted(p) == 0);
+    CHECK(w.ask(p, {w.request(1)}) == "LedgerMissing");
+  }
+  SECTION("deleted while nothing is asked") {
+    p.guard.lead(true);
+    w.world.run_for(1min);
+    remove();
+    w.world.run_for(3s);
+    CHECK(w.ledger().status.distrusted);
   }
   SECTION("deleted between a decision and its write") {
     w.world.run_for(11min);
