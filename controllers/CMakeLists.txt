@@ -5,10 +5,10 @@ set(fleet_plans channel common guard guard/schedule guard/windows model repair r
 set(cluster_plans cluster cluster/addons cluster/etcd cluster/hosted cluster/hosted/children cluster/hosted/past cluster/hosted/reach
   cluster/hosted/release cluster/hosted/server cluster_info metric_source package pki)
 set(other_plans bmc channel/preview enrolment host machine machine/outside machine/reboot machine/repair machine_set/preview observe)
-set(backup_plans backup rehearsal restore)
+set(backup_plans backup rehearsal restore topology)
 set(plans ${set_plans} ${fleet_plans} ${cluster_plans} ${other_plans} ${backup_plans})
 set(loops bmc/loop channel/loop cluster/addons/loop cluster/loop enrolment/loop guard/loop host/loop machine/loop machine_set/loop
-  metric_source/loop observe/loop package/loop repair/loop backup/loop rehearsal/loop restore/loop)
+  metric_source/loop observe/loop package/loop repair/loop backup/loop rehearsal/loop restore/loop topology/loop)
 
 foreach(part set fleet cluster other backup)  # each is compiled as one group
   folder_sources(files ${${part}_plans})

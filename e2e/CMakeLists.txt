@@ -15,7 +15,7 @@ unit_test(soak_tests FOLDERS soak LINK soak_judge endstate_fleet_parts)
 # The whole operator in a simulated world (`make sim`).
 embed(sample_policy.cpp e2e/sim/manifests.hpp endstate::sim::sample_policy_yaml ${CMAKE_SOURCE_DIR}/manifests/samples/repair_policy.yaml)
 folder_sources(world sim)
-folder_sources(judge sim/judge sim/members sim/releases)
+folder_sources(judge sim/judge sim/members sim/pools sim/releases)
 add_library(sim_judge STATIC ${judge})
 add_executable(whole_sim sim/main.cpp ${world} ${sample_policy.cpp})
 set_source_files_properties(sim/main.cpp ${sample_policy.cpp} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -1,4 +1,5 @@
 add_subdirectory(common)
+add_subdirectory(catalog)
 add_subdirectory(operator)
 add_subdirectory(agent)
 add_subdirectory(fleet)

@@ -40,6 +40,10 @@ inline constexpr Rules required_name{.required = true, .min_length = 1, .max_len
 inline constexpr Rules slot_name{.required = true, .min_length = 1, .max_length = 63, .pattern = dns_label};  // the key of a map list
 inline constexpr Rules condition_list{.max_items = 64, .list_key = "type"};
 inline constexpr Rules share{.minimum = 0, .maximum = 100'000, .max_length = 4, .pattern = percent_pattern};  // an IntOrPercent
+inline constexpr Rules kubernetes_number{
+    .max_length = 32,
+    .cel = {{{"self.matches('^v(0|[1-9][0-9]{0,3})([.](0|[1-9][0-9]{0,3})){2}(-(alpha|beta|rc)[.][0-9]{1,3})?$')",
+              "a version of Kubernetes has a v and all three numbers, like v1.37.3"}}}};
 inline constexpr Rules counter{.minimum = 0};
 // The observedGeneration of a kind that a loop reports on. For kstatus, and so for Flux, an object without one is ready.
 inline constexpr Rules reported_generation{.minimum = -1, .initial = -1};

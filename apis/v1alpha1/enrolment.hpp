@@ -78,9 +78,6 @@ inline constexpr std::chrono::seconds token_life{3600};
 // may be off, or the operator away, for the rest. Kubelets renew as late as at 90 % of it (client-go util/certificate), which leaves 18
 // days.
 inline constexpr std::chrono::hours certificate_life{24 * 180}, renew_after{24 * 30};
-// Operators up to format 3 approve no more than this, and say so with these words.
-inline constexpr std::chrono::hours former_longest_life{24 * 31};
-inline constexpr std::string_view former_life_refusal = "for 31 days at most";
 // The policy and the binding of this name (manifests/policies/agents.yaml) keep each agent from writing the objects of other hosts.
 inline constexpr std::string_view isolation = "agents.endstate.dev";
 // After a token was used, the host can fetch its certificate with it for this long. The token is good for nothing else then.

@@ -9,6 +9,8 @@ inline constexpr std::string_view version = "v1alpha1";
 inline constexpr std::string_view system_namespace = "endstate-system";
 inline constexpr std::string_view category = "endstate";
 
+inline constexpr std::string_view meta_cluster_name = "meta";  // the Cluster that `bootstrap` makes, in the system namespace
+
 namespace label {
 inline constexpr std::string_view cluster_name = "endstate.dev/cluster-name";    // Machine, Node, GuardLedger, Host when claimed
 inline constexpr std::string_view set_name = "endstate.dev/set-name";            // Machine
@@ -24,10 +26,28 @@ inline constexpr std::string_view catalog = "endstate.dev/catalog";  // package 
 // Keys of a hostSelector that stand for a Host's spec.hardware.idc and rack.
 inline constexpr std::string_view idc = "endstate.dev/idc";
 inline constexpr std::string_view rack = "endstate.dev/rack";
+inline constexpr std::string_view pool = "endstate.dev/pool";  // MachineSet: the entry of its Cluster's spec.workers that it is made of
+// The Nodes of a pool get these three.
+inline constexpr std::string_view node_pool = "node.endstate.dev/pool";
+inline constexpr std::string_view node_zone = "topology.kubernetes.io/zone";
+inline constexpr std::string_view node_rack = "topology.endstate.dev/rack";
+inline constexpr std::string_view architecture = "kubernetes.io/arch";  // Host that was enrolled over ssh
 }  // namespace label
 
 namespace annotation {
-inline constexpr std::string_view paused = "endstate.dev/paused";                                // any value: no loop changes the object
+inline constexpr std::string_view default_class = "endstate.dev/is-default-class";  // ClusterClass: "true"; the newest one counts
+inline constexpr std::string_view resolved = "endstate.dev/resolved";  // Cluster: what must outlive the loss of status.resolved
+// MachineSet that is no pool: the version to which its Cluster's kubernetesVersion has taken it last.
+inline constexpr std::string_view followed_version = "endstate.dev/followed-version";
+inline constexpr std::string_view node_port_address = "endstate.dev/node-port-address";  // the Cluster that `bootstrap` makes
+// ClusterPackageVersion: the names of its MachinePackageVersions, separated by commas. Their label can't say that, because one containerd
+// serves several releases.
+inline constexpr std::string_view machine_packages = "endstate.dev/machine-packages";
+// ClusterPackageVersion: these MachinePackageVersions as a JSON list. The operator creates those that don't exist.
+inline constexpr std::string_view bundled_packages = "endstate.dev/bundled-packages";
+inline constexpr std::string_view catalog_source = "endstate.dev/catalog-source";  // package version: the flags that it was added with
+inline constexpr std::string_view program = "endstate.dev/program";  // package of kubeadm's nodes: where the host has the program
+inline constexpr std::string_view paused = "endstate.dev/paused";    // any value: no loop changes the object
 inline constexpr std::string_view delete_machine = "endstate.dev/delete-machine";                // deleted first if its set is scaled down
 inline constexpr std::string_view skip_remediation = "endstate.dev/skip-remediation";            // is not repaired
 inline constexpr std::string_view remediate_machine = "endstate.dev/remediate-machine";          // is repaired now

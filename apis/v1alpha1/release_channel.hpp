@@ -24,6 +24,8 @@ struct ChannelRelease {
   std::optional<std::int64_t> attempt;
   std::optional<bool> one_way;
   std::vector<PackageSlot> addons{};
+  Text kubernetes_version{};
+  std::optional<NameRef> class_ref{};
   friend bool operator==(const ChannelRelease&, const ChannelRelease&) = default;
 };
 consteval auto describe(const ChannelRelease*) {
@@ -35,6 +37,11 @@ consteval auto describe(const ChannelRelease*) {
                                   "author is the user name of whoever has changed the release last, who can't approve it. To name somebody "
                                   "else, a user needs the verb author-for-others.",
                                   {.required = true, .min_length = 1, .max_length = 253}),
+                field<&S::kubernetes_version>("kubernetesVersion",
+                                              "kubernetesVersion is the version of Hosted control planes and of their pools, e.g. v1.37.3. "
+                                              "It stands for controlPlane, and for the catalog's packages that packages doesn't list.",
+                                              kubernetes_number),
+                field<&S::class_ref>("class", "class refers to the ClusterClass for the Clusters that name none themselves."),
                 field<&S::control_plane>("controlPlane", "controlPlane names the version of control planes that say fromChannel."),
                 field<&S::packages>("packages", "packages lists the versions for the slots of MachineSets that say fromChannel.",
                                     list(32, "name")),
@@ -46,8 +53,16 @@ consteval auto describe(const ChannelRelease*) {
                 field<&S::one_way>("oneWay",
                                    "oneWay allows the release to take control planes to a minor version from which they can't go back. If "
                                    "it fails, they stay where they are. Defaults to false."))
-      .check("has(self.controlPlane) || (has(self.packages) && size(self.packages) > 0) || (has(self.addons) && size(self.addons) > 0)",
-             "a release needs controlPlane or packages, or addons")
+      .check(
+          "has(self.kubernetesVersion) || has(self.class) || has(self.controlPlane) || (has(self.packages) && size(self.packages) > 0) || "
+          "(has(self.addons) && size(self.addons) > 0)",
+          "a release needs controlPlane or packages, or addons, a kubernetesVersion or a class")
+      .check("!has(self.kubernetesVersion) || !has(self.controlPlane)", "give either kubernetesVersion or controlPlane")
+      .check(
+          "self.id != oldSelf.id || (has(self.kubernetesVersion) == has(oldSelf.kubernetesVersion) && (!has(self.kubernetesVersion) || "
+          "self.kubernetesVersion == oldSelf.kubernetesVersion) && has(self.class) == has(oldSelf.class) && (!has(self.class) || "
+          "self.class == oldSelf.class))",
+          "kubernetesVersion or the class has changed, so the release needs another id")
       .check("self.id != oldSelf.id || (has(self.addons) == has(oldSelf.addons) && (!has(self.addons) || self.addons == oldSelf.addons))",
              "the add-ons have changed, so the release needs another id")
       .check(
@@ -326,6 +341,19 @@ consteval auto describe(const ReleaseRecord*) {
 }
 
 inline constexpr std::size_t max_subscriber_notes = 32, max_check_queries = 24;
+struct ResolvedRelease {
+  Text kubernetes_version{}, control_plane{};
+  std::vector<PackageSlot> packages{};
+  friend bool operator==(const ResolvedRelease&, const ResolvedRelease&) = default;
+};
+consteval auto describe(const ResolvedRelease*) {
+  using S = ResolvedRelease;
+  return object("ResolvedRelease lists the package versions that a version of Kubernetes stands for.",
+                field<&S::kubernetes_version>("kubernetesVersion", "kubernetesVersion is the number.", text(63)),
+                field<&S::control_plane>("controlPlane", "controlPlane is the name of the ClusterPackageVersion.", text(253)),
+                field<&S::packages>("packages", "packages lists the MachinePackageVersions.", list(32, "name")));
+}
+
 struct ReleaseChannelStatus {
   std::optional<std::int64_t> observed_generation;
   Text release_hash;
@@ -337,6 +365,7 @@ struct ReleaseChannelStatus {
   std::vector<ClusterChecks> checks;
   std::vector<ReleaseRecord> history;
   std::vector<Condition> conditions;
+  std::optional<ResolvedRelease> resolved{};
   friend bool operator==(const ReleaseChannelStatus&, const ReleaseChannelStatus&) = default;
 };
 consteval auto describe(const ReleaseChannelStatus*) {
@@ -358,6 +387,7 @@ consteval auto describe(const ReleaseChannelStatus*) {
                         {.max_items = max_check_queries, .atomic = true}),
       field<&S::history>("history", "history lists the last 20 releases, the present one last.",
                          {.max_items = max_release_records, .atomic = true}),
+      field<&S::resolved>("resolved", "resolved lists what the release's kubernetesVersion stands for. It is looked up once.", whole()),
       field<&S::conditions>("conditions", "conditions lists the conditions of the ReleaseChannel: Ready, Reconciling, Stalled and Paused.",
                             condition_list));
 }
@@ -376,6 +406,7 @@ consteval auto describe(const ReleaseChannel*) {
                 field<&T::status>("status", "status is the observed state of the ReleaseChannel. It is written by endstate."))
       .check("size(self.metadata.name) <= 63", "a ReleaseChannel's name begins the names of its Approvals: at most 63 characters");
 }
+void complete(ReleaseChannel& channel);  // puts status.resolved into the release, in the place of its number
 inline bool is_paused(const ReleaseChannel& c) { return c.spec.paused.value_or(false) || c.metadata.annotations.has(annotation::paused); }
 constexpr Resource resource(const ReleaseChannel*) { return api("releasechannels", "ReleaseChannel", false); }
 inline constexpr Column release_channel_columns[] = {

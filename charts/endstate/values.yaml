@@ -17,6 +17,8 @@ replicas: 2
 logLevel: info
 # Additional flags for endstate-operator.
 extraArgs: []
+# Additional environment variables of endstate-operator, such as HTTPS_PROXY and NO_PROXY (docs/catalog.md).
+extraEnv: []
 # Port of the pod for metrics and health checks.
 port: 8080
 

@@ -7,17 +7,18 @@
 namespace endstate::channel {
 namespace {
 
-// The control plane, one slot or one add-on of the release.
+// The control plane, the class, one slot or one add-on of the release.
 struct ReleasePart {
-  const api::PackageSlot* slot = nullptr;  // null: the control plane
+  const api::PackageSlot* slot = nullptr;  // null: the control plane or the class
   bool is_new = true;                      // the last complete release has another version in it, or there is none
-  bool is_addon = false;
+  bool is_addon = false, is_class = false;
 
   bool is_followed_by(const api::MachineSet& set) const {
     return std::ranges::any_of(set.spec.template_.spec.packages,
                                [&](const auto& own) { return is_from_channel(own) && own.name == slot->name; });
   }
   bool would_change(const Subscriber& c, const api::ReleaseContent& release) const {
+    if (is_class) return would_change_class(*c.cluster, release);
     if (is_addon) return addons::follows_channel(*c.cluster, slot->name) && !addons::has_addon(*c.cluster, *slot);
     if (slot == nullptr) {
       const auto& has = c.cluster->status.control_plane.package_version;
@@ -39,6 +40,7 @@ class WaveEvidence {
     if (!release.control_plane.empty()) parts_.push_back({nullptr, !(had.control_plane == release.control_plane)});
     for (const auto& slot : release.packages) parts_.push_back({&slot, std::ranges::count(had.packages, slot) == 0});
     for (const auto& slot : release.addons) parts_.push_back({&slot, std::ranges::count(had.addons, slot) == 0, true});
+    if (!release.cluster_class.empty()) parts_.push_back({nullptr, !(had.cluster_class == release.cluster_class), false, true});
     const auto is_news = [&](const ReleasePart& part) { return part.is_new && is_followed(part); };
     if (std::ranges::any_of(parts_, is_news)) std::erase_if(parts_, [](const ReleasePart& part) { return !part.is_new; });
   }
@@ -53,7 +55,8 @@ class WaveEvidence {
       };
       if (part.is_new && std::any_of(next, p_.waves.end(), needs_it) &&
           std::none_of(p_.waves.begin(), next, [&](const WaveState& earlier) { return is_tried(part, earlier); }))
-        return part.slot != nullptr ? part.slot->version_ref.name.str() : p_.release().control_plane.str();
+        return part.slot != nullptr ? part.slot->version_ref.name.str()
+                                    : (part.is_class ? p_.release().cluster_class : p_.release().control_plane).str();
     }
     return {};
   }
@@ -61,6 +64,7 @@ class WaveEvidence {
  private:
   bool is_followed(const ReleasePart& part) const {
     return std::ranges::any_of(p_.subscribers, [&](const Subscriber& c) {
+      if (part.is_class) return c.wave != nullptr && takes_class(*c.cluster);
       if (c.wave == nullptr || part.slot == nullptr) return c.wave != nullptr && follows(*c.cluster);
       if (part.is_addon) return addons::follows_channel(*c.cluster, part.slot->name);
       return std::ranges::any_of(c.sets, [&](const auto* set) { return part.is_followed_by(*set); });
@@ -70,6 +74,7 @@ class WaveEvidence {
   bool is_tried(const ReleasePart& part, const WaveState& wave) const {
     return std::ranges::any_of(wave.clusters, [&](const Subscriber* c) {
       if (!p_.has_completed(*c)) return false;
+      if (part.is_class) return takes_class(*c->cluster);
       if (part.is_addon) return is_witness(*c->cluster, *part.slot);
       if (part.slot == nullptr) return is_witness(*c->cluster, before_ != nullptr);
       return std::ranges::any_of(c->sets, [&](const auto* set) { return part.is_followed_by(*set) && is_witness(*set); });

@@ -30,6 +30,7 @@ struct ChannelPass {
 
   std::vector<const api::Approval*> approvals{};  // those that count
   std::optional<ChannelProblem> unenforced{};     // why none does
+  std::optional<ChannelProblem> unresolved{};     // why the release's number stands for nothing
   std::optional<ChannelProblem> stop{};           // why no further Cluster gets the release; it needs a person
   std::optional<ChannelProblem> wait{};           // what the present wave waits for
   bool wait_needs_person = false;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/reasons/channel.hpp"
+#include "controllers/channel/number.hpp"
 #include "controllers/channel/pass.hpp"
 #include "controllers/channel/record.hpp"
 #include "controllers/common/marks.hpp"
@@ -122,6 +123,19 @@ ChannelPlan plan_in_full(const ChannelSnapshot& s, bool lists_subscribers) {
   }
   if (!s.channel) return plan_without_channel(s);
   ChannelPass p{.s = s, .channel = *s.channel, .versions = VersionJudge(s), .subscribers = {}, .status = s.channel->status};
+  if (!unresolved_number(*s.channel).empty()) {
+    // The release is judged when the stored status says what it stands for, or when that can't be found.
+    auto found = resolve_number(s, p.plan);
+    if (found.release) p.status.resolved = std::move(found.release);
+    if (!found.problem) {
+      p.plan.status = reconcile::new_status(kind_of<api::ReleaseChannel>, s.channel->metadata, p.status, p.status != s.channel->status);
+      out.plan = std::move(p.plan);
+      out.status = std::move(p.status);
+      return out;
+    }
+    p.unresolved = std::move(found.problem);
+    reconcile::look_again(p.again, 5s);
+  }
   p.subscribers = subscribers_of(s, p.again);
   decide(p);
   if (auto first = catch_up(p)) {

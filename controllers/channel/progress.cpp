@@ -73,6 +73,31 @@ void add_progress_of(const api::Cluster& cluster, const api::PackageSlot& addon,
   out.message = "add-on " + addon.name.str() + " gets " + addon.version_ref.name.str() + (why.empty() ? "" : ": " + why.str());
 }
 
+std::string failure_of_class(const api::Cluster& cluster, const api::ChannelTurn& turn) {
+  const auto& status = cluster.status;
+  if (!turn.cluster_class || !takes_class(cluster) || !status.resolved || turn.cluster_class->name.empty()) return {};
+  const auto& name = turn.cluster_class->name;
+  if (status.resolved->failed_class == name && status.resolved->problem && !has_class(cluster))
+    return status.resolved->problem->message.str();
+  const auto& rollout = status.class_rollout;
+  if (!rollout || !(rollout->name == name) || rollout->result != api::ClassResult::failed || rollout->time < turn.start_time) return {};
+  const auto* stalled = stall_of(status.conditions);
+  return "ClusterClass " + name.str() + " has failed" + (stalled != nullptr ? ": " + stalled->message.str() : "");
+}
+
+// The control plane, the add-ons and the pools each have deadlines of their own for what a class changes.
+void add_progress_of_class(const Subscriber& c, TurnProgress& out) {
+  const auto& status = c.cluster->status;
+  const auto& by = status.blocked_by;
+  for (const auto* set : c.sets)
+    if (!(set->status.current_revision == set->status.update_revision)) add_progress_of(*set, out);
+  if (by) out.last = std::max(out.last, by->since);
+  out.excused = out.excused || (by && is_planned(by->reason)) || !status.operations.empty();
+  if (!out.reason.empty()) return;
+  out.reason = by ? by->reason : Text(reason::progressing);
+  out.message = "it gets the class " + c.turn()->cluster_class->name.str() + (by ? ": " + by->message.str() : "");
+}
+
 }  // namespace
 
 std::string failure_in(const Subscriber& c) {
@@ -84,6 +109,7 @@ std::string failure_in(const Subscriber& c) {
     if (has_stopped || status.control_plane.rejected_package_version == turn.release.control_plane)
       return "the control plane failed with " + turn.release.control_plane.str() + ": " + status.history.back().message.str();
   }
+  if (auto why = failure_of_class(*c.cluster, turn); !why.empty()) return why;
   for (const auto& rollout : status.control_plane.addon_rollouts)
     if (rollout.rejected && addons::follows_channel(*c.cluster, rollout.name) && rollout.rejected_time >= turn.start_time &&
         version_of(*rollout.rejected) == api::version_in(turn.release.addons, rollout.name))
@@ -114,6 +140,7 @@ TurnProgress progress_in(const Subscriber& c) {
     for (const auto* set : c.sets)
       if (!has_them(set)) add_progress_of(*set, out);
     if (const auto* addon = addons::lacking_addon(*c.cluster, turn.release.addons)) add_progress_of(*c.cluster, *addon, out);
+    if (!has_class(*c.cluster)) add_progress_of_class(c, out);
   }
   if (const auto pause = pause_in(c); !pause.empty())
     return {.last = out.last, .excused = true, .reason = reason::paused, .message = pause};

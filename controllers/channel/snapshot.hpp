@@ -8,6 +8,7 @@
 #include "apis/v1alpha1/metric_source.hpp"
 #include "apis/v1alpha1/packages.hpp"
 #include "controllers/model/turn.hpp"
+#include "controllers/package/adding.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/plan/plan.hpp"
 
@@ -28,6 +29,8 @@ struct ChannelSnapshot {
   std::vector<Ref<api::MachinePackageVersion>> packages{};  // all, by name
   std::vector<Ref<api::ClusterPackageVersion>> control_planes{};
   std::vector<Ref<api::AddonVersion>> addons{};
+  std::vector<Ref<api::ClusterClass>> classes{};
+  package::Adding adding{};
   std::vector<Ref<api::MetricSource>> metric_sources{};  // all, by key
   std::map<std::string, reconcile::Fact, std::less<>> facts{};
   std::optional<ChannelRecord> record{};  // a preview has none

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "apis/v1alpha1/effective_spec.hpp"
 #include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "controllers/common/elapsed.hpp"
@@ -35,7 +36,9 @@ void place(const ChannelSnapshot& s, Subscriber& c) {
   const auto& waves = s.channel->spec.waves;
   const auto wave = std::ranges::find_if(waves, [&](const api::Wave& w) { return api::matches(w.cluster_selector, meta.labels); });
   if (wave == waves.end()) return refuse(api::reason::no_wave, "has no wave that selects the Cluster's labels: it stays as it is");
-  if (!follows(*c.cluster) && !addons::follows_channel(*c.cluster) &&
+  const auto* turn = turn_of(*c.cluster);
+  const bool gets_class = takes_class(*c.cluster) && (s.channel->spec.release.class_ref || (turn != nullptr && turn->cluster_class));
+  if (!gets_class && !follows(*c.cluster) && !addons::follows_channel(*c.cluster) &&
       std::ranges::none_of(c.sets, [](const auto* set) { return follows(*set); }))
     return refuse(api::reason::nothing_follows,
                   "has nothing to change here: neither packageVersion nor an add-on or a set's package says fromChannel");
@@ -153,7 +156,9 @@ api::ReleaseContent running_in(const Subscriber& c) {
 }
 
 bool is_running_known(const Subscriber& c) {
-  return c.cluster->status.observed_generation.value_or(-1) >= 0 && std::ranges::all_of(c.sets, [](const auto* set) {
+  const auto& resolved = c.cluster->status.resolved;
+  const bool has_own_class = !needs_resolving(*c.cluster) || (resolved && (resolved->complete == true || !resolved->own_class.empty()));
+  return c.cluster->status.observed_generation.value_or(-1) >= 0 && has_own_class && std::ranges::all_of(c.sets, [](const auto* set) {
            return !follows(*set) || (set->status.channel && set->status.observed_generation == set->metadata.generation);
          });
 }

@@ -48,6 +48,10 @@ std::vector<Subscriber> subscribers_of(const ChannelSnapshot& s, std::optional<s
 
 // Returns what a Cluster has in the places that follow the channel. If its sets differ, that of the largest counts.
 api::ReleaseContent running_in(const Subscriber& subscriber);
+inline bool would_change_class(const api::Cluster& cluster, const api::ReleaseContent& release) {
+  const auto& resolved = cluster.status.resolved;
+  return takes_class(cluster) && !release.cluster_class.empty() && !(resolved && resolved->cluster_class == release.cluster_class);
+}
 // Says whether the loops of all sets that follow the channel have said what they have.
 bool is_running_known(const Subscriber& subscriber);
 // Returns what is paused of the Cluster and of the sets that follow the channel, and how to end that, for people. Empty: nothing.

@@ -50,7 +50,8 @@ const ReleaseContent* versions_to_return_to(const ChannelPass& p, const Subscrib
   if (good != nullptr && !c.has(good->release) && is_stuck_on_undone(p, c, *record)) return &good->release;
   if (!is_condemned(*record) || !is_to_be_taken_back(*turn, *record)) return nullptr;
   if (good != nullptr && record->undone.value_or(false)) return &good->release;
-  return c.is_on_way_back() || is_empty(turn->previous) || same_versions(turn->previous, turn->release) ? nullptr : &turn->previous;
+  const bool has_nothing_to_return_to = is_empty(turn->previous) && !turn->cluster_class;
+  return c.is_on_way_back() || has_nothing_to_return_to || same_versions(turn->previous, turn->release) ? nullptr : &turn->previous;
 }
 
 Debt debt_to(const ChannelPass& p, const WaveState& wave, const Subscriber& c) {
@@ -105,6 +106,8 @@ bool changes_nothing(const Subscriber& c, const ReleaseContent& versions) {
   if (c.turn() != nullptr) return false;
   const auto& plane = c.cluster->status.control_plane.package_version;
   if (follows(*c.cluster) && !plane.empty() && !(plane == versions.control_plane)) return false;
+  const bool is_created = !plane.empty() || c.cluster->spec.control_plane.type != api::ControlPlaneType::hosted;
+  if (is_created && would_change_class(*c.cluster, versions)) return false;
   if (addons::lacking_addon(*c.cluster, versions.addons) != nullptr && !has_no_nodes(*c.cluster)) return false;
   return std::ranges::all_of(c.sets, [&](const api::MachineSet* set) {
     const auto& has = set->status.channel;
@@ -163,6 +166,26 @@ WallTime first_attempt_in(const ChannelPass& p, const Subscriber& c, const Relea
   return {};
 }
 
+// A release without a class leaves a Cluster the one that it has. So the way back to such a release leads to the class of that time.
+std::optional<api::GivenClass> class_for(const ChannelPass& p, const Subscriber& c, const ReleaseContent& versions, bool rollback) {
+  if (!takes_class(*c.cluster)) return std::nullopt;
+  if (!versions.cluster_class.empty()) return api::GivenClass{versions.cluster_class};
+  const auto* turn = c.turn();
+  if (turn == nullptr || !turn->cluster_class) return std::nullopt;
+  const auto& resolved = c.cluster->status.resolved;
+  const auto& history = p.status.history;
+  const auto* of_turn = last_record_of(history, turn->release);
+  if (!rollback && c.run.reached && (of_turn == nullptr || !is_condemned(*of_turn))) return turn->cluster_class;
+  api::GivenClass out{resolved ? resolved->own_class : Text()};
+  if (rollback && last_completion_of(history, versions) == nullptr) return out;
+  for (const auto& record : history) {
+    if (record.result != api::ChannelResult::complete || is_condemned(record)) continue;
+    if (!record.release.cluster_class.empty()) out.name = record.release.cluster_class;
+    if (rollback && same_versions(record.release, versions)) break;
+  }
+  return out;
+}
+
 void begin_turn(ChannelPass& p, Subscriber& c, const Debt& debt) {
   const bool rollback = is_rollback(p, c, debt);
   api::ChannelTurn turn{.name = p.s.name,
@@ -172,6 +195,7 @@ void begin_turn(ChannelPass& p, Subscriber& c, const Debt& debt) {
                         .rollback = rollback ? std::optional(true) : std::nullopt,
                         .control_plane = p.versions.order_of(c, *debt.versions, rollback),
                         .start_time = p.s.now};
+  turn.cluster_class = class_for(p, c, turn.release, rollback);
   if (!rollback) turn.first_attempt_time = first_attempt_in(p, c, turn.release);
   if (c.has(turn.release)) turn.previous = c.turn()->previous;
   if (debt.kind == Debt::Kind::taking_back) turn.message = why_taken_back(p, c);

@@ -74,6 +74,8 @@ std::optional<ChannelProblem> VersionJudge::problem_of(const api::ReleaseContent
   };
   if (!release.control_plane.empty() && !control_planes_.contains(release.control_plane.view()))
     return missing("ClusterPackageVersion " + release.control_plane.str());
+  if (!release.cluster_class.empty() && stored_version(s_.classes, release.cluster_class) == nullptr)
+    return missing("ClusterClass " + release.cluster_class.str());
   for (const auto& slot : release.addons) {
     const auto* found = addon(slot.version_ref.name);
     if (found == nullptr || !(found->spec.addon_name == slot.name))

@@ -174,7 +174,7 @@ void judge_release(ChannelPass& p) {
     p.stop.reset();
     return;
   }
-  if (auto problem = p.versions.problem_of(p.release())) p.stop = std::move(problem);
+  if (auto problem = p.unresolved ? p.unresolved : p.versions.problem_of(p.release())) p.stop = std::move(problem);
   if (!p.stop && p.is_on_trial() && record.waves.empty()) p.stop = one_way_anywhere(p);
 }
 

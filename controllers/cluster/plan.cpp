@@ -9,6 +9,7 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/keys.hpp"
+#include "apis/v1alpha1/reasons/release.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/cluster/addons/settings.hpp"
 #include "controllers/cluster/admins.hpp"
@@ -20,6 +21,7 @@
 #include "controllers/cluster/member_upgrade.hpp"
 #include "controllers/cluster/operations.hpp"
 #include "controllers/cluster/plan_delete.hpp"
+#include "controllers/cluster/resolution.hpp"
 #include "controllers/cluster/rights.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/machine_state.hpp"
@@ -126,6 +128,7 @@ class ClusterStatusWriter {
     status_.addons.clear();
     status_.suspects.clear();
     status_.channel.reset();
+    status_.resolved.reset();
     status_.observed_generation = s_.cluster->metadata.generation;
     if (addons_) status_.operations = under_way(s_.cluster->status.operations, unsettled(), s_.now);
     status_.phase = phase(s_, link, hosted_);
@@ -152,6 +155,7 @@ class ClusterStatusWriter {
     status_.machines = count(s_);
     if (was_connected(*s_.cluster)) status_.blind = note_blind(s_.cluster->status.blind, s_.sight, s_.now);
     status_.blocked_by = blocked_by(link);
+    if (const auto* p = unresolved(); p != nullptr && !status_.blocked_by) status_.blocked_by = *p;
     set(api::condition::connected, link);
     backup_proven();
     rights_complete();
@@ -164,6 +168,10 @@ class ClusterStatusWriter {
 
  private:
   bool deleting() const { return s_.cluster->metadata.deleting(); }
+  const api::BlockedBy* unresolved() const {
+    const auto& resolved = s_.cluster->status.resolved;
+    return resolved && resolved->problem && !deleting() ? &*resolved->problem : nullptr;
+  }
 
   std::set<std::string, std::less<>> unsettled() const {
     auto out = hosted_ ? hosted_->unsettled : std::set<std::string, std::less<>>();
@@ -175,7 +183,9 @@ class ClusterStatusWriter {
     if (deleting() && deletion_.stalled) return yes(deletion_.reason, deletion_.message);
     if (deleting()) return std::nullopt;
     if (is_off(s_)) return yes(api::reason::hosted_control_planes_off, std::string(off_text));
-    if (hosted_) return hosted_->problem ? std::optional(yes(hosted_->problem->reason, hosted_->problem->message)) : std::nullopt;
+    if (hosted_ && hosted_->problem) return yes(hosted_->problem->reason, hosted_->problem->message);
+    if (const auto* p = unresolved()) return yes(p->reason, p->message.str());
+    if (hosted_) return std::nullopt;
     if (link.reason == api::reason::secret_not_found || link.reason == api::reason::secret_not_usable)
       return yes(link.reason, link.message);
     if (hold_ && hold_->serious) return yes(hold_->reason, hold_->message);
@@ -198,8 +208,8 @@ class ClusterStatusWriter {
   bool is_edit_open() const {
     const auto& c = *s_.cluster;
     const auto* before = reconcile::find_condition(c.status.conditions, api::condition::reconciling);
-    if (!addons_ || (c.status.observed_generation == c.metadata.generation && !(before && before->status == ConditionStatus::true_)))
-      return false;
+    const bool was_done = c.status.observed_generation == c.metadata.generation && !(before && before->status == ConditionStatus::true_);
+    if (!addons_ || (was_done && !is_class_rolling_out(c))) return false;
     const auto* applied = reconcile::find_condition(c.status.conditions, api::condition::addons_ready);
     const bool applying = applied && applied->reason == api::reason::applying_addons;
     return (hosted_ && hosted_->differs) || !unsettled().empty() || !addons::settings_in_force(c) || applying;
@@ -261,13 +271,17 @@ class ClusterStatusWriter {
     const bool moving = hosted_ ? status_.phase == api::ClusterPhase::updating || status_.phase == api::ClusterPhase::rolling_back
                                 : !status_.control_plane.wanted_version.empty() && !problem;
     const bool edited = ready && !problem && is_edit_open();
-    const bool works = (!ready && !problem) || moving || edited;
+    const auto pools = ready && !problem ? progress_of_pools(s_) : "";
+    const bool works = (!ready && !problem) || moving || edited || !pools.empty();
+    if (!pools.empty()) why = yes(api::reason::progressing, pools);
     if (edited) why = yes(api::reason::progressing, "the control plane or its add-ons aren't yet as the spec says");
     if (moving) why = yes(api::reason::progressing, "an upgrade is under way: see status.controlPlane.upgradePlan");
     if ((edited || moving) && is_paused(*s_.cluster) && !status_.control_plane.aborted_in_pause)
       why = yes(api::reason::paused, "the Cluster is paused, and the control plane isn't yet as the spec says");
     set(api::condition::reconciling, works ? yes(why.reason, why.message) : no(ready ? Text(api::reason::ready) : why.reason));
     const bool has_rejected = addons_ && !addons_->rejection.empty();
+    const bool are_settings_rejected = has_rejected || (problem && problem->reason == api::reason::settings_rejected);
+    status_.class_rollout = class_rollout_of(*s_.cluster, are_settings_rejected, ready && !moving && !is_edit_open(), s_.now);
     set(api::condition::stalled, problem        ? *problem
                                  : has_rejected ? yes(api::reason::addon_rejected, addons_->rejection)
                                                 : no(api::reason::not_stalled));
@@ -355,12 +369,13 @@ bool only_counters(const api::ClusterStatus& a, const api::ClusterStatus& b) {
   return without_counters(a) == without_counters(b);
 }
 
-// Returns the part of the status that belongs to this loop. The add-ons, the suspected groups and the turn belong to others
-// (controllers/cluster/addons/, controllers/repair/ and controllers/channel/).
+// Returns the part of the status that belongs to this loop. The add-ons, the suspected groups, the turn and what was resolved belong to
+// others (controllers/cluster/addons/, controllers/repair/, controllers/channel/ and controllers/topology/).
 api::ClusterStatus own_part(api::ClusterStatus status) {
   status.addons.clear();
   status.suspects.clear();
   status.channel.reset();
+  status.resolved.reset();
   for (const auto type : {api::condition::addons_ready, api::condition::addons_available, api::condition::addons_restarted,
                           api::condition::kubernetes_service_ready, api::condition::common_fault, api::condition::subscribed})
     std::erase_if(status.conditions, [&](const api::Condition& c) { return c.type == type; });
@@ -473,6 +488,13 @@ ClusterPlan plan_in_full(const ClusterSnapshot& s) {
   }
   if (meta.deleting() && !ours) {  // only another controller's finalizer is left
     out.plan.connections.push_back(connection_request(s, false));
+    return out;
+  }
+  if (!meta.deleting() && !is_off(s) && !is_resolved(*s.cluster)) {
+    const auto& resolved = s.cluster->status.resolved;
+    if (resolved && resolved->observed_generation == meta.generation)
+      write_status(s, own_part(status_while_unresolved(*s.cluster, s.cluster->status, s.now)), out);
+    out.plan.connections.push_back(connection_request(s, true));
     return out;
   }
   if (!is_external(*s.cluster) && s.hosted_on && !s.hosted.synced) {  // the state is unknown, so nothing is changed or reported

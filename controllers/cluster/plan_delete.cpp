@@ -45,7 +45,7 @@ ClusterDeletionPlan cascade(const ClusterSnapshot& s) {
     else if (out.actions.size() < max_actions)
       out.actions.push_back(remove(object, std::move(why)));
   };
-  for (const auto& set : s.sets) take(*set, "its Cluster is deleted, and annotated Cascading");
+  for (const auto& set : s.sets) take(*set, "it goes with its Cluster");
   if (s.sets.empty())
     for (const auto& m : s.machines) take(*m, "its Cluster is deleted, and annotated Cascading");
   out.stalled = kept > 0 && out.actions.empty();
@@ -80,7 +80,9 @@ ClusterDeletionPlan plan_delete(const ClusterSnapshot& s) {
   if (s.sets.empty() && s.machines.empty() && hosted) return control_plane(s);
   if (s.sets.empty() && s.machines.empty())
     return {.actions = {remove_finalizer(cluster)}, .done = true, .reason = api::reason::deleting, .message = {}};
-  if (protection == api::protection::cascading) return cascade(s);
+  const auto is_empty_pool = [](const auto& set) { return set->metadata.labels.has(api::label::pool) && api::replicas(*set) == 0; };
+  const bool has_only_empty_pools = s.machines.empty() && std::ranges::all_of(s.sets, is_empty_pool);
+  if (protection == api::protection::cascading || has_only_empty_pools) return cascade(s);
   ClusterDeletionPlan out;
   out.reason = api::reason::machines_remain;
   out.message = left_text(s) +

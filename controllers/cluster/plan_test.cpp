@@ -442,3 +442,34 @@ TEST_CASE("a cluster with too many objects is reported as not connected, with th
   scene.sight = {.seen = true, .since = scene.now};
   CHECK(is(scene.pass(), "Connected", ConditionStatus::true_, "Connected"));
 }
+
+TEST_CASE("a Cluster says what its number, its class and its pools wait for", "[cluster]") {
+  Scene s;
+  s.connection = {.known = true, .reachable = ConditionStatus::true_, .version = "v1.36.1"};
+  s.cluster.metadata.generation = 2;
+  s.cluster.spec.kubernetes_version = "v1.36.1";
+  api::Resolved resolved{.observed_generation = 1, .complete = true, .cluster_class = "ours", .progress = "a set is being rolled out"};
+  const auto pass = [&] {
+    s.cluster.status.resolved = resolved;
+    return s.pass();
+  };
+  CHECK_FALSE(pass().status);  // the effective spec may be that of the last generation
+  resolved.observed_generation = 2;
+  CHECK(is(pass(), "Reconciling", ConditionStatus::true_, "Progressing"));
+  CHECK(s.cluster.status.class_rollout->result == api::ClassResult::none);
+  resolved.progress = {};
+  CHECK(is(pass(), "Reconciling", ConditionStatus::false_, "Ready"));
+  CHECK(s.cluster.status.class_rollout->result == api::ClassResult::complete);
+  s.add_set("general");
+  s.sets.back().metadata.labels.set(api::label::pool, "general");
+  CHECK(is(pass(), "Reconciling", ConditionStatus::true_, "Progressing"));
+  s.add_machine("m", true);
+  s.machines.back().metadata.labels.set(api::label::set_name, "general");
+  CHECK(is(pass(), "Reconciling", ConditionStatus::false_, "Ready"));
+  resolved.problem = {.kind = "ClusterClass", .name = "next", .reason = "ClassNotFound"};
+  resolved.complete = GENERATE(true, false);
+  const auto stalled = pass();
+  CHECK(is(stalled, "Stalled", ConditionStatus::true_, "ClassNotFound"));
+  CHECK(is(stalled, "Ready", ConditionStatus::true_, "Ready"));
+  CHECK(stalled.status->blocked_by->name == "next");
+}

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "controllers/model/verdict.hpp"
+#include "reconcile/json/encode.hpp"
 
 namespace endstate::guard {
 
@@ -33,6 +34,19 @@ bool is_counted_by_default(const GuardedFleet& fleet, const reconcile::PermitReq
   if (member == nullptr) return false;
   const auto& machine = *member->machine;
   return was_in_service(machine) || lacks_status(machine) || machine.metadata.annotations.has(api::annotation::adopt_node);
+}
+
+std::string own_budget_name(const reconcile::Key& cluster) { return cluster.name.str() + "-" + reconcile::hash_of(cluster.str()); }
+
+bool is_own_budget(const api::ChangeBudget& budget, const reconcile::Key& cluster) {
+  const auto name = own_budget_name(cluster);
+  return budget.metadata.name == name && budget.spec.cluster_selector.match_labels.get("endstate.dev/change-budget") == name;
+}
+
+bool is_lifted_for_deletion(const api::ChangeBudget& budget, const api::Cluster& cluster) {
+  const auto& meta = cluster.metadata;
+  return meta.deleting() && !meta.uid.empty() && meta.uid == meta.annotations.get(api::annotation::confirm_delete) &&
+         (budget.metadata.name == default_budget_name || is_own_budget(budget, meta.key()));
 }
 
 }  // namespace endstate::guard

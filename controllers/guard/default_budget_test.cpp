@@ -76,3 +76,33 @@ TEST_CASE("the loss of the ledger doesn't empty the default's window", "[guard]"
   w.now += 11min;
   CHECK(delete_all(w) == 3);
 }
+
+TEST_CASE("only the confirmed deletion of a Cluster lifts the default, and the limits of its own budget", "[guard]") {
+  World w;
+  w.fleet(10);
+  auto& meta = w.object->metadata;
+  meta.deletion_timestamp = start;
+  meta.annotations.set(api::annotation::confirm_delete, cluster_uid);
+  const auto budget_named = [&](const std::string& name) {
+    auto& budget = w.budget(name);
+    budget.spec.cluster_selector.match_labels.set("endstate.dev/change-budget", name);
+    w.limit(budget, api::BudgetOperation::machine_delete).windows = {{600s, 2}};
+  };
+  SECTION("the default") { CHECK(delete_all(w) == 10); }
+  SECTION("its own budget") {
+    budget_named(own_budget_name(meta.key()));
+    CHECK(delete_all(w) == 10);
+  }
+  SECTION("another budget") {
+    budget_named("all");
+    CHECK(delete_all(w) == 2);
+  }
+  SECTION("a confirmation that a manifest can have") {
+    meta.annotations.set(api::annotation::confirm_delete, "true");
+    CHECK(delete_all(w) == 3);
+  }
+  SECTION("a Cluster that isn't deleted") {
+    meta.deletion_timestamp.reset();
+    CHECK(delete_all(w) == 3);
+  }
+}

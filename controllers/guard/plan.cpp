@@ -71,6 +71,7 @@ class BudgetJudge {
       if (auto no = account_.breakers().hold(budget)) return no;
       if (auto no = schedules()) return no;
     }
+    if (is_lifted()) return std::nullopt;
     if (auto no = availability()) return no;
     for (const auto& l : budget.spec.limits)
       if (covers(l.operations, request_.operation))
@@ -85,6 +86,7 @@ class BudgetJudge {
       const auto held = account_.breakers().hold(budget);
       if ((held && held->reason != api::reason::trial_running) || schedules()) return false;  // it may be that trial itself
     }
+    if (is_lifted()) return true;
     if (budget.spec.max_unavailable && account_.outage().is_disturbed(request_) &&
         account_.outage().unavailable() > share_down(*budget.spec.max_unavailable, account_.outage().in_service()))
       return false;
@@ -102,6 +104,9 @@ class BudgetJudge {
  private:
   bool is_default() const { return budget_->metadata.name == default_budget_name; }
   bool is_exempt() const { return is_default() && !is_counted_by_default(account_.fleet(), request_); }
+  bool is_lifted() const {
+    return request_.operation == api::operation::machine_delete && snapshot_.object && is_lifted_for_deletion(*budget_, *snapshot_.object);
+  }
 
   Refused no(std::string_view reason, std::string message, std::chrono::milliseconds again) const {
     if (is_default()) message.append("; ").append(default_budget_advice);

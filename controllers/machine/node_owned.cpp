@@ -19,6 +19,18 @@ bool is_present(const Node& node, const api::OwnedTaint& t) {
                      [&](const auto& x) { return x.key == t.key && x.effect == name_of(t.effect); });
 }
 
+// "Hall 2/B" becomes "Hall-2-B". A name with other letters gets a hash, so that two such names stay apart.
+std::string as_label_value(const std::string& name) {
+  const auto is_letter = [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
+  auto out = name;
+  std::ranges::replace_if(
+      out, [&](char c) { return !is_letter(c) && c != '.' && c != '_'; }, '-');
+  if (std::ranges::any_of(name, [](unsigned char c) { return c > '~'; })) out = out.substr(0, 48) + "-" + reconcile::hash_of(name);
+  out.erase(out.begin(), std::ranges::find_if(out, is_letter));
+  while (!out.empty() && !is_letter(out.back())) out.pop_back();
+  return out;
+}
+
 template <class T>
 bool has(const std::vector<T>& all, const T& one) {
   return std::find(all.begin(), all.end(), one) != all.end();
@@ -32,6 +44,19 @@ bool keep_record(Pass& p, api::OwnedNodeParts parts) {
   p.status.owned.reset();
   if (!(parts == api::OwnedNodeParts{})) p.status.owned = std::move(parts);
   return p.status.owned == p.machine.status.owned;
+}
+
+// The Node of a pool also says where its Host stands, unless somebody else, such as a cloud provider, has said that.
+reconcile::Labels wanted_labels(const Pass& p) {
+  auto labels = p.machine.spec.labels;
+  if (!labels.has(api::label::node_pool) || !p.in.host || !p.in.node) return labels;
+  const auto& owned = p.machine.status.owned;
+  const auto& place = p.in.host->spec.hardware;
+  for (const auto& [key, value] : {std::pair(api::label::node_zone, place.idc), std::pair(api::label::node_rack, place.rack)}) {
+    const bool is_foreign = p.in.node->metadata.labels.has(key) && !(owned && has(owned->labels, Text(key)));
+    if (const auto text = as_label_value(value.str()); !text.empty() && !is_foreign && !labels.has(key)) labels.set(key, text);
+  }
+  return labels;
 }
 
 const api::NodeTaint* wanted_taint(const Pass& p, std::string_view key, std::string_view effect) {
@@ -67,9 +92,10 @@ bool record_owned(Pass& p) {
   const Node& node = *p.in.node;
   const auto before = owned_parts(p);
   api::OwnedNodeParts now{.cordon = before.cordon};
+  const auto labels = wanted_labels(p);
   for (const Text& key : before.labels)
-    if (p.machine.spec.labels.has(key) || node.metadata.labels.has(key)) now.labels.push_back(key);
-  for (const auto& [key, value] : p.machine.spec.labels)
+    if (labels.has(key) || node.metadata.labels.has(key)) now.labels.push_back(key);
+  for (const auto& [key, value] : labels)
     if (!has(now.labels, key) && now.labels.size() < max_labels) now.labels.push_back(key);
   for (const auto& t : before.taints)
     if (wanted_taint(p, t.key, name_of(t.effect)) || is_present(node, t)) now.taints.push_back(t);

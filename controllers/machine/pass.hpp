@@ -275,6 +275,7 @@ bool keep_record(Pass& p, api::OwnedNodeParts parts);  // the same for these par
 // The same for one more taint, which isn't in the spec.
 bool record_taint(Pass& p, std::string_view key, api::TaintEffect effect);
 bool owns_taint(const Pass& p, std::string_view key, std::string_view effect);  // whether the stored status records it as ours
+reconcile::Labels wanted_labels(const Pass& p);
 const api::NodeTaint* wanted_taint(const Pass& p, std::string_view key, std::string_view effect);
 std::vector<const reconcile::Taint*> contested_taints(const Pass& p);  // taints that the spec has with another value, and that aren't ours
 

@@ -121,7 +121,7 @@ bool waits_for_packages(const Pass& p, const Text& key) {
 void put_labels(const Pass& p, JsonPatch& patch) {
   const auto& meta = p.in.node->metadata;
   MapPatch labels{patch, "/metadata/labels", meta.labels, meta.resource_version};
-  const auto& wanted = p.machine.spec.labels;
+  const auto wanted = wanted_labels(p);
   labels.set(api::label::cluster_name, p.machine.spec.cluster_name);
   for (const auto& [key, value] : wanted)
     if (is_owned_label(p, key) && !waits_for_packages(p, key)) labels.set(key, value);

@@ -36,7 +36,9 @@ void add_addons(const api::Cluster& cluster, const api::ChannelTurn& turn, Clust
 
 ClusterRun run_of(const api::Cluster& cluster, std::span<const api::MachineSet* const> sets) {
   const auto& turn = *turn_of(cluster);
-  ClusterRun out{.reached = has_control_plane(cluster), .reached_time = turn.start_time};
+  ClusterRun out{.reached = has_control_plane(cluster) && has_class(cluster), .reached_time = turn.start_time};
+  if (const auto& rollout = cluster.status.class_rollout; rollout && turn.cluster_class)
+    out.reached_time = std::max(out.reached_time, rollout->time);
   if (const auto& history = cluster.status.history; follows(cluster) && !history.empty())
     out.reached_time = std::max(out.reached_time, history.back().end_time);
   for (const auto* set : sets) {

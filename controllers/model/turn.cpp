@@ -93,6 +93,16 @@ bool has_control_plane(const api::Cluster& cluster) {
           std::ranges::all_of(plane.upgrade_plan, [](const auto& step) { return step.from == step.to; }));
 }
 
+bool has_class(const api::Cluster& cluster) {
+  const auto& given = turn_of(cluster)->cluster_class;
+  if (!given || !takes_class(cluster)) return true;
+  const auto& rollout = cluster.status.class_rollout;
+  if (!rollout) return given->name.empty();
+  const auto& resolved = cluster.status.resolved;
+  return resolved && resolved->cluster_class == given->name && rollout->name == given->name &&
+         rollout->result == api::ClassResult::complete;
+}
+
 Text control_plane_heading(const api::Cluster& cluster) {
   const auto& status = cluster.status;
   const auto& steps = status.control_plane.upgrade_plan;

@@ -43,6 +43,9 @@ bool stays_in_turn(const api::Cluster& cluster, const api::MachineSet& set);
 bool has_turn(const api::Cluster& cluster, const api::MachineSet& set);
 // Says whether the control plane has what the Cluster's turn, which must exist, asks of it.
 bool has_control_plane(const api::Cluster& cluster);
+// Says whether a release's class counts for the Cluster, and whether it has the class of its turn, which must exist.
+inline bool takes_class(const api::Cluster& cluster) { return !cluster.spec.class_ref; }
+bool has_class(const api::Cluster& cluster);
 // Returns the version that a control plane runs, or that it has begun to get. Empty: none.
 Text control_plane_heading(const api::Cluster& cluster);
 // Returns the version that stands for fromChannel now. Empty: the control plane can't be created yet.

@@ -14,6 +14,8 @@
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
 #include "controllers/model/consent.hpp"
+#include "controllers/model/control_plane.hpp"
+#include "controllers/model/support.hpp"
 #include "controllers/model/verdict.hpp"
 #include "controllers/observe/backup_metrics.hpp"
 #include "controllers/observe/channel_metrics.hpp"
@@ -245,6 +247,18 @@ void count_hosted(const Records& in, HostedFamilies& out) {
   }
 }
 
+Family count_support_ends(const Records& in) {
+  Family out{"kubernetes_support_end_timestamp_seconds",
+             "When Kubernetes stops patching the minor version of the Cluster's oldest API server.",
+             {"namespace", "cluster", "minor"}};
+  for (const auto& c : in.clusters) {
+    const auto runs = control_plane_of(*c).oldest;
+    if (const auto* end = support_end_of(runs))
+      out.add({c->metadata.name_space, c->metadata.name, text(cluster::minor_of(runs).value_or(end->minor))}, seconds(end->time()));
+  }
+  return out;
+}
+
 struct ConditionFamilies {
   Family clusters{"cluster_condition",
                   "1: the status of the Cluster's condition: True, False or Unknown.",
@@ -295,6 +309,7 @@ std::vector<GaugeFamily> state_metrics(const Records& records) {
   count_expiries(records, expiries);
   auto hosts = count_hosts(records);
   auto orphans = count_orphans(records);
+  auto support = count_support_ends(records);
   std::vector<GaugeFamily> out;
   for (auto* f : {&machines.phases,
                   &machines.unavailable,
@@ -306,6 +321,7 @@ std::vector<GaugeFamily> state_metrics(const Records& records) {
                   &machines.packages,
                   &hosts,
                   &orphans,
+                  &support,
                   &expiries.expiry,
                   &expiries.lifetime,
                   &sets.replicas,

@@ -266,3 +266,20 @@ TEST_CASE("the expiry of a hosted control plane's certificates, and the time of 
   CHECK(found.at("etcd_in_use_bytes{prod,hz}") == 8);  // its fullest member's
   CHECK(found.at("etcd_quota_bytes{prod,hz}") == 10);
 }
+
+TEST_CASE("a Cluster shows when its version loses its support, if that is known", "[observe]") {
+  const auto end_for = [](const char* version) {
+    api::Cluster c;
+    c.metadata.name_space = "prod";
+    c.metadata.name = "hz";
+    c.status.control_plane.version = version;
+    Records records;
+    records.clusters = {ref(c)};
+    for (const auto& [series, value] : flat(records))
+      if (series.starts_with("kubernetes_support_end")) return series + " " + std::to_string(static_cast<std::int64_t>(value));
+    return std::string();
+  };
+  CHECK(end_for("v1.35.2") == "kubernetes_support_end_timestamp_seconds{prod,hz,1.35} 1803772800");
+  CHECK(end_for("v1.99.0").empty());
+  CHECK(end_for("").empty());
+}

@@ -52,6 +52,9 @@ api::PackageVersionStatus package_status(const PackageSnapshot& s) {
   const bool stalled = deleting && used;
   set(s, out, api::condition::stalled, stalled, stalled ? in_use : api::reason::not_stalled,
       stalled ? "it will be deleted when it is no longer in use: " + users_text(s) : std::string());
+  if (deleting || s.bundle_error.empty()) return out;
+  set(s, out, api::condition::ready, false, api::reason::invalid_spec, s.bundle_error);
+  set(s, out, api::condition::stalled, true, api::reason::invalid_spec, s.bundle_error);
   return out;
 }
 
@@ -65,6 +68,11 @@ PackagePlan plan_in_full(const PackageSnapshot& s) {
     out.plan.actions.push_back(add_finalizer(s));
   else if (s.users == 0 && s.complete && held)
     out.plan.actions.push_back(remove_finalizer(s));
+  for (const auto& package : s.missing) {
+    auto action = reconcile::write::create(package, "its ClusterPackageVersion brings it");
+    std::get<reconcile::write::Create>(action.operation).or_exists = true;
+    out.plan.actions.push_back(std::move(action));
+  }
   if (!s.complete) out.plan.again = 10s;
   // The actions change the resourceVersion, which the status must match, so the next pass writes the status.
   if (!out.plan.actions.empty()) return out;

@@ -26,6 +26,9 @@ struct PackageSnapshot {
   bool complete = true;  // false: there may be more users
   std::string unknown;   // if not complete: what could not be read, for users
   WallTime now{};        // whole seconds
+  // Of a ClusterPackageVersion with the annotation endstate.dev/bundled-packages: those of them that don't exist, or why it can't be read.
+  std::vector<api::MachinePackageVersion> missing{};
+  std::string bundle_error{};
 };
 
 // Returns a snapshot of `version` without its users.

@@ -5,6 +5,11 @@ metadata: {name: fence, namespace: default, labels: {e2e: fence}}
 spec: {prometheus: {address: "http://127.0.0.1:9"}}
 ---
 apiVersion: endstate.dev/v1alpha1
+kind: ClusterClass
+metadata: {name: fence, labels: {e2e: fence}}
+spec: {}
+---
+apiVersion: endstate.dev/v1alpha1
 kind: BackupTarget
 metadata: {name: fence, labels: {e2e: fence}}
 spec:

@@ -30,6 +30,8 @@ gives() {
   ((status == code))
 }
 objects() { kubectl_admin get ecpv,empv,ecl,ems,changebudgets,repairpolicies -A -o jsonpath='{.items[*].metadata.resourceVersion}'; }
+stored_source() { kubectl_admin -n endstate-system get configmap endstate-catalog --ignore-not-found -o "jsonpath={.data$1}"; }
+spec_of_prod() { kubectl_admin get ecl/prod -o json | jq -c ".spec$1"; }
 has_objects() { [[ $(objects | wc -w) == "$1" ]]; }
 set_status() { kubectl_admin patch "$1" --subresource=status --type=merge -p "{\"status\":$2}" >/dev/null; }
 
@@ -59,6 +61,7 @@ publish() {
 }
 publish v1.34.3
 publish v1.35.1
+publish v1.35.2
 answer dl.k8s.io/release/v1.34.99/bin/linux/amd64/kubelet.sha256 404 </dev/null
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost -days 1 \
   -keyout "$work/server.key" -out "$work/server.crt" 2>/dev/null
@@ -79,6 +82,16 @@ check "a lock of another version" gives 2 "it is for v1.34.3" -- offline catalog
 check "an export prints skopeo's commands" gives 0 "--preserve-digests" -- offline catalog export "$work/a b" v1.34.3 "${from[@]}"
 check "it has the files behind the redirects" grep -x kubelet "$work/a b/dl.k8s.io/release/v1.34.3/bin/linux/amd64/kubelet"
 check "and the lock" cmp "$work/lock" "$work/a b/v1.34.3.lock.yaml"
+
+# ---- what is printed for Git ----
+mkdir "$work/git"
+for version in v1.35.1 v1.35.2; do offline catalog add "$version" "${from[@]}" -o yaml >"$work/git/$version.yaml" 2>/dev/null; done
+for name in a b; do
+  offline create cluster "$name" --kubernetes v1.35.1 --workers 2 --local-storage -o yaml >"$work/git/$name.yaml" 2>/dev/null
+done
+printf 'resources: [a.yaml, b.yaml, v1.35.1.yaml, v1.35.2.yaml]\n' >"$work/git/kustomization.yaml"
+built_objects() { "$(kubectl_binary)" kustomize "$work/git" | grep -c '^kind: '; }
+check "two clusters and two versions build with kustomize" answers 10 built_objects
 
 # ---- nothing is written after bad input ----
 check "a cluster without endstate" gives 1 "endstate isn't installed" -- endstate "${create[@]}"
@@ -109,6 +122,7 @@ kubectl_admin create service nodeport taken --tcp=80 --node-port=30444 >/dev/nul
 by_node_port=("${create[@]}" --expose NodePort --dry-run --endpoint)
 check "a node port that is taken" gives 1 "refuses the node ports 30443 and 30444" -- endstate "${by_node_port[@]}" a.example:30443
 check "a port that is no node port" gives 0 "Warning: node ports are from" -- endstate "${by_node_port[@]}" a.example:6443
+check "node ports without an address" gives 1 "needs --endpoint HOST:PORT" -- endstate "${create[@]}" --expose NodePort
 check "a value that its add-on refuses" gives 2 "doesn't match" -- endstate "${create[@]}" --set coredns.replicas=many
 check "an unreachable mirror" gives 1 "can't get https://localhost:$((PORT_BASE + 96))" "check the address" -- \
   endstate "${create[@]}" --mirror "https://localhost:$((PORT_BASE + 96))"
@@ -128,7 +142,9 @@ check "a dry run" gives 0 "cluster.endstate.dev/prod created (server dry run)" -
 endstate "${create[@]}" -o yaml >"$work/git.yaml" 2>/dev/null
 check "the API server accepts what -o yaml prints" kubectl_admin create --dry-run=server -f "$work/git.yaml"
 check "-o yaml needs no kubeconfig" gives 0 "kind: RepairPolicy" "nothing was checked" -- offline "${create[@]}" -o yaml
+check "it accepts a version for Git, too" kubectl_admin apply --dry-run=server -f "$work/git/v1.35.1.yaml"
 check "none of this has written anything" has_objects 0
+check "not even the source" answers '' stored_source ''
 
 # ---- create cluster ----
 kubectl_admin create secret tls prod-ca --cert "$RUN_DIR/pki/ca.crt" --key "$RUN_DIR/pki/ca.key" >/dev/null
@@ -136,18 +152,26 @@ kubectl_admin label secret prod-ca endstate.dev/cluster-name=prod endstate.dev/c
 check "the key of a deleted Cluster is in the way" gives 1 secret/prod-ca --reuse-data "kubectl delete" -- endstate "${create[@]}"
 check "unless it is wanted" gives 0 endstate.dev/reuse-data -- endstate "${create[@]}" --reuse-data --dry-run=server -o yaml
 kubectl_admin label secret prod-ca endstate.dev/component- >/dev/null
-awk '/^---$/ && ++n > 2 { exit } 1' "$work/git.yaml" | kubectl_admin create -f - >/dev/null
-check "a run that was interrupted after two objects is finished" gives 0 unchanged "machineset.endstate.dev/prod-workers created" -- \
+awk '/^---$/ && ++n > 1 { exit } 1' "$work/git.yaml" | kubectl_admin create -f - >/dev/null
+check "a run that was interrupted is finished" gives 0 unchanged "repairpolicy.endstate.dev/prod created" -- \
   endstate "${create[@]}" --wait=false
-check "it has made nine objects" has_objects 9
-same_as_git() { [[ $(kubectl_admin apply --server-side -f "$work/git.yaml" -o name | wc -l) == 9 ]] && has_objects 9; }
-check "they are those of -o yaml" same_as_git
+check "it has made the version and three objects" has_objects 8
+same_as_git() { [[ $(kubectl_admin apply --server-side -f "$work/git.yaml" -o name | wc -l) == 3 ]] && has_objects 8; }
+check "these are those of -o yaml" same_as_git
+check "the Cluster has only what the flags say" answers '["controlPlane","kubernetesVersion","workers"]' spec_of_prod '| keys'
+check "the source is stored" answers "https://$site" stored_source .mirror
 check "another cluster of that name" gives 1 "exists, and differs" --addon -- endstate "${create[@]}" --addon network=off
 condition() { printf '{"type":"%s","status":"%s","reason":"%s","message":"","lastTransitionTime":"2026-01-01T00:00:00Z"}' "$@"; }
 set_status ecl/prod "{\"phase\":\"Provisioning\",\"conditions\":[$(condition ControlPlaneReady False WaitingForLoadBalancer)]}"
 check "a load balancer without an address" gives 4 WaitingForLoadBalancer MetalLB "--expose NodePort" -- \
   endstate "${create[@]}" --timeout 1s
 set_status ecl/prod "{\"conditions\":[$(condition ControlPlaneReady True Ready),$(condition AddonsReady True Ready)]}"
+check "a set that the operator hasn't made yet" gives 4 "isn't there yet" -- endstate "${create[@]}" --timeout 1s
+catalog=$(kubectl_admin get ecpv -o name)
+kubectl_admin get "$catalog" -o json | jq '{apiVersion, kind: "MachineSet", metadata: {name: "prod-workers"}, spec: {clusterName: "prod",
+  replicas: 2, selector: {matchLabels: {a: "b"}}, template: {metadata: {labels: {a: "b"}}, spec: {packages:
+  (.metadata.annotations["endstate.dev/machine-packages"] | split(",") | map({name: sub("-[0-9].*"; ""), versionRef: {name: .}}))}}}}' |
+  kubectl_admin create -f - >/dev/null
 set_status ems/prod-workers '{"replicas":2,"readyReplicas":2,"availableReplicas":2,"upToDateReplicas":2}'
 kubectl_admin config view --raw --flatten | kubectl_admin create secret generic prod-kubeconfig --from-file=value=/dev/stdin >/dev/null
 before=$(objects)
@@ -175,14 +199,25 @@ check "which takes no user" gives 2 excludes -- endstate kubeconfig prod --admin
 check "a time that is none" gives 2 --ttl -- endstate kubeconfig prod --ttl 0s
 
 # ---- an upgrade ----
-endstate catalog add v1.35.1 "${from[@]}" >"$work/added" 2>/dev/null
-check "two releases share the CNI plugins" grep -E '/cni-plugins-.* unchanged' "$work/added"
+set_status ecl/prod "{\"controlPlane\":{\"packageVersion\":\"${catalog#*/}\",\"version\":\"v1.34.3\"}}"
+check "a version comes from the stored source, and shares the CNI plugins" gives 0 "kubernetesVersion: v1.35.1" unchanged -- \
+  endstate catalog add v1.35.1
 check "both are listed" gives 0 v1.34.3 v1.35.1 -- endstate catalog list
-upgrade() {
-  eval "$(sed -n 's/^  kubectl patch \(.*\) NAME/kubectl_admin patch \1 prod/p' "$work/added")" &&
-    [[ $(kubectl_admin get ecl/prod ems/prod-workers -o jsonpath='{.items[*].spec}') == *v1.35.1-*kubelet-1.35.1-* ]]
-}
-check "the printed commands take the cluster to the other one" upgrade
+check "-o yaml gives a version the same name" gives 1 AlreadyExists -- kubectl_admin create -f "$work/git/v1.35.1.yaml"
+upgrade=(upgrade cluster prod --no-wait --kubernetes)
+before=$(objects)
+check "a skipped minor version" gives 1 "upgrade to 1.35 first" -- endstate "${upgrade[@]}" v1.36.0
+check "a downgrade" gives 1 "can't go down" -- endstate "${upgrade[@]}" v1.33.4
+check "a dry run of an upgrade" gives 0 "kubernetesVersion v1.35.2 (dry run)" -- endstate "${upgrade[@]}" v1.35.2 "${from[@]}" --dry-run
+check "what it prints for Git" gives 0 bundled-packages "kubernetesVersion: v1.35.2" -- \
+  endstate "${upgrade[@]}" v1.35.2 "${from[@]}" -o yaml
+check "none of these has written anything" test "$(objects)" = "$before"
+check "an upgrade writes the number" endstate "${upgrade[@]}" v1.35.1
+check "and no name" answers '["v1.35.1",null]' spec_of_prod '| [.kubernetesVersion, .packageVersion]'
+offline catalog lock v1.35.1 --lock "$work/next" "${from[@]}" 2>/dev/null
+check "a version from another source is named" gives 0 "packageVersion v1.35.1-" -- \
+  endstate "${upgrade[@]}" v1.35.1 --lock "$work/next" --mirror "https://$site/other" --check=false
+check "it waits for the operator" gives 4 "waits for the operator" -- endstate upgrade cluster prod --kubernetes v1.35.1 --timeout 1s
 
 # ---- verify, with this API server as the cluster ----
 runs() { kubectl_admin get namespaces -l endstate.dev/verify --field-selector status.phase=Active -o name; }

@@ -20,7 +20,7 @@ rare="endstate_etcd_in_use_bytes endstate_etcd_quota_bytes endstate_connection_r
   endstate_certificate_expiry_timestamp_seconds endstate_etcd_snapshot_timestamp_seconds endstate_hosts_orphaned
   endstate_host_certificate_expiry_timestamp_seconds endstate_host_certificate_lifetime_seconds
   endstate_backup_timestamp_seconds endstate_backup_proven_timestamp_seconds endstate_backup_overdue_timestamp_seconds
-  endstate_cache_limit_used_ratio
+  endstate_cache_limit_used_ratio endstate_kubernetes_support_end_timestamp_seconds
   endstate_repairs endstate_repairs_held endstate_repairs_held_start_timestamp_seconds endstate_repair_orders_total
   endstate_repairs_ended_total endstate_repair_detect_seconds endstate_repair_locate_seconds endstate_repair_recover_seconds"
 
@@ -177,7 +177,8 @@ kubectl_admin patch releasechannel stable --type merge \
 check "a bad release: EndstateReleaseFailed fires" within 60 fires EndstateReleaseFailed
 one_alert_for_it() {
   value_is 'endstate_channel_stalled{channel="stable",reason="ReleaseFailed"}' 1 &&
-    value_is 'count(endstate_rollout_rejected{set="followers"})' 1 && value_is 'ALERTS{cluster="hz-b"}' none
+    value_is 'count(endstate_rollout_rejected{set="followers"})' 1 &&
+    value_is 'ALERTS{cluster="hz-b",alertname!="EndstateKubernetesSupportEnding"}' none # this API server's version has ended
 }
 check "and no alert of the set that has rejected it" within 30 one_alert_for_it
 

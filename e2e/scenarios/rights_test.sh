@@ -90,7 +90,8 @@ may_not $operator update leases.coordination.k8s.io -n kube-node-lease
 may_not $operator delete pods -n default
 may_not $operator create nodes
 may_not $operator create hosts.endstate.dev -n default
-may_not $operator create machinesets.endstate.dev -n default
+may $operator create machinesets.endstate.dev -n default
+may_not $operator patch clusterclasses.endstate.dev
 may_not $operator delete clusters.endstate.dev -n default
 may_not $operator patch hostassignments.endstate.dev --subresource=status
 may_not $operator create changebudgets.endstate.dev

@@ -62,6 +62,9 @@ inline constexpr Blindfold blindfolds[] = {
     {"member-versions", "skew", 10, R"("version":"1.35.)", R"("version":"1.34.)", "MachinePackageVersion", false, "members"},
     {"backups", "backup-first", 1, R"("drillKeyRef")", R"("clusterSelector":{"matchLabels":{"a":"b"}},"drillKeyRef")", "", false,
      "members"},
+    {"old-pods", "skew", 6, R"("observedGeneration":)", R"("observedGeneration":9)", R"("kind":"Deployment")", false, "pools"},
+    {"node-ports", "ports", 5, R"("nodePort":30002)", R"("unseen":30002)", "", false, "pools"},
+    {"record", "once", 45, "endstate.dev/resolved", "example.com/resolved", "", false, "pools"},
 };
 
 }  // namespace endstate::sim

@@ -6,6 +6,8 @@
 #include "e2e/sim/director.hpp"
 #include "e2e/sim/members/judge.hpp"
 #include "e2e/sim/members/team.hpp"
+#include "e2e/sim/pools/judge.hpp"
+#include "e2e/sim/pools/team.hpp"
 #include "e2e/sim/releases/judge.hpp"
 #include "e2e/sim/releases/team.hpp"
 
@@ -146,6 +148,7 @@ class Performance {
 }  // namespace
 
 Outcome play(const Story& story, const Watching& watching) {
+  if (story.setup.pools) return Performance<PoolTeam, PoolJudge>(story, watching).run();
   if (story.setup.members) return Performance<MemberTeam, MemberJudge>(story, watching).run();
   return story.setup.clusters > 0 ? Performance<ReleaseTeam, ReleaseJudge>(story, watching).run()
                                   : Performance<People, Judge>(story, watching).run();

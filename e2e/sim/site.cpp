@@ -44,6 +44,8 @@ class Site::Door final : public reconcile::SimServer {
     site_.writer = who_;
     auto reply = server_.serve(call);
     site_.writer.clear();
+    if (reply.result && call.path == "/version" && !call.cluster.empty() && site_.server_version)
+      reply.frames = {json{{"gitVersion", site_.server_version(call.cluster)}}.dump()};
     const bool writes_lease = call.resource != nullptr && call.resource->plural == "leases" && !reconcile::is_read(call.verb);
     if (reply.result && writes_lease) site_.holder = who_;
     if (site_.blindfold_ != nullptr)
@@ -85,8 +87,8 @@ struct Site::Replica {
   reconcile::Leadership leadership;
   Wiring wiring;
 
-  Replica(reconcile::SimWorld& world, std::string identity, bool backs_up, const reconcile::Log& log)
-      : name(std::move(identity)),
+  Replica(reconcile::SimWorld& world, const WiringOptions& options, const reconcile::Log& log)
+      : name(options.identity),
         env(world, name),
         leadership(env,
                    {.name_space = std::string(v1alpha1::system_namespace),
@@ -94,8 +96,7 @@ struct Site::Replica {
                     .identity = name,
                     .fence = fence_options(name, name + ":8080")},
                    log),
-        wiring(env, leadership, {.identity = name, .bmc_ranges = {std::string(bmc_range)}, .jobs = {.image = backs_up ? "endstate" : ""}},
-               metrics, log) {}
+        wiring(env, leadership, options, metrics, log) {}
 
   void start() {
     env.follow_server_time();
@@ -113,6 +114,8 @@ Site::Site(const Story& story, const Blindfold* blindfold, reconcile::Log log)
       fence_(world, meta, fence_options({}, {})),
       hosts_(make_fleet(hosts_env_, setup_)),
       bmcs_(world, *hosts_) {
+  if (setup_.pools)
+    for (const auto name : neighbours) of_neighbours_.try_emplace(name, world, reconcile::SimApiOptions{.history = 300});
   create(reconcile::resource_of<reconcile::Secret>,
          {{"metadata", {{"name", "kubeconfig"}}}, {"data", {{"value", reconcile::to_base64(own_kubeconfig())}}}});
   business().evict = [this](const std::string& pod) -> std::optional<reconcile::Error> {
@@ -138,9 +141,20 @@ bool Site::is_protected(const std::string& pod) {
 // ---- the operators ----
 
 void Site::start_operator(std::size_t replica) {
-  auto& r = replicas_.at(replica) = std::make_unique<Replica>(world, "operator-" + std::to_string(++started_), setup_.members, log_);
+  const WiringOptions options{.identity = "operator-" + std::to_string(++started_),
+                              .hosted_control_planes = setup_.pools,
+                              .bmc_ranges = {std::string(bmc_range)},
+                              .catalog = catalog,
+                              .jobs = {.image = setup_.members ? "endstate" : ""}};
+  auto& r = replicas_.at(replica) = std::make_unique<Replica>(world, options, log_);
   r->env.serve("", *doors_.emplace_back(std::make_unique<Door>(*this, fence_.as(r->name), r->name)));
   r->env.reachable(own_kubeconfig(), *doors_.emplace_back(std::make_unique<Door>(*this, business(), r->name)));
+  if (setup_.pools) {  // the kubeconfig of a Hosted control plane has new keys, so these are found by the names of their connections
+    const auto in_namespace = std::string(the_namespace) + "/";
+    r->env.reachable(in_namespace + std::string(the_cluster), *doors_.back());
+    for (auto& [name, server] : of_neighbours_)
+      r->env.reachable(in_namespace + std::string(name), *doors_.emplace_back(std::make_unique<Door>(*this, server, r->name)));
+  }
   r->env.on_http = [this](const HttpCall& call) { return answer_http(call); };
   apply_troubles();
   r->start();

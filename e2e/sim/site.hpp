@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "controllers/package/adding.hpp"
 #include "e2e/sim/blindfold.hpp"
 #include "e2e/sim/bmcs.hpp"
 #include "e2e/sim/story.hpp"
@@ -18,6 +19,7 @@ namespace endstate::sim {
 
 inline constexpr std::string_view the_namespace = "default", the_cluster = "blue", the_set = "web", the_policy = "default",
                                   the_budget = "fleet";
+inline constexpr std::string_view neighbours[] = {"amber", "azure", "coral", "cyan"};  // Hosted Clusters without machines
 
 // Faults of the operators' surroundings. Each counts the steps that cause it now.
 struct Troubles {
@@ -34,13 +36,18 @@ class Site {
   Site& operator=(const Site&) = delete;
 
   reconcile::SimWorld world;
-  reconcile::SimApi meta{world, {.history = 300}};
+  reconcile::SimApi meta{
+      world,
+      {.history = 300,
+       .without_status = {"configmaps", "secrets", "leases", "controllerrevisions", "events", "serviceaccounts", "fences"}}};
   reconcile::SimApi& business() { return setup_.own_cluster ? own_ : meta; }
   fleet::Fleet& hosts() { return *hosts_; }
   Bmcs& bmcs() { return bmcs_; }
 
   Troubles troubles;
-  std::function<bool(std::string_view query)> fails_requests;  // if it is set, it answers the queries for errors
+  std::function<bool(std::string_view query)> fails_requests;              // if it is set, it answers the queries for errors
+  package::Catalog catalog;                                                // of the operators that start from now on
+  std::function<std::string(std::string_view connection)> server_version;  // if it is set, it answers /version
   void apply_troubles();
   void start_operator(std::size_t replica);
   std::optional<std::size_t> leader() const;  // the replica that has written the Lease last, if it runs
@@ -69,6 +76,7 @@ class Site {
   const Blindfold* blindfold_;
   reconcile::Log log_;
   reconcile::SimApi own_{world, {.history = 300}};
+  std::map<std::string_view, reconcile::SimApi> of_neighbours_;
   reconcile::SimFence fence_;
   reconcile::SimEnv hosts_env_{world, "fleet"};
   std::unique_ptr<fleet::Fleet> hosts_;

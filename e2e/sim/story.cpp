@@ -109,6 +109,32 @@ constexpr Odds members_odds[] = {
     {Move::lose_turn, 1},
 };
 
+constexpr Odds pools_odds[] = {
+    {Move::release, 6},
+    {Move::revert, 2},
+    {Move::add_pool, 6},
+    {Move::drop_pool, 6, 10s, 8min},
+    {Move::scale, 5},
+    {Move::edit_labels, 3},
+    {Move::edit_kubelet, 4},
+    {Move::switch_class, 4},
+    {Move::prune_class, 2, 30s, 10min},
+    {Move::bad_class, 4, 10s, 15min},
+    {Move::bad_number, 6, 10s, 10min},
+    {Move::rebuild_version, 4},
+    {Move::add_clusters, 2},
+    {Move::apply_from_git, 1},
+    {Move::pause_cluster, 2, 30s, 8min},
+    {Move::host_breaks, 2, 10s, 4min},
+    {Move::cluster_out_of_sight, 2, 10s, 5min},
+    {Move::api_server_down, 1, 5s, 3min},
+    {Move::network_loses, 4, 30s, 8min},
+    {Move::leader_killed, 5, 1s, 3min},
+    {Move::leader_frozen, 2, 2s, 2min},
+    {Move::lose_turn, 6},
+    {Move::lose_all_statuses, 2},
+};
+
 Setup setup_of(Dice& dice) {
   Setup s;
   s.machines = std::min({dice.from(20, 50), dice.from(20, 50), dice.from(20, 50)});  // small ones find as much, and sooner
@@ -259,6 +285,14 @@ Story members_story_of(std::uint64_t seed) {
   return with_steps({.seed = seed, .setup = setup}, dice, members_odds, 50min);
 }
 
+Story pools_story_of(std::uint64_t seed) {
+  Dice dice(seed);
+  const Setup setup{.machines = 2, .spare_hosts = 7, .own_cluster = true, .pools = true, .hosted = dice.below(3) > 0};
+  auto story = with_steps({.seed = seed, .setup = setup}, dice, pools_odds, 60min);
+  for (auto& step : story.steps) step.at /= 3;  // a minute of a Hosted cluster costs much, and an edit is soon carried out
+  return story;
+}
+
 Story release_story_of(std::uint64_t seed) {
   constexpr std::string_view actions[] = {"RollbackAll", "RollbackAll", "RollbackWave", "Pause"};
   Dice dice(seed);
@@ -277,6 +311,7 @@ Story release_story_of(std::uint64_t seed) {
 std::string describe(const Setup& s) {
   const auto n = [](std::int64_t number) { return std::to_string(number); };
   if (s.members) return std::string("3 members and 2 workers, with versions from ") + (s.by_channel ? "a channel" : "Git");
+  if (s.pools) return std::string(s.hosted ? "a Hosted" : "an External") + " Cluster with pools, on " + n(s.hosts()) + " hosts";
   if (s.is_minimal) return n(s.machines) + " machines on " + n(s.hosts()) + " hosts, with no budget and no field of rollout";
   if (s.clusters > 0)
     return n(s.clusters) + " clusters of 2 machines in the waves test, canary and prod; " + n(s.wave_concurrent) + " at once, a soak of " +

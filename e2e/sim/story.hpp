@@ -69,6 +69,17 @@ enum class Move : std::uint8_t {
 
   maintenance,  // only in stories of limits and of members
   bucket_down,  // only in stories of members (members/)
+  // Only in stories of pools (pools/). There `release` edits the number, `scale` and `edit_labels` a pool, and `lose_turn` loses the
+  // statuses of Clusters.
+  add_pool,
+  drop_pool,
+  edit_kubelet,
+  switch_class,
+  prune_class,
+  bad_class,
+  bad_number,
+  rebuild_version,  // a second package version of the same number is stored
+  add_clusters,
 };
 
 // What a step may wait for: a moment in the life of a machine that chance alone would rarely hit. The step is then about that machine.
@@ -151,6 +162,8 @@ struct Setup {
   bool is_minimal = false;  // no budget, and a set with nothing but its packages: the numbers above are the defaults
   // A story of members has a control plane on three of its machines.
   bool members = false, by_channel = false;
+  // A story of pools has a short Cluster, which is Hosted or External, and further Hosted ones without machines.
+  bool pools = false, hosted = false;
   std::uint32_t hosts() const { return machines + spare_hosts; }
 };
 
@@ -165,6 +178,7 @@ Story release_story_of(std::uint64_t seed);  // of releases through several clus
 Story limits_story_of(std::uint64_t seed);   // of one small set with tight limits
 Story minimal_story_of(std::uint64_t seed);  // of the shortest manifests
 Story members_story_of(std::uint64_t seed);  // of a control plane on machines, and its workers
+Story pools_story_of(std::uint64_t seed);    // of edits of a Cluster's pools, class and number
 std::string describe(const Setup& setup);
 std::string clock_text(seconds time);  // "1:02:03"
 

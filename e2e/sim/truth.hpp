@@ -44,6 +44,18 @@ struct ReleaseTruth {
   bool is_rejected = false;          // by a person, or with an excuse
 };
 
+// In a story of pools.
+struct PoolsTruth {
+  int edits = 0;                                    // counts the steps that ask for a change, or may cause one
+  int bad_numbers = 0, bad_classes = 0;             // count the steps that keep one in the Cluster's spec now
+  MonoTime bad_edit = never;                        // when the last of them began
+  std::string cluster_class{};                      // the last good one; empty: none
+  std::map<std::string, std::string> runs{};        // the number of each Deployment of a Hosted control plane, by its name
+  std::set<std::string, std::less<>> plane_had{};   // the numbers that all parts of the control plane with pools have had together
+  std::map<std::string, std::string> server_has{};  // the number of each API server, by the name of its Cluster
+  std::string read_again{};                         // a number that the catalog has read although it was stored
+};
+
 struct Truth {
   std::vector<ClusterTruth> clusters;
   std::vector<ReleaseTruth> releases;  // the package of release N is kubelet-N
@@ -72,6 +84,7 @@ struct Truth {
   // In a story of members.
   std::map<std::string, MonoTime, std::less<>> released;  // when each package was
   MonoTime backed_up = never;                             // when the newest complete backup of the cluster's etcd began
+  PoolsTruth pools;
 
   HostTruth* host(std::string_view name) {
     for (auto& h : hosts)

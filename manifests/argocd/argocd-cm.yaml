@@ -81,6 +81,8 @@ data:
   resource.customizations.health.endstate.dev_Fence: *record
   # A decision has no status. Its ReleaseChannel reports whether it counts.
   resource.customizations.health.endstate.dev_Approval: *record
+  # Nor has a class. The Clusters that it is given to report on it.
+  resource.customizations.health.endstate.dev_ClusterClass: *record
 
   # endstate writes which Machine has a Host, and cluster-autoscaler the size of a set that has its annotation.
   resource.customizations.ignoreDifferences.endstate.dev_Host: |

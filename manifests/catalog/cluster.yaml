@@ -1,5 +1,5 @@
-# The objects of `kubectl endstate create cluster`, in the order in which they are created. The plugin replaces ${catalog.X}, and adds what
-# the flags say to the Cluster and the MachineSet.
+# The objects of `kubectl endstate adopt` and `bootstrap`, in the order in which they are created. The plugin replaces ${catalog.X}.
+# `create cluster` takes all but the MachineSet and the Cluster's spec.
 #
 # A ChangeBudget has no namespace, so it finds its Cluster by a label whose value no other namespace has. It doesn't limit new Machines.
 apiVersion: endstate.dev/v1alpha1

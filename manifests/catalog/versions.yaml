@@ -12,17 +12,13 @@ versions:
   agnhost: "2.56"
 # The known minor versions, each with the versions that are its own; a newer one gets those of the last. containerd is one that its
 # RELEASES.md names for that minor version, or a later one with long-term support. etcd is as in kubeadm, but stays at 3.6: a minor upgrade
-# of etcd can't be rolled back.
+# of etcd can't be rolled back. controllers/model/support.hpp has the ends of their support.
 minors:
   "1.33": {etcd: 3.6.5-0, containerd: 2.2.10, runc: 1.4.5}
   "1.34": {etcd: 3.6.5-0, containerd: 2.2.10, runc: 1.4.5}
   "1.35": {etcd: 3.6.6-0}
   "1.36": {etcd: 3.6.8-0}
   "1.37": {etcd: 3.6.8-0}
-# When Kubernetes has stopped patching them.
-ended:
-  "1.33": "2026-06-28"
-  "1.34": "2026-10-27"
 architectures: [amd64, arm64, ppc64le, s390x]
 # In the order of installation.
 files:

@@ -49,10 +49,15 @@ spec:
           jsonPath: ".spec.controlPlane.type"
           description: "Who runs the control plane: Hosted, External or Machines."
           priority: 1
+        - name: Class
+          type: string
+          jsonPath: ".status.resolved.class"
+          description: ClusterClass that is in force.
+          priority: 1
         - name: Package version
           type: string
-          jsonPath: ".spec.packageVersion.name"
-          description: ClusterPackageVersion that the control plane should run.
+          jsonPath: ".status.controlPlane.packageVersion"
+          description: ClusterPackageVersion that the control plane runs.
           priority: 1
         - name: Channel
           type: string
@@ -93,8 +98,655 @@ spec:
               description: spec describes the desired state of the Cluster.
               type: object
               properties:
+                kubernetesVersion:
+                  description: "kubernetesVersion is the version that the cluster should run, e.g. v1.37.3. Changing it upgrades the control plane and then the workers, by one minor version at most. endstate adds a version that isn't stored yet."
+                  type: string
+                  maxLength: 32
+                  x-kubernetes-validations:
+                    - rule: "self.matches('^v(0|[1-9][0-9]{0,3})([.](0|[1-9][0-9]{0,3})){2}(-(alpha|beta|rc)[.][0-9]{1,3})?$')"
+                      message: a version of Kubernetes has a v and all three numbers, like v1.37.3
+                workers:
+                  description: workers lists the pools of workers. endstate makes a MachineSet for each. A pool can be removed or renamed only when it has no Machines.
+                  type: array
+                  items:
+                    description: WorkerPool describes workers that are alike.
+                    type: object
+                    properties:
+                      name:
+                        description: name is the name of the pool.
+                        type: string
+                        minLength: 1
+                        maxLength: 48
+                        pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                      replicas:
+                        description: "replicas is the number of Machines. When it is left out, an autoscaler or `kubectl scale` may scale the pool's MachineSet, which begins with one Machine."
+                        type: integer
+                        format: int64
+                        minimum: 0
+                        maximum: 100000
+                      machineSetName:
+                        description: "machineSetName is the name of the pool's MachineSet. Defaults to the names of the Cluster and the pool, joined by a dash."
+                        type: string
+                        maxLength: 50
+                        pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                      hostSelector:
+                        description: "hostSelector selects the Hosts that a Machine may claim by their labels. The keys endstate.dev/idc and endstate.dev/rack stand for a Host's spec.hardware.idc and rack. It applies only to new claims: a Machine keeps the Host that it has. When it is left out, any free Host of the namespace may be claimed."
+                        type: object
+                        properties:
+                          matchLabels:
+                            description: matchLabels maps the keys of labels to the values that they must have.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              maxLength: 63
+                            maxProperties: 16
+                          matchExpressions:
+                            description: matchExpressions lists further requirements on labels. An object must meet all of them.
+                            type: array
+                            items:
+                              description: SelectorRequirement describes a requirement that one label of an object must meet.
+                              type: object
+                              properties:
+                                key:
+                                  description: key is the key of the label.
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 317
+                                operator:
+                                  description: operator says how the label is compared with values. Exists and DoesNotExist only check whether the label is there.
+                                  type: string
+                                  enum:
+                                    - In
+                                    - NotIn
+                                    - Exists
+                                    - DoesNotExist
+                                values:
+                                  description: values lists the values that the label is compared with. In requires one of them, and NotIn none of them. It must be empty for Exists and DoesNotExist.
+                                  type: array
+                                  items:
+                                    type: string
+                                    maxLength: 63
+                                  maxItems: 32
+                                  x-kubernetes-list-type: atomic
+                              required:
+                                - key
+                                - operator
+                              x-kubernetes-validations:
+                                - rule: "self.operator in ['In', 'NotIn'] ? has(self.values) && size(self.values) > 0 : !has(self.values) || size(self.values) == 0"
+                                  message: values must be given for In and NotIn, and must not be given for Exists and DoesNotExist
+                            maxItems: 16
+                            x-kubernetes-list-type: atomic
+                      labels:
+                        description: labels holds further labels of the Nodes, which get their pool, zone and rack as labels anyway.
+                        type: object
+                        additionalProperties:
+                          type: string
+                          maxLength: 63
+                          pattern: "^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$"
+                        maxProperties: 24
+                      taints:
+                        description: "taints lists the taints that endstate sets on the Machine's Node and keeps there. Taints that others set on the Node are not changed."
+                        type: array
+                        items:
+                          description: NodeTaint describes a taint of a Node.
+                          type: object
+                          properties:
+                            key:
+                              description: key is the key of the taint. Keys that begin with endstate.dev/ are reserved.
+                              type: string
+                              minLength: 1
+                              maxLength: 317
+                              pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"
+                            value:
+                              description: value is the value of the taint.
+                              type: string
+                              maxLength: 63
+                              pattern: "^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$"
+                            effect:
+                              description: "effect says what happens to pods that don't tolerate the taint."
+                              type: string
+                              enum:
+                                - NoSchedule
+                                - PreferNoSchedule
+                                - NoExecute
+                          required:
+                            - key
+                            - effect
+                          x-kubernetes-validations:
+                            - rule: "!self.key.startsWith('endstate.dev/')"
+                              message: "taints endstate.dev/... are endstate's own; choose another key"
+                        maxItems: 16
+                        x-kubernetes-list-type: atomic
+                      kubelet:
+                        description: kubelet holds settings of the kubelet. An edit is rolled out, and restarts the kubelets but no pods.
+                        type: object
+                        properties:
+                          maxPods:
+                            description: maxPods is the number of pods that a node takes. Defaults to 110.
+                            type: integer
+                            format: int64
+                            minimum: 1
+                            maximum: 1024
+                          podPidsLimit:
+                            description: podPidsLimit limits the number of processes of a pod.
+                            type: integer
+                            format: int64
+                            minimum: -1
+                            maximum: 4194304
+                          systemReserved:
+                            description: systemReserved holds the resources that pods leave to the operating system.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              maxLength: 24
+                              pattern: "^[0-9]+([.][0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$"
+                            maxProperties: 4
+                            x-kubernetes-validations:
+                              - rule: "self.all(k, k in ['cpu', 'memory', 'ephemeral-storage', 'pid'])"
+                                message: the kubelet reserves only cpu, memory, ephemeral-storage and pid
+                          kubeReserved:
+                            description: kubeReserved holds the resources that pods leave to the kubelet and the runtime.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              maxLength: 24
+                              pattern: "^[0-9]+([.][0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$"
+                            maxProperties: 4
+                            x-kubernetes-validations:
+                              - rule: "self.all(k, k in ['cpu', 'memory', 'ephemeral-storage', 'pid'])"
+                                message: the kubelet reserves only cpu, memory, ephemeral-storage and pid
+                          evictionHard:
+                            description: evictionHard maps signals such as memory.available to the values below which pods are evicted.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              maxLength: 24
+                              pattern: "^([0-9]+([.][0-9]+)?(k|M|G|T|Ki|Mi|Gi|Ti)?|(100|[0-9]{1,2}([.][0-9]+)?)%)$"
+                            maxProperties: 8
+                            x-kubernetes-validations:
+                              - rule: "self.all(k, k in ['memory.available', 'nodefs.available', 'nodefs.inodesFree', 'imagefs.available', 'imagefs.inodesFree', 'pid.available'])"
+                                message: the signals are memory.available, nodefs.available, nodefs.inodesFree, imagefs.available, imagefs.inodesFree and pid.available
+                          imageGCHighThresholdPercent:
+                            description: imageGCHighThresholdPercent is the use of the disk at which images are deleted. Defaults to 85.
+                            type: integer
+                            format: int64
+                            minimum: 1
+                            maximum: 100
+                          imageGCLowThresholdPercent:
+                            description: imageGCLowThresholdPercent is the use of the disk down to which images are deleted. Defaults to 80.
+                            type: integer
+                            format: int64
+                            minimum: 0
+                            maximum: 99
+                          containerLogMaxSize:
+                            description: "containerLogMaxSize is the size at which a container's log is rotated. Defaults to 10Mi."
+                            type: string
+                            maxLength: 16
+                            pattern: "^[1-9][0-9]*(Ki|Mi|Gi)$"
+                          containerLogMaxFiles:
+                            description: containerLogMaxFiles is the number of log files of a container. Defaults to 5.
+                            type: integer
+                            format: int64
+                            minimum: 2
+                            maximum: 1000
+                          registryPullQPS:
+                            description: registryPullQPS limits the pulls per second; 0 is no limit. Defaults to 5.
+                            type: integer
+                            format: int64
+                            minimum: 0
+                            maximum: 10000
+                          allowedUnsafeSysctls:
+                            description: "allowedUnsafeSysctls lists further sysctls that pods may set, e.g. net.core.*."
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 253
+                              pattern: "^[a-z0-9_][-a-z0-9_./]*[*]?$"
+                            maxItems: 64
+                            x-kubernetes-list-type: atomic
+                        x-kubernetes-validations:
+                          - rule: "(has(self.imageGCLowThresholdPercent) ? self.imageGCLowThresholdPercent : 80) < (has(self.imageGCHighThresholdPercent) ? self.imageGCHighThresholdPercent : 85)"
+                            message: imageGCLowThresholdPercent (80 by default) must be below imageGCHighThresholdPercent (85 by default)
+                      packages:
+                        description: packages lists further packages of the hosts. One with the name of a slot of the Kubernetes version, such as containerd, takes its place.
+                        type: array
+                        items:
+                          description: TemplateSlot is a named place for one package on the hosts of a set.
+                          type: object
+                          properties:
+                            name:
+                              description: name is the name of the slot and the key of the list. It stays the same when the package is upgraded.
+                              type: string
+                              minLength: 1
+                              maxLength: 63
+                              pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                            versionRef:
+                              description: versionRef refers to the MachinePackageVersion that is installed in the slot.
+                              type: object
+                              properties:
+                                name:
+                                  description: name is the name of the object that is referred to.
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                              required:
+                                - name
+                            fromChannel:
+                              description: "fromChannel says that the slot has the version that the Cluster's ReleaseChannel gives for a package of this name. Defaults to false."
+                              type: boolean
+                          required:
+                            - name
+                          x-kubernetes-validations:
+                            - rule: "has(self.versionRef) != (has(self.fromChannel) && self.fromChannel)"
+                              message: "give either versionRef or `fromChannel: true`"
+                        maxItems: 24
+                        x-kubernetes-list-type: map
+                        x-kubernetes-list-map-keys:
+                          - name
+                      readinessGates:
+                        description: readinessGates lists conditions that must be True before the Node is opened for pods. They are required in addition to a Ready Node, Ready packages and the readiness gates of the package versions.
+                        type: array
+                        items:
+                          description: ReadinessGate names a condition that must be True before pods are scheduled on a machine.
+                          type: object
+                          properties:
+                            conditionType:
+                              description: "conditionType is the type of the condition. The condition can come from the Node, from the agent's report, from a ConfigMap with the label endstate.dev/condition-for, or from pods of a DaemonSet with the label endstate.dev/readiness-gate."
+                              type: string
+                              minLength: 1
+                              maxLength: 316
+                              pattern: "^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9][-A-Za-z0-9_.]*$"
+                          required:
+                            - conditionType
+                        maxItems: 32
+                        x-kubernetes-list-type: map
+                        x-kubernetes-list-map-keys:
+                          - conditionType
+                      rollout:
+                        description: rollout says how a change is applied to the Machines, as in a MachineSet.
+                        type: object
+                        properties:
+                          type:
+                            description: "type says how a Machine gets a new revision. InPlace: its packages are changed on the running host. Recreate: it is deleted, and another Machine is created. InPlace never falls back to Recreate. Defaults to InPlace."
+                            type: string
+                            enum:
+                              - InPlace
+                              - Recreate
+                          maxUnavailable:
+                            description: "maxUnavailable limits how many Machines may be unavailable at the same time, whatever the cause. It is a number, or a percentage of spec.replicas, rounded down but at least 1. It can be 0 only if maxSurge is not 0. Defaults to 10%."
+                            x-kubernetes-int-or-string: true
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            minimum: 0
+                            maximum: 100000
+                            maxLength: 4
+                            pattern: "^(100|[1-9]?[0-9])%$"
+                          maxSurge:
+                            description: maxSurge limits how many Machines a rollout of type Recreate may have in addition to spec.replicas. It is a number, or a percentage of spec.replicas, rounded up. Defaults to 0.
+                            x-kubernetes-int-or-string: true
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            minimum: 0
+                            maximum: 100000
+                            maxLength: 4
+                            pattern: "^(100|[1-9]?[0-9])%$"
+                          pick:
+                            description: "pick says which Machines are updated first. Spread: Machines of different failure domains in turn. Random: a random order. ByAnnotation: the order of the annotation endstate.dev/update-order, the lowest number first. Defaults to Spread."
+                            type: string
+                            enum:
+                              - Spread
+                              - Random
+                              - ByAnnotation
+                          minReadySeconds:
+                            description: minReadySeconds is the number of seconds that a Machine must be Ready before it counts as available. Defaults to 0.
+                            type: integer
+                            format: int64
+                            minimum: 0
+                            maximum: 86400
+                          progressDeadlineSeconds:
+                            description: progressDeadlineSeconds is the number of seconds without progress after which the MachineSet is marked Stalled. The rollout still continues, but if the API server refuses its changes for that long, the revision is rejected. Time in which it is paused or a budget blocks it does not count. Defaults to 3600.
+                            type: integer
+                            format: int64
+                            minimum: 60
+                            maximum: 2592000
+                          after:
+                            description: after refers to another MachineSet whose rollout must be complete before this one starts. Packages that both sets have must have the same version there. If it is not set, the rollout starts at once.
+                            type: object
+                            properties:
+                              kind:
+                                description: kind is the kind of the other object. It must be MachineSet.
+                                type: string
+                                maxLength: 63
+                                x-kubernetes-validations:
+                                  - rule: "self == 'MachineSet'"
+                                    message: kind must be MachineSet
+                              name:
+                                description: name is the name of the other MachineSet, in the same namespace.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                            required:
+                              - kind
+                              - name
+                          partition:
+                            description: "partition is the number of Machines that keep the old revision. If it is raised, Machines go back to the old revision. It can't be used together with steps. Defaults to 0."
+                            type: integer
+                            format: int64
+                            minimum: 0
+                            maximum: 100000
+                          steps:
+                            description: steps lists the steps of the rollout, in order. After the last step all other Machines are updated. maxUnavailable and the change budgets apply in any case. Without a partition, it defaults to the step canary, in which one Machine is updated and serves for 30 seconds, and the step all.
+                            type: array
+                            items:
+                              description: RolloutStep is one step of a rollout.
+                              type: object
+                              properties:
+                                name:
+                                  description: name is the name of the step. It is shown in the status, and the annotation endstate.dev/promote refers to it.
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 63
+                                  pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                                updated:
+                                  description: "updated is the number of Machines that have the new revision at the end of the step. It is a number, or a percentage of spec.replicas, rounded up. A percentage below 100% is at least one Machine and at most all but one. It must not be lower than in the step before."
+                                  x-kubernetes-int-or-string: true
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                                  minimum: 1
+                                  maximum: 100000
+                                  maxLength: 4
+                                  pattern: "^(100|[1-9][0-9]?)%$"
+                                maxFailed:
+                                  description: maxFailed limits how many Machines may fail to get the new revision, since the beginning of the rollout. It is a number, or a percentage of the Machines that the step updates, rounded down. If more fail, the revision is rejected. Defaults to 0.
+                                  x-kubernetes-int-or-string: true
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                                  minimum: 0
+                                  maximum: 100000
+                                  maxLength: 4
+                                  pattern: "^(100|[1-9]?[0-9])%$"
+                                pause:
+                                  description: pause is a wait that begins when the Machines of the step are available. If it is not set, there is no wait.
+                                  type: object
+                                  properties:
+                                    type:
+                                      description: "type says what ends the pause. Duration: the time in the field seconds. Promotion: the annotation endstate.dev/promote on the MachineSet, with the value <revision>/<step>."
+                                      type: string
+                                      enum:
+                                        - Duration
+                                        - Promotion
+                                    seconds:
+                                      description: seconds is the length of a pause of type Duration, in seconds. It is required for that type, and not allowed for type Promotion.
+                                      type: integer
+                                      format: int64
+                                      minimum: 1
+                                      maximum: 2592000
+                                    timeoutSeconds:
+                                      description: timeoutSeconds limits how many seconds a pause of type Promotion waits. If the step is not promoted in that time, the revision is rejected. Defaults to 86400.
+                                      type: integer
+                                      format: int64
+                                      minimum: 1
+                                      maximum: 2592000
+                                  required:
+                                    - type
+                                  x-kubernetes-validations:
+                                    - rule: "self.type == 'Duration' ? has(self.seconds) && !has(self.timeoutSeconds) : !has(self.seconds)"
+                                      message: a Duration needs seconds and takes no timeoutSeconds; a Promotion takes no seconds
+                                analysis:
+                                  description: analysis says what must be healthy before the next step. If it is not set, the Machines only have to be available.
+                                  type: object
+                                  properties:
+                                    health:
+                                      description: health limits how many of the updated Machines may become unhealthy. It is checked from the beginning of the step.
+                                      type: object
+                                      properties:
+                                        maxUnhealthy:
+                                          description: maxUnhealthy limits how many Machines may become unavailable after they were available with the new revision. It is a number, or a percentage of the updated Machines, rounded down. If there are more, the revision is rejected. If it is not set, there is no limit.
+                                          x-kubernetes-int-or-string: true
+                                          anyOf:
+                                            - type: integer
+                                            - type: string
+                                          minimum: 0
+                                          maximum: 100000
+                                          maxLength: 4
+                                          pattern: "^(100|[1-9]?[0-9])%$"
+                                        maxRestarts:
+                                          description: maxRestarts limits how often the hosts of all updated Machines together may reboot unexpectedly. If there are more reboots, the revision is rejected. If it is not set, there is no limit.
+                                          type: integer
+                                          format: int64
+                                          minimum: 0
+                                          maximum: 100000
+                                    checks:
+                                      description: checks lists queries to metric sources. They start when the Machines of the step are available and its pause is over.
+                                      type: array
+                                      items:
+                                        description: MetricCheck describes a query that is sent to a MetricSource repeatedly, and which answers are good.
+                                        type: object
+                                        properties:
+                                          name:
+                                            description: name is the name of the check. It identifies the check in the status.
+                                            type: string
+                                            minLength: 1
+                                            maxLength: 63
+                                            pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                                          sourceRef:
+                                            description: sourceRef refers to the MetricSource that is queried. It must be in the namespace of the MachineSet or, for a ChangeBudget, of the Cluster. For a ReleaseChannel it is looked for in endstate-system, and then in the namespace of each Cluster.
+                                            type: object
+                                            properties:
+                                              name:
+                                                description: name is the name of the object that is referred to.
+                                                type: string
+                                                minLength: 1
+                                                maxLength: 253
+                                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                                            required:
+                                              - name
+                                          query:
+                                            description: "query is the query in the language of the source (PromQL). The answer must be exactly one number. The variables $(namespace), $(cluster), $(set), $(revision) and $(step) are replaced; a ChangeBudget and a ReleaseChannel know only the first two."
+                                            type: string
+                                            minLength: 1
+                                            maxLength: 4096
+                                          operator:
+                                            description: operator says how the answer must compare with threshold to be good, e.g. LessOrEqual if it must not exceed threshold.
+                                            type: string
+                                            enum:
+                                              - GreaterOrEqual
+                                              - Greater
+                                              - LessOrEqual
+                                              - Less
+                                          threshold:
+                                            description: threshold is the decimal number, written as a string, that the answer is compared with.
+                                            type: string
+                                            minLength: 1
+                                            maxLength: 32
+                                            pattern: "^-?[0-9]+(\\.[0-9]+)?$"
+                                          failureThreshold:
+                                            description: failureThreshold is a second decimal number, written as a string. An answer that misses threshold but not failureThreshold is inconclusive instead of bad. When it is left out, every answer that misses threshold is bad.
+                                            type: string
+                                            maxLength: 32
+                                            pattern: "^-?[0-9]+(\\.[0-9]+)?$"
+                                          intervalSeconds:
+                                            description: intervalSeconds is the time between two queries in seconds. Defaults to 60.
+                                            type: integer
+                                            format: int64
+                                            minimum: 5
+                                            maximum: 86400
+                                          count:
+                                            description: count is the number of good answers after which the check has passed. In a ChangeBudget one good answer is enough. Defaults to 5.
+                                            type: integer
+                                            format: int64
+                                            minimum: 1
+                                            maximum: 1000
+                                          failureLimit:
+                                            description: failureLimit is the number of bad answers that are tolerated. One more makes the check fail. Defaults to 0.
+                                            type: integer
+                                            format: int64
+                                            minimum: 0
+                                            maximum: 1000
+                                          inconclusiveLimit:
+                                            description: inconclusiveLimit is the number of inconclusive answers that are tolerated. One more makes the check inconclusive, which pauses a rollout until a person decides. Defaults to 3.
+                                            type: integer
+                                            format: int64
+                                            minimum: 0
+                                            maximum: 1000
+                                          errorLimit:
+                                            description: errorLimit is the number of consecutive errors that are tolerated, e.g. queries without a reply. One more makes the check inconclusive, which pauses a rollout until a person decides. Defaults to 4.
+                                            type: integer
+                                            format: int64
+                                            minimum: 0
+                                            maximum: 1000
+                                          onNoData:
+                                            description: onNoData says how an empty answer or NaN counts. Pause counts it as inconclusive, Fail as bad, and Ignore as good. Defaults to Pause.
+                                            type: string
+                                            enum:
+                                              - Pause
+                                              - Fail
+                                              - Ignore
+                                        required:
+                                          - name
+                                          - sourceRef
+                                          - query
+                                          - operator
+                                          - threshold
+                                      maxItems: 16
+                                      x-kubernetes-list-type: map
+                                      x-kubernetes-list-map-keys:
+                                        - name
+                                    probes:
+                                      description: probes lists Jobs that must succeed. They start when the Machines of the step are available and its pause is over.
+                                      type: array
+                                      items:
+                                        description: JobProbe is a Job that must succeed before the next step.
+                                        type: object
+                                        properties:
+                                          name:
+                                            description: name is the name of the probe. It is shown in the status.
+                                            type: string
+                                            minLength: 1
+                                            maxLength: 63
+                                            pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                                          jobTemplate:
+                                            description: jobTemplate is the template of the Job (a JobTemplateSpec of batch/v1). The Job runs in the cluster of the Machines, in the namespace that has the same name as that of the MachineSet.
+                                            type: object
+                                            x-kubernetes-preserve-unknown-fields: true
+                                            maxProperties: 16
+                                          timeoutSeconds:
+                                            description: timeoutSeconds limits how many seconds the Job may take. If it is not complete by then, the revision is rejected. If none of its pods has run, the rollout pauses instead. Defaults to 300.
+                                            type: integer
+                                            format: int64
+                                            minimum: 1
+                                            maximum: 86400
+                                        required:
+                                          - name
+                                          - jobTemplate
+                                      maxItems: 8
+                                      x-kubernetes-list-type: map
+                                      x-kubernetes-list-map-keys:
+                                        - name
+                              required:
+                                - name
+                                - updated
+                            maxItems: 20
+                            x-kubernetes-list-type: map
+                            x-kubernetes-list-map-keys:
+                              - name
+                            x-kubernetes-validations:
+                              - rule: self.map(s, type(s.updated) == int, int(s.updated)).isSorted()
+                                message: "steps must rise: each step's updated count must be at least that of the step before"
+                          machineTimeoutSeconds:
+                            description: machineTimeoutSeconds limits how many seconds the creation or update of one Machine may take. The time limit of a drain is added to it. After that the operation has failed. Defaults to 1800.
+                            type: integer
+                            format: int64
+                            minimum: 30
+                            maximum: 604800
+                          onDrainTimeout:
+                            description: "onDrainTimeout says what an update, a rollback or a deletion does if pods are left after nodeDrainTimeoutSeconds. Hold: it waits for them, no further Machine is updated, and the set is Stalled. Continue: it goes on under these pods, even if a PodDisruptionBudget protects them. Force: as Continue, and a deletion also lets the pods of an unreachable host start elsewhere, although they may still run there. Defaults to Hold."
+                            type: string
+                            enum:
+                              - Continue
+                              - Hold
+                              - Force
+                          onFailure:
+                            description: onFailure says what happens when a revision is rejected. By default all Machines go back to the old revision.
+                            type: object
+                            properties:
+                              action:
+                                description: "action says what happens to the updated Machines. Rollback: they go back to the old revision. Pause: they stay as they are until a person decides. Defaults to Rollback."
+                                type: string
+                                enum:
+                                  - Rollback
+                                  - Pause
+                              maxMachines:
+                                description: maxMachines limits how many Machines an automatic rollback may change. It is a number, or a percentage of spec.replicas, rounded up. If more would change, the rollout pauses until a person decides. If it is not set, there is no limit.
+                                x-kubernetes-int-or-string: true
+                                anyOf:
+                                  - type: integer
+                                  - type: string
+                                minimum: 0
+                                maximum: 100000
+                                maxLength: 4
+                                pattern: "^(100|[1-9]?[0-9])%$"
+                        x-kubernetes-validations:
+                          - rule: "!has(self.partition) || self.partition == 0 || !has(self.steps) || size(self.steps) == 0"
+                            message: "partition and steps exclude each other: take out one of them"
+                          - rule: "!has(self.maxUnavailable) || !(self.maxUnavailable == 0 || self.maxUnavailable == '0%') || (has(self.maxSurge) && !(self.maxSurge == 0 || self.maxSurge == '0%'))"
+                            message: "maxUnavailable and maxSurge can't both be 0: no machine could ever be updated"
+                          - rule: "!has(self.maxSurge) || self.maxSurge == 0 || self.maxSurge == '0%' || (has(self.type) && self.type == 'Recreate')"
+                            message: "maxSurge is for type Recreate only: an InPlace rollout makes no machines"
+                      deletion:
+                        description: deletion sets the time limits for draining the Node and for deleting the Machine.
+                        type: object
+                        properties:
+                          nodeDrainTimeoutSeconds:
+                            description: "nodeDrainTimeoutSeconds limits how many seconds the drain before an update or a deletion may take. After that, the operation goes on waiting and an alert fires, unless onDrainTimeout of the Machine or of its set's rollout says otherwise. Defaults to 600."
+                            type: integer
+                            format: int64
+                            minimum: 1
+                            maximum: 604800
+                          nodeDeletionTimeoutSeconds:
+                            description: nodeDeletionTimeoutSeconds limits how many seconds a deletion waits, after the drain, until the host has removed what was installed and the Node is deleted. After that the Machine is deleted anyway, and a Host that has not confirmed the removal is marked Failed. Defaults to 300.
+                            type: integer
+                            format: int64
+                            minimum: 1
+                            maximum: 86400
+                          nodeVolumeDetachTimeoutSeconds:
+                            description: nodeVolumeDetachTimeoutSeconds limits how many seconds a deletion waits, after the drain, until all volumes are detached from the Node. After that the deletion continues. Defaults to 300.
+                            type: integer
+                            format: int64
+                            minimum: 1
+                            maximum: 86400
+                    required:
+                      - name
+                  maxItems: 64
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                class:
+                  description: class refers to the ClusterClass that has the values of the fields that are left out. Without it, the Cluster keeps its class until a release names another. A new one gets the default class.
+                  type: object
+                  properties:
+                    name:
+                      description: name is the name of the object that is referred to.
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                  required:
+                    - name
+                expectedNodes:
+                  description: expectedNodes is the number of nodes for which endstate chooses the resources of a Hosted control plane and, when that is new, its ranges and volumes. Defaults to the workers of the new Cluster.
+                  type: integer
+                  format: int64
+                  minimum: 1
+                  maximum: 100000
                 packageVersion:
-                  description: packageVersion refers to the ClusterPackageVersion that a Hosted control plane should run. Changing it starts an upgrade, and changing it back starts a rollback. It is required for type Hosted and not allowed for type External.
+                  description: packageVersion refers to the ClusterPackageVersion that a Hosted control plane should run. Changing it starts an upgrade, and changing it back starts a rollback. Beside kubernetesVersion, it counts only while it has that version. If both are left out, the control plane and the pools follow channelRef. It is allowed for type Hosted only.
                   type: object
                   properties:
                     name:
@@ -172,12 +824,13 @@ spec:
                   type: object
                   properties:
                     type:
-                      description: type says who runs the control plane. Hosted means that endstate runs it as pods in the meta cluster, External that it is run outside of endstate, and Machines that kubeadm runs it on the Machines of a set. It can be changed only from External to Machines, and back.
+                      description: type says who runs the control plane. Hosted means that endstate runs it as pods in the meta cluster, External that it is run outside of endstate, and Machines that kubeadm runs it on the Machines of a set. It can be changed only from External to Machines, and back. Defaults to Hosted.
                       type: string
                       enum:
                         - Hosted
                         - External
                         - Machines
+                      default: Hosted
                       x-kubernetes-validations:
                         - rule: "(self == 'Hosted') == (oldSelf == 'Hosted')"
                           message: "type can't change from or to Hosted: create another Cluster"
@@ -200,7 +853,7 @@ spec:
                       minimum: 1
                       maximum: 7
                     etcd:
-                      description: "etcd describes the etcd cluster of the control plane. It is allowed for type Hosted only, and can't be added or removed later. When it is left out, etcd has 3 members with a volume of 10Gi each."
+                      description: etcd describes the etcd cluster of the control plane. It is allowed for type Hosted only. When it is left out, etcd has 3 members with a volume of 10Gi each.
                       type: object
                       properties:
                         replicas:
@@ -267,6 +920,8 @@ spec:
                               maxLength: 16
                               pattern: "^[1-9][0-9]*(Mi|Gi|Ti)$"
                       x-kubernetes-validations:
+                        - rule: "has(self.storage) == has(oldSelf.storage) || [self, oldSelf].all(e, !has(e.storage) || (!has(e.storage.size) && !has(e.storage.storageClassName)))"
+                          message: "storage can't be added or removed with a size or a storageClassName: volumes stay as they were made"
                         - rule: "has(self.replicas) == has(oldSelf.replicas) && (!has(self.replicas) || self.replicas == oldSelf.replicas)"
                           message: "etcd.replicas can't change: create another Cluster"
                     endpoint:
@@ -695,8 +1350,6 @@ spec:
                             pattern: "^(configmaps|secrets)$"
                           maxItems: 2
                           x-kubernetes-list-type: set
-                  required:
-                    - type
                   x-kubernetes-validations:
                     - rule: "self.type == 'Hosted' || (!has(self.certificateSeconds) && !has(self.authentication) && !has(self.audit) && !has(self.encryption))"
                       message: "certificateSeconds, authentication, audit and encryption are for type Hosted only: leave them out for External"
@@ -710,8 +1363,8 @@ spec:
                       message: "the tunnel needs a port of its own: choose one that isn't the endpoint's"
                     - rule: "self.type == 'Hosted' || !has(self.components)"
                       message: "components are for type Hosted only: a control plane of kubeadm has its flags in the ConfigMap kubeadm-config"
-                    - rule: has(self.etcd) == has(oldSelf.etcd)
-                      message: "etcd can't be added or removed: create another Cluster"
+                    - rule: "has(self.etcd) == has(oldSelf.etcd) || [self, oldSelf].all(p, !has(p.etcd) || (!has(p.etcd.replicas) && (!has(p.etcd.storage) || (!has(p.etcd.storage.size) && !has(p.etcd.storage.storageClassName)))))"
+                      message: "etcd can't be added or removed with replicas, a size or a storageClassName: create another Cluster"
                     - rule: "has(self.machineSetRef) == (self.type == 'Machines')"
                       message: machineSetRef is for type Machines only, and Machines needs it
                     - rule: "self.type != 'Hosted' || !has(self.kubeconfigSecret)"
@@ -720,6 +1373,8 @@ spec:
                       message: "replicas, etcd, rollout and keyAlgorithm are for type Hosted only: leave them out for External"
                     - rule: "self.type == 'Hosted' || (!has(self.placement) && !has(self.trustSeconds))"
                       message: "placement and trustSeconds are for type Hosted only: leave them out for External"
+                  default:
+                    type: Hosted
                 paused:
                   description: paused says whether endstate makes no changes to the cluster, its MachineSets and its Machines. Defaults to false.
                   type: boolean
@@ -785,8 +1440,6 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-              required:
-                - controlPlane
               x-kubernetes-validations:
                 - rule: "self.controlPlane.type == 'Hosted' || !has(self.addons) || self.addons.all(a, has(a.versionRef) || has(a.fromChannel))"
                   message: addons are for a Hosted control plane only, unless they have a versionRef or fromChannel
@@ -796,8 +1449,10 @@ spec:
                   message: "an add-on with `fromChannel: false` needs a versionRef"
                 - rule: "!has(oldSelf.addons) || oldSelf.addons.all(o, !(has(o.versionRef) || has(o.fromChannel)) || (has(o.enabled) && !o.enabled) || (has(self.addons) && self.addons.exists(a, a.name == o.name && (has(a.versionRef) || has(a.fromChannel)))))"
                   message: "an add-on can lose its version only after it was given `enabled: false`, which deletes its objects"
-                - rule: "self.controlPlane.type != 'Hosted' || has(self.packageVersion)"
-                  message: "a Hosted control plane needs packageVersion: name a ClusterPackageVersion"
+                - rule: "self.controlPlane.type != 'Hosted' || has(self.kubernetesVersion) || has(self.packageVersion) || has(self.channelRef)"
+                  message: "a Hosted control plane needs a version: write kubernetesVersion, like v1.37.3, or channelRef, or packageVersion"
+                - rule: "!has(self.kubernetesVersion) || !has(self.packageVersion) || has(self.packageVersion.name)"
+                  message: "kubernetesVersion can't stand beside `fromChannel: true`: leave it out to follow the channel"
                 - rule: "self.controlPlane.type == 'Hosted' || !has(self.packageVersion)"
                   message: "packageVersion is for a Hosted control plane only: endstate does not release an External one"
                 - rule: "!has(oldSelf.clusterNetwork) || has(self.clusterNetwork)"
@@ -2034,6 +2689,10 @@ spec:
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - name
+                        class:
+                          description: class is the name of the ClusterClass.
+                          type: string
+                          maxLength: 253
                     previous:
                       description: previous lists the versions to which the Cluster goes back if the release fails.
                       type: object
@@ -2110,6 +2769,10 @@ spec:
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - name
+                        class:
+                          description: class is the name of the ClusterClass.
+                          type: string
+                          maxLength: 253
                     rollback:
                       description: rollback says that the Cluster goes back to versions that it had. Its MachineSets then take no steps, and ChangeBudgets count the changes as rollbacks.
                       type: boolean
@@ -2120,6 +2783,15 @@ spec:
                         - First
                         - Last
                         - Stays
+                    class:
+                      description: class names the class that the Cluster should have. If it is not set, the Cluster keeps its own.
+                      type: object
+                      properties:
+                        name:
+                          description: name is the name of the ClusterClass. It is empty if the Cluster goes back to none.
+                          type: string
+                          maxLength: 253
+                      x-kubernetes-map-type: atomic
                     startTime:
                       description: startTime is the time at which the update began.
                       type: string
@@ -2145,6 +2817,184 @@ spec:
                       format: date-time
                   required:
                     - name
+                resolved:
+                  description: resolved describes what kubernetesVersion, class and workers stand for.
+                  type: object
+                  properties:
+                    observedGeneration:
+                      description: observedGeneration is the metadata.generation that it was computed from.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    complete:
+                      description: "complete says that the effective spec is known. Until then, the control plane isn't changed."
+                      type: boolean
+                    kubernetesVersion:
+                      description: kubernetesVersion is the last number that was accepted and found.
+                      type: string
+                      maxLength: 63
+                    packageVersion:
+                      description: packageVersion is the name of the ClusterPackageVersion that it stands for.
+                      type: string
+                      maxLength: 253
+                    namedPackageVersion:
+                      description: namedPackageVersion is what spec.packageVersion named at that time.
+                      type: string
+                      maxLength: 253
+                    class:
+                      description: class is the name of the ClusterClass that is in force.
+                      type: string
+                      maxLength: 253
+                    ownClass:
+                      description: ownClass is the name of the last class that no release has given.
+                      type: string
+                      maxLength: 253
+                    failedClass:
+                      description: failedClass is the name of a class that was refused, or that a pool has rejected.
+                      type: string
+                      maxLength: 253
+                    classSpec:
+                      description: classSpec is a copy of the spec of the class in force.
+                      type: object
+                      maxProperties: 4
+                      x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-map-type: atomic
+                    chosen:
+                      description: chosen holds what endstate has chosen when the control plane was new.
+                      type: object
+                      properties:
+                        pods:
+                          description: pods is the address range of pods.
+                          type: string
+                          maxLength: 64
+                        services:
+                          description: services is the address range of Services.
+                          type: string
+                          maxLength: 64
+                        exposure:
+                          description: "exposure is the type of the API server's Service."
+                          type: string
+                          enum:
+                            - LoadBalancer
+                            - NodePort
+                        host:
+                          description: host is the address of the node ports.
+                          type: string
+                          maxLength: 253
+                        port:
+                          description: port is the node port of the API server.
+                          type: integer
+                          format: int64
+                          minimum: 1
+                          maximum: 65535
+                        tunnelPort:
+                          description: tunnelPort is the port of the tunnel.
+                          type: integer
+                          format: int64
+                          minimum: 1
+                          maximum: 65535
+                        replicas:
+                          description: replicas is the number of pods of each component except etcd.
+                          type: integer
+                          format: int64
+                          minimum: 1
+                          maximum: 7
+                        etcdReplicas:
+                          description: etcdReplicas is the number of etcd members.
+                          type: integer
+                          format: int64
+                          minimum: 1
+                          maximum: 5
+                        priorityClassName:
+                          description: priorityClassName is the PriorityClass of the pods.
+                          type: string
+                          maxLength: 253
+                        etcdSize:
+                          description: "etcdSize is the capacity of each member's volume."
+                          type: string
+                          maxLength: 16
+                        components:
+                          description: components holds the resources and flags that a large cluster needs.
+                          type: object
+                          maxProperties: 5
+                          x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-map-type: atomic
+                        addons:
+                          description: addons lists the values of add-ons that a large cluster needs.
+                          type: array
+                          items:
+                            description: ClusterAddon holds the settings of one add-on in one cluster.
+                            type: object
+                            maxProperties: 8
+                            x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-map-type: atomic
+                          maxItems: 4
+                          x-kubernetes-list-type: atomic
+                    sizedForNodes:
+                      description: sizedForNodes is the number of nodes for which the sizes were chosen.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    occupiedPools:
+                      description: occupiedPools lists the pools that have Machines.
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 63
+                      maxItems: 128
+                      x-kubernetes-list-type: atomic
+                    lacking:
+                      description: lacking names the version of Kubernetes that is being added to the catalog.
+                      type: string
+                      maxLength: 80
+                    progress:
+                      description: progress says what is under way. It is empty when all pools are as the spec says.
+                      type: string
+                      maxLength: 512
+                    problem:
+                      description: problem describes what needs a person. The condition Stalled repeats it.
+                      type: object
+                      properties:
+                        kind:
+                          description: kind is the kind of the object that prevents progress, e.g. ChangeBudget or Pod.
+                          type: string
+                          maxLength: 63
+                        name:
+                          description: name is the name of the object that prevents progress, with its namespace in front if it has one.
+                          type: string
+                          maxLength: 317
+                        reason:
+                          description: reason is a CamelCase word that says why there is no progress. Each reason has a page in docs/runbook.
+                          type: string
+                          maxLength: 128
+                        message:
+                          description: message is a human-readable explanation of the reason.
+                          type: string
+                          maxLength: 1024
+                        since:
+                          description: since is the time from which the object has been blocked.
+                          type: string
+                          format: date-time
+                  x-kubernetes-map-type: atomic
+                class:
+                  description: class describes the rollout of the class that is in force.
+                  type: object
+                  properties:
+                    name:
+                      description: name is the name of the ClusterClass.
+                      type: string
+                      maxLength: 253
+                    result:
+                      description: result says how its rollout has ended. The condition Stalled has the cause of a failure.
+                      type: string
+                      enum:
+                        - Complete
+                        - Failed
+                    time:
+                      description: time is the time of the last change of the result.
+                      type: string
+                      format: date-time
+                  x-kubernetes-map-type: atomic
                 history:
                   description: history lists the last 20 upgrades and updates of the control plane, the newest last.
                   type: array
@@ -2251,3 +3101,9 @@ spec:
               message: "a Cluster's name is a label's value: at most 63 characters, no dots"
             - rule: "self.spec.controlPlane.type != 'Hosted' || size(self.metadata.name) <= 40"
               message: "a Hosted Cluster's name begins the names of its children: at most 40 characters"
+            - rule: "!has(self.spec.workers) || self.spec.workers.all(w, has(w.machineSetName) || size(self.metadata.name) + size(w.name) < 50)"
+              message: "the names of the Cluster and of a pool name a MachineSet, and may have 49 characters together: shorten one, or give machineSetName"
+            - rule: "!has(oldSelf.spec.workers) || !has(oldSelf.status) || !has(oldSelf.status.resolved) || !has(oldSelf.status.resolved.occupiedPools) || oldSelf.spec.workers.all(o, !(o.name in oldSelf.status.resolved.occupiedPools) || (has(self.spec.workers) && self.spec.workers.exists(w, w.name == o.name && has(w.machineSetName) == has(o.machineSetName) && (!has(w.machineSetName) || w.machineSetName == o.machineSetName))))"
+              message: "a pool that has machines can't be removed or renamed, since their hosts would be wiped: give it `replicas: 0` first, and wait until they are gone"
+            - rule: "has(oldSelf.spec.clusterNetwork) || !has(self.spec.clusterNetwork) || !has(oldSelf.status) || !has(oldSelf.status.resolved) || !has(oldSelf.status.resolved.chosen) || [self.spec.clusterNetwork].all(n, [oldSelf.status.resolved.chosen].all(c, !has(n.serviceDomain) && (!has(n.pods) || (has(c.pods) && n.pods.cidrBlocks == [c.pods])) && (!has(n.services) || (has(c.services) && n.services.cidrBlocks == [c.services]))))"
+              message: "clusterNetwork can't change: write the ranges of status.resolved.chosen, or create another Cluster"

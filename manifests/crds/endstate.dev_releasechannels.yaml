@@ -92,6 +92,25 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 253
+                    kubernetesVersion:
+                      description: "kubernetesVersion is the version of Hosted control planes and of their pools, e.g. v1.37.3. It stands for controlPlane, and for the catalog's packages that packages doesn't list."
+                      type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: "self.matches('^v(0|[1-9][0-9]{0,3})([.](0|[1-9][0-9]{0,3})){2}(-(alpha|beta|rc)[.][0-9]{1,3})?$')"
+                          message: a version of Kubernetes has a v and all three numbers, like v1.37.3
+                    class:
+                      description: class refers to the ClusterClass for the Clusters that name none themselves.
+                      type: object
+                      properties:
+                        name:
+                          description: name is the name of the object that is referred to.
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                      required:
+                        - name
                     controlPlane:
                       description: controlPlane names the version of control planes that say fromChannel.
                       type: object
@@ -187,8 +206,12 @@ spec:
                     - id
                     - author
                   x-kubernetes-validations:
-                    - rule: "has(self.controlPlane) || (has(self.packages) && size(self.packages) > 0) || (has(self.addons) && size(self.addons) > 0)"
-                      message: a release needs controlPlane or packages, or addons
+                    - rule: "has(self.kubernetesVersion) || has(self.class) || has(self.controlPlane) || (has(self.packages) && size(self.packages) > 0) || (has(self.addons) && size(self.addons) > 0)"
+                      message: a release needs controlPlane or packages, or addons, a kubernetesVersion or a class
+                    - rule: "!has(self.kubernetesVersion) || !has(self.controlPlane)"
+                      message: give either kubernetesVersion or controlPlane
+                    - rule: "self.id != oldSelf.id || (has(self.kubernetesVersion) == has(oldSelf.kubernetesVersion) && (!has(self.kubernetesVersion) || self.kubernetesVersion == oldSelf.kubernetesVersion) && has(self.class) == has(oldSelf.class) && (!has(self.class) || self.class == oldSelf.class))"
+                      message: kubernetesVersion or the class has changed, so the release needs another id
                     - rule: "self.id != oldSelf.id || (has(self.addons) == has(oldSelf.addons) && (!has(self.addons) || self.addons == oldSelf.addons))"
                       message: the add-ons have changed, so the release needs another id
                     - rule: "self.id != oldSelf.id || (has(self.controlPlane) == has(oldSelf.controlPlane) && (!has(self.controlPlane) || self.controlPlane == oldSelf.controlPlane) && has(self.packages) == has(oldSelf.packages) && (!has(self.packages) || self.packages == oldSelf.packages))"
@@ -765,6 +788,10 @@ spec:
                             x-kubernetes-list-type: map
                             x-kubernetes-list-map-keys:
                               - name
+                          class:
+                            description: class is the name of the ClusterClass.
+                            type: string
+                            maxLength: 253
                       author:
                         description: author is the name of the user who has released it.
                         type: string
@@ -894,6 +921,51 @@ spec:
                         type: boolean
                   maxItems: 20
                   x-kubernetes-list-type: atomic
+                resolved:
+                  description: "resolved lists what the release's kubernetesVersion stands for. It is looked up once."
+                  type: object
+                  properties:
+                    kubernetesVersion:
+                      description: kubernetesVersion is the number.
+                      type: string
+                      maxLength: 63
+                    controlPlane:
+                      description: controlPlane is the name of the ClusterPackageVersion.
+                      type: string
+                      maxLength: 253
+                    packages:
+                      description: packages lists the MachinePackageVersions.
+                      type: array
+                      items:
+                        description: PackageSlot is a named place for one package on a host.
+                        type: object
+                        properties:
+                          name:
+                            description: name is the name of the slot and the key of the list. It stays the same when the package is upgraded; an upgrade changes versionRef.
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                            pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                          versionRef:
+                            description: versionRef refers to the MachinePackageVersion that is installed in the slot.
+                            type: object
+                            properties:
+                              name:
+                                description: name is the name of the object that is referred to.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                            required:
+                              - name
+                        required:
+                          - name
+                          - versionRef
+                      maxItems: 32
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                  x-kubernetes-map-type: atomic
                 conditions:
                   description: "conditions lists the conditions of the ReleaseChannel: Ready, Reconciling, Stalled and Paused."
                   type: array

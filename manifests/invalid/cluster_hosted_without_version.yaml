@@ -1,4 +1,4 @@
-# expect: a Hosted control plane needs packageVersion
+# expect: a Hosted control plane needs a version
 apiVersion: endstate.dev/v1alpha1
 kind: Cluster
 metadata: {name: bad, namespace: default}

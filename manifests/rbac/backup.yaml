@@ -17,6 +17,7 @@ rules:
   - addonversions
   - backuptargets
   - changebudgets
+  - clusterclasses
   - clusterpackageversions
   - clusters
   - hosts

@@ -145,6 +145,9 @@ struct Rules {
   std::optional<std::int64_t> initial{};
   // An object, or each item of a list, has one owner: managedFields gets one entry for it, and none for its fields.
   bool whole = false;
+  // An object that repeats what the API server has checked elsewhere: its schema has no fields and no rules, and it has one owner.
+  bool copied = false;
+  std::string_view assumed{};  // JSON that the API server stores if the field is left out
 };
 struct Field {
   std::string_view name, doc;
@@ -245,6 +248,11 @@ consteval auto object(std::string_view doc, F... f) {
 template <class... S>
 consteval auto names(std::string_view doc, S... s) {
   return Names<sizeof...(S)>{doc, {s...}};
+}
+// A type may have members that follow from others. Its complete(), found by ADL, sets them after the whole object is decoded.
+template <class T>
+void complete_decoded(T& object) {
+  if constexpr (requires { complete(object); }) complete(object);
 }
 // Returns whether this version knows the enum value that was read (words.hpp).
 template <class E>

@@ -85,6 +85,7 @@ void Intake::take_item(std::string_view frame, MonoTime now) {
     take_undecodable(frame, {}, read.error());
     return;
   }
+  store_.kind().complete(object.get());
   const ObjectMeta& meta = store_.kind().meta(object.get());
   if (meta.name.empty())
     offered_ = meta.resource_version.str();
@@ -101,6 +102,7 @@ Intake::Outcome Intake::take_event(std::string_view frame, MonoTime now) {
     if (auto unread = decode<RawEvent>(frame, pool)) raw = std::move(*unread);
     return take_undecodable(raw.object.raw.view(), raw.type.view(), read.error());
   }
+  store_.kind().complete(object.get());
   const ObjectMeta& meta = store_.kind().meta(object.get());
   std::string version = meta.resource_version.str();
   const bool deleted = event.type == WatchEventType::deleted, bookmark = event.type == WatchEventType::bookmark;

@@ -69,6 +69,13 @@ bool all_fields_absent(const Type& type, const void* value) {
   return true;
 }
 
+// An object that isn't a std::optional is empty if it was left out. Its empty form isn't valid if it needs a name or an item.
+bool was_left_out(const Type& type, const void* value) {
+  const auto needs_content = [](const Field& f) { return f.rules.required && (f.rules.min_length > 0 || f.rules.min_items > 0); };
+  return std::ranges::any_of(type.fields, needs_content) &&
+         std::ranges::all_of(type.fields, [&](const Field& f) { return is_absent(*f.type, field_at(f, value)); });
+}
+
 // In the functions below, `bounds` are the rules of the field that is written, or null if nothing is bounded.
 void put_value(std::string& out, const Type& type, const void* value, const Rules* bounds);
 
@@ -88,7 +95,7 @@ bool is_text_lost(const std::string& out, std::size_t start, const Rules* bounds
 
 void put_field(std::string& out, const Field& field, const void* object, bool bounded) {
   const void* at = field_at(field, object);
-  if (!field.rules.required && is_absent(*field.type, at)) return;
+  if (!field.rules.required && (is_absent(*field.type, at) || was_left_out(*field.type, at))) return;
   const Rules* bounds = bounded ? &field.rules : nullptr;
   const auto before = out.size();
   if (out.back() != '{') out += ',';

@@ -20,6 +20,7 @@ struct Kind {
   const Type* type;
   std::shared_ptr<void> (*make)();
   const ObjectMeta& (*meta)(const void*);
+  void (*complete)(void*);  // to be called after the object is decoded
 };
 
 template <class T>
@@ -31,6 +32,7 @@ inline constexpr Kind kind_of{
     .type = &type_of<T>,
     .make = []() -> std::shared_ptr<void> { return std::make_shared<T>(); },
     .meta = [](const void* o) -> const ObjectMeta& { return static_cast<const T*>(o)->metadata; },
+    .complete = [](void* o) { complete_decoded(*static_cast<T*>(o)); },
 };
 
 // Returns the apiVersion, such as "apps/v1" or "v1".

@@ -54,11 +54,14 @@ void round_trip() {
   INFO(text);
   REQUIRE(json::accept(text));
   Pool pool;
-  const auto back = decode<T>(text, pool);
-  if (!back) FAIL(back.error().message);
-  CHECK(*back == value);
-  CHECK(encode(*back) == text);
-  CHECK(decode<T>(encode(empty), pool).value() == empty);
+  const auto as_stored = [&](const std::string& encoded) {  // without what complete() derives
+    T out;
+    if (const auto read = decode(encoded, type_of<T>, &out, pool); !read) FAIL(read.error().message);
+    return out;
+  };
+  CHECK(as_stored(text) == value);
+  CHECK(encode(as_stored(text)) == text);
+  CHECK(as_stored(encode(empty)) == empty);
   CHECK_FALSE(value == empty);
 }
 
@@ -142,13 +145,16 @@ TEST_CASE("every list, map and string is bounded", "[apis]") {
 
 // A default also applies when objects are read. A new default below a template would therefore change every revision when endstate is
 // upgraded, and so start a rollout of all fleets.
-// Only the status of a kind that a loop reports on has one, so that a new object doesn't count as ready for kstatus.
-TEST_CASE("nothing has a default but the status that a loop will write", "[apis]") {
+// Only the status of a kind that a loop reports on has one, so that a new object doesn't count as ready for kstatus. The type of a control
+// plane has one, too, which policies read: every Cluster of an earlier release has that field.
+TEST_CASE("nothing has a default but the status that a loop will write, and the type of a control plane", "[apis]") {
   json defaults;
   walk_all([&](const std::string& path, const json& schema) {
     if (schema.contains("default")) defaults[path] = schema["default"];
   });
   CHECK(defaults == json::parse(R"({
+    "Cluster.spec.controlPlane": {"type": "Hosted"},
+    "Cluster.spec.controlPlane.type": "Hosted",
     "Cluster.status": {"observedGeneration": -1, "phase": "Pending"},
     "Machine.status": {"observedGeneration": -1, "phase": "Pending"},
     "Repair.status": {"observedGeneration": -1, "phase": "Held"},
@@ -215,7 +221,7 @@ TEST_CASE("every kind has names and columns, and if it has a status, conditions"
     }
   }
   CHECK(short_names == std::set<std::string>{"ecl", "ema", "ems", "eha", "ecpv", "empv", "eho", "ecb", "egl", "emt", "erp", "ere", "efe",
-                                             "erc", "eap", "ebt", "ecr", "eav"});
+                                             "erc", "eap", "ebt", "ecr", "eav", "ecc"});
 }
 
 // The paths of columns and of the scale subresource are strings, so only this test detects that a field was renamed.

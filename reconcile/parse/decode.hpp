@@ -23,6 +23,7 @@ template <class T>
 Result<T> decode(std::string_view json, Pool& pool, UnknownWords unknown = UnknownWords::refused) {
   T value{};
   if (auto done = decode(json, type_of<T>, &value, pool, unknown); !done) return fail(std::move(done.error()));
+  complete_decoded(value);
   return value;
 }
 

@@ -52,8 +52,20 @@ ordered_json labels_schema(const Rules& rules) {
   return out;
 }
 
+// Kubernetes before 1.34 takes an integer or percentage for a text of 3 MB, and refuses a CRD that would cut one up in a list within a
+// list. So the items of the outer list go without such rules: whoever uses them has them checked again, as a part of another object.
+void drop_costly_rules(ordered_json& schema) {
+  if (!schema.is_object()) return;
+  if (schema.contains("items") && schema.contains("x-kubernetes-validations")) {
+    auto& all = schema["x-kubernetes-validations"].get_ref<ordered_json::array_t&>();
+    std::erase_if(all, [](const ordered_json& one) { return one["rule"].get<std::string>().find(".substring(") != std::string::npos; });
+  }
+  for (auto& part : schema) drop_costly_rules(part);
+}
+
 ordered_json list_schema(const Type& type, const Rules& rules) {
   ordered_json out{{"type", "array"}, {"items", type_schema(*type.item, rules)}};
+  drop_costly_rules(out["items"]);
   put(out, "minItems", rules.min_items);
   put(out, "maxItems", rules.max_items);
   if (!rules.list_key.empty()) {
@@ -70,6 +82,11 @@ ordered_json field_schema(const Field& field) {
   auto rest = type_schema(*field.type, field.rules);
   rest.erase("description");
   out.update(rest);
+  if (!field.rules.assumed.empty()) out["default"] = ordered_json::parse(field.rules.assumed);
+  // The API server validates a default before it adds those of its fields.
+  for (const Field& part : field.type->fields)
+    if (out.contains("default") && !part.rules.assumed.empty())
+      out["default"][std::string(part.name)] = ordered_json::parse(part.rules.assumed);
   for (const Cel& cel : field.rules.cel) put_rule(out, cel);
   return out;
 }
@@ -84,6 +101,14 @@ ordered_json object_schema(const Type& type) {
   if (!required.empty()) out["required"] = std::move(required);
   for (const Cel& cel : type.checks) put_rule(out, cel);
   return out;
+}
+
+ordered_json copy_schema(const Type& type) {
+  return {{"description", type.doc},
+          {"type", "object"},
+          {"maxProperties", type.fields.size()},
+          {"x-kubernetes-preserve-unknown-fields", true},
+          {"x-kubernetes-map-type", "atomic"}};
 }
 
 ordered_json scalar_schema(ordered_json out, const Rules& rules) {
@@ -116,6 +141,7 @@ ordered_json type_schema(const Type& type, const Rules& rules) {
     case TypeKind::list: return list_schema(type, rules);
     case TypeKind::optional: return type_schema(*type.item, rules);
     case TypeKind::object: {
+      if (rules.copied) return copy_schema(type);
       auto out = object_schema(type);
       if (rules.whole) out["x-kubernetes-map-type"] = "atomic";
       return out;
@@ -252,7 +278,8 @@ void put_rows(std::string& out, std::string& rules, const Type& type, const std:
     for (const Cel& cel : field.rules.cel) say(path, cel);
     const Type* outer = field.type->kind == TypeKind::optional ? field.type->item : field.type;
     if (outer->kind == TypeKind::list) path += "[]";
-    if (const Type& inner = innermost(*field.type); inner.kind == TypeKind::object) put_rows(out, rules, inner, path);
+    if (const Type& inner = innermost(*field.type); inner.kind == TypeKind::object && !field.rules.copied)
+      put_rows(out, rules, inner, path);
   }
 }
 

@@ -14,6 +14,7 @@
 
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/encode.hpp"
+#include "reconcile/parse/yaml_manifests.hpp"
 #include "reconcile/parse/yaml_spaces.hpp"
 
 namespace reconcile {
@@ -93,13 +94,32 @@ std::string plain(const YAML::Mark& mark, std::string_view text) {
   return quote(text);
 }
 
+// Returns how YAML 1.2 writes what go-yaml reads in an unquoted scalar (its resolve.go).
+std::string from_yaml_1_1(const std::string& text) {
+  if (one_of(text, {"y", "Y", "yes", "Yes", "YES", "on", "On", "ON"})) return "true";
+  if (one_of(text, {"n", "N", "no", "No", "NO", "off", "Off", "OFF"})) return "false";
+  const std::size_t from = text.starts_with('-') || text.starts_with('+') ? 1 : 0;
+  if (digits(text, from) == 0) return text;
+  const std::string sign = text.starts_with('-') ? "-" : "";
+  auto rest = text.substr(from);
+  std::erase(rest, '_');
+  const auto prefix = lower(rest.substr(0, 2));
+  const int base = prefix == "0x" ? 16 : prefix == "0b" ? 2 : prefix.starts_with('0') ? 8 : 10;
+  std::uint64_t value = 0;
+  const auto* last = rest.data() + rest.size();
+  const auto [end, failed] = std::from_chars(rest.data() + (one_of(prefix, {"0x", "0b", "0o"}) ? 2 : 0), last, value, base);
+  if (failed == std::errc() && end == last) return sign + std::to_string(value);
+  while (rest.starts_with('0') && digits(rest, 0) > 1) rest.erase(0, 1);  // 089 is decimal
+  return number(sign + rest).value_or(text);
+}
+
 // Writes JSON while yaml-cpp parses. There is no tree, so the memory used exceeds the input only by the quotes and expanded aliases.
 class YamlToJsonWriter final : public YAML::EventHandler {
  public:
-  enum class Manner : std::uint8_t { strict, lenient };
+  enum class Manner : std::uint8_t { strict, lenient, as_kubectl };
   using Edit = std::function<Result<void>(YamlScalar&)>;
   YamlToJsonWriter(std::string_view source, Manner manner, Edit edit)
-      : source_(source), lenient_(manner == Manner::lenient), edit_(std::move(edit)) {}
+      : source_(source), lenient_(manner != Manner::strict), is_1_1_(manner == Manner::as_kubectl), edit_(std::move(edit)) {}
   void OnDocumentStart(const YAML::Mark&) override {
     out_.clear();
     anchors_.clear();
@@ -126,7 +146,7 @@ class YamlToJsonWriter final : public YAML::EventHandler {
         tag == "?" || one_of(tag, {"tag:yaml.org,2002:int", "tag:yaml.org,2002:float", "tag:yaml.org,2002:bool", "tag:yaml.org,2002:null"});
     if (!unquoted && tag != "!" && !tag.empty() && tag != std::string(yaml_tag) + "str") throw YamlRefused{mark, std::string(unknown_tag)};
     note_oddity(mark, value);
-    if (!edit_) return keep(anchor, scalar(mark, value, unquoted));
+    if (!edit_) return keep(anchor, scalar(mark, unquoted && is_1_1_ ? from_yaml_1_1(value) : value, unquoted));
     YamlScalar edited{value, unquoted};
     if (const auto done = edit_(edited); !done) throw YamlRefused{mark, done.error().message};
     keep(anchor, scalar(mark, edited.text, edited.plain));
@@ -211,7 +231,7 @@ class YamlToJsonWriter final : public YAML::EventHandler {
   }
 
   const std::string_view source_;
-  const bool lenient_;
+  const bool lenient_, is_1_1_;
   const Edit edit_;  // may be null
   std::string out_;
   std::map<YAML::anchor_t, std::string> anchors_;
@@ -321,6 +341,19 @@ Result<std::string> yaml_to_json(std::string_view yaml, const std::function<Resu
 Result<std::vector<YamlDocument>> yaml_documents(std::string_view yaml) {
   auto documents = read(yaml);
   if (documents) std::erase_if(*documents, [](const YamlDocument& d) { return d.json == "null"; });
+  return documents;
+}
+
+Result<std::vector<YamlDocument>> yaml_manifests(std::string_view yaml) {
+  auto documents = read(yaml, YamlToJsonWriter::Manner::as_kubectl);
+  if (!documents) return documents;
+  std::erase_if(*documents, [](const YamlDocument& d) { return d.json == "null"; });
+  for (auto& d : *documents) {
+    auto value = nlohmann::json::parse(d.json, nullptr, false);
+    if (value.is_discarded()) return fail(Code::invalid, "YAML: can't be said in JSON");
+    write_out_merges(value);
+    d.json = value.dump();
+  }
   return documents;
 }
 

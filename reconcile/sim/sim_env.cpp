@@ -109,7 +109,8 @@ Handle SimEnv::http(HttpCall call, std::function<void(Result<HttpAnswer>)> end) 
 }
 
 Result<void> SimEnv::connect(const std::string& cluster, std::string_view kubeconfig) {
-  const auto it = reachable_.find(kubeconfig);
+  auto it = reachable_.find(kubeconfig);
+  if (it == reachable_.end()) it = reachable_.find(cluster);  // a test can't know the text of a kubeconfig that has new keys
   if (it == reachable_.end()) return fail(Code::invalid, "kubeconfig: no cluster");
   servers_[cluster] = it->second;
   return {};

@@ -23,9 +23,9 @@
 #include "reconcile/transport/curl/transfer.hpp"
 #include "reconcile/transport/curl/transfers.hpp"
 #include "reconcile/transport/poller.hpp"
+#include "reconcile/transport/thread_pool.hpp"
 #include "reconcile/transport/timer_heap.hpp"
 #include "reconcile/transport/url.hpp"
-#include "reconcile/transport/worker_pool.hpp"
 
 namespace reconcile {
 namespace {
@@ -148,7 +148,7 @@ struct CurlEnv::Core : std::enable_shared_from_this<CurlEnv::Core> {
   std::atomic<bool> stopping{false};
   std::mutex inbox_mutex;
   std::deque<std::function<void()>> inbox;
-  WorkerPool workers;  // declared last, so that its threads end before any other member is destroyed
+  ThreadPool workers;  // declared last, so that its threads end before any other member is destroyed
 };
 
 CurlEnv::Core::Core(CurlEnvOptions o) : options(std::move(o)), transfers(options, timers, poller), workers(options.workers) {

@@ -10,23 +10,12 @@ add_library(endstate_kubectl_parts STATIC ${files})
 target_link_libraries(endstate_kubectl_parts PUBLIC endstate_kubectl_policies endstate_plans endstate_addon_reader endstate_zones reconcile endstate_common
   PRIVATE CLI11::CLI11 nlohmann_json::nlohmann_json OpenSSL::Crypto)
 
-# The commands that set up a cluster, with the files of manifests/catalog.
-set(catalog ${CMAKE_SOURCE_DIR}/manifests/catalog)
-file(GLOB catalog_addons CONFIGURE_DEPENDS ${catalog}/addons/*.yaml)
-set(embedded src/kubectl/catalog/embedded.hpp)
-embed(catalog_versions.cpp ${embedded} endstate::kubectl::catalog_versions_yaml ${catalog}/versions.yaml)
-embed(catalog_machines.cpp ${embedded} endstate::kubectl::catalog_machine_packages_yaml ${catalog}/machine_packages.yaml)
-embed(catalog_plane.cpp ${embedded} endstate::kubectl::catalog_control_plane_yaml ${catalog}/control_plane.yaml ${catalog_addons})
-embed(catalog_cluster.cpp ${embedded} endstate::kubectl::catalog_cluster_yaml ${catalog}/cluster.yaml)
+# The commands that set up a cluster.
 set(manifests ${CMAKE_SOURCE_DIR}/manifests)
-embed(kubeadm_packages.cpp ${embedded} endstate::kubectl::kubeadm_packages_yaml ${manifests}/kubeadm/packages.yaml)
-embed(kubeadm_steps.cpp ${embedded} endstate::kubectl::kubeadm_steps_source ${manifests}/kubeadm/steps.sh)
-add_library(endstate_kubectl_catalog STATIC ${catalog_versions.cpp} ${catalog_machines.cpp} ${catalog_plane.cpp} ${catalog_cluster.cpp}
-  ${kubeadm_packages.cpp} ${kubeadm_steps.cpp})
 set(cluster_folders objects access catalog verify create upgrade settings)
 folder_sources(files ${cluster_folders})
 add_library(endstate_kubectl_clusters STATIC ${files})
-target_link_libraries(endstate_kubectl_clusters PUBLIC endstate_kubectl_parts endstate_kubectl_catalog endstate_keys nlohmann_json::nlohmann_json
+target_link_libraries(endstate_kubectl_clusters PUBLIC endstate_kubectl_parts endstate_catalog endstate_keys nlohmann_json::nlohmann_json
   PRIVATE PkgConfig::CURL OpenSSL::Crypto)
 
 embed_folder(chart.cpp src/kubectl/helm/embedded.hpp endstate::kubectl::chart_files ${CMAKE_SOURCE_DIR}/charts/endstate)
@@ -55,7 +44,7 @@ embed(system_namespace.cpp ${embedded} endstate::kubectl::system_namespace_yaml 
 embed(reset.cpp src/kubectl/reset/embedded.hpp endstate::kubectl::reset_source ${CMAKE_CURRENT_SOURCE_DIR}/reset/reset.sh)
 add_library(endstate_kubectl_ground_texts STATIC ${business.cpp} ${inspect.cpp} ${restore_member.cpp} ${revive_member.cpp} ${seed.cpp}
   ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_admission.cpp} ${bootstrap_storage.cpp} ${system_namespace.cpp} ${reset.cpp})
-set(ground_folders kubeadm bootstrap maintenance reset support)
+set(ground_folders kubeadm bootstrap maintenance reset support export delete)
 folder_sources(files ${ground_folders})
 add_library(endstate_kubectl_ground STATIC ${files})
 target_link_libraries(endstate_kubectl_ground PUBLIC endstate_kubectl_backups endstate_kubectl_ground_texts)

@@ -65,6 +65,7 @@ void add_objects(const std::string& typed, Completion& out) {
     if (kind == "BackupTarget") add_names<api::BackupTarget>(client, name_space, before, typed, out);
     if (kind == "ClusterRestore") add_names<api::ClusterRestore>(client, name_space, before, typed, out);
     if (kind == "AddonVersion") add_names<api::AddonVersion>(client, name_space, before, typed, out);
+    if (kind == "ClusterClass") add_names<api::ClusterClass>(client, name_space, before, typed, out);
     if (kind == "MetricSource") add_names<api::MetricSource>(client, name_space, before, typed, out);
     if (kind == "MachinePackageVersion") add_names<api::MachinePackageVersion>(client, name_space, before, typed, out);
     if (kind == "ClusterPackageVersion") add_names<api::ClusterPackageVersion>(client, name_space, before, typed, out);
@@ -80,7 +81,7 @@ void add_objects(const std::string& typed, Completion& out) {
 std::optional<std::vector<std::string>> kinds_of_only_name(const std::string& parent, const std::string& command) {
   using Kinds = std::vector<std::string>;
   if (parent == "release") return Kinds{"ReleaseChannel"};
-  if (parent == "upgrade") return Kinds{"Cluster"};
+  if (parent == "upgrade" || parent == "export" || parent == "delete") return Kinds{"Cluster"};
   if (parent == "backup") return command == "setup" || command == "step" ? Kinds{} : Kinds{"Cluster"};
   if (parent == "restore") return Kinds{"Cluster"};
   if (command == "fleet") return Kinds{};

@@ -26,11 +26,11 @@ TEST_CASE("kubeconfig is completed by clusters' names, its file by files", "[com
 }
 
 TEST_CASE("completion: commands, verbs and flags, by what is typed", "[kubectl]") {
-  CHECK(words_of({""}) == Words{"rollout",  "diff",    "describe",    "top",        "hosts",   "enrol",     "repair",
-                                "rights",   "doctor",  "leader",      "release",    "fleet",   "console",   "catalog",
-                                "create",   "upgrade", "verify",      "kubeconfig", "adopt",   "bootstrap", "reset",
-                                "settings", "addon",   "maintenance", "backup",     "restore", "support",   "version"});
-  CHECK(words_of({"d"}) == Words{"diff", "describe", "doctor"});
+  CHECK(words_of({""}) == Words{"rollout", "diff",        "describe", "top",        "hosts",   "enrol",     "repair", "rights",
+                                "doctor",  "leader",      "release",  "fleet",      "console", "catalog",   "create", "upgrade",
+                                "verify",  "export",      "delete",   "kubeconfig", "adopt",   "bootstrap", "reset",  "settings",
+                                "addon",   "maintenance", "backup",   "restore",    "support", "version"});
+  CHECK(words_of({"d"}) == Words{"diff", "describe", "doctor", "delete"});
   CHECK(words_of({"rollout", "p"}) == Words{"pause", "promote"});
   CHECK(words_of({"-n", "prod", "rollout", "st"}) == Words{"status"});
   CHECK(words_of({"diff", "--to-"}) == Words{"--to-revision"});

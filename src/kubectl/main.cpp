@@ -20,6 +20,8 @@
 #include "src/kubectl/complete.hpp"
 #include "src/kubectl/copy/open.hpp"
 #include "src/kubectl/create/run.hpp"
+#include "src/kubectl/delete/run.hpp"
+#include "src/kubectl/export/run.hpp"
 #include "src/kubectl/hosts/run.hpp"
 #include "src/kubectl/kubeadm/run.hpp"
 #include "src/kubectl/maintenance/run.hpp"
@@ -67,6 +69,8 @@ int run_in_session(const Session& session, const Args& args, const reconcile::Cr
   if (const auto* verify = std::get_if<VerifyArgs>(&args.command)) return run_verify(session, *verify, interruption);
   if (const auto* maintenance = std::get_if<MaintenanceArgs>(&args.command)) return run_maintenance(session, *maintenance);
   if (const auto* support = std::get_if<SupportArgs>(&args.command)) return run_support(session, *support);
+  if (const auto* exported = std::get_if<ExportArgs>(&args.command)) return run_export_cluster(session, *exported);
+  if (const auto* deleted = std::get_if<DeleteArgs>(&args.command)) return run_delete_cluster(session, *deleted, std::cin);
   return run_describe(session, std::get<DescribeArgs>(args.command));
 }
 
@@ -81,8 +85,6 @@ int run_command(int argc, char** argv) {
   const auto* catalog = std::get_if<CatalogArgs>(&args.command);
   if (catalog != nullptr && !needs_cluster(*catalog)) return run_catalog(nullptr, *catalog, std::cout, std::cerr);
   const auto* create = std::get_if<CreateClusterArgs>(&args.command);
-  const auto own_addons = create != nullptr ? addons_for_creation(*create) : OwnAddons();
-  if (!own_addons) return report_catalog_error(own_addons.error(), std::cerr);
   if (const auto* addon = std::get_if<AddonArgs>(&args.command); addon != nullptr && !needs_cluster(*addon, args.common))
     return print_addon(*addon, std::cout, std::cerr);
   const auto* verify = std::get_if<VerifyArgs>(&args.command);
@@ -99,8 +101,8 @@ int run_command(int argc, char** argv) {
     return run_version(nullptr, *versions, std::cout, std::cerr);
   }
   if (is_offline && create != nullptr && create->delivery == Delivery::yaml)
-    return print_cluster_unchecked(*create, *own_addons, args.common.name_space.empty() ? "default" : args.common.name_space, std::cout,
-                                   std::cerr);
+    return print_cluster_unchecked(*create, addons_for_creation, args.common.name_space.empty() ? "default" : args.common.name_space,
+                                   std::cout, std::cerr);
   if (!credentials) {
     std::cerr << "kubectl-endstate: " << credentials.error().message << "\n";
     return exit_code::usage;
@@ -124,7 +126,7 @@ int run_command(int argc, char** argv) {
   }
   Client client(*credentials, {.timeout = args.common.request_timeout, .is_dry_run = args.common.is_dry_run});
   const Session session{client, name_space, args.common.prints_yaml ? std::cerr : std::cout, std::cerr};
-  const int code = create != nullptr ? run_create_cluster(session, *create, *own_addons, interruption)
+  const int code = create != nullptr ? run_create_cluster(session, *create, addons_for_creation, interruption)
                                      : run_in_session(session, args, *credentials, interruption);
   if (args.common.prints_yaml) print_unstored(client, std::cout);
   return code;

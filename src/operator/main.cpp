@@ -10,6 +10,7 @@
 #include "reconcile/telemetry/metrics.hpp"
 #include "reconcile/tls/credentials.hpp"
 #include "reconcile/transport/curl_env.hpp"
+#include "src/catalog/background.hpp"
 #include "src/common/descriptors.hpp"
 #include "src/common/logging.hpp"
 #include "src/common/memory.hpp"
@@ -62,6 +63,7 @@ struct Operator {
                 .network = options.network,
                 .bmc_ranges = options.bmc_ranges,
                 .resolve = addons::NameResolver(),
+                .catalog = BackgroundCatalog(),
                 .change_log = change_writer(options.change_log),
                 .cache_limits = options.cache_limits,
                 .jobs = options.jobs,

@@ -88,6 +88,8 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
       budget_([this](const reconcile::Key& of, const v1alpha1::ChangeBudget& b) { return guard_.usage(of, b); }),
       checks_(guard_),
       enrolment_({.hosted = options.hosted_control_planes}),
+      channel_(options.catalog),
+      topology_({.catalog = options.catalog, .exposure_types = options.network.exposure_types, .restoring = options.restoring}),
       backup_(options.jobs, options.hosted_control_planes),
       restore_(options.jobs, options.hosted_control_planes),
       manager_(env, caches_, guard_, loops(options),
@@ -113,11 +115,11 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
 }
 
 std::vector<const reconcile::Loop*> Wiring::loops(const WiringOptions& options) {
-  if (options.restoring) return {&cluster_, &restore_};
+  if (options.restoring) return {&cluster_, &restore_, &topology_};
   std::vector<const reconcile::Loop*> all{
-      &cluster_, &addons_,          &machine_set_,   &machine_,   &repair_,        &repair_policy_, &bmc_,
-      &package_, &cluster_package_, &budget_,        &checks_,    &metric_source_, &enrolment_,     &kubernetes_service_,
-      &host_,    &channel_,         &addon_version_, &reflectors_};
+      &cluster_, &addons_,          &machine_set_,   &machine_,    &repair_,        &repair_policy_, &bmc_,
+      &package_, &cluster_package_, &budget_,        &checks_,     &metric_source_, &enrolment_,     &kubernetes_service_,
+      &host_,    &channel_,         &addon_version_, &reflectors_, &topology_};
   if (!options.jobs.image.empty()) all.insert(all.end(), {&backup_, &restore_});
   return all;
 }

@@ -34,6 +34,7 @@
 #include "controllers/repair/loop/loop.hpp"
 #include "controllers/repair/loop/policy_loop.hpp"
 #include "controllers/restore/loop/loop.hpp"
+#include "controllers/topology/loop/loop.hpp"
 #include "reconcile/fence/fence_options.hpp"
 #include "reconcile/run/lease.hpp"
 #include "reconcile/run/manager.hpp"
@@ -47,6 +48,7 @@ struct WiringOptions {
   cluster::HostedNetwork network{};
   std::vector<std::string> bmc_ranges{};  // as OperatorOptions::bmc_ranges; empty: no baseboard management controller is called
   addons::ResolveName resolve{};          // null: no DNS name is resolved
+  package::Catalog catalog{};             // null: no version is added
   observe::WriteLine change_log{};        // null: changes go to the log
   reconcile::CacheLimits cache_limits{};
   backup::JobOptions jobs{};
@@ -104,6 +106,7 @@ class Wiring {
   metric_source::MetricSourceLoop metric_source_;
   enrolment::EnrolmentLoop enrolment_;
   channel::ChannelLoop channel_;
+  topology::TopologyLoop topology_;
   backup::BackupLoop backup_;
   restore::RestoreLoop restore_;
   reconcile::Manager manager_;

@@ -12,6 +12,7 @@ template struct TypeOf<Approval>;
 template struct TypeOf<BackupTarget>;
 template struct TypeOf<ChangeBudget>;
 template struct TypeOf<Cluster>;
+template struct TypeOf<ClusterClass>;
 template struct TypeOf<ClusterPackageVersion>;
 template struct TypeOf<ClusterRestore>;
 template struct TypeOf<Fence>;
@@ -29,6 +30,7 @@ template struct TypeOf<Repair>;
 template struct TypeOf<RepairPolicy>;
 // Parts that are written alone. Their objects have them as Boxed and SharedList.
 template struct TypeOf<std::optional<BmcStatus>>;
+template struct TypeOf<std::optional<Resolved>>;
 template struct TypeOf<std::vector<HostRequest>>;
 
 }  // namespace reconcile

@@ -20,9 +20,9 @@
 namespace endstate::v1alpha1 {
 
 // In the order of the reference page.
-using Kinds =
-    std::tuple<Cluster, ClusterPackageVersion, AddonVersion, MachineSet, MachinePackageVersion, Machine, Host, HostAssignment, ChangeBudget,
-               GuardLedger, MetricSource, RepairPolicy, Repair, ReleaseChannel, Approval, BackupTarget, ClusterRestore, Fence>;
+using Kinds = std::tuple<Cluster, ClusterClass, ClusterPackageVersion, AddonVersion, MachineSet, MachinePackageVersion, Machine, Host,
+                         HostAssignment, ChangeBudget, GuardLedger, MetricSource, RepairPolicy, Repair, ReleaseChannel, Approval,
+                         BackupTarget, ClusterRestore, Fence>;
 
 template <class T>
 inline constexpr bool is_written_by_users =

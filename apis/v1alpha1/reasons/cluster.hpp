@@ -17,6 +17,10 @@ inline constexpr std::string_view clock_jump = "ClockJump";                   //
 inline constexpr std::string_view break_glass = "BreakGlass";                 // a user has suspended the budgets
 inline constexpr std::string_view break_glass_ended = "BreakGlassEnded";
 inline constexpr std::string_view break_glass_refused = "BreakGlassRefused";
+inline constexpr std::string_view version_not_found = "VersionNotFound";  // kubernetesVersion stands for no package version
+inline constexpr std::string_view class_not_found = "ClassNotFound";
+inline constexpr std::string_view class_refused = "ClassRefused";  // it would change what can't be changed
+inline constexpr std::string_view pool_refused = "PoolRefused";    // the MachineSet of a pool can't be made, changed or deleted
 inline constexpr std::string_view machines_remain = "MachinesRemain";
 inline constexpr std::string_view secret_not_usable = "SecretNotUsable";
 

@@ -93,6 +93,9 @@ spec:
           valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
         - name: POD_IP
           valueFrom: {fieldRef: {fieldPath: status.podIP}}
+        {{- with .Values.extraEnv }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
         ports:
         - {name: http, containerPort: {{ .Values.port }}, protocol: TCP}
         # The operator first fills its caches. This takes some seconds with tens of thousands of machines.

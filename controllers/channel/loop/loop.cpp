@@ -4,10 +4,12 @@
 
 #include <array>
 
+#include "controllers/channel/number.hpp"
 #include "controllers/channel/plan.hpp"
 #include "controllers/channel/record.hpp"
 #include "controllers/common/fresh.hpp"
 #include "controllers/common/marks.hpp"
+#include "controllers/package/loop/adding.hpp"
 #include "reconcile/parse/decode.hpp"
 
 namespace endstate::channel {
@@ -87,10 +89,13 @@ std::function<reconcile::Plan()> ChannelLoop::observe(const reconcile::Snapshot&
   s.packages = view.list<api::MachinePackageVersion>("");
   s.control_planes = view.list<api::ClusterPackageVersion>("");
   s.addons = view.list<api::AddonVersion>("");
+  s.classes = view.list<api::ClusterClass>("");
+  if (s.channel) s.adding = package::observe_adding(given, catalog_, lacking_number(s));
   s.metric_sources = view.list<api::MetricSource>("");
   s.facts = given.memory.facts;
-  s.fresh = is_fresh<api::ReleaseChannel, api::Approval, api::Cluster, api::MachineSet, api::MachinePackageVersion,
-                     api::ClusterPackageVersion, api::AddonVersion, api::MetricSource, reconcile::ControllerRevision>(view);
+  s.fresh =
+      is_fresh<api::ReleaseChannel, api::Approval, api::Cluster, api::MachineSet, api::MachinePackageVersion, api::ClusterPackageVersion,
+               api::AddonVersion, api::ClusterClass, api::MetricSource, reconcile::ControllerRevision>(view);
   s.caught_up = given.memory.done.contains(caught_up);
   s.now = std::chrono::floor<std::chrono::seconds>(given.now.wall);
   const auto sight = view.sight("");
@@ -112,6 +117,8 @@ std::vector<reconcile::Source> ChannelLoop::sources() const {
           source<api::MachinePackageVersion>(came_or_went<api::MachinePackageVersion>),
           source<api::ClusterPackageVersion>(came_or_went<api::ClusterPackageVersion>),
           source<api::AddonVersion>(came_or_went<api::AddonVersion>),
+          source<api::ClusterClass>(came_or_went<api::ClusterClass>),
+          reconcile::watched<api::Host>(),
           source<api::MetricSource>(came_or_went<api::MetricSource>)};
 }
 

@@ -76,6 +76,12 @@ void reach_turn(const reconcile::Key& key, ChannelSnapshot& s) {
     for (auto& addon : cluster.status.addons) addon.package_version = release.control_plane;
     cluster.status.history.push_back({.package_version = release.control_plane, .end_time = s.now, .result = api::ReleaseResult::complete});
   }
+  if (!has_class(cluster)) {
+    auto resolved = cluster.status.resolved ? *cluster.status.resolved : api::Resolved();
+    resolved.cluster_class = turn_of(cluster)->cluster_class->name;
+    cluster.status.class_rollout = api::ClassRollout{resolved.cluster_class, api::ClassResult::complete, s.now};
+    cluster.status.resolved = std::move(resolved);
+  }
   while (const auto* slot = addons::lacking_addon(cluster, release.addons)) reach_addon(*slot, s.now, cluster);
   for (auto& set : s.sets) {
     if (!is_set_of(*set, key) || has_packages(*set, release)) continue;

@@ -17,7 +17,8 @@ namespace write = reconcile::write;
 namespace {
 
 // Desired states, records, and objects that only their own loop uses.
-constexpr std::array<std::string_view, 15> harmless{"machines",
+constexpr std::array<std::string_view, 16> harmless{"machines",
+                                                    "clusterclasses",
                                                     "addonversions",
                                                     "clusterrestores",
                                                     "approvals",

@@ -94,6 +94,7 @@ GuardSnapshot LedgerCopy::snapshot(const api::Cluster& cluster) const {
       .cluster = context_.cluster, .fleet = &context_.fleets.of(context_.cluster), .ledger = ledger_->status, .checks = checks_};
   add_budgets(s, context_.view, cluster);
   add_undecodable(s, cluster);
+  s.object = context_.find_cluster();
   s.seen = context_.fleets.seen();
   s.schedules = &context_.schedules;
   s.zones = zones_of(s.budgets, now);

@@ -323,3 +323,22 @@ TEST_CASE_METHOD(NodeWorld, "the record of an older version is taken over as far
   CHECK(node()->spec.taints[0].key == "quarantine");
   CHECK_FALSE(node()->metadata.annotations.has("endstate.dev/owned"));
 }
+
+TEST_CASE_METHOD(NodeWorld, "the Node of a pool says where its Host stands, unless another has said so", "[machine]") {
+  const auto place = [&](const std::string& hardware) {
+    patch(resource_of<api::Host>, "default", "h1", "", R"({"spec":{"hardware":)" + hardware + "}}");
+    steps(15);
+  };
+  serve();
+  place(R"({"idc":"dc1","rack":"Hall 2/B"})");
+  CHECK_FALSE(node()->metadata.labels.has(api::label::node_zone));
+  const bool has_own_zone = GENERATE(false, true);
+  if (has_own_zone) patch(resource_of<Node>, "", "h1", "", R"({"metadata":{"labels":{"topology.kubernetes.io/zone":"theirs"}}})");
+  spec(R"({"labels":{"node.endstate.dev/pool":"general"}})");
+  steps(15);
+  CHECK(node()->metadata.labels.get(api::label::node_zone) == (has_own_zone ? "theirs" : "dc1"));
+  CHECK(node()->metadata.labels.get(api::label::node_rack) == "Hall-2-B");
+  place(R"({"rack":null})");
+  CHECK_FALSE(node()->metadata.labels.has(api::label::node_rack));
+  CHECK(granted.empty());
+}

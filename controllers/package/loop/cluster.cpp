@@ -3,9 +3,11 @@
 #include <set>
 
 #include "apis/v1alpha1/cluster.hpp"
+#include "apis/v1alpha1/names.hpp"
 #include "controllers/common/fresh.hpp"
 #include "controllers/model/addons.hpp"
 #include "controllers/model/turn.hpp"
+#include "controllers/package/loop/bundle.hpp"
 #include "controllers/package/loop/channels.hpp"
 #include "controllers/package/plan.hpp"
 
@@ -69,6 +71,13 @@ void cluster_changed(const View&, std::string_view, const api::Cluster* before, 
     if (!old_names.contains(n)) enqueue({{}, n});
 }
 
+void bundled_package_changed(const View& view, std::string_view, const api::MachinePackageVersion* before,
+                             const api::MachinePackageVersion* after, const Enqueue& enqueue) {
+  if (before != nullptr && after != nullptr) return;
+  for (const auto& version : view.list<api::ClusterPackageVersion>(""))
+    if (version->metadata.annotations.has(api::annotation::bundled_packages)) enqueue(version->metadata.key());
+}
+
 }  // namespace
 
 template <class Version>
@@ -94,12 +103,16 @@ std::function<reconcile::Plan()> ClusterVersionLoop<Version>::observe(const reco
   add_channels(given.view, s);
   s.complete = is_fresh<api::Cluster, api::ReleaseChannel>(given.view);
   if (!s.complete) s.unknown = "the meta cluster's caches are not up to date";
+  if (!is_addon<Version>) read_bundle(given.view.list<api::MachinePackageVersion>(""), s);
   return [s = std::move(s)] { return plan(s); };
 }
 
 template <class Version>
 std::vector<reconcile::Source> ClusterVersionLoop<Version>::sources() const {
-  return {reconcile::own_kind<Version>(), reconcile::source<api::Cluster>(cluster_changed<Version>), channel_source(kind())};
+  std::vector<reconcile::Source> out{reconcile::own_kind<Version>(), reconcile::source<api::Cluster>(cluster_changed<Version>),
+                                     channel_source(kind())};
+  if (!is_addon<Version>) out.push_back(reconcile::source<api::MachinePackageVersion>(bundled_package_changed));
+  return out;
 }
 
 template class ClusterVersionLoop<api::ClusterPackageVersion>;

@@ -218,6 +218,18 @@ tests:
   promql_expr_test:
   - {expr: 'count(ALERTS{alertname="EndstateClusterUndersized",alertstate="firing"})', eval_time: 4m, exp_samples: []}
   - {expr: 'count(ALERTS{alertname="EndstateClusterUndersized",alertstate="firing"})', eval_time: 30m, exp_samples: []}
+- name: 'EndstateKubernetesSupportEnding fires'
+  interval: 1m
+  input_series:
+  - {series: 'endstate_kubernetes_support_end_timestamp_seconds{namespace="prod",cluster="hz",minor="1.35"}', values: '5097600x100'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateKubernetesSupportEnding",alertstate="firing"})', eval_time: 90m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateKubernetesSupportEnding is silent: more than 60 days are left'
+  interval: 1m
+  input_series:
+  - {series: 'endstate_kubernetes_support_end_timestamp_seconds{namespace="prod",cluster="hz",minor="1.35"}', values: '5270400x100'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateKubernetesSupportEnding",alertstate="firing"})', eval_time: 90m, exp_samples: []}
 - name: 'EndstateClusterWithoutBackups fires'
   interval: 1m
   input_series:

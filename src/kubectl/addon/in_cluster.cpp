@@ -8,6 +8,7 @@
 #include "src/kubectl/kubeadm/watch.hpp"
 #include "src/kubectl/objects/addon_names.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/clusters.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -33,11 +34,20 @@ Result<Json> edit_addons(const Session& s, const std::string& name, const std::f
   }
 }
 
+// Returns an entry with what the Cluster's class adds to it, or null if neither has one.
+Json effective_entry(Json cluster, const Json& list, const std::string& name) {
+  cluster["spec"]["addons"] = list;
+  const auto effective = with_effective_spec(std::move(cluster));
+  const auto* entry = element_named(dig_items(effective, "spec.addons"), name);
+  return entry != nullptr ? *entry : Json();
+}
+
 Result<void> merge_entry(const Json& cluster, const Json& entry, bool takes_ownership, Json& list) {
   const auto name = dig_text(entry, "name");
+  const auto before = effective_entry(cluster, list, name);
   auto own = entry_in(list, name);
   if (own == list.end()) own = list.insert(list.end(), Json::object());
-  if (dig(*own, "fromChannel") == true && dig(*own, "enabled") != false)
+  if (dig(before, "fromChannel") == true && dig(before, "enabled") != false)
     return fail(
         reconcile::Error{Code::conflict, "the add-on " + name + " follows the Cluster's ReleaseChannel: put the version into its release"});
   if (!own->contains("versionRef")) own->erase("values");                                // they were those of the package's add-on
@@ -46,13 +56,15 @@ Result<void> merge_entry(const Json& cluster, const Json& entry, bool takes_owne
   own->erase("fromChannel");
   own->merge_patch(entry);
   if (takes_ownership) (*own)["takeOwnership"] = true;
+  if (dig(effective_entry(cluster, list, name), "enabled") == false) (*own)["enabled"] = true;
+  const auto after = effective_entry(cluster, list, name);
   auto rollouts = dig_items(cluster, "status.controlPlane.addonRollouts");
   const auto revision = [](Json one) {
     if (one.is_object()) one.erase("progressDeadlineSeconds");
     return one;
   };
-  if (const auto rollout = entry_in(rollouts, name); rollout != rollouts.end() && revision(dig(*rollout, "rejected")) == revision(*own))
-    (*own)["attempt"] = own->value("attempt", 1) + 1;
+  if (const auto rollout = entry_in(rollouts, name); rollout != rollouts.end() && revision(dig(*rollout, "rejected")) == revision(after))
+    (*own)["attempt"] = after.value("attempt", 1) + 1;
   return {};
 }
 
@@ -174,9 +186,12 @@ int remove_addon(const Session& s, const AddonArgs& args, std::istream& answers)
       s.out << plain(addons::text_of(object)) << (addons::holds_data(object.kind.view()) ? " stays" : " is deleted") << "\n";
   if (status != nullptr && !args.confirmed && !s.client.is_dry_run() && !confirms_removal(s, name, answers))
     return s.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
-  const auto written = edit_addons(s, args.cluster, [&](const Json&, Json& list) -> Result<void> {
+  const auto written = edit_addons(s, args.cluster, [&](const Json& stored, Json& list) -> Result<void> {
+    const auto before = effective_entry(stored, list, name);
     auto own = entry_in(list, name);
     if (own == list.end()) own = list.insert(list.end(), Json{{"name", name}});
+    for (const char* version : {"versionRef", "fromChannel"})  // only a Hosted cluster may list an add-on without one
+      if (before.contains(version)) (*own)[version] = before[version];
     (*own)["enabled"] = false;
     return {};
   });

@@ -2,8 +2,8 @@
 #pragma once
 #include <istream>
 
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/client/session.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 

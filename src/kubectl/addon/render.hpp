@@ -2,8 +2,8 @@
 // an octal number, and `on` is true.
 #pragma once
 #include "reconcile/base/result.hpp"
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/args/addon_args.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 

@@ -2,11 +2,11 @@
 
 #include "apis/v1alpha1/addon_version.hpp"
 #include "controllers/cluster/addons/reader/documents.hpp"
+#include "src/catalog/templates.hpp"
 #include "src/kubectl/addon/embedded.hpp"
 #include "src/kubectl/addon/in_cluster.hpp"
 #include "src/kubectl/addon/standard.hpp"
 #include "src/kubectl/catalog/run.hpp"
-#include "src/kubectl/catalog/templates.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/client/then.hpp"
@@ -14,6 +14,7 @@
 #include "src/kubectl/create/balancer.hpp"
 #include "src/kubectl/objects/addon_names.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/clusters.hpp"
 #include "src/kubectl/objects/installation.hpp"
 
 namespace endstate::kubectl {
@@ -140,7 +141,7 @@ Result<void> print_if_stored(const Session& s, const Json& version) {
 
 int add_addon(const Session& s, AddonArgs args) {
   if (!args.source.addresses.empty() && args.cluster.empty()) return s.fail("--addresses needs --cluster", exit_code::usage);
-  const auto cluster = args.cluster.empty() ? Result<Json>() : existing_cluster(s, args.cluster);
+  const auto cluster = args.cluster.empty() ? Result<Json>() : existing_cluster(s, args.cluster).map(with_effective_spec);
   if (!cluster) return report_addon_error(s, cluster.error());
   if (args.source.kubernetes.empty()) args.source.kubernetes = dig_text(*cluster, "status.controlPlane.version");
   const bool needs_present = args.source.name_space.empty() || keeps_version(args.source);

@@ -1,9 +1,9 @@
 #include "src/kubectl/addon/standard.hpp"
 
+#include "src/catalog/sources.hpp"
+#include "src/catalog/templates.hpp"
 #include "src/kubectl/addon/embedded.hpp"
 #include "src/kubectl/bootstrap/meta_plan.hpp"
-#include "src/kubectl/catalog/sources.hpp"
-#include "src/kubectl/catalog/templates.hpp"
 #include "src/kubectl/create/balancer.hpp"
 #include "src/kubectl/objects/addon_names.hpp"
 

@@ -11,7 +11,7 @@
 #include "reconcile/parse/yaml.hpp"
 #include "reconcile/tls/base64.hpp"
 #include "reconcile/transport/secret_error.hpp"
-#include "src/kubectl/catalog/web.hpp"
+#include "src/catalog/web.hpp"
 
 namespace endstate::kubectl {
 namespace {

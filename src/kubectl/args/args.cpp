@@ -218,6 +218,8 @@ class Builder {
     add_release_commands(app, tools);
     add_console_command(app, tools);
     add_cluster_commands(app, tools);
+    add_export_command(app, tools);
+    add_delete_command(app, tools);
     add_kubeconfig_command(app, tools);
     add_ground_commands(app, tools);
     add_settings_commands(app, tools);

@@ -125,6 +125,14 @@ struct SupportArgs {
 struct RightsArgs {
   ObjectArg target;
 };
+struct ExportArgs {
+  std::string cluster;
+};
+struct DeleteArgs {
+  std::string cluster;
+  bool confirmed = false, wait = true, dry_run = false;
+  std::chrono::seconds timeout{0};  // 0: no limit
+};
 struct DoctorArgs {};
 struct LeaderArgs {
   std::string output;  // "", json
@@ -152,7 +160,7 @@ struct Args {
   std::variant<RolloutArgs, DiffArgs, DescribeArgs, KubeconfigArgs, TopArgs, EnrolArgs, RepairArgs, RightsArgs, DoctorArgs, LeaderArgs,
                CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs, ConsoleArgs,
                SettingsArgs, BackupArgs, BackupStepArgs, RestoreClusterArgs, RestoreMetaArgs, AdoptArgs, BootstrapArgs, MaintenanceArgs,
-               SupportArgs, ResetArgs, AddonArgs>
+               SupportArgs, ResetArgs, AddonArgs, ExportArgs, DeleteArgs>
       command;
 };
 

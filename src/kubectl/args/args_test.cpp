@@ -235,7 +235,7 @@ TEST_CASE("create cluster: repeated flags don't take the name, and all that is m
   CHECK(args.source.archs == std::vector<std::string>{"amd64", "arm64"});
   CHECK(args.values == std::vector<std::string>{"coredns.upstream=a,b"});
   CHECK((!args.wait && args.verify && args.source.check && args.delivery == Delivery::dry_run_client));
-  CHECK_THAT(parse({"create", "cluster", "prod"}).err, Catch::Contains("--kubernetes VERSION --workers N --expose"));
+  CHECK_THAT(parse({"create", "cluster", "prod"}).err, Catch::Contains("--kubernetes VERSION --workers N;"));
   CHECK(parse({"catalog", "add"}).code() == exit_code::usage);
   CHECK(std::get<CatalogArgs>(parse({"catalog", "export", "out", "v1.34.3"}).args().command).source.version == "v1.34.3");
   CHECK(std::get<VerifyArgs>(parse({"verify", "cluster/prod"}).args().command).cluster == "prod");

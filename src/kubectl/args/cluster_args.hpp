@@ -7,22 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "src/catalog/options.hpp"
+
 namespace endstate::kubectl {
-
-// For which nodes: those that endstate sets up, with a Hosted control plane, or those that kubeadm has made.
-enum class Layout : std::uint8_t { endstate, kubeadm };
-
-// Where the files and images of a Kubernetes release come from.
-struct CatalogOptions {
-  std::string version;              // as it was typed; "": that of the lock
-  std::string lock;                 // a file
-  std::string mirror, registry;     // "": the publishers
-  std::string ca_file;              // "": $SSL_CERT_FILE, else the system's
-  std::vector<std::string> archs;   // none: those of the lock, else amd64
-  bool check = true;                // whether the mirror and the registry are compared with the lock
-  std::vector<std::string> uses{};  // NAME=VERSION, in the place of the catalog's versions
-  Layout layout = Layout::endstate;
-};
 
 // What a command that creates objects does with them.
 enum class Delivery : std::uint8_t { create, dry_run_client, dry_run_server, yaml };

@@ -41,8 +41,10 @@ void add_address_flags(CLI::App& app, CatalogOptions& source) {
   app.add_option("--use", source.uses, "NAME=VERSION, like containerd=2.3.10, instead of the catalog's version; may be repeated")
       ->allow_extra_args(false)
       ->delimiter(',');
-  app.add_option("--mirror", source.mirror, "A server that has the file https://HOST/PATH at URL/HOST/PATH; absent: the publishers");
-  app.add_option("--registry", source.registry, "HOST[:PORT][/PREFIX] that has the image ORIGIN/PATH at PATH; absent: the publishers");
+  app.add_option("--mirror", source.mirror,
+                 "A server that has the file https://HOST/PATH at URL/HOST/PATH; absent: the stored one, or none");
+  app.add_option("--registry", source.registry,
+                 "HOST[:PORT][/PREFIX] that has the image ORIGIN/PATH at PATH; absent: the stored one, or none");
 }
 
 void add_download_flags(CLI::App& app, CatalogOptions& source, const char* about_lock) {
@@ -115,13 +117,11 @@ void add_catalog_verb(CLI::App& parent, const CommandTools& tools, CatalogVerb v
 
 MadeArgs made_create_args(const TypedFlags<CreateClusterArgs>& flags, const CLI::App& app, const CommandTools& tools) {
   auto args = flags.args;
-  if (flags.words.size() != 1)
-    return tools.wrong("name the cluster, as in: create cluster NAME --kubernetes v1.34.3 --workers 2 --expose LoadBalancer");
+  if (flags.words.size() != 1) return tools.wrong("name the cluster, as in: create cluster NAME --kubernetes v1.34.3 --workers 2");
   args.name = flags.words.front();
   std::string missing;
   if (args.source.version.empty() && args.source.lock.empty()) missing += " --kubernetes VERSION";
   if (app.count("--workers") == 0) missing += " --workers N";
-  if (args.expose.empty() && !missing.empty()) missing += " --expose LoadBalancer|NodePort";
   if (!missing.empty()) return tools.wrong("add" + missing);
   const auto timeout = tools.seconds(flags.timeout);
   if (!timeout) return tools.wrong("--timeout: give a time like 90s, 10m or 1h");
@@ -144,7 +144,7 @@ void add_create_cluster(CLI::App& parent, const CommandTools& tools) {
                   "The size that it will grow to, for its range of pods, control plane, DNS and network; absent: --workers")
       ->check(CLI::Range(std::int64_t{1}, most_expected_nodes));
   app->add_option("--expose", args.expose,
-                  "The type of Service that leads to the control plane; after `bootstrap`, absent: free node ports")
+                  "The type of Service that leads to the control plane; absent: node ports after `bootstrap`, else LoadBalancer")
       ->transform(CLI::IsMember({"LoadBalancer", "NodePort"}, CLI::ignore_case));
   app->add_option("--endpoint", args.endpoint, "HOST[:PORT] of the control plane, best a DNS name; absent: the load balancer's address");
   app->add_option("--tunnel-port", args.tunnel_port, "The endpoint's port for the tunnel; absent: 8132, with NodePort the next port")

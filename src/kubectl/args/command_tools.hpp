@@ -40,6 +40,8 @@ void add_addon_commands(CLI::App& root, const CommandTools& tools);
 void add_backup_commands(CLI::App& root, const CommandTools& tools);
 void add_cluster_commands(CLI::App& root, const CommandTools& tools);
 void add_console_command(CLI::App& root, const CommandTools& tools);
+void add_delete_command(CLI::App& root, const CommandTools& tools);
+void add_export_command(CLI::App& root, const CommandTools& tools);
 void add_ground_commands(CLI::App& root, const CommandTools& tools);
 void add_kubeconfig_command(CLI::App& root, const CommandTools& tools);
 void add_maintenance_commands(CLI::App& root, const CommandTools& tools);

@@ -3,9 +3,9 @@
 #include <string>
 #include <vector>
 
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/backup/bucket.hpp"
 #include "src/kubectl/backup/index.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 

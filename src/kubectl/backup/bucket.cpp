@@ -6,9 +6,9 @@
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "reconcile/json/bounds.hpp"
 #include "reconcile/json/untrusted.hpp"
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/hosts/input.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 namespace {

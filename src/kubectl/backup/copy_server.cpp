@@ -5,10 +5,10 @@
 
 #include "controllers/cluster/hosted/children/child_parts.hpp"
 #include "controllers/pki/keys/pki.hpp"
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/backup/copy_steps.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/hosts/input.hpp"
-#include "src/kubectl/objects/fields.hpp"
 #include "src/kubectl/objects/resources.hpp"
 
 namespace endstate::kubectl {

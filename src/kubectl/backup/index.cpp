@@ -6,7 +6,7 @@
 #include "controllers/backup/report.hpp"
 #include "reconcile/json/bounds.hpp"
 #include "reconcile/json/untrusted.hpp"
-#include "src/kubectl/objects/fields.hpp"
+#include "src/catalog/fields.hpp"
 
 namespace endstate::kubectl {
 

@@ -4,6 +4,7 @@
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "apis/v1alpha1/secret_files.hpp"
 #include "controllers/common/network.hpp"
+#include "controllers/model/catalog.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/installation.hpp"
@@ -40,6 +41,10 @@ class StateExport {
     auto values = get_json(client_, core_resource::secret, std::string(v1alpha1::system_namespace), values_secret);
     if (!values) return values;
     if (!values->is_null()) take(core_resource::secret, std::move(*values));
+    const StateReference source{"ConfigMap", std::string(v1alpha1::system_namespace), std::string(catalog_config_map)};
+    auto stored = get_json(client_, core_resource::config_map, source.name_space, source.name);
+    if (!stored) return stored;
+    if (!stored->is_null() && !named_.contains(source)) take(core_resource::config_map, std::move(*stored));
     auto meta = describe_meta();
     if (!meta) return meta;
     return Json{{"objects", count_}, {"missing", missing_}, {"meta", std::move(*meta)}};

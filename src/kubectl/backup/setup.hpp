@@ -1,8 +1,8 @@
 // `backup setup`: makes the key file, and the objects of a BackupTarget. It can be run again, also to replace the credentials.
 #pragma once
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/backup/bucket.hpp"
 #include "src/kubectl/client/session.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 

@@ -10,6 +10,7 @@
 #include "reconcile/kube/core.hpp"
 #include "reconcile/parse/decode.hpp"
 #include "reconcile/tls/base64.hpp"
+#include "src/kubectl/objects/clusters.hpp"
 #include "src/kubectl/objects/resources.hpp"
 
 namespace endstate::kubectl {
@@ -28,6 +29,7 @@ constexpr std::array all_state_resources{&core_resource::name_space,
                                          &resource_of<v1alpha1::ClusterPackageVersion>,
                                          &resource_of<v1alpha1::MachinePackageVersion>,
                                          &resource_of<v1alpha1::AddonVersion>,
+                                         &resource_of<v1alpha1::ClusterClass>,
                                          &resource_of<v1alpha1::ChangeBudget>,
                                          &resource_of<v1alpha1::MetricSource>,
                                          &resource_of<v1alpha1::RepairPolicy>,
@@ -99,13 +101,16 @@ std::vector<StateReference> key_secrets(const Json& object) {
 
 std::set<StateReference> references_of(const Json& object) {
   const auto own = reference_to(object);
-  if (!dig_text(object, "apiVersion").starts_with(v1alpha1::group)) return {};
+  // What a class names is in the namespaces of its Clusters, whose effective specs name it, too.
+  if (!dig_text(object, "apiVersion").starts_with(v1alpha1::group) || own.kind == "ClusterClass") return {};
   std::set<StateReference> out;
   if (!own.name_space.empty()) out.insert({"Namespace", "", own.name_space});
   if (own.kind == "Cluster")
     for (auto& secret : key_secrets(object)) out.insert(std::move(secret));
   const bool is_in_system = own.name_space.empty() && own.kind != "MachinePackageVersion";
-  collect_references(dig(object, "spec"), nullptr, is_in_system ? std::string(v1alpha1::system_namespace) : own.name_space, out);
+  const Json effective = own.kind == "Cluster" ? with_effective_spec(object) : Json();
+  collect_references(dig(effective.is_null() ? object : effective, "spec"), nullptr,
+                     is_in_system ? std::string(v1alpha1::system_namespace) : own.name_space, out);
   return out;
 }
 

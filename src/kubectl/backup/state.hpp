@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "reconcile/base/resource.hpp"
-#include "src/kubectl/objects/fields.hpp"
+#include "src/catalog/fields.hpp"
 
 namespace endstate::kubectl {
 

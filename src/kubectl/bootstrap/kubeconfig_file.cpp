@@ -3,9 +3,9 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/hosts/input.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 namespace {

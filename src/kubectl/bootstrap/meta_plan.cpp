@@ -1,6 +1,7 @@
 #include "src/kubectl/bootstrap/meta_plan.hpp"
 
 #include <algorithm>
+#include <regex>
 #include <set>
 
 #include "controllers/cluster/addons/variables.hpp"
@@ -9,10 +10,9 @@
 #include "controllers/model/kubeadm_layout.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/parse/yaml.hpp"
+#include "src/catalog/kubeadm_packages.hpp"
+#include "src/catalog/templates.hpp"
 #include "src/kubectl/bootstrap/embedded.hpp"
-#include "src/kubectl/catalog/kubeadm_packages.hpp"
-#include "src/kubectl/catalog/templates.hpp"
-#include "src/kubectl/create/node_ports.hpp"
 #include "src/kubectl/helm/values.hpp"
 #include "src/kubectl/hosts/import.hpp"
 #include "src/kubectl/kubeadm/members.hpp"
@@ -58,6 +58,8 @@ void choose_addresses(const std::vector<InventoryHost>& hosts, MetaRequest& out,
   if (faults.empty()) {
     out.ranges = chosen_ranges({args.pod_cidr, args.service_cidr}, room_for_nodes, used);
     faults = range_conflicts(out.ranges, used);
+    if (out.ranges.pods.empty() || out.ranges.services.empty())
+      faults.emplace_back("no private range is free: give --pod-cidr and --service-cidr");
   }
   wrong.insert(wrong.end(), faults.begin(), faults.end());
 }
@@ -201,7 +203,7 @@ std::vector<Json> member_objects(const MetaRequest& request, const MetaSources& 
   constexpr std::chrono::seconds member_drain = std::chrono::hours(24);
   auto objects = ground_objects(meta_cluster_name, std::string(v1alpha1::system_namespace), config);
   objects.cluster.merge_patch(naming_members(meta_set_name));
-  objects.cluster.merge_patch(annotating(node_port_address, request.address));
+  objects.cluster.merge_patch(annotating(v1alpha1::annotation::node_port_address, request.address));
   const auto secret = keys_secret(objects.cluster, keys);
   auto out = member_packages(request, sources, keys.empty() ? "" : dig_text(secret, "metadata.name"));
   auto set = ground_set(objects.cluster, meta_set_name, out, true);
@@ -225,6 +227,13 @@ Json seed_assignment(const std::vector<Json>& packages, const InventoryHost& fir
 ChartValues chart_values(const MetaRequest& request, const OwnImage& image, const Json& earlier) {
   auto defaults = bootstrap_values();
   defaults["backups"]["etcdutlRepository"] = image_name("gcr.io/etcd-development/etcd:-", request.args.source.registry).repository();
+  // The operator reads the checksums and digests of further versions there.
+  for (const auto& address : {request.args.source.mirror, request.args.source.registry}) {
+    std::smatch parts;
+    const bool has_port = std::regex_match(address, parts, std::regex("(?:https?://)?[^/]*:([0-9]{1,5})(?:/.*)?"));
+    const int port = has_port ? std::stoi(parts[1].str()) : address.starts_with("http://") ? 80 : 443;
+    if (auto& ports = defaults["networkPolicy"]["egressPorts"]; std::count(ports.begin(), ports.end(), port) == 0) ports.push_back(port);
+  }
   return {defaults, earlier, request.value_files, request.args.value_sets, image.name()};
 }
 

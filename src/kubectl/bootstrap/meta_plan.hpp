@@ -1,8 +1,8 @@
 // What a meta cluster of bare servers consists of. Pure.
 #pragma once
+#include "controllers/topology/ranges.hpp"
+#include "src/catalog/packages.hpp"
 #include "src/kubectl/args/ground_args.hpp"
-#include "src/kubectl/catalog/packages.hpp"
-#include "src/kubectl/create/ranges.hpp"
 #include "src/kubectl/helm/release.hpp"
 #include "src/kubectl/hosts/inventory.hpp"
 #include "src/kubectl/objects/installation.hpp"

@@ -5,6 +5,7 @@
 #include "src/kubectl/catalog/testing.hpp"
 #include "src/kubectl/restore/saved_state.hpp"
 
+using namespace endstate;
 using namespace endstate::kubectl;
 
 namespace {
@@ -34,6 +35,13 @@ TEST_CASE_METHOD(Servers, "bootstrap: a request that can't work is refused with 
     text = "leave out controlPlaneEndpoint";
   }
   CHECK_THAT(refusal(), Catch::Contains(text));
+}
+
+TEST_CASE_METHOD(Servers, "bootstrap: the operator may reach the mirror and the registry", "[kubectl]") {
+  args.source.mirror = "http://mirror.example.com/a:1";
+  args.source.registry = "registry.example.com:5000/k8s";
+  CHECK(dig(chart_values(read().value(), {"0"}, Json::object()).defaults, "networkPolicy.egressPorts").dump() ==
+        "[443,6443,8443,16443,80,5000]");
 }
 
 TEST_CASE_METHOD(Servers, "bootstrap: a user's flags for the API server are added to the encryption", "[kubectl]") {

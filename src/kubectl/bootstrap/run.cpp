@@ -3,13 +3,14 @@
 #include <set>
 
 #include "apis/v1alpha1/machine.hpp"
+#include "src/catalog/publishers.hpp"
+#include "src/catalog/web.hpp"
 #include "src/kubectl/bootstrap/image.hpp"
 #include "src/kubectl/bootstrap/kubeconfig_file.hpp"
 #include "src/kubectl/bootstrap/other_hosts.hpp"
 #include "src/kubectl/bootstrap/settler.hpp"
-#include "src/kubectl/catalog/publishers.hpp"
 #include "src/kubectl/catalog/run.hpp"
-#include "src/kubectl/catalog/web.hpp"
+#include "src/kubectl/catalog/source.hpp"
 #include "src/kubectl/client/phases.hpp"
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/helm/call.hpp"
@@ -95,7 +96,7 @@ class Bootstrapper {
         run_phases({{"check", "checks the servers, the address and the values", [this] { return ended(check()); }, false},
                     {"image", "copies endstate's image to the meta hosts", [this] { return ended(copy_image()); }},
                     {"kubernetes", "installs Kubernetes on the first host", [this] { return ended(seed()); }},
-                    {"install", "installs the pod network, the storage and the chart", [this] { return settler_->install(); }},
+                    {"install", "installs the pod network, the storage and the chart", [this] { return install(); }},
                     {"enrol", "installs the agent on the meta hosts", [this] { return settler_->enrol_members(); }},
                     {"members", "takes the first host over, and joins the others", [this] { return settler_->join_members(); }},
                     {"settle", "runs the operator with the new image on all of them", [this] { return settler_->settle(); }},
@@ -136,9 +137,32 @@ class Bootstrapper {
     return {};
   }
 
+  // That of an earlier run, if its cluster answers.
+  Result<void> take_stored_source() {
+    auto& args = request_.args;
+    CatalogSource stored;
+    if (const auto credentials = credentials_in(probed_)) {
+      Client client(*credentials, {.timeout = common_.request_timeout});
+      stored = stored_source(client).value_or(std::nullopt).value_or(stored);
+    }
+    auto source = with_source(args.source, stored);
+    if (!source) return fail(source.error());
+    lasting_source_ = args.source = std::move(*source);
+    args.setup.mirror = args.source.mirror;
+    if (!args.setup.arch.empty() && lasting_source_.archs.empty()) lasting_source_.archs = {args.setup.arch};
+    return {};
+  }
+
+  int install() {
+    if (const int code = settler_->install(); code != exit_code::good) return code;
+    const auto source = source_config_map(lasting_source_);
+    return source.contains("data") ? ended(apply_json(*client_, source)) : exit_code::good;
+  }
+
   Result<void> check() {
     if (const auto chart = render_chart(chart_values(request_, {"0"}, Json::object())); !chart) return fail(chart.error());
     probed_ = ground_.probe();
+    if (auto taken = take_stored_source(); !taken) return taken;
     if (auto read = read_sources_for(probed_.arch); !read) return read;
     known_ = known_hosts(probed_, name_space_);
     if (auto checked = keep_to_one_host_each(request_, name_space_, known_.all, err_); !checked) return checked;
@@ -192,6 +216,7 @@ class Bootstrapper {
   Probed probed_;
   KnownHosts known_;
   MetaSources sources_;
+  CatalogOptions lasting_source_;   // of later versions, which are for other hosts, too
   std::string image_, how_to_use_;  // image_: its path
   reconcile::Credentials credentials_;
   std::unique_ptr<Client> client_;

@@ -6,12 +6,17 @@
 #include <sstream>
 #include <thread>
 
+#include "apis/v1alpha1/names.hpp"
+#include "controllers/model/support.hpp"
+#include "controllers/package/loop/bundle.hpp"
 #include "reconcile/parse/yaml.hpp"
-#include "src/kubectl/catalog/lock.hpp"
-#include "src/kubectl/catalog/publishers.hpp"
+#include "src/catalog/lock.hpp"
+#include "src/catalog/publishers.hpp"
 #include "src/kubectl/catalog/run.hpp"
+#include "src/kubectl/catalog/source.hpp"
 #include "src/kubectl/catalog/testing.hpp"
 
+using namespace endstate;
 using namespace endstate::kubectl;
 using Catch::Contains;
 
@@ -89,8 +94,10 @@ TEST_CASE("a version is read with or without its v, and one outside of the catal
 TEST_CASE("a minor version after the catalog's last gets a warning, and the runtime that the user names", "[catalog]") {
   CHECK(catalog_version("1.100.2").value() == "v1.100.2");
   CHECK_THAT(catalog_warning("v1.100.2"), Contains("doesn't know Kubernetes 1.100"));
-  CHECK_THAT(catalog_warning("v1.34.3"), Contains("no patches since 2026-10-27"));
-  CHECK(catalog_warning("v1.37.3").empty());
+  CHECK_THAT(catalog_warning("v1.34.3", endstate::support_ends[2].time()), Contains("no patches since 2026-10-27"));
+  const auto new_year = reconcile::parse_rfc3339("2027-01-01T00:00:00Z").value();
+  CHECK_THAT(catalog_warning("v1.35.3", new_year), Contains("no patches after 2027-02-28"));
+  CHECK(catalog_warning("v1.37.3", new_year).empty());
   const auto containerd = [](const CatalogRelease& release) {
     return std::ranges::find(release.files, "containerd", &CatalogFile::key)->url;
   };
@@ -240,4 +247,53 @@ TEST_CASE("an export goes on where it was interrupted, and keeps only verified f
   CHECK(sha256_of_file(path(3)) == p.lock.files[3].sha256);
   CHECK(fs::exists(folder / mirror_path(p.lock.files[3].checksum_url)));
   fs::remove_all(folder);
+}
+
+TEST_CASE("the stored source fills in what the flags leave out", "[catalog]") {
+  const endstate::CatalogSource stored{"https://m.example", "r.example", "PEM", {"arm64"}};
+  const auto all = with_source({}, stored).value();
+  CHECK((all.mirror == stored.mirror && all.registry == stored.registry && all.ca == "PEM" && all.archs == stored.architectures));
+  CHECK(with_source({.mirror = "https://other.example"}, stored).value().ca.empty());
+  CHECK(with_source({.lock = "file"}, stored).value().archs.empty());
+  CHECK_THAT(error_of(with_source({}, {"m.example"})), Contains("endstate-catalog has a wrong value"));
+  reconcile::Pool pool;
+  CHECK((endstate::source_in(reconcile::decode<reconcile::ConfigMap>(source_config_map(all).dump(), pool).value()) == stored));
+}
+
+TEST_CASE("a stored release is used if it is complete and fits the flags", "[catalog]") {
+  Publisher p;
+  const auto packages = catalog_packages(made_up_lock("v1.34.3"), p.options);
+  std::vector<StoredRelease> stored{{"v1.34.3", source_of(p.options, {"amd64"}), "", packages, true}};
+  const auto is_used = [&] { return packages_for(p.options, stored, "", p.log).value().cluster == packages.cluster; };
+  CHECK(is_used());
+  stored[0].complete = false;
+  CHECK_FALSE(is_used());
+  stored[0].complete = true;
+  stored[0].source = "--arch amd64";
+  CHECK_FALSE(is_used());
+}
+
+TEST_CASE("the operator creates the missing packages of a version from Git, and no others", "[catalog]") {
+  namespace api = endstate::v1alpha1;
+  namespace package = endstate::package;
+  const auto packages = catalog_packages(made_up_lock("v1.34.3"), {});
+  reconcile::Pool pool;
+  const auto printed = reconcile::yaml_documents_to_json(yaml_stream(std::vector<Json>(1, packages.bundle()))).value().at(0);
+  const auto version = std::make_shared<api::ClusterPackageVersion>(reconcile::decode<api::ClusterPackageVersion>(printed, pool).value());
+  CHECK(version->metadata.name.str() == dig_text(packages.cluster, "metadata.name"));
+  endstate::StoredPackages all;
+  for (const auto& one : packages.machine)
+    all.push_back(std::make_shared<api::MachinePackageVersion>(reconcile::decode<api::MachinePackageVersion>(one.dump(), pool).value()));
+  const auto seen = [&](const endstate::StoredPackages& stored) {
+    auto s = package::snapshot_of<api::ClusterPackageVersion>(version, {});
+    package::read_bundle(stored, s);
+    return s;
+  };
+  CHECK(package::plan(seen(all)).actions.empty());
+  CHECK(package::plan(seen({all[0]})).actions.size() == 3);
+  CHECK((seen({}).missing.at(3).spec == all[3]->spec && endstate::is_of_catalog(seen({}).missing.at(3))));
+  version->metadata.annotations.set(api::annotation::machine_packages, all[1]->metadata.name);
+  CHECK(seen({}).missing.size() == 1);
+  version->metadata.annotations.set(api::annotation::bundled_packages, "[{");
+  CHECK(reconcile::is_true(package::plan_in_full(seen({})).status.value().conditions, api::condition::stalled));
 }

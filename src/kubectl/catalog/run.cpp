@@ -2,10 +2,10 @@
 
 #include <filesystem>
 
-#include "src/kubectl/catalog/kubeadm_packages.hpp"
-#include "src/kubectl/catalog/lock.hpp"
-#include "src/kubectl/catalog/publishers.hpp"
-#include "src/kubectl/catalog/stored.hpp"
+#include "src/catalog/kubeadm_packages.hpp"
+#include "src/catalog/lock.hpp"
+#include "src/catalog/publishers.hpp"
+#include "src/kubectl/catalog/source.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/client/session.hpp"
 #include "src/kubectl/hosts/csv.hpp"
@@ -98,19 +98,8 @@ int export_catalog(const CatalogArgs& args, const CatalogOptions& options, std::
   return exit_code::good;
 }
 
-std::string catalog_usage_text(const CatalogPackages& packages) {
-  Json plane, set;
-  plane["spec"]["packageVersion"]["name"] = dig_text(packages.cluster, "metadata.name");
-  set["spec"]["template"]["spec"]["packages"] = packages.slots();
-  return "\nFor a new cluster:\n  kubectl endstate create cluster NAME --kubernetes " +
-         dig_text(packages.cluster, "spec.kubernetesVersion") +
-         " --workers N --expose LoadBalancer\nFor a running one, `kubectl endstate upgrade cluster` keeps what you have added.\n"
-         "By hand, first its control plane:\n"
-         "  kubectl patch clusters.endstate.dev NAME --type merge -p '" +
-         plane.dump() +
-         "'\nand when that is Ready again, its workers (this replaces the set's whole list of packages):\n"
-         "  kubectl patch machinesets.endstate.dev NAME-workers --type merge -p '" +
-         set.dump() + "'\n";
+std::string catalog_usage_text(const std::string& number) {
+  return "\nFor a new or a running cluster, write this into the Cluster's spec:\n  kubernetesVersion: " + number + "\n";
 }
 
 int report_api_error(const reconcile::Error& error, std::ostream& err) {
@@ -118,21 +107,16 @@ int report_api_error(const reconcile::Error& error, std::ostream& err) {
   return error.code == Code::conflict ? exit_code::no : exit_code::server;
 }
 
-int add_catalog(Client* client, const CatalogArgs& args, const CatalogOptions& options, std::ostream& out, std::ostream& err) {
+int add_catalog(Client* client, const CatalogArgs& args, const CatalogOptions& given, std::ostream& out, std::ostream& err) {
   // A cluster that can't take the objects is found before the downloads.
   if (client != nullptr)
     if (const auto stored = stored_releases(*client); !stored) return report_api_error(stored.error(), err);
-  const auto lock = obtain_lock(options, err);
+  const auto options = client != nullptr ? with_stored_source(*client, given) : given;
+  const auto lock = options ? checked_lock(*options, err) : fail(options.error());
   if (!lock) return report_catalog_error(lock.error(), err);
-  if (options.check)
-    if (const auto good = check_copies(*lock, options, err); !good) return report_catalog_error(good.error(), err);
-  const bool is_kubeadm = options.layout == Layout::kubeadm;
-  const auto packages = is_kubeadm ? CatalogPackages() : catalog_packages(*lock, options);
-  auto objects = is_kubeadm ? std::vector<Json>() : packages.objects();
-  if (is_kubeadm)
-    for (const std::string name : {"kubeadm", "kubelet"}) objects.push_back(kubeadm_program({name, "/usr/bin/" + name}, *lock, options));
+  const auto objects = catalog_objects(*lock, *options);
   if (args.delivery == Delivery::yaml) {
-    out << yaml_stream(objects);
+    out << yaml_stream(options->layout == Layout::kubeadm ? objects : std::vector<Json>(1, catalog_packages(*lock, *options).bundle()));
     return exit_code::good;
   }
   for (const auto& object : objects) {
@@ -141,7 +125,9 @@ int add_catalog(Client* client, const CatalogArgs& args, const CatalogOptions& o
     else if (const auto made = create_missing(*client, object, args.delivery, out); !made)
       return report_api_error(made.error(), err);
   }
-  if (args.delivery == Delivery::create && !is_kubeadm) out << catalog_usage_text(packages);
+  if (client == nullptr || args.delivery != Delivery::create) return exit_code::good;
+  store_source(*client, given, err);
+  out << catalog_usage_text(lock->kubernetes);
   return exit_code::good;
 }
 
@@ -181,6 +167,31 @@ int report_catalog_error(const reconcile::Error& error, std::ostream& err) {
 
 Result<CatalogRelease> obtain_lock(const CatalogOptions& options, std::ostream& log) {
   return options.lock.empty() ? make_lock(options, log) : read_lock_file(options);
+}
+
+Result<CatalogRelease> checked_lock(const CatalogOptions& options, std::ostream& log) {
+  auto lock = obtain_lock(options, log);
+  if (const auto good = lock && options.check ? check_copies(*lock, options, log) : Result<void>(); !good) return fail(good.error());
+  return lock;
+}
+
+Result<CatalogPackages> packages_for(const CatalogOptions& options, std::vector<StoredRelease> stored, const std::string& preferred,
+                                     std::ostream& log) {
+  const auto name_in = [](const CatalogPackages& packages) { return dig_text(packages.cluster, "metadata.name"); };
+  std::erase_if(stored, [&](const StoredRelease& r) { return !r.complete || !has_catalog_name(name_in(r.packages), r.version); });
+  std::stable_partition(stored.begin(), stored.end(), [&](const StoredRelease& r) { return name_in(r.packages) == preferred; });
+  for (const auto& release : stored) {
+    const auto archs = source_in_flags(release.source).architectures;
+    if (options.lock.empty() && release.version == options.version && release.source == source_of(options, archs) &&
+        std::ranges::includes(archs, options.archs))
+      return release.packages;
+  }
+  const auto lock = obtain_lock(options, log);
+  if (!lock) return fail(lock.error());
+  auto packages = catalog_packages(*lock, options);
+  const bool is_new = std::ranges::none_of(stored, [&](const StoredRelease& r) { return name_in(r.packages) == name_in(packages); });
+  if (const auto good = is_new && options.check ? check_copies(*lock, options, log) : Result<void>(); !good) return fail(good.error());
+  return packages;
 }
 
 std::string skopeo_commands(const CatalogRelease& lock, const std::string& registry, const std::string& folder) {

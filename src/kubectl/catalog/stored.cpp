@@ -32,10 +32,10 @@ Result<std::vector<StoredRelease>> stored_releases(Client& client, const std::st
   std::vector<StoredRelease> out;
   for (const auto& plane : *planes) {
     const auto& annotations = dig(plane, "metadata.annotations");
-    const auto names = split_at(reconcile::text_at(annotations, machine_packages_annotation), ',');
+    const auto names = split_at(reconcile::text_at(annotations, v1alpha1::annotation::machine_packages), ',');
     const auto& users = dig(plane, "status.inUseCount");
     StoredRelease release{.version = dig_text(plane, "spec.kubernetesVersion"),
-                          .source = reconcile::text_at(annotations, catalog_source_annotation),
+                          .source = reconcile::text_at(annotations, v1alpha1::annotation::catalog_source),
                           .created = dig_text(plane, "metadata.creationTimestamp"),
                           .packages = {},
                           .clusters = users.is_number_integer() ? users.get<std::int64_t>() : 0};

@@ -1,7 +1,7 @@
 // A lock for tests, whose checksums and digests are those of its own addresses.
 #pragma once
-#include "src/kubectl/catalog/sources.hpp"
-#include "src/kubectl/catalog/web.hpp"
+#include "src/catalog/sources.hpp"
+#include "src/catalog/web.hpp"
 
 namespace endstate::kubectl {
 

@@ -27,7 +27,7 @@ struct Overrides {
   using Lists = std::tuple<std::vector<Ref<T>>...>;
   Lists<v1alpha1::ChangeBudget, v1alpha1::MachinePackageVersion, v1alpha1::Cluster, v1alpha1::MetricSource, v1alpha1::MachineSet,
         v1alpha1::Machine, v1alpha1::Host, v1alpha1::RepairPolicy, v1alpha1::ReleaseChannel, v1alpha1::ClusterPackageVersion,
-        v1alpha1::AddonVersion>
+        v1alpha1::AddonVersion, v1alpha1::ClusterClass>
       lists{};
 
   template <class T>

@@ -10,6 +10,7 @@
 #include "src/kubectl/commands/run.hpp"
 #include "src/kubectl/repair/repairs.hpp"
 #include "src/kubectl/text/describe.hpp"
+#include "src/kubectl/text/describe_spec.hpp"
 #include "src/kubectl/text/events.hpp"
 
 namespace endstate::kubectl {
@@ -74,10 +75,10 @@ int cluster(const Session& s, World& world, const std::string& name) {
   const auto ledger = s.client.get<api::GuardLedger>(s.name_space, name);
   std::optional<std::vector<reconcile::Workload>> workloads;
   if ((*found)->spec.control_plane.type == api::ControlPlaneType::hosted) workloads = workloads_of(s, **found);
-  print(s,
-        tree_of(**found, *sets, *machines, world.budgets(**found), ledger ? ledger->get() : nullptr, s.client.now(),
-                workloads ? &*workloads : nullptr),
-        (*found)->metadata);
+  auto tree = tree_of(**found, *sets, *machines, world.budgets(**found), ledger ? ledger->get() : nullptr, s.client.now(),
+                      workloads ? &*workloads : nullptr);
+  add_effective_spec(**found, tree);
+  print(s, std::move(tree), (*found)->metadata);
   if (!ledger && ledger.error().code == Code::forbidden)
     s.err << "note: you have no right to get its guardledger: permits that were given are not shown\n";
   return exit_code::good;
@@ -123,6 +124,7 @@ int describe_object(const Session& s, World& world, const ScopedObject& o) {
   if (o.kind == "BackupTarget") return describe_alone<api::BackupTarget>(s, o.name);
   if (o.kind == "ClusterRestore") return describe_alone<api::ClusterRestore>(s, o.name);
   if (o.kind == "AddonVersion") return describe_alone<api::AddonVersion>(s, o.name);
+  if (o.kind == "ClusterClass") return describe_alone<api::ClusterClass>(s, o.name);
   if (o.kind == "MetricSource") return describe_alone<api::MetricSource>(s, o.name);
   if (o.kind == "MachinePackageVersion") return describe_alone<api::MachinePackageVersion>(s, o.name);
   return describe_alone<api::ClusterPackageVersion>(s, o.name);

@@ -11,6 +11,7 @@
 #include "src/kubectl/client/recorded.hpp"
 #include "src/kubectl/client/world.hpp"
 #include "src/kubectl/commands/addon_changes.hpp"
+#include "src/kubectl/commands/pool_changes.hpp"
 #include "src/kubectl/commands/run.hpp"
 #include "src/kubectl/input/kinds.hpp"
 #include "src/kubectl/input/manifests.hpp"
@@ -128,6 +129,40 @@ std::vector<Ref<api::MachineSet>> in_order(std::vector<Ref<api::MachineSet>> set
   return out;
 }
 
+// If the files contain only budgets, returns the sets of the namespace with a running rollout, to preview the budgets' effect on them.
+std::vector<Ref<api::MachineSet>> sets_under_way(const Session& s, std::vector<std::string>& notes) {
+  auto all = s.client.list<api::MachineSet>(s.name_space);
+  if (!all) {
+    notes.push_back("machinesets can't be listed (" + all.error().message +
+                    "): what the budget does to rollouts that are under way is not shown");
+    return {};
+  }
+  std::erase_if(*all, [](const Ref<api::MachineSet>& set) {
+    const auto& rollout = set->status.rollout;
+    return !rollout || rollout->phase == api::RolloutPhase::complete || rollout->phase == api::RolloutPhase::rolled_back;
+  });
+  return std::move(*all);
+}
+
+// Completes an edited Cluster by what the operator would make of it. Returns the sets and packages that the operator would write.
+std::vector<ObjectToApply> objects_caused_by(ObjectToApply& w, Client& client, const Overrides& files, std::vector<std::string>& notes) {
+  if (w.kind != &reconcile::kind_of<api::Cluster> || !w.is_change()) return {};
+  auto effects = effects_of_cluster(client, w.before, w.after, files);
+  if (!effects) {
+    notes.push_back("what " + w.title() + " does to its version and its pools isn't shown: " + effects.error().message);
+    return {};
+  }
+  w.after = std::move(effects->cluster);
+  for (auto& change : effects->effective)
+    if (std::ranges::count(w.changes, change.path, &Change::path) == 0)
+      w.changes.push_back({"effective " + change.path, std::move(change.before), std::move(change.after)});
+  for (const auto& note : effects->notes) notes.push_back(w.title() + ": " + note);
+  std::vector<ObjectToApply> out;
+  for (auto& o : effects->objects)
+    out.push_back({.kind = o.kind, .name_space = o.name_space, .name = o.name, .before = std::move(o.before), .after = std::move(o.after)});
+  return out;
+}
+
 class Differ {
  public:
   Differ(const Session& s, const DiffArgs& args) : s_(s), args_(args) {}
@@ -135,6 +170,9 @@ class Differ {
   int run(std::istream& standard_input) {
     auto stop = args_.target ? take_revision() : take_files(standard_input);
     if (stop) return s_.fail(plain(stop->why), stop->code);
+    if (auto error = decode_all()) return s_.fail(*error);
+    for (std::size_t i = 0, given = wanted_.size(); i < given; ++i)
+      for (auto& caused : objects_caused_by(wanted_[i], s_.client, files_, notes_)) add(std::move(caused));  // unless the files have it
     if (auto error = decode_all()) return s_.fail(*error);
     if (auto error = preview_sets()) return s_.fail(*error);
     if (auto error = preview_channels()) return s_.fail(*error);
@@ -273,6 +311,7 @@ class Differ {
   }
   template <class T>
   void decode_kind(std::vector<Ref<T>>& out, std::optional<Error>& first) {
+    out.clear();
     for (const auto& w : wanted_) {
       if (w.kind != &reconcile::kind_of<T>) continue;
       auto object = s_.client.read<T>(w.after);
@@ -285,7 +324,7 @@ class Differ {
 
   std::optional<Error> preview_sets() {
     auto sets = files_.of<api::MachineSet>();
-    if (sets.empty() && !files_.of<api::ChangeBudget>().empty()) sets = under_way();
+    if (sets.empty() && !files_.of<api::ChangeBudget>().empty()) sets = sets_under_way(s_, notes_);
     World world(s_.client, files_);
     for (const auto& set : in_order(std::move(sets)))
       if (auto error = preview_set(world, set)) return error;
@@ -294,21 +333,6 @@ class Differ {
         std::count_if(previews_.begin(), previews_.end(), [](const auto& p) { return p.offset == seconds(0) && p.result.touched > 0; });
     if (at_once > 1) notes_.emplace_back("each set is previewed by itself: those that share a budget or free hosts take longer together");
     return std::nullopt;
-  }
-
-  // If the files contain only budgets, returns the sets of the namespace with a running rollout, to preview the budgets' effect on them.
-  std::vector<Ref<api::MachineSet>> under_way() {
-    auto all = s_.client.list<api::MachineSet>(s_.name_space);
-    if (!all) {
-      notes_.push_back("machinesets can't be listed (" + all.error().message +
-                       "): what the budget does to rollouts that are under way is not shown");
-      return {};
-    }
-    std::erase_if(*all, [](const Ref<api::MachineSet>& set) {
-      const auto& rollout = set->status.rollout;
-      return !rollout || rollout->phase == api::RolloutPhase::complete || rollout->phase == api::RolloutPhase::rolled_back;
-    });
-    return std::move(*all);
   }
 
   std::optional<Error> preview_set(World& world, const Ref<api::MachineSet>& set) {

@@ -4,8 +4,8 @@
 
 #include "apis/v1alpha1/backup.hpp"
 #include "controllers/backup/copy.hpp"
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/client/client.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 

@@ -1,8 +1,8 @@
 // Checks the IPv4 addresses that a cluster's load balancers get: FIRST-LAST, or a range in CIDR notation.
 #pragma once
+#include "controllers/topology/ranges.hpp"
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/client/client.hpp"
-#include "src/kubectl/create/ranges.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 

@@ -1,15 +1,14 @@
 #include <catch2/catch.hpp>
 
-#include "controllers/model/cluster_size.hpp"
-#include "reconcile/parse/decode.hpp"
 #include "reconcile/parse/yaml.hpp"
 #include "src/kubectl/catalog/testing.hpp"
 #include "src/kubectl/client/oidc.hpp"
 #include "src/kubectl/create/creation_progress.hpp"
 #include "src/kubectl/create/obstacles.hpp"
 
+using namespace endstate;
 using namespace endstate::kubectl;
-using Catch::Contains;
+using Catch::Contains, endstate::chosen_ranges, endstate::UsedRange;
 
 namespace {
 
@@ -56,14 +55,10 @@ MetaFacts good_facts() {
 }
 
 std::string obstacles(const CreateClusterArgs& args, const MetaFacts& facts) {
-  const auto request = request_of(args);
-  return join_with(meta_obstacles(request, cluster_choices(request, facts), facts), "\n");
+  return join_with(meta_obstacles(request_of(args), facts), "\n");
 }
 
-ClusterObjects objects_of(const CreateClusterArgs& args, const MetaFacts& facts) {
-  const auto request = request_of(args);
-  return cluster_objects(request, cluster_choices(request, facts), catalog_packages(made_up_lock(args.source.version), {}));
-}
+ClusterObjects objects_of(const CreateClusterArgs& args) { return cluster_objects(request_of(args)); }
 
 }  // namespace
 
@@ -94,13 +89,36 @@ TEST_CASE("an endpoint is a name or an address, perhaps with a port", "[create]"
     CHECK_THAT(refusal([&](auto& a) { a.endpoint = wrong; }), Contains("--endpoint: "));
 }
 
-TEST_CASE("NodePort needs a port, and the tunnel takes the next one", "[create]") {
-  CHECK_THAT(refusal([](auto& a) { a.expose = "NodePort"; }), Contains("needs --endpoint HOST:PORT"));
+TEST_CASE("NodePort needs a port unless the operator knows the address of the nodes", "[create]") {
   CHECK_THAT(refusal([](auto& a) { a.tunnel_port = 6443; }), Contains("--tunnel-port"));
   auto args = usual();
+  auto facts = good_facts();
+  args.expose = "NodePort";
+  facts.has_node_port_address = false;
+  CHECK_THAT(obstacles(args, facts), Contains("needs --endpoint HOST:PORT"));
+  facts.has_node_port_address = true;
+  CHECK(obstacles(args, facts).empty());
+}
+
+TEST_CASE("the Cluster has only what the flags say", "[create]") {
+  auto args = usual();
+  args.expose.clear();
+  CHECK(objects_of(args).all().size() == 3);
+  CHECK(objects_of(args).cluster["spec"].dump() == yaml("{kubernetesVersion: v1.34.3, workers: [{name: workers, replicas: 2}]}").dump());
   args.expose = "NodePort";
   args.endpoint = "a.example:30443";
-  CHECK(request_of(args).tunnel.dump() == R"({"port":30444})");
+  args.host_selector = "gpu=a100";
+  args.expected_nodes = 500;
+  args.etcd_replicas = 5;
+  args.pod_cidr = "10.0.0.0/12";
+  args.encryption = false;
+  CHECK(objects_of(args).cluster["spec"].dump() == yaml(R"(
+kubernetesVersion: v1.34.3
+expectedNodes: 500
+workers: [{name: workers, replicas: 2, hostSelector: {matchLabels: {gpu: a100}}}]
+clusterNetwork: {pods: {cidrBlocks: [10.0.0.0/12]}}
+controlPlane: {exposure: {type: NodePort}, endpoint: {host: a.example, port: 30443}, etcd: {replicas: 5}, encryption: {enabled: false}})")
+                                                       .dump());
 }
 
 TEST_CASE("all wrong flags are reported at once", "[create]") {
@@ -120,15 +138,12 @@ TEST_CASE("all wrong flags are reported at once", "[create]") {
 }
 
 TEST_CASE("default ranges avoid the meta cluster and the hosts, and grow with the workers", "[create]") {
-  const auto ranges = cluster_choices(request_of(usual()), good_facts()).ranges;
-  CHECK(ranges.services == "10.112.0.0/16");
-  CHECK(ranges.pods == "10.130.0.0/16");
   CHECK(chosen_ranges({}, 300, {{"10.129.0.5/32", ""}}).pods == "10.132.0.0/14");
   CHECK(chosen_ranges({}, 10'000, {{"10.96.0.0/16", ""}, {"10.128.0.0/16", ""}}).pods == "10.192.0.0/10");  // beside a bootstrapped cluster
   CHECK(chosen_ranges({"10.96.0.0/14", ""}, 2, {}).services == "10.100.0.0/16");
   CHECK(chosen_ranges({}, 2, {{"10.0.0.0/8", ""}}).pods == "172.17.0.0/16");
   const std::vector<UsedRange> all{{"0.0.0.0/0", ""}};
-  CHECK_THAT(range_conflicts(chosen_ranges({}, 2, all), all).at(0), Contains("no private range is free"));
+  CHECK(chosen_ranges({}, 2, all).pods.empty());
 }
 
 TEST_CASE("what the meta cluster lacks is named, and what can't be read isn't judged", "[create]") {
@@ -170,58 +185,43 @@ TEST_CASE("Hosts count if they are free and enrolled, or are the cluster's own",
   CHECK(obstacles(usual(), facts).empty());
 }
 
-TEST_CASE("a second run keeps what the first has chosen, and names what differs", "[create]") {
+TEST_CASE("a second run names what differs from its flags", "[create]") {
   auto facts = good_facts();
-  facts.nodes->pop_back();
-  const auto first = objects_of(usual(), facts);
-  CHECK(dig(first.cluster, "spec.controlPlane.etcd.replicas").dump() == "1");
-  facts = good_facts();
-  facts.hosts->push_back(host("h3", "10.130.0.9"));
-  facts.cluster = first.cluster;
-  facts.set = first.set;
-  CHECK(Json(objects_of(usual(), facts).all()).dump() == Json(first.all()).dump());
-  CHECK(existing_differences(first, facts).empty());
+  facts.cluster = objects_of(usual()).cluster;
+  facts.effective_spec = facts.cluster["spec"];
+  facts.effective_spec["controlPlane"]["replicas"] = 1;
+  SECTION("in the short form") {}
+  SECTION("in the long form") {
+    facts.effective_spec.erase("workers");
+    facts.effective_spec.erase("kubernetesVersion");
+    facts.cluster["status"]["controlPlane"]["version"] = "v1.34.3";
+    facts.set = yaml("spec: {clusterName: prod, replicas: 2}");
+  }
+  CHECK(existing_differences(objects_of(usual()).cluster, facts).empty());
   CHECK(obstacles(usual(), facts).empty());
-
   auto args = usual();
   args.source.version = "v1.35.0";
   args.workers = 3;
-  CHECK_THAT(join_with(existing_differences(objects_of(args, facts), facts), "\n"),
-             Contains("spec.packageVersion.name is \"v1.34.3-") && Contains("spec.replicas is 2, not 3"));
+  args.control_plane_replicas = 3;
+  args.audit = true;
+  args.addons = {"network=off"};
+  CHECK_THAT(existing_differences(objects_of(args).cluster, facts).at(0),
+             Contains("spec.kubernetesVersion is \"v1.34.3\"") && Contains("workers.replicas is 2, not 3") &&
+                 Contains("controlPlane.replicas is 1, not 3") && Contains("--audit") && Contains("--addon"));
 }
 
-TEST_CASE("a stored release is used if it is complete and fits the flags", "[create]") {
-  MetaFacts facts;
-  for (const auto* mirror : {"https://broken.example", "https://new.example", "https://old.example"}) {
-    const CatalogOptions source{.mirror = mirror};
-    facts.releases.push_back(
-        {"v1.34.3", source_of(source, {"amd64"}), "", catalog_packages(made_up_lock("v1.34.3"), source), !facts.releases.empty()});
-  }
+TEST_CASE("the values of add-ons are checked", "[create]") {
   auto args = usual();
-  CHECK(usable_release(request_of(args), facts) == &facts.releases[1]);
-  facts.cluster["spec"]["packageVersion"]["name"] = dig_text(facts.releases[2].packages.cluster, "metadata.name");
-  CHECK(usable_release(request_of(args), facts) == &facts.releases[2]);
-  args.source.mirror = "https://other.example";
-  CHECK(usable_release(request_of(args), facts) == nullptr);
-}
-
-TEST_CASE("add-ons that are off are no readiness gates, and their values are checked", "[create]") {
-  const auto gates = [](const CreateClusterArgs& args) {
-    return dig(objects_of(args, {}).set, "spec.template.spec.readinessGates").dump();
-  };
-  auto args = usual();
-  CHECK_THAT(gates(args), Contains("addon.network") && Contains("addon.kube-proxy"));
   args.addons = {"network=off", "dns=off"};
   args.values = {"coredns.replicas=many", "coredns.colour=red", "kube-proxy.mode=nftables"};
-  CHECK_THAT(gates(args), !Contains("addon.network") && Contains("addon.kube-proxy"));
   const auto wrong = wrong_addons(request_of(args).addons, catalog_packages(made_up_lock("v1.34.3"), {}).cluster);
   CHECK(wrong.size() == 3);
   CHECK_THAT(join_with(wrong, "\n"), Contains("no add-on dns") && Contains("'many' doesn't match") && Contains("no such value"));
 }
 
 TEST_CASE("a budget selects only its own cluster, also beside a namesake in another namespace", "[create]") {
-  const auto own = objects_of(usual(), {});
-  const auto other = cluster_objects(read_cluster_request(usual(), "others").value(), {}, {});
+  const auto own = objects_of(usual());
+  const auto other = cluster_objects(read_cluster_request(usual(), "others").value());
   CHECK(dig(own.budget, "spec.clusterSelector.matchLabels").dump() == dig(own.cluster, "metadata.labels").dump());
   CHECK(dig(own.cluster, "metadata.labels").dump() != dig(other.cluster, "metadata.labels").dump());
   CHECK(dig_text(own.budget, "metadata.name") != dig_text(other.budget, "metadata.name"));
@@ -262,23 +262,21 @@ status:
   CHECK(creation_progress(cluster, set, machines).stalled.size() == 1);
 }
 
-TEST_CASE("only a new cluster is told not to encrypt, and an issuer gets a ConfigMap", "[kubectl][create]") {
-  auto args = usual();
-  auto facts = good_facts();
-  CHECK(cluster_choices(request_of(args), facts).encryption.is_null());
-  facts.cluster = yaml("spec: {controlPlane: {type: Hosted}}");
-  CHECK(cluster_choices(request_of(args), facts).encryption.is_null());
-  args.encryption = false;
-  CHECK(cluster_choices(request_of(args), facts).encryption.is_null());
-  CHECK(dig(cluster_choices(request_of(args), good_facts()).encryption, "enabled") == false);
+TEST_CASE("progress shows what the operator has made of the short fields", "[create]") {
+  const auto adding = creation_progress(yaml("status: {resolved: {complete: false, progress: is being added}}"), {}, {});
+  CHECK(adding.lines.at("control plane") == "is being added");
+  CHECK_FALSE(adding.workers_ready);
+  CHECK_THAT(creation_progress(yaml("status: {resolved: {problem: {reason: VersionNotFound, message: none}}}"), {}, {}).stalled.at(0),
+             Contains("VersionNotFound: none"));
+}
 
+TEST_CASE("an issuer gets a ConfigMap", "[kubectl][create]") {
+  auto args = usual();
   CHECK_THAT(refusal([](auto& a) { a.oidc_issuer = "https://sso"; }), Contains("--oidc-client-id"));
   CHECK_THAT(refusal([](auto& a) { a.oidc_issuer = a.oidc_client_id = "http://sso"; }), Contains("https URL"));
   args.oidc_issuer = "https://sso.example.com/dex";
   args.oidc_client_id = "no: #1";
-  const auto request = request_of(args);
-  const auto packages = catalog_packages(catalog_sources(args.source.version, {}), args.source);
-  const auto objects = cluster_objects(request, cluster_choices(request, good_facts()), packages);
+  const auto objects = objects_of(args);
   CHECK(dig(objects.cluster, "spec.controlPlane.authentication.configRef.name") == dig(objects.all().front(), "metadata.name"));
   const auto issuer = first_issuer(objects.authentication.dump()).value();
   CHECK(issuer.client_id == args.oidc_client_id);
@@ -287,69 +285,4 @@ TEST_CASE("only a new cluster is told not to encrypt, and an issuer gets a Confi
              Contains("--oidc-issuer-url=https://sso.example.com/dex") && Contains("https://a") && !Contains("hush") && !Contains("scope"));
   const Json by_email{{"data", {{"a", "jwt: [{issuer: {url: u, audiences: [a]}, claimMappings: {username: {claim: email}}}]"}}}};
   CHECK_THAT(oidc_kubeconfig("clusters: [{name: a}]", first_issuer(by_email.dump()).value()).value(), Contains("--oidc-extra-scope=email"));
-}
-
-TEST_CASE("a meta cluster that lacks a node only for now doesn't make etcd a single member", "[kubectl][create]") {
-  auto facts = good_facts();
-  facts.nodes->back()["spec"] = yaml("{unschedulable: true, taints: [{key: node.kubernetes.io/unschedulable, effect: NoSchedule}]}");
-  CHECK(cluster_choices(request_of(usual()), facts).etcd_members == 3);
-  CHECK_THAT(obstacles(usual(), facts), Contains("2 of 3 are Ready"));
-}
-
-TEST_CASE("create cluster: the packages are for the Hosts' architectures", "[kubectl]") {
-  auto facts = good_facts();
-  const auto request = request_of(usual());
-  facts.releases.push_back({.version = request.args.source.version, .source = "--arch amd64", .complete = true});
-  facts.releases[0].packages.cluster = yaml("metadata: {name: stored}");
-  CHECK(usable_release(request, facts) != nullptr);
-  auto arm = host("h3", "10.129.0.6");
-  arm->metadata.labels.set("kubernetes.io/arch", "arm64");
-  facts.hosts->push_back(arm);
-  CHECK(wanted_architectures(request, facts) == std::vector<std::string>{"amd64", "arm64"});
-  CHECK(usable_release(request, facts) == nullptr);
-}
-
-TEST_CASE("create cluster: a new control plane gets a PriorityClass that exists", "[kubectl]") {
-  auto facts = good_facts();
-  const auto chosen = [&] { return dig_text(objects_of(usual(), facts).cluster, "spec.controlPlane.placement.priorityClassName"); };
-  CHECK(chosen().empty());
-  facts.has_priority_class = true;
-  CHECK(chosen() == "endstate-control-plane");
-  facts.operator_deployment.emplace(
-      yaml("spec: {template: {spec: {containers: [{args: ['--job-image=localhost/endstate-operator:1']}]}}}"));
-  CHECK(chosen() == "system-cluster-critical");
-}
-
-TEST_CASE("a cluster doesn't warn at the size that it was made for, but beyond it", "[create]") {
-  auto args = usual();
-  args.expected_nodes = GENERATE(2, 80, 81, 100, 1000, 10'000);
-  const auto made = objects_of(args, {}).cluster;
-  reconcile::Pool pool;
-  auto cluster = reconcile::decode<api::Cluster>(made.dump(), pool).value();
-  cluster.status.control_plane.addons = cluster.spec.addons;
-  const auto runs = [&](const char* addon, std::initializer_list<const char*> workloads) {
-    cluster.status.addons.emplace_back().name = addon;
-    for (const auto* name : workloads) cluster.status.addons.back().objects.push_back({.api_version = "apps/v1", .name = name});
-  };
-  runs("coredns", {"coredns"});
-  runs("network", {"kube-router", "kube-router-reflector"});
-  const api::ClusterPackageVersion package;
-  const auto lacks = [&](std::int64_t nodes) { return join_with(endstate::sizing::outgrown(cluster, &package, nodes), "\n"); };
-  const bool is_large = args.expected_nodes > 80;
-  CHECK(lacks(args.expected_nodes).empty());
-  CHECK(made["spec"]["controlPlane"].contains("components") == is_large);
-  CHECK_THAT(lacks(std::max<std::int64_t>(args.expected_nodes, 80) + 1), Contains("kubeAPIServer should request"));
-  CHECK_THAT(lacks(40'000), Contains("the range of pods") && Contains("coredns should have 502 replicas"));
-  CHECK((lacks(40'000).find("full mesh") == std::string::npos) == is_large);
-}
-
-TEST_CASE("the flags, and what an existing Cluster has, win over its size", "[create]") {
-  auto args = usual();
-  args.workers = 1000;
-  args.values = {"coredns.replicas=7"};
-  MetaFacts facts;
-  CHECK(dig(objects_of(args, facts).cluster, "spec.addons").dump() ==
-        yaml("[{values: {replicas: '7', memory: 331Mi}, name: coredns}, {name: network, values: {reflectors: '3'}}]").dump());
-  facts.cluster = yaml("spec: {addons: [{values: {replicas: '7'}, name: coredns}]}");
-  CHECK(dig(objects_of(args, facts).cluster, "spec.addons").dump() == dig(facts.cluster, "spec.addons").dump());
 }

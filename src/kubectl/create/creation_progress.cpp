@@ -27,8 +27,16 @@ void note_stalled(const std::string& what, const Json& cause, CreationProgress& 
   out.stalled.push_back(what + ": " + reason_with_message(cause) + " (docs/runbook/" + dig_text(cause, "reason") + ".md)");
 }
 
+// Returns null if the Cluster isn't stalled.
+const Json& cause_of_stall(const Json& cluster) {
+  return condition_holds(cluster, condition::stalled) ? dig_condition(cluster, condition::stalled)
+                                                      : dig(cluster, "status.resolved.problem");
+}
+
 std::string control_plane_state(const Json& cluster) {
-  if (condition_holds(cluster, condition::stalled)) return reason_with_message(dig_condition(cluster, condition::stalled));
+  if (const auto& cause = cause_of_stall(cluster); !cause.is_null()) return reason_with_message(cause);
+  if (auto progress = dig_text(cluster, "status.resolved.progress"); !progress.empty() && dig(cluster, "status.resolved.complete") != true)
+    return progress;
   if (condition_holds(cluster, condition::control_plane_ready)) {
     const auto& endpoint = dig(cluster, "status.controlPlane.endpoint");
     return "ready at " + dig_text(endpoint, "host") + (endpoint.contains("port") ? ", port " + endpoint["port"].dump() : "");
@@ -65,21 +73,23 @@ CreationProgress creation_progress(const Json& cluster, const Json& set, const s
   const auto wanted = count_at(set, "spec.replicas"), ready = count_at(set, "status.readyReplicas");
   out.control_plane_ready = condition_holds(cluster, condition::control_plane_ready) &&
                             (condition_holds(cluster, condition::addons_ready) || (ready == 0 && lacks_only_own_addons(cluster)));
-  out.workers_ready = ready >= wanted;
+  out.workers_ready = !set.is_null() && ready >= wanted;
   for (const auto* object : {&cluster, &set})
     if (const auto& seen = dig(*object, "status.observedGeneration"); seen > 0 && seen < dig(*object, "metadata.generation"))
       out.lines["operator"] = "hasn't seen the last edit yet";
   out.lines["control plane"] = control_plane_state(cluster);
-  out.waits_for_balancer = dig_text(cluster, "spec.controlPlane.exposure.type") == "LoadBalancer" &&
-                           !dig_items(cluster, "status.conditions").empty() &&
-                           dig_text(cluster, "status.controlPlane.endpoint.host").empty();
-  if (condition_holds(cluster, condition::stalled)) note_stalled("control plane", dig_condition(cluster, condition::stalled), out);
+  const auto& chosen = dig(cluster, "status.resolved.chosen.exposure");
+  out.waits_for_balancer =
+      (dig(cluster, "status.resolved").is_null() ? dig(cluster, "spec.controlPlane.exposure.type") : chosen) == "LoadBalancer" &&
+      !dig_items(cluster, "status.conditions").empty() && dig_text(cluster, "status.controlPlane.endpoint.host").empty();
+  if (const auto& cause = cause_of_stall(cluster); !cause.is_null()) note_stalled("control plane", cause, out);
   if (!condition_holds(cluster, condition::control_plane_ready)) return out;  // all else only waits for it
 
   for (const auto type : {condition::addons_available, condition::addons_ready})
     if (const auto& addons = dig_condition(cluster, type); !addons.is_null() && !condition_holds(cluster, type))
       out.lines["add-ons"] = reason_with_message(addons);
-  out.lines["workers"] = std::to_string(ready) + " of " + std::to_string(wanted) + " ready";
+  out.lines["workers"] =
+      set.is_null() ? "their MachineSet isn't there yet" : std::to_string(ready) + " of " + std::to_string(wanted) + " ready";
   if (const auto& blocked = dig(set, "status.rollout.blockedBy"); !blocked.is_null())
     out.lines["workers"] += ", " + reason_with_message(blocked);
   if (condition_holds(set, condition::stalled)) note_stalled("workers", dig_condition(set, condition::stalled), out);

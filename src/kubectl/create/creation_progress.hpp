@@ -2,7 +2,7 @@
 #pragma once
 #include <map>
 
-#include "src/kubectl/objects/fields.hpp"
+#include "src/catalog/fields.hpp"
 
 namespace endstate::kubectl {
 
@@ -13,6 +13,7 @@ struct CreationProgress {
   bool waits_for_balancer = false;
 };
 
+// `set` is null until the operator has made it.
 CreationProgress creation_progress(const Json& cluster, const Json& set, const std::vector<Json>& machines);
 
 }  // namespace endstate::kubectl

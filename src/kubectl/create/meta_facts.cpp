@@ -4,7 +4,9 @@
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "controllers/cluster/hosted/past/retained_data.hpp"
+#include "reconcile/json/encode.hpp"
 #include "src/kubectl/create/balancer.hpp"
+#include "src/kubectl/create/cluster_objects.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/objects/resources.hpp"
@@ -28,13 +30,12 @@ class MetaFactReader {
       own_objects();
       if (cluster->is_null()) retained();
       installation();
+      node_port_address();
     }
     if (const auto found = known("the namespace", get_json(client_, core_resource::name_space, "", name_space)))
       f_.has_namespace = !found->is_null() && dig(*found, "metadata.deletionTimestamp").is_null();
     f_.storage_classes = known("the StorageClasses", list_json(client_, core_resource::storage_class, ""));
     f_.nodes = known("the nodes", list_json(client_, core_resource::node, ""));
-    f_.has_priority_class =
-        !known("the PriorityClass", get_json(client_, core_resource::priority_class, "", plane_priority_class)).value_or(Json()).is_null();
     service_ranges();
     if (!request_.args.load_balancer.empty())
       f_.balancer_ranges =
@@ -56,13 +57,29 @@ class MetaFactReader {
 
   void own_objects() {
     const auto& name_space = request_.name_space;
-    const auto set = request_.args.name + "-workers";
+    const auto set = request_.args.name + "-" + created_pool;
     f_.set = known("the MachineSet", get_json(client_, resource_of<v1alpha1::MachineSet>, name_space, set)).value_or(Json());
     const auto of_set = std::string(v1alpha1::label::set_name) + "=" + set;
     f_.machines =
         known("the Machines", list_json(client_, resource_of<v1alpha1::Machine>, name_space, of_set)).value_or(std::vector<Json>());
     f_.hosts = known("the Hosts", client_.list<v1alpha1::Host>(name_space));
     f_.releases = known("the package versions", stored_releases(client_)).value_or(std::vector<StoredRelease>());
+    f_.control_planes = client_.list<v1alpha1::ClusterPackageVersion>("").value_or(StoredControlPlanes());
+    if (f_.cluster.is_null()) return;
+    if (const auto cluster = known("the Cluster", client_.read<v1alpha1::Cluster>(f_.cluster.dump())))
+      f_.effective_spec = Json::parse(reconcile::encode((*cluster)->spec));
+  }
+
+  void node_port_address() {
+    const auto meta = get_json(client_, resource_of<v1alpha1::Cluster>, std::string(v1alpha1::system_namespace), meta_cluster_name);
+    const auto classes = list_json(client_, resource_of<v1alpha1::ClusterClass>, "");
+    if (!meta || !classes) return;
+    f_.has_node_port_address = !annotation_in(*meta, v1alpha1::annotation::node_port_address).empty();
+    for (const auto& one : *classes) {
+      if (annotation_in(one, v1alpha1::annotation::default_class) != "true") continue;
+      if (dig(one, "spec").contains("nodePortAddress")) f_.has_node_port_address = true;
+      if (dig_text(one, "spec.controlPlane.exposure.type") == "LoadBalancer") f_.has_node_port_address = false;
+    }
   }
 
   // The operator makes the same check, so it doesn't matter if these can't be read.
@@ -133,7 +150,9 @@ std::vector<std::string> node_port_refusals(Client& client, const ClusterRequest
   Json service{{"apiVersion", "v1"}, {"kind", "Service"}};
   service["metadata"] = {{"generateName", "endstate-ports-"}, {"namespace", request.name_space}};
   service["spec"]["type"] = "NodePort";
-  const auto api_port = dig(request.endpoint, "port"), tunnel_port = dig(request.tunnel, "port");
+  const auto api_port = dig(request.endpoint, "port");
+  if (api_port.is_null()) return {};
+  const Json tunnel_port = request.args.tunnel_port.value_or(api_port.get<int>() + 1);
   service["spec"]["ports"].push_back({{"name", "api"}, {"port", api_port}, {"nodePort", api_port}});
   service["spec"]["ports"].push_back({{"name", "tunnel"}, {"port", tunnel_port}, {"nodePort", tunnel_port}});
   const auto tried = create_json(client, core_resource::service, service, true);

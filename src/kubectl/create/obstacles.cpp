@@ -18,6 +18,29 @@ using Obstacles = std::vector<std::string>;
 
 constexpr std::size_t longest_addon_value = 1024;
 
+// Returns the number of the meta cluster's nodes that take a pod without tolerations.
+std::int64_t open_nodes(const std::vector<Json>& nodes) {
+  return std::count_if(nodes.begin(), nodes.end(), [](const Json& node) {
+    const auto& taints = dig_items(node, "spec.taints");
+    return dig_text(dig_condition(node, "Ready"), "status") == "True" && dig(node, "spec.unschedulable") != true &&
+           std::all_of(taints.begin(), taints.end(), [](const Json& t) { return dig_text(t, "effect") == "PreferNoSchedule"; });
+  });
+}
+
+std::vector<UsedRange> used_ranges(const ClusterRequest& request, const MetaFacts& facts) {
+  auto out = facts.service_ranges;
+  for (const auto& node : facts.nodes.value_or(std::vector<Json>())) {
+    const auto name = "the meta cluster's node " + dig_text(node, "metadata.name");
+    for (const auto& range : dig_items(node, "spec.podCIDRs")) out.push_back({dig_text(range, ""), "the range of the pods on " + name});
+    for (const auto& address : dig_items(node, "status.addresses"))
+      out.push_back({range_of_address(dig_text(address, "address")), "the address of " + name});
+  }
+  for (const auto& host : facts.hosts.value_or(std::vector<Ref<v1alpha1::Host>>()))
+    out.push_back({range_of_address(host->spec.address.str()), "the address of Host " + host->metadata.name.str()});
+  out.push_back({range_of_address(dig_text(request.endpoint, "host")), "the address of --endpoint"});
+  return out;
+}
+
 void check_installation(const ClusterRequest& request, const MetaFacts& facts, Obstacles& out) {
   if (facts.installed == false)
     out.emplace_back(
@@ -69,7 +92,7 @@ void check_service_lb(const ClusterRequest& request, const std::vector<Json>& no
     return reconcile::text_at(dig(node, "metadata.annotations"), "k3s.io/node-args").find("servicelb") != std::string::npos;
   };
   const auto& port = dig(request.endpoint, "port");
-  if (request.args.expose != "LoadBalancer" || (!port.is_null() && port != k3s_api_port)) return;
+  if (!port.is_null() && port != k3s_api_port) return;
   if (std::ranges::any_of(nodes, is_k3s) && std::ranges::none_of(nodes, disables_it))
     out.emplace_back(
         "the meta cluster is k3s, whose load balancer would take port 6443 from its own API server: give --expose NodePort --endpoint "
@@ -112,18 +135,24 @@ struct FlagOfField {
   const char *path, *flag;
 };
 
-void compare_existing(const Json& wanted, const Json& found, std::initializer_list<FlagOfField> fields, Obstacles& out) {
-  if (found.is_null()) return;
-  const auto what = dig_text(wanted, "kind") + " " + dig_text(wanted, "metadata.name");
-  if (!dig(found, "metadata.deletionTimestamp").is_null()) return out.push_back(what + " is being deleted: wait until it is gone");
-  const auto shown = [](const Json& value) { return value.is_null() ? "none" : value.dump(); };
-  std::vector<std::string> differences;
-  for (const auto& [path, flag] : fields)
-    if (dig(wanted, path) != dig(found, path))
-      differences.push_back(std::string(path) + " is " + shown(dig(found, path)) + ", not " + shown(dig(wanted, path)) + " (" + flag + ")");
-  if (!differences.empty())
-    out.push_back(what + " exists, and differs: " + join_with(differences, "; ") +
-                  ". Give the flags that it was made with, or another name; to change it, use kubectl edit");
+// Returns the existing Cluster's effective spec, also with the version and the workers of one that has neither field.
+Json existing_spec(const MetaFacts& facts) {
+  auto out = facts.effective_spec;
+  const auto* version = stored_version(facts.control_planes, dig_text(out, "packageVersion.name"));
+  if (!out.contains("kubernetesVersion"))
+    out["kubernetesVersion"] =
+        version != nullptr ? version->spec.kubernetes_version.str() : dig_text(facts.cluster, "status.controlPlane.version");
+  const auto* listed = element_named(dig_items(out, "workers"), created_pool);
+  auto pool = listed != nullptr ? *listed : dig(facts.set, "spec.template.spec");
+  if (!pool.contains("replicas")) pool["replicas"] = dig(facts.set, "spec.replicas");
+  out["workers"] = std::move(pool);
+  return out;
+}
+
+bool has_all_of(const Json& found, const Json& wanted) {
+  auto both = found;
+  both.merge_patch(wanted);
+  return both == found;
 }
 
 std::string names_of_elements(const Json& list) {
@@ -144,53 +173,74 @@ std::string addon_value_fault(const Json& addon, const std::string& name, const 
 
 }  // namespace
 
-Obstacles meta_obstacles(const ClusterRequest& request, const ClusterChoices& choices, const MetaFacts& facts) {
+bool has_node_ports(const ClusterRequest& request, const MetaFacts& facts) {
+  return request.args.expose == "NodePort" || (request.args.expose.empty() && facts.has_node_port_address == true);
+}
+
+Obstacles meta_obstacles(const ClusterRequest& request, const MetaFacts& facts) {
+  const auto& args = request.args;
   Obstacles out;
   check_installation(request, facts, out);
-  if (facts.cluster.is_null()) {
-    if (!facts.retained.empty() && !request.args.reuse_data)
-      out.push_back(cluster::retained_text(request.name_space, request.args.name, facts.retained, "give --reuse-data"));
-    if (facts.storage_classes) check_storage(request.args.storage_class, *facts.storage_classes, out);
-    if (facts.nodes) check_etcd_nodes(choices.etcd_members, *facts.nodes, out);
-    if (facts.nodes) check_service_lb(request, *facts.nodes, out);
-    for (auto& line : range_conflicts(choices.ranges, used_ranges(request, facts))) out.push_back(std::move(line));
-  } else {
-    for (auto& line : wrong_ranges(choices.ranges, request.args.nodes())) out.push_back(std::move(line));
-  }
   auto used = used_ranges(request, facts);
+  if (facts.cluster.is_null()) {
+    if (!facts.retained.empty() && !args.reuse_data)
+      out.push_back(cluster::retained_text(request.name_space, args.name, facts.retained, "give --reuse-data"));
+    if (facts.storage_classes) check_storage(args.storage_class, *facts.storage_classes, out);
+    if (facts.nodes) check_etcd_nodes(args.etcd_replicas.value_or(args.control_plane_replicas.value_or(1)), *facts.nodes, out);
+    if (facts.nodes && !has_node_ports(request, facts)) check_service_lb(request, *facts.nodes, out);
+    if (args.expose == "NodePort" && !request.endpoint.contains("port") && facts.has_node_port_address == false)
+      out.emplace_back(
+          "--expose NodePort needs --endpoint HOST:PORT, unless `bootstrap` has made the meta cluster: a name or address that leads to its "
+          "nodes, and a free node port, like api.example.com:30443");
+    for (auto& line : range_conflicts({args.pod_cidr, args.service_cidr}, used)) out.push_back(std::move(line));
+  }
   used.insert(used.end(), facts.balancer_ranges.begin(), facts.balancer_ranges.end());
-  used.insert(used.end(),
-              {{choices.ranges.pods, "the range of the cluster's pods"}, {choices.ranges.services, "the range of its Services"}});
-  if (const auto conflict = balancer_conflict(request.args.load_balancer, used); !conflict.empty())
-    out.push_back("--load-balancer: " + conflict);
+  used.insert(used.end(), {{args.pod_cidr, "the range of the cluster's pods"}, {args.service_cidr, "the range of its Services"}});
+  if (const auto conflict = balancer_conflict(args.load_balancer, used); !conflict.empty()) out.push_back("--load-balancer: " + conflict);
   if (facts.hosts) check_hosts(request, facts, *facts.hosts, out);
   return out;
 }
 
-Obstacles existing_differences(const ClusterObjects& wanted, const MetaFacts& facts) {
-  Obstacles out;
-  compare_existing(wanted.cluster, facts.cluster,
-                   {{"spec.controlPlane.type", "it isn't from this command"},
-                    {"spec.packageVersion.name", "--kubernetes, or the catalog's flags"},
-                    {"spec.controlPlane.exposure.type", "--expose"},
-                    {"spec.controlPlane.endpoint.host", "--endpoint"},
-                    {"spec.controlPlane.endpoint.port", "--endpoint"},
-                    {"spec.controlPlane.tunnel.port", "--tunnel-port"},
-                    {"spec.controlPlane.replicas", "--control-plane-replicas"},
-                    {"spec.controlPlane.etcd.replicas", "--etcd-replicas"},
-                    {"spec.controlPlane.etcd.storage.storageClassName", "--storage-class"},
-                    {"spec.clusterNetwork.pods.cidrBlocks", "--pod-cidr"},
-                    {"spec.clusterNetwork.services.cidrBlocks", "--service-cidr"},
-                    {"spec.controlPlane.audit", "--audit"},
-                    {"spec.controlPlane.authentication.configRef.name", "--oidc-issuer"},
-                    {"spec.addons", "--addon, --set, --local-storage, --load-balancer"}},
-                   out);
-  compare_existing(wanted.set, facts.set,
-                   {{"spec.clusterName", "it belongs to another cluster"},
-                    {"spec.replicas", "--workers; kubectl scale changes it"},
-                    {"spec.template.spec.hostSelector", "--host-selector"}},
-                   out);
-  return out;
+Obstacles existing_differences(const Json& wanted, const MetaFacts& facts) {
+  const auto name = dig_text(wanted, "metadata.name");
+  if (const auto other = dig_text(facts.set, "spec.clusterName"); !other.empty() && other != name)
+    return {"MachineSet " + dig_text(facts.set, "metadata.name") + " exists, and belongs to Cluster " + other + ": give another name"};
+  if (facts.cluster.is_null()) return {};
+  if (!dig(facts.cluster, "metadata.deletionTimestamp").is_null()) return {"Cluster " + name + " is being deleted: wait until it is gone"};
+  auto spec = dig(wanted, "spec");
+  spec["workers"] = Json(spec["workers"].at(0));
+  spec["controlPlane"]["type"] = "Hosted";
+  auto found = existing_spec(facts);
+  if (!dig(found, "controlPlane").contains("type")) found["controlPlane"]["type"] = "Hosted";
+  std::vector<std::string> differences;
+  const auto compare = [&](const std::string& path, const Json& has, const Json& should, const std::string& flag) {
+    if (!should.is_null() && !has_all_of(has, should))
+      differences.push_back("spec." + path + " is " + (has.is_null() ? "none" : has.dump()) + ", not " + should.dump() + " (" + flag + ")");
+  };
+  for (const auto& [path, flag] : std::initializer_list<FlagOfField>{{"controlPlane.type", "it isn't from this command"},
+                                                                     {"kubernetesVersion", "--kubernetes"},
+                                                                     {"packageVersion", "the catalog's flags"},
+                                                                     {"expectedNodes", "--expected-nodes"},
+                                                                     {"workers.replicas", "--workers"},
+                                                                     {"workers.hostSelector", "--host-selector"},
+                                                                     {"controlPlane.exposure.type", "--expose"},
+                                                                     {"controlPlane.endpoint", "--endpoint"},
+                                                                     {"controlPlane.tunnel.port", "--tunnel-port"},
+                                                                     {"controlPlane.replicas", "--control-plane-replicas"},
+                                                                     {"controlPlane.etcd.replicas", "--etcd-replicas"},
+                                                                     {"controlPlane.etcd.storage.storageClassName", "--storage-class"},
+                                                                     {"clusterNetwork.pods.cidrBlocks", "--pod-cidr"},
+                                                                     {"clusterNetwork.services.cidrBlocks", "--service-cidr"},
+                                                                     {"controlPlane.audit", "--audit"},
+                                                                     {"controlPlane.authentication", "--oidc-issuer"}})
+    compare(path, dig(found, path), dig(spec, path), flag);
+  for (const auto& addon : dig_items(spec, "addons")) {
+    const auto* has = element_named(dig_items(found, "addons"), dig_text(addon, "name"));
+    compare("addons", has != nullptr ? *has : Json(), addon, "--addon, --set, --local-storage, --load-balancer");
+  }
+  if (differences.empty()) return {};
+  return {"Cluster " + name + " exists, and differs: " + join_with(differences, "; ") +
+          ". Give the flags that it was made with, or another name; to change it, use kubectl edit"};
 }
 
 Obstacles wrong_addons(const Json& cluster_addons, const Json& package) {

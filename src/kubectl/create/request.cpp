@@ -5,11 +5,11 @@
 #include <regex>
 
 #include "controllers/common/network.hpp"
+#include "controllers/topology/ranges.hpp"
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/tls/server_info.hpp"
 #include "src/kubectl/client/oidc.hpp"
-#include "src/kubectl/create/ranges.hpp"
 #include "src/kubectl/hosts/input.hpp"
 #include "src/kubectl/input/selector.hpp"
 
@@ -19,7 +19,7 @@ namespace {
 using reconcile::Code, reconcile::fail, reconcile::Result;
 
 constexpr std::size_t longest_flag_value = 2048;  // std::regex needs stack for each character
-constexpr int default_api_port = 6443, default_tunnel_port = 8132, lowest_tunnel_port = 1024, highest_port = 65'535;
+constexpr int default_api_port = 6443, lowest_tunnel_port = 1024, highest_port = 65'535;
 
 bool flag_matches(const std::string& text, const std::string& form, std::smatch& parts) {
   return text.size() <= longest_flag_value && std::regex_match(text, parts, std::regex(form));
@@ -51,16 +51,10 @@ void read_exposure_flags(ClusterRequest& request, std::vector<std::string>& wron
     if (!endpoint) return wrong.push_back(endpoint.error().message);
     request.endpoint = std::move(*endpoint);
   }
-  const bool by_node_port = args.expose == "NodePort", has_port = request.endpoint.contains("port");
-  if (by_node_port && !has_port)
-    return wrong.push_back(
-        "--expose NodePort needs --endpoint HOST:PORT: a name or address that leads to the meta cluster's nodes, and a free "
-        "node port, like api.example.com:30443");
-  const std::int64_t port = has_port ? request.endpoint["port"].get<int>() : default_api_port;
-  const auto tunnel_port = args.tunnel_port.value_or(by_node_port ? port + 1 : default_tunnel_port);
-  if (tunnel_port == port || tunnel_port < lowest_tunnel_port || tunnel_port > highest_port)
+  const auto& given = dig(request.endpoint, "port");
+  const int port = given.is_null() ? default_api_port : given.get<int>();
+  if (args.tunnel_port && (*args.tunnel_port == port || *args.tunnel_port < lowest_tunnel_port))
     wrong.push_back("--tunnel-port: give a port from 1024 on that isn't the API server's (" + std::to_string(port) + ")");
-  request.tunnel["port"] = tunnel_port;
 }
 
 void read_addon_flags(ClusterRequest& request, std::vector<std::string>& wrong) {

@@ -1,8 +1,8 @@
 // Reads the flags of `create cluster` whose values have a syntax of their own, or name a file.
 #pragma once
 #include "reconcile/base/result.hpp"
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/args/cluster_args.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 
@@ -11,11 +11,13 @@ struct OwnAddons {
   std::vector<Json> versions{}, entries{};
 };
 
+using MakeAddons = reconcile::Result<OwnAddons> (*)(const CreateClusterArgs& args);
+
 struct ClusterRequest {
   CreateClusterArgs args;
   std::string name_space;
   // As in the objects; null if the flags don't give them.
-  Json endpoint{}, tunnel{}, host_selector{}, addons{};
+  Json endpoint{}, host_selector{}, addons{};
   std::string authentication{};  // the configuration for the issuer of the flags; empty: they name none
   std::vector<Json> addon_versions{};
 };

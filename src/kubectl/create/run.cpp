@@ -4,15 +4,16 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/names.hpp"
+#include "reconcile/json/encode.hpp"
 #include "src/kubectl/access/run.hpp"
-#include "src/kubectl/catalog/publishers.hpp"
 #include "src/kubectl/catalog/run.hpp"
+#include "src/kubectl/catalog/source.hpp"
 #include "src/kubectl/create/creation_progress.hpp"
-#include "src/kubectl/create/node_ports.hpp"
 #include "src/kubectl/create/obstacles.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/rollout/operator_pulse.hpp"
@@ -32,16 +33,11 @@ constexpr auto stalled_patience = 60s;                            // some causes
 constexpr int first_node_port = 30'000, last_node_port = 32'767;  // kube-apiserver's default
 constexpr auto least_verify_time = 60s, most_verify_time = 300s;
 
-// All that the command would create, and what stands in its way.
-struct CreationPlan {
-  ClusterChoices choices;
-  std::vector<Json> objects;
-  std::vector<std::string> obstacles;
-  std::optional<reconcile::Error> no_packages;
-};
-
-Result<ClusterRequest> checked_cluster_request(CreateClusterArgs args, const OwnAddons& own, const std::string& name_space) {
-  const auto source = checked_options(args.source);
+// `client` may be null.
+Result<ClusterRequest> checked_cluster_request(Client* client, CreateClusterArgs args, MakeAddons make_addons,
+                                               const std::string& name_space) {
+  auto source = checked_options(args.source);
+  if (source && client != nullptr) source = with_stored_source(*client, *source);
   if (!source) return reconcile::fail(source.error());
   args.source = *source;
   const auto folder = std::filesystem::path(args.kubeconfig_out).parent_path();
@@ -59,77 +55,103 @@ Result<ClusterRequest> checked_cluster_request(CreateClusterArgs args, const Own
   // The add-ons' values don't depend on the checksums, so they are checked before the network is used.
   const auto wrong = wrong_addons(request->addons, catalog_packages(catalog_sources(args.source.version, {}), args.source).cluster);
   if (!wrong.empty()) return reconcile::fail(Code::invalid, join_with(wrong, "\n"));
-  for (const auto& entry : own.entries) request->addons.push_back(entry);
-  request->addon_versions = own.versions;
+  const auto own = make_addons(args);
+  if (!own) return reconcile::fail(own.error());
+  for (const auto& entry : own->entries) request->addons.push_back(entry);
+  request->addon_versions = own->versions;
   return request;
 }
 
-Result<CatalogPackages> packages_for_cluster(const ClusterRequest& request, const MetaFacts& facts, bool check, std::ostream& log) {
-  if (const auto* stored = usable_release(request, facts)) return stored->packages;
-  auto source = request.args.source;
-  if (source.lock.empty()) source.archs = wanted_architectures(request, facts);
-  const auto lock = obtain_lock(source, log);
-  if (!lock) return reconcile::fail(lock.error());
-  if (check && source.check)
-    if (const auto good = check_copies(*lock, source, log); !good) return reconcile::fail(good.error());
-  return catalog_packages(*lock, source);
+// A Host without the label counts as amd64.
+std::vector<std::string> architectures_in_namespace(const MetaFacts& facts) {
+  std::set<std::string> out;
+  for (const auto& host : facts.hosts.value_or(std::vector<Ref<v1alpha1::Host>>()))
+    out.insert(host->metadata.labels.get(v1alpha1::label::architecture) == "arm64" ? "arm64" : "amd64");
+  return {out.begin(), out.end()};
 }
 
-Json without_limits(Json components) {
-  for (auto& component : components)
-    if (dig(component, "resources").is_object()) component["resources"].erase("limits");
-  return components;
+// Returns the version that the plugin must add, or nullopt if the number is enough. `given` are the flags as they were typed.
+Result<std::optional<CatalogPackages>> own_version(const CatalogOptions& given, CatalogOptions source, const MetaFacts& facts,
+                                                   std::ostream& log) {
+  const auto archs = architectures_in_namespace(facts);
+  const auto* found = find_version(facts.control_planes, source.version).version;
+  const auto has =
+      found != nullptr ? source_in_flags(found->metadata.annotations.get(v1alpha1::annotation::catalog_source)) : CatalogSource();
+  // amd64 says nothing of Hosts without the label.
+  const bool lacks_arch = facts.cluster.is_null() && !has.architectures.empty() && std::ranges::count(archs, "arm64") > 0 &&
+                          !std::ranges::includes(has.architectures, archs);
+  if (given.lock.empty() && !says_source(given) && !lacks_arch) return std::optional<CatalogPackages>();
+  if (given.lock.empty() && given.archs.empty() && (source.archs.empty() || lacks_arch)) source.archs = archs;
+  auto packages = packages_for(source, facts.releases, dig_text(facts.effective_spec, "packageVersion.name"), log);
+  if (!packages) return reconcile::fail(packages.error());
+  return std::optional(std::move(*packages));
 }
 
-CreationPlan plan_creation(const ClusterRequest& request, const MetaFacts& facts, std::ostream& log) {
-  CreationPlan plan;
-  plan.choices = cluster_choices(request, facts);
-  plan.obstacles = meta_obstacles(request, plan.choices, facts);
-  // The files of a mirror are large: they aren't downloaded for a run that fails anyway.
-  const auto packages = packages_for_cluster(request, facts, plan.obstacles.empty() || request.args.delivery == Delivery::yaml, log);
-  if (!packages) {
-    plan.no_packages = packages.error();
-    return plan;
-  }
-  auto objects = cluster_objects(request, plan.choices, *packages);
-  auto differences = existing_differences(objects, facts);
-  if (const char* path = "spec.controlPlane.components";
-      request.args.expected_nodes > 0 && !facts.cluster.is_null() && dig(objects.cluster, path) != without_limits(dig(facts.cluster, path)))
-    differences.push_back("Cluster " + request.args.name + " exists with other " + path + " (--expected-nodes): use kubectl edit");
-  plan.obstacles.insert(plan.obstacles.end(), differences.begin(), differences.end());
-  // Whoever applies what -o yaml prints loses no later edit.
-  if (differences.empty() && !facts.cluster.is_null()) objects.cluster["spec"] = dig(facts.cluster, "spec");
-  if (differences.empty() && !facts.set.is_null()) objects.set["spec"] = dig(facts.set, "spec");
-  plan.objects = packages->objects();
-  plan.objects.insert(plan.objects.end(), request.addon_versions.begin(), request.addon_versions.end());
-  for (auto& object : objects.all()) plan.objects.push_back(std::move(object));
-  return plan;
+// Returns whether the Cluster has that version, or gets it, without naming it.
+bool is_found_by_number(Client& client, const Json& version, const MetaFacts& facts) {
+  const auto name = dig_text(version, "metadata.name");
+  if (const auto has = dig_text(facts.effective_spec, "packageVersion.name"); !has.empty()) return has == name;
+  auto all = facts.control_planes;
+  add_as_stored(client, version, all);
+  const auto* found = find_version(all, dig_text(version, "spec.kubernetesVersion")).version;
+  return found != nullptr && found->metadata.name == name;
 }
 
-void print_creation_notes(const ClusterRequest& request, const MetaFacts& facts, const ClusterChoices& choices, std::ostream& err) {
+void print_creation_notes(const ClusterRequest& request, const MetaFacts& facts, std::ostream& err) {
   if (!facts.unread.empty()) err << "Note: you may not read " << join_with(facts.unread, ", ") << ", so they weren't checked.\n";
   if (!facts.cluster.is_null()) return;
-  if (choices.etcd_members == 1 && !request.args.control_plane_replicas && !request.args.etcd_replicas)
+  if (facts.nodes && facts.nodes->size() < 3 && !request.args.control_plane_replicas && !request.args.etcd_replicas)
     err << "Note: the meta cluster has fewer than 3 nodes, so the control plane has one replica, and is down while that restarts. etcd "
            "can't get more members later.\n";
   if (is_switched_off(request.addons, "network"))
     err << "Note: Nodes have the taint " << v1alpha1::taint::not_ready
         << " until your network runs, so all of its pods must tolerate that. Cilium's chart needs --set "
            "'operator.tolerations[0].operator=Exists'.\n";
-  const auto is_usual = [](const Json& port) { return port >= first_node_port && port <= last_node_port; };
-  if (request.args.expose == "NodePort" && !(is_usual(dig(request.endpoint, "port")) && is_usual(dig(request.tunnel, "port"))))
+  const auto is_usual = [](const Json& port) { return port.is_null() || (port >= first_node_port && port <= last_node_port); };
+  if (has_node_ports(request, facts) &&
+      !(is_usual(dig(request.endpoint, "port")) && is_usual(request.args.tunnel_port.value_or(first_node_port))))
     err << "Warning: node ports are from " << first_node_port << " to " << last_node_port
         << ", unless the meta cluster has another range. If it refuses yours, edit the Cluster's endpoint and tunnel.\n";
   if (const auto host = dig_text(request.endpoint, "host"); host.empty() || !range_of_address(host).empty())
     err << "Note: with a DNS name as --endpoint, the control plane could move to another address without a change on each host.\n";
 }
 
-int print_creation_plan(const ClusterRequest& request, const MetaFacts& facts, std::ostream& out, std::ostream& err) {
-  const auto plan = plan_creation(request, facts, err);
-  if (plan.no_packages) return report_catalog_error(*plan.no_packages, err);
-  print_creation_notes(request, facts, plan.choices, err);
-  for (const auto& line : plan.obstacles) err << "Warning: " << plain(line) << "\n";
-  out << yaml_stream(plan.objects);
+std::vector<Json> with_addon_versions(const ClusterRequest& request, const ClusterObjects& objects) {
+  auto out = request.addon_versions;
+  for (auto& object : objects.all()) out.push_back(std::move(object));
+  return out;
+}
+
+// kustomize refuses an object that two files have. So a printed cluster has AddonVersions of its own, unless it exists with shared ones.
+ClusterRequest with_unshared_addons(ClusterRequest request, const MetaFacts& facts) {
+  for (auto& version : request.addon_versions) {
+    const auto name = dig_text(version, "metadata.name");
+    const auto names_it = [&](const Json& entry) { return dig_text(entry, "versionRef.name") == name; };
+    if (std::ranges::any_of(dig_items(facts.cluster, "spec.addons"), names_it)) continue;
+    const auto own = name + "-" + reconcile::hash_of(request.name_space + "/" + request.args.name).substr(0, 5);
+    for (auto& entry : request.addons)
+      if (names_it(entry)) entry["versionRef"]["name"] = own;
+    version["metadata"]["name"] = own;
+  }
+  return request;
+}
+
+int print_for_git(const CatalogOptions& given, const ClusterRequest& asked, const MetaFacts& facts, std::ostream& out, std::ostream& err) {
+  const auto request = with_unshared_addons(asked, facts);
+  auto objects = cluster_objects(request);
+  const auto differences = existing_differences(objects.cluster, facts);
+  // Whoever applies what is printed loses no later edit.
+  if (differences.empty() && !facts.cluster.is_null()) objects.cluster["spec"] = dig(facts.cluster, "spec");
+  print_creation_notes(request, facts, err);
+  if (!given.lock.empty() || says_source(given) || !given.ca_file.empty())
+    err << "Note: the Cluster has only the number of its version. To give it packages with these flags of the catalog, first run `kubectl "
+           "endstate catalog add "
+        << request.args.source.version << "` with them, or keep what its -o yaml prints in Git.\n";
+  if (request.args.expose == "NodePort" && !request.endpoint.contains("port") && !facts.has_node_port_address)
+    err << "Note: without a port in --endpoint, the Cluster gets node ports only if `bootstrap` has made the meta cluster.\n";
+  for (const auto& lines : {meta_obstacles(request, facts), differences})
+    for (const auto& line : lines) err << "Warning: " << plain(line) << "\n";
+  out << yaml_stream(with_addon_versions(request, objects));
   return exit_code::good;
 }
 
@@ -172,13 +194,12 @@ class CreationWatch {
 
  private:
   Result<CreationProgress> look() const {
-    const auto set_name = args_.name + "-workers";
+    const auto set_name = args_.name + "-" + created_pool;
     const auto cluster = get_json(s_.client, resource_of<v1alpha1::Cluster>, s_.name_space, args_.name);
     if (!cluster) return reconcile::fail(cluster.error());
     const auto set = get_json(s_.client, resource_of<v1alpha1::MachineSet>, s_.name_space, set_name);
     if (!set) return reconcile::fail(set.error());
-    if (cluster->is_null() || set->is_null())
-      return reconcile::fail({Code::not_found, "the Cluster or its MachineSet was deleted", {}, "NotFound"});
+    if (cluster->is_null()) return reconcile::fail({Code::not_found, "the Cluster was deleted", {}, "NotFound"});
     const auto machines =
         list_json(s_.client, resource_of<v1alpha1::Machine>, s_.name_space, std::string(v1alpha1::label::set_name) + "=" + set_name);
     if (!machines) return reconcile::fail(machines.error());
@@ -239,37 +260,47 @@ int finish_creation(const Session& s, const ClusterRequest& request, Interruptio
 
 }  // namespace
 
-int print_cluster_unchecked(const CreateClusterArgs& args, const OwnAddons& own, const std::string& name_space, std::ostream& out,
+int print_cluster_unchecked(const CreateClusterArgs& args, MakeAddons make_addons, const std::string& name_space, std::ostream& out,
                             std::ostream& err) {
-  if (args.expose.empty()) return report_catalog_error({Code::invalid, add_expose}, err);
-  const auto request = checked_cluster_request(args, own, name_space);
+  const auto request = checked_cluster_request(nullptr, args, make_addons, name_space);
   if (!request) return report_catalog_error(request.error(), err);
-  err << "Warning: there is no kubeconfig, so nothing was checked against a meta cluster, not even the ranges of pods and Services.\n";
-  return print_creation_plan(*request, {}, out, err);
+  err << "Warning: there is no kubeconfig, so nothing was checked against a meta cluster.\n";
+  return print_for_git(args.source, *request, {}, out, err);
 }
 
-int run_create_cluster(const Session& s, const CreateClusterArgs& args, const OwnAddons& own, Interruption& interruption) {
-  const auto exposed = with_node_ports(s.client, s.name_space, args);
-  const auto request = exposed ? checked_cluster_request(*exposed, own, s.name_space) : reconcile::fail(exposed.error());
-  if (!request) return report_catalog_error(request.error(), s.err);
+int run_create_cluster(const Session& s, const CreateClusterArgs& args, MakeAddons make_addons, Interruption& interruption) {
+  const auto request = checked_cluster_request(&s.client, args, make_addons, s.name_space);
+  if (!request) return request.error().code == Code::invalid ? report_catalog_error(request.error(), s.err) : s.fail(request.error());
   const auto facts = read_meta_facts(s.client, *request);
   if (!facts) return s.fail(facts.error());
-  if (args.delivery == Delivery::yaml) return print_creation_plan(*request, *facts, s.out, s.err);
+  if (args.delivery == Delivery::yaml) return print_for_git(args.source, *request, *facts, s.out, s.err);
 
-  auto plan = plan_creation(*request, *facts, s.err);
-  if (plan.no_packages) plan.obstacles.push_back(plan.no_packages->message);
-  if (facts->installed == true) {
-    const auto refusals = refusals_to_create(s.client, plan.objects);
-    if (!refusals) return s.fail(refusals.error());
-    plan.obstacles.insert(plan.obstacles.end(), refusals->begin(), refusals->end());
+  auto obstacles = meta_obstacles(*request, *facts);
+  const auto add = [&](const std::vector<std::string>& lines) { obstacles.insert(obstacles.end(), lines.begin(), lines.end()); };
+  auto source = request->args.source;
+  source.check = source.check && obstacles.empty();  // the files of a mirror are large
+  const auto version = own_version(args.source, source, *facts, s.err);
+  if (!version) obstacles.push_back(version.error().message);
+  auto cluster = cluster_objects(*request);
+  std::vector<Json> objects;
+  if (version && *version) {
+    objects = (*version)->objects();
+    if (!is_found_by_number(s.client, objects.back(), *facts))
+      cluster.cluster["spec"]["packageVersion"]["name"] = dig(objects.back(), "metadata.name");
   }
-  if (exposed->expose == "NodePort" && facts->cluster.is_null())
-    for (auto& line : node_port_refusals(s.client, *request)) plan.obstacles.push_back(std::move(line));
-  if (!plan.obstacles.empty())
-    return report_catalog_error({Code::conflict, "nothing was created:\n- " + join_with(plan.obstacles, "\n- ")}, s.err);
+  add(existing_differences(cluster.cluster, *facts));
+  for (auto& object : with_addon_versions(*request, cluster)) objects.push_back(std::move(object));
+  if (facts->installed == true) {
+    const auto refusals = refusals_to_create(s.client, objects);
+    if (!refusals) return s.fail(refusals.error());
+    add(*refusals);
+  }
+  if (has_node_ports(*request, *facts) && facts->cluster.is_null()) add(node_port_refusals(s.client, *request));
+  if (!obstacles.empty()) return report_catalog_error({Code::conflict, "nothing was created:\n- " + join_with(obstacles, "\n- ")}, s.err);
 
-  print_creation_notes(*request, *facts, plan.choices, s.err);
-  for (const auto& object : plan.objects)
+  print_creation_notes(*request, *facts, s.err);
+  if (args.delivery == Delivery::create) store_source(s.client, request->args.source, s.err);
+  for (const auto& object : objects)
     if (const auto made = create_missing(s.client, object, args.delivery, s.out); !made)
       return s.fail(made.error().message + "; run the same command again to go on", exit_code::server);
   return args.delivery == Delivery::create ? finish_creation(s, *request, interruption) : exit_code::good;

@@ -3,9 +3,9 @@
 #include <charconv>
 
 #include "reconcile/parse/yaml.hpp"
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/hosts/input.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 

@@ -1,7 +1,7 @@
 // Installs and upgrades the Helm release `endstate` with the program helm, and with the chart that is a part of this plugin.
 #pragma once
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/client/client.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 

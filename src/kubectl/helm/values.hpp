@@ -1,6 +1,6 @@
 // The values of endstate's chart. Pure.
 #pragma once
-#include "src/kubectl/objects/fields.hpp"
+#include "src/catalog/fields.hpp"
 
 namespace endstate::kubectl {
 

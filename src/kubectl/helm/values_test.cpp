@@ -4,6 +4,7 @@
 
 #include "reconcile/tls/base64.hpp"
 
+using namespace endstate;
 using namespace endstate::kubectl;
 
 TEST_CASE("of the values in a backup, only those that somebody has chosen are restored", "[kubectl]") {

@@ -13,7 +13,6 @@ reconcile::Result<std::string> find_image_archive(const std::string& given, std:
 // Returns the path of a program that is installed with this plugin, or else its name.
 std::string installed_program(const std::string& name);
 
-std::string_view own_architecture();                                     // a GOARCH
-inline constexpr const char* architecture_label = "kubernetes.io/arch";  // of a Host that was enrolled over ssh
+std::string_view own_architecture();  // a GOARCH
 
 }  // namespace endstate::kubectl

@@ -9,6 +9,7 @@
 #include "apis/v1alpha1/identity.hpp"
 #include "controllers/common/twins.hpp"
 #include "controllers/enrolment/token_life.hpp"
+#include "controllers/model/catalog.hpp"
 #include "reconcile/json/bounds.hpp"
 #include "reconcile/transport/url.hpp"
 #include "src/common/architecture.hpp"
@@ -62,6 +63,13 @@ struct EnrolJob {
 
   std::string name() const { return host->metadata.name.str(); }
 };
+
+// Returns "" if there is none that can be read, and written into the agent's configuration.
+std::string mirror_of_installation(Client& client) {
+  const auto stored = client.get<reconcile::ConfigMap>(v1alpha1::system_namespace, catalog_config_map);
+  const auto mirror = stored ? source_in(**stored).mirror : "";
+  return mirror.starts_with("http") && mirror.find_first_of("\"\\ @\r\n") == std::string::npos ? mirror : "";
+}
 
 // Enrols several Hosts at a time, on one thread: each round moves every job as far as it can go without waiting.
 class Enroller {
@@ -201,8 +209,9 @@ class Enroller {
       s_.err << "warning: the token of " << job.name() << " is only " << until << ": is the operator older than this plugin?\n";
     auto text = enrolment_text(*job.host, token, args_, credentials_, ca_pem_).value();
     if (setup_.form != EnrolForm::token)
-      text = setup_script({job.name(), v1alpha1::identity_of(job.host->metadata).str(), text, now, expires, job.host->spec.address.str()},
-                          setup_, bundles_.at(job.arch));
+      text = setup_script(
+          {job.name(), v1alpha1::identity_of(job.host->metadata).str(), text, now, expires, job.host->spec.address.str(), stored_mirror_},
+          setup_, bundles_.at(job.arch));
     if (setup_.form == EnrolForm::ssh) return start_ssh(job, text);
     if (setup_.form == EnrolForm::cloud_init) {
       text = cloud_config(text);
@@ -242,7 +251,7 @@ class Enroller {
     if (!failure) return refuse(job, "ssh hasn't ended within " + std::to_string(longest_ssh_run.count()) + " minutes");
     if (!failure->empty()) return refuse(job, *failure);
     if (const auto labelled = label_architecture(job); !labelled)
-      s_.err << job.name() << ": warning: it lacks the label " << architecture_label << ": " << labelled.error().message << "\n";
+      s_.err << job.name() << ": warning: it lacks the label " << v1alpha1::label::architecture << ": " << labelled.error().message << "\n";
     wait_for(job, EnrolJob::awaits_condition, args_.timeout);
   }
   bool has_given_bundle() const { return !setup_.agent.empty() || !setup_.agent_url.empty(); }
@@ -263,7 +272,8 @@ class Enroller {
   }
   Result<std::string> label_architecture(const EnrolJob& job) const {
     if (has_given_bundle() && setup_.arch.empty()) return std::string();
-    return patch_host(s_, *job.host, R"({"metadata":{"labels":{")" + std::string(architecture_label) + R"(":")" + job.arch + R"("}}})");
+    return patch_host(s_, *job.host,
+                      R"({"metadata":{"labels":{")" + std::string(v1alpha1::label::architecture) + R"(":")" + job.arch + R"("}}})");
   }
   // The next command, or this one again, must find the Host enrolled.
   void look_at_host(EnrolJob& job) {
@@ -284,6 +294,7 @@ class Enroller {
   int code_ = exit_code::good;
   bool has_got_token_ = false;
   bool gives_up_ = false;  // the other Hosts would fail for the same cause
+  const std::string stored_mirror_ = mirror_of_installation(s_.client);
 };
 
 Result<std::vector<Ref<v1alpha1::Host>>> named_hosts(const Session& s, const EnrolArgs& args) {

@@ -12,11 +12,12 @@
 namespace endstate::kubectl {
 namespace {
 
-std::string allowed_urls(const SetupArgs& args) {
+std::string allowed_urls(const SetupArgs& args, const std::string& stored_mirror) {
   std::vector<std::string> urls{args.mirror};
   if (args.mirror.empty())
     urls = {"https://dl.k8s.io/", "https://github.com/containerd/containerd/releases/", "https://github.com/opencontainers/runc/releases/",
             "https://github.com/containernetworking/plugins/releases/"};
+  if (args.mirror.empty() && !stored_mirror.empty()) urls.push_back(stored_mirror);
   urls.insert(urls.end(), args.allow_urls.begin(), args.allow_urls.end());
   std::string out;
   for (const auto& url : urls) out.append(out.empty() ? "[\"" : ", \"").append(url).append(url.ends_with('/') ? "\"" : "/\"");
@@ -38,14 +39,6 @@ std::string epoch_seconds(reconcile::WallTime time) {
 
 }  // namespace
 
-std::string sh_assignment(std::string_view name, std::string_view value) {
-  std::string out = std::string(name) + "='";
-  for (const char c : value) out.append(c == '\'' ? "'\\''" : std::string(1, c));
-  return out + "'\n";
-}
-
-std::string_view script_body(std::string_view embedded) { return embedded.substr(embedded.find("#!")); }
-
 AgentBundle embedded_bundle(std::string_view bytes) {
   AgentBundle out;
   std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
@@ -66,7 +59,7 @@ std::string setup_script(const SetupTarget& target, const SetupArgs& args, const
   out += sh_assignment("enrolment", std::string_view(target.enrolment).substr(0, target.enrolment.find('\n')));
   out += sh_assignment("made", epoch_seconds(target.made)) + sh_assignment("expires", epoch_seconds(target.expires));
   out += sh_assignment("keeps_allowed", args.mirror.empty() && args.allow_urls.empty() ? "yes" : "");
-  out += sh_assignment("allowed", allowed_urls(args)) + sh_assignment("skipped", skipped);
+  out += sh_assignment("allowed", allowed_urls(args, target.stored_mirror)) + sh_assignment("skipped", skipped);
   out += sh_assignment("patience", args.form == EnrolForm::cloud_init ? "180" : "0");
   out += sh_assignment("agent_url", args.agent_url) + sh_assignment("agent_sha256", bundle.sha256);
   out += sh_assignment("address", target.address) + sh_assignment("is_member", args.for_control_plane ? "yes" : "");

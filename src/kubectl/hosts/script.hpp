@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "reconcile/base/time.hpp"
+#include "src/catalog/shell_text.hpp"
 #include "src/kubectl/args/hosts_args.hpp"
 
 namespace endstate::kubectl {
@@ -19,11 +20,10 @@ struct SetupTarget {
   std::string enrolment;  // of enrolment_text()
   reconcile::WallTime made, expires;
   std::string address{};
+  std::string stored_mirror{};  // the installation's, which is allowed beside the publishers unless --mirror is given
 };
 std::string setup_script(const SetupTarget& target, const SetupArgs& args, const AgentBundle& bundle,
                          std::string_view work = "main");  // it may use the functions of setup.sh
-std::string sh_assignment(std::string_view name, std::string_view value);
-std::string_view script_body(std::string_view embedded);  // from "#!" on
 
 // Returns what `uname -m` prints on a host whose script has failed because the bundle is for another processor; else "".
 std::string machine_that_refused(std::string_view failure);

@@ -8,6 +8,7 @@
 
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/parse/yaml.hpp"
+#include "reconcile/parse/yaml_manifests.hpp"
 #include "src/kubectl/input/kinds.hpp"
 
 namespace endstate::kubectl {
@@ -62,7 +63,7 @@ Result<void> take(const json& object, const std::string& where, const reconcile:
 
 Result<void> read(std::istream& in, const std::string& where, std::vector<ManifestDocument>& out) {
   const std::string text((std::istreambuf_iterator<char>(in)), std::istreambuf_iterator<char>());
-  const auto documents = reconcile::yaml_documents(text);
+  const auto documents = reconcile::yaml_manifests(text);
   if (!documents) return fail(Code::invalid, where + ": " + documents.error().message);
   for (const auto& d : *documents)
     if (auto done = take(json::parse(d.json, nullptr, false), where, d, out); !done) return done;

@@ -36,7 +36,7 @@ TEST_CASE("a mistyped kind or apiVersion is an error that names what was meant, 
     CHECK_THAT(manifests_in("{apiVersion: v1, kind: List, items: [" + object + "]}"), says);
   }
   CHECK_THAT(manifests_in(object_of_kind(ours, "Deployment")),
-             Catch::Contains("its kinds are Cluster, ClusterPackageVersion, AddonVersion, MachineSet"));
+             Catch::Contains("its kinds are Cluster, ClusterClass, ClusterPackageVersion, AddonVersion, MachineSet"));
   CHECK_THAT(manifests_in(object_of_kind(ours, "")), Catch::Contains("the kind is missing"));
 }
 
@@ -55,4 +55,21 @@ TEST_CASE("odd spaces in a manifest that parses are named, unless they are in a 
   CHECK_THAT(manifests_in("---\n\uFEFF" + head), Catch::StartsWith("standard input: line 2, column 1: a byte order mark"));
   CHECK_THAT(manifests_in(head + "spec:\n  address: x\u200b\n"), Catch::StartsWith("Hostline 6, column 13: a zero-width space"));
   CHECK(manifests_in("\uFEFF" + head + "  annotations:\n    note: it has 5\u00a0TB\n") == "Host;");
+}
+
+TEST_CASE("manifests are read as kubectl reads them", "[manifests]") {
+  std::istringstream in(object_of_kind("v1", "Pod") + R"(
+---
+apiVersion: v1
+kind: Pod
+metadata: {name: a, name: b}
+a: &usual {mode: 0400, enabled: no}
+b: {<<: *usual, enabled: On}
+c: [1_000, 089, 0x1F, -0b11, 0, 0.5, "no", 1.2.3, 10.0.0.0/8, 5m, 2027-01-05]
+)");
+  const auto all = endstate::kubectl::read_manifests({"-"}, in).value();
+  REQUIRE(all.size() == 2);
+  CHECK(all[1].name == "b");
+  CHECK_THAT(all[1].json, Catch::Contains(R"("a":{"enabled":false,"mode":256})") && Catch::Contains(R"("b":{"enabled":true,"mode":256})"));
+  CHECK_THAT(all[1].json, Catch::Contains(R"("c":[1000,89,31,-3,0,0.5,"no","1.2.3","10.0.0.0/8","5m","2027-01-05"])"));
 }

@@ -6,7 +6,7 @@
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/parse/yaml.hpp"
 #include "reconcile/tls/base64.hpp"
-#include "src/kubectl/catalog/templates.hpp"
+#include "src/catalog/templates.hpp"
 #include "src/kubectl/kubeadm/embedded.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/resources.hpp"

@@ -5,7 +5,7 @@
 #include "apis/v1alpha1/secret_files.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/tls/base64.hpp"
-#include "src/kubectl/catalog/kubeadm_packages.hpp"
+#include "src/catalog/kubeadm_packages.hpp"
 #include "src/kubectl/create/cluster_objects.hpp"
 
 namespace endstate::kubectl {

@@ -1,6 +1,6 @@
 // The objects of a cluster that kubeadm has made, as `adopt` and `bootstrap` both write them. Pure.
 #pragma once
-#include "src/kubectl/objects/fields.hpp"
+#include "src/catalog/fields.hpp"
 
 namespace endstate::kubectl {
 

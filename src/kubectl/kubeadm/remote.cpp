@@ -5,9 +5,9 @@
 #include <thread>
 
 #include "reconcile/tls/base64.hpp"
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/hosts/ssh.hpp"
 #include "src/kubectl/hosts/ssh_login.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 namespace {

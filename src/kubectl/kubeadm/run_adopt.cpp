@@ -9,6 +9,7 @@
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/tls/base64.hpp"
 #include "src/kubectl/catalog/run.hpp"
+#include "src/kubectl/catalog/source.hpp"
 #include "src/kubectl/client/kubeconfig.hpp"
 #include "src/kubectl/client/phases.hpp"
 #include "src/kubectl/hosts/bundle.hpp"
@@ -20,6 +21,7 @@
 #include "src/kubectl/kubeadm/run.hpp"
 #include "src/kubectl/kubeadm/watch.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/clusters.hpp"
 #include "src/kubectl/objects/resources.hpp"
 #include "src/kubectl/text/text.hpp"
 
@@ -227,6 +229,7 @@ class Adopter {
       (*secret)["metadata"].update({{"name", kubeconfig_name()}, {"namespace", s_.name_space}});
       if (const auto applied = apply_json(s_.client, *secret); !applied) return again(applied.error());
     }
+    if (const auto source = checked_options({.mirror = args_.setup.mirror})) store_source(s_.client, *source, s_.err);
     for (const auto* object : {&plan_.objects.budget, &plan_.objects.cluster, &plan_.objects.policy})
       if (const auto made = create(*object); !made) return again(made.error());
     return watch_.until_connected(args_.cluster);
@@ -263,8 +266,7 @@ class Adopter {
     if (!set) return fail(set.error());
     const auto wanted = adopted_replicas(*hosts, name);
     if (wanted <= api::replicas(**set)) return {};
-    const auto patched = patch_json(s_.client, resource_of<api::MachineSet>, s_.name_space, name, {{"spec", {{"replicas", wanted}}}});
-    return patched ? Result<void>() : fail(patched.error());
+    return scale_set(s_.client, s_.name_space, name, wanted);
   }
 
   int enrol() {

@@ -7,6 +7,7 @@
 #include "src/kubectl/kubeadm/run.hpp"
 #include "src/kubectl/kubeadm/watch.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/clusters.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {
@@ -73,14 +74,13 @@ Result<void> shrink_sets(const Session& s, const std::string& cluster) {
   }
   for (const auto& [name, counts] : sets) {
     if (!counts.second) continue;
+    const auto set = s.client.get<api::MachineSet>(s.name_space, name).value_or(nullptr);
+    const bool goes = counts.first == 0 && !(set && set->metadata.labels.has(api::label::pool));  // a pool's set would be made again
     // The policy that protects a set of members may not have seen the edit of its Cluster yet.
-    if (counts.first == 0)
+    if (goes)
       (void)patch_json(s.client, resource_of<api::MachineSet>, s.name_space, name, annotating("endstate.dev/confirm-delete", "true"));
-    reconcile::Call call{
-        .verb = reconcile::Verb::remove, .resource = &resource_of<api::MachineSet>, .name_space = s.name_space, .name = name};
-    const auto done = counts.first == 0 ? s.client.send(std::move(call)).map([](const auto&) { return Json(); })
-                                        : patch_json(s.client, resource_of<api::MachineSet>, s.name_space, name,
-                                                     {{"spec", {{"replicas", counts.first}}}});
+    const auto done = goes ? delete_object(s.client, resource_of<api::MachineSet>, s.name_space, name)
+                           : scale_set(s.client, s.name_space, name, counts.first);
     if (!done && done.error().code != Code::not_found) return fail(done.error());
   }
   return {};

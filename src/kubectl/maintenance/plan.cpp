@@ -4,8 +4,8 @@
 
 #include "apis/v1alpha1/kubeadm.hpp"
 #include "controllers/common/maintenances.hpp"
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/client/plain.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 namespace {

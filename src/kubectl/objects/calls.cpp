@@ -2,6 +2,7 @@
 
 #include <stdexcept>
 
+#include "apis/v1alpha1/names.hpp"
 #include "controllers/cluster/addons/kinds.hpp"
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/untrusted.hpp"
@@ -119,6 +120,7 @@ void print_unstored(Client& client, std::ostream& out) {
     auto& meta = object["metadata"];
     for (const char* key : {"uid", "resourceVersion", "generation", "creationTimestamp", "managedFields", "finalizers"}) meta.erase(key);
     if (meta.contains("annotations")) meta["annotations"].erase("kubectl.kubernetes.io/last-applied-configuration");
+    if (meta.contains("annotations")) meta["annotations"].erase(std::string(v1alpha1::annotation::resolved));
     manifests.push_back(std::move(object));
   }
   out << yaml_stream(manifests);

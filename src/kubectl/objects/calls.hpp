@@ -2,9 +2,9 @@
 #pragma once
 #include <ostream>
 
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/args/cluster_args.hpp"
 #include "src/kubectl/client/client.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 

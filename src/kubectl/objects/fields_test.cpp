@@ -1,9 +1,10 @@
-#include "src/kubectl/objects/fields.hpp"
+#include "src/catalog/fields.hpp"
 
 #include <catch2/catch.hpp>
 
 #include "reconcile/parse/yaml.hpp"
 
+using namespace endstate;
 using namespace endstate::kubectl;
 
 TEST_CASE("a field that is missing or has another type is read as empty", "[catalog]") {

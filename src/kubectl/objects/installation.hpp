@@ -9,11 +9,10 @@
 namespace endstate::kubectl {
 
 inline constexpr const char* operator_deployment = "endstate-operator";
-inline constexpr const char* meta_cluster_name = "meta";                            // the Cluster that `bootstrap` makes
+inline constexpr const char* meta_cluster_name = v1alpha1::meta_cluster_name.data();
 inline constexpr const char* meta_package_prefix = "meta-";                         // of its packages
 inline constexpr const char* bootstrap_repository = "localhost/endstate-operator";  // of the image that it copies to the members
 inline constexpr const char* values_secret = "endstate-values";                     // the chart writes its values into it
-inline constexpr const char* plane_priority_class = "endstate-control-plane";       // of the chart
 
 inline bool is_the_meta_cluster(const Json& cluster) {
   return dig_text(cluster, "spec.controlPlane.type") != "Hosted" && dig(cluster, "spec.controlPlane.kubeconfigSecret").is_null();

@@ -1,6 +1,6 @@
 // Reads the maintenances of a Host that is JSON.
 #pragma once
-#include "src/kubectl/objects/fields.hpp"
+#include "src/catalog/fields.hpp"
 
 namespace endstate::kubectl {
 

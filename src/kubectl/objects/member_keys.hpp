@@ -3,7 +3,7 @@
 #include <map>
 #include <string>
 
-#include "src/kubectl/objects/fields.hpp"
+#include "src/catalog/fields.hpp"
 
 namespace endstate::kubectl {
 

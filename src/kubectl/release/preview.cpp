@@ -2,6 +2,7 @@
 
 #include <memory>
 
+#include "controllers/channel/number.hpp"
 #include "controllers/model/control_plane.hpp"
 #include "src/kubectl/text/text.hpp"
 
@@ -107,6 +108,23 @@ void assume_observed(World& world, channel::ChannelSnapshot& s) {
   }
 }
 
+// Looks up what the release's number stands for, as the operator would. Returns why that isn't possible, or "".
+std::string assume_resolved(channel::ChannelSnapshot& s) {
+  const auto number = channel::unresolved_number(*s.channel);
+  if (number.empty()) return {};
+  reconcile::Plan unused;
+  auto found = channel::resolve_number(s, unused);
+  if (found.problem) return found.problem->message;
+  if (!found.release)
+    return "Kubernetes " + number +
+           " isn't stored yet. endstate adds it before the release begins; to do that now: kubectl endstate catalog add " + number;
+  auto copy = std::make_shared<api::ReleaseChannel>(*s.channel);
+  copy->status.resolved = std::move(found.release);
+  complete(*copy);
+  s.channel = std::move(copy);
+  return {};
+}
+
 std::string time_text(const std::optional<seconds>& time) {
   return !time ? "-" : time->count() == 0 ? "now" : "+" + reconcile::format_duration(*time);
 }
@@ -116,12 +134,19 @@ std::string time_text(const std::optional<seconds>& time) {
 Result<channel::ChannelPreview> preview_release(Client& client, const Ref<api::ReleaseChannel>& wanted, const Overrides& files,
                                                 std::optional<seconds> machine_time, std::vector<std::string>& notes) {
   channel::ChannelSnapshot s{.name = wanted->metadata.name, .channel = wanted, .now = std::chrono::floor<seconds>(client.now())};
-  for (const auto& read : {read_all(client, files, s.clusters), read_all(client, files, s.sets), read_all(client, files, s.packages),
-                           read_all(client, files, s.control_planes),
-                           wanted->spec.release.addons.empty() ? Result<void>() : read_all(client, files, s.addons)})
+  for (const auto& read :
+       {read_all(client, files, s.clusters), read_all(client, files, s.sets), read_all(client, files, s.packages),
+        read_all(client, files, s.control_planes), wanted->spec.release.class_ref ? read_all(client, files, s.classes) : Result<void>(),
+        wanted->spec.release.addons.empty() ? Result<void>() : read_all(client, files, s.addons)})
     if (!read) return reconcile::fail(read.error());
   std::erase_if(s.clusters, [&](const auto& c) { return !c->spec.channel_ref || !(c->spec.channel_ref->name == s.name); });
-  World observer(client, files), world(client, files);
+  if (const auto why = assume_resolved(s); !why.empty())
+    return channel::ChannelPreview{.channel = s.name, .release = wanted->spec.release.id, .why = why};
+  if (wanted->spec.release.class_ref) notes.emplace_back("what the release's class changes, and the time that this takes, isn't counted");
+  auto assumed = files;
+  auto& channels = std::get<std::vector<Ref<api::ReleaseChannel>>>(assumed.lists);
+  std::ranges::replace(channels, wanted, s.channel);
+  World observer(client, assumed), world(client, assumed);
   assume_observed(observer, s);
   auto out = channel::preview_channel(s, WorkEstimator(world, s, machine_time));
   notes.insert(notes.end(), world.notes().begin(), world.notes().end());
@@ -130,6 +155,7 @@ Result<channel::ChannelPreview> preview_release(Client& client, const Ref<api::R
 
 std::string release_preview_text(const channel::ChannelPreview& p, bool all) {
   std::string out = "ReleaseChannel " + p.channel.str() + ", release " + p.release.str() + (p.way_back ? ", a rollback" : "") + "\n";
+  if (p.waves.empty() && !p.completes) return out + "It can't be previewed: " + plain(p.why) + "\n";
   std::vector<std::vector<std::string>> waves{{"WAVE", "BEGINS", "ENDS", "APPROVALS"}};
   for (const auto& w : p.waves) waves.push_back({w.name.str(), time_text(w.begin), time_text(w.end), plain(w.approvals)});
   std::vector<std::vector<std::string>> clusters{{"CLUSTER", "WAVE", "BEGINS", "HAS IT", "MACHINES", "HELD BY"}};

@@ -54,6 +54,7 @@ TEST_CASE("undo restores the last complete release in the caller's name", "[kube
   CHECK_THAT(decision.notes.at(0), Contains("revert the change in Git"));
   CHECK(decide_undo({.release = "1.33.2"}, *f.s.channel, "carol", {}).what == What::refused);
   CHECK(decide_undo({}, *released().s.channel, "carol", {}).what == What::refused);
+  CHECK(restoring_release(*f.s.channel, {.release = {.id = "a", .cluster_class = "team"}}, "carol").class_ref.value().name == "team");
 }
 
 TEST_CASE("fleet counts what machines run, and no cell of its CSV is a formula", "[kubectl][release]") {

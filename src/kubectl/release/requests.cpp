@@ -131,6 +131,7 @@ api::ChannelRelease restoring_release(const api::ReleaseChannel& channel, const 
                               .packages = to.release.packages};
   release.addons = to.release.addons;
   if (!to.release.control_plane.empty()) release.control_plane = {{to.release.control_plane}};
+  if (!to.release.cluster_class.empty()) release.class_ref = {to.release.cluster_class};
   return release;
 }
 

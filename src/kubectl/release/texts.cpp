@@ -28,6 +28,7 @@ std::string awaited_in(const api::ReleaseChannel& channel, const api::WaveStatus
 
 std::string versions_text(const api::ReleaseContent& release) {
   std::string out = release.control_plane.empty() ? "" : "control plane " + release.control_plane.str();
+  if (!release.cluster_class.empty()) out.append(out.empty() ? "" : ", ").append("class ").append(release.cluster_class.view());
   for (const auto* slots : {&release.packages, &release.addons})
     for (const auto& slot : *slots) out.append(out.empty() ? "" : ", ").append(slot.version_ref.name.view());
   return out;

@@ -2,6 +2,7 @@
 
 #include <catch2/catch.hpp>
 
+using namespace endstate;
 using namespace endstate::kubectl;
 
 namespace {

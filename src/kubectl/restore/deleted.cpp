@@ -5,6 +5,7 @@
 #include "src/kubectl/backup/meta.hpp"
 #include "src/kubectl/copy/jobs.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/clusters.hpp"
 #include "src/kubectl/objects/resources.hpp"
 #include "src/kubectl/restore/follow.hpp"
 #include "src/kubectl/restore/hosts.hpp"
@@ -36,20 +37,50 @@ Result<SavedState> state_beside(const OpenedTarget& opened, const BackupIndex& i
   return SavedState({});
 }
 
+// An upgrade that was under way doesn't go on by itself. `version` is the one that the control plane ran.
+void keep_version(Json& cluster, const Json& version) {
+  const auto name = dig_text(cluster, "status.controlPlane.packageVersion"), number = dig_text(version, "spec.kubernetesVersion");
+  if (dig(cluster, "spec.packageVersion").contains("name")) cluster["spec"]["packageVersion"]["name"] = name;
+  if (!dig(cluster, "spec").contains("kubernetesVersion") || number.empty()) return;
+  cluster["spec"]["kubernetesVersion"] = number;
+  cluster["status"]["resolved"]["kubernetesVersion"] = number;
+  cluster["status"]["resolved"]["packageVersion"] = name;
+}
+
+// Returns those of the Cluster's class, add-ons and packages of pools that the state has, with what they name.
+std::set<StateReference> versions_in(const SavedState& state, const Json& cluster, const Json& version) {
+  std::set<StateReference> used{{"ClusterClass", "", dig_text(cluster, "status.resolved.class")}}, out;
+  for (const auto& addon : dig_items(cluster, "spec.addons")) used.insert({"AddonVersion", "", dig_text(addon, "versionRef.name")});
+  for (const auto& pool : dig_items(cluster, "spec.workers")) {
+    for (const auto& name : split_at(annotation_in(version, v1alpha1::annotation::machine_packages), ','))
+      used.insert({"MachinePackageVersion", "", name});
+    for (const auto& slot : dig_items(pool, "packages")) used.insert({"MachinePackageVersion", "", dig_text(slot, "versionRef.name")});
+  }
+  for (const std::string kind : {"ClusterClass", "AddonVersion", "MachinePackageVersion", "Secret"})
+    for (const auto& object : state.all(kind)) {
+      if (!used.contains(reference_to(object))) continue;
+      out.insert(reference_to(object));
+      for (const auto& one : references_of(object))
+        if (kind == "MachinePackageVersion")  // its Secrets are beside each Cluster
+          used.insert({one.kind, reference_to(cluster).name_space, one.name});
+        else
+          out.insert(one);
+    }
+  return out;
+}
+
 // Returns what must be created, in that order, and the Cluster last. The archive has its keys, and a state all else that it names.
 Result<std::vector<Json>> objects_to_undelete(Client& client, const OpenedArchive& archive, const SavedState& state) {
   auto cluster = parse_object(archive.objects.front());
-  const auto& package = dig(cluster, "status.controlPlane.packageVersion");
-  // An upgrade that was under way doesn't go on by itself.
-  if (dig(cluster, "spec.packageVersion").contains("name")) cluster["spec"]["packageVersion"]["name"] = package;
+  const StateReference package{"ClusterPackageVersion", "", dig_text(cluster, "status.controlPlane.packageVersion")};
+  auto version = get_json(client, *state_resource(package.kind), "", package.name);
+  if (!version) return fail(version.error());
+  for (const auto& saved : state.all(package.kind))
+    if (version->is_null() && reference_to(saved) == package) *version = saved;
+  keep_version(cluster, *version);
   auto named = references_of(cluster);
-  named.insert({"ClusterPackageVersion", "", dig_text(package, "")});
-  for (const auto& version : state.all("AddonVersion"))
-    for (const auto& addon : dig_items(cluster, "spec.addons"))
-      if (dig(addon, "versionRef.name") == dig(version, "metadata.name")) {
-        named.insert(reference_to(version));
-        named.merge(references_of(version));
-      }
+  named.insert(package);
+  named.merge(versions_in(state, with_effective_spec(cluster), *version));
   std::vector<Json> out;
   for (const auto* resource : state_resources())
     for (const auto& one : named) {
@@ -162,8 +193,9 @@ Result<void> finish_undeleting(const Session& s, const RestoreClusterArgs& args)
   if (const auto done = patch_json(s.client, *state_resource("Cluster"), s.name_space, args.cluster, annotating(undeleting_note, nullptr));
       !done)
     return fail(done.error());
-  s.out << "Cluster " << args.cluster
-        << " is restored. Apply its MachineSets again, and its budget and RepairPolicy if they went with it\n";
+  const bool has_pools = !dig_items(*cluster, "spec.workers").empty();
+  s.out << "Cluster " << args.cluster << (has_pools ? " is restored, and its pools get machines." : " is restored.") << " Apply its "
+        << (has_pools ? "other " : "") << "MachineSets again, and its budget and RepairPolicy if they went with it\n";
   return {};
 }
 

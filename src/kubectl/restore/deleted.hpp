@@ -1,11 +1,9 @@
 // Brings back what a Hosted Cluster had in the meta cluster before it was deleted, so that its etcd can be restored.
 #pragma once
+#include "controllers/topology/undeleting.hpp"
 #include "src/kubectl/client/session.hpp"
 
 namespace endstate::kubectl {
-
-// Annotation of such a Cluster until all is done: the name of the backup.
-inline constexpr std::string_view undeleting_note = "endstate.dev/undeleting";
 
 // Returns the name of its ClusterRestore. It can be repeated. A dry run only opens the backups.
 Result<std::string> undelete_cluster(const Session& session, const RestoreClusterArgs& args);

@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "apis/v1alpha1/restore.hpp"
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/client/session.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 

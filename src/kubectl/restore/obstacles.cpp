@@ -5,6 +5,7 @@
 #include "apis/v1alpha1/cluster_info.hpp"
 #include "controllers/common/network.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/clusters.hpp"
 #include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/objects/resources.hpp"
 
@@ -49,7 +50,8 @@ Result<std::int64_t> check_new_meta(Client& client, const SavedState& state) {
     return fail(Code::invalid, "this meta cluster has the " + reference_to(targets->front()).str() +
                                    ", and the restore brings its own. Its backups stay if you run: kubectl delete backuptarget " +
                                    dig_text(targets->front(), "metadata.name"));
-  for (const auto& cluster : state.all("Cluster")) {
+  for (const auto& saved : state.all("Cluster")) {
+    const auto cluster = with_effective_spec(saved);
     const auto name = dig_text(cluster, "spec.controlPlane.etcd.storage.storageClassName");
     const auto there = name.empty() ? Result<Json>(tl::in_place, true) : get_json(client, core_resource::storage_class, "", name);
     if (!there) return fail(there.error());

@@ -266,6 +266,11 @@ class MetaRestore {
     for (const auto& target : list_json(s_.client, *state_resource("BackupTarget"), "").value_or(std::vector<Json>()))
       if (annotation_in(target, v1alpha1::annotation::paused) == paused_for_bucket)
         left_.push_back(reference_to(target).str() + " stays paused: when you end that, it takes its bucket from the old meta cluster");
+    for (const auto& saved : state_->all("ClusterClass"))
+      if (const auto live = get_json(s_.client, *state_resource("ClusterClass"), "", dig_text(saved, "metadata.name"));
+          live && !live->is_null() && dig(*live, "spec") != dig(saved, "spec"))
+        left_.push_back(reference_to(saved).str() +
+                        " existed here with another spec: its Clusters keep the saved one, but new ones get this");
     for (const auto& installer : state_->all("CronJob"))
       left_.push_back(reference_to(installer).str() + " is restored without its ServiceAccount, rights and Secrets: apply them again");
     const auto hosts = s_.client.list<v1alpha1::Host>("").value_or(std::vector<Ref<v1alpha1::Host>>());

@@ -6,6 +6,7 @@
 #include "src/kubectl/backup/steps.hpp"
 #include "src/kubectl/restore/expectation.hpp"
 
+using namespace endstate;
 using namespace endstate::kubectl;
 namespace api = endstate::v1alpha1;
 

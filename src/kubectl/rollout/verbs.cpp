@@ -246,6 +246,12 @@ WriteDecision undo(const RolloutArgs& args, const api::MachineSet& set, const st
   if (to.template_ == present_template(set))
     return {What::nothing,
             name_of_set(set) + " has the template of revision " + std::to_string(to.number) + " (" + to.hash.str() + ") already"};
+  if (const auto pool = set.metadata.labels.get(api::label::pool); !pool.empty())
+    return {What::refused, name_of_set(set) + " has the template of the pool " + std::string(pool) + " of Cluster " +
+                               set.spec.cluster_name.str() +
+                               ": take the edit back there, in spec.workers, class or kubernetesVersion. `kubectl endstate diff " +
+                               name_of_set(set) + " --to-revision " + std::to_string(to.number) +
+                               "` shows what differs, and `rollout abort` takes back a rollout that is under way"};
   const auto restored = template_to_restore(set, to);
   if (!restored) return {What::refused, restored.error().message};
   reconcile::JsonPatch patch;

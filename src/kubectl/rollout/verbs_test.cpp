@@ -174,6 +174,15 @@ TEST_CASE("undo restores exactly the recorded template, and only if the set has 
   CHECK(decide_on(RolloutVerb::undo, set, args).message.find("1, 2") != std::string::npos);
 }
 
+TEST_CASE("undo of a pool's set says what to edit in its Cluster", "[verbs]") {
+  auto set = under_way();
+  set.spec.cluster_name = "prod";
+  set.metadata.labels.set("endstate.dev/pool", "general");
+  const auto decision = decide_on(RolloutVerb::undo, set);
+  CHECK(decision.what == What::refused);
+  CHECK_THAT(decision.message, Catch::Contains("the pool general of Cluster prod"));
+}
+
 TEST_CASE("undo to a rejected revision needs --force", "[verbs]") {
   auto set = complete();
   reject(set, "old");

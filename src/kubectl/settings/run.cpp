@@ -9,15 +9,34 @@
 #include "reconcile/transport/url.hpp"
 #include "src/kubectl/hosts/input.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/clusters.hpp"
 #include "src/kubectl/settings/earlier.hpp"
 
 namespace endstate::kubectl {
 namespace {
 
+constexpr std::chrono::seconds pool_patience{30};
+
+// The set of a pool may not have the pool's last edit yet.
+Json slots_of(const Json& set, const std::optional<StoredPool>& pool) {
+  if (!pool) return dig_items(set, "spec.template.spec.packages");
+  Json out = dig_items(pool->effective(), "packages");
+  for (const auto& slot : dig_items(set, "spec.template.spec.packages"))
+    if (const auto name = dig_text(slot, "name"); !is_slot_of_setting(name) && element_named(out, name) == nullptr) out.push_back(slot);
+  return out;
+}
+
+Json without_slot(const Json& slots, const std::string& name) {
+  auto rest = Json::array();
+  for (const auto& slot : slots)
+    if (dig_text(slot, "name") != name) rest.push_back(slot);
+  return rest;
+}
+
 class SettingsCommand {
  public:
-  SettingsCommand(const Session& s, const SettingsArgs& args, Json set)
-      : s_(s), args_(args), set_(std::move(set)), slot_(slot_of_setting(args)) {}
+  SettingsCommand(const Session& s, const SettingsArgs& args, Json set, std::optional<StoredPool> pool)
+      : s_(s), args_(args), set_(std::move(set)), pool_(std::move(pool)), slots_(slots_of(set_, pool_)), slot_(slot_of_setting(args)) {}
 
   int run(std::istream& in) {
     if (dig(present_slot(), "fromChannel") == true)
@@ -43,20 +62,20 @@ class SettingsCommand {
       s_.err << "Warning: what this installs can't be rolled back. A host is drained and rebooted only if it has to be.\n";
     if (args_.delivery == Delivery::yaml) {
       s_.out << yaml_stream(secret.is_null() ? std::vector<Json>{package} : std::vector<Json>{secret, package});
-      s_.err << "Add to the packages of the set, before the kubelet: {name: " << slot_ << ", versionRef: {name: " << name << "}}\n";
+      s_.err << "Add to the packages of " << (pool_ ? pool_->title() : "the set, before the kubelet") << ": {name: " << slot_
+             << ", versionRef: {name: " << name << "}}\n";
       return exit_code::good;
     }
     if (const auto made = create_missing(s_.client, package, args_.delivery, s_.out); !made) return s_.fail(made.error());
     if (const auto made = create_secret(secret); !made) return s_.fail(made.error());
-    return write_slots(with_slot(slots(), slot_, name));
+    return write_slots(with_slot(written_slots(), slot_, name), name);
   }
 
  private:
-  const Json& slots() const { return dig_items(set_, "spec.template.spec.packages"); }
+  const Json& written_slots() const { return pool_ ? dig_items(pool_->written(), "packages") : slots_; }
   Json present_slot() const {
-    for (const auto& slot : slots())
-      if (dig_text(slot, "name") == slot_) return slot;
-    return {};
+    const auto* slot = element_named(slots_, slot_);
+    return slot != nullptr ? *slot : Json();
   }
   const char* how() const {
     return args_.delivery == Delivery::dry_run_client   ? " (dry run)\n"
@@ -96,7 +115,7 @@ class SettingsCommand {
     }
     const auto cluster = get_json(s_.client, reconcile::resource_of<v1alpha1::Cluster>, s_.name_space, dig_text(set_, "spec.clusterName"));
     if (!cluster) return reconcile::fail(cluster.error());
-    input.cluster = *cluster;
+    input.cluster = with_effective_spec(*cluster);
     return {};
   }
 
@@ -135,54 +154,70 @@ class SettingsCommand {
   }
 
   int remove() const {
-    auto rest = Json::array();
     std::vector<std::string> names;
-    for (const auto& slot : slots()) {
-      names.push_back(dig_text(slot, "name"));
-      if (names.back() != slot_) rest.push_back(slot);
-    }
-    if (rest.size() == names.size()) return s_.fail("the set has no slot " + slot_ + "; it has " + join_with(names, ", "), exit_code::no);
+    for (const auto& slot : slots_) names.push_back(dig_text(slot, "name"));
+    if (present_slot().is_null()) return s_.fail("the set has no slot " + slot_ + "; it has " + join_with(names, ", "), exit_code::no);
+    if (pool_ && element_named(dig_items(pool_->cluster, "status.resolved.classSpec.workers.packages"), slot_) != nullptr)
+      return s_.fail("ClusterClass " + dig_text(pool_->cluster, "status.resolved.class") + " gives " + slot_ +
+                         " to all pools: give the Cluster a class without it",
+                     exit_code::no);
     const auto present = present_package();
     if (!present) return s_.fail(present.error());
     if (!is_slot_of_setting(slot_) || !dig(*present, "spec.install.artifacts").is_null())
       return s_.fail(slot_ + " is no setting that this command makes, and the nodes may need it: nothing was changed", exit_code::no);
     for (const auto& part : removed_by({.present = dig(*present, "spec")}, {.spec = {}})) s_.err << "note: this removes " << part << "\n";
-    return write_slots(rest);
+    return write_slots(without_slot(written_slots(), slot_), "");
   }
 
-  // The set's status changes all the time, so the patch tests the list and not the resourceVersion.
-  int write_slots(const Json& wanted) const {
-    const auto name = "machineset.endstate.dev/" + args_.set;
-    if (wanted == slots()) {
-      s_.out << name << " unchanged" << how();
-      return exit_code::good;
-    }
+  // The status changes all the time, so the patches test the list and not the resourceVersion.
+  Result<void> store_slots(const Json& wanted) const {
+    const bool is_dry = args_.delivery == Delivery::dry_run_server;
+    if (pool_) return write_pool_field(s_.client, *pool_, "packages", wanted.empty() ? Json() : wanted, is_dry);
     const char* path = "/spec/template/spec/packages";
     auto patch = Json::array();
-    if (!slots().empty()) patch.push_back({{"op", "test"}, {"path", path}, {"value", slots()}});
+    if (!slots_.empty()) patch.push_back({{"op", "test"}, {"path", path}, {"value", slots_}});
     patch.push_back({{"op", "add"}, {"path", path}, {"value", wanted}});
-    if (args_.delivery != Delivery::dry_run_client) {
-      const auto done =
-          s_.client.send({.verb = reconcile::Verb::json_patch,
-                          .resource = &reconcile::resource_of<v1alpha1::MachineSet>,
-                          .name_space = s_.name_space,
-                          .name = args_.set,
-                          .query = reconcile::encode_query(
-                              {{"fieldManager", field_manager}, {"dryRun", args_.delivery == Delivery::dry_run_server ? "All" : ""}}),
-                          .body = patch.dump()});
-      if (!done && done.error().cause == reconcile::Cause::failed_test)
-        return s_.fail("somebody has just edited the set's packages: run this again", exit_code::no);
-      if (!done) return s_.fail(done.error());
+    const auto done = s_.client.send({.verb = reconcile::Verb::json_patch,
+                                      .resource = &reconcile::resource_of<v1alpha1::MachineSet>,
+                                      .name_space = s_.name_space,
+                                      .name = args_.set,
+                                      .query = reconcile::encode_query({{"fieldManager", field_manager}, {"dryRun", is_dry ? "All" : ""}}),
+                                      .body = patch.dump()});
+    return done ? Result<void>() : reconcile::fail(done.error());
+  }
+
+  // Until the operator has passed the edit on, `rollout status` would report the rollout before it.
+  int await_set(const std::string& version) const {
+    for (const auto end = s_.client.mono() + pool_patience; s_.client.mono() < end; s_.client.sleep(std::chrono::milliseconds(250))) {
+      const auto set = get_json(s_.client, reconcile::resource_of<v1alpha1::MachineSet>, s_.name_space, args_.set);
+      if (!set) return s_.fail(set.error());
+      const auto* slot = element_named(dig_items(*set, "spec.template.spec.packages"), slot_);
+      if ((slot != nullptr ? dig_text(*slot, "versionRef.name") : "") == version) return exit_code::good;
     }
-    s_.out << name << " configured" << how();
-    if (args_.delivery == Delivery::create)
-      s_.err << "To follow it: kubectl endstate rollout status -n " << s_.name_space << " machineset/" << args_.set << "\n";
+    return s_.fail("the edit is stored, but the MachineSet doesn't have it yet: kubectl endstate describe -n " + s_.name_space +
+                       " cluster/" + dig_text(set_, "spec.clusterName") + " says why",
+                   exit_code::pending);
+  }
+
+  // `version` is what the slot is to have; empty: it is removed.
+  int write_slots(const Json& wanted, const std::string& version) const {
+    const bool changes = wanted != written_slots();
+    const auto done = changes && args_.delivery != Delivery::dry_run_client ? store_slots(wanted) : Result<void>();
+    if (!done && done.error().cause == reconcile::Cause::failed_test)
+      return s_.fail("somebody has just edited " + (pool_ ? pool_->title() : "the set's packages") + ": run this again", exit_code::no);
+    if (!done) return s_.fail(done.error());
+    s_.out << kubectl_name(pool_ ? pool_->cluster : set_) << (changes ? " configured" : " unchanged") << how() << std::flush;
+    if (args_.delivery != Delivery::create) return exit_code::good;
+    if (const int code = pool_ ? await_set(version) : exit_code::good; code != exit_code::good) return code;
+    if (changes) s_.err << "To follow it: kubectl endstate rollout status -n " << s_.name_space << " machineset/" << args_.set << "\n";
     return exit_code::good;
   }
 
   const Session& s_;
   const SettingsArgs& args_;
   const Json set_;
+  const std::optional<StoredPool> pool_;
+  const Json slots_;
   const std::string slot_;
 };
 
@@ -192,7 +227,9 @@ int run_settings(const Session& s, const SettingsArgs& args, std::istream& in) {
   auto set = get_json(s.client, reconcile::resource_of<v1alpha1::MachineSet>, s.name_space, args.set);
   if (!set) return s.fail(set.error());
   if (set->is_null()) return s.fail("namespace " + s.name_space + " has no MachineSet " + args.set, exit_code::no);
-  return SettingsCommand(s, args, *set).run(in);
+  const auto pool = pool_of_set(s.client, *set);
+  if (!pool) return s.fail(pool.error());
+  return SettingsCommand(s, args, *set, *pool).run(in);
 }
 
 }  // namespace endstate::kubectl

@@ -4,8 +4,8 @@
 
 #include "reconcile/base/result.hpp"
 #include "reconcile/base/time.hpp"
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/args/settings_args.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 

@@ -4,6 +4,7 @@
 
 #include "src/kubectl/settings/earlier.hpp"
 
+using namespace endstate;
 using namespace endstate::kubectl;
 using Catch::Contains;
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "src/kubectl/objects/fields.hpp"
+#include "src/catalog/fields.hpp"
 
 namespace endstate::kubectl {
 

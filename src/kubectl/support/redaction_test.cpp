@@ -4,6 +4,7 @@
 
 #include "reconcile/tls/base64.hpp"
 
+using namespace endstate;
 using namespace endstate::kubectl;
 
 TEST_CASE("a Secret's values are taken out of a text in each form, and its other words stay", "[kubectl][support]") {

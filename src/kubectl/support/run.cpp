@@ -78,7 +78,8 @@ class SupportArchive {
   }
   std::vector<Json> listed(const reconcile::Resource& resource, const std::string& name_space = {}, const std::string& selector = {}) {
     auto all = list_json(s_.client, resource, name_space, selector);
-    const bool is_older = !all && all.error().code == reconcile::Code::not_found && resource.kind == "AddonVersion";  // than that kind
+    const bool is_new_kind = resource.kind == "AddonVersion" || resource.kind == "ClusterClass";
+    const bool is_older = !all && all.error().code == reconcile::Code::not_found && is_new_kind;  // than that kind
     if (!all && !is_older) miss(std::string(resource.plural), all.error().message);
     return all ? std::move(*all) : std::vector<Json>();
   }

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "src/kubectl/objects/fields.hpp"
+#include "src/catalog/fields.hpp"
 
 namespace endstate::kubectl {
 

@@ -2,6 +2,7 @@
 
 #include "apis/v1alpha1/reasons/addons.hpp"
 #include "apis/v1alpha1/reasons/backup.hpp"
+#include "apis/v1alpha1/reasons/cluster.hpp"
 #include "controllers/model/run.hpp"
 #include "src/kubectl/rollout/operator_pulse.hpp"
 #include "src/kubectl/text/progress_lines.hpp"
@@ -17,6 +18,27 @@ constexpr auto upgrade_poll = 1s;
 constexpr auto absence_patience = 600s;  // with a meta cluster of one member that upgrades itself
 constexpr auto addon_patience = 15min;   // with pods of an add-on that aren't ready
 
+// Returns nullopt when the operator has accepted the number, and has its packages. The new version may mend a refused pool.
+std::optional<Progress> progress_of_number(const api::Cluster& c, const std::string& number) {
+  using Is = Progress::Verdict;
+  const auto& resolved = c.status.resolved;
+  if (!resolved || resolved->observed_generation < c.metadata.generation) return Progress{Is::going, "waits for the operator"};
+  if (resolved->problem && !(resolved->problem->reason == api::reason::pool_refused))
+    return Progress{Is::failed, resolved->problem->reason.str() + ": " + resolved->problem->message.str()};
+  if (!(resolved->kubernetes_version == number) || !resolved->lacking.empty()) return Progress{Is::going, resolved->progress.str()};
+  return std::nullopt;
+}
+
+// The status may not show yet that a set is next.
+Progress progress_of_operator(Client& client, topology::TopologySnapshot in, OperatorPulse& pulse) {
+  if (const auto& resolved = in.cluster->status.resolved; resolved && resolved->problem)
+    return {Progress::Verdict::failed, resolved->problem->message.str()};
+  const auto read = read_versions(client, in);
+  auto left = read ? work_left(in) : read.error().message;
+  if (left.empty()) left = pulse.doubt();
+  return {left.empty() ? Progress::Verdict::complete : Progress::Verdict::going, left};
+}
+
 Progress progress_of_control_plane(const api::Cluster& c) {
   using Is = Progress::Verdict;
   const auto& plane = c.status.control_plane;
@@ -24,7 +46,8 @@ Progress progress_of_control_plane(const api::Cluster& c) {
   if (!c.spec.package_version || (plane.package_version == c.spec.package_version->name && c.status.phase == api::ClusterPhase::running))
     return {Is::complete, "has Kubernetes " + plane.version.str()};
   const auto* stalled = reconcile::find_condition(c.status.conditions, api::condition::stalled);
-  if (stalled != nullptr && stalled->status == api::ConditionStatus::true_ && !(stalled->reason == api::reason::addon_rejected))
+  if (stalled != nullptr && stalled->status == api::ConditionStatus::true_ && !(stalled->reason == api::reason::addon_rejected) &&
+      !(stalled->reason == api::reason::pool_refused))
     return {Is::failed, stalled->message.str()};
   if (c.status.blocked_by) return {Is::going, "waits: " + c.status.blocked_by->message.str()};
   if (plane.rehearsal && plane.rehearsal->result == api::RehearsalResult::running)
@@ -47,13 +70,23 @@ std::optional<Progress> rehearsal_of(const api::Cluster& c, bool is_on_machines)
 
 }  // namespace
 
-Result<UpgradeInput> read_upgraded(const Session& s, const std::string& name) {
+Result<topology::TopologySnapshot> read_upgraded(const Session& s, const std::string& name) {
   auto cluster = s.client.get<api::Cluster>(s.name_space, name);
   if (!cluster) return reconcile::fail(std::move(cluster.error()));
   auto sets = s.client.list<api::MachineSet>(s.name_space);
   if (!sets) return reconcile::fail(std::move(sets.error()));
   std::erase_if(*sets, [&](const auto& set) { return !(set->spec.cluster_name == name) || set->metadata.deleting(); });
-  return UpgradeInput{std::move(*cluster), std::move(*sets)};
+  return topology::TopologySnapshot{.cluster = std::move(*cluster), .sets = std::move(*sets)};
+}
+
+Result<void> read_versions(Client& client, topology::TopologySnapshot& in) {
+  auto packages = client.list<api::MachinePackageVersion>("");
+  if (!packages) return reconcile::fail(std::move(packages.error()));
+  auto control_planes = client.list<api::ClusterPackageVersion>("");
+  if (!control_planes) return reconcile::fail(std::move(control_planes.error()));
+  in.packages = std::move(*packages);
+  in.control_planes = std::move(*control_planes);
+  return {};
 }
 
 // As for a channel (controllers/model/run.hpp), what was unhealthy before says nothing against the upgrade. There is no soak in which a
@@ -78,7 +111,7 @@ Progress progress_of_addons(const api::Cluster& cluster, reconcile::WallTime now
   return {Is::complete, "have the new version"};
 }
 
-int follow_upgrade(const Session& s, const UpgradeArgs& args) {
+int follow_upgrade(const Session& s, const UpgradeArgs& args, const std::string& number) {
   const auto began = s.client.mono();
   auto well = began;
   OperatorPulse pulse(s.client);
@@ -88,6 +121,8 @@ int follow_upgrade(const Session& s, const UpgradeArgs& args) {
     const auto now = s.client.mono();
     if (!in && (in.error().code == Code::not_found || now - well >= absence_patience)) return s.fail(in.error());
     if (!in) continue;
+    if (!(in->cluster->spec.kubernetes_version == number))
+      return s.fail("somebody has changed the Cluster's kubernetesVersion since; if it comes from Git, edit it there", exit_code::no);
     bool is_complete = true, has_failed = false;
     ProgressLines::Lines lines;
     const auto show = [&](const std::string& what, const Progress& p) {
@@ -96,7 +131,10 @@ int follow_upgrade(const Session& s, const UpgradeArgs& args) {
       has_failed = has_failed || p.verdict == Progress::Verdict::failed;
     };
     const auto members = member_set_of(in->cluster->spec.control_plane);
-    if (members.empty()) show("cluster/" + args.cluster, progress_of_control_plane(*in->cluster));
+    if (const auto unresolved = progress_of_number(*in->cluster, number))
+      show("cluster/" + args.cluster, *unresolved);
+    else if (members.empty())
+      show("cluster/" + args.cluster, progress_of_control_plane(*in->cluster));
     const bool has_control_plane = is_complete;
     if (const auto& by = in->cluster->status.blocked_by;
         !members.empty() && by && (by->reason == api::reason::no_backup_target || by->reason == api::reason::backup_failed))
@@ -107,7 +145,8 @@ int follow_upgrade(const Session& s, const UpgradeArgs& args) {
         for (const auto& set : in->sets)
           if ((set->metadata.name == members) == first) show("machineset/" + set->metadata.name.str(), progress_of(*set));
     if (has_control_plane && in->cluster->spec.package_version) show("add-ons", progress_of_addons(*in->cluster, s.client.now()));
-    if (const auto doubt = is_complete ? pulse.doubt() : ""; !doubt.empty()) show("operator", {Progress::Verdict::going, doubt});
+    if (is_complete)
+      if (const auto rest = progress_of_operator(s.client, *in, pulse); !rest.line.empty()) show("operator", rest);
     if (!has_failed) well = now;
     const bool needs_help = now - well >= upgrade_patience;
     if (!is_complete && !needs_help && (args.timeout == 0s || now - began < args.timeout)) {

@@ -3,7 +3,7 @@
 // Each chosen node gets a server with a Service, and a client that connects to the server of the next node. A client has a container for
 // each connection, whose startup probe is `agnhost connect`: the kubelet tries it until it works, and the pod's status shows the result.
 #pragma once
-#include "src/kubectl/objects/fields.hpp"
+#include "src/catalog/fields.hpp"
 
 namespace endstate::kubectl {
 

@@ -8,12 +8,13 @@
 #include "apis/v1alpha1/packages.hpp"
 #include "controllers/pki/keys/pki.hpp"
 #include "controllers/pki/operator_token.hpp"
+#include "src/catalog/sources.hpp"
 #include "src/kubectl/access/signing.hpp"
-#include "src/kubectl/catalog/sources.hpp"
 #include "src/kubectl/client/kubeconfig.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/objects/addon_names.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/clusters.hpp"
 #include "src/kubectl/objects/resources.hpp"
 #include "src/kubectl/text/text.hpp"
 #include "src/kubectl/verify/pod_exec.hpp"
@@ -172,7 +173,7 @@ Result<std::vector<ClusterCheck>> probe_until_good(const Session& s, const Verif
   std::map<std::string, ClusterCheck> passed;
   for (;; s.client.sleep(verify_poll)) {
     if (const auto cluster = get_json(s.client, reconcile::resource_of<v1alpha1::Cluster>, s.name_space, args.cluster))
-      prober.sight().cluster = *cluster;
+      prober.sight().cluster = with_effective_spec(*cluster);
     const auto looked = prober.look();
     auto checks = judge_cluster(prober.sight());
     std::vector<std::string> awaited;

@@ -4,6 +4,7 @@
 
 #include "reconcile/parse/yaml.hpp"
 
+using namespace endstate;
 using namespace endstate::kubectl;
 using Catch::Contains;
 

@@ -1,8 +1,8 @@
 // The namespace of a run of `verify`. It says which process has made it, and until when that needs it, so a later run can remove what a
 // killed one has left, and spares one that is still going on.
 #pragma once
+#include "src/catalog/fields.hpp"
 #include "src/kubectl/client/client.hpp"
-#include "src/kubectl/objects/fields.hpp"
 
 namespace endstate::kubectl {
 

@@ -455,6 +455,15 @@ groups:
       description: The condition Undersized says what it needs.
       runbook_url: docs/runbook/alerts/EndstateClusterUndersized.md
       console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
+  - alert: EndstateKubernetesSupportEnding
+    expr: max by (namespace, cluster, minor) (endstate_kubernetes_support_end_timestamp_seconds) < time() + 60 * 86400
+    for: 1h
+    labels: {severity: warning}
+    annotations:
+      summary: "The patches for Kubernetes {{ $labels.minor }}, which cluster {{ $labels.namespace }}/{{ $labels.cluster }} runs, end by {{ $value | humanizeTimestamp }}."
+      description: endstate never chooses a newer version by itself. Give the Cluster, or its release, the next minor version.
+      runbook_url: docs/runbook/alerts/EndstateKubernetesSupportEnding.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateObjectStalled
     # A new set that only repeats why its Cluster isn't subscribed is left to EndstateClusterNotSubscribed.
     expr: |

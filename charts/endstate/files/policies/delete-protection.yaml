@@ -137,3 +137,35 @@ spec:
   policyName: delete-order-namespaces.endstate.dev
   paramRef: {selector: {}, parameterNotFoundAction: Allow}
   validationActions: [Deny]
+---
+# A deletion can't be taken back, and a Cluster with pools stands for all their hosts. So a prune or a `kubectl delete -f` is refused.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: live-pools.endstate.dev
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [endstate.dev], apiVersions: ["*"], operations: [DELETE], resources: [clusters]}
+  variables:
+  - {name: cluster, expression: "dyn(oldObject)"}
+  - {name: notes, expression: "variables.cluster.metadata.?annotations.orValue({})"}
+  validations:
+  - expression: >-
+      size(variables.cluster.?status.?resolved.?occupiedPools.orValue([])) == 0 || has(variables.cluster.metadata.deletionTimestamp) ||
+      variables.notes[?'endstate.dev/delete-protection'].orValue('') == 'Cascading' ||
+      variables.notes[?'endstate.dev/force-delete'].orValue('') != ''
+    messageExpression: >-
+      'its pools have machines, whose hosts would be wiped. To do that on purpose, run: kubectl endstate delete cluster ' +
+      string(variables.cluster.metadata.name) + ' -n ' + request.namespace + ' (or annotate it endstate.dev/delete-protection=Cascading first)'
+    message: "its pools have machines; to delete it on purpose, annotate it endstate.dev/delete-protection=Cascading"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: live-pools.endstate.dev
+spec:
+  policyName: live-pools.endstate.dev
+  validationActions: [Deny]

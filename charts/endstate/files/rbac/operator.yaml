@@ -15,6 +15,7 @@ rules:
 - apiGroups: [endstate.dev]
   resources:
   - clusters
+  - clusterclasses
   - clusterpackageversions
   - addonversions
   - machinesets
@@ -32,15 +33,27 @@ rules:
   - backuptargets
   - clusterrestores
   verbs: [get, list, watch]
-# The operator changes only metadata: it adds and removes finalizers, and removes annotations that it has carried out. It never writes a
-# user's spec, but RBAC can't express that.
+# The operator adds and removes finalizers, and removes annotations that it has carried out. Of these kinds it writes only the spec of
+# MachineSets, for a Cluster's workers and kubernetesVersion, but RBAC can't express that.
 - apiGroups: [endstate.dev]
   resources: [clusters, clusterpackageversions, addonversions, machinesets, machinepackageversions, changebudgets, clusterrestores]
   verbs: [patch]
-# If a Cluster with the annotation endstate.dev/delete-protection: Cascading is deleted, its MachineSets are deleted, too.
+# A pool has a MachineSet. If a Cluster with the annotation endstate.dev/delete-protection: Cascading is deleted, all its sets are deleted.
 - apiGroups: [endstate.dev]
   resources: [machinesets]
-  verbs: [delete]
+  verbs: [create, delete]
+# The operator adds the version that a kubernetesVersion names, the kubelet's settings of pools, and the default class.
+- apiGroups: [endstate.dev]
+  resources: [clusterpackageversions, machinepackageversions, clusterclasses]
+  verbs: [create]
+# It chooses the ranges and the priority of a new control plane by these.
+- apiGroups: [networking.k8s.io]
+  resources: [servicecidrs]
+  verbs: [list]
+- apiGroups: [scheduling.k8s.io]
+  resources: [priorityclasses]
+  resourceNames: [endstate-control-plane]
+  verbs: [get]
 # The machine_set loop creates, changes and deletes the Machines of a MachineSet.
 - apiGroups: [endstate.dev]
   resources: [machines]

@@ -22,6 +22,7 @@ rules:
 - apiGroups: [endstate.dev]
   resources:
   - clusters
+  - clusterclasses
   - clusterpackageversions
   - addonversions
   - machinesets
@@ -74,7 +75,7 @@ metadata:
   name: endstate-policy-admin
 rules:
 - apiGroups: [endstate.dev]
-  resources: [addonversions, changebudgets, clusterpackageversions, machinepackageversions]
+  resources: [addonversions, changebudgets, clusterclasses, clusterpackageversions, machinepackageversions]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 ---
 # To use the meta cluster itself as a workload cluster (a Cluster of type External without a kubeconfigSecret). This needs a

@@ -27,6 +27,9 @@ function ControlPlane({cluster}: {cluster: Api['Cluster']}): JSX.Element {
         of={[
           ['Type', cluster.spec.controlPlane?.type ?? 'Hosted'],
           ['Kubernetes', plane.version],
+          ['Wanted', cluster.spec.kubernetesVersion !== plane.version && cluster.spec.kubernetesVersion],
+          ['Class', cluster.status?.resolved?.class],
+          ['Under way', cluster.status?.resolved?.progress],
           ['Members', plane.memberVersions?.join(', ')],
           ['Upgrade to', plane.wantedVersion],
           ['Package', plane.packageVersion],
@@ -142,6 +145,8 @@ function Troubles({page}: {page: Api['ClusterPage']}): JSX.Element {
 function ClusterView({page, map}: {page: Api['ClusterPage']; map: MapReply}): JSX.Element {
   const {cluster, summary} = page;
   const {namespace} = summary;
+  const poolOf = (set: string): string | undefined =>
+    cluster.spec.workers?.find((pool) => (pool.machineSetName ?? `${summary.name}-${pool.name}`) === set)?.name;
   return (
     <>
       <Head
@@ -189,6 +194,7 @@ function ClusterView({page, map}: {page: Api['ClusterPage']; map: MapReply}): JS
           rows={page.sets}
           columns={[
             ['Set', (s) => <LinkTo kind="MachineSet" namespace={namespace} name={s.name} />],
+            ['Pool', (s) => poolOf(s.name)],
             [
               'Ready',
               (s) => (
@@ -204,7 +210,7 @@ function ClusterView({page, map}: {page: Api['ClusterPage']; map: MapReply}): JS
           ]}
           empty={
             <Empty title="There is none that you may read">
-              Apply a MachineSet with <code>clusterName: {summary.name}</code> to give the cluster workers.
+              Add a pool to the Cluster's <code>spec.workers</code> to give the cluster workers.
             </Empty>
           }
         />

@@ -1,0 +1,98 @@
+#include "controllers/topology/loop/loop.hpp"
+
+#include "apis/v1alpha1/names.hpp"
+#include "controllers/common/fresh.hpp"
+#include "controllers/common/indexes.hpp"
+#include "controllers/model/turn.hpp"
+#include "controllers/package/loop/adding.hpp"
+#include "controllers/topology/loop/meta_cluster.hpp"
+#include "controllers/topology/plan.hpp"
+
+namespace endstate::topology {
+namespace {
+
+using reconcile::Enqueue, reconcile::View;
+
+bool concerns_topology(const api::Cluster& c) {
+  return needs_resolving(c) || c.metadata.annotations.has(api::annotation::node_port_address);
+}
+
+void own_cluster_changed(const View&, std::string_view, const api::Cluster*, const api::Cluster* after, const Enqueue& enqueue) {
+  if (after != nullptr && concerns_topology(*after)) enqueue(after->metadata.key());
+}
+
+// A set writes its status for each machine that changes, and few of these writes matter here.
+void own_set_changed(const View& view, std::string_view, const api::MachineSet* before, const api::MachineSet* after,
+                     const Enqueue& enqueue) {
+  const auto state = [](const api::MachineSet& s) {
+    return std::tuple(s.metadata.generation, s.metadata.labels, s.metadata.annotations, s.metadata.owner_references.size(),
+                      s.status.observed_generation, s.status.current_revision, s.status.update_revision, s.status.rejected_revisions.size(),
+                      s.status.replicas > 0, api::replicas(s) > 0);
+  };
+  if (before != nullptr && after != nullptr && state(*before) == state(*after)) return;
+  const auto& set = *(after != nullptr ? after : before);
+  const auto cluster = view.get<api::Cluster>("", set.metadata.name_space, set.spec.cluster_name);
+  if (cluster && needs_resolving(*cluster)) enqueue(cluster->metadata.key());
+}
+
+void own_channel_changed(const View& view, std::string_view, const api::ReleaseChannel* before, const api::ReleaseChannel* after,
+                         const Enqueue& enqueue) {
+  for (const auto& cluster : channel::clusters_to_wake(view, before, after))
+    if (needs_resolving(*cluster)) enqueue(cluster->metadata.key());
+}
+
+// A Cluster that has all that it names doesn't care for another class or version.
+template <class T>
+void stored_or_deleted(const View& view, std::string_view, const T* before, const T* after, const Enqueue& enqueue) {
+  if (before != nullptr && after != nullptr) return;
+  for (const auto& cluster : view.list<api::Cluster>(""))
+    if (const auto& resolved = cluster->status.resolved; resolved && (after == nullptr || resolved->problem || !resolved->progress.empty()))
+      enqueue(cluster->metadata.key());
+}
+
+}  // namespace
+
+const reconcile::Kind& TopologyLoop::kind() const { return reconcile::kind_of<api::Cluster>; }
+
+std::function<reconcile::Plan()> TopologyLoop::observe(const reconcile::Snapshot& given, const reconcile::Key& key) const {
+  const auto& view = given.view;
+  TopologySnapshot s{.cluster = view.get<api::Cluster>("", key.name_space, key.name)};
+  if (!s.cluster || !concerns_topology(*s.cluster)) return nullptr;
+  s.sets = view.by_index<api::MachineSet>("", sets_by_cluster, key.str());
+  s.record = record_in(s.cluster->metadata, *s.cluster);
+  for (const auto& set : s.sets)
+    if (!s.record) s.record = record_in(set->metadata, *s.cluster);
+  for (const auto& pool : s.cluster->spec.workers)
+    if (auto set = view.get<api::MachineSet>("", key.name_space, set_name_of(*s.cluster, pool));
+        set && !(set->spec.cluster_name == key.name))
+      s.sets.push_back(std::move(set));
+  s.classes = view.list<api::ClusterClass>("");
+  s.control_planes = view.list<api::ClusterPackageVersion>("");
+  s.packages = view.list<api::MachinePackageVersion>("");
+  s.channel = channel::channel_of(view, *s.cluster);
+  if (const auto& resolved = s.cluster->status.resolved) s.adding = package::observe_adding(given, options_.catalog, resolved->lacking);
+  if (const auto meta = view.get<api::Cluster>("", api::system_namespace, api::meta_cluster_name))
+    s.bootstrap_address = meta->metadata.annotations.get(api::annotation::node_port_address);
+  s.exposure_types = options_.exposure_types;
+  if (is_choosing(*s.cluster)) read_meta_cluster(given, s);
+  s.failures = given.memory.failures;
+  s.fresh = is_fresh<api::Cluster, api::ClusterClass, api::MachineSet, api::ClusterPackageVersion, api::MachinePackageVersion,
+                     api::ReleaseChannel, api::Host>(view);
+  s.restoring = options_.restoring;
+  s.now = std::chrono::floor<std::chrono::seconds>(given.now.wall);
+  return [s = std::move(s)] { return plan(s); };
+}
+
+std::vector<reconcile::Source> TopologyLoop::sources() const {
+  using reconcile::source, reconcile::watched;
+  return {source<api::Cluster>(own_cluster_changed),
+          source<api::MachineSet>(own_set_changed),
+          source<api::ReleaseChannel>(own_channel_changed),
+          source<api::ClusterClass>(stored_or_deleted<api::ClusterClass>),
+          source<api::ClusterPackageVersion>(stored_or_deleted<api::ClusterPackageVersion>),
+          source<api::MachinePackageVersion>(stored_or_deleted<api::MachinePackageVersion>),
+          watched<api::Host>(),
+          watched<reconcile::Node>({.remote = true})};
+}
+
+}  // namespace endstate::topology

@@ -1,0 +1,75 @@
+#include "src/kubectl/catalog/source.hpp"
+
+#include "apis/v1alpha1/names.hpp"
+#include "src/kubectl/client/plain.hpp"
+#include "src/kubectl/hosts/input.hpp"
+#include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/objects/resources.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+std::string certificates_in_pem(const std::string& text) {
+  constexpr std::string_view first = "-----BEGIN CERTIFICATE-----", last = "-----END CERTIFICATE-----";
+  std::string out;
+  for (auto begin = text.find(first); begin != std::string::npos; begin = text.find(first, begin + 1))
+    if (const auto end = text.find(last, begin); end != std::string::npos) out.append(text, begin, end + last.size() - begin).append("\n");
+  return out;
+}
+
+}  // namespace
+
+Result<std::optional<CatalogSource>> stored_source(Client& client) {
+  const auto stored = client.get<reconcile::ConfigMap>(v1alpha1::system_namespace, catalog_config_map);
+  if (stored) return std::optional(source_in(**stored));
+  const auto code = stored.error().code;
+  if (code == reconcile::Code::not_found || code == reconcile::Code::forbidden) return std::optional<CatalogSource>();
+  return reconcile::fail(stored.error());
+}
+
+Result<CatalogOptions> with_source(CatalogOptions options, const CatalogSource& source) {
+  if (options.mirror.empty()) options.mirror = source.mirror;
+  if (options.registry.empty()) options.registry = source.registry;
+  if (options.archs.empty() && options.lock.empty()) options.archs = source.architectures;
+  if (options.ca_file.empty() && options.mirror == source.mirror && options.registry == source.registry) options.ca = source.ca;
+  auto checked = checked_options(std::move(options));
+  if (!checked) checked.error().message.insert(0, "the ConfigMap " + std::string(catalog_config_map) + " has a wrong value: ");
+  return checked;
+}
+
+Result<CatalogOptions> with_stored_source(Client& client, const CatalogOptions& options) {
+  const auto source = stored_source(client);
+  if (!source) return reconcile::fail(source.error());
+  return with_source(options, source->value_or(CatalogSource()));
+}
+
+Json source_config_map(const CatalogOptions& options) {
+  Json out{{"apiVersion", "v1"}, {"kind", "ConfigMap"}};
+  out["metadata"] = {{"name", catalog_config_map}, {"namespace", v1alpha1::system_namespace}};
+  const auto put = [&](std::string_view key, const std::string& value) {
+    if (!value.empty()) out["data"][std::string(key)] = value;
+  };
+  put(mirror_key, options.mirror);
+  put(registry_key, options.registry);
+  put(ca_key, options.ca_file.empty() ? options.ca : certificates_in_pem(read_whole_file(options.ca_file).value_or("")));
+  put(architectures_key, join_with(options.archs, ","));
+  return out;
+}
+
+void store_source(Client& client, const CatalogOptions& options, std::ostream& err) {
+  if (client.is_dry_run() || (options.mirror.empty() && options.registry.empty() && options.ca_file.empty())) return;
+  const auto name = "the ConfigMap " + std::string(v1alpha1::system_namespace) + "/" + std::string(catalog_config_map);
+  if (const auto stored = stored_source(client).value_or(std::nullopt)) {
+    const auto differs = [](const std::string& given, const std::string& kept) { return !given.empty() && given != kept; };
+    if (differs(options.mirror, stored->mirror) || differs(options.registry, stored->registry))
+      err << "note: later versions come from another mirror or registry, unless you edit " << name << "\n";
+    return;
+  }
+  const auto made = create_json(client, core_resource::config_map, source_config_map(options));
+  if (made)
+    err << "note: " << name << " now has this source, so later commands and the operator need no flags for it\n";
+  else if (made.error().code != reconcile::Code::exists && made.error().code != reconcile::Code::forbidden)
+    err << "note: this source couldn't be stored in " << name << ": " << plain(made.error().message) << "\n";
+}
+
+}  // namespace endstate::kubectl

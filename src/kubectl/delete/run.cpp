@@ -1,0 +1,142 @@
+#include "src/kubectl/delete/run.hpp"
+
+#include <unistd.h>
+
+#include "apis/v1alpha1/names.hpp"
+#include "apis/v1alpha1/repair.hpp"
+#include "controllers/guard/default_budget.hpp"
+#include "src/kubectl/client/plain.hpp"
+#include "src/kubectl/delete/farewell.hpp"
+#include "src/kubectl/kubeadm/watch.hpp"
+#include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/text/text.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+namespace api = v1alpha1;
+using reconcile::Code, reconcile::fail, reconcile::resource_of;
+
+// Returns null if there is none.
+Result<Ref<api::Cluster>> cluster_if_any(const Session& s, const std::string& name) {
+  auto found = s.client.get<api::Cluster>(s.name_space, name);
+  return !found && found.error().code == Code::not_found && !found.error().reason.empty() ? Ref<api::Cluster>() : found;
+}
+
+template <class T>
+Result<std::vector<Ref<T>>> all_of_cluster(const Session& s, const std::string& name) {
+  auto all = s.client.list<T>(s.name_space);
+  if (all) std::erase_if(*all, [&](const auto& one) { return !(one->spec.cluster_name == name); });
+  return all;
+}
+
+// What the user may not read stays.
+void find_budgets_and_policy(const Session& s, const std::string& name, Farewell& f) {
+  const auto budgets = s.client.list<api::ChangeBudget>("");
+  if (!budgets) s.err << "note: its ChangeBudgets stay, because they can't be listed: " << plain(budgets.error().message) << "\n";
+  for (const auto& budget : budgets.value_or(std::vector<Ref<api::ChangeBudget>>())) {
+    const auto selects = [&](const auto& c) { return api::matches(budget->spec.cluster_selector, c->metadata.labels); };
+    const auto selects_other = [&](const auto& c) { return selects(c) && !(c->metadata.key() == reconcile::Key{s.name_space, name}); };
+    if (guard::is_own_budget(*budget, {s.name_space, name}) &&
+        std::ranges::none_of(s.client.list<api::Cluster>("").value_or(std::vector<Ref<api::Cluster>>()), selects_other))
+      f.own_budget = budget->metadata.name.str();
+    else if (f.cluster && selects(f.cluster))
+      f.other_budgets.push_back(budget);
+  }
+  const auto policy = s.client.get<api::RepairPolicy>(s.name_space, name);
+  if (policy && (*policy)->spec.selector.match_labels.get(api::label::cluster_name) == name) f.own_policy = name;
+}
+
+Result<Farewell> read_farewell(const Session& s, const std::string& name) {
+  const auto cluster = cluster_if_any(s, name);
+  const auto sets = cluster ? all_of_cluster<api::MachineSet>(s, name) : fail(cluster.error());
+  const auto machines = sets ? all_of_cluster<api::Machine>(s, name) : fail(sets.error());
+  if (!machines) return fail(machines.error());
+  Farewell out{*cluster, *sets, *machines};
+  find_budgets_and_policy(s, name, out);
+  return out;
+}
+
+bool confirms_deletion(const Session& s, const std::string& name, std::istream& answers) {
+  if (::isatty(STDIN_FILENO) != 1) return false;
+  s.err << "This can't be undone. Type the cluster's name to go on: " << std::flush;
+  std::string answer;
+  return std::getline(answers, answer) && answer == name;
+}
+
+// The confirmation comes last: on a Cluster that lives on, it would lift the limit for a later prune.
+Result<void> begin_deletion(const Session& s, const reconcile::ObjectMeta& meta) {
+  const auto annotate = [&](std::string_view key, const Json& value) {
+    auto patch = annotating(key, value);
+    patch["metadata"]["uid"] = meta.uid.str();
+    const auto done = patch_json(s.client, resource_of<api::Cluster>, s.name_space, meta.name.str(), patch);
+    return done || done.error().code == Code::not_found ? Result<void>() : fail(done.error());
+  };
+  if (auto done = annotate(api::annotation::delete_protection, api::protection::cascading); !done) return done;
+  const Json options{{"propagationPolicy", "Background"}, {"preconditions", {{"uid", meta.uid.str()}}}};
+  auto deleted = delete_object(s.client, resource_of<api::Cluster>, s.name_space, meta.name.str(), options);
+  if (deleted) return annotate(api::annotation::confirm_delete, meta.uid.str());
+  if (!meta.annotations.has(api::annotation::delete_protection)) (void)annotate(api::annotation::delete_protection, nullptr);
+  return deleted;
+}
+
+Result<Awaited> look_at_deletion(const Session& s, const api::Cluster& deleted) {
+  const auto name = deleted.metadata.name.str();
+  const auto cluster = cluster_if_any(s, name);
+  if (!cluster) return fail(cluster.error());
+  if (!*cluster || !((*cluster)->metadata.uid == deleted.metadata.uid)) return Awaited{{{"cluster/" + name, "is deleted"}}, true};
+  const auto machines = all_of_cluster<api::Machine>(s, name);
+  if (!machines) return fail(machines.error());
+  std::string line = machines->empty() ? "is being deleted" : "still has " + counted(std::ssize(*machines), "machine");
+  const auto held = std::ranges::find_if(*machines, [](const auto& m) { return static_cast<bool>(m->status.blocked_by); });
+  if (held != machines->end()) line += "; " + (*held)->metadata.name.str() + ": " + (*held)->status.blocked_by->message.str();
+  const auto* stalled = reconcile::find_condition((*cluster)->status.conditions, api::condition::stalled);
+  const bool is_stalled = stalled != nullptr && stalled->status == api::ConditionStatus::true_;
+  return Awaited{{{"cluster/" + name, line}}, false, is_stalled ? stalled->message.str() : ""};
+}
+
+// The policy that protects a budget may still count the Cluster as live.
+int delete_own_objects(const Session& s, const Farewell& f) {
+  const auto& budgets = resource_of<api::ChangeBudget>;
+  if (!f.own_policy.empty()) {
+    if (const auto gone = delete_object(s.client, resource_of<api::RepairPolicy>, s.name_space, f.own_policy); !gone)
+      return s.fail(gone.error());
+    s.out << "repairpolicy.endstate.dev/" << f.own_policy << " deleted" << std::endl;
+  }
+  if (f.own_budget.empty()) return exit_code::good;
+  auto gone = delete_object(s.client, budgets, "", f.own_budget);
+  const auto is_protected = [&] { return !gone && gone.error().message.find("live Cluster") != std::string::npos; };
+  for (int tries_left = 15; is_protected() && tries_left > 0; --tries_left) {
+    s.client.sleep(std::chrono::seconds(1));
+    gone = delete_object(s.client, budgets, "", f.own_budget);
+  }
+  if (!gone) return s.fail("the Cluster is gone, but its ChangeBudget isn't: " + plain(gone.error().message), exit_code::server);
+  s.out << "changebudget.endstate.dev/" << f.own_budget << " deleted" << std::endl;
+  return exit_code::good;
+}
+
+}  // namespace
+
+int run_delete_cluster(const Session& s, const DeleteArgs& args, std::istream& answers) {
+  const auto f = read_farewell(s, args.cluster);
+  if (!f) return s.fail(f.error());
+  if (!f->cluster && ((f->own_budget.empty() && f->own_policy.empty()) || !f->machines.empty()))
+    return s.fail("there is no Cluster " + args.cluster + " in the namespace " + s.name_space, exit_code::no);
+  if (const auto why = why_not_deleted(*f); !why.empty())
+    return s.fail("Cluster " + args.cluster + " isn't deleted: " + why, exit_code::no);
+  s.out << farewell_text(*f) << std::flush;
+  if (args.dry_run) return exit_code::good;
+  if (!args.confirmed && !confirms_deletion(s, args.cluster, answers))
+    return s.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
+  if (!f->cluster) return delete_own_objects(s, *f);
+  if (const auto begun = begin_deletion(s, f->cluster->metadata); !begun) return s.fail(begun.error());
+  if (!args.wait) {
+    s.out << "cluster.endstate.dev/" << args.cluster << " is being deleted\n";
+    if (!f->own_budget.empty() || !f->own_policy.empty()) s.err << "note: its own budget and policy stay until you run this again\n";
+    return exit_code::good;
+  }
+  const int code = GroundWatch(s, args.timeout).until([&] { return look_at_deletion(s, *f->cluster); });
+  return code == exit_code::good ? delete_own_objects(s, *f) : code;
+}
+
+}  // namespace endstate::kubectl
