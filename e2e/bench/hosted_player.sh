@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# hosted_player.sh ADMIN-PEM COUNT: simulates the pods of hosted control planes until it is stopped (e2e/bench/hosted.sh).
+# hosted_player.sh ADMIN-PEM COUNT: simulates the pods of hosted control planes until it is stopped (hosted.sh, e2e/fleet).
 #
-#   status       It reports each StatefulSet and Deployment of a control plane as ready, a second after its spec was written.
+#   status       It reports each StatefulSet and Deployment of a control plane as ready, a second after its spec was written. A
+#                Deployment whose pods have the flag --no-such-flag is reported as one whose new pod doesn't start.
 #   API servers  haproxy listens on the endpoint of each cluster, with the certificate that endstate has created for it. It forwards
 #                requests to this run's own API server, as administrator. So all clusters are the same API server, and the cost of real ones
 #                isn't measured. Until a cluster has a certificate, its port uses one that no client trusts. haproxy is never restarted,
-#                because that would cut all connections.
+#                because that would cut all connections. The clusters have no Fence: they would all take that of the meta cluster.
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
@@ -27,8 +28,11 @@ patches() { # KIND-PATH
   list "apis/apps/v1/$1" | jq -r --arg server "$server" --arg kind "$1" --arg ca "$RUN_DIR/pki/ca.crt" --arg cert "$admin" '
     .items[] | .metadata as $metadata | (.spec.replicas // 1) as $count
     | select(.status.observedGeneration != $metadata.generation or .status.availableReplicas != $count)
-    | {status: {observedGeneration: $metadata.generation, replicas: $count, readyReplicas: $count,
-                updatedReplicas: $count, availableReplicas: $count}} as $status
+    | {status: ({observedGeneration: $metadata.generation, replicas: $count, readyReplicas: $count,
+                 updatedReplicas: $count, availableReplicas: $count, conditions: null}
+       + if any(.spec.template.spec.containers[0].args[]?; startswith("--no-such-flag")) | not then {} else
+           {replicas: ($count + 1), updatedReplicas: 1,
+            conditions: [{type: "Progressing", status: "False", reason: "ProgressDeadlineExceeded"}]} end)} as $status
     | "next", "cacert = \"\($ca)\"", "cert = \"\($cert)\"", "max-time = 20", "request = PATCH",
       "url = \"\($server)/apis/apps/v1/namespaces/\($metadata.namespace)/\($kind)/\($metadata.name)/status\"",
       "header = \"Content-Type: application/merge-patch+json\"", "data = \($status | tojson | tojson)", "output = /dev/null", "silent"'
@@ -59,6 +63,7 @@ CFG
     printf '  bind 127.0.0.1:%s ssl crt %s alpn h2,http/1.1\n' "$port" "$work/pem/$port.pem"
   done
   cat <<CFG
+  http-request return status 404 if { path_beg /apis/endstate.dev/v1alpha1/fences }
   default_backend api
 backend api
   server api ${server#https://} ssl verify none crt $admin alpn h2

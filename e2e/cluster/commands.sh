@@ -4,9 +4,13 @@
 # shellcheck disable=SC2154 # variables of lib.sh
 # shellcheck source=e2e/manual.sh
 source "$ROOT/e2e/manual.sh"
+# shellcheck source=e2e/cluster/pools.sh
+source "$ROOT/e2e/cluster/pools.sh"
 
 kubernetes_folder() { printf '%s%s' "$(kube_bin_dir)" "${CLUSTER_KUBERNETES:+/$CLUSTER_KUBERNETES}"; }
 from_this_site=(--mirror "$mirror" --registry "$registry" --ca-file "$site/trust/ca.crt")
+# The operator reads versions from the site's file server, which redirects to its next port, and from its registry.
+egress_ports=(--set "networkPolicy.egressPorts={443,6443,$((PORT_BASE + 443)),$((PORT_BASE + 1)),$((PORT_BASE + 2)),$((PORT_BASE + 3))}")
 
 shown() {
   local began=$SECONDS
@@ -15,7 +19,14 @@ shown() {
 }
 helm() {
   shown helm "${@/#image.repository=*/image.repository=$registry/endstate-operator}" \
-    --set "networkPolicy.egressPorts={443,6443,$((PORT_BASE + 443))}" --set "backups.etcdutlRepository=$registry/etcd-development/etcd"
+    "${egress_ports[@]}" --set "backups.etcdutlRepository=$registry/etcd-development/etcd"
+}
+# `create cluster` gives each member of etcd a node, and takes a Cluster that exists as it is. The version is stored first, or the operator
+# would ask the publishers for it.
+apply_with_shared_node() { # ARGUMENT...
+  shown kubectl endstate catalog add "$(version_in "$(kubernetes_folder)")" "${from_this_site[@]}" &&
+    shown kubectl "$@" -o yaml | kubectl_admin create --dry-run=client -o json -f - |
+    jq 'if .kind == "Cluster" then .spec.controlPlane.placement.etcdAntiAffinity = "Preferred" else . end' | kubectl_admin apply -f -
 }
 kubectl() {
   local -a more=()
@@ -30,9 +41,7 @@ kubectl() {
       more+=(--set kube-proxy.conntrackMaxPerCore=0 "${from_this_site[@]}")
       [[ -z ${CLUSTER_NODE_PORT:-} ]] || set -- "${@/LoadBalancer/NodePort}"
       set -- "${@/#v1.*/$(version_in "$(kubernetes_folder)")}"
-      # The command gives each member a node, and takes a Cluster that exists as it is.
-      ((${CLUSTER_ETCD_MEMBERS:-1} == 1)) || shown kubectl "$@" "${more[@]}" -o yaml | kubectl_admin create --dry-run=client -o json -f - |
-        jq 'if .kind == "Cluster" then .spec.controlPlane.placement.etcdAntiAffinity = "Preferred" else . end' | kubectl_admin apply -f -
+      ((${CLUSTER_ETCD_MEMBERS:-1} == 1)) || apply_with_shared_node "$@" "${more[@]}"
       ;;
     'endstate catalog '*) more=("${from_this_site[@]}") ;;
     'endstate upgrade cluster '*)

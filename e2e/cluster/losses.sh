@@ -16,22 +16,19 @@ story_lost_keys() {
 }
 
 story_deleted() {
-  local backup set
+  local backup
   kubectl_probes create secret generic kept --from-literal a=takings
   check "all is backed up" plugin backup now
   backup=$(newest_backup)
-  set=$(set_has '{apiVersion, kind, metadata: {name: .metadata.name}, spec}')
   kubectl_admin delete clusterrestores.endstate.dev --all --timeout 120s
   allow_deletions kubectl_admin
-  kubectl_admin patch machinesets.endstate.dev prod-workers --type merge \
-    -p '{"spec": {"template": {"spec": {"deletion": {"nodeDrainTimeoutSeconds": 10}}}}}'
+  edit_pool '.deletion.nodeDrainTimeoutSeconds = 10'
   kubectl_admin annotate clusters.endstate.dev prod --overwrite endstate.dev/delete-protection=Cascading
   timed "the Cluster is deleted" kubectl_admin delete clusters.endstate.dev prod --timeout 600s
   kubectl_admin delete secrets,pvc -l endstate.dev/cluster-name=prod
   check "with its keys" answers '' kubectl_admin get secret prod-ca --ignore-not-found
   timed "one command brings it back" plugin restore cluster prod --backup "$backup" --yes --timeout 10m
   check "the old kubeconfig reads its Secrets" kubectl_probes get secret kept
-  kubectl_admin create -f - <<<"$set"
-  check "its hosts join again" patiently 400 workers_are 2
+  check "its pool is made again, and its hosts join" patiently 400 workers_are 2
   check "kubectl endstate verify passes" patiently 300 plugin verify prod
 }

@@ -42,21 +42,19 @@ restore_beside() {
 
 reject_a_revision() {
   local before
-  before=$(set_has .spec.template)
-  edit_set rollout/steps/0/pause '{"type":"Promotion"}'
+  before=$(pool_packages)
+  canary_pauses '{type: "Promotion"}'
   roll_out_file rejected
   within 200 one_host_has rejected || return 1
-  rejected_template=$(set_has .spec.template) rejected=$(set_has .status.updateRevision)
+  rejected_packages=$(pool_packages) rejected=$(set_has .status.updateRevision)
   plugin rollout abort machineset/prod-workers || return 1
-  put_template "$before"
-  edit_set rollout/steps/0/pause '{"type":"Duration","seconds":2}'
+  put_packages "$before"
+  shorten_canary_pause
   within 200 machines_are_at_rest
 }
 one_host_has() { in_host "${servers[0]}" grep -x "$1" /etc/motd.endstate || in_host "${servers[1]}" grep -x "$1" /etc/motd.endstate; }
-edit_set() {
-  kubectl_admin patch machinesets.endstate.dev prod-workers --type json -p "[{\"op\":\"replace\",\"path\":\"/spec/$1\",\"value\":$2}]"
-}
-put_template() { edit_set template "$1"; }
+pool_packages() { cluster_has '.spec.workers[0].packages // []'; }
+put_packages() { edit_pool ".packages = $1"; }
 machines_are_at_rest() {
   set_is_at_rest && kubectl_admin get machines.endstate.dev -o json |
     jq -e --arg revision "$(set_has .status.currentRevision)" 'all(.items[].status; .operation == null and .revision == $revision)'
@@ -64,7 +62,7 @@ machines_are_at_rest() {
 stays_rejected() {
   local machines
   machines=$(machines_state)
-  put_template "$rejected_template"
+  put_packages "$rejected_packages"
   within 30 set_has ".status.updateRevision == \"$rejected\" and any(.status.conditions[]; .type == \"Stalled\" and .status == \"True\")" &&
     sleep 10 && answers "$machines" machines_state
 }
@@ -112,7 +110,7 @@ interrupt_exercise() {
 }
 
 story_meta_lost() {
-  local pids count machines began template rejected rejected_template specs files
+  local pids count machines began packages rejected rejected_packages specs files
   add_other_kinds
   check "a revision is rolled out to one machine, and rejected" reject_a_revision
   kubectl_probes create secret generic last --from-literal a=last-word
@@ -144,15 +142,15 @@ story_meta_lost() {
   check "no machine was changed" answers "$machines" machines_state
   check "the command can be run again" restore_meta
 
-  template=$(set_has .spec.template)
+  packages=$(pool_packages)
   check "the revision is still rejected" stays_rejected
-  put_template "$template"
+  put_packages "$packages"
   roll_out_file welcome
   timed "a rollout works" patiently 300 hosts_have /etc/motd.endstate welcome
   check "and ends" patiently 200 machines_are_at_rest
-  kubectl_admin scale machinesets.endstate.dev prod-workers --replicas 1
+  edit_pool '.replicas = 1'
   check "a host is given back" within 180 free_host
-  kubectl_admin scale machinesets.endstate.dev prod-workers --replicas 2
+  edit_pool '.replicas = 2'
   check "and joins again" within 300 workers_are 2
   check "the new meta cluster takes and proves backups in the same bucket" plugin backup now --drill
   check "and nobody has logged in for any of that" answers "$count" logins
@@ -160,7 +158,7 @@ story_meta_lost() {
 
 # Once more, with a host that is free, and from a replica with versions in which all was deleted.
 story_lost_again() {
-  kubectl_admin scale machinesets.endstate.dev prod-workers --replicas 1
+  edit_pool '.replicas = 1'
   check "a host is given back" within 180 free_host
   check "all is backed up" plugin backup now
   lose_meta_cluster
@@ -171,6 +169,6 @@ story_lost_again() {
   check "a meta cluster that was restored is restored again" grep -x restored "$RUN_DIR/restore.log"
   check "the free host is left to a person" grep 'left to you: 1 free host' "$RUN_DIR/restore.log"
   KUBECONFIG=$RUN_DIR/kubeconfig check "it enrols by the command that is named" kubectl endstate enrol --all --ssh
-  kubectl_admin scale machinesets.endstate.dev prod-workers --replicas 2
+  edit_pool '.replicas = 2'
   check "and joins" within 300 workers_are 2
 }

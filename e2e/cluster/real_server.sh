@@ -25,8 +25,7 @@ story_vm_joins() {
     --kubeconfig "$RUN_DIR/kubeconfig"
   check "its swap is off" has_no_swap
   shorten_canary_pause
-  kubectl_admin patch machinesets.endstate.dev prod-workers --type merge -p \
-    '{"spec":{"replicas":3,"rollout":{"machineTimeoutSeconds":2400}}}'
+  edit_pool '.replicas = 3 | .rollout.machineTimeoutSeconds = 2400'
   start_host_port
   timed "it joins, and a pod answers on its host port" vm_runs_pods
   timed "kubectl endstate verify passes" plugin verify prod --timeout 20m
@@ -46,11 +45,11 @@ story_vm_kernel() {
 
 story_vm_reuse() {
   kubectl_admin annotate machines.endstate.dev "$(vm_machine)" endstate.dev/delete-machine=yes
-  kubectl_admin scale machinesets.endstate.dev prod-workers --replicas 2
+  edit_pool '.replicas = 2'
   timed "the virtual machine is given back" patiently 900 answers "$vm_name" free_host
   check "no rule, bridge or container is left on it" \
     in_vm "sh -c '! nft list ruleset | grep -iE \"kube|cni\" && ! ip link | grep kube && ! pgrep containerd'"
-  kubectl_admin scale machinesets.endstate.dev prod-workers --replicas 3
+  edit_pool '.replicas = 3'
   timed "it is claimed again, and runs pods" vm_runs_pods
 }
 

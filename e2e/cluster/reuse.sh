@@ -33,9 +33,6 @@ host_ports_answer() {
 free_host() {
   kubectl_admin get hosts -o json | jq -er '.items[] | select(.spec.consumerRef == null and .status.phase == "Ready") | .metadata.name'
 }
-workers_are() {
-  kubectl_admin get machinesets.endstate.dev prod-workers -o json | jq -e ".status | .replicas == $1 and .readyReplicas == $1"
-}
 # Prints what a cluster has left on the host.
 remains_on() {
   # shellcheck disable=SC2016 # the host's shell expands it
@@ -68,13 +65,13 @@ story_reuse() {
   check "a host in service has what a wipe must remove" is_in_use "${servers[0]}"
   for name in "${servers[@]}"; do check "the owner of $name adds a firewall rule" within 30 has_owners_rule "$name"; done
   began=$SECONDS
-  kubectl_admin scale machinesets.endstate.dev prod-workers --replicas 1
+  edit_pool '.replicas = 1'
   check "a host is given back" within 180 free_host
   say "that took $((SECONDS - began)) s"
   name=$(free_host) || return 0
   check "no container, link, route, rule, mount or lease is left on it" is_like_new "$name"
   check "a firewall rule of its owner is still there" in_host "$name" iptables -C "${owners_rule[@]}"
-  kubectl_admin scale machinesets.endstate.dev prod-workers --replicas 2
+  edit_pool '.replicas = 2'
   check "it joins again" within 300 workers_are 2
   check "kubectl endstate verify passes" plugin verify prod
   check "the new pod answers on the host's port" within 90 host_ports_answer

@@ -7,10 +7,8 @@ workers=machineset/prod-workers
 setting() { plugin settings "$1" "$workers" "${@:2}"; }
 rolls_out() { setting "$@" && plugin rollout status "$workers" --timeout "${rollout_seconds:-240}s"; }
 workers_status() { kubectl_admin get machinesets.endstate.dev prod-workers -o json | jq -c .status; }
-shorten_canary_pause() {
-  kubectl_admin patch machinesets.endstate.dev prod-workers --type json -p \
-    '[{"op":"replace","path":"/spec/rollout/steps/0/pause/seconds","value":2}]'
-}
+canary_pauses() { edit_pool ".rollout.steps = [{name: \"canary\", updated: 1, pause: $1}]"; }
+shorten_canary_pause() { canary_pauses '{type: "Duration", seconds: 2}'; }
 
 # is_rejected_for CAUSE SETTING...: one machine has tried it, and is back.
 is_rejected_for() {

@@ -16,9 +16,10 @@ reinstall_server() {
 
 story_tasks() {
   shorten_canary_pause
+  plugin export cluster prod >"$RUN_DIR/prod.yaml"
   roll_out_file mistake
   check "a change reaches all hosts" plugin rollout status machineset/prod-workers --timeout 300s
-  check "the commands of 'Roll back a change' work" run_commands docs/tasks/take-back.md "In one MachineSet"
+  check "the commands of 'Roll back a change' work" run_commands docs/tasks/take-back.md "In one cluster"
   check "no host has the change" on_each_host sh -c '! grep -s mistake /etc/motd.endstate'
 
   empty_repository bookworm

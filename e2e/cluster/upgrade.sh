@@ -2,7 +2,10 @@
 # The story `upgrade` of run.sh: control plane and workers go to the next minor version, under the calls of probes.sh.
 # shellcheck disable=SC2154 # variables of lib.sh and commands.sh
 
-released() { cluster_has ".status.controlPlane.packageVersion == \"$1\"" && condition_is Ready True && condition_is AddonsAvailable True; }
+released() { # VERSION
+  answers "$1" kubectl_admin get clusterpackageversion "$(cluster_has .status.controlPlane.packageVersion | jq -r .)" \
+    -o 'jsonpath={.spec.kubernetesVersion}' && condition_is Ready True && condition_is AddonsAvailable True
+}
 nodes_run() { [[ $(kubectl_prod get nodes -o jsonpath='{.items[*].status.nodeInfo.kubeletVersion}') == "$1 $1" ]]; }
 none_failed() { # WHAT
   local calls failed
@@ -12,12 +15,6 @@ none_failed() { # WHAT
 }
 soon_again() { calls_of "$1" | awk -v most="$2" '{ print; exit !($1 > 100 && $3 <= most) }'; }
 
-# catalog_release VERSION: the part of a release that names the catalog's packages.
-catalog_release() {
-  plugin catalog add "$1" "${from_this_site[@]}" -o yaml | kubectl_admin create --dry-run=client -o json -f - | jq -s '{
-    controlPlane: {packageVersion: {name: (.[] | select(.kind == "ClusterPackageVersion") | .metadata.name)}},
-    packages: map(select(.kind == "MachinePackageVersion") | {name: .spec.packageName, versionRef: {name: .metadata.name}})}'
-}
 # What a restart of a control plane's pod, or any change of a host, would change.
 what_runs() {
   local objects='if .items == [] then error("no objects") else .items[] | [.kind, .metadata.name, .metadata.uid, .metadata.generation] end'
@@ -28,25 +25,20 @@ runs_as_before() { what_runs | diff "$RUN_DIR/what-runs.json" -; }
 
 # A channel with one wave, whose first release is what the cluster runs.
 prepare_channel() { # VERSION
-  local packages
   plugin catalog add "$1" "${from_this_site[@]}"
   what_runs >"$RUN_DIR/what-runs.json"
-  packages=$(kubectl_admin get machineset prod-workers -o json | jq .spec.template.spec.packages)
-  cluster_has .spec.packageVersion | jq --argjson packages "$packages" '{apiVersion: "endstate.dev/v1alpha1", kind: "ReleaseChannel",
-    metadata: {name: "prod"}, spec: {waves: [{name: "all", clusterSelector: {}}],
-      release: {id: "first", author: "endstate-admin", controlPlane: {packageVersion: .}, packages: $packages}}}' |
+  cluster_has .spec.kubernetesVersion | jq '{apiVersion: "endstate.dev/v1alpha1", kind: "ReleaseChannel", metadata: {name: "prod"},
+    spec: {waves: [{name: "all", clusterSelector: {}}], release: {id: "first", author: "endstate-admin", kubernetesVersion: .}}}' |
     kubectl_admin create -f -
   kubectl_admin patch clusters.endstate.dev prod --type merge \
-    -p '{"spec": {"channelRef": {"name": "prod"}, "packageVersion": {"name": null, "fromChannel": true}}}'
-  kubectl_admin patch machineset prod-workers --type merge \
-    -p "$(jq '{spec: {template: {spec: {packages: map({name, fromChannel: true})}}}}' <<<"$packages")"
+    -p '{"spec": {"channelRef": {"name": "prod"}, "kubernetesVersion": null, "packageVersion": null}}'
   check "the cluster subscribes to a channel, and has its first release" within 120 has_release first
   check "that has touched neither the control plane nor a host" holds 10 runs_as_before
 }
 has_release() { cluster_has ".status.channel | .release.id == \"$1\" and .result == \"Complete\""; }
-upgrade_by_channel() { # VERSION RELEASE
+upgrade_by_channel() { # VERSION
   check "one edit of the channel releases $1" kubectl_admin patch releasechannel prod --type merge \
-    -p "$(jq --arg id "$1" '{spec: {release: (. + {id: $id, oneWay: true})}}' <<<"$2")"
+    -p "$(jq -n --arg version "$1" '{spec: {release: {id: $version, kubernetesVersion: $version, oneWay: true}}}')"
   check "the release completes" plugin release status prod --timeout 900s
 }
 
@@ -55,18 +47,17 @@ upgrade_by_command() { # VERSION
 }
 
 story_upgrade() {
-  local version release what began by=${E2E_UPGRADE_BY:-channel} folder
+  local version what began by=${E2E_UPGRADE_BY:-channel} folder
   folder=$(kube_bin_dir)${E2E_NEWEST:+/newest}
   version=$(version_in "$folder")
   publish "$folder"
-  release=$(catalog_release "$version")
   [[ $by != channel ]] || prepare_channel "$version"
   began=$SECONDS
   start_probes
   start_versions
   [[ -z ${CLUSTER_API_SERVERS:-} ]] || start_tunnel_calls
-  "upgrade_by_$by" "$version" "$release"
-  check "the control plane is at $version, with its add-ons" within 120 released "$(jq -r .controlPlane.packageVersion.name <<<"$release")"
+  "upgrade_by_$by" "$version"
+  check "the control plane is at $version, with its add-ons" within 120 released "$version"
   check "the workers have completed their rollout" within 120 plugin rollout status machineset/prod-workers --watch=false
   check "their kubelets are $version" nodes_run "$version"
   stop_processes 10 tunnel-calls

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -129,7 +130,8 @@ func kubectl(t *testing.T, arguments string) {
 // document returns one object as YAML.
 func document(kind, name, spec string) string {
 	metadata := fmt.Sprintf("name: %s, namespace: %s", name, namespace)
-	if strings.HasSuffix(kind, "Version") || kind == "ChangeBudget" || kind == "ReleaseChannel" || kind == "BackupTarget" {
+	if strings.HasSuffix(kind, "Version") ||
+		slices.Contains([]string{"ChangeBudget", "ReleaseChannel", "BackupTarget", "ClusterClass"}, kind) {
 		metadata = "name: " + name
 	}
 	return fmt.Sprintf("---\napiVersion: %s/v1alpha1\nkind: %s\nmetadata: {%s}\nspec: %s\n", group, kind, metadata, spec)

@@ -61,6 +61,7 @@ func TestEveryKind(t *testing.T) {
 	own := []string{
 		cluster("kinds"), kubelet("kinds-1"), kubelet("kinds-2"), "---\n" + string(controlPlane), policy("kinds", "mode: Act"),
 		document("AddonVersion", "kinds", `{addonName: note, manifest: "{apiVersion: v1, kind: ConfigMap, metadata: {name: note}}"}`),
+		document("ClusterClass", "kinds", "{workers: {labels: {team: blue}}}"),
 		document("Host", "not-enrolled", "{address: not-enrolled.invalid}"),
 		document("MetricSource", "kinds", fmt.Sprintf("{prometheus: {address: %q}}", prometheus(t)+"/up")),
 		document("ChangeBudget", "kinds", "{clusterSelector: {matchLabels: {kustomize.toolkit.fluxcd.io/name: kinds}}, maxUnavailable: 5}"),
@@ -137,7 +138,7 @@ func TestEveryKind(t *testing.T) {
 	for kind := range plurals {
 		t.Run("a new "+kind, func(t *testing.T) {
 			wanted := progressing
-			if slices.Contains([]string{"Host", "HostAssignment", "GuardLedger", "Fence", "Approval"}, kind) {
+			if slices.Contains([]string{"Host", "HostAssignment", "GuardLedger", "Fence", "Approval", "ClusterClass"}, kind) {
 				wanted = current // no loop reports on them, so nothing may wait for that
 			}
 			if len(versions[kind]()) == 0 {

@@ -4,7 +4,12 @@
 
 balancer_range=$net.210-$net.215
 create_flags=(--local-storage --load-balancer "$balancer_range" --load-balancer-chart "$cache/metallb-chart.tgz")
+metallb=(addon add metallb --chart "$cache/metallb-chart.tgz" --registry "$registry" --cluster prod --timeout 280s)
 
+add_addons() {
+  check "it gets volumes" plugin addon add local-path --registry "$registry" --cluster prod --timeout 280s
+  check "and load balancers" plugin "${metallb[@]}" --addresses "$balancer_range"
+}
 publish_metallb() {
   local name
   for name in controller speaker; do
@@ -23,14 +28,13 @@ has_good_metallb() {
 }
 
 story_addons() {
-  local metallb=(addon add metallb --chart "$cache/metallb-chart.tgz" --registry "$registry" --cluster prod --timeout 280s)
   check "the workload's claims have volumes" answers 'Bound Bound' in_shop get pvc -o 'jsonpath={.items[*].status.phase}'
   check "it is called from outside, at an address of MetalLB" expose_writers
   refuses "a range with a host's address is refused" "overlaps the address of Host" \
     plugin "${metallb[@]}" --addresses "$(host_address h6)-$(host_address h7)"
   check "its first version has stayed healthy, and counts as good" patiently 90 has_good_metallb
-  kubectl_admin get clusters.endstate.dev prod -o json | jq '(.spec.addons[] | select(.name == "metallb")).progressDeadlineSeconds = 90' |
-    kubectl_admin replace -f -
+  merge clusters.endstate.dev/prod "$(kubectl_admin get clusters.endstate.dev prod -o json |
+    jq -c '{spec: {addons: (.spec.addons | map(select(.name == "metallb").progressDeadlineSeconds = 90))}}')"
   start_prober -fs --noproxy '*' "$(balancer_url)"
   refuses "a broken version of MetalLB is rolled back" "is rolled back to metallb-0.15.2" \
     plugin "${metallb[@]}" --addresses "$balancer_range" --set speaker.image.tag=none

@@ -35,9 +35,8 @@ kubectl() {
     'endstate adopt '*--undo*) shown kubectl "${@/#worker-7/h4}" ;;
     'endstate adopt '*) shown kubectl "${@/#admin.conf/$their_config}" "${on_this_site[@]}" ;;
     'endstate upgrade '*) shown kubectl "${@/#v1.*/$(version_in "$newer")}" --ca-file "$site/trust/ca.crt" --timeout 900s ;;
-    'endstate catalog '*) shown kubectl "${@/#v1.*/$(version_in "$older")}" "${from_this_site[@]}" ;;
     'endstate enrol '*) shown kubectl "$@" --server "https://$net.1:$((PORT_BASE + 443))" --mirror "$mirror" "${by_ssh[@]}" ;;
-    'apply '*) write_new_set new-workers.yaml && shown kubectl "$@" ;;
+    'patch '*) shown kubectl "${@/v1.34.3/$(version_in "$older")}" ;;
     *) shown kubectl "$@" ;;
   esac
 }

@@ -28,13 +28,9 @@ start_calls() {
 }
 story_upgrade() {
   start_calls
-  plugin catalog add "$(version_in "$newer")" --layout kubeadm "${from_this_site[@]}" -o yaml |
-    kubectl_admin create -f - -o json | jq -s 'map({(.spec.packageName): .metadata.name}) | add' >"$site/versions.json"
-  check "a commit in Git gives the members the catalog's packages" kubectl_admin replace -f <(
-    kubectl_admin -n endstate-system get machineset meta-control-plane -o json | jq --slurpfile new "$site/versions.json" \
-      '.spec.template.spec.packages[] |= (.versionRef.name = ($new[0][.name] // .versionRef.name))'
-  )
-  check "which wait, since there is no backup" kubectl_admin -n endstate-system wait clusters.endstate.dev/meta --timeout 120s \
+  check "a commit in Git gives the meta cluster another number" kubectl_admin -n endstate-system patch clusters.endstate.dev meta \
+    --type merge -p "{\"spec\": {\"kubernetesVersion\": \"$(version_in "$newer")\"}}"
+  check "whose members wait, since there is no backup" kubectl_admin -n endstate-system wait clusters.endstate.dev/meta --timeout 120s \
     --for 'jsonpath={.status.blockedBy.reason}=NoBackupTarget'
   kubectl_admin -n endstate-system annotate clusters.endstate.dev meta endstate.dev/no-backups=true
   upgrade_version=$(version_in "$newer") \
@@ -129,8 +125,8 @@ story_power() {
   say "that took $((SECONDS - began)) s"
   check "with all its replicas" patiently 600 hosted_is_whole
   check "the members are Ready" patiently 600 meta_set_is_ready
-  check "the operator works" plugin rollout pause machineset/prod-workers
-  plugin rollout resume machineset/prod-workers
+  check "the operator works" plugin rollout pause machineset/prod-general
+  plugin rollout resume machineset/prod-general
   check "kubectl endstate verify passes" patiently 300 plugin verify prod
 }
 

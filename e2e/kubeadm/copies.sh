@@ -44,8 +44,7 @@ story_rehearsal() {
     kubectl_admin create --dry-run=client -o json -f - | jq --arg flag "--feature-gates=$gate=true" 'if .kind != "Cluster" then . else
       {resources: {requests: {cpu: "10m"}}} as $small | .spec.controlPlane += {rollout: {soakSeconds: 0}, components: {etcd: $small,
       kubeAPIServer: $small, kubeControllerManager: $small, kubeScheduler: ($small + {args: [$flag]})}} end' |
-    tee "$RUN_DIR/all.json" | kubectl_admin apply -f -
-  jq 'select(.kind | endswith("Version") | not)' "$RUN_DIR/all.json" >"$RUN_DIR/old.json"
+    tee "$RUN_DIR/old.json" | kubectl_admin apply -f -
   check "a cluster runs with a feature gate that the next minor version has removed" patiently 240 old_is_at_rest
   pods=$(pods_of_old) began=$SECONDS
   plugin "${upgrade[@]}" --no-wait

@@ -6,6 +6,7 @@
 addons_in_force() { kubectl_admin get clusters.endstate.dev aged -o json | jq -c '[.status.controlPlane.addons[] | .versionRef // empty]'; }
 first_starts() { in_shop exec writer-0 -- head -n 1 /data/starts && in_shop exec writer-1 -- head -n 1 /data/starts; }
 kubelets() { kubectl_prod get nodes -o 'jsonpath={.items[*].status.nodeInfo.kubeletVersion}'; }
+is_upgraded_to() { answers "$1 $1" kubelets && is_settled aged; }
 
 # A Host that a slip has deleted stays for as long as it is in use.
 deleted_hosts() { kubectl_admin get hosts -o json | jq -r '.items[].metadata | select(.deletionTimestamp) | .name'; }
@@ -27,15 +28,16 @@ story_kubernetes_upgrade() {
   for name in h6 h7; do check "$name is free" patiently 60 is_freed "$name"; done
   workload_cluster=aged
   timed "they get Kubernetes $from, volumes and a load balancer" plugin create cluster aged --kubernetes "$from" --workers 2 \
-    "${from_this_site[@]}" --set kube-proxy.conntrackMaxPerCore=0 "${create_flags[@]}"
+    "${from_this_site[@]}" "${create_flags[@]}"
   plugin kubeconfig cluster/aged --output "$RUN_DIR/aged.kubeconfig"
   check "the StatefulSet writes there" start_writers
   check "and is called from outside" expose_writers
   url=$(balancer_url) addons=$(addons_in_force) starts=$(first_starts)
   check "its records can be read" patiently 60 has_all_records
+  plugin export cluster aged >"$RUN_DIR/aged.yaml"
   start_prober -fs --noproxy '*' "$url"
-  timed "the cluster is upgraded to $to" plugin upgrade cluster aged --kubernetes "$to" "${from_this_site[@]}" --timeout 1200s
-  check "with its kubelets" answers "$to $to" kubelets
+  check "one line of its manifest gets $to" apply_edit kubectl_admin "$RUN_DIR/aged.yaml" "/kubernetesVersion/s/$from/$to/"
+  timed "the cluster is upgraded, with its kubelets" patiently 900 is_upgraded_to "$to"
   check "the address has answered meanwhile" gap_is_below 30
   say "$(<"$RUN_DIR/gap")"
   check "and is the same" answers "$url" balancer_url

@@ -10,6 +10,8 @@ META_MEMBERS=1 second_worker=h7 older=$(kube_bin_dir)/newest newer=$(kube_bin_di
 source e2e/kubeadm/two_commands.sh
 # shellcheck source=e2e/kubeadm/records.sh
 source e2e/kubeadm/records.sh
+# shellcheck source=e2e/kubeadm/pools.sh
+source e2e/kubeadm/pools.sh
 # shellcheck source=e2e/slips/play.sh
 source e2e/slips/play.sh
 # shellcheck source=e2e/cluster/bucket.sh
@@ -33,16 +35,16 @@ source e2e/kubeadm/kubernetes_upgrade.sh
 # shellcheck source=e2e/kubeadm/reset.sh
 source e2e/kubeadm/reset.sh
 
-workers=machineset/prod-workers
+workers=machineset/prod-general
 rolled_out() { plugin rollout status "$workers" --timeout 600s; }
 writers_needed() { in_shop patch pdb writers --type merge -p "{\"spec\": {\"minAvailable\": $1}}"; }
 writers() { in_shop get pods -o 'jsonpath={.items[*].metadata.uid}'; }
 
 story_workload() {
-  check "this is the README's version" grep -F -- "--kubernetes $(version_in "$newer")" README.md
+  check "this is the README's version" grep -Fx "  kubernetesVersion: $(version_in "$newer")" README.md
+  edit_pools
+  spread_pods
   check "a StatefulSet begins to write" start_writers
-  merge "$workers" '{spec: {rollout: {steps: [{name: "canary", updated: 1}]},
-    template: {spec: {deletion: {nodeDrainTimeoutSeconds: 20}}}}}'
 }
 
 # If the node has both pods of CoreDNS, their budget is named first, until one of them runs elsewhere.
@@ -54,8 +56,7 @@ story_held_drain() {
   writers_needed 2
   kubectl_admin apply -f - <<<'{apiVersion: endstate.dev/v1alpha1, kind: MachinePackageVersion, metadata: {name: driver-1},
     spec: {packageName: driver, version: "1", disruption: Drain, files: [{path: /etc/driver, content: "1"}]}}'
-  kubectl_admin patch "$workers" --type json \
-    -p '[{"op": "add", "path": "/spec/template/spec/packages/-", "value": {"name": "driver", "versionRef": {"name": "driver-1"}}}]'
+  check "the pool gets a package" edit_prod '/name: general/s/[}]$/, packages: [{name: driver, versionRef: {name: driver-1}}]}/'
   check "a budget that allows no eviction holds a rollout" patiently 180 is_held_by_writers
   check "its pods stay" answers "$before" writers
   check "and no host is changed" test ! -L "$hosts/h6/etc/driver" -a ! -L "$hosts/h7/etc/driver"
@@ -99,34 +100,27 @@ has_gate_off() { server_has_its_own && grep -E 'feature_enabled.name="Contextual
 
 # No Kubernetes after the README's is built, so the upgrade is that of an add-on.
 story_upgrade() {
-  local version upgrade=(upgrade cluster prod --kubernetes "$(version_in "$newer")" "${from_this_site[@]}" --timeout 900s)
-  version=$(kubectl_admin get clusters.endstate.dev prod -o 'jsonpath={.spec.packageVersion.name}')
-  kubectl_admin get clusterpackageversion "$version" -o json | jq '.metadata |= {name: "ours", labels, annotations} |
-    .spec.components.kubeScheduler.args = ["--v=1"] |
-    .spec.addons += [{name: "ours", manifest: "{apiVersion: v1, kind: ConfigMap, metadata: {name: ours, namespace: shop}}"}]' |
-    kubectl_admin create -f -
-  merge clusters.endstate.dev/prod '{spec: {packageVersion: {name: "ours"}, controlPlane: {rollout: {soakSeconds: 0}}}}'
-  check "the team adds an add-on and a flag" patiently 300 in_shop get configmap ours
+  local upgrade=(upgrade cluster prod --kubernetes "$(version_in "$newer")" --use coredns=1.99.0 "${from_this_site[@]}" --timeout 900s)
+  merge clusters.endstate.dev/prod '{spec: {controlPlane: {rollout: {soakSeconds: 0}}}}'
   remember_manifests
   catalog_image coredns coredns/coredns:v1.99.0 "$newer"
-  upgrade+=(--use coredns=1.99.0)
   check "-o yaml prints what an upgrade would write" grep -c '^kind: Cluster$' <(plugin "${upgrade[@]}" -o yaml)
   check "an upgrade is interrupted" stopped_at UPDATE clusters plugin "${upgrade[@]}"
   timed "and run again" plugin "${upgrade[@]}"
   check "its pods run by then" kubectl_prod -n kube-system rollout status deployment/coredns --timeout 3s
   check "with the new image" grep -c v1.99.0 <(kubectl_prod -n kube-system get deployment/coredns -o wide)
-  check "the team's add-on is kept" in_shop get configmap ours
-  check "and its flag" grep -c -e --v=1 <(kubectl_admin get deployment prod-scheduler -o json)
-  check "and the Cluster's own settings" server_has_its_own
+  check "the Cluster's own settings are kept" server_has_its_own
 }
 
 story_channel() {
-  local version
-  version=$(kubectl_admin get clusters.endstate.dev prod -o 'jsonpath={.spec.packageVersion.name}')
+  local version packages
+  version=$(kubectl_admin get clusters.endstate.dev prod -o 'jsonpath={.status.controlPlane.packageVersion}')
+  packages=$(kubectl_admin get "$workers" -o json |
+    jq -c '.spec.template.spec.packages | map(select(.name | IN("runc", "cni-plugins", "containerd", "kubelet")))')
   kubectl_admin get clusterpackageversion "$version" -o json | jq '.metadata |= {name: "next", labels, annotations} |
     .spec.components.kubeAPIServer.args += ["--v=1", "--event-ttl=2h"]' | kubectl_admin create -f -
-  release 'id: "next", controlPlane: {packageVersion: {name: "next"}}'
-  merge clusters.endstate.dev/prod '{spec: {channelRef: {name: "stable"}, packageVersion: {name: null, fromChannel: true}}}'
+  release 'id: "next", controlPlane: {packageVersion: {name: "next"}}, packages: '"$packages"
+  merge clusters.endstate.dev/prod '{spec: {channelRef: {name: "stable"}, kubernetesVersion: null, packageVersion: null}}'
   timed "a channel upgrades the control plane" patiently 420 is_released next
   check "the add-ons with versions of their own outlive that" patiently 60 answers_outside
   check "the API server has the new version's flag" grep -c -e --v=1 <(kubectl_admin get deployment prod-apiserver -o json)
@@ -157,11 +151,10 @@ is_whole() { all_are_ready && has_all_records && plugin backup list prod -o json
 story_second_cluster() {
   local write other=(create cluster other --kubernetes "$(version_in "$newer")" --workers 0 "${from_this_site[@]}")
   ground >"$RUN_DIR/ground"
-  plugin "${other[@]}" -o yaml | kubectl_admin create --dry-run=client -o json -f - |
-    jq 'select(.kind | endswith("Version") | not)' >"$RUN_DIR/other.json"
-  for write in changebudgets clusters machinesets repairpolicies; do
+  plugin "${other[@]}" -o yaml >"$RUN_DIR/other.yaml"
+  for write in changebudgets clusters repairpolicies; do
     check "create cluster is interrupted before its $write" stopped_at CREATE "$write" plugin "${other[@]}"
-    check "and what it made is deleted" kubectl_admin delete -f "$RUN_DIR/other.json" --ignore-not-found --timeout 120s
+    check "and what it made is deleted" kubectl_admin delete -f "$RUN_DIR/other.yaml" --ignore-not-found --timeout 120s
     kubectl_admin delete secrets,pvc -l endstate.dev/cluster-name=other
   done
   check "the first cluster is unharmed" patiently 120 is_unharmed
@@ -170,7 +163,7 @@ story_second_cluster() {
 story_slips() {
   local deleted='MachineSet|Secret .*-(ca$|keys-)|Persistent|Custom.* (machinesets|prod:- hostassignments)|Namespace .*- endstate-s'
   allow_deletions kubectl_admin
-  play_slips "^unslot .* kubelet$|^scale |^delete ($deleted)"
+  play_slips "^unslot .* kubelet$|^(scale|unpool) |^delete (Cluster default|$deleted)"
 }
 
 story_records() {

@@ -1,19 +1,8 @@
 # shellcheck shell=bash
-# The stories of adopt.sh in which a bare server joins the adopted cluster with the catalog's packages, and leaves it again.
+# The stories of adopt.sh in which a bare server joins the adopted cluster in a pool, and leaves it again.
 # shellcheck disable=SC2154 # variables of lib.sh and adopt.sh
 
-new_set=machineset/prod-new-workers
 servers_page=(docs/tasks/servers.md "Add servers to an adopted cluster")
-
-# The page's MachineSet, with the names that its reader fills in.
-write_new_set() {
-  local package name
-  # shellcheck disable=SC2016 # Markdown
-  sed -n '/^```yaml$/,/^```$/{/```/!p}' "$ROOT/${servers_page[0]}" >"$1"
-  kubectl_admin get machinepackageversions -l "endstate.dev/catalog=$(version_in "$older")" --no-headers \
-    -o custom-columns=:.spec.packageName,:.metadata.name |
-    while read -r package name; do sed -i "/{name: $package,/s/NAME/$name/" "$1"; done
-}
 
 story_new_server() {
   local name
@@ -23,6 +12,7 @@ story_new_server() {
   join_their_network h5
   for name in "${servers[@]}"; do in_host "$name" ip route add 10.250.5.0/24 via "$(host_address h5)"; done
   printf 'name,address\nh5,%s\n' "$(host_address h5)" >"$RUN_DIR/hosts.csv"
+  plugin catalog add "$(version_in "$older")" "${from_this_site[@]}" # or the operator would ask the publishers
   processes "${servers[@]}" >"$RUN_DIR/processes"
   timed "a bare server joins by the commands of the page 'Add or remove servers'" run_commands "${servers_page[@]}"
   check "its Node is Ready" node_runs h5 "$older"
@@ -38,9 +28,10 @@ story_new_server() {
 
 story_new_server_leaves() {
   check "the upgrade has reached the new server, too" node_runs h5 "$newer"
-  check "its set is scaled to zero" kubectl_admin scale "$new_set" --replicas 0
+  check "its pool is scaled to zero" edit_pool '.replicas = 0'
   check "and its Node is gone" patiently 300 is_absent kubectl_prod get node h5
   check "the workload has all its pods" kubectl_prod rollout status deployment/web --timeout 180s
-  kubectl_admin delete "$new_set" --timeout 120s
+  check "the pool is removed" patiently 120 kubectl_admin patch clusters.endstate.dev prod --type merge -p '{"spec": {"workers": null}}'
+  check "with its set" patiently 60 is_absent kubectl_admin get machineset prod-new-workers
   host_off h5
 }

@@ -32,12 +32,11 @@ has_two_clients() {
   ((${#reflecting[@]} == 2)) || return 1
   for name in $(nodes_with '!endstate.dev/route-reflector'); do has_peers "$name" "${reflecting[@]}" || return 1; done
 }
-workers_are() { kubectl_admin get "$workers" -o json | jq -e ".status | .replicas == $1 and .readyReplicas == $1"; }
-add_worker() { # HOST REPLICAS
+add_worker() { # HOST WORKERS EDIT
   install_server "$1" && boot_server "$1"
   printf '%s,%s\n' "$1" "$(host_address "$1")" >>"$RUN_DIR/more.csv"
   plugin hosts import "$RUN_DIR/more.csv" && plugin enrol "$1" --ssh "${by_ssh[@]}" --mirror "$mirror" &&
-    kubectl_admin scale "$workers" --replicas "$2" && patiently 300 workers_are "$2"
+    edit_prod "$3" && patiently 300 workers_are "$2"
 }
 began_after_kube_proxy() { # NODE
   local pod
@@ -51,7 +50,7 @@ network_is_updated() {
 story_reflectors() {
   local since
   echo name,address >"$RUN_DIR/more.csv"
-  check "a third worker joins the full mesh" add_worker h3 3
+  check "a third worker joins the full mesh" add_worker h3 3 '/name: general/s/replicas: 2/replicas: 3/'
   check "its network began after kube-proxy's first sync" began_after_kube_proxy h3
   start_caller h6 && start_caller h3 "$(pod_address h6)"
   since=$EPOCHSECONDS
@@ -62,7 +61,8 @@ story_reflectors() {
   timed "all pods of the network are replaced" patiently 400 network_is_updated
   check "and pods have reached each other meanwhile" was_answered h3 "$since"
   say "$(<"$RUN_DIR/gap")"
-  check "a fourth worker joins" add_worker h4 4
+  check "one line adds a pool, with a fourth worker" add_worker h4 4 's/^  - .name: storage.*/&\n  - {name: edge, replicas: 1}/'
+  check "whose Node has its name" answers h4 nodes_with node.endstate.dev/pool=edge
   check "and has sessions with the reflectors alone" patiently 60 has_peers h4 h6 h7
   start_caller h4 "$(pod_address h3)"
   since=$EPOCHSECONDS
@@ -91,13 +91,14 @@ story_shrink() {
   start_caller h6 && start_caller h7 "$(pod_address h6)"
   since=$EPOCHSECONDS
   say "the reflectors are $(nodes_with endstate.dev/route-reflector)"
-  kubectl_admin scale "$workers" --replicas 1
+  check "both pools shrink" edit_prod '/name: edge/s/replicas: 1/replicas: 0/; /name: general/s/replicas: 3/replicas: 1/'
   timed "a set keeps the hosts that have local volumes" patiently 600 keeps_volumes
   check "whose pods have reached each other while the other hosts went" was_answered h7 "$since"
   say "$(<"$RUN_DIR/gap")"
   in_shop delete pods on-h{6,7} --grace-period 1 --wait=false
   refuses "and says so" "has the local volume of the claim shop/data-writer" rolled_out
-  kubectl_admin scale "$workers" --replicas 2
+  check "the empty pool is removed" patiently 30 edit_prod '/name: edge/d; /name: general/s/replicas: 1/replicas: 2/'
+  check "with its set" patiently 30 is_absent kubectl_admin get machineset prod-edge
   check "the servers that it gave up are reset" plugin reset "$RUN_DIR/more.csv" "${by_ssh[@]}" --yes
   host_off h3 && host_off h4
   check "the others reflect routes again" patiently 120 has_peers h6 h7

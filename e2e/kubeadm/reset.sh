@@ -12,8 +12,8 @@ is_bare() { ! has_leftovers "$1"; }
 is_freed() { answers '' kubectl_admin get host "$1" -o 'jsonpath={.spec.consumerRef}'; }
 delete_clusters() {
   kubectl_prod delete namespace shop --ignore-not-found --wait=false
-  allow_deletions kubectl_admin && kubectl_admin delete backuptargets --all &&
-    kubectl_admin delete machinesets.endstate.dev,clusters.endstate.dev --all --timeout 400s
+  kubectl_admin delete backuptargets --all && plugin delete cluster "${workload_cluster:-prod}" --yes &&
+    patiently 400 is_absent kubectl_admin get clusters.endstate.dev,machinesets.endstate.dev
 }
 
 story_reset() {

@@ -15,7 +15,7 @@ story_support() {
   kubectl_admin annotate --overwrite host h6 careless="$(kubectl_admin get secret prod-kubeconfig -o 'jsonpath={.data.value}')"
   timed "support writes its archive" plugin support h2 h6 --output "$folder/archive" "${by_ssh[@]}"
   tar -C "$folder" --strip-components 1 -xf "$folder/archive"
-  check "it has the objects" grep -q prod-workers "$folder/objects/machinesets.jsonl"
+  check "it has the objects" grep -q prod-general "$folder/objects/machinesets.jsonl"
   check "the logs of the operator and of a Hosted API server" grep -q . "$folder"/logs/*/{endstate-operator,prod-apiserver}-*/*.log
   check "and the journals" grep -q kubelet "$folder/hosts/h6/kubelet.log"
   check "but no key, token or password, not even one in an annotation" has_no_secret "$folder"

@@ -20,6 +20,7 @@ set_up() {
   nested_kubeadm_config >"$RUN_DIR/kubeadm.yaml"
   rm -f "$RUN_DIR"/{,prod.}kubeconfig
   start_servers
+  sed -i '/^h7,/s/,dc1,/,dc2,/' "$RUN_DIR/hosts.csv"
 }
 explain() {
   kubectl_admin get clusters.endstate.dev,machinesets.endstate.dev,machines.endstate.dev,nodes,pods -A -o wide --request-timeout 10s || true
@@ -34,17 +35,40 @@ kubectl() {
   set -- "${@/#v1.*/${upgrade_version:-$(version_in "$older")}}"
   case "$* " in
     'endstate upgrade cluster '*) shown kubectl "$@" --ca-file "$site/trust/ca.crt" --timeout 1500s ;;
-    'endstate settings '*) shown kubectl "$@" ;;
+    'endstate settings '*) shown kubectl "${@/prod-workers/prod-general}" ;;
     'endstate bootstrap '*)
       set -- "${@/#m1,m2,m3/$(joined "${members[@]}")}"
-      shown kubectl "${@/#10.0.0.10/$shared_address}" "${on_this_site[@]}"
+      shown kubectl "${@/#10.0.0.10/$shared_address}" "${on_this_site[@]}" "${egress_ports[@]}"
       ;;
-    'endstate create cluster '*)
-      [[ -n ${second_worker:-} ]] || set -- "${@/#2/1}" --set coredns.replicas=1
-      shown kubectl "$@" "${from_this_site[@]}" --set kube-proxy.conntrackMaxPerCore=0 ${create_flags+"${create_flags[@]}"}
-      ;;
+    'endstate create cluster '*) shown kubectl "$@" "${from_this_site[@]}" ;;
+    'apply -f prod.yaml ') prepare_prod && shown kubectl "$@" && patiently 600 prod_is_up && shown kubectl endstate verify prod ;;
+    *) echo "this site has no form of: kubectl $*" && return 1 ;;
   esac
 }
+
+# The servers can't change the kernel's connection table, and a single worker has room for one pod of CoreDNS.
+nested_class() {
+  cat <<'YAML'
+apiVersion: endstate.dev/v1alpha1
+kind: ClusterClass
+metadata: {name: nested, annotations: {endstate.dev/is-default-class: "true"}}
+spec:
+  addons:
+  - {name: kube-proxy, values: {conntrackMaxPerCore: "0"}}
+YAML
+  [[ -n ${second_worker:-} ]] || echo '  - {name: coredns, values: {replicas: "1"}}'
+}
+number_of_workers() { if [[ -n ${second_worker:-} ]]; then echo 2; else echo 1; fi; }
+# Without a stored source, the operator would ask the publishers for the version.
+prepare_prod() {
+  # shellcheck disable=SC2016 # Markdown's backquotes
+  sed -n '/^```yaml$/,/^```$/{/```/!p}' "$ROOT/README.md" |
+    sed -E "/kubernetesVersion/s/v1[.0-9]+/$(version_in "$older")/; s/replicas: 2/replicas: $(number_of_workers)/" >"$RUN_DIR/prod.yaml"
+  kubectl_admin -n endstate-system get configmap endstate-catalog -o 'jsonpath={.data.mirror}' | grep -F "$mirror" ||
+    { echo "bootstrap has not stored the mirror" && return 1; }
+  nested_class | kubectl_admin apply -f - && sleep 2 # until the operator's cache has it
+}
+prod_is_up() { is_settled prod && workers_are "$(number_of_workers)"; }
 
 is_untouched() { ! ls -d "$hosts"/h?/var/lib/endstate* 2>/dev/null; }
 story_refusals() {
@@ -105,6 +129,7 @@ story_commands() {
   check "the page 'Start from bare servers' has the README's commands" \
     diff <(commands_on README.md "On real servers") <(commands_on docs/tasks/bootstrap.md "Start from bare servers")
   timed "the README's two commands give a cluster that passes kubectl endstate verify" run_commands README.md "On real servers"
+  check "it has the default class" cluster_is prod '.resolved.class == "nested"'
   check "etcd has the named members" voters_are "$(joined "${members[@]}")"
   check "its files have no Secret in clear" test "$(grep -rlaF -e 'k8s:enc:secretbox' "$hosts/h2/var/lib/etcd")" -a \
     -z "$(grep -rlaF -e 'PRIVATE KEY' "$hosts/h2/var/lib/etcd")"
@@ -112,6 +137,9 @@ story_commands() {
     --dry-run=server
   refuses "doctor misses the backups" "Cluster default/prod has no backups" plugin doctor
   plugin kubeconfig cluster/prod --output "$RUN_DIR/prod.kubeconfig"
+  check "the cluster gets the samples' budget and repair policy" kubectl_admin apply -f manifests/samples/short/limits.yaml
+  kubectl_admin label --overwrite clusters.endstate.dev prod endstate.dev/change-budget=prod-budget
+  ! declare -F add_addons >/dev/null || add_addons
   all_specs >"$RUN_DIR/specs"
   check "another bootstrap" plugin "${bootstrap[@]}" "${as_here[@]}"
   check "changes nothing" diff "$RUN_DIR/specs" <(all_specs)

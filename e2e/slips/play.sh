@@ -14,11 +14,14 @@ on_object() {
 }
 set_spec() { on_object patch --type json -p "$(jq -c '[{op: "replace", path: "/spec", value: .spec}]')"; }
 remove_field() { on_object patch --type json -p "[{\"op\": \"remove\", \"path\": \"$1\"}]"; }
+pool_path() { echo "/spec/workers/$(jq "[.spec.workers[].name] | index(\"$detail\")" <<<"$saved")"; }
+empty_pool() { on_object patch --type json -p "[{\"op\": \"add\", \"path\": \"$(pool_path)/replicas\", \"value\": 0}]"; }
 slip() {
   case $act in
     remove) remove_field "$detail" ;;
     unslot) remove_field "/spec/template/spec/packages/$(jq "[.spec.template.spec.packages[].name] | index(\"$detail\")" <<<"$saved")" ;;
-    scale) on_object scale --replicas 0 ;;
+    scale) if [[ $kind == Cluster ]]; then empty_pool; else on_object scale --replicas 0; fi ;;
+    unpool) remove_field "$(pool_path)" ;;
     apply) jq -s ".[$detail]" "$site/manifests" | set_spec ;;
     delete) on_object delete --wait=false ;;
     unlabel) on_object label "$detail-" ;;
@@ -109,7 +112,7 @@ play_slip() {
   find_object || return 1
   if ! answer=$(slip 2>&1); then
     result=refused
-    [[ $answer != *"Policy 'live-"* ]] || result=protected
+    [[ $answer != *"Policy 'live-"* && $answer != *"Policy 'pool-sets"* ]] || result=protected
     echo "$answer" && grep -qiE 'forbidden|invalid' <<<"$answer"
     return
   fi

@@ -4,6 +4,7 @@
 # shellcheck disable=SC2154 # variables of lib.sh
 
 edited_kinds=clusters.endstate.dev,machinesets.endstate.dev,changebudgets,repairpolicies,backuptargets,releasechannels,metricsources
+edited_kinds+=,clusterclasses.endstate.dev
 # shellcheck disable=SC2016 # jq's own
 as_row='def row($act): "\($act) \(.kind) \(.metadata.namespace // "-") \(.metadata.name)";'
 
@@ -15,6 +16,7 @@ edits() {
     .items | map(select(.kind != "Host")) + (map(select(.kind == "Host")) | unique_by(.metadata.namespace)) | .[] |
     row("remove") + " /spec/" + (.spec | paths | select(all(type == "string")) | map(gsub("/"; "~1")) | join("/")),
     row("unslot") + " " + (.spec.template.spec.packages // [] | .[].name), (select(.kind == "MachineSet") | row("scale")),
+    (select(.kind == "Cluster") | row("scale", "unpool") + " " + (.spec.workers // [] | .[].name)),
     (select(.kind == "Cluster") | row("unlabel") + " " + (.metadata.labels // {} | keys[]))'
 }
 

@@ -79,6 +79,17 @@ story_upgrade() {
   check "no control plane was restarted, and no other host has changed" diff "$RUN_DIR/before" <(running_state)
 }
 
+has_pool() { kubectl_admin get machineset prod-workers -o json | jq -e '.metadata.labels | has("endstate.dev/pool")'; }
+export_prod() { plugin export cluster prod >"$RUN_DIR/prod.yaml" && grep kubernetesVersion "$RUN_DIR/prod.yaml"; }
+story_short_form() {
+  check "the Hosted cluster is exported" export_prod
+  check "and applied" kubectl_admin apply -f "$RUN_DIR/prod.yaml"
+  check "its set becomes a pool" patiently 60 has_pool
+  sleep 30
+  check "it is at rest" patiently 60 is_settled prod
+  check "no host and no pod of its control plane was touched" diff "$RUN_DIR/before" <(running_state)
+}
+
 operator_lists_volumes() { kubectl_theirs get persistentvolumes --as system:serviceaccount:endstate-system:endstate-operator; }
 reads_earlier_backup() {
   PATH=$(kube_bin_dir):$PATH plugin backup open prod --at "$(<"$RUN_DIR/backed-up")" --for 30s --output "$RUN_DIR/copy.kubeconfig" &&
@@ -101,4 +112,4 @@ story_afterwards() {
   for cluster in prod theirs; do check "kubectl endstate verify passes on $cluster" plugin verify "$cluster" --image "$agnhost"; done
 }
 
-play set_up_all earlier upgrade afterwards
+play set_up_all earlier upgrade short_form afterwards

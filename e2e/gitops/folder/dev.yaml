@@ -1,0 +1,9 @@
+apiVersion: endstate.dev/v1alpha1
+kind: Cluster
+metadata: {name: dev, namespace: default}
+spec:
+  kubernetesVersion: v1.34.1
+  class: {name: team}
+  controlPlane: {type: External}
+  workers:
+  - {name: general, replicas: 2}
