@@ -434,8 +434,8 @@ TEST_CASE("a number takes kubeadm's members up first, and leaves the programs wh
     CHECK(w.slot("nodes", "kubelet") != "kubelet-1.36.1" + suffix);
   }
   SECTION("it is taken back before a member has it") {
-    for (const std::string name : {"kubeadm", "kubelet"})
-      w.patch<api::MachinePackageVersion>(name + "-1.36.1" + suffix, yaml("{status: {inUseCount: 2}}"), "status");
+    for (const auto* name : {"kubeadm-1.36.1", "kubelet-1.36.1"})
+      w.patch<api::MachinePackageVersion>(name + suffix, yaml("{status: {inUseCount: 2}}"), "status");
     w.edit("kubernetesVersion: v1.36.1");
     CHECK(w.problem().empty());
   }
