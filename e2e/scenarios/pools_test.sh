@@ -82,6 +82,15 @@ is_export_harmless() {
 check "its export changes no set" is_export_harmless
 check "delete cluster isn't held by the limit on deletions" plugin delete cluster blue --yes --timeout 120s
 check "and leaves no machine" is_absent kubectl_admin get machines
+budget=green-d2s7vmqmg2 # what `create cluster` names the budget of default/green
+object ChangeBudget "$budget" "clusterSelector: {matchLabels: {endstate.dev/change-budget: $budget}}, maxUnavailable: 1"
+kubectl_admin create clusterrole tenant --verb=list --resource=changebudgets,machinesets,machines
+kubectl_admin create clusterrolebinding tenant --clusterrole=tenant --user=tenant
+kubectl_admin create role tenant --verb=get --resource=clusters.endstate.dev
+kubectl_admin create rolebinding tenant --role=tenant --user=tenant
+refuses "a budget stays if the user can't see which Clusters it selects" "there is no Cluster green" \
+  plugin --as tenant delete cluster green --dry-run
+check "and goes if it selects none" grep -F "$budget deleted" <(plugin delete cluster green --yes)
 
 # ---- Hosted control planes, whose pods no node runs here ----
 object ClusterClass ours 'nodePortAddress: 127.0.0.1, controlPlane: {replicas: 1, components: {kubeAPIServer: {args: [--event-ttl=3h]}}}'

@@ -30,17 +30,22 @@ Result<std::vector<Ref<T>>> all_of_cluster(const Session& s, const std::string& 
   return all;
 }
 
+// Also true if the Clusters can't be listed.
+bool may_select_another(const Session& s, const api::ChangeBudget& budget, const reconcile::Key& cluster) {
+  const auto all = s.client.list<api::Cluster>("");
+  return !all || std::ranges::any_of(*all, [&](const auto& c) {
+    return !(c->metadata.key() == cluster) && api::matches(budget.spec.cluster_selector, c->metadata.labels);
+  });
+}
+
 // What the user may not read stays.
 void find_budgets_and_policy(const Session& s, const std::string& name, Farewell& f) {
   const auto budgets = s.client.list<api::ChangeBudget>("");
   if (!budgets) s.err << "note: its ChangeBudgets stay, because they can't be listed: " << plain(budgets.error().message) << "\n";
   for (const auto& budget : budgets.value_or(std::vector<Ref<api::ChangeBudget>>())) {
-    const auto selects = [&](const auto& c) { return api::matches(budget->spec.cluster_selector, c->metadata.labels); };
-    const auto selects_other = [&](const auto& c) { return selects(c) && !(c->metadata.key() == reconcile::Key{s.name_space, name}); };
-    if (guard::is_own_budget(*budget, {s.name_space, name}) &&
-        std::ranges::none_of(s.client.list<api::Cluster>("").value_or(std::vector<Ref<api::Cluster>>()), selects_other))
+    if (guard::is_own_budget(*budget, {s.name_space, name}) && !may_select_another(s, *budget, {s.name_space, name}))
       f.own_budget = budget->metadata.name.str();
-    else if (f.cluster && selects(f.cluster))
+    else if (f.cluster && api::matches(budget->spec.cluster_selector, f.cluster->metadata.labels))
       f.other_budgets.push_back(budget);
   }
   const auto policy = s.client.get<api::RepairPolicy>(s.name_space, name);
