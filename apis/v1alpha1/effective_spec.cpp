@@ -76,6 +76,10 @@ void fill_in_pool(PoolSettings& pool, PoolSettings defaults) {
 
 ClusterSpec effective_spec(const ClusterSpec& written, const Resolved& resolved) {
   auto spec = written;
+  if (awaits_class(written, resolved) && resolved.own_settings) {
+    spec.addons = resolved.own_settings->addons;
+    if (spec.control_plane.type == ControlPlaneType::hosted) spec.control_plane = resolved.own_settings->control_plane;
+  }
   for (auto& pool : spec.workers) fill_in_pool(pool, resolved.class_spec.workers);
   fill_in_addons(spec, resolved.class_spec.addons);
   if (spec.control_plane.type != ControlPlaneType::hosted) return spec;

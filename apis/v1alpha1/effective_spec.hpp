@@ -21,6 +21,10 @@ inline bool is_short(const ClusterSpec& written) {
   return written.control_plane.type == ControlPlaneType::hosted &&
          (!written.kubernetes_version.empty() || written.class_ref || !written.package_version);
 }
+// The edit that names a class may have moved settings into it. So all of that edit waits until the class is in force.
+inline bool awaits_class(const ClusterSpec& written, const Resolved& resolved) {
+  return written.class_ref && !(written.class_ref->name == resolved.cluster_class);
+}
 // Returns whether the Cluster has, or is to get, status.resolved.
 bool needs_resolving(const Cluster& cluster);
 // Returns whether the effective spec is that of the Cluster's present generation.

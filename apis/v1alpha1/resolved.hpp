@@ -32,12 +32,24 @@ consteval auto describe(const ChosenValues*) {
       field<&S::addons>("addons", "addons lists the values of add-ons that a large cluster needs.", {.max_items = 4, .copied = true}));
 }
 
+struct OwnSettings {
+  ControlPlane control_plane{};
+  std::vector<ClusterAddon> addons{};
+  friend bool operator==(const OwnSettings&, const OwnSettings&) = default;
+};
+consteval auto describe(const OwnSettings*) {
+  return object("OwnSettings holds the fields of a Cluster that a class can fill in.",
+                field<&OwnSettings::control_plane>("controlPlane", "controlPlane is a copy of spec.controlPlane."),
+                field<&OwnSettings::addons>("addons", "addons is a copy of spec.addons."));
+}
+
 struct Resolved {
   std::optional<std::int64_t> observed_generation{};
   std::optional<bool> complete{};
   Text kubernetes_version{}, package_version{}, named_package_version{};
   Text cluster_class{}, own_class{}, failed_class{};
   ClusterClassSpec class_spec{};
+  std::optional<OwnSettings> own_settings{};
   ChosenValues chosen{};
   std::optional<std::int64_t> sized_for{};
   std::vector<Text> occupied_pools{};
@@ -62,6 +74,10 @@ consteval auto describe(const Resolved*) {
       field<&S::failed_class>("failedClass", "failedClass is the name of a class that was refused, or that a pool has rejected.",
                               text(253)),
       field<&S::class_spec>("classSpec", "classSpec is a copy of the spec of the class in force.", {.copied = true}),
+      field<&S::own_settings>("ownSettings",
+                              "ownSettings is a copy of the Cluster's own settings. They stay in force while it names a class that it "
+                              "can't have.",
+                              {.copied = true}),
       field<&S::chosen>("chosen", "chosen holds what endstate has chosen when the control plane was new."),
       field<&S::sized_for>("sizedForNodes", "sizedForNodes is the number of nodes for which the sizes were chosen.", counter),
       field<&S::occupied_pools>("occupiedPools", "occupiedPools lists the pools that have Machines.",

@@ -12,9 +12,6 @@ namespace endstate::topology {
 namespace {
 
 constexpr std::string_view standard_class = "standard";
-// The same edit may have moved settings from the Cluster to the class. So a running control plane waits this long for a class that it
-// names and can't have. Then it goes on with its former one, because it also needs its snapshots and renewals.
-constexpr std::chrono::seconds longest_wait_for_class{600};
 
 // Returns the first field that differs and can't be changed, or "".
 std::string immutable_difference(const api::ControlPlane& a, const api::ControlPlane& b) {
@@ -66,14 +63,12 @@ void undo_addons_of(TopologyPass& p, const api::ClusterClass& undone) {
   }
 }
 
+// A Cluster whose former settings aren't known can't go on with them.
 void take_named_class(TopologyPass& p, const Text& name) {
-  if (take_class(p, name)) {
+  if (take_class(p, name))
     p.next.own_class = name;
-    return;
-  }
-  const auto left = longest_wait_for_class - std::chrono::floor<std::chrono::seconds>(p.s.now - p.next.problem->since);
-  p.is_incomplete = is_choosing(p.cluster) || left.count() > 0;
-  if (left.count() > 0) reconcile::look_again(p.plan.again, left);
+  else
+    p.is_incomplete = is_choosing(p.cluster) || !p.next.own_settings;
 }
 
 }  // namespace

@@ -25,6 +25,7 @@ struct TopologyPass {
 
 void resolve_class(TopologyPass& p);
 void resolve_version(TopologyPass& p);
+void resolve_class_and_version(TopologyPass& p);
 void choose_values(TopologyPass& p);
 void plan_workers(TopologyPass& p);
 

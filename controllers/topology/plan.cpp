@@ -25,7 +25,7 @@ std::optional<api::Resolved> resolved_so_far(const TopologySnapshot& s) {
   const bool is_lost = s.record && s.record->settled && (!stored || !stored->complete);
   auto out = is_lost ? lasting_part(s.record->resolved) : stored ? lasting_part(*stored) : api::Resolved();
   if (!is_lost) {
-    if (stored) out.class_spec = stored->class_spec;
+    if (stored) out.class_spec = stored->class_spec, out.own_settings = stored->own_settings;
     return out;
   }
   const auto has_address = [&](const auto& one) { return one->spec.node_port_address == out.chosen.host; };
@@ -91,6 +91,13 @@ void TopologyPass::lack(const std::string& arguments) {
   progress("Kubernetes " + written.kubernetes_version.str() + " is being added to the catalog");
 }
 
+void resolve_class_and_version(TopologyPass& p) {
+  resolve_class(p);
+  const bool is_held = awaits_class(p.written, p.next);
+  if (!is_held) p.next.own_settings = {p.written.control_plane, p.written.addons};
+  if (!is_held || is_choosing(p.cluster)) resolve_version(p);
+}
+
 reconcile::Plan plan(const TopologySnapshot& s) {
   const auto& cluster = *s.cluster;
   if (!s.fresh) return {.again = std::chrono::seconds(1)};
@@ -99,8 +106,7 @@ reconcile::Plan plan(const TopologySnapshot& s) {
   if (cluster.metadata.annotations.has(api::annotation::node_port_address) && s.classes.empty()) default_class(p);
   if (!needs_resolving(cluster)) return std::move(p.plan);
   if (so_far) {
-    resolve_class(p);
-    resolve_version(p);
+    resolve_class_and_version(p);
     choose_values(p);
     plan_workers(p);
     add_what_lacks(p);

@@ -158,9 +158,7 @@ void plan_workers(TopologyPass& p) {
     if (const auto* set = stored_version(p.s.sets, set_name_of(p.cluster, pool)))
       if (set->spec.cluster_name == p.cluster.metadata.name && set->metadata.labels.has(api::label::pool) && is_occupied(*set))
         p.next.occupied_pools.push_back(pool.name);
-  if (p.is_incomplete || p.s.restoring || p.cluster.metadata.deleting()) return;
-  // The edit that has named the class may have moved settings of the pools into it.
-  if (p.written.class_ref && !(p.written.class_ref->name == p.next.cluster_class)) return;
+  if (p.is_incomplete || p.s.restoring || p.cluster.metadata.deleting() || awaits_class(p.written, p.next)) return;
   if (!pools.empty() && p.cluster.metadata.annotations.has(undeleting_note))
     return p.progress("the pools wait for the end of `kubectl endstate restore cluster`: if it was interrupted, run it again");
   const auto others = p.plan.actions.size();

@@ -326,19 +326,35 @@ TEST_CASE("a Cluster's own values come before those of its class", "[topology]")
   CHECK(w.set("prod-general")["spec"]["rollout"] == yaml("{partition: 1, maxUnavailable: 20%}"));
 }
 
-TEST_CASE("a class that is missing or would change etcd holds the Cluster for ten minutes, and never comes into force", "[topology]") {
+TEST_CASE("an edit that names a missing or refused class waits, and the cluster goes on as it was", "[topology]") {
   const auto [name, says] = GENERATE(table<std::string, std::string>({{"none", "ClassNotFound"}, {"five", "controlPlane.etcd.replicas"}}));
   World w;
-  w.run_usual();
+  w.run_usual(", controlPlane: {audit: {}}, addons: [{name: coredns, values: {replicas: '4'}}]");
+  w.store("v1.36.2");
   w.create<api::ClusterClass>(yaml("{metadata: {name: five}, spec: {controlPlane: {etcd: {replicas: 5}}}}"));
-  w.edit("class: {name: " + name + "}, workers: [{name: general, replicas: 1}]");
-  CHECK_THAT(w.problem(), Contains(says));
-  CHECK_FALSE(is_resolved(w.cluster()));
-  w.settle(600s);
+  const auto before = w.cluster().spec;
+  w.edit("class: {name: " + name +
+         "}, kubernetesVersion: v1.36.2, controlPlane: {audit: null}, addons: null, workers: [{name: general, replicas: 1}]");
+  w.settle(900s);
   CHECK(is_resolved(w.cluster()));
   CHECK_THAT(w.problem(), Contains(says));
   CHECK(w.cluster().status.resolved->cluster_class == "standard");
+  CHECK(w.cluster().spec.control_plane == before.control_plane);
+  CHECK(w.cluster().spec.addons == before.addons);
+  CHECK(w.cluster().spec.package_version == before.package_version);
   CHECK(w.set("prod-general")["spec"]["replicas"] == 2);
+  w.edit("class: {name: standard}");
+  CHECK_FALSE(w.cluster().spec.control_plane.audit);
+  CHECK(w.cluster().spec.package_version->name == "v1.36.2" + suffix);
+}
+
+TEST_CASE("a cluster in the long form isn't changed while its first class is missing", "[topology]") {
+  World w;
+  w.run_long_form();
+  w.edit("class: {name: none}");
+  w.settle(900s);
+  CHECK_FALSE(is_resolved(w.cluster()));
+  CHECK_THAT(w.problem(), Contains("ClassNotFound"));
 }
 
 TEST_CASE("a pool's set follows its edits, and is deleted only when it is empty", "[topology]") {

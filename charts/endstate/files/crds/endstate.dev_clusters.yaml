@@ -2859,6 +2859,12 @@ spec:
                       maxProperties: 4
                       x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-map-type: atomic
+                    ownSettings:
+                      description: "ownSettings is a copy of the Cluster's own settings. They stay in force while it names a class that it can't have."
+                      type: object
+                      maxProperties: 2
+                      x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-map-type: atomic
                     chosen:
                       description: chosen holds what endstate has chosen when the control plane was new.
                       type: object
