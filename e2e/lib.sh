@@ -67,3 +67,28 @@ allow_deletions() {
 
 # delete_on_purpose KUBECTL... KIND NAME: for what a live Cluster needs.
 delete_on_purpose() { "${@:1:$#-2}" annotate --overwrite "${@: -2}" endstate.dev/confirm-delete=true && "${@:1:$#-2}" delete "${@: -2}"; }
+
+# stopped_at OPERATION RESOURCE[/NAME] COMMAND...: the API server refuses that write of the plugin, so the command ends before it.
+stopped_at() {
+  local status=0 named=
+  [[ $2 != */* ]] || named=${2#*/}
+  kubectl_admin apply -f - <<YAML
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: interruption}
+spec:
+  matchConstraints:
+    resourceRules: [{apiGroups: ["*"], apiVersions: ["*"], operations: [$1], resources: [${2%/*}], resourceNames: [$named]}]
+  validations: [{expression: "request.dryRun || request.userInfo.username.startsWith('system:')", message: interrupted here}]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: interruption}
+spec: {policyName: interruption, validationActions: [Deny]}
+YAML
+  sleep 3
+  ! "${@:3}" >"$RUN_DIR/interrupted" 2>&1 && grep "interrupted here" "$RUN_DIR/interrupted" || status=1
+  cat "$RUN_DIR/interrupted"
+  kubectl_admin delete validatingadmissionpolicybinding,validatingadmissionpolicy interruption && sleep 2
+  return "$status"
+}

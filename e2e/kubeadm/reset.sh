@@ -10,8 +10,9 @@ has_leftovers() { # HOST
 }
 is_bare() { ! has_leftovers "$1"; }
 is_freed() { answers '' kubectl_admin get host "$1" -o 'jsonpath={.spec.consumerRef}'; }
+# The workload goes first, because a Host that still has a local volume is kept from other clusters.
 delete_clusters() {
-  kubectl_prod delete namespace shop --ignore-not-found --wait=false
+  kubectl_prod delete namespace shop --ignore-not-found --timeout 180s && patiently 120 is_absent kubectl_prod get pv || return 1
   kubectl_admin delete backuptargets --all && plugin delete cluster "${workload_cluster:-prod}" --yes &&
     patiently 400 is_absent kubectl_admin get clusters.endstate.dev,machinesets.endstate.dev
 }

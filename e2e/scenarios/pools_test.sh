@@ -80,6 +80,8 @@ is_export_harmless() {
     holds 3 answers "$before" kubectl_admin get machinesets -o 'jsonpath={.items[*].metadata.generation}'
 }
 check "its export changes no set" is_export_harmless
+check "delete cluster is interrupted after its first write" stopped_at UPDATE clusters plugin delete cluster blue --yes
+check "which takes no machine" holds 3 answers '' kubectl_admin get machines,machinesets -o 'jsonpath={..deletionTimestamp}'
 check "delete cluster isn't held by the limit on deletions" plugin delete cluster blue --yes --timeout 120s
 check "and leaves no machine" is_absent kubectl_admin get machines
 budget=green-d2s7vmqmg2 # what `create cluster` names the budget of default/green

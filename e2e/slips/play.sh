@@ -160,31 +160,6 @@ play_slips() {
   cut -f 1 "$record" | sort | uniq -c
 }
 
-# stopped_at OPERATION RESOURCE[/NAME] COMMAND...: the API server refuses that write of the plugin, so the command ends before it.
-stopped_at() {
-  local status=0 named=
-  [[ $2 != */* ]] || named=${2#*/}
-  kubectl_admin apply -f - <<YAML
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata: {name: interruption}
-spec:
-  matchConstraints:
-    resourceRules: [{apiGroups: ["*"], apiVersions: ["*"], operations: [$1], resources: [${2%/*}], resourceNames: [$named]}]
-  validations: [{expression: "request.dryRun || request.userInfo.username.startsWith('system:')", message: interrupted here}]
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata: {name: interruption}
-spec: {policyName: interruption, validationActions: [Deny]}
-YAML
-  sleep 3
-  ! "${@:3}" >"$RUN_DIR/interrupted" 2>&1 && grep "interrupted here" "$RUN_DIR/interrupted" || status=1
-  cat "$RUN_DIR/interrupted"
-  kubectl_admin delete validatingadmissionpolicybinding,validatingadmissionpolicy interruption && sleep 2
-  return "$status"
-}
-
 # What both lanes ask of all Clusters and sets.
 all_are_ready() {
   kubectl_admin get clusters.endstate.dev,machinesets.endstate.dev -A -o json --request-timeout 10s | jq -e '.items | length > 1 and

@@ -30,7 +30,7 @@ void add_hosts(const Farewell& f, TextTree& goes, TextTree& stays) {
   if (!wiped.empty()) {
     goes.add("the pods and the nodes' data on " + counted(std::ssize(wiped), "host") +
              ", which are drained and wiped: " + some_of(wiped, most_hosts_named));
-    stays.add("the Hosts, which are then free for other clusters");
+    stays.add("the Hosts, which are then free for other clusters, unless they have the data of a claim on their own disks");
   }
   if (!given_back.empty()) stays.add("the nodes that are given back, and go on running: " + some_of(given_back, most_hosts_named));
 }

@@ -3,8 +3,10 @@
 #include <unistd.h>
 
 #include "apis/v1alpha1/names.hpp"
+#include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "controllers/guard/default_budget.hpp"
+#include "controllers/machine/remains.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/delete/farewell.hpp"
 #include "src/kubectl/kubeadm/watch.hpp"
@@ -69,20 +71,25 @@ bool confirms_deletion(const Session& s, const std::string& name, std::istream& 
   return std::getline(answers, answer) && answer == name;
 }
 
-// The confirmation comes last: on a Cluster that lives on, it would lift the limit for a later prune.
+// The annotations come last, so that no interruption leaves them on a Cluster that lives on. The API server accepts this deletion without
+// them because of its preconditions (policies/delete-protection.yaml), and it wipes nothing by itself.
 Result<void> begin_deletion(const Session& s, const reconcile::ObjectMeta& meta) {
-  const auto annotate = [&](std::string_view key, const Json& value) {
-    auto patch = annotating(key, value);
-    patch["metadata"]["uid"] = meta.uid.str();
-    const auto done = patch_json(s.client, resource_of<api::Cluster>, s.name_space, meta.name.str(), patch);
-    return done || done.error().code == Code::not_found ? Result<void>() : fail(done.error());
+  const auto name = meta.name.str();
+  const auto delete_present = [&]() -> Result<void> {
+    const auto present = cluster_if_any(s, name);
+    if (!present || !*present) return present ? Result<void>() : fail(present.error());
+    const Json preconditions{{"uid", meta.uid.str()}, {"resourceVersion", (*present)->metadata.resource_version.str()}};
+    return delete_object(s.client, resource_of<api::Cluster>, s.name_space, name,
+                         {{"propagationPolicy", "Background"}, {"preconditions", preconditions}});
   };
-  if (auto done = annotate(api::annotation::delete_protection, api::protection::cascading); !done) return done;
-  const Json options{{"propagationPolicy", "Background"}, {"preconditions", {{"uid", meta.uid.str()}}}};
-  auto deleted = delete_object(s.client, resource_of<api::Cluster>, s.name_space, meta.name.str(), options);
-  if (deleted) return annotate(api::annotation::confirm_delete, meta.uid.str());
-  if (!meta.annotations.has(api::annotation::delete_protection)) (void)annotate(api::annotation::delete_protection, nullptr);
-  return deleted;
+  auto deleted = delete_present();
+  for (int tries_left = 10; !deleted && deleted.error().code == Code::conflict && tries_left > 0; --tries_left) deleted = delete_present();
+  if (!deleted) return deleted;
+  auto patch = annotating(api::annotation::delete_protection, api::protection::cascading);
+  patch.merge_patch(annotating(api::annotation::confirm_delete, meta.uid.str()));
+  patch["metadata"]["uid"] = meta.uid.str();
+  const auto done = patch_json(s.client, resource_of<api::Cluster>, s.name_space, name, patch);
+  return done || done.error().code == Code::not_found ? Result<void>() : fail(done.error());
 }
 
 Result<Awaited> look_at_deletion(const Session& s, const api::Cluster& deleted) {
@@ -96,8 +103,19 @@ Result<Awaited> look_at_deletion(const Session& s, const api::Cluster& deleted) 
   const auto held = std::ranges::find_if(*machines, [](const auto& m) { return static_cast<bool>(m->status.blocked_by); });
   if (held != machines->end()) line += "; " + (*held)->metadata.name.str() + ": " + (*held)->status.blocked_by->message.str();
   const auto* stalled = reconcile::find_condition((*cluster)->status.conditions, api::condition::stalled);
-  const bool is_stalled = stalled != nullptr && stalled->status == api::ConditionStatus::true_;
+  const bool is_stalled = stalled != nullptr && stalled->status == api::ConditionStatus::true_ &&
+                          stalled->reason != api::reason::machines_remain;  // that was written before the annotations
   return Awaited{{{"cluster/" + name, line}}, false, is_stalled ? stalled->message.str() : ""};
+}
+
+void name_hosts_held_back(const Session& s, const Farewell& f) {
+  std::set<std::string> of_cluster;
+  for (const auto& m : f.machines)
+    if (m->status.host_ref) of_cluster.insert(m->status.host_ref->name.str());
+  for (const auto& host : s.client.list<api::Host>(s.name_space).value_or(std::vector<Ref<api::Host>>()))
+    if (of_cluster.contains(host->metadata.name.str()) && machine::is_marked(*host))
+      s.err << "note: Host " << host->metadata.name.view()
+            << " isn't free: " << plain(find_condition(host->status.conditions, api::condition::wiped)->message.str()) << "\n";
 }
 
 // The policy that protects a budget may still count the Cluster as live.
@@ -141,7 +159,9 @@ int run_delete_cluster(const Session& s, const DeleteArgs& args, std::istream& a
     return exit_code::good;
   }
   const int code = GroundWatch(s, args.timeout).until([&] { return look_at_deletion(s, *f->cluster); });
-  return code == exit_code::good ? delete_own_objects(s, *f) : code;
+  if (code != exit_code::good) return code;
+  name_hosts_held_back(s, *f);
+  return delete_own_objects(s, *f);
 }
 
 }  // namespace endstate::kubectl

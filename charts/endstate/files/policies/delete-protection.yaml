@@ -139,6 +139,7 @@ spec:
   validationActions: [Deny]
 ---
 # A deletion can't be taken back, and a Cluster with pools stands for all their hosts. So a prune or a `kubectl delete -f` is refused.
+# `kubectl endstate delete cluster` names the very version of the object, and annotates it afterwards. Until then, its machines stay.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -155,6 +156,8 @@ spec:
   - expression: >-
       size(variables.cluster.?status.?resolved.?occupiedPools.orValue([])) == 0 || has(variables.cluster.metadata.deletionTimestamp) ||
       variables.notes[?'endstate.dev/delete-protection'].orValue('') == 'Cascading' ||
+      (dyn(request.options).?preconditions.?resourceVersion.hasValue() &&
+      dyn(request.options).?propagationPolicy.orValue('') == 'Background') ||
       variables.notes[?'endstate.dev/force-delete'].orValue('') != ''
     messageExpression: >-
       'its pools have machines, whose hosts would be wiped. To do that on purpose, run: kubectl endstate delete cluster ' +
