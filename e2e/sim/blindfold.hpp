@@ -56,7 +56,7 @@ inline constexpr Blindfold blindfolds[] = {
     {"no-canary", "canary", 1, R"("template":)", R"("rollout":{"steps":[{"name":"all","updated":"100%"}]},"template":)", R"("MachineSet")",
      false, "minimal"},
     {"deletion-window", "deletions", 1, R"("operations":["MachineUpdate"])", R"("operations":["MachineUpdate","MachineDelete"])"},
-    {"evictions", "drain", 1, R"("step":"Evict")", R"("onDrainTimeout":"Continue","step":"Evict")", "", false, "minimal"},
+    {"evictions", "drain", 13, R"("step":"Evict")", R"("onDrainTimeout":"Continue","step":"Evict")", "", false, "minimal"},
     {"members", "quorum", 1, R"("machineSetRef")", R"("unseen")", "", false, "members"},
     {"last-member", "no-etcd-lost", 8, R"("machineSetRef")", R"("unseen")", "", false, "members"},
     {"member-versions", "skew", 10, R"("version":"1.35.)", R"("version":"1.34.)", "MachinePackageVersion", false, "members"},

@@ -43,7 +43,7 @@ std::uint64_t play_seeds(const SimOptions& options) {
                 << "': " << v->text << std::endl;
       if (std::cmp_greater(++failed, options.stories)) continue;
       if (!options.whole) {
-        story = shrink(story, *v, nullptr);
+        story = shrink(story, *v, options.watching.blindfold);
         outcome = play(story, options.watching);
       }
     }
@@ -97,7 +97,9 @@ int main(int argc, char** argv) {
   auto* dump = app.add_option("--dump", options.watching.dump, "Ends the story with the objects that contain this text");
   app.add_option("--dump-at", options.watching.dump_at, "Also shows them at this second of the story")->needs(dump);
   app.add_flag("--check-itself", options.blind, "Shows that a seed replays, and that the judge can fail");
-  app.add_option("--blindfold", options.blindfold, "With --check-itself: only this one");
+  app.add_option("--blindfold", options.blindfold, "Plays the seeds with it. With --check-itself: only this one");
   CLI11_PARSE(app, argc, argv);
+  if (const auto* named = std::ranges::find(blindfolds, options.blindfold, &Blindfold::name); named != std::end(blindfolds))
+    options.watching.blindfold = named;
   return (options.blind ? check_itself(options.blindfold) : play_seeds(options) == 0) ? 0 : 1;
 }

@@ -276,6 +276,12 @@ Story minimal_story_of(std::uint64_t seed) {
   std::erase_if(story.steps, [](const Step& step) { return step.move == Move::freeze || step.move == Move::longer_drains; });
   for (auto& step : story.steps)
     if (step.move == Move::release) step.how %= shown_at_once;
+  // By chance alone, a repair hardly ever meets pods that stay protected until its drain times out.
+  for (const auto& step : std::exchange(story.steps, {})) {
+    story.steps.push_back(step);
+    if (step.move == Move::host_breaks && step.lasts >= 20min && step.cue == Cue::none && dice.below(2) == 0)
+      story.steps.push_back({.at = step.at, .move = Move::pods_protected, .lasts = step.lasts});
+  }
   return story;
 }
 
