@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/discovery"
 )
 
@@ -71,8 +72,12 @@ func TestEveryKind(t *testing.T) {
 	workers := set{name: "kinds", version: "kinds-1", more: "replicas: 2"}.String()
 	all := with(single, workers)
 	plurals, versions := kinds(t), map[string]func() []*object{}
+	earlier := map[types.UID]bool{} // what the operator has made for other tests
 	for kind, plural := range plurals {
 		versions[kind] = record(t, plural, "")
+		for _, o := range list(t, plural, "") {
+			earlier[o.GetUID()] = true
+		}
 	}
 	allAre := func(t *testing.T, wanted verdict) {
 		for _, applied := range flux.objects {
@@ -141,10 +146,11 @@ func TestEveryKind(t *testing.T) {
 			if slices.Contains([]string{"Host", "HostAssignment", "GuardLedger", "Fence", "Approval", "ClusterClass"}, kind) {
 				wanted = current // no loop reports on them, so nothing may wait for that
 			}
-			if len(versions[kind]()) == 0 {
+			first := slices.IndexFunc(versions[kind](), func(o *object) bool { return wanted == current || !earlier[o.GetUID()] })
+			if first < 0 {
 				t.Fatal("the test has made none")
 			}
-			must(t, differs(t, versions[kind]()[0], wanted))
+			must(t, differs(t, versions[kind]()[first], wanted))
 		})
 	}
 	t.Run("a paused Machine is not Current with a new package", func(t *testing.T) {
