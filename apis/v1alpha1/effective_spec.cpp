@@ -101,7 +101,7 @@ bool needs_resolving(const Cluster& cluster) {
   const auto& written = written_spec(cluster);
   const auto& turn = cluster.status.channel;
   return cluster.status.resolved || is_short(written) || !written.kubernetes_version.empty() || written.class_ref ||
-         written.expected_nodes || !written.workers.empty() || (turn && turn->cluster_class) ||
+         written.expected_nodes || !written.workers.empty() || (turn && (turn->cluster_class || turn->kubernetes_version)) ||
          cluster.metadata.annotations.has(annotation::resolved);
 }
 

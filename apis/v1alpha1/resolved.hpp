@@ -52,7 +52,7 @@ struct Resolved {
   std::optional<OwnSettings> own_settings{};
   ChosenValues chosen{};
   std::optional<std::int64_t> sized_for{};
-  std::vector<Text> occupied_pools{};
+  std::vector<Text> occupied_pools{}, written_pools{};
   Text lacking{}, progress{};
   std::optional<BlockedBy> problem{};
   friend bool operator==(const Resolved&, const Resolved&) = default;
@@ -82,6 +82,8 @@ consteval auto describe(const Resolved*) {
       field<&S::sized_for>("sizedForNodes", "sizedForNodes is the number of nodes for which the sizes were chosen.", counter),
       field<&S::occupied_pools>("occupiedPools", "occupiedPools lists the pools that have Machines.",
                                 {.max_length = 63, .max_items = 2 * max_pools}),
+      field<&S::written_pools>("writtenPools", "writtenPools lists the pools whose MachineSets have all that the spec says.",
+                               {.max_length = 63, .max_items = max_pools}),
       field<&S::lacking>("lacking", "lacking names the version of Kubernetes that is being added to the catalog.", text(80)),
       field<&S::progress>("progress", "progress says what is under way. It is empty when all pools are as the spec says.", text(512)),
       field<&S::problem>("problem", "problem describes what needs a person. The condition Stalled repeats it."));

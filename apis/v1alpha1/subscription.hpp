@@ -8,7 +8,7 @@ struct ReleaseContent {
   Text id, control_plane;
   std::vector<PackageSlot> packages;
   std::vector<PackageSlot> addons{};
-  Text cluster_class{};
+  Text cluster_class{}, kubernetes_version{};
   friend bool operator==(const ReleaseContent&, const ReleaseContent&) = default;
 };
 consteval auto describe(const ReleaseContent*) {
@@ -18,14 +18,16 @@ consteval auto describe(const ReleaseContent*) {
                 field<&S::control_plane>("controlPlane", "controlPlane is the name of the ClusterPackageVersion.", text(253)),
                 field<&S::packages>("packages", "packages lists the MachinePackageVersions by the names of their slots.", list(32, "name")),
                 field<&S::addons>("addons", "addons lists the AddonVersions by the names of their add-ons.", list(16, "name")),
-                field<&S::cluster_class>("class", "class is the name of the ClusterClass.", text(253)));
+                field<&S::cluster_class>("class", "class is the name of the ClusterClass.", text(253)),
+                field<&S::kubernetes_version>("kubernetesVersion", "kubernetesVersion is the number, if the release has one.", text(63)));
 }
 inline bool is_empty(const ReleaseContent& c) {
   return c.control_plane.empty() && c.packages.empty() && c.addons.empty() && c.cluster_class.empty();
 }
 // Ids don't count. The packages and add-ons of a ReleaseContent are sorted by name.
 inline bool same_versions(const ReleaseContent& a, const ReleaseContent& b) {
-  return a.control_plane == b.control_plane && a.packages == b.packages && a.addons == b.addons && a.cluster_class == b.cluster_class;
+  return a.control_plane == b.control_plane && a.packages == b.packages && a.addons == b.addons && a.cluster_class == b.cluster_class &&
+         a.kubernetes_version == b.kubernetes_version;
 }
 
 enum class ControlPlaneOrder : std::uint8_t { first, last, stays };
@@ -39,14 +41,14 @@ consteval auto describe(const TurnResult*) {
                "Skipped");
 }
 
-struct GivenClass {
-  Text name;
-  friend bool operator==(const GivenClass&, const GivenClass&) = default;
+struct GivenValue {
+  Text name, former{};
+  friend bool operator==(const GivenValue&, const GivenValue&) = default;
 };
-consteval auto describe(const GivenClass*) {
-  return object(
-      "GivenClass names the class that a channel gives to a Cluster.",
-      field<&GivenClass::name>("name", "name is the name of the ClusterClass. It is empty if the Cluster goes back to none.", text(253)));
+consteval auto describe(const GivenValue*) {
+  return object("GivenValue names a class, or a version of Kubernetes, that a channel gives to a Cluster.",
+                field<&GivenValue::name>("name", "name is its name. It is empty if the Cluster goes back to none.", text(253)),
+                field<&GivenValue::former>("former", "former is the one to which the Cluster goes back if the release fails.", text(253)));
 }
 
 // A turn lasts from the moment when the Cluster may change until it has the release, has soaked and has passed the checks.
@@ -59,7 +61,7 @@ struct ChannelTurn {
   TurnResult result{};
   Text message;
   WallTime first_attempt_time{};
-  std::optional<GivenClass> cluster_class{};
+  std::optional<GivenValue> cluster_class{}, kubernetes_version{};
   friend bool operator==(const ChannelTurn&, const ChannelTurn&) = default;
 };
 consteval auto describe(const ChannelTurn*) {
@@ -78,6 +80,7 @@ consteval auto describe(const ChannelTurn*) {
                                "It Stays if it can't go down to the version of the release."),
       field<&S::cluster_class>("class", "class names the class that the Cluster should have. If it is not set, the Cluster keeps its own.",
                                whole()),
+      field<&S::kubernetes_version>("kubernetesVersion", "kubernetesVersion is the number for a Cluster with nodes of kubeadm.", whole()),
       field<&S::start_time>("startTime", "startTime is the time at which the update began."),
       field<&S::end_time>("endTime", "endTime is the time at which it ended."),
       field<&S::result>("result",

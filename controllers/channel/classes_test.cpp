@@ -26,7 +26,7 @@ struct ClassScene : FleetScene {
     status.class_rollout = {given, result, s.now};
     settle();
   }
-  std::string given(std::string_view name) { return turn(name).cluster_class.value_or(api::GivenClass{"none"}).name.str(); }
+  std::string given(std::string_view name) { return turn(name).cluster_class.value_or(api::GivenValue{"none"}).name.str(); }
   void complete_with(const Text& name) {
     for (const char* one : {"test-a", "prod-a", "prod-b"}) {
       REQUIRE(given(one) == name.str());
@@ -35,7 +35,80 @@ struct ClassScene : FleetScene {
   }
 };
 
+// Adopted clusters: their sets name kubeadm's programs, and their members run v1.33.1.
+struct KubeadmScene : FleetScene {
+  KubeadmScene() {
+    for (auto& version : s.control_planes)
+      edit(version).metadata.annotations.set(api::annotation::machine_packages, "k-" + version->metadata.name.str().substr(1));
+    for (const char* name : {"test-a", "prod-a", "prod-b"}) {
+      set(name).spec.template_.spec.packages = {{"kubeadm", {"theirs"}}};
+      set(name).status.channel.reset();
+      cluster(name).spec.control_plane = {.type = api::ControlPlaneType::machines};
+      cluster(name).spec.control_plane.machine_set_ref = {name};
+      cluster(name).status.control_plane.version = "v1.33.1";
+    }
+  }
+  void release_number(const char* number, bool one_way = false) {
+    for (int pass = 0; pass < 2; ++pass) {  // the channel is decoded again after its status was written
+      spec().release = {.id = number, .author = "alice", .kubernetes_version = number};
+      spec().release.one_way = one_way;
+      complete(edit(s.channel));
+      last = plan_in_full(s);
+      carry_out(last, s);
+    }
+    settle();
+  }
+  void gets(std::string_view name, const Text& number, const Text& progress = {}) {
+    s.now += 10s;
+    cluster(name).status.resolved = api::Resolved{.complete = true, .kubernetes_version = number, .progress = progress};
+    cluster(name).status.control_plane.version = number;
+    settle();
+  }
+  void fails_in(std::string_view name, const Text& number) {
+    set(name).status.update_revision = "bad";
+    set(name).status.rejected_revisions = {{.revision = "bad", .message = "a machine failed", .time = s.now}};
+    gets(name, number, "it is being rolled out");
+  }
+  std::string given(std::string_view name) { return given_number(cluster(name)).str(); }
+};
+
 }  // namespace
+
+TEST_CASE("a release gives its number to clusters of kubeadm, wave by wave", "[channel]") {
+  KubeadmScene f;
+  f.release_number("v1.33.2");
+  CHECK(f.given("test-a") == "v1.33.2");
+  f.gets("test-a", "v1.33.2", "MachineSet test-a is being rolled out");
+  CHECK(f.given("prod-a").empty());
+  SECTION("to the end") {
+    for (const char* name : {"test-a", "prod-a", "prod-b"}) {
+      REQUIRE(f.given(name) == "v1.33.2");
+      f.gets(name, "v1.33.2");
+    }
+    CHECK(f.record().result == api::ChannelResult::complete);
+  }
+  SECTION("and back, if a set rejects it") {
+    f.fails_in("test-a", "v1.33.2");
+    CHECK(f.given("test-a") == "v1.33.1");
+    f.gets("test-a", "v1.33.1");
+    CHECK(f.record().result == api::ChannelResult::rolled_back);
+    CHECK(f.given("prod-a").empty());
+  }
+}
+
+TEST_CASE("a cluster of kubeadm gets a new minor version only one way, and no older one", "[channel]") {
+  KubeadmScene f;
+  f.release_number("v1.33.0");
+  CHECK(f.subscribed("test-a") == "AheadOfRelease");
+  f.release_number("v1.34.1");
+  CHECK(f.subscribed("test-a") == "OneWay");
+  CHECK(f.given("test-a").empty());
+  f.release_number("v1.34.1", true);
+  REQUIRE(f.given("test-a") == "v1.34.1");
+  f.fails_in("test-a", "v1.34.1");
+  CHECK(f.turn("test-a").rollback == true);
+  CHECK(f.given("test-a") == "v1.34.1");
+}
 
 TEST_CASE("a class that fails in the first wave gets no further, and is taken back", "[channel]") {
   ClassScene f;
@@ -46,6 +119,18 @@ TEST_CASE("a class that fails in the first wave gets no further, and is taken ba
     f.complete_with("good");
     f.release("1.33.2");
     REQUIRE(f.finish_all().size() == 3);
+  }
+  SECTION("to that of a release which the history has forgotten") {
+    f.release_class(before = "good");
+    f.complete_with("good");
+    for (std::size_t i = 0; i <= api::max_release_records; ++i) {
+      const auto version = "1.33." + std::to_string(40 + i);
+      f.s.packages.insert(f.s.packages.end() - 1,  // they are sorted
+                          std::make_shared<api::MachinePackageVersion>(api::MachinePackageVersion{
+                              .metadata = {.name = "k-" + version}, .spec = {.package_name = "kubelet", .version = version}}));
+      f.release(version);
+      REQUIRE(f.finish_all().size() == 3);
+    }
   }
   f.release_class("bad");
   CHECK(f.given("test-a") == "bad");

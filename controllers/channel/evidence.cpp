@@ -7,18 +7,23 @@
 namespace endstate::channel {
 namespace {
 
-// The control plane, the class, one slot or one add-on of the release.
+// The control plane, the class, the number for kubeadm's nodes, one slot or one add-on of the release.
 struct ReleasePart {
-  const api::PackageSlot* slot = nullptr;  // null: the control plane or the class
+  const api::PackageSlot* slot = nullptr;  // null: one of the first three
   bool is_new = true;                      // the last complete release has another version in it, or there is none
-  bool is_addon = false, is_class = false;
+  bool is_addon = false, is_class = false, is_number = false;
 
   bool is_followed_by(const api::MachineSet& set) const {
     return std::ranges::any_of(set.spec.template_.spec.packages,
                                [&](const auto& own) { return is_from_channel(own) && own.name == slot->name; });
   }
+  std::string name_in(const api::ReleaseContent& release) const {
+    if (is_number) return release.kubernetes_version.str() + " on nodes of kubeadm";
+    return (slot != nullptr ? slot->version_ref.name : is_class ? release.cluster_class : release.control_plane).str();
+  }
   bool would_change(const Subscriber& c, const api::ReleaseContent& release) const {
     if (is_class) return would_change_class(*c.cluster, release);
+    if (is_number) return would_change_number(c, release);
     if (is_addon) return addons::follows_channel(*c.cluster, slot->name) && !addons::has_addon(*c.cluster, *slot);
     if (slot == nullptr) {
       const auto& has = c.cluster->status.control_plane.package_version;
@@ -41,6 +46,8 @@ class WaveEvidence {
     for (const auto& slot : release.packages) parts_.push_back({&slot, std::ranges::count(had.packages, slot) == 0});
     for (const auto& slot : release.addons) parts_.push_back({&slot, std::ranges::count(had.addons, slot) == 0, true});
     if (!release.cluster_class.empty()) parts_.push_back({nullptr, !(had.cluster_class == release.cluster_class), false, true});
+    if (!release.kubernetes_version.empty())
+      parts_.push_back({.is_new = !(had.kubernetes_version == release.kubernetes_version), .is_number = true});
     const auto is_news = [&](const ReleasePart& part) { return part.is_new && is_followed(part); };
     if (std::ranges::any_of(parts_, is_news)) std::erase_if(parts_, [](const ReleasePart& part) { return !part.is_new; });
   }
@@ -55,8 +62,7 @@ class WaveEvidence {
       };
       if (part.is_new && std::any_of(next, p_.waves.end(), needs_it) &&
           std::none_of(p_.waves.begin(), next, [&](const WaveState& earlier) { return is_tried(part, earlier); }))
-        return part.slot != nullptr ? part.slot->version_ref.name.str()
-                                    : (part.is_class ? p_.release().cluster_class : p_.release().control_plane).str();
+        return part.name_in(p_.release());
     }
     return {};
   }
@@ -65,6 +71,7 @@ class WaveEvidence {
   bool is_followed(const ReleasePart& part) const {
     return std::ranges::any_of(p_.subscribers, [&](const Subscriber& c) {
       if (part.is_class) return c.wave != nullptr && takes_class(*c.cluster);
+      if (part.is_number) return c.wave != nullptr && takes_number(*c.cluster, c.sets);
       if (c.wave == nullptr || part.slot == nullptr) return c.wave != nullptr && follows(*c.cluster);
       if (part.is_addon) return addons::follows_channel(*c.cluster, part.slot->name);
       return std::ranges::any_of(c.sets, [&](const auto* set) { return part.is_followed_by(*set); });
@@ -75,6 +82,7 @@ class WaveEvidence {
     return std::ranges::any_of(wave.clusters, [&](const Subscriber* c) {
       if (!p_.has_completed(*c)) return false;
       if (part.is_class) return takes_class(*c->cluster);
+      if (part.is_number) return takes_number(*c->cluster, c->sets);
       if (part.is_addon) return is_witness(*c->cluster, *part.slot);
       if (part.slot == nullptr) return is_witness(*c->cluster, before_ != nullptr);
       return std::ranges::any_of(c->sets, [&](const auto* set) { return part.is_followed_by(*set) && is_witness(*set); });

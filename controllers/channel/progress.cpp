@@ -85,8 +85,17 @@ std::string failure_of_class(const api::Cluster& cluster, const api::ChannelTurn
   return "ClusterClass " + name.str() + " has failed" + (stalled != nullptr ? ": " + stalled->message.str() : "");
 }
 
-// The control plane, the add-ons and the pools each have deadlines of their own for what a class changes.
-void add_progress_of_class(const Subscriber& c, TurnProgress& out) {
+std::string failure_of_number(const Subscriber& c) {
+  if (has_number(*c.cluster)) return {};
+  for (const auto* set : c.sets)
+    for (const auto& rejected : set->status.rejected_revisions)
+      if (rejected.revision == set->status.update_revision && rejected.time >= c.turn()->start_time)
+        return "MachineSet " + set->metadata.name.str() + " rejected it: " + rejected.message.str();
+  return {};
+}
+
+// The control plane, the add-ons and the sets each have deadlines of their own for what a class or a number changes.
+void add_progress_of_given(const Subscriber& c, const std::string& what, TurnProgress& out) {
   const auto& status = c.cluster->status;
   const auto& by = status.blocked_by;
   for (const auto* set : c.sets)
@@ -95,7 +104,7 @@ void add_progress_of_class(const Subscriber& c, TurnProgress& out) {
   out.excused = out.excused || (by && is_planned(by->reason)) || !status.operations.empty();
   if (!out.reason.empty()) return;
   out.reason = by ? by->reason : Text(reason::progressing);
-  out.message = "it gets the class " + c.turn()->cluster_class->name.str() + (by ? ": " + by->message.str() : "");
+  out.message = "it gets " + what + (by ? ": " + by->message.str() : "");
 }
 
 }  // namespace
@@ -110,6 +119,7 @@ std::string failure_in(const Subscriber& c) {
       return "the control plane failed with " + turn.release.control_plane.str() + ": " + status.history.back().message.str();
   }
   if (auto why = failure_of_class(*c.cluster, turn); !why.empty()) return why;
+  if (auto why = failure_of_number(c); !why.empty()) return why;
   for (const auto& rollout : status.control_plane.addon_rollouts)
     if (rollout.rejected && addons::follows_channel(*c.cluster, rollout.name) && rollout.rejected_time >= turn.start_time &&
         version_of(*rollout.rejected) == api::version_in(turn.release.addons, rollout.name))
@@ -140,7 +150,8 @@ TurnProgress progress_in(const Subscriber& c) {
     for (const auto* set : c.sets)
       if (!has_them(set)) add_progress_of(*set, out);
     if (const auto* addon = addons::lacking_addon(*c.cluster, turn.release.addons)) add_progress_of(*c.cluster, *addon, out);
-    if (!has_class(*c.cluster)) add_progress_of_class(c, out);
+    if (!has_class(*c.cluster)) add_progress_of_given(c, "the class " + turn.cluster_class->name.str(), out);
+    if (!has_number(*c.cluster)) add_progress_of_given(c, "Kubernetes " + turn.kubernetes_version->name.str(), out);
   }
   if (const auto pause = pause_in(c); !pause.empty())
     return {.last = out.last, .excused = true, .reason = reason::paused, .message = pause};

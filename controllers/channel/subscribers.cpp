@@ -10,6 +10,7 @@
 #include "controllers/common/walk.hpp"
 #include "controllers/model/addons.hpp"
 #include "controllers/model/consent.hpp"
+#include "controllers/model/control_plane.hpp"
 
 namespace endstate::channel {
 namespace {
@@ -38,7 +39,8 @@ void place(const ChannelSnapshot& s, Subscriber& c) {
   if (wave == waves.end()) return refuse(api::reason::no_wave, "has no wave that selects the Cluster's labels: it stays as it is");
   const auto* turn = turn_of(*c.cluster);
   const bool gets_class = takes_class(*c.cluster) && (s.channel->spec.release.class_ref || (turn != nullptr && turn->cluster_class));
-  if (!gets_class && !follows(*c.cluster) && !addons::follows_channel(*c.cluster) &&
+  const bool has_numbers = !s.channel->spec.release.kubernetes_version.empty() || (turn != nullptr && turn->kubernetes_version);
+  if (!gets_class && !(has_numbers && takes_number(*c.cluster, c.sets)) && !follows(*c.cluster) && !addons::follows_channel(*c.cluster) &&
       std::ranges::none_of(c.sets, [](const auto* set) { return follows(*set); }))
     return refuse(api::reason::nothing_follows,
                   "has nothing to change here: neither packageVersion nor an add-on or a set's package says fromChannel");
@@ -155,6 +157,15 @@ api::ReleaseContent running_in(const Subscriber& c) {
   return out;
 }
 
+Text number_in(const Subscriber& c) {
+  const auto& resolved = c.cluster->status.resolved;
+  return resolved && !resolved->kubernetes_version.empty() ? resolved->kubernetes_version : Text(control_plane_of(*c.cluster).oldest);
+}
+
+bool would_change_number(const Subscriber& c, const api::ReleaseContent& release) {
+  return !release.kubernetes_version.empty() && takes_number(*c.cluster, c.sets) && !(number_in(c) == release.kubernetes_version);
+}
+
 bool is_running_known(const Subscriber& c) {
   const auto& resolved = c.cluster->status.resolved;
   const bool has_own_class = !needs_resolving(*c.cluster) || (resolved && (resolved->complete == true || !resolved->own_class.empty()));
@@ -169,7 +180,8 @@ std::string pause_in(const Subscriber& c) {
   };
   if (is_paused(*c.cluster)) return paused("the Cluster", "cluster", c.cluster->metadata);
   for (const auto* set : c.sets)
-    if (is_paused(*set) && follows(*set)) return paused("MachineSet " + set->metadata.name.str(), "machineset", set->metadata);
+    if (is_paused(*set) && (follows(*set) || takes_number(*c.cluster, c.sets)))
+      return paused("MachineSet " + set->metadata.name.str(), "machineset", set->metadata);
   return {};
 }
 

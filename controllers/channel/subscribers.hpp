@@ -52,6 +52,8 @@ inline bool would_change_class(const api::Cluster& cluster, const api::ReleaseCo
   const auto& resolved = cluster.status.resolved;
   return takes_class(cluster) && !release.cluster_class.empty() && !(resolved && resolved->cluster_class == release.cluster_class);
 }
+Text number_in(const Subscriber& subscriber);  // the version of Kubernetes that it has; empty: unknown
+bool would_change_number(const Subscriber& subscriber, const api::ReleaseContent& release);
 // Says whether the loops of all sets that follow the channel have said what they have.
 bool is_running_known(const Subscriber& subscriber);
 // Returns what is paused of the Cluster and of the sets that follow the channel, and how to end that, for people. Empty: nothing.

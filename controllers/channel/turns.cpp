@@ -13,6 +13,7 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
+#include "controllers/channel/given.hpp"
 #include "controllers/channel/pass.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/addons.hpp"
@@ -50,7 +51,7 @@ const ReleaseContent* versions_to_return_to(const ChannelPass& p, const Subscrib
   if (good != nullptr && !c.has(good->release) && is_stuck_on_undone(p, c, *record)) return &good->release;
   if (!is_condemned(*record) || !is_to_be_taken_back(*turn, *record)) return nullptr;
   if (good != nullptr && record->undone.value_or(false)) return &good->release;
-  const bool has_nothing_to_return_to = is_empty(turn->previous) && !turn->cluster_class;
+  const bool has_nothing_to_return_to = is_empty(turn->previous) && !turn->cluster_class && !turn->kubernetes_version;
   return c.is_on_way_back() || has_nothing_to_return_to || same_versions(turn->previous, turn->release) ? nullptr : &turn->previous;
 }
 
@@ -107,7 +108,7 @@ bool changes_nothing(const Subscriber& c, const ReleaseContent& versions) {
   const auto& plane = c.cluster->status.control_plane.package_version;
   if (follows(*c.cluster) && !plane.empty() && !(plane == versions.control_plane)) return false;
   const bool is_created = !plane.empty() || c.cluster->spec.control_plane.type != api::ControlPlaneType::hosted;
-  if (is_created && would_change_class(*c.cluster, versions)) return false;
+  if ((is_created && would_change_class(*c.cluster, versions)) || would_change_number(c, versions)) return false;
   if (addons::lacking_addon(*c.cluster, versions.addons) != nullptr && !has_no_nodes(*c.cluster)) return false;
   return std::ranges::all_of(c.sets, [&](const api::MachineSet* set) {
     const auto& has = set->status.channel;
@@ -127,7 +128,8 @@ bool is_ready_for(const ChannelPass& p, Subscriber& c, const Debt& debt) {
   const auto& versions = *debt.versions;
   if (c.turn() == nullptr) {
     if (!is_running_known(c)) return false;
-    if (const auto newer = p.ahead_of(c, versions); !newer.empty())
+    const bool has_newer_number = would_change_number(c, versions) && cluster::older(versions.kubernetes_version, number_in(c));
+    if (const auto newer = has_newer_number ? number_in(c).str() : p.ahead_of(c, versions); !newer.empty())
       return refuse(SubscriberState::left_out,
                     {api::reason::ahead_of_release, "the Cluster runs " + newer + ", which is newer than " + release_text(versions) +
                                                         ": it stays as it is until a release has caught up"});
@@ -166,26 +168,6 @@ WallTime first_attempt_in(const ChannelPass& p, const Subscriber& c, const Relea
   return {};
 }
 
-// A release without a class leaves a Cluster the one that it has. So the way back to such a release leads to the class of that time.
-std::optional<api::GivenClass> class_for(const ChannelPass& p, const Subscriber& c, const ReleaseContent& versions, bool rollback) {
-  if (!takes_class(*c.cluster)) return std::nullopt;
-  if (!versions.cluster_class.empty()) return api::GivenClass{versions.cluster_class};
-  const auto* turn = c.turn();
-  if (turn == nullptr || !turn->cluster_class) return std::nullopt;
-  const auto& resolved = c.cluster->status.resolved;
-  const auto& history = p.status.history;
-  const auto* of_turn = last_record_of(history, turn->release);
-  if (!rollback && c.run.reached && (of_turn == nullptr || !is_condemned(*of_turn))) return turn->cluster_class;
-  api::GivenClass out{resolved ? resolved->own_class : Text()};
-  if (rollback && last_completion_of(history, versions) == nullptr) return out;
-  for (const auto& record : history) {
-    if (record.result != api::ChannelResult::complete || is_condemned(record)) continue;
-    if (!record.release.cluster_class.empty()) out.name = record.release.cluster_class;
-    if (rollback && same_versions(record.release, versions)) break;
-  }
-  return out;
-}
-
 void begin_turn(ChannelPass& p, Subscriber& c, const Debt& debt) {
   const bool rollback = is_rollback(p, c, debt);
   api::ChannelTurn turn{.name = p.s.name,
@@ -195,9 +177,9 @@ void begin_turn(ChannelPass& p, Subscriber& c, const Debt& debt) {
                         .rollback = rollback ? std::optional(true) : std::nullopt,
                         .control_plane = p.versions.order_of(c, *debt.versions, rollback),
                         .start_time = p.s.now};
-  turn.cluster_class = class_for(p, c, turn.release, rollback);
   if (!rollback) turn.first_attempt_time = first_attempt_in(p, c, turn.release);
   if (c.has(turn.release)) turn.previous = c.turn()->previous;
+  give_class_and_number(p, c, turn);
   if (debt.kind == Debt::Kind::taking_back) turn.message = why_taken_back(p, c);
   c.next = std::move(turn);
   c.run = {};

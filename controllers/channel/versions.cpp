@@ -105,6 +105,8 @@ VersionJudge::Move VersionJudge::move_of(const Subscriber& c, const api::Release
   Move out{std::ranges::any_of(members->spec.template_.spec.packages, is_kubeadm), control_plane_of(*c.cluster).newest};
   if (const auto* kubeadm = package(api::version_in(release.packages, Text(api::kubeadm::package))))
     out.to_name = kubeadm->spec.version.str();
+  if (!release.kubernetes_version.empty() && takes_number(*c.cluster, c.sets))
+    out.follows = true, out.to_name = release.kubernetes_version.str();
   out.from = known(out.from_name);
   out.to = known(out.to_name);
   return out;
@@ -148,6 +150,9 @@ std::optional<ChannelProblem> VersionJudge::misfit(const Subscriber& c, const ap
   if (auto lack = way_back ? std::nullopt : lack_of(c, release)) return lack;
   const auto move = move_of(c, release);
   const auto &from = move.from, &to = move.to;
+  if (const auto server = control_plane_of(*c.cluster).oldest;
+      !move.follows && would_change_number(c, release) && cluster::minor_of(release.kubernetes_version) > cluster::minor_of(server))
+    return ChannelProblem{api::reason::version_skew, "endstate doesn't run the control plane, which is " + server + ": upgrade that first"};
   if (!move.follows) return skew_in(c, release, move, false);
   const bool stays = !to || move.from_name == move.to_name || (from && !can_go(*from, *to));
   if (way_back || !from || !to) return skew_in(c, release, move, !stays);

@@ -1,6 +1,7 @@
 #include "controllers/model/catalog.hpp"
 
 #include <algorithm>
+#include <set>
 #include <sstream>
 #include <tuple>
 
@@ -84,6 +85,30 @@ CatalogSource source_in(const reconcile::ConfigMap& stored) {
 
 CatalogSource source_in_flags(std::string_view flags) {
   return {flag_in_source(flags, "--mirror"), flag_in_source(flags, "--registry"), {}, words_between(flag_in_source(flags, "--arch"), ',')};
+}
+
+CatalogSource source_of_newest(const StoredControlPlanes& control_planes, const StoredPackages& packages) {
+  const reconcile::ObjectMeta* newest = nullptr;
+  const auto look_at = [&](const auto& versions) {
+    for (const auto& version : versions)
+      if (const auto& meta = version->metadata; meta.annotations.has(v1alpha1::annotation::catalog_source))
+        if (newest == nullptr || meta.creation_timestamp > newest->creation_timestamp) newest = &meta;
+  };
+  look_at(control_planes);
+  if (newest == nullptr) look_at(packages);
+  return newest != nullptr ? source_in_flags(newest->annotations.get(v1alpha1::annotation::catalog_source)) : CatalogSource();
+}
+
+std::vector<std::string> architectures_of(const std::vector<reconcile::Ref<v1alpha1::Host>>& hosts) {
+  std::set<std::string_view> all;
+  for (const auto& host : hosts)
+    if (const auto one = host->metadata.labels.get(v1alpha1::label::architecture); one == "amd64" || one == "arm64") all.insert(one);
+  return {all.begin(), all.end()};
+}
+
+bool serves(const reconcile::ObjectMeta& version, const std::vector<std::string>& architectures) {
+  const auto has = source_in_flags(version.annotations.get(v1alpha1::annotation::catalog_source)).architectures;
+  return has.empty() || std::ranges::all_of(architectures, [&](const auto& one) { return std::ranges::count(has, one) > 0; });
 }
 
 std::string flag_in_source(std::string_view flags, std::string_view flag) {

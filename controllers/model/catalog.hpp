@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "apis/v1alpha1/cluster.hpp"
+#include "apis/v1alpha1/machine.hpp"
 #include "apis/v1alpha1/packages.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/kube/kind.hpp"
@@ -54,6 +55,12 @@ struct CatalogSource {
 };
 CatalogSource source_in(const reconcile::ConfigMap& stored);
 CatalogSource source_in_flags(std::string_view flags);  // of the annotation endstate.dev/catalog-source
+// An installation that has stored no source gets a version from where it got the last one.
+CatalogSource source_of_newest(const StoredControlPlanes& control_planes, const StoredPackages& packages);
+// Returns those that the labels of the Hosts name, sorted.
+std::vector<std::string> architectures_of(const std::vector<reconcile::Ref<v1alpha1::Host>>& hosts);
+// Returns whether a version has files for all these architectures. One that doesn't name its source counts as if it had.
+bool serves(const reconcile::ObjectMeta& version, const std::vector<std::string>& architectures);
 // Returns a flag's value in such a text, or "".
 std::string flag_in_source(std::string_view flags, std::string_view flag);
 

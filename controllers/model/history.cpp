@@ -54,6 +54,7 @@ void mark_undone(ReleaseHistory& history) {
 ReleaseContent content_of(const v1alpha1::ChannelRelease& release) {
   ReleaseContent out{.id = release.id, .control_plane = {}, .packages = release.packages, .addons = release.addons};
   if (release.control_plane) out.control_plane = release.control_plane->package_version.name;
+  out.kubernetes_version = release.kubernetes_version;
   if (release.class_ref) out.cluster_class = release.class_ref->name;
   for (auto* slots : {&out.packages, &out.addons}) std::ranges::sort(*slots, {}, &v1alpha1::PackageSlot::name);
   return out;

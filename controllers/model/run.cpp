@@ -19,6 +19,16 @@ void add_health(const char* kind, const Text& name, const api::HealthNote& note,
   out.well_since = note.since;
 }
 
+void add_set_with_number(const api::MachineSet& set, const api::ChannelTurn& turn, ClusterRun& out) {
+  if (!set.status.history.empty()) out.reached_time = std::max(out.reached_time, set.status.history.back().end_time);
+  const auto* ready = reconcile::find_condition(set.status.conditions, api::condition::ready);
+  if (ready == nullptr) return;
+  api::HealthNote note;
+  note.since = ready->last_transition_time;
+  if (ready->status != api::ConditionStatus::true_) note.problem = ready->message.empty() ? ready->reason : ready->message;
+  add_health("MachineSet ", set.metadata.name, note, turn, out);
+}
+
 void add_addons(const api::Cluster& cluster, const api::ChannelTurn& turn, ClusterRun& out) {
   const bool changes = follows(cluster) && !turn.release.control_plane.empty() && turn.control_plane != api::ControlPlaneOrder::stays;
   // The add-ons of a new cluster wait for its first machines.
@@ -36,7 +46,7 @@ void add_addons(const api::Cluster& cluster, const api::ChannelTurn& turn, Clust
 
 ClusterRun run_of(const api::Cluster& cluster, std::span<const api::MachineSet* const> sets) {
   const auto& turn = *turn_of(cluster);
-  ClusterRun out{.reached = has_control_plane(cluster) && has_class(cluster), .reached_time = turn.start_time};
+  ClusterRun out{.reached = has_control_plane(cluster) && has_class(cluster) && has_number(cluster), .reached_time = turn.start_time};
   if (const auto& rollout = cluster.status.class_rollout; rollout && turn.cluster_class)
     out.reached_time = std::max(out.reached_time, rollout->time);
   if (const auto& history = cluster.status.history; follows(cluster) && !history.empty())
@@ -44,6 +54,7 @@ ClusterRun run_of(const api::Cluster& cluster, std::span<const api::MachineSet* 
   for (const auto* set : sets) {
     out.reached = out.reached && has_turn(cluster, *set);
     const auto& has = set->status.channel;
+    if (!has && !given_number(cluster).empty()) add_set_with_number(*set, turn, out);
     if (!has) continue;
     out.reached_time = std::max(out.reached_time, has->reached_time);
     if (out.behind.empty() && !has->behind.empty()) out.behind = "MachineSet " + set->metadata.name.str() + ": " + has->behind.str();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
@@ -101,6 +102,29 @@ bool has_class(const api::Cluster& cluster) {
   const auto& resolved = cluster.status.resolved;
   return resolved && resolved->cluster_class == given->name && rollout->name == given->name &&
          rollout->result == api::ClassResult::complete;
+}
+
+bool takes_number(const api::Cluster& cluster, std::span<const api::MachineSet* const> sets) {
+  if (cluster.spec.control_plane.type == api::ControlPlaneType::hosted || !cluster.spec.kubernetes_version.empty()) return false;
+  bool has_kubeadm = false;
+  for (const auto* set : sets)
+    for (const auto& slot : set->spec.template_.spec.packages) {
+      if (slot.name != api::kubeadm::package) continue;
+      if (is_from_channel(slot)) return false;
+      has_kubeadm = true;
+    }
+  return has_kubeadm;
+}
+
+Text given_number(const api::Cluster& cluster) {
+  const auto* turn = turn_of(cluster);
+  return turn != nullptr && turn->kubernetes_version && cluster.spec.kubernetes_version.empty() ? turn->kubernetes_version->name : Text();
+}
+
+bool has_number(const api::Cluster& cluster) {
+  const auto number = given_number(cluster);
+  const auto& resolved = cluster.status.resolved;
+  return number.empty() || (resolved && resolved->kubernetes_version == number && resolved->progress.empty() && !resolved->problem);
 }
 
 Text control_plane_heading(const api::Cluster& cluster) {

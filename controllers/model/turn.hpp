@@ -2,6 +2,7 @@
 // all read it with these functions. Pure.
 #pragma once
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -46,6 +47,10 @@ bool has_control_plane(const api::Cluster& cluster);
 // Says whether a release's class counts for the Cluster, and whether it has the class of its turn, which must exist.
 inline bool takes_class(const api::Cluster& cluster) { return !cluster.spec.class_ref; }
 bool has_class(const api::Cluster& cluster);
+// The same for a release's number. kubeadm's programs differ from cluster to cluster, so such a Cluster gets the number, and no packages.
+bool takes_number(const api::Cluster& cluster, std::span<const api::MachineSet* const> sets);
+bool has_number(const api::Cluster& cluster);
+Text given_number(const api::Cluster& cluster);  // empty: it has none, or one of its own
 // Returns the version that a control plane runs, or that it has begun to get. Empty: none.
 Text control_plane_heading(const api::Cluster& cluster);
 // Returns the version that stands for fromChannel now. Empty: the control plane can't be created yet.

@@ -7,8 +7,8 @@ namespace endstate::topology {
 struct TopologyPass {
   const TopologySnapshot& s;
   const api::Cluster& cluster;
-  const api::ClusterSpec& written;
-  api::Resolved next;  // the status to be written
+  const api::ClusterSpec& written;  // with the number that a release has given
+  api::Resolved next;               // the status to be written
   reconcile::Plan plan{};
   bool is_incomplete = false;                   // the control plane must wait
   std::optional<api::ChosenValues> proposed{};  // recorded, and in force only if no other Cluster has recorded the same ports

@@ -4,6 +4,7 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/turn.hpp"
 #include "controllers/topology/pass.hpp"
 
 namespace endstate::topology {
@@ -102,7 +103,10 @@ reconcile::Plan plan(const TopologySnapshot& s) {
   const auto& cluster = *s.cluster;
   if (!s.fresh) return {.again = std::chrono::seconds(1)};
   const auto so_far = resolved_so_far(s);
-  TopologyPass p{.s = s, .cluster = cluster, .written = written_spec(cluster), .next = so_far.value_or(api::Resolved())};
+  auto written = written_spec(cluster);
+  if (const auto number = channel::given_number(cluster); !number.empty() && so_far)
+    written.kubernetes_version = channel::why_held(cluster, s.channel.get()) ? so_far->kubernetes_version : number;
+  TopologyPass p{.s = s, .cluster = cluster, .written = written, .next = so_far.value_or(api::Resolved())};
   if (cluster.metadata.annotations.has(api::annotation::node_port_address) && s.classes.empty()) default_class(p);
   if (!needs_resolving(cluster)) return std::move(p.plan);
   if (so_far) {

@@ -34,13 +34,15 @@ Package in_place_of(const Package& present, const Package& stored) {
 }
 
 // Returns "" if the version isn't stored.
-Text successor_of(TopologyPass& p, const Package& present) {
+Text successor_of(TopologyPass& p, const Package& present, const api::MachineSet& set) {
   const auto source_of = [](const Package& one) { return one.metadata.annotations.get(api::annotation::catalog_source); };
   const auto path_of = [](const Package& one) { return one.metadata.annotations.get(api::annotation::program); };
-  // An upgrade that is taken back returns to what the machines have, which may be a package that installs nothing.
+  // An upgrade that is taken back returns to what the set's own machines have. That may be a package that installs nothing, which on
+  // other machines would bring back whatever programs they were adopted with.
   const auto is_way_back = [&](const Package& one) {
     return cluster::older("v" + one.spec.version.str(), "v" + present.spec.version.str()) && path_of(one) == path_of(present) &&
-           one.status.in_use_count > 0 && one.spec.service == present.spec.service;
+           p.s.packages_in_rollouts.contains({set.metadata.name.str(), one.metadata.name.str()}) &&
+           one.spec.service == present.spec.service;
   };
   const auto rank = [&](const Package& one) {
     return std::tuple(is_way_back(one), source_of(one) == source_of(present), one.metadata.creation_timestamp);
@@ -49,7 +51,8 @@ Text successor_of(TopologyPass& p, const Package& present) {
   for (const auto& one : p.s.packages)
     if (is_kubeadm_program(one.get()) && one->spec.package_name == present.spec.package_name && (one->spec.install || is_way_back(*one)) &&
         has_number(*one, p.next.kubernetes_version) && has_catalog_name(one->metadata.name, one->spec.version.str()) &&
-        !one->metadata.deleting() && (best == nullptr || rank(*one) > rank(*best)))
+        !one->metadata.deleting() && (!one->spec.install || serves(one->metadata, p.s.architectures)) &&
+        (best == nullptr || rank(*one) > rank(*best)))
       best = one.get();
   if (best == nullptr) {
     p.lack(p.next.kubernetes_version.str() + std::string(package::for_kubeadm));
@@ -69,7 +72,7 @@ const api::ClusterPackageVersion* version_of_workers(TopologyPass& p) {
   }
   const auto* pinned = stored_version(p.s.control_planes, p.next.package_version);
   if (pinned != nullptr && pinned->spec.kubernetes_version == p.next.kubernetes_version) return pinned;
-  const auto found = find_version(p.s.control_planes, p.next.kubernetes_version);
+  const auto found = find_version(fitting_versions(p), p.next.kubernetes_version);
   if (!found.doubt.empty())
     p.problem(api::reason::version_not_found, "Cluster", p.cluster.metadata.name, found.doubt + ": delete the one that you don't want");
   else if (found.version == nullptr)
@@ -92,11 +95,10 @@ std::optional<Slots> slots_of_catalog(TopologyPass& p) {
 
 bool is_slot_of_version(const Text& name) { return name == api::kubeadm::package || std::ranges::count(catalog_slots, name.view()) > 0; }
 
-// The runtime and the settings of kubeadm's nodes are no part of a release.
+// The programs of kubeadm's nodes follow a release's number, as they follow a Cluster's.
 std::optional<Slots> slots_from_channel(TopologyPass& p, Slots present) {
   for (auto& slot : present)
-    if (const auto* has = stored_version(p.s.packages, slot.version_ref.name); !is_of_kubeadm(has) || is_kubeadm_program(has))
-      slot = {slot.name, {}, true};
+    if (!is_of_kubeadm(stored_version(p.s.packages, slot.version_ref.name))) slot = {slot.name, {}, true};
   if (!present.empty()) return present;
   const auto* turn = channel::turn_of(p.cluster);
   const auto* release = turn != nullptr ? &turn->release.packages : p.s.channel ? &p.s.channel->spec.release.packages : nullptr;
@@ -141,6 +143,19 @@ void create_package(TopologyPass& p, const Package& package) {
   p.plan.actions.push_back(std::move(action));
 }
 
+StoredControlPlanes fitting_versions(const TopologyPass& p) {
+  auto all = p.s.control_planes;
+  std::erase_if(all, [&](const auto& one) { return is_of_catalog(*one) && !serves(one->metadata, p.s.architectures); });
+  return all;
+}
+
+bool is_emulating(const TopologyPass& p) {
+  const auto* runs = stored_version(p.s.control_planes, p.cluster.status.control_plane.package_version);
+  if (!p.is_hosted() || runs == nullptr) return false;
+  const auto facts = cluster::facts_of(runs->spec);
+  return behaves_as(facts) < facts.kubernetes;
+}
+
 bool may_workers_follow(const TopologyPass& p) {
   const auto& number = p.next.kubernetes_version;
   if (number.empty() || !(number == p.written.kubernetes_version)) return false;
@@ -151,11 +166,11 @@ bool may_workers_follow(const TopologyPass& p) {
   return kubeadm != nullptr && has_number(*kubeadm, number) && is_rolled_out(*members);
 }
 
-std::optional<Slots> moved_slots(TopologyPass& p, Slots slots) {
+std::optional<Slots> moved_slots(TopologyPass& p, const api::MachineSet& set, Slots slots) {
   for (auto& slot : slots) {
     const auto* has = stored_version(p.s.packages, slot.version_ref.name);
     if (is_kubeadm_program(has) && !has_number(*has, p.next.kubernetes_version)) {
-      slot.version_ref.name = successor_of(p, *has);
+      slot.version_ref.name = successor_of(p, *has, set);
       if (slot.version_ref.name.empty()) return std::nullopt;
     } else if (has != nullptr && is_of_catalog(*has)) {
       const auto of_catalog = slots_of_catalog(p);
@@ -170,6 +185,7 @@ std::optional<Slots> moved_slots(TopologyPass& p, Slots slots) {
 std::optional<Slots> version_slots(TopologyPass& p, const api::MachineSet* set) {
   auto present = set != nullptr ? present_version_slots(p.s, *set) : Slots();
   if (takes_version_from_channel(p.written)) return slots_from_channel(p, std::move(present));
+  if (set != nullptr && is_emulating(p)) return present;
   if (p.is_hosted()) return p.is_plane_unknown() ? std::nullopt : slots_of_catalog(p);
   if (p.written.kubernetes_version.empty()) return present;
   for (auto& slot : present) {  // a pool that has followed a channel keeps its layout
@@ -181,7 +197,7 @@ std::optional<Slots> version_slots(TopologyPass& p, const api::MachineSet* set) 
   if (!may_workers_follow(p)) return set != nullptr ? std::optional(present) : std::nullopt;
   const auto* kubelet = kubelet_in(p.s, present);
   if (!is_of_kubeadm(kubelet)) return slots_of_catalog(p);
-  return has_number(*kubelet, p.next.kubernetes_version) ? present : moved_slots(p, present);
+  return has_number(*kubelet, p.next.kubernetes_version) ? present : moved_slots(p, *set, present);
 }
 
 }  // namespace endstate::topology

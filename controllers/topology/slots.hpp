@@ -10,8 +10,12 @@ using Slots = std::vector<api::TemplateSlot>;
 std::optional<Slots> version_slots(TopologyPass& p, const api::MachineSet* set);
 Slots present_version_slots(const TopologySnapshot& s, const api::MachineSet& set);  // those that it has
 // Returns the slots with the catalog's packages and kubeadm's programs of the accepted number. Others stay. Nullopt: as above.
-std::optional<Slots> moved_slots(TopologyPass& p, Slots slots);
+std::optional<Slots> moved_slots(TopologyPass& p, const api::MachineSet& set, Slots slots);
 
+// Returns the stored versions, without those of the catalog that lack an architecture of the Cluster's Hosts.
+StoredControlPlanes fitting_versions(const TopologyPass& p);
+// A control plane that emulates an older minor version can go back to that, as long as the workers stay as they are.
+bool is_emulating(const TopologyPass& p);
 // Returns whether the control plane has the accepted number, so that workers may get it.
 bool may_workers_follow(const TopologyPass& p);
 // Returns the kubelet in the slots, or null.

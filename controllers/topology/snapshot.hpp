@@ -43,6 +43,8 @@ struct TopologySnapshot {
   std::vector<Ref<api::ClusterClass>> classes{};
   StoredControlPlanes control_planes{};
   StoredPackages packages{};
+  std::set<std::pair<std::string, std::string>> packages_in_rollouts{};  // a set that isn't rolled out, and what a machine of it has
+  std::vector<std::string> architectures{};                              // of the Hosts that its machines have, or could get; sorted
   Ref<api::ReleaseChannel> channel{};
   package::Adding adding{};
   std::string bootstrap_address{};               // empty: `bootstrap` hasn't made the meta cluster

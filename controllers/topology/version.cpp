@@ -40,7 +40,7 @@ const api::ClusterPackageVersion* version_for_number(TopologyPass& p, const api:
   const bool leaves_copy =
       named.empty() && pinned != nullptr && pinned->metadata.name == p.next.named_package_version && !is_of_catalog(*pinned);
   if (pinned != nullptr && p.next.kubernetes_version == number && !leaves_copy) return pinned;
-  const auto found = find_version(p.s.control_planes, number, leaves_copy ? nullptr : running, p.cluster.status.history);
+  const auto found = find_version(fitting_versions(p), number, leaves_copy ? nullptr : running, p.cluster.status.history);
   if (!found.doubt.empty())
     refuse_number(p, api::reason::version_not_found, found.doubt + ": name the one that you want in packageVersion, too");
   else if (found.version == nullptr)

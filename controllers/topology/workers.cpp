@@ -5,6 +5,7 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
+#include "controllers/common/appliers.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/minor.hpp"
 #include "controllers/model/control_plane.hpp"
@@ -41,7 +42,11 @@ void follow_rollout(TopologyPass& p, const api::MachineSet& set) {
   p.progress("MachineSet " + name.str() + " is being rolled out");
   if (set.status.observed_generation != set.metadata.generation || !is_rejected(set)) return;
   const auto rejected = std::ranges::find(set.status.rejected_revisions, set.status.update_revision, &api::RejectedRevision::revision);
-  p.next.failed_class = p.next.cluster_class;
+  // A class changes only pools, and isn't the cause of what was rejected before it came.
+  const auto& of_class = p.cluster.status.class_rollout;
+  if (set.metadata.labels.has(api::label::pool) && of_class && of_class->name == p.next.cluster_class &&
+      (of_class->result == api::ClassResult::failed || rejected->time >= of_class->time))
+    p.next.failed_class = p.next.cluster_class;
   refuse_set(p, name, "MachineSet " + name.str() + " has rejected its update: " + rejected->message.str());
 }
 
@@ -89,10 +94,12 @@ void plan_pool(TopologyPass& p, api::WorkerPool pool) {
     return p.progress("MachineSet " + name.str() + " is being deleted, and is then made again");
   if (set != nullptr && would_go_down(p, *set, p.next.kubernetes_version)) return;
   const auto& number = p.next.kubernetes_version;
-  if (!number.empty() && number == p.written.kubernetes_version && !may_workers_follow(p))
+  const bool waits = !p.written.kubernetes_version.empty() && !may_workers_follow(p);
+  if (waits && number == p.written.kubernetes_version)
     p.progress("the pool " + pool.name.str() + " waits until the control plane has " + number.str());
   auto slots = version_slots(p, set);
   if (!slots && set == nullptr) return p.progress("the pool " + pool.name.str() + " waits for the control plane");
+  const bool has_version = slots && !waits;
   if (!slots) slots = present_version_slots(p.s, *set);
   if (slots->empty() && pool.packages.empty())
     return refuse("has no packages: give the Cluster a kubernetesVersion of the catalog, or list them in the pool");
@@ -108,12 +115,10 @@ void plan_pool(TopologyPass& p, api::WorkerPool pool) {
   if (owner == nullptr || !(owner->uid == p.cluster.metadata.uid) || wanted.metadata.labels.get(api::label::pool) != pool.name.view())
     return take_over(p, pool, *set, wanted.spec);
   if (!(pool.kubelet == api::KubeletSettings())) create_package(p, kubelet_settings_package(pool.kubelet));
-  if (set == nullptr)
-    write_set(p, write::create(wanted, "it is the set of a new pool"));
-  else if (!(wanted.spec == set->spec))
-    update_set(p, *set, wanted.spec);
-  else
-    follow_rollout(p, *set);
+  if (set == nullptr) return write_set(p, write::create(wanted, "it is the set of a new pool"));
+  if (!(wanted.spec == set->spec)) return update_set(p, *set, wanted.spec);
+  if (has_version) p.next.written_pools.push_back(pool.name);
+  follow_rollout(p, *set);
 }
 
 void remove_set(TopologyPass& p, const api::MachineSet& set) {
@@ -132,15 +137,20 @@ void follow_version(TopologyPass& p, const api::MachineSet& set) {
   const bool is_members = set.metadata.name == member_set_of(p.written.control_plane);
   const auto& present = set.spec.template_.spec.packages;
   const auto* kubelet = kubelet_in(p.s, present);
-  if (number.empty() || !(number == p.written.kubernetes_version) || kubelet == nullptr) return;
+  if (number.empty() || !(number == p.written.kubernetes_version) || kubelet == nullptr || is_emulating(p)) return;
   if (!is_of_catalog(*kubelet) && !is_of_kubeadm(kubelet)) return;
   const auto version = p.is_hosted() ? p.next.package_version : number;
   const auto followed = set.metadata.annotations.get(api::annotation::followed_version);
   if (version == followed) return follow_rollout(p, set);
   if (!is_members && !may_workers_follow(p)) return p.progress("MachineSet " + set.metadata.name.str() + " waits for the control plane");
   if (would_go_down(p, set, number)) return;
-  const auto slots = followed.empty() && has_number(*kubelet, number) ? std::optional(present) : moved_slots(p, present);
+  const auto slots = followed.empty() && has_number(*kubelet, number) ? std::optional(present) : moved_slots(p, set, present);
   if (!slots) return;
+  if (const auto applier = applier_of(set.metadata); !applier.empty() && *slots != present)
+    return refuse_set(p, set.metadata.name,
+                      "MachineSet " + set.metadata.name.str() + " is applied by " + applier +
+                          ", which would take an edit of its packages back: commit what `kubectl endstate upgrade cluster " +
+                          p.cluster.metadata.name.str() + " --kubernetes " + number.str() + " -o yaml` prints for it");
   reconcile::MergePatch changes;
   changes.set({"metadata", "annotations", std::string(api::annotation::followed_version)}, version);
   if (*slots != present) changes.set({"spec", "template", "spec", "packages"}, *slots);

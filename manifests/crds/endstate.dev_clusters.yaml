@@ -2693,6 +2693,10 @@ spec:
                           description: class is the name of the ClusterClass.
                           type: string
                           maxLength: 253
+                        kubernetesVersion:
+                          description: kubernetesVersion is the number, if the release has one.
+                          type: string
+                          maxLength: 63
                     previous:
                       description: previous lists the versions to which the Cluster goes back if the release fails.
                       type: object
@@ -2773,6 +2777,10 @@ spec:
                           description: class is the name of the ClusterClass.
                           type: string
                           maxLength: 253
+                        kubernetesVersion:
+                          description: kubernetesVersion is the number, if the release has one.
+                          type: string
+                          maxLength: 63
                     rollback:
                       description: rollback says that the Cluster goes back to versions that it had. Its MachineSets then take no steps, and ChangeBudgets count the changes as rollbacks.
                       type: boolean
@@ -2788,7 +2796,24 @@ spec:
                       type: object
                       properties:
                         name:
-                          description: name is the name of the ClusterClass. It is empty if the Cluster goes back to none.
+                          description: name is its name. It is empty if the Cluster goes back to none.
+                          type: string
+                          maxLength: 253
+                        former:
+                          description: former is the one to which the Cluster goes back if the release fails.
+                          type: string
+                          maxLength: 253
+                      x-kubernetes-map-type: atomic
+                    kubernetesVersion:
+                      description: kubernetesVersion is the number for a Cluster with nodes of kubeadm.
+                      type: object
+                      properties:
+                        name:
+                          description: name is its name. It is empty if the Cluster goes back to none.
+                          type: string
+                          maxLength: 253
+                        former:
+                          description: former is the one to which the Cluster goes back if the release fails.
                           type: string
                           maxLength: 253
                       x-kubernetes-map-type: atomic
@@ -2948,6 +2973,14 @@ spec:
                         type: string
                         maxLength: 63
                       maxItems: 128
+                      x-kubernetes-list-type: atomic
+                    writtenPools:
+                      description: writtenPools lists the pools whose MachineSets have all that the spec says.
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 63
+                      maxItems: 64
                       x-kubernetes-list-type: atomic
                     lacking:
                       description: lacking names the version of Kubernetes that is being added to the catalog.

@@ -82,6 +82,12 @@ void reach_turn(const reconcile::Key& key, ChannelSnapshot& s) {
     cluster.status.class_rollout = api::ClassRollout{resolved.cluster_class, api::ClassResult::complete, s.now};
     cluster.status.resolved = std::move(resolved);
   }
+  if (!has_number(cluster)) {
+    auto resolved = cluster.status.resolved ? *cluster.status.resolved : api::Resolved();
+    resolved.kubernetes_version = given_number(cluster);
+    resolved.progress = {};
+    cluster.status.resolved = std::move(resolved);
+  }
   while (const auto* slot = addons::lacking_addon(cluster, release.addons)) reach_addon(*slot, s.now, cluster);
   for (auto& set : s.sets) {
     if (!is_set_of(*set, key) || has_packages(*set, release)) continue;

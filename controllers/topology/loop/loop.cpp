@@ -50,6 +50,26 @@ void stored_or_deleted(const View& view, std::string_view, const T* before, cons
       enqueue(cluster->metadata.key());
 }
 
+// Both need all machines or Hosts, so they are read only while a number or a rollout is under way.
+void read_machines(const View& view, TopologySnapshot& s) {
+  const auto& cluster = *s.cluster;
+  const auto& resolved = cluster.status.resolved;
+  const auto given = channel::given_number(cluster);
+  const auto& number = given.empty() ? cluster.spec.kubernetes_version : given;
+  if (number.empty() || (resolved && resolved->kubernetes_version == number && resolved->progress.empty() && !resolved->problem)) return;
+  auto hosts = view.list<api::Host>("");
+  std::erase_if(hosts, [&](const auto& host) { return !(host->metadata.name_space == cluster.metadata.name_space); });
+  std::vector<Ref<api::Host>> own;
+  for (const auto& set : s.sets)
+    for (const auto& machine : machines_of(view, *set)) {
+      if (const auto& ref = machine->status.host_ref)
+        if (auto host = view.get<api::Host>("", cluster.metadata.name_space, ref->name)) own.push_back(std::move(host));
+      if (set->status.current_revision == set->status.update_revision) continue;
+      for (const auto& slot : machine->spec.packages) s.packages_in_rollouts.emplace(set->metadata.name.str(), slot.version_ref.name.str());
+    }
+  s.architectures = architectures_of(own.empty() ? hosts : own);
+}
+
 }  // namespace
 
 const reconcile::Kind& TopologyLoop::kind() const { return reconcile::kind_of<api::Cluster>; }
@@ -66,6 +86,7 @@ std::function<reconcile::Plan()> TopologyLoop::observe(const reconcile::Snapshot
     if (auto set = view.get<api::MachineSet>("", key.name_space, set_name_of(*s.cluster, pool));
         set && !(set->spec.cluster_name == key.name))
       s.sets.push_back(std::move(set));
+  read_machines(view, s);
   s.classes = view.list<api::ClusterClass>("");
   s.control_planes = view.list<api::ClusterPackageVersion>("");
   s.packages = view.list<api::MachinePackageVersion>("");
@@ -77,7 +98,7 @@ std::function<reconcile::Plan()> TopologyLoop::observe(const reconcile::Snapshot
   if (is_choosing(*s.cluster)) read_meta_cluster(given, s);
   s.failures = given.memory.failures;
   s.fresh = is_fresh<api::Cluster, api::ClusterClass, api::MachineSet, api::ClusterPackageVersion, api::MachinePackageVersion,
-                     api::ReleaseChannel, api::Host>(view);
+                     api::ReleaseChannel, api::Host, api::Machine>(view);
   s.restoring = options_.restoring;
   s.now = std::chrono::floor<std::chrono::seconds>(given.now.wall);
   return [s = std::move(s)] { return plan(s); };
@@ -92,6 +113,7 @@ std::vector<reconcile::Source> TopologyLoop::sources() const {
           source<api::ClusterPackageVersion>(stored_or_deleted<api::ClusterPackageVersion>),
           source<api::MachinePackageVersion>(stored_or_deleted<api::MachinePackageVersion>),
           watched<api::Host>(),
+          watched<api::Machine>(),
           watched<reconcile::Node>({.remote = true})};
 }
 

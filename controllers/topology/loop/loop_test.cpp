@@ -432,12 +432,19 @@ TEST_CASE("a number takes kubeadm's members up first, and leaves the programs wh
     return "{name: " + name + ", versionRef: {name: " + name + "-" + version + suffix + "}}";
   };
   const auto slots = program("kubeadm", "1.36.1", "/opt/") + ", " + program("kubelet", "1.36.1", "/opt/");
-  w.apply("controlPlane: {type: Machines, machineSetRef: {name: members}}");
+  w.apply("controlPlane: {type: Machines, machineSetRef: {name: members}}, channelRef: {name: stable}");
+  const bool is_released = GENERATE(false, true);
+  const auto give = [&](const std::string& number) {
+    if (!is_released) return w.edit("kubernetesVersion: " + number);
+    const auto turn = "name: stable, startTime: '2027-01-01T00:00:00Z', result: Complete, kubernetesVersion: {name: " + number + "}";
+    w.patch<api::Cluster>("prod", yaml("{status: {channel: {" + turn + "}}}"), "status");
+    w.settle();
+  };
   for (const auto* name : {"members", "nodes"}) w.hand_written(name, slots);
   w.patch<api::Cluster>("prod", yaml("{status: {controlPlane: {version: v1.36.1}}}"), "status");
   w.patch<api::MachineSet>("members", yaml("{status: {currentRevision: a, updateRevision: b}}"), "status");
   w.published.clear();
-  w.edit("kubernetesVersion: v1.37.3");
+  give("v1.37.3");
   CHECK_THAT(w.problem(), Contains("catalog add v1.37.3 --layout kubeadm"));
   for (const auto* name : {"kubeadm", "kubelet"}) program(name, "1.37.3", "/usr/bin/");
   w.settle();
@@ -450,12 +457,70 @@ TEST_CASE("a number takes kubeadm's members up first, and leaves the programs wh
     CHECK(w.slot("nodes", "kubelet") != "kubelet-1.36.1" + suffix);
   }
   SECTION("it is taken back before a member has it") {
-    for (const auto* name : {"kubeadm-1.36.1", "kubelet-1.36.1"})
-      w.patch<api::MachinePackageVersion>(name + suffix, yaml("{status: {inUseCount: 2}}"), "status");
-    w.edit("kubernetesVersion: v1.36.1");
+    // Another cluster was adopted with this one. It installs nothing, so here it would bring back the programs of this adoption.
+    w.create<api::MachinePackageVersion>(yaml("{metadata: {name: kubelet-1.36.1-" + reconcile::hash_of("theirs") +
+                                              ", labels: {endstate.dev/layout: kubeadm}, annotations: {endstate.dev/program: "
+                                              "/opt/kubelet}}, spec: {packageName: kubelet, version: 1.36.1}, status: {inUseCount: 2}}"));
+    const auto uid = w.set("members")["metadata"]["uid"].get<std::string>();
+    w.create<api::Machine>(yaml("{metadata: {name: m, ownerReferences: [{kind: MachineSet, name: members, controller: true, uid: " + uid +
+                                "}]}, spec: {clusterName: prod, packages: [" + slots + "]}}"));
+    give("v1.36.1");
     CHECK(w.problem().empty());
   }
   CHECK(w.machine_spec("nodes") == w.machine_spec("members"));
+}
+
+TEST_CASE("a set that a tool applies isn't edited, and the Cluster says what to commit", "[topology]") {
+  World w;
+  w.run_long_form();
+  w.patch<api::MachineSet>("prod-workers", yaml("{metadata: {labels: {kustomize.toolkit.fluxcd.io/name: fleet}}}"));
+  w.edit("kubernetesVersion: v1.37.3, packageVersion: null");
+  w.runs("v1.37.3" + suffix);
+  CHECK(w.slot("prod-workers", "kubelet") == "kubelet-1.36.1" + suffix);
+  CHECK_THAT(w.problem(), Contains("Flux's Kustomization fleet") && Contains("--kubernetes v1.37.3 -o yaml"));
+}
+
+TEST_CASE("workers keep their version while the control plane emulates it", "[topology]") {
+  World w;
+  w.run_usual();
+  w.store("v1.37.3");
+  auto copy = catalog_version("v1.37.3")[1];
+  copy["metadata"]["name"] = "emulating";
+  copy["spec"]["components"]["kubeAPIServer"]["args"] = json::array({"--emulated-version=1.36"});
+  w.create<api::ClusterPackageVersion>(copy);
+  w.edit("kubernetesVersion: v1.37.3, packageVersion: {name: emulating}");
+  CHECK(w.cluster().status.resolved->written_pools.empty());
+  w.runs("emulating");
+  CHECK(w.slot("prod-general", "kubelet") == "kubelet-1.36.1" + suffix);
+  CHECK(w.cluster().status.resolved->progress.empty());
+  CHECK(w.cluster().status.resolved->written_pools.size() == 2);
+}
+
+TEST_CASE("a stored version that lacks the Hosts' architecture isn't taken", "[topology]") {
+  World w;
+  w.store("v1.36.1");
+  w.patch<api::ClusterPackageVersion>("v1.36.1" + suffix, yaml("{metadata: {annotations: {endstate.dev/catalog-source: '--arch amd64'}}}"));
+  w.create<api::Host>({{"metadata", {{"name", "h"}, {"labels", {{api::label::architecture, "arm64"}}}}}});
+  w.published.clear();
+  w.apply("kubernetesVersion: v1.36.1");
+  w.settle();
+  CHECK(w.cluster().status.resolved->package_version.empty());
+  REQUIRE_FALSE(w.asked.empty());
+  CHECK(w.asked.back().source.architectures == std::vector<std::string>{"amd64", "arm64"});
+}
+
+TEST_CASE("what a pool has rejected before a class came isn't the class's failure", "[topology]") {
+  const bool is_earlier = GENERATE(true, false);
+  World w;
+  w.run_usual();
+  w.patch<api::Cluster>("prod", yaml("{status: {class: {name: standard, time: '2026-06-01T00:00:00Z'}}}"), "status");
+  w.patch<api::MachineSet>("prod-general",
+                           yaml(std::string("{status: {currentRevision: a, updateRevision: b, rejectedRevisions: [{revision: b, time: '") +
+                                (is_earlier ? "2026-05" : "2026-07") + "-01T00:00:00Z'}]}}"),
+                           "status");
+  w.settle();
+  CHECK_THAT(w.problem(), Contains("has rejected"));
+  CHECK(w.cluster().status.resolved->failed_class.empty() == is_earlier);
 }
 
 TEST_CASE("a Cluster with only a channel begins with the version and the class of its turn", "[topology]") {

@@ -39,6 +39,7 @@ topology::TopologyPass resolving_pass(const topology::TopologySnapshot& s) {
   p.next.problem.reset();
   p.next.progress = p.next.lacking = {};
   p.next.occupied_pools.clear();
+  p.next.written_pools.clear();
   resolve_class_and_version(p);
   return p;
 }

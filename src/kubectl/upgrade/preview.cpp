@@ -3,8 +3,10 @@
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
+#include "controllers/common/appliers.hpp"
 #include "controllers/model/turn.hpp"
 #include "controllers/topology/slots.hpp"
+#include "reconcile/json/encode.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -48,11 +50,15 @@ void judge_set(TopologyPass& p, const api::MachineSet& set, UpgradePreview& out)
     if (kubelet == nullptr ? api::replicas(set) > 0 : !topology::has_number(*kubelet, number)) out.kept.push_back(set.metadata.name.str());
     return;
   }
+  if (const auto applier = applier_of(set.metadata); !applier.empty()) {
+    if (!topology::has_number(*kubelet, number)) out.from_git.push_back(set.metadata.name.str());
+    return;
+  }
   const auto followed = set.metadata.annotations.get(api::annotation::followed_version);
   const bool counts_as_done =
       followed.empty() ? topology::has_number(*kubelet, number) : (p.is_hosted() ? p.next.package_version : number) == followed;
   const bool plane_moves = p.is_hosted() && !(p.next.package_version == p.cluster.status.control_plane.package_version);
-  if (counts_as_done && (plane_moves || topology::moved_slots(p, slots) != slots)) out.behind.push_back(set.metadata.name.str());
+  if (counts_as_done && (plane_moves || topology::moved_slots(p, set, slots) != slots)) out.behind.push_back(set.metadata.name.str());
 }
 
 }  // namespace
@@ -82,6 +88,26 @@ reconcile::Result<UpgradePreview> preview_upgrade(const TopologySnapshot& s, con
   UpgradePreview out{.named = written.package_version ? written.package_version->name.str() : "", .lacking = p.next.lacking.str()};
   if (p.is_hosted() && p.next.kubernetes_version == number) out.version = p.next.package_version.str();
   for (const auto& set : s.sets) judge_set(p, *set, out);
+  return out;
+}
+
+MovedSets moved_sets(const TopologySnapshot& s, const std::string& number, const UpgradePreview& preview) {
+  auto written = written_spec(*s.cluster);
+  written.kubernetes_version = number;
+  written.package_version.reset();
+  if (!preview.named.empty()) written.package_version = api::PackageVersionRef{preview.named};
+  const auto first = pass_for(s, written);
+  auto upgraded = *s.cluster;
+  upgraded.status.control_plane.package_version = first.next.package_version;
+  TopologyPass p{.s = s, .cluster = upgraded, .written = written, .next = first.next};
+  MovedSets out;
+  for (const auto& set : s.sets) {
+    if (set->metadata.labels.has(api::label::pool) || topology::is_emulating(p)) continue;
+    const auto& present = set->spec.template_.spec.packages;
+    if (auto slots = topology::moved_slots(p, *set, present); slots && *slots != present)
+      out.sets.emplace_back(set->metadata.name.str(), reconcile::encode(*slots));
+  }
+  for (const auto& action : p.plan.actions) out.packages.push_back(encode_body(action));
   return out;
 }
 

@@ -3,6 +3,7 @@
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/topology/slots.hpp"
+#include "src/catalog/kubeadm_packages.hpp"
 #include "src/kubectl/catalog/run.hpp"
 #include "src/kubectl/catalog/source.hpp"
 #include "src/kubectl/client/plain.hpp"
@@ -119,6 +120,17 @@ Result<void> write_number(const Session& s, const UpgradeArgs& args, const Topol
   else
     done = edit(resource_of<api::Cluster>, args.cluster, patch,
                 what + ": kubernetesVersion " + number + (preview.named.empty() ? "" : ", packageVersion " + preview.named));
+  if (done && s.client.is_dry_run()) {
+    const auto moved = moved_sets(in, number, preview);
+    for (const auto& package : moved.packages)
+      if (done) done = create_missing(s.client, Json::parse(package), args.delivery, s.out);
+    for (const auto& [set, slots] : moved.sets) {
+      Json packages;
+      packages["spec"]["template"]["spec"]["packages"] = Json::parse(slots);
+      if (done) done = edit(resource_of<api::MachineSet>, set, packages, "machineset/" + set + ": the packages of " + number);
+    }
+    return done;
+  }
   for (const auto& set : preview.behind)
     if (done)
       done = edit(resource_of<api::MachineSet>, set, following_again(*stored_version(in.sets, set)),
@@ -141,7 +153,11 @@ int run_upgrade_cluster(const Session& s, const UpgradeArgs& args) {
   // The operator adds no version for a rehearsal, and doesn't know a CA that isn't stored.
   const bool says_more = !options->lock.empty() || says_source(*options);
   const auto* stored = find_version(in->control_planes, options->version).version;
-  const bool must_add = stored == nullptr && ((args.only_rehearses && is_hosted) || !options->ca_file.empty());
+  const auto is_no_pool = [](const auto& set) { return !set->metadata.labels.has(api::label::pool); };
+  const bool prints_sets = s.client.is_dry_run() && std::ranges::any_of(in->sets, is_no_pool);  // which name the version's packages
+  const auto present = present_versions(*in);
+  const bool must_add = (stored == nullptr && ((args.only_rehearses && is_hosted) || !options->ca_file.empty())) ||
+                        (prints_sets && (present.kubeadm != nullptr || (stored == nullptr && present.catalog != nullptr)));
   const auto added = says_more || must_add ? version_to_add(s, *options, *in) : AddedVersion{options->version};
   if (!added) return report_catalog_error(added.error(), s.err);
   for (const auto& object : added->programs) add_as_stored(s.client, object, in->packages);
@@ -153,6 +169,9 @@ int run_upgrade_cluster(const Session& s, const UpgradeArgs& args) {
   const auto preview = preview_upgrade(*in, added->number, says_more ? meant : "");
   if (!preview && !args.only_rehearses) return s.fail(plain(preview.error().message), exit_code::no);
 
+  if (preview && !preview->from_git.empty() && args.delivery == Delivery::create && !args.only_rehearses)
+    return s.fail("a tool applies " + join_with(preview->from_git, ", ") + ", and would take the upgrade back: commit what -o yaml prints",
+                  exit_code::no);
   if (const auto made = create_version(s, args, *added); !made) return s.fail(made.error());
   if (args.delivery == Delivery::create && (added->catalog || !added->programs.empty())) store_source(s.client, *options, s.err);
   if (args.only_rehearses) {  // also of what the Cluster itself can't get yet, such as a channel's next version

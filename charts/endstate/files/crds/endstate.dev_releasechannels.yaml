@@ -792,6 +792,10 @@ spec:
                             description: class is the name of the ClusterClass.
                             type: string
                             maxLength: 253
+                          kubernetesVersion:
+                            description: kubernetesVersion is the number, if the release has one.
+                            type: string
+                            maxLength: 63
                       author:
                         description: author is the name of the user who has released it.
                         type: string
