@@ -17,6 +17,15 @@ std::string certificates_in_pem(const std::string& text) {
   return out;
 }
 
+// The ConfigMap takes the place of the source that the operator has used so far, so it keeps what the flags leave out.
+CatalogOptions with_source_so_far(Client& client, CatalogOptions options) {
+  const auto so_far = source_of_newest(client.list<v1alpha1::ClusterPackageVersion>("").value_or(StoredControlPlanes()),
+                                       client.list<v1alpha1::MachinePackageVersion>("").value_or(StoredPackages()));
+  if (options.mirror.empty()) options.mirror = so_far.mirror;
+  if (options.registry.empty()) options.registry = so_far.registry;
+  return options;
+}
+
 }  // namespace
 
 Result<std::optional<CatalogSource>> stored_source(Client& client) {
@@ -59,13 +68,23 @@ Json source_config_map(const CatalogOptions& options) {
 void store_source(Client& client, const CatalogOptions& options, std::ostream& err) {
   if (client.is_dry_run() || (options.mirror.empty() && options.registry.empty() && options.ca_file.empty())) return;
   const auto name = "the ConfigMap " + std::string(v1alpha1::system_namespace) + "/" + std::string(catalog_config_map);
-  if (const auto stored = stored_source(client).value_or(std::nullopt)) {
-    const auto differs = [](const std::string& given, const std::string& kept) { return !given.empty() && given != kept; };
-    if (differs(options.mirror, stored->mirror) || differs(options.registry, stored->registry))
-      err << "note: later versions come from another mirror or registry, unless you edit " << name << "\n";
+  const auto stored = stored_source(client).value_or(std::nullopt);
+  const auto differs = [](const std::string& given, const std::string& kept) { return !given.empty() && !kept.empty() && given != kept; };
+  if (stored && (differs(options.mirror, stored->mirror) || differs(options.registry, stored->registry))) {
+    err << "note: later versions come from another mirror or registry, unless you edit " << name << "\n";
     return;
   }
-  const auto made = create_json(client, core_resource::config_map, source_config_map(options));
+  auto wanted = source_config_map(stored ? options : with_source_so_far(client, options));
+  if (stored && !wanted.contains("data")) return;
+  if (stored) {
+    for (const auto& [key, has] : {std::pair(mirror_key, stored->mirror), {registry_key, stored->registry}, {ca_key, stored->ca}})
+      if (!has.empty()) wanted["data"].erase(std::string(key));
+    wanted["data"].erase(std::string(architectures_key));
+    if (wanted["data"].empty()) return;
+  }
+  const auto made = stored ? patch_json(client, core_resource::config_map, std::string(v1alpha1::system_namespace),
+                                        std::string(catalog_config_map), {{"data", wanted["data"]}})
+                           : create_json(client, core_resource::config_map, wanted);
   if (made)
     err << "note: " << name << " now has this source, so later commands and the operator need no flags for it\n";
   else if (made.error().code != reconcile::Code::exists && made.error().code != reconcile::Code::forbidden)

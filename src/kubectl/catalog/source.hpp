@@ -18,7 +18,7 @@ Result<CatalogOptions> with_stored_source(Client& client, const CatalogOptions& 
 
 // Returns the ConfigMap for these options. Of the file of CAs it has only the certificates.
 Json source_config_map(const CatalogOptions& options);
-// Stores the options if they name a mirror, a registry or a CA, and the installation has no source yet. A failure is only a note.
+// Stores the mirror, the registry and the CA of the options, as far as the installation has none yet. A failure is only a note.
 void store_source(Client& client, const CatalogOptions& options, std::ostream& err);
 
 }  // namespace endstate::kubectl
