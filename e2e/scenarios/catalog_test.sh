@@ -202,6 +202,9 @@ check "a time that is none" gives 2 --ttl -- endstate kubeconfig prod --ttl 0s
 set_status ecl/prod "{\"controlPlane\":{\"packageVersion\":\"${catalog#*/}\",\"version\":\"v1.34.3\"}}"
 check "a version comes from the stored source, and shares the CNI plugins" gives 0 "kubernetesVersion: v1.35.1" unchanged -- \
   endstate catalog add v1.35.1
+kubectl_admin -n endstate-system patch configmap endstate-catalog --type merge -p '{"data": {"registry": null}}' >/dev/null
+check "a later command stores what the source lacks" gives 0 "now has this source" -- endstate catalog add v1.35.1 "${from[@]}"
+check "which is the registry" answers "$site" stored_source .registry
 check "both are listed" gives 0 v1.34.3 v1.35.1 -- endstate catalog list
 check "-o yaml gives a version the same name" gives 1 AlreadyExists -- kubectl_admin create -f "$work/git/v1.35.1.yaml"
 upgrade=(upgrade cluster prod --no-wait --kubernetes)
@@ -209,9 +212,14 @@ before=$(objects)
 check "a skipped minor version" gives 1 "upgrade to 1.35 first" -- endstate "${upgrade[@]}" v1.36.0
 check "a downgrade" gives 1 "can't go down" -- endstate "${upgrade[@]}" v1.33.4
 check "a dry run of an upgrade" gives 0 "kubernetesVersion v1.35.2 (dry run)" -- endstate "${upgrade[@]}" v1.35.2 "${from[@]}" --dry-run
-check "what it prints for Git" gives 0 bundled-packages "kubernetesVersion: v1.35.2" -- \
+check "what it prints for Git" gives 0 bundled-packages "kubernetesVersion: v1.35.2" "kind: MachineSet" "name: kubelet-1.35.2-" -- \
   endstate "${upgrade[@]}" v1.35.2 "${from[@]}" -o yaml
 check "none of these has written anything" test "$(objects)" = "$before"
+kubectl_admin patch ecl/prod --type merge -p '{"spec": {"workers": null}}' >/dev/null
+kubectl_admin label ems/prod-workers kustomize.toolkit.fluxcd.io/name=fleet >/dev/null
+check "an upgrade that Flux would take back" gives 1 "commit what -o yaml prints" -- endstate "${upgrade[@]}" v1.35.1
+kubectl_admin label ems/prod-workers kustomize.toolkit.fluxcd.io/name- >/dev/null
+check "create cluster prints no Cluster without its own set" gives 1 "export cluster prod" -- endstate "${create[@]}" -o yaml
 check "an upgrade writes the number" endstate "${upgrade[@]}" v1.35.1
 check "and no name" answers '["v1.35.1",null]' spec_of_prod '| [.kubernetesVersion, .packageVersion]'
 offline catalog lock v1.35.1 --lock "$work/next" "${from[@]}" 2>/dev/null

@@ -56,8 +56,14 @@ check "a Cluster with a number and pools" blue "$server.0" "$general, {name: sto
 check "gets its version from the mirror, and Nodes with their pool, zone and rack" within 90 nodes general \
   'length == 2 and all(.metadata.labels | has("topology.kubernetes.io/zone") and has("topology.endstate.dev/rack"))'
 check "one edit of the number" blue "$server.1" "$general, {name: storage, replicas: 0}"
-check "upgrades them" within 120 nodes general "length == 2 and all(.status.nodeInfo.kubeletVersion == \"$server.1\")"
+check "rollout status waits for its end" plugin rollout status machineset/blue-general --timeout 120s
+check "which has upgraded them" nodes general "length == 2 and all(.status.nodeInfo.kubeletVersion == \"$server.1\")"
 check "and the Cluster says when that is done" kubectl_admin wait clusters.endstate.dev/blue --for condition=Reconciling=False --timeout 60s
+
+blue "$server.99" "$general, {name: storage, replicas: 0}"
+refuses "rollout status fails if an edit doesn't reach the set" "doesn't get its Cluster's edit" \
+  plugin rollout status machineset/blue-general --timeout 60s
+blue "$server.1" "$general, {name: storage, replicas: 0}"
 
 refuses "a pool with machines can't be dropped" "replicas: 0" blue "$server.1" "{name: storage, replicas: 0}"
 refuses "nor renamed" "can't be removed or renamed" blue "$server.1" "${general/general/usual}"

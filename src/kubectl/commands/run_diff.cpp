@@ -172,7 +172,7 @@ class Differ {
     if (stop) return s_.fail(plain(stop->why), stop->code);
     if (auto error = decode_all()) return s_.fail(*error);
     for (std::size_t i = 0, given = wanted_.size(); i < given; ++i)
-      for (auto& caused : objects_caused_by(wanted_[i], s_.client, files_, notes_)) add(std::move(caused));  // unless the files have it
+      for (auto& caused : objects_caused_by(wanted_[i], s_.client, files_, notes_)) add_caused(std::move(caused));
     if (auto error = decode_all()) return s_.fail(*error);
     if (auto error = preview_sets()) return s_.fail(*error);
     if (auto error = preview_channels()) return s_.fail(*error);
@@ -292,6 +292,20 @@ class Differ {
     if (!w.before.empty()) w.changes = changes_between(w.before, w.after);
     wanted_.push_back(std::move(w));
     return std::nullopt;
+  }
+
+  // The operator gives a set the packages of its Cluster's number after the files were applied.
+  void add_caused(ObjectToApply caused) {
+    const auto of_files = std::ranges::find(wanted_, caused.title(), &ObjectToApply::title);
+    if (of_files == wanted_.end()) return (void)add(std::move(caused));
+    if (caused.kind != &reconcile::kind_of<api::MachineSet> || caused.before.empty()) return;
+    const auto packages = "/spec/template/spec/packages"_json_pointer;
+    const auto moved = nlohmann::json::parse(caused.after).value(packages, nlohmann::json());
+    if (moved == nlohmann::json::parse(caused.before).value(packages, nlohmann::json())) return;
+    auto after = nlohmann::json::parse(of_files->after);
+    after[packages] = moved;
+    of_files->after = after.dump();
+    of_files->changes = changes_between(of_files->before, of_files->after);
   }
 
   // Returns null if the set isn't in the files.

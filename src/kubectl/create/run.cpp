@@ -73,15 +73,10 @@ std::vector<std::string> architectures_in_namespace(const MetaFacts& facts) {
 // Returns the version that the plugin must add, or nullopt if the number is enough. `given` are the flags as they were typed.
 Result<std::optional<CatalogPackages>> own_version(const CatalogOptions& given, CatalogOptions source, const MetaFacts& facts,
                                                    std::ostream& log) {
+  if (given.lock.empty() && !says_source(given)) return std::optional<CatalogPackages>();
   const auto archs = architectures_in_namespace(facts);
-  const auto* found = find_version(facts.control_planes, source.version).version;
-  const auto has =
-      found != nullptr ? source_in_flags(found->metadata.annotations.get(v1alpha1::annotation::catalog_source)) : CatalogSource();
-  // amd64 says nothing of Hosts without the label.
-  const bool lacks_arch = facts.cluster.is_null() && !has.architectures.empty() && std::ranges::count(archs, "arm64") > 0 &&
-                          !std::ranges::includes(has.architectures, archs);
-  if (given.lock.empty() && !says_source(given) && !lacks_arch) return std::optional<CatalogPackages>();
-  if (given.lock.empty() && given.archs.empty() && (source.archs.empty() || lacks_arch)) source.archs = archs;
+  const bool lacks_arm = std::ranges::count(archs, "arm64") > std::ranges::count(source.archs, "arm64");
+  if (given.lock.empty() && given.archs.empty() && (source.archs.empty() || lacks_arm)) source.archs = archs;
   auto packages = packages_for(source, facts.releases, dig_text(facts.effective_spec, "packageVersion.name"), log);
   if (!packages) return reconcile::fail(packages.error());
   return std::optional(std::move(*packages));
@@ -137,6 +132,11 @@ ClusterRequest with_unshared_addons(ClusterRequest request, const MetaFacts& fac
 }
 
 int print_for_git(const CatalogOptions& given, const ClusterRequest& asked, const MetaFacts& facts, std::ostream& out, std::ostream& err) {
+  if (!facts.cluster.is_null() && !facts.set.is_null() && dig_items(facts.cluster, "spec.workers").empty()) {
+    err << "kubectl-endstate: Cluster " << asked.args.name << " has a MachineSet of its own, which this output would lack, so that a prune "
+        << "would wipe its hosts. To get the short form, run: kubectl endstate export cluster " << asked.args.name << "\n";
+    return exit_code::no;
+  }
   const auto request = with_unshared_addons(asked, facts);
   auto objects = cluster_objects(request);
   const auto differences = existing_differences(objects.cluster, facts);

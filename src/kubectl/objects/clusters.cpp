@@ -3,6 +3,7 @@
 #include "apis/v1alpha1/effective_spec.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "reconcile/json/encode.hpp"
+#include "reconcile/json/untrusted.hpp"
 #include "reconcile/transport/url.hpp"
 #include "src/kubectl/client/decision.hpp"
 
@@ -50,7 +51,13 @@ Result<void> scale_set(Client& client, const std::string& name_space, const std:
   const auto set = get_json(client, resource, name_space, name);
   const auto pool = set ? pool_of_set(client, *set) : reconcile::fail(set.error());
   if (!pool) return reconcile::fail(pool.error());
-  if (*pool && (*pool)->written().contains("replicas")) return write_pool_field(client, **pool, "replicas", replicas);
+  if (*pool && (*pool)->written().contains("replicas")) {
+    if (auto written = write_pool_field(client, **pool, "replicas", replicas); !written) return written;
+    for (const auto end = client.mono() + std::chrono::minutes(1); client.mono() < end; client.sleep(std::chrono::milliseconds(250)))
+      if (const auto now = get_json(client, resource, name_space, name); now && dig(*now, "spec.replicas") == replicas) return {};
+    return reconcile::fail(reconcile::Code::unavailable, "the pool's size is stored, but MachineSet " + name +
+                                                             " doesn't have it yet: `kubectl endstate describe` of its Cluster says why");
+  }
   const auto done = patch_json(client, resource, name_space, name, {{"spec", {{"replicas", replicas}}}});
   return done ? Result<void>() : reconcile::fail(done.error());
 }

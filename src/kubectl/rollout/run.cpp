@@ -3,6 +3,9 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "apis/v1alpha1/cluster.hpp"
+#include "apis/v1alpha1/names.hpp"
+#include "controllers/common/machine_state.hpp"
 #include "reconcile/json/encode.hpp"
 #include "src/kubectl/client/effect.hpp"
 #include "src/kubectl/client/world.hpp"
@@ -39,25 +42,58 @@ bool is_on_the_way_back(const api::MachineSet& set) {
   return set.status.rollout && set.status.rollout->phase == api::RolloutPhase::rolling_back;
 }
 
+// Until the operator has passed an edit of a pool on, its set reports the rollout before that. `cluster` was read before the set.
+std::optional<Progress> progress_of_pool(const api::Cluster& cluster, const api::MachineSet& set) {
+  const auto pool = set.metadata.labels.get(api::label::pool);
+  const auto& resolved = cluster.status.resolved;
+  const auto& pools = cluster.spec.workers;
+  if (std::ranges::none_of(pools, [&](const auto& one) { return one.name == pool; }) || cluster.metadata.deleting()) return std::nullopt;
+  if (!resolved || resolved->observed_generation != cluster.metadata.generation)
+    return Progress{Verdict::going, "waits for the operator to see the last edit of its Cluster"};
+  if (std::ranges::any_of(resolved->written_pools, [&](const auto& one) { return one == pool; })) return std::nullopt;
+  const auto* stalled = reconcile::find_condition(cluster.status.conditions, api::condition::stalled);
+  if (resolved->problem) return Progress{Verdict::failed, "doesn't get its Cluster's edit: " + resolved->problem->message.str()};
+  if (is_paused(cluster)) return Progress{Verdict::waits, "gets its Cluster's edit when the Cluster is resumed"};
+  if (stalled != nullptr && stalled->status == api::ConditionStatus::true_ && stalled->observed_generation == cluster.metadata.generation)
+    return Progress{Verdict::failed, "doesn't get its Cluster's edit: " + stalled->message.str()};
+  return Progress{Verdict::going, "waits for its Cluster: " + resolved->progress.str()};
+}
+
+struct SetAndProgress {
+  Ref<api::MachineSet> set;
+  Progress progress;
+};
+Result<SetAndProgress> look_at_set(const Session& s, const std::string& name) {
+  auto set = s.client.get<api::MachineSet>(s.name_space, name);
+  Ref<api::Cluster> cluster;  // null also if the user may not read it
+  if (set && (*set)->metadata.labels.has(api::label::pool)) {
+    cluster = s.client.get<api::Cluster>(s.name_space, (*set)->spec.cluster_name).value_or(nullptr);
+    set = s.client.get<api::MachineSet>(s.name_space, name);
+  }
+  if (!set) return reconcile::fail(set.error());
+  const auto of_pool = cluster ? progress_of_pool(*cluster, **set) : std::nullopt;
+  return SetAndProgress{*set, of_pool ? *of_pool : progress_of(**set)};
+}
+
 int status(const Session& s, const RolloutArgs& args, const std::string& name, const std::string& title, reconcile::MonoTime began,
            OperatorPulse& pulse) {
   std::string last;
   int lost = 0;
   while (true) {
-    const auto set = s.client.get<api::MachineSet>(s.name_space, name);
-    if (!set) {
-      const auto& error = set.error();
+    const auto seen = look_at_set(s, name);
+    if (!seen) {
+      const auto& error = seen.error();
       const bool may_come_back = error.code == Code::unavailable || error.code == Code::maybe_done || error.code == Code::throttled;
       if (!args.watch || !may_come_back || ++lost > max_lost_looks) return s.fail(error);
     } else {
       lost = 0;
-      const auto p = pulse.confirmed(progress_of(**set));
+      const auto p = pulse.confirmed(seen->progress);
       if (p.line != last && args.output.empty()) s.out << title << " " << plain(p.line) << std::endl;
       last = p.line;
-      const bool over = p.verdict == Verdict::complete || (p.verdict == Verdict::failed && !(args.watch && is_on_the_way_back(**set)));
+      const bool over = p.verdict == Verdict::complete || (p.verdict == Verdict::failed && !(args.watch && is_on_the_way_back(*seen->set)));
       const bool late = args.timeout > 0s && s.client.mono() - began >= args.timeout;
       if (over || late || !args.watch) {
-        if (!args.output.empty()) s.out << reconcile::encode(RolloutReport{p.verdict, p.line, (*set)->status}) << "\n";
+        if (!args.output.empty()) s.out << reconcile::encode(RolloutReport{p.verdict, p.line, seen->set->status}) << "\n";
         if (over || !args.watch) return exit_code_of(p.verdict);
         return s.fail("not over after " + reconcile::format_duration(args.timeout) + " (--timeout)", exit_code::pending);
       }
