@@ -58,6 +58,11 @@ struct TopologySnapshot {
   WallTime now{};
 };
 
+inline void note_machine(TopologySnapshot& s, const api::MachineSet& set, const api::Machine& machine) {
+  if (set.status.current_revision == set.status.update_revision) return;
+  for (const auto& slot : machine.spec.packages) s.packages_in_rollouts.emplace(set.metadata.name.str(), slot.version_ref.name.str());
+}
+
 // Returns whether the Cluster has a Hosted control plane that was never begun.
 inline bool is_new(const api::Cluster& c) {
   const auto& plane = c.status.control_plane;

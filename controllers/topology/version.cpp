@@ -100,10 +100,13 @@ bool would_go_down(TopologyPass& p, const api::MachineSet& set, const Text& numb
   const auto* kubelet = kubelet_in(p.s, set.spec.template_.spec.packages);
   if (p.is_hosted() || kubelet == nullptr || number.empty() || cluster::minor_of(kubelet->spec.version) <= cluster::minor_of(number))
     return false;
-  // An upgrade that hasn't ended may be taken back. For the members, the version of the API servers decides that.
-  const auto wanted = cluster::minor_of(number), has = cluster::minor_of(kubelet->spec.version);
-  const bool is_open = !(set.status.current_revision == set.status.update_revision);
-  if (set.metadata.name == member_set_of(p.written.control_plane) || (is_open && wanted && has->minor == wanted->minor + 1)) return false;
+  // An upgrade may be taken back while machines still have the former minor version. For the members, the API servers decide that.
+  const auto is_former = [&](const auto& in_set) {
+    const auto* package = stored_version(p.s.packages, in_set.second);
+    return (set.status.replicas == 0 || set.metadata.name == in_set.first) && package != nullptr &&
+           package->spec.package_name == "kubelet" && cluster::minor_of(package->spec.version) == cluster::minor_of(number);
+  };
+  if (set.metadata.name == member_set_of(p.written.control_plane) || std::ranges::any_of(p.s.packages_in_rollouts, is_former)) return false;
   p.problem(api::reason::version_skew, "MachineSet", set.metadata.name,
             "kubernetesVersion " + number.str() + ": the kubelets of MachineSet " + set.metadata.name.str() + " can't go down from " +
                 kubelet->spec.version.str());

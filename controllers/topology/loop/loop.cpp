@@ -64,8 +64,7 @@ void read_machines(const View& view, TopologySnapshot& s) {
     for (const auto& machine : machines_of(view, *set)) {
       if (const auto& ref = machine->status.host_ref)
         if (auto host = view.get<api::Host>("", cluster.metadata.name_space, ref->name)) own.push_back(std::move(host));
-      if (set->status.current_revision == set->status.update_revision) continue;
-      for (const auto& slot : machine->spec.packages) s.packages_in_rollouts.emplace(set->metadata.name.str(), slot.version_ref.name.str());
+      note_machine(s, *set, *machine);
     }
   s.architectures = architectures_of(own.empty() ? hosts : own);
 }

@@ -470,6 +470,18 @@ TEST_CASE("a number takes kubeadm's members up first, and leaves the programs wh
   CHECK(w.machine_spec("nodes") == w.machine_spec("members"));
 }
 
+TEST_CASE("another rollout of a set opens no way to an older minor version", "[topology]") {
+  World w;
+  w.store("v1.35.9");
+  w.apply("controlPlane: {type: External}, kubernetesVersion: v1.36.1, workers: [{name: general, replicas: 2}]");
+  w.patch<api::Cluster>("prod", yaml("{status: {controlPlane: {version: v1.36.1}}}"), "status");
+  w.settle();
+  w.patch<api::MachineSet>("prod-general", yaml("{status: {currentRevision: a, updateRevision: b}}"), "status");
+  w.edit("kubernetesVersion: v1.35.9");
+  CHECK_THAT(w.problem(), Contains("can't go down"));
+  CHECK(w.slot("prod-general", "kubelet") == "kubelet-1.36.1" + suffix);
+}
+
 TEST_CASE("a set that a tool applies isn't edited, and the Cluster says what to commit", "[topology]") {
   World w;
   w.run_long_form();

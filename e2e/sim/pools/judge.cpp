@@ -1,5 +1,6 @@
 #include "e2e/sim/pools/judge.hpp"
 
+#include "controllers/model/versions.hpp"
 #include "e2e/sim/pools/team.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/kube/workloads.hpp"
@@ -114,8 +115,13 @@ void PoolJudge::saw_assignment(const api::HostAssignment* before, const api::Hos
   if (kubelet.empty() || kubelet == kubelet_of(before)) return;
   const auto what = after->spec.node_name.str() + " gets " + kubelet, server = truth_.server_has.at(std::string(the_cluster));
   stage_.tell("    " + what);
-  if (minor_of_number(kubelet) > minor_of_number(server) || (stage_.setup.hosted && !truth_.plane_had.contains(kubernetes_in(kubelet))))
-    fail("skew", what + " before the control plane has that version");
+  const auto number = kubernetes_in(kubelet);
+  const auto is_behind = [&](const auto& part) {
+    return part.first.starts_with(the_cluster) && endstate::cluster::older(part.second, number);
+  };
+  const bool is_early = stage_.setup.hosted && !truth_.plane_had.contains(number) &&
+                        (truth_.plane_had.empty() || std::ranges::any_of(truth_.runs, is_behind));
+  if (minor_of_number(kubelet) > minor_of_number(server) || is_early) fail("skew", what + " before the control plane has that version");
 }
 
 void PoolJudge::saw_workload(const std::string& frame) {

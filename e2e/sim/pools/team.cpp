@@ -136,6 +136,8 @@ void PoolTeam::edit_badly(const Step& step, std::string& field, std::string_view
   push();
   stage_.after(step.lasts, [this, &count] {
     if (--count == 0) stage_.tell("a bad edit is taken back");
+    auto& truth = stage_.truth.pools;
+    if (&count == &truth.bad_classes && count == 0) truth.bad_edit = stage_.now();  // only now is the number looked up
     push();
   });
 }

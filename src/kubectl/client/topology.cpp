@@ -1,5 +1,7 @@
 #include "src/kubectl/client/topology.hpp"
 
+#include "apis/v1alpha1/names.hpp"
+
 namespace endstate::kubectl {
 namespace {
 
@@ -14,6 +16,16 @@ Result<void> read_with_files(Client& client, const Overrides& files, std::string
 
 }  // namespace
 
+Result<void> read_rollouts(Client& client, topology::TopologySnapshot& s) {
+  const auto is_open = [](const auto& set) { return !(set->status.current_revision == set->status.update_revision); };
+  if (std::ranges::none_of(s.sets, is_open)) return {};
+  const auto machines = client.list<v1alpha1::Machine>(s.cluster->metadata.name_space);
+  if (!machines) return reconcile::fail(machines.error());
+  for (const auto& machine : *machines)
+    if (const auto* set = stored_version(s.sets, machine->metadata.labels.get(v1alpha1::label::set_name))) note_machine(s, *set, *machine);
+  return {};
+}
+
 Result<topology::TopologySnapshot> read_topology(Client& client, Ref<v1alpha1::Cluster> cluster, const Overrides& files) {
   topology::TopologySnapshot s{.cluster = std::move(cluster), .now = client.now()};
   std::vector<Ref<v1alpha1::ReleaseChannel>> channels;
@@ -27,6 +39,7 @@ Result<topology::TopologySnapshot> read_topology(Client& client, Ref<v1alpha1::C
     const auto is_its = [&](const auto& pool) { return set_name_of(*s.cluster, pool) == set->metadata.name; };
     return !(set->spec.cluster_name == meta.name) && std::ranges::none_of(s.cluster->spec.workers, is_its);
   });
+  if (const auto read = read_rollouts(client, s); !read) return reconcile::fail(read.error());
   for (const auto& one : channels)
     if (one->metadata.name == channel->name) s.channel = one;
   return s;

@@ -8,5 +8,7 @@ namespace endstate::kubectl {
 Result<topology::TopologySnapshot> read_topology(Client& client, Ref<v1alpha1::Cluster> cluster, const Overrides& files = {});
 // Returns a pass that has found the class and the version. It refers to the snapshot. Pure.
 topology::TopologyPass resolving_pass(const topology::TopologySnapshot& s);
+// Adds what the machines of its unfinished rollouts have.
+Result<void> read_rollouts(Client& client, topology::TopologySnapshot& s);
 
 }  // namespace endstate::kubectl

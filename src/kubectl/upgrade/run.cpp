@@ -7,6 +7,7 @@
 #include "src/kubectl/catalog/run.hpp"
 #include "src/kubectl/catalog/source.hpp"
 #include "src/kubectl/client/plain.hpp"
+#include "src/kubectl/client/topology.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/upgrade/follow.hpp"
 #include "src/kubectl/upgrade/rehearse.hpp"
@@ -145,6 +146,7 @@ int run_upgrade_cluster(const Session& s, const UpgradeArgs& args) {
   if (!options) return report_catalog_error(options.error(), s.err);
   auto in = read_upgraded(s, args.cluster);
   if (const auto read = in ? read_versions(s.client, *in) : reconcile::fail(in.error()); !read) return s.fail(read.error());
+  if (const auto read = read_rollouts(s.client, *in); !read) return s.fail(read.error());
   const auto type = in->cluster->spec.control_plane.type;
   const bool is_hosted = type == api::ControlPlaneType::hosted;
   if (args.only_rehearses && type == api::ControlPlaneType::external)
