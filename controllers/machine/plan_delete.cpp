@@ -311,8 +311,8 @@ std::string waits_for(const Pass& p) {
 bool waits_for_successor(Pass& p) {
   if (p.node_is != NodeIs::ours || !p.in.node->metadata.labels.has(addons::reflector_label) || !p.forced().empty()) return false;
   if (!p.in.cluster || p.in.cluster->metadata.deleting() || addons::wanted_reflectors(*p.in.cluster) == 0) return false;
-  const auto message =
-      "it reflects routes until another reflector has been healthy for " + reconcile::format_duration(addons::reflector_settles);
+  const auto message = "it reflects routes until its successor has started, and another reflector has been healthy for " +
+                       reconcile::format_duration(addons::reflector_settles);
   p.block("Node", p.in.node->metadata.name, reason::reflects_routes, message);
   p.condition(api::condition::deleting, ConditionStatus::true_, reason::reflects_routes, message);
   p.again(std::chrono::seconds(10));

@@ -21,6 +21,8 @@ constexpr std::string_view own_asn = "64512", reflection_id = "6513";  // the fi
 constexpr std::size_t max_node_writes = 100;
 // If the pods of new reflectors don't work, this keeps endstate from replacing those of one node after the other.
 constexpr int most_per_wanted = 3;
+// A new reflector's pod starts again, and announces nothing for ten seconds. A client that loses a reflector then has no route to its node.
+constexpr std::chrono::seconds reflector_starts{60};
 
 enum class Fitness : std::uint8_t { silent, closed, open };
 
@@ -64,7 +66,9 @@ class ReflectorsPlanner {
     const auto settled = std::ranges::count_if(chosen, [&](const Node* node) {
       return is_reflector(*node) && !is_new(*node) && !has_returned(*node) && fitness_of(*node) == Fitness::open;
     });
-    const bool may_leave = settled > 0 || std::ranges::all_of(s_.nodes, [&](const auto& node) { return leaves(*node); });
+    const auto starts = [&](const Node* node) { return written.contains(node) || is_new(*node, reflector_starts); };
+    const bool may_leave = (settled > 0 && std::ranges::none_of(chosen, starts)) ||
+                           std::ranges::all_of(s_.nodes, [&](const auto& node) { return leaves(*node); });
     for (const auto& node : s_.nodes) {
       const bool retires = leaves(*node) ? may_leave : settled == wanted_ && std::ranges::count(chosen, node.get()) == 0;
       const bool stays = is_reflector(*node) && !retires;
@@ -75,11 +79,11 @@ class ReflectorsPlanner {
   }
 
  private:
-  bool is_new(const Node& node) const {
+  bool is_new(const Node& node, std::chrono::seconds age = reflector_settles) const {
     const auto text = node.metadata.labels.get(reflector_label);
     std::int64_t since = 0;
     std::from_chars(text.data(), text.data() + text.size(), since);
-    return since <= unix_time() && since > unix_time() - std::chrono::seconds(reflector_settles).count();
+    return since <= unix_time() && since > unix_time() - age.count();
   }
   bool has_returned(const Node& node) const {
     return is_reflector(node) && std::ranges::any_of(node.status.conditions, [&](const auto& c) {

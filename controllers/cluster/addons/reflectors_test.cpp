@@ -88,12 +88,13 @@ TEST_CASE_METHOD(ReflectedCluster, "a reflector that is lost or closed gets a su
 TEST_CASE_METHOD(ReflectedCluster, "a reflector that is being deleted retires only when another one works", "[addons]") {
   REQUIRE(reflectors_after(0min) == "ac");
   now += 10min;
-  SECTION("one goes at once, and the last waits for a successor") {
+  SECTION("one goes when its successor has started, and the last waits for a successor") {
     leaving = "a", deleted = "bc";
-    CHECK(reflectors_after(0min) == "cd");
+    CHECK(reflectors_after(0min) == "acd");
+    CHECK(reflectors_after(1min) == "cd");
     leaving = "ac";
     CHECK(reflectors_after(1min) == "cde");
-    CHECK(reflectors_after(4min) == "de");
+    CHECK(reflectors_after(3min) == "de");
   }
   SECTION("successors that aren't healthy don't count") {
     leaving = "ac";
