@@ -86,6 +86,11 @@ TEST_CASE("a release gives its number to clusters of kubeadm, wave by wave", "[c
       f.gets(name, "v1.33.2");
     }
     CHECK(f.record().result == api::ChannelResult::complete);
+    f.gets("test-a", "v1.33.2", "another rollout is under way");
+    f.release("1.33.3");  // which has no number
+    f.settle();
+    REQUIRE(f.turn("test-a").release.id == "1.33.3");
+    CHECK(f.given("test-a") == "v1.33.2");
   }
   SECTION("and back, if a set rejects it") {
     f.fails_in("test-a", "v1.33.2");
@@ -94,6 +99,15 @@ TEST_CASE("a release gives its number to clusters of kubeadm, wave by wave", "[c
     CHECK(f.record().result == api::ChannelResult::rolled_back);
     CHECK(f.given("prod-a").empty());
   }
+}
+
+TEST_CASE("where endstate runs only the workers, their version counts", "[channel]") {
+  KubeadmScene f;
+  f.cluster("test-a").spec.control_plane = {.type = api::ControlPlaneType::external};
+  f.cluster("test-a").status.control_plane.version = "v1.33.9";
+  f.set("test-a").spec.template_.spec.packages = {{"kubeadm", {"k-1.33.0"}}};
+  f.release_number("v1.33.2");
+  CHECK(f.turn("test-a").kubernetes_version == api::GivenValue{"v1.33.2", "v1.33.0"});
 }
 
 TEST_CASE("a cluster of kubeadm gets a new minor version only one way, and no older one", "[channel]") {

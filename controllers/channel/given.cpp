@@ -35,7 +35,9 @@ std::optional<api::GivenValue> value_for(const ChannelPass& p, const Subscriber&
   const auto last = turn != nullptr ? turn->*kind.of_turn : std::nullopt;
   const auto& named = next.release.*kind.of_release;
   if (!last) return named.empty() ? std::nullopt : std::optional(api::GivenValue{named, kind.present});
-  const bool is_last_good = same_versions(next.previous, turn->release) && !same_versions(next.release, turn->release);
+  const auto* record = last_record_of(p.status.history, turn->release);
+  const bool has_completed = turn->result == api::TurnResult::complete && (record == nullptr || !is_condemned(*record));
+  const bool is_last_good = (has_completed || same_versions(next.previous, turn->release)) && !same_versions(next.release, turn->release);
   const auto good = is_last_good ? last->name : last->former;
   if (!named.empty()) return {{named, good}};
   if (!next.rollback.value_or(false)) return {{good, good}};
@@ -59,7 +61,7 @@ void give_class_and_number(const ChannelPass& p, const Subscriber& c, api::Chann
                                    {&api::ReleaseContent::cluster_class, &api::ChannelTurn::cluster_class,
                                     resolved ? resolved->cluster_class : Text(), resolved ? resolved->own_class : Text()});
   if (!takes_number(*c.cluster, c.sets)) return;
-  const auto present = number_in(c);
+  const auto present = c.number;
   auto number = value_for(p, c, next, {&api::ReleaseContent::kubernetes_version, &api::ChannelTurn::kubernetes_version, present, present});
   if (number && cluster::minor_of(number->name) < cluster::minor_of(present) && !can_go_down(c, number->name)) number->name = present;
   next.kubernetes_version = number;

@@ -11,6 +11,7 @@
 #include "controllers/model/addons.hpp"
 #include "controllers/model/consent.hpp"
 #include "controllers/model/control_plane.hpp"
+#include "controllers/model/versions.hpp"
 
 namespace endstate::channel {
 namespace {
@@ -58,6 +59,18 @@ void look_at_sight(const ChannelSnapshot& s, Subscriber& c, std::optional<second
   const auto left = std::min(longest_wait_for_sight, api::progress_deadline(*c.wave)) - std::chrono::floor<seconds>(s.now - since);
   c.sight = left.count() > 0 ? SubscriberSight::unseen : SubscriberSight::lost;
   if (left.count() > 0) reconcile::look_again(again, left);
+}
+
+// Of a cluster whose control plane endstate doesn't run, only the kubelets count.
+Text number_in(const ChannelSnapshot& s, const Subscriber& c) {
+  const auto& resolved = c.cluster->status.resolved;
+  if (resolved && !resolved->kubernetes_version.empty()) return resolved->kubernetes_version;
+  if (c.cluster->spec.control_plane.machine_set_ref) return control_plane_of(*c.cluster).oldest;
+  std::string oldest;
+  for (const auto* set : c.sets)
+    if (const auto* kubeadm = stored_version(s.packages, kubeadm_of(*set)))
+      if (auto number = "v" + kubeadm->spec.version.str(); oldest.empty() || cluster::older(number, oldest)) oldest = std::move(number);
+  return oldest;
 }
 
 void look_at_turn(Subscriber& c) {
@@ -136,6 +149,7 @@ std::vector<Subscriber> subscribers_of(const ChannelSnapshot& s, std::optional<s
     place(s, c);
     if (c.wave == nullptr) continue;
     look_at_sight(s, c, again);
+    if (takes_number(*c.cluster, c.sets)) c.number = number_in(s, c);
     look_at_turn(c);
   }
   return out;
@@ -157,13 +171,8 @@ api::ReleaseContent running_in(const Subscriber& c) {
   return out;
 }
 
-Text number_in(const Subscriber& c) {
-  const auto& resolved = c.cluster->status.resolved;
-  return resolved && !resolved->kubernetes_version.empty() ? resolved->kubernetes_version : Text(control_plane_of(*c.cluster).oldest);
-}
-
 bool would_change_number(const Subscriber& c, const api::ReleaseContent& release) {
-  return !release.kubernetes_version.empty() && takes_number(*c.cluster, c.sets) && !(number_in(c) == release.kubernetes_version);
+  return !release.kubernetes_version.empty() && takes_number(*c.cluster, c.sets) && !(c.number == release.kubernetes_version);
 }
 
 bool is_running_known(const Subscriber& c) {

@@ -19,6 +19,7 @@ struct Subscriber {
   const api::Cluster* cluster = nullptr;
   std::vector<const api::MachineSet*> sets{};  // all that aren't being deleted
   const api::Wave* wave = nullptr;             // null: it takes no part in releases
+  Text number{};                               // the version of Kubernetes that it has, if it takes a release's number
   SubscriberSight sight{};
   std::optional<ChannelProblem> refusal{};  // why its condition Subscribed is False
 
@@ -52,7 +53,6 @@ inline bool would_change_class(const api::Cluster& cluster, const api::ReleaseCo
   const auto& resolved = cluster.status.resolved;
   return takes_class(cluster) && !release.cluster_class.empty() && !(resolved && resolved->cluster_class == release.cluster_class);
 }
-Text number_in(const Subscriber& subscriber);  // the version of Kubernetes that it has; empty: unknown
 bool would_change_number(const Subscriber& subscriber, const api::ReleaseContent& release);
 // Says whether the loops of all sets that follow the channel have said what they have.
 bool is_running_known(const Subscriber& subscriber);

@@ -128,8 +128,8 @@ bool is_ready_for(const ChannelPass& p, Subscriber& c, const Debt& debt) {
   const auto& versions = *debt.versions;
   if (c.turn() == nullptr) {
     if (!is_running_known(c)) return false;
-    const bool has_newer_number = would_change_number(c, versions) && cluster::older(versions.kubernetes_version, number_in(c));
-    if (const auto newer = has_newer_number ? number_in(c).str() : p.ahead_of(c, versions); !newer.empty())
+    const bool has_newer_number = would_change_number(c, versions) && cluster::older(versions.kubernetes_version, c.number);
+    if (const auto newer = has_newer_number ? c.number.str() : p.ahead_of(c, versions); !newer.empty())
       return refuse(SubscriberState::left_out,
                     {api::reason::ahead_of_release, "the Cluster runs " + newer + ", which is newer than " + release_text(versions) +
                                                         ": it stays as it is until a release has caught up"});

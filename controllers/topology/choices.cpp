@@ -139,7 +139,8 @@ void choose_values(TopologyPass& p) {
     p.problem(api::reason::invalid_spec, "Cluster", p.cluster.metadata.name,
               "the address of its node ports was lost with its status: write it as controlPlane.endpoint.host");
   }
-  if (const auto nodes = p.written.expected_nodes; nodes && nodes != p.next.sized_for && !p.is_incomplete) {
+  if (const auto nodes = p.written.expected_nodes;
+      nodes && nodes != p.next.sized_for && !p.is_incomplete && !awaits_class(p.written, p.next)) {
     p.next.sized_for = nodes;
     choose_sizes(*nodes, first_version(p), chosen);
   }

@@ -50,6 +50,14 @@ void await_lost_class(TopologyPass& p) {
       "the Cluster's status was lost, and its ClusterClass " + name + " doesn't exist: create it again, or name another in spec.class");
 }
 
+// A number waits in the status. A version that the spec names, or leaves to the channel, would be in force at once.
+bool names_other_version(const TopologyPass& p) {
+  if (!p.is_hosted()) return false;
+  if (takes_version_from_channel(p.written)) return !p.next.package_version.empty();
+  return !(p.spec().package_version.value_or(api::PackageVersionRef()).name == p.next.package_version) &&
+         !(p.written.package_version.value_or(api::PackageVersionRef()).name == channel::control_plane_heading(p.cluster));
+}
+
 void add_what_lacks(TopologyPass& p) {
   const auto lacking = p.next.lacking.str();
   if (lacking.empty() || is_paused(p.cluster) || p.s.restoring) return;
@@ -96,7 +104,10 @@ void resolve_class_and_version(TopologyPass& p) {
   resolve_class(p);
   const bool is_held = awaits_class(p.written, p.next);
   if (!is_held) p.next.own_settings = {p.written.control_plane, p.written.addons};
-  if (!is_held || is_choosing(p.cluster)) resolve_version(p);
+  if (!is_held || is_choosing(p.cluster))
+    resolve_version(p);
+  else if (names_other_version(p))
+    p.is_incomplete = true;
 }
 
 reconcile::Plan plan(const TopologySnapshot& s) {

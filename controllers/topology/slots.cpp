@@ -184,7 +184,8 @@ std::optional<Slots> moved_slots(TopologyPass& p, const api::MachineSet& set, Sl
 
 std::optional<Slots> version_slots(TopologyPass& p, const api::MachineSet* set) {
   auto present = set != nullptr ? present_version_slots(p.s, *set) : Slots();
-  if (takes_version_from_channel(p.written)) return slots_from_channel(p, std::move(present));
+  const bool takes_packages = !channel::given_number(p.cluster).empty() && !is_of_kubeadm(kubelet_in(p.s, present));
+  if (takes_version_from_channel(p.written) || takes_packages) return slots_from_channel(p, std::move(present));
   if (set != nullptr && is_emulating(p)) return present;
   if (p.is_hosted()) return p.is_plane_unknown() ? std::nullopt : slots_of_catalog(p);
   if (p.written.kubernetes_version.empty()) return present;

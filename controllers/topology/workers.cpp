@@ -94,7 +94,9 @@ void plan_pool(TopologyPass& p, api::WorkerPool pool) {
     return p.progress("MachineSet " + name.str() + " is being deleted, and is then made again");
   if (set != nullptr && would_go_down(p, *set, p.next.kubernetes_version)) return;
   const auto& number = p.next.kubernetes_version;
-  const bool waits = !p.written.kubernetes_version.empty() && !may_workers_follow(p);
+  const auto* kubelet = set != nullptr ? kubelet_in(p.s, set->spec.template_.spec.packages) : nullptr;
+  const bool has_it = !p.is_hosted() && kubelet != nullptr && has_number(*kubelet, p.written.kubernetes_version);
+  const bool waits = !p.written.kubernetes_version.empty() && !has_it && !may_workers_follow(p);
   if (waits && number == p.written.kubernetes_version)
     p.progress("the pool " + pool.name.str() + " waits until the control plane has " + number.str());
   auto slots = version_slots(p, set);

@@ -8,7 +8,8 @@
 
 namespace endstate::package {
 
-Adding observe_adding(const reconcile::Snapshot& given, const Catalog& catalog, std::string_view lacking) {
+Adding observe_adding(const reconcile::Snapshot& given, const Catalog& catalog, std::string_view lacking,
+                      const std::vector<std::string>& needed_architectures) {
   Adding out{.lacking = std::string(lacking)};
   const auto fact = given.memory.facts.find(source_question);
   if (lacking.empty() || fact == given.memory.facts.end()) return out;
@@ -24,17 +25,24 @@ Adding observe_adding(const reconcile::Snapshot& given, const Catalog& catalog, 
       stored ? source_in(*stored)
              : source_of_newest(given.view.list<v1alpha1::ClusterPackageVersion>(""), given.view.list<v1alpha1::MachinePackageVersion>(""));
   auto& wanted = request.source.architectures;
-  auto hosts = given.view.list<v1alpha1::Host>("");
-  const auto is_unlabelled = [](const auto& host) { return !host->metadata.labels.has(v1alpha1::label::architecture); };
-  if (wanted.empty() && std::ranges::any_of(hosts, is_unlabelled)) wanted.emplace_back("amd64");
-  for (auto& one : architectures_of(hosts))
-    if (std::ranges::count(wanted, one) == 0) wanted.push_back(std::move(one));
+  const auto add = [&](const std::string& one) {
+    if (std::ranges::count(wanted, one) == 0) wanted.push_back(one);
+  };
+  if (wanted.empty()) {
+    const auto hosts = given.view.list<v1alpha1::Host>("");
+    wanted = architectures_of(hosts);
+    if (std::ranges::any_of(hosts, [](const auto& host) { return !host->metadata.labels.has(v1alpha1::label::architecture); }))
+      add("amd64");
+  }
+  std::ranges::for_each(needed_architectures, add);
   std::ranges::sort(wanted);
   out.answer = catalog ? catalog(request, given.now.mono) : CatalogAnswer{.error = "this operator has no catalog"};
   for (const auto& failure : given.memory.failures)
     if (failure.resource != nullptr && failure.resource->plural.ends_with("packageversions") &&
         (failure.error.code == reconcile::Code::forbidden || failure.error.code == reconcile::Code::invalid))
       out.answer.error = failure.error.message;
+  if (!out.answer.error.empty() && std::ranges::count(needed_architectures, "arm64") > 0)
+    out.answer.error.insert(0, "the Hosts need it with --arch " + std::string(wanted.size() > 1 ? "amd64,arm64" : "arm64") + ": ");
   return out;
 }
 

@@ -58,7 +58,13 @@ void read_machines(const View& view, TopologySnapshot& s) {
   const auto& number = given.empty() ? cluster.spec.kubernetes_version : given;
   if (number.empty() || (resolved && resolved->kubernetes_version == number && resolved->progress.empty() && !resolved->problem)) return;
   auto hosts = view.list<api::Host>("");
-  std::erase_if(hosts, [&](const auto& host) { return !(host->metadata.name_space == cluster.metadata.name_space); });
+  std::erase_if(hosts, [&](const auto& host) {
+    const auto selects_it = [&](const auto& pool) {
+      return !pool.host_selector || api::matches(*pool.host_selector, host->metadata.labels);
+    };
+    return !(host->metadata.name_space == cluster.metadata.name_space) || host->spec.consumer_ref ||
+           std::ranges::none_of(cluster.spec.workers, selects_it);
+  });
   std::vector<Ref<api::Host>> own;
   for (const auto& set : s.sets)
     for (const auto& machine : machines_of(view, *set)) {
@@ -90,7 +96,8 @@ std::function<reconcile::Plan()> TopologyLoop::observe(const reconcile::Snapshot
   s.control_planes = view.list<api::ClusterPackageVersion>("");
   s.packages = view.list<api::MachinePackageVersion>("");
   s.channel = channel::channel_of(view, *s.cluster);
-  if (const auto& resolved = s.cluster->status.resolved) s.adding = package::observe_adding(given, options_.catalog, resolved->lacking);
+  if (const auto& resolved = s.cluster->status.resolved)
+    s.adding = package::observe_adding(given, options_.catalog, resolved->lacking, s.architectures);
   if (const auto meta = view.get<api::Cluster>("", api::system_namespace, api::meta_cluster_name))
     s.bootstrap_address = meta->metadata.annotations.get(api::annotation::node_port_address);
   s.exposure_types = options_.exposure_types;

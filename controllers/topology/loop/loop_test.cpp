@@ -334,7 +334,8 @@ TEST_CASE("an edit that names a missing or refused class waits, and the cluster 
   w.create<api::ClusterClass>(yaml("{metadata: {name: five}, spec: {controlPlane: {etcd: {replicas: 5}}}}"));
   const auto before = w.cluster().spec;
   w.edit("class: {name: " + name +
-         "}, kubernetesVersion: v1.36.2, controlPlane: {audit: null}, addons: null, workers: [{name: general, replicas: 1}]");
+         "}, kubernetesVersion: v1.36.2, expectedNodes: 3000, controlPlane: {audit: null}, addons: null, workers: [{name: general, "
+         "replicas: 1}]");
   w.settle(900s);
   CHECK(is_resolved(w.cluster()));
   CHECK_THAT(w.problem(), Contains(says));
@@ -346,6 +347,14 @@ TEST_CASE("an edit that names a missing or refused class waits, and the cluster 
   w.edit("class: {name: standard}");
   CHECK_FALSE(w.cluster().spec.control_plane.audit);
   CHECK(w.cluster().spec.package_version->name == "v1.36.2" + suffix);
+}
+
+TEST_CASE("a version that is named beside a missing class waits, too", "[topology]") {
+  const std::string edit = GENERATE("packageVersion: {name: other}", "channelRef: {name: stable}");
+  World w;
+  w.run_usual();
+  w.edit("class: {name: none}, kubernetesVersion: null, " + edit);
+  CHECK_FALSE(is_resolved(w.cluster()));
 }
 
 TEST_CASE("a cluster in the long form isn't changed while its first class is missing", "[topology]") {
@@ -514,9 +523,12 @@ TEST_CASE("a stored version that lacks the Hosts' architecture isn't taken", "[t
   w.patch<api::ClusterPackageVersion>("v1.36.1" + suffix, yaml("{metadata: {annotations: {endstate.dev/catalog-source: '--arch amd64'}}}"));
   w.create<api::Host>({{"metadata", {{"name", "h"}, {"labels", {{api::label::architecture, "arm64"}}}}}});
   w.published.clear();
-  w.apply("kubernetesVersion: v1.36.1");
+  w.apply("kubernetesVersion: v1.36.1, workers: [{name: general, hostSelector: {matchLabels: {other: hosts}}}]", "other");
+  w.apply("kubernetesVersion: v1.36.1, workers: [{name: general}]");
   w.settle();
+  CHECK(w.cluster("other").status.resolved->package_version == "v1.36.1" + suffix);
   CHECK(w.cluster().status.resolved->package_version.empty());
+  CHECK_THAT(w.problem(), Contains("--arch amd64,arm64"));
   REQUIRE_FALSE(w.asked.empty());
   CHECK(w.asked.back().source.architectures == std::vector<std::string>{"amd64", "arm64"});
 }

@@ -55,6 +55,9 @@ TEST_CASE("undo restores the last complete release in the caller's name", "[kube
   CHECK(decide_undo({.release = "1.33.2"}, *f.s.channel, "carol", {}).what == What::refused);
   CHECK(decide_undo({}, *released().s.channel, "carol", {}).what == What::refused);
   CHECK(restoring_release(*f.s.channel, {.release = {.id = "a", .cluster_class = "team"}}, "carol").class_ref.value().name == "team");
+  const auto numbered =
+      restoring_release(*f.s.channel, {.release = {.control_plane = "v1.33.1-a", .kubernetes_version = "v1.33.1"}}, "carol");
+  CHECK((numbered.kubernetes_version == "v1.33.1" && !numbered.control_plane));
 }
 
 TEST_CASE("fleet counts what machines run, and no cell of its CSV is a formula", "[kubectl][release]") {

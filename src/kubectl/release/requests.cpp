@@ -130,7 +130,8 @@ api::ChannelRelease restoring_release(const api::ReleaseChannel& channel, const 
                               .author = user,
                               .packages = to.release.packages};
   release.addons = to.release.addons;
-  if (!to.release.control_plane.empty()) release.control_plane = {{to.release.control_plane}};
+  release.kubernetes_version = to.release.kubernetes_version;
+  if (!to.release.control_plane.empty() && release.kubernetes_version.empty()) release.control_plane = {{to.release.control_plane}};
   if (!to.release.cluster_class.empty()) release.class_ref = {to.release.cluster_class};
   return release;
 }
@@ -172,12 +173,15 @@ WriteDecision decide_undo(const ReleaseArgs& args, const api::ReleaseChannel& ch
 
 RequestEffect effect_of_undo(const api::ReleaseChannel& asked, const api::ReleaseChannel& now) {
   using Is = RequestEffect::Is;
+  // When the undo was written, the operator hadn't yet said what its number stands for.
+  const auto& wanted = asked.spec.release;
+  const bool has_number = !wanted.kubernetes_version.empty();
   const auto is_taken = [&](const api::ReleaseRecord& r) {
-    return r.way_back && same_versions(r.release, channel::content_of(asked.spec.release));
+    return r.way_back && (has_number ? r.release.id == wanted.id : same_versions(r.release, channel::content_of(wanted)));
   };
   // A GitOps tool may have applied the old release again by now. That changes nothing, if the operator has seen this one.
   const auto& history = now.status.history;
-  const bool is_overwritten = now.spec.release != asked.spec.release;
+  const bool is_overwritten = has_number ? !(now.spec.release.id == wanted.id) : now.spec.release != wanted;
   if (is_overwritten ? !is_spec_seen(now) : now.status.observed_generation < asked.metadata.generation) return {Is::awaited};
   if (is_overwritten && !(history.size() > 1 && history.back().undone && is_taken(history[history.size() - 2])))
     return {Is::missed, "another client has changed the release again"};
