@@ -32,15 +32,15 @@ consteval auto describe(const ChosenValues*) {
       field<&S::addons>("addons", "addons lists the values of add-ons that a large cluster needs.", {.max_items = 4, .copied = true}));
 }
 
-struct OwnSettings {
+struct WrittenSettings {
   ControlPlane control_plane{};
   std::vector<ClusterAddon> addons{};
-  friend bool operator==(const OwnSettings&, const OwnSettings&) = default;
+  friend bool operator==(const WrittenSettings&, const WrittenSettings&) = default;
 };
-consteval auto describe(const OwnSettings*) {
-  return object("OwnSettings holds the fields of a Cluster that a class can fill in.",
-                field<&OwnSettings::control_plane>("controlPlane", "controlPlane is a copy of spec.controlPlane."),
-                field<&OwnSettings::addons>("addons", "addons is a copy of spec.addons."));
+consteval auto describe(const WrittenSettings*) {
+  return object("WrittenSettings holds the fields of a Cluster that a class can fill in.",
+                field<&WrittenSettings::control_plane>("controlPlane", "controlPlane is a copy of spec.controlPlane."),
+                field<&WrittenSettings::addons>("addons", "addons is a copy of spec.addons."));
 }
 
 struct Resolved {
@@ -49,7 +49,7 @@ struct Resolved {
   Text kubernetes_version{}, package_version{}, named_package_version{};
   Text cluster_class{}, own_class{}, failed_class{};
   ClusterClassSpec class_spec{};
-  std::optional<OwnSettings> own_settings{};
+  std::optional<WrittenSettings> own_settings{};
   ChosenValues chosen{};
   std::optional<std::int64_t> sized_for{};
   std::vector<Text> occupied_pools{}, written_pools{};

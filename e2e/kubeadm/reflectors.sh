@@ -16,7 +16,8 @@ pod_address() { in_shop get pod "on-$1" -o 'jsonpath={.status.podIP}'; }
 was_answered() {
   { echo "answer $2" && in_shop logs "on-$1" && echo "answer $EPOCHREALTIME"; } | awk -v since="$2" '
     $1 == "answer" && $2 >= since { if (n++ && $2 - last > gap) { gap = $2 - last; at = last - since }; last = $2 }
-    END { printf "the longest gap between %d answers: %.1f s, from second %d\n", n - 2, gap, at; exit n < 12 || gap >= 10 }' | tee "$RUN_DIR/gap"
+    END { printf "the longest gap between %d answers: %.1f s, from second %d\n", n - 2, gap, at; exit n < 12 || gap >= 10 }' |
+    tee "$RUN_DIR/gap"
 }
 # has_peers HOST PEER...: it has sessions of BGP with these, and no others.
 has_peers() {

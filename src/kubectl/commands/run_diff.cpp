@@ -163,6 +163,18 @@ std::vector<ObjectToApply> objects_caused_by(ObjectToApply& w, Client& client, c
   return out;
 }
 
+// The operator gives a set the packages of its Cluster's number after the files were applied.
+void take_moved_packages(const ObjectToApply& caused, ObjectToApply& of_files) {
+  if (caused.kind != &reconcile::kind_of<api::MachineSet> || caused.before.empty()) return;
+  const auto packages = "/spec/template/spec/packages"_json_pointer;
+  const auto moved = nlohmann::json::parse(caused.after).value(packages, nlohmann::json());
+  if (moved == nlohmann::json::parse(caused.before).value(packages, nlohmann::json())) return;
+  auto after = nlohmann::json::parse(of_files.after);
+  after[packages] = moved;
+  of_files.after = after.dump();
+  of_files.changes = changes_between(of_files.before, of_files.after);
+}
+
 class Differ {
  public:
   Differ(const Session& s, const DiffArgs& args) : s_(s), args_(args) {}
@@ -294,18 +306,10 @@ class Differ {
     return std::nullopt;
   }
 
-  // The operator gives a set the packages of its Cluster's number after the files were applied.
   void add_caused(ObjectToApply caused) {
     const auto of_files = std::ranges::find(wanted_, caused.title(), &ObjectToApply::title);
     if (of_files == wanted_.end()) return (void)add(std::move(caused));
-    if (caused.kind != &reconcile::kind_of<api::MachineSet> || caused.before.empty()) return;
-    const auto packages = "/spec/template/spec/packages"_json_pointer;
-    const auto moved = nlohmann::json::parse(caused.after).value(packages, nlohmann::json());
-    if (moved == nlohmann::json::parse(caused.before).value(packages, nlohmann::json())) return;
-    auto after = nlohmann::json::parse(of_files->after);
-    after[packages] = moved;
-    of_files->after = after.dump();
-    of_files->changes = changes_between(of_files->before, of_files->after);
+    take_moved_packages(caused, *of_files);
   }
 
   // Returns null if the set isn't in the files.
