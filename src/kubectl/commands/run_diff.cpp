@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <tuple>
 
 #include "apis/v1alpha1/change_budget.hpp"
@@ -166,7 +167,7 @@ std::vector<ObjectToApply> objects_caused_by(ObjectToApply& w, Client& client, c
 // The operator gives a set the packages of its Cluster's number after the files were applied.
 void take_moved_packages(const ObjectToApply& caused, ObjectToApply& of_files) {
   if (caused.kind != &reconcile::kind_of<api::MachineSet> || caused.before.empty()) return;
-  const auto packages = "/spec/template/spec/packages"_json_pointer;
+  const nlohmann::json::json_pointer packages("/spec/template/spec/packages");
   const auto moved = nlohmann::json::parse(caused.after).value(packages, nlohmann::json());
   if (moved == nlohmann::json::parse(caused.before).value(packages, nlohmann::json())) return;
   auto after = nlohmann::json::parse(of_files.after);

@@ -128,7 +128,7 @@ Result<void> write_number(const Session& s, const UpgradeArgs& args, const Topol
     for (const auto& [set, slots] : moved.sets) {
       Json packages;
       packages["spec"]["template"]["spec"]["packages"] = Json::parse(slots);
-      if (done) done = edit(resource_of<api::MachineSet>, set, packages, "machineset/" + set + ": the packages of " + number);
+      if (done) done = edit(resource_of<api::MachineSet>, set, packages, "machineset/" + set + ": the packages of that version");
     }
     return done;
   }
