@@ -22,7 +22,10 @@ YAML
 apiVersion: endstate.dev/v1alpha1
 kind: ChangeBudget
 metadata: {name: namespaces}
-spec: {clusterSelector: {matchLabels: {trouble: namespaces}}, limits: [{name: one, operations: [MachineDelete], maxConcurrent: 1}]}
+spec:
+  clusterSelector: {matchLabels: {trouble: namespaces}}
+  # The windows of a deleted GuardLedger count as full, and that of the default limit lasts ten minutes.
+  limits: [{name: one, operations: [MachineDelete], maxConcurrent: 1, windows: [{durationSeconds: 60, max: 3}]}]
 YAML
   for ((i = 1; i <= count; i++)); do within 120 ready_are "ns$i" w 3 || check "ns$i: 3 machines are Ready" false; done
   local -a deleting=()
