@@ -18,9 +18,11 @@ std::string certificates_in_pem(const std::string& text) {
 }
 
 // The ConfigMap takes the place of the source that the operator has used so far, so it keeps what the flags leave out.
-CatalogOptions with_source_so_far(Client& client, CatalogOptions options) {
-  const auto so_far = source_of_newest(client.list<v1alpha1::ClusterPackageVersion>("").value_or(StoredControlPlanes()),
-                                       client.list<v1alpha1::MachinePackageVersion>("").value_or(StoredPackages()));
+Result<CatalogOptions> with_source_so_far(Client& client, CatalogOptions options) {
+  const auto control_planes = client.list<v1alpha1::ClusterPackageVersion>("");
+  const auto packages = control_planes ? client.list<v1alpha1::MachinePackageVersion>("") : reconcile::fail(control_planes.error());
+  if (!packages) return reconcile::fail(packages.error());
+  const auto so_far = source_of_newest(*control_planes, *packages);
   if (options.mirror.empty()) options.mirror = so_far.mirror;
   if (options.registry.empty()) options.registry = so_far.registry;
   return options;
@@ -74,7 +76,12 @@ void store_source(Client& client, const CatalogOptions& options, std::ostream& e
     err << "note: later versions come from another mirror or registry, unless you edit " << name << "\n";
     return;
   }
-  auto wanted = source_config_map(stored ? options : with_source_so_far(client, options));
+  const auto whole = stored ? options : with_source_so_far(client, options);
+  if (!whole) {
+    err << "note: this source isn't stored, because the versions can't be listed: " << plain(whole.error().message) << "\n";
+    return;
+  }
+  auto wanted = source_config_map(*whole);
   if (stored && !wanted.contains("data")) return;
   if (stored) {
     for (const auto& [key, has] : {std::pair(mirror_key, stored->mirror), {registry_key, stored->registry}, {ca_key, stored->ca}})

@@ -112,7 +112,10 @@ void name_hosts_held_back(const Session& s, const Farewell& f) {
   std::set<std::string> of_cluster;
   for (const auto& m : f.machines)
     if (m->status.host_ref) of_cluster.insert(m->status.host_ref->name.str());
-  for (const auto& host : s.client.list<api::Host>(s.name_space).value_or(std::vector<Ref<api::Host>>()))
+  const auto hosts = s.client.list<api::Host>(s.name_space);
+  if (!hosts)
+    s.err << "note: whether its Hosts are free isn't known, because they can't be listed: " << plain(hosts.error().message) << "\n";
+  for (const auto& host : hosts.value_or(std::vector<Ref<api::Host>>()))
     if (of_cluster.contains(host->metadata.name.str()) && machine::is_marked(*host))
       s.err << "note: Host " << host->metadata.name.view()
             << " isn't free: " << plain(find_condition(host->status.conditions, api::condition::wiped)->message.str()) << "\n";

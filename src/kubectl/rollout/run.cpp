@@ -67,7 +67,9 @@ Result<SetAndProgress> look_at_set(const Session& s, const std::string& name) {
   auto set = s.client.get<api::MachineSet>(s.name_space, name);
   Ref<api::Cluster> cluster;  // null also if the user may not read it
   if (set && (*set)->metadata.labels.has(api::label::pool)) {
-    cluster = s.client.get<api::Cluster>(s.name_space, (*set)->spec.cluster_name).value_or(nullptr);
+    const auto read = s.client.get<api::Cluster>(s.name_space, (*set)->spec.cluster_name);
+    if (!read && read.error().code != Code::forbidden && read.error().code != Code::not_found) return reconcile::fail(read.error());
+    cluster = read.value_or(nullptr);
     set = s.client.get<api::MachineSet>(s.name_space, name);
   }
   if (!set) return reconcile::fail(set.error());
