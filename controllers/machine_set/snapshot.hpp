@@ -76,6 +76,12 @@ struct ChannelFacts {
   bool goes_back = false;                  // the turn is a rollback, and lasts
 };
 
+// The same for a set whose template is edited for a release's number.
+struct NumberFacts {
+  std::optional<Problem> hold;  // why no further machine may get another version now
+  WallTime retry_start{};       // of a turn that lasts, is no rollback, and has its number in the template
+};
+
 // What the guard would decide by.
 struct SetBudgets {
   std::vector<Ref<api::ChangeBudget>> budgets;       // that select the cluster, by name
@@ -153,6 +159,7 @@ struct MachineSetSnapshot {
   Ref<api::MachineSet> set;
   ClusterFacts cluster;
   std::optional<ChannelFacts> channel;      // nullopt: no package says fromChannel
+  std::optional<NumberFacts> number;        // nullopt: no release gives it one
   std::vector<Ref<api::Machine>> machines;  // whose controller is this set (by uid); by key
   std::set<Text> installed;                 // the uids of those that lack a status, although their Host has done its work
   std::vector<Revision> revisions;          // labelled with the set's uid

@@ -49,6 +49,12 @@ bool is_rolled_out_to(const MachineSet& set, const Machine& m) {
   return was_in_service(m) && !(set.status.current_revision == m.metadata.labels.get(v1alpha1::label::revision));
 }
 
+bool lacks_number(const Machine& m) {
+  const reconcile::Text slot(channel::numbered_slot);
+  const auto has = std::ranges::find(m.status.packages, slot, &v1alpha1::MachinePackageStatus::name);
+  return has != m.status.packages.end() && has->actual && !(has->actual->name == v1alpha1::version_in(m.spec.packages, slot));
+}
+
 }  // namespace
 
 bool is_rejected_in(const MachineSet& set, std::string_view revision) {
@@ -98,6 +104,9 @@ std::optional<v1alpha1::BlockedBy> withheld_by_channel(const v1alpha1::Cluster& 
                                                        const MachineSet& set, const Machine& machine) {
   const auto* turn = channel::turn_of(cluster);
   if (turn == nullptr) return std::nullopt;
+  if (is_rolled_out_to(set, machine) && lacks_number(machine))
+    if (const auto why = channel::why_number_held(cluster, channel, set))
+      return v1alpha1::BlockedBy{.kind = "ReleaseChannel", .name = turn->name, .reason = why->reason, .message = why->message};
   const bool is_undone = channel != nullptr && channel::is_undone(*channel, turn->release);
   const auto held = is_undone || is_rolled_out_to(set, machine) ? channel::why_held(cluster, channel) : std::nullopt;
   if (!held && (channel == nullptr || !channel::goes_back(cluster))) return std::nullopt;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/kubeadm.hpp"
+#include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
@@ -127,6 +128,30 @@ bool has_number(const api::Cluster& cluster) {
   return number.empty() || (resolved && resolved->kubernetes_version == number && resolved->progress.empty() && !resolved->problem);
 }
 
+bool gets_number(const api::Cluster& cluster, const api::MachineSet& set) {
+  return !given_number(cluster).empty() && std::ranges::any_of(set.spec.template_.spec.packages, [](const auto& slot) {
+    return slot.name == numbered_slot && !is_from_channel(slot);
+  });
+}
+
+bool is_edited_for_number(const api::Cluster& cluster, const api::MachineSet& set) {
+  const auto number = given_number(cluster);
+  const auto pool = set.metadata.labels.get(api::label::pool);
+  if (pool.empty()) return number == set.metadata.annotations.get(api::annotation::followed_version);
+  const auto& resolved = cluster.status.resolved;
+  return resolved && resolved->kubernetes_version == number &&
+         std::ranges::any_of(resolved->written_pools, [&](const Text& one) { return one == pool; });
+}
+
+// In a rollback the workers are edited after the members, and have the undone version in their templates until then.
+std::optional<ChannelProblem> why_number_held(const api::Cluster& cluster, const api::ReleaseChannel* channel, const api::MachineSet& set) {
+  if (!gets_number(cluster, set)) return std::nullopt;
+  if (auto held = why_held(cluster, channel)) return held;
+  if (!goes_back(cluster) || is_edited_for_number(cluster, set)) return std::nullopt;
+  return ChannelProblem{api::reason::release_undone, "ReleaseChannel " + turn_of(cluster)->name.str() + " takes the Cluster back to " +
+                                                         given_number(cluster).str() + ", which the set hasn't been given yet"};
+}
+
 Text control_plane_heading(const api::Cluster& cluster) {
   const auto& status = cluster.status;
   const auto& steps = status.control_plane.upgrade_plan;
@@ -164,10 +189,15 @@ bool has_turn_changed(const api::Cluster& before, const api::Cluster& after) {
     const auto* found = reconcile::find_condition(c.status.conditions, api::condition::subscribed);
     return found != nullptr ? found->message : Text();
   };
+  const auto edited = [](const api::Cluster& c) {
+    const auto& resolved = c.status.resolved;
+    return resolved && !given_number(c).empty() ? std::optional(std::pair(resolved->kubernetes_version, resolved->written_pools))
+                                                : std::nullopt;
+  };
   const auto &a = before.status.control_plane, &b = after.status.control_plane;
   return before.spec.channel_ref != after.spec.channel_ref || before.spec.package_version != after.spec.package_version ||
          before.status.channel != after.status.channel || !(a.package_version == b.package_version) || a.upgrade_plan != b.upgrade_plan ||
-         !(subscribed(before) == subscribed(after));
+         !(subscribed(before) == subscribed(after)) || edited(before) != edited(after);
 }
 
 std::vector<Ref<api::Cluster>> clusters_to_wake(const reconcile::View& view, const api::ReleaseChannel* before,

@@ -51,6 +51,13 @@ bool has_class(const api::Cluster& cluster);
 bool takes_number(const api::Cluster& cluster, std::span<const api::MachineSet* const> sets);
 bool has_number(const api::Cluster& cluster);
 Text given_number(const api::Cluster& cluster);  // empty: it has none, or one of its own
+// Says whether the set gets that number by an edit of its template, which changes this slot. One that says fromChannel isn't edited.
+inline constexpr std::string_view numbered_slot = "kubelet";
+bool gets_number(const api::Cluster& cluster, const api::MachineSet& set);
+// Says whether the template of such a set has been edited for it.
+bool is_edited_for_number(const api::Cluster& cluster, const api::MachineSet& set);
+// Returns why no further machine of the set may get another version in that slot. It may always go back to its current revision.
+std::optional<ChannelProblem> why_number_held(const api::Cluster& cluster, const api::ReleaseChannel* channel, const api::MachineSet& set);
 // Returns the version that a control plane runs, or that it has begun to get. Empty: none.
 Text control_plane_heading(const api::Cluster& cluster);
 // Returns the version that stands for fromChannel now. Empty: the control plane can't be created yet.

@@ -156,9 +156,14 @@ bool is_emulating(const TopologyPass& p) {
   return behaves_as(facts) < facts.kubernetes;
 }
 
+bool is_held_by_channel(const TopologyPass& p) {
+  const auto given = channel::given_number(p.cluster);
+  return !given.empty() && given == p.next.kubernetes_version && channel::why_held(p.cluster, p.s.channel.get());
+}
+
 bool may_workers_follow(const TopologyPass& p) {
   const auto& number = p.next.kubernetes_version;
-  if (number.empty() || !(number == p.written.kubernetes_version)) return false;
+  if (number.empty() || !(number == p.written.kubernetes_version) || is_held_by_channel(p)) return false;
   if (p.is_hosted()) return p.cluster.status.control_plane.package_version == p.next.package_version;
   if (!p.written.control_plane.machine_set_ref) return true;
   const auto* members = members_among(p.s.sets, p.cluster);

@@ -18,6 +18,8 @@ StoredControlPlanes fitting_versions(const TopologyPass& p);
 bool is_emulating(const TopologyPass& p);
 // Returns whether the control plane has the accepted number, so that workers may get it.
 bool may_workers_follow(const TopologyPass& p);
+// Returns whether the number in force is that of a release which its channel holds.
+bool is_held_by_channel(const TopologyPass& p);
 // Returns the kubelet in the slots, or null.
 const api::MachinePackageVersion* kubelet_in(const TopologySnapshot& s, const Slots& slots);
 bool has_number(const api::MachinePackageVersion& package, const Text& number);

@@ -23,6 +23,8 @@ bool is_occupied(const api::MachineSet& set) { return set.status.replicas > 0 ||
 
 void refuse_set(TopologyPass& p, const Text& set, const std::string& why) { p.problem(api::reason::pool_refused, "MachineSet", set, why); }
 
+std::string awaited_by_workers(const TopologyPass& p) { return is_held_by_channel(p) ? "its channel" : "the control plane"; }
+
 // A set is written after the packages that it names, and a refusal of the last such write is reported.
 void write_set(TopologyPass& p, reconcile::Action action) {
   for (const auto& failure : p.s.failures)
@@ -98,9 +100,9 @@ void plan_pool(TopologyPass& p, api::WorkerPool pool) {
   const bool has_it = !p.is_hosted() && kubelet != nullptr && has_number(*kubelet, p.written.kubernetes_version);
   const bool waits = !p.written.kubernetes_version.empty() && !has_it && !may_workers_follow(p);
   if (waits && number == p.written.kubernetes_version)
-    p.progress("the pool " + pool.name.str() + " waits until the control plane has " + number.str());
+    p.progress("the pool " + pool.name.str() + " waits for " + awaited_by_workers(p) + " before it gets " + number.str());
   auto slots = version_slots(p, set);
-  if (!slots && set == nullptr) return p.progress("the pool " + pool.name.str() + " waits for the control plane");
+  if (!slots && set == nullptr) return p.progress("the pool " + pool.name.str() + " waits for " + awaited_by_workers(p));
   const bool has_version = slots && !waits;
   if (!slots) slots = present_version_slots(p.s, *set);
   if (slots->empty() && pool.packages.empty())
@@ -144,7 +146,8 @@ void follow_version(TopologyPass& p, const api::MachineSet& set) {
   const auto version = p.is_hosted() ? p.next.package_version : number;
   const auto followed = set.metadata.annotations.get(api::annotation::followed_version);
   if (version == followed) return follow_rollout(p, set);
-  if (!is_members && !may_workers_follow(p)) return p.progress("MachineSet " + set.metadata.name.str() + " waits for the control plane");
+  if (!is_members && !may_workers_follow(p))
+    return p.progress("MachineSet " + set.metadata.name.str() + " waits for " + awaited_by_workers(p));
   if (would_go_down(p, set, number)) return;
   const auto slots = followed.empty() && has_number(*kubelet, number) ? std::optional(present) : moved_slots(p, set, present);
   if (!slots) return;

@@ -88,6 +88,19 @@ std::vector<api::PackageSlot> slots_in(const Revision* revision, const ChannelFa
   return out;
 }
 
+bool brings_channel_packages(const MachineSetSnapshot& s, const Revisions& revisions) {
+  return slots_in(revisions.find(revisions.current), *s.channel) != s.channel->packages;
+}
+
+bool brings_number(const MachineSetSnapshot& s, const Revisions& revisions) {
+  const auto version_of = [](const api::MachineTemplate& t) {
+    const auto at = std::ranges::find(t.spec.packages, Text(channel::numbered_slot), &api::TemplateSlot::name);
+    return at != t.spec.packages.end() ? at->version_ref.name : Text();
+  };
+  const auto* current = s.number ? revisions.find(revisions.current) : nullptr;
+  return current != nullptr && !(version_of(current->template_) == version_of(s.set->spec.template_));
+}
+
 bool have_machines_got(const MachineSetSnapshot& s, const api::MachineSetStatus& next) {
   const auto& rollout = *next.rollout;
   if (!(rollout.revision == next.update_revision) || rollout.phase == api::RolloutPhase::rolling_back) return false;
@@ -129,8 +142,24 @@ void follow_channel(MachineSetSnapshot& s, const api::Cluster* cluster, const ap
   s.channel = std::move(facts);
 }
 
-bool brings_channel_packages(const MachineSetSnapshot& s, const Revisions& revisions) {
-  return slots_in(revisions.find(revisions.current), *s.channel) != s.channel->packages;
+void follow_number(MachineSetSnapshot& s, const api::Cluster& cluster, const api::ReleaseChannel* channel) {
+  if (!channel::gets_number(cluster, *s.set)) return;
+  const auto& turn = *channel::turn_of(cluster);
+  auto& facts = s.number.emplace();
+  if (auto why = channel::why_number_held(cluster, channel, *s.set))
+    facts.hold = Problem{why->reason, std::move(why->message), "ReleaseChannel", turn.name};
+  if (turn.result != api::TurnResult::none) return;
+  if (!channel::goes_back(cluster) && channel::is_edited_for_number(cluster, *s.set)) facts.retry_start = turn.start_time;
+}
+
+const Problem* hold_by_channel(const MachineSetSnapshot& s, const Revisions& revisions) {
+  if (s.channel && s.channel->hold && brings_channel_packages(s, revisions)) return &*s.channel->hold;
+  return brings_number(s, revisions) && s.number->hold ? &*s.number->hold : nullptr;
+}
+
+bool is_asked_for_since(const MachineSetSnapshot& s, const Revisions& revisions, WallTime time) {
+  return (s.channel && time < s.channel->turn_start && brings_channel_packages(s, revisions)) ||
+         (brings_number(s, revisions) && time < s.number->retry_start);
 }
 
 std::optional<api::MachineTemplate> template_of_way_back(const MachineSetSnapshot& s) {

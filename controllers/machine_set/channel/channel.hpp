@@ -1,4 +1,4 @@
-// A set whose template has packages that say fromChannel. Pure.
+// A set whose template has packages that say fromChannel, or is edited for a release's number. Pure.
 #pragma once
 #include <optional>
 
@@ -13,8 +13,13 @@ namespace endstate::machine_set {
 // are null if they don't exist. A version is that of the Cluster's turn. Without one, the set keeps what it has, and never guesses.
 void follow_channel(MachineSetSnapshot& s, const api::Cluster* cluster, const api::ReleaseChannel* channel);
 
-// Says whether the template's revision has other versions from the channel than the current one.
-bool brings_channel_packages(const MachineSetSnapshot& s, const Revisions& revisions);
+// Fills s.number. It must come before follow_channel.
+void follow_number(MachineSetSnapshot& s, const api::Cluster& cluster, const api::ReleaseChannel* channel);
+
+// Returns why no further machine may get the template's revision, or null. Only one that brings versions of the channel is held.
+const Problem* hold_by_channel(const MachineSetSnapshot& s, const Revisions& revisions);
+// Says whether a turn that began after this time asks for the versions that the template's revision brings.
+bool is_asked_for_since(const MachineSetSnapshot& s, const Revisions& revisions, WallTime time);
 
 // While the channel takes a release back, an edit of the set's own waits: it has steps, and the way back must not wait for them. Returns
 // the template that the set follows until then, or nothing if that is its own.

@@ -4,6 +4,7 @@
 
 #include "controllers/machine_set/testing.hpp"
 #include "controllers/model/consent.hpp"
+#include "controllers/model/turn.hpp"
 
 using namespace endstate;
 using namespace endstate::machine_set;
@@ -30,13 +31,32 @@ struct Follower {
   }
   MachineSetPlan pass() {
     auto s = scene.snapshot();
-    follow_channel(s, &cluster, &channel);
+    follow_number(s, cluster, &channel);
+    if (channel::follows(scene.set)) follow_channel(s, &cluster, &channel);
     auto p = plan_in_full(s);
     if (p.status) scene.set.status = *p.status;
     return p;
   }
   std::size_t edits() { return actions_of(pass(), reconcile::Verb::merge_patch, "Machine").size(); }
   const api::MachineSetStatus& status() const { return scene.set.status; }
+};
+
+// A set that has been edited from v1 to v2, for the number of its Cluster's turn.
+struct Numbered : Follower {
+  api::ChannelTurn& turn;
+
+  Numbered() : Follower(settled(3, "v1")), turn(give("v2")) {
+    turn.kubernetes_version = {"v1.2.0", "v1.1.0"};
+    edit_for("v1.2.0", "v2");
+  }
+  void edit_for(std::string_view number, std::string_view version) {
+    scene.set.metadata.annotations.set(api::annotation::followed_version, number);
+    scene.set.spec.template_ = template_of(version);
+  }
+  void take_back() {
+    turn.rollback = true;
+    turn.kubernetes_version = {"v1.1.0", "v1.1.0"};
+  }
 };
 
 }  // namespace
@@ -124,4 +144,49 @@ TEST_CASE("only a later turn lifts the rejection of the channel's versions", "[m
   f.give("v2");
   CHECK(f.edits() == 1);
   CHECK(f.status().rejected_revisions.empty());
+}
+
+TEST_CASE("no further machine gets a release's number while the channel holds it", "[machine_set][channel]") {
+  Numbered f;
+  REQUIRE(f.edits() == 1);
+  auto edited = machine_of(f.scene.set, "edited", "v2");
+  edited.status.revision = revision_for("v1");
+  edited.status.packages = {{.name = "kubelet"}};
+  edited.status.packages[0].actual.emplace().name = template_of("v1").spec.packages[0].version_ref.name;
+  REQUIRE_FALSE(withheld_by_channel(f.cluster, &f.channel, f.scene.set, edited));
+  SECTION("it is paused") { f.channel.spec.paused = true; }
+  SECTION("the release has failed") { f.channel.status.history = {{.release = f.turn.release, .result = api::ChannelResult::failed}}; }
+  SECTION("it has failed in this Cluster") { f.turn.result = api::TurnResult::failed; }
+  SECTION("it is taken back, and the set's edit is still to come") { f.take_back(); }
+  CHECK(withheld_by_channel(f.cluster, &f.channel, f.scene.set, edited));
+  CHECK(f.edits() == 0);
+  CHECK(withheld_by_set(f.scene.set, edited, api::OperationType::update));
+}
+
+TEST_CASE("a hold of a number stops neither the way back nor a change that brings no version", "[machine_set][channel]") {
+  Numbered f;
+  f.channel.status.history = {{.release = f.turn.release, .result = api::ChannelResult::failed}};
+  SECTION("all machines have the number, and the channel takes it back") {
+    f.scene = settled(3, "v2");
+    f.take_back();
+    f.edit_for("v1.1.0", "v1");
+    f.scene.revisions.push_back(revision_of(template_of("v1"), 2));
+  }
+  SECTION("a user adds a package") {
+    f.edit_for("v1.1.0", "v1");
+    f.scene.set.spec.template_.spec.packages.push_back({"sysctl", {"own"}});
+    f.scene.revisions.push_back(revision_of(f.scene.set.spec.template_, 3));
+  }
+  CHECK(f.edits() == 1);
+}
+
+TEST_CASE("only a later turn with that number lifts its rejection", "[machine_set][channel]") {
+  Numbered f;
+  f.scene.set.status.rejected_revisions = {{.revision = revision_for("v2"), .time = f.scene.now}};
+  CHECK(f.edits() == 0);
+  f.turn.start_time = f.scene.now += seconds(10);
+  const bool is_rollback = GENERATE(false, true);
+  if (is_rollback) f.take_back();
+  f.pass();
+  CHECK(f.status().rejected_revisions.size() == (is_rollback ? 1 : 0));
 }

@@ -115,10 +115,11 @@ void read_volumes(const reconcile::Snapshot& given, MachineSetSnapshot& s) {
 }
 
 void read_channel(const View& view, MachineSetSnapshot& s) {
-  if (!channel::follows(*s.set)) return;
-  s.fresh = s.fresh && is_fresh<api::ReleaseChannel>(view);
   const auto cluster = view.get<api::Cluster>("", s.set->metadata.name_space, s.set->spec.cluster_name);
-  follow_channel(s, cluster.get(), cluster ? channel::channel_of(view, *cluster).get() : nullptr);
+  const auto subscribed = cluster ? channel::channel_of(view, *cluster) : nullptr;
+  if (cluster) follow_number(s, *cluster, subscribed.get());
+  if (channel::follows(*s.set)) follow_channel(s, cluster.get(), subscribed.get());
+  if (s.number || s.channel) s.fresh = s.fresh && is_fresh<api::ReleaseChannel>(view);
 }
 
 // ---- what a step's analysis reads ----

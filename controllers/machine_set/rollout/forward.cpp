@@ -289,9 +289,9 @@ void go_forward(RolloutState& r) {
   r.plan.direction = RolloutPlan::Direction::forward;
   begin_change(r);
   learn_editor(r);
-  if (r.s.channel && r.s.channel->hold && brings_channel_packages(r.s, r.revisions)) {
+  if (const auto* hold = hold_by_channel(r.s, r.revisions)) {
     st.pause_start_time = {};  // a step's pause begins again, so no promotion times out meanwhile
-    return pause_rollout(r, *r.s.channel->hold, false);
+    return pause_rollout(r, *hold, false);
   }
   if (has_no_machine(r)) return complete_rollout(r);
   if (r.blocked) return pause_rollout(r, *r.blocked, false);

@@ -67,7 +67,7 @@ bool reject_undone(const MachineSetSnapshot& s, const Revisions& revisions, std:
 // A turn that began after the rejection is the channel's request to try its versions again.
 void retry_for_channel(const MachineSetSnapshot& s, const Revisions& revisions, RolloutPlan& rollout) {
   const auto it = std::ranges::find(rollout.rejected, revisions.update, &api::RejectedRevision::revision);
-  if (!s.channel || it == rollout.rejected.end() || it->time >= s.channel->turn_start || !brings_channel_packages(s, revisions)) return;
+  if (it == rollout.rejected.end() || !is_asked_for_since(s, revisions, it->time)) return;
   rollout.rejected.erase(it);
   rollout.status = {};
 }
