@@ -18,6 +18,7 @@
 #include "controllers/cluster/credentials.hpp"
 #include "controllers/cluster/hosted/children/site.hpp"
 #include "controllers/cluster/hosted/plan_hosted.hpp"
+#include "controllers/cluster/hosted/plan_upkeep.hpp"
 #include "controllers/cluster/member_upgrade.hpp"
 #include "controllers/cluster/operations.hpp"
 #include "controllers/cluster/plan_delete.hpp"
@@ -464,6 +465,21 @@ void look_for_gap(const ClusterSnapshot& s, ClusterPlan& out) {
     out.plan.events.push_back({.warning = true, .reason = api::reason::clock_jump, .action = "Look", .note = Text(s.sight.why)});
 }
 
+void plan_while_unresolved(const ClusterSnapshot& s, ClusterPlan& out) {
+  const auto& c = *s.cluster;
+  auto status = status_while_unresolved(c, c.status, s.now);
+  if (!is_external(c) && !s.hosted.synced) out.plan.again = 1s;
+  if (!is_external(c) && s.hosted.synced) {
+    auto upkeep = plan_upkeep({.cluster = c, .facts = s.hosted, .paused = is_paused(c), .connection = s.connection, .now = s.now});
+    out.plan.actions = std::move(upkeep.actions);
+    out.plan.queries = std::move(upkeep.queries);
+    out.plan.again = upkeep.again;
+    status.control_plane = std::move(upkeep.status);
+    if (upkeep.backed_up) show_line(c, api::condition::etcd_backed_up, *upkeep.backed_up, s.now, status);
+  }
+  write_status(s, own_part(std::move(status)), out);
+}
+
 }  // namespace
 
 reconcile::ConnectionRequest standby_connection(const api::Cluster& c) {
@@ -492,8 +508,7 @@ ClusterPlan plan_in_full(const ClusterSnapshot& s) {
   }
   if (!meta.deleting() && !is_off(s) && !is_resolved(*s.cluster)) {
     const auto& resolved = s.cluster->status.resolved;
-    if (resolved && resolved->observed_generation == meta.generation)
-      write_status(s, own_part(status_while_unresolved(*s.cluster, s.cluster->status, s.now)), out);
+    if (resolved && resolved->observed_generation == meta.generation) plan_while_unresolved(s, out);
     out.plan.connections.push_back(connection_request(s, true));
     return out;
   }

@@ -6,6 +6,19 @@
 
 namespace endstate::cluster {
 
+void show_line(const v1alpha1::Cluster& cluster, std::string_view type, const HostedLine& line, reconcile::WallTime now,
+               v1alpha1::ClusterStatus& own) {
+  const auto* old = reconcile::find_condition(own.conditions, type);
+  reconcile::set_condition(own.conditions,
+                           {.type = type,
+                            .status = line.status,
+                            .reason = line.reason,
+                            .message = line.message,
+                            .last_transition_time = old != nullptr && old->status == line.status ? old->last_transition_time : now,
+                            .observed_generation = cluster.metadata.generation},
+                           now);
+}
+
 v1alpha1::ClusterStatus status_while_unresolved(const v1alpha1::Cluster& cluster, v1alpha1::ClusterStatus own, reconcile::WallTime now) {
   namespace condition = v1alpha1::condition;
   namespace reason = v1alpha1::reason;
@@ -13,17 +26,9 @@ v1alpha1::ClusterStatus status_while_unresolved(const v1alpha1::Cluster& cluster
   const auto& problem = resolved.problem;
   const reconcile::Text why = problem ? problem->reason : reconcile::Text(reason::progressing);
   const auto& message = problem ? problem->message : resolved.progress;
-  const auto set = [&](std::string_view type, bool is_true, reconcile::Text because, reconcile::Text text) {
+  const auto set = [&](std::string_view type, bool is_true, const reconcile::Text& because, const reconcile::Text& text) {
     const auto status = is_true ? v1alpha1::ConditionStatus::true_ : v1alpha1::ConditionStatus::false_;
-    const auto* old = reconcile::find_condition(own.conditions, type);
-    reconcile::set_condition(own.conditions,
-                             {.type = type,
-                              .status = status,
-                              .reason = std::move(because),
-                              .message = std::move(text),
-                              .last_transition_time = old != nullptr && old->status == status ? old->last_transition_time : now,
-                              .observed_generation = cluster.metadata.generation},
-                             now);
+    show_line(cluster, type, {status, because.view(), text.str()}, now, own);
   };
   own.observed_generation = cluster.metadata.generation;
   own.blocked_by = problem;

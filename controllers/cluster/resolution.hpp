@@ -5,6 +5,9 @@
 
 namespace endstate::cluster {
 
+// Sets one condition in a status that is otherwise the stored one.
+void show_line(const v1alpha1::Cluster& cluster, std::string_view type, const HostedLine& line, reconcile::WallTime now,
+               v1alpha1::ClusterStatus& own);
 // Returns the status of a Cluster whose effective spec isn't known. `own` is the stored one: it stays, and says what is waited for.
 v1alpha1::ClusterStatus status_while_unresolved(const v1alpha1::Cluster& cluster, v1alpha1::ClusterStatus own, reconcile::WallTime now);
 

@@ -832,6 +832,50 @@ TEST_CASE("leaves are renewed in time, without a restart", "[hosted][plan]") {
   CHECK(m.is("Ready", ConditionStatus::true_));
 }
 
+TEST_CASE("while its class is missing, a control plane gets snapshots and renewals as it runs, and no other write", "[hosted][plan]") {
+  MetaCluster m(3);
+  auto& plane = m.cluster.spec.control_plane;
+  plane.placement.emplace().tolerations = {{.key = "planes", .op = api::TolerationOperator::exists}};
+  plane.etcd->snapshots.emplace().keep = 3;
+  m.settle();
+  for (int hour = 0; hour < 3; ++hour) m.tick(3600s), m.settle(4);
+  const auto spec = m.cluster.spec;
+  const auto before = m.facts;
+  m.operations.clear();
+  plane = {.type = plane.type};
+  m.cluster.spec.package_version = api::PackageVersionRef{"v1.34.4"};
+  m.cluster.spec.cluster_network.reset();
+  if (GENERATE(false, true)) m.cluster.status = {};
+  const api::Resolved missing{.observed_generation = m.cluster.metadata.generation,
+                              .problem = api::BlockedBy{.kind = "ClusterClass", .name = "next", .reason = "ClassNotFound"}};
+  const auto passes = [&] {
+    for (int i = 0; i < 8; ++i, m.tick()) {
+      m.cluster.status.resolved = missing;
+      for (const auto& a : m.pass().plan.actions) CHECK((a.kind == &kind_of<reconcile::Job> || a.kind == &kind_of<reconcile::Secret>));
+    }
+  };
+  m.now += leaf_lifetime - 24h;
+  const auto due = m.now;
+  for (int hour = 0; hour < 4; ++hour) m.tick(3600s), passes();
+  CHECK(m.why("Stalled") == "ClassNotFound");
+  CHECK(m.is("EtcdBackedUp", ConditionStatus::true_));
+  const auto& snapshots = m.cluster.status.control_plane.etcd->snapshots;
+  CHECK(std::ranges::count_if(snapshots, [&](const auto& s) { return s.time > due; }) == 3);
+  CHECK(snapshots.size() == 3);
+  CHECK_THAT(m.snapshot_job, Catch::Contains(R"("key":"planes")"));
+  for (const auto& [name, leaf] : before.leaves) {
+    const auto& now = m.facts.leaves.at(name);
+    CHECK(now.certificate->not_before > due);
+    CHECK((now.made_for == leaf.made_for && now.certificate->addresses == leaf.certificate->addresses &&
+           now.certificate->dns_names == leaf.certificate->dns_names && now.certificate->issuer_key_id == leaf.certificate->issuer_key_id));
+  }
+  m.cluster.spec = spec;
+  m.cluster.status.resolved.reset();
+  m.settle(10);
+  CHECK(m.is("Ready", ConditionStatus::true_));
+  CHECK(m.operations.empty());
+}
+
 TEST_CASE("an invalid Cluster is refused before anything is created", "[hosted][plan]") {
   MetaCluster m;
   m.cluster.spec.cluster_network->services.cidr_blocks = {"10.96.0.0/16"};  // the range of the simulated meta cluster

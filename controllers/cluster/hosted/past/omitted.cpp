@@ -26,15 +26,6 @@ std::int64_t replicas_so_far(const HostedInput& in, const Site& site) {
   return servers ? replicas_in(*servers) : 0;
 }
 
-void keep_snapshots(const HostedInput& in, Site& site) {
-  const auto& etcd = in.cluster.status.control_plane.etcd;
-  for (auto i = site.snapshots.keep; i < most_places; ++i) {
-    const auto place = snapshot_place(i);
-    const bool listed = etcd && std::any_of(etcd->snapshots.begin(), etcd->snapshots.end(), [&](const auto& s) { return s.name == place; });
-    if (listed || find_job(in.facts, site.child("etcd-" + place))) site.snapshots.keep = i + 1;
-  }
-}
-
 // Without Site::sized_for the size decides etcd's quota. Members that run with another quota already aren't restarted for it.
 void keep_size(const reconcile::Workload& etcd, Site& site) {
   const auto size = in_spec(etcd, "/volumeClaimTemplates/0/spec/resources/requests/storage");
@@ -79,6 +70,15 @@ std::int64_t replicas_in(const reconcile::Workload& workload) {
 bool is_new(const HostedInput& in) {
   const auto site = site_of(in.cluster);
   return !site.created && in.facts.workloads.empty() && lasting_volumes(in.facts, site).empty();
+}
+
+void keep_snapshots(const HostedInput& in, Site& site) {
+  const auto& etcd = in.cluster.status.control_plane.etcd;
+  for (auto i = site.snapshots.keep; i < most_places; ++i) {
+    const auto place = snapshot_place(i);
+    const bool listed = etcd && std::any_of(etcd->snapshots.begin(), etcd->snapshots.end(), [&](const auto& s) { return s.name == place; });
+    if (listed || find_job(in.facts, site.child("etcd-" + place))) site.snapshots.keep = i + 1;
+  }
 }
 
 void keep_omitted(const HostedInput& in, Site& site) {

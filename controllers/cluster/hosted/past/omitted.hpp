@@ -13,6 +13,8 @@ bool is_new(const HostedInput& input);
 // Keeps more replicas and more snapshots than the defaults, the sizes that etcd was created with, and its token. Gives a new control plane
 // sizes that fit each other.
 void keep_omitted(const HostedInput& input, Site& site);
+// Raises the number of snapshots to keep, so that it covers all that exist.
+void keep_snapshots(const HostedInput& input, Site& site);
 
 std::int64_t replicas_in(const reconcile::Workload& workload);  // spec.replicas
 
