@@ -202,7 +202,11 @@ check "a time that is none" gives 2 --ttl -- endstate kubeconfig prod --ttl 0s
 set_status ecl/prod "{\"controlPlane\":{\"packageVersion\":\"${catalog#*/}\",\"version\":\"v1.34.3\"}}"
 check "a version comes from the stored source, and shares the CNI plugins" gives 0 "kubernetesVersion: v1.35.1" unchanged -- \
   endstate catalog add v1.35.1
-kubectl_admin -n endstate-system patch configmap endstate-catalog --type merge -p '{"data": {"registry": null}}' >/dev/null
+store_registry() { kubectl_admin -n endstate-system patch configmap endstate-catalog --type merge -p "{\"data\": {\"registry\": $1}}"; }
+store_registry '""' >/dev/null
+check "a registry that is empty on purpose" gives 0 "later versions come from another" -- endstate catalog add v1.35.1 "${from[@]}"
+check "stays empty" answers '' stored_source .registry
+store_registry null >/dev/null
 check "a later command stores what the source lacks" gives 0 "now has this source" -- endstate catalog add v1.35.1 "${from[@]}"
 check "which is the registry" answers "$site" stored_source .registry
 check "both are listed" gives 0 v1.34.3 v1.35.1 -- endstate catalog list

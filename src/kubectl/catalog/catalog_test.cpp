@@ -257,6 +257,8 @@ TEST_CASE("the stored source fills in what the flags leave out", "[catalog]") {
   CHECK(with_source({.lock = "file"}, stored).value().archs.empty());
   CHECK_THAT(error_of(with_source({}, {"m.example"})), Contains("endstate-catalog has a wrong value"));
   reconcile::Pool pool;
+  CHECK(source_config_map({.mirror = "https://m"})["data"].dump() == R"({"mirror":"https://m","registry":""})");
+  CHECK(source_config_map({.mirror = "https://m", .layout = endstate::Layout::kubeadm})["data"].dump() == R"({"mirror":"https://m"})");
   CHECK((endstate::source_in(reconcile::decode<reconcile::ConfigMap>(source_config_map(all).dump(), pool).value()) == stored));
 }
 

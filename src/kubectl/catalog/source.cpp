@@ -28,14 +28,19 @@ Result<CatalogOptions> with_source_so_far(Client& client, CatalogOptions options
   return options;
 }
 
+// Returns null if there is none, or the user may not read it.
+Result<Ref<reconcile::ConfigMap>> stored_config_map(Client& client) {
+  auto stored = client.get<reconcile::ConfigMap>(v1alpha1::system_namespace, catalog_config_map);
+  if (stored || (stored.error().code != reconcile::Code::not_found && stored.error().code != reconcile::Code::forbidden)) return stored;
+  return Ref<reconcile::ConfigMap>();
+}
+
 }  // namespace
 
 Result<std::optional<CatalogSource>> stored_source(Client& client) {
-  const auto stored = client.get<reconcile::ConfigMap>(v1alpha1::system_namespace, catalog_config_map);
-  if (stored) return std::optional(source_in(**stored));
-  const auto code = stored.error().code;
-  if (code == reconcile::Code::not_found || code == reconcile::Code::forbidden) return std::optional<CatalogSource>();
-  return reconcile::fail(stored.error());
+  const auto stored = stored_config_map(client);
+  if (!stored) return reconcile::fail(stored.error());
+  return *stored ? std::optional(source_in(**stored)) : std::nullopt;
 }
 
 Result<CatalogOptions> with_source(CatalogOptions options, const CatalogSource& source) {
@@ -64,15 +69,19 @@ Json source_config_map(const CatalogOptions& options) {
   put(registry_key, options.registry);
   put(ca_key, options.ca_file.empty() ? options.ca : certificates_in_pem(read_whole_file(options.ca_file).value_or("")));
   put(architectures_key, join_with(options.archs, ","));
+  if (!out.contains("data") || options.layout == Layout::kubeadm) return out;
+  for (const auto key : {mirror_key, registry_key}) out["data"].emplace(std::string(key), "");
   return out;
 }
 
 void store_source(Client& client, const CatalogOptions& options, std::ostream& err) {
   if (client.is_dry_run() || (options.mirror.empty() && options.registry.empty() && options.ca_file.empty())) return;
   const auto name = "the ConfigMap " + std::string(v1alpha1::system_namespace) + "/" + std::string(catalog_config_map);
-  const auto stored = stored_source(client).value_or(std::nullopt);
-  const auto differs = [](const std::string& given, const std::string& kept) { return !given.empty() && !kept.empty() && given != kept; };
-  if (stored && (differs(options.mirror, stored->mirror) || differs(options.registry, stored->registry))) {
+  const auto stored = stored_config_map(client).value_or(nullptr);
+  const auto differs = [&](const std::string& given, std::string_view key) {
+    return !given.empty() && stored->data.has(key) && given != stored->data.get(key);
+  };
+  if (stored && (differs(options.mirror, mirror_key) || differs(options.registry, registry_key))) {
     err << "note: later versions come from another mirror or registry, unless you edit " << name << "\n";
     return;
   }
@@ -84,8 +93,8 @@ void store_source(Client& client, const CatalogOptions& options, std::ostream& e
   auto wanted = source_config_map(*whole);
   if (stored && !wanted.contains("data")) return;
   if (stored) {
-    for (const auto& [key, has] : {std::pair(mirror_key, stored->mirror), {registry_key, stored->registry}, {ca_key, stored->ca}})
-      if (!has.empty()) wanted["data"].erase(std::string(key));
+    for (const auto key : {mirror_key, registry_key, ca_key})
+      if (stored->data.has(key) || wanted["data"].value(std::string(key), "").empty()) wanted["data"].erase(std::string(key));
     wanted["data"].erase(std::string(architectures_key));
     if (wanted["data"].empty()) return;
   }

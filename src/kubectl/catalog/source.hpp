@@ -16,9 +16,10 @@ Result<CatalogOptions> with_source(CatalogOptions options, const CatalogSource& 
 // Both in one step.
 Result<CatalogOptions> with_stored_source(Client& client, const CatalogOptions& options);
 
-// Returns the ConfigMap for these options. Of the file of CAs it has only the certificates.
+// Returns the ConfigMap for these options. Of the file of CAs it has only the certificates. A mirror or registry that is left out is
+// empty in it, which stands for the publishers. Those of kubeadm's programs say nothing about images, and leave such a key out.
 Json source_config_map(const CatalogOptions& options);
-// Stores the mirror, the registry and the CA of the options, as far as the installation has none yet. A failure is only a note.
+// Stores the mirror, the registry and the CA of the options, as far as the ConfigMap lacks their keys. A failure is only a note.
 void store_source(Client& client, const CatalogOptions& options, std::ostream& err);
 
 }  // namespace endstate::kubectl

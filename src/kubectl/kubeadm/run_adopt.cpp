@@ -229,7 +229,8 @@ class Adopter {
       (*secret)["metadata"].update({{"name", kubeconfig_name()}, {"namespace", s_.name_space}});
       if (const auto applied = apply_json(s_.client, *secret); !applied) return again(applied.error());
     }
-    if (const auto source = checked_options({.mirror = args_.setup.mirror})) store_source(s_.client, *source, s_.err);
+    if (const auto source = checked_options({.mirror = args_.setup.mirror, .layout = Layout::kubeadm}))
+      store_source(s_.client, *source, s_.err);
     for (const auto* object : {&plan_.objects.budget, &plan_.objects.cluster, &plan_.objects.policy})
       if (const auto made = create(*object); !made) return again(made.error());
     return watch_.until_connected(args_.cluster);
