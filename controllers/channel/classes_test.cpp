@@ -41,7 +41,7 @@ struct KubeadmScene : FleetScene {
     for (auto& version : s.control_planes)
       edit(version).metadata.annotations.set(api::annotation::machine_packages, "k-" + version->metadata.name.str().substr(1));
     for (const char* name : {"test-a", "prod-a", "prod-b"}) {
-      set(name).spec.template_.spec.packages = {{"kubeadm", {"theirs"}}};
+      set(name).spec.template_.spec.packages = {{"kubeadm", {"theirs"}}, {"kubelet", {"theirs"}}};
       set(name).status.channel.reset();
       cluster(name).spec.control_plane = {.type = api::ControlPlaneType::machines};
       cluster(name).spec.control_plane.machine_set_ref = {name};
@@ -64,8 +64,9 @@ struct KubeadmScene : FleetScene {
     cluster(name).status.control_plane.version = number;
     settle();
   }
-  void fails_in(std::string_view name, const Text& number) {
+  void fails_in(std::string_view name, const Text& number, const Text& editor = "ReleaseChannel/stable") {
     set(name).status.update_revision = "bad";
+    set(name).status.history = {{.revision = "bad", .field_manager = editor}};
     set(name).status.rejected_revisions = {{.revision = "bad", .message = "a machine failed", .time = s.now}};
     gets(name, number, "it is being rolled out");
   }
@@ -91,6 +92,18 @@ TEST_CASE("a release gives its number to clusters of kubeadm, wave by wave", "[c
     f.settle();
     REQUIRE(f.turn("test-a").release.id == "1.33.3");
     CHECK(f.given("test-a") == "v1.33.2");
+  }
+  SECTION("also if a set rejects an edit of its owner") {
+    f.fails_in("test-a", "v1.33.2", "kubectl");
+    CHECK(f.turn("test-a").result == api::TurnResult::none);
+    CHECK(f.given("test-a") == "v1.33.2");
+  }
+  SECTION("but not beyond a wave in which no machine runs it") {
+    f.set("test-a").spec.replicas = 0;
+    f.set("test-a").status.replicas = f.set("test-a").status.ready_replicas = 0;
+    f.gets("test-a", "v1.33.2");
+    CHECK(f.why() == "EmptyWave");
+    CHECK(f.given("prod-a").empty());
   }
   SECTION("and back, if a set rejects it") {
     f.fails_in("test-a", "v1.33.2");

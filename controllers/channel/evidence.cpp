@@ -82,7 +82,9 @@ class WaveEvidence {
     return std::ranges::any_of(wave.clusters, [&](const Subscriber* c) {
       if (!p_.has_completed(*c)) return false;
       if (part.is_class) return takes_class(*c->cluster);
-      if (part.is_number) return takes_number(*c->cluster, c->sets);
+      if (part.is_number)
+        return takes_number(*c->cluster, c->sets) &&
+               std::ranges::any_of(c->sets, [](const auto* set) { return is_witness_of_number(*set); });
       if (part.is_addon) return is_witness(*c->cluster, *part.slot);
       if (part.slot == nullptr) return is_witness(*c->cluster, before_ != nullptr);
       return std::ranges::any_of(c->sets, [&](const auto* set) { return part.is_followed_by(*set) && is_witness(*set); });

@@ -85,13 +85,20 @@ std::string failure_of_class(const api::Cluster& cluster, const api::ChannelTurn
   return "ClusterClass " + name.str() + " has failed" + (stalled != nullptr ? ": " + stalled->message.str() : "");
 }
 
-std::string failure_of_number(const Subscriber& c) {
-  if (has_number(*c.cluster)) return {};
-  for (const auto* set : c.sets)
-    for (const auto& rejected : set->status.rejected_revisions)
-      if (rejected.revision == set->status.update_revision && rejected.time >= c.turn()->start_time)
-        return "MachineSet " + set->metadata.name.str() + " rejected it: " + rejected.message.str();
-  return {};
+// Says whether the set's present rollout brings versions of the turn. A user's own edit says nothing about the release.
+bool rolls_turn_out(const api::Cluster& cluster, const api::MachineSet& set) {
+  const auto& turn = *turn_of(cluster);
+  const auto& status = set.status;
+  if (!has_number(cluster)) {
+    const auto last =
+        std::ranges::find(status.history.rbegin(), status.history.rend(), status.update_revision, &api::ChangeRecord::revision);
+    if (last != status.history.rend() && last->field_manager == editor_of(turn) && gets_number(cluster, set)) return true;
+  }
+  const auto is_of_turn = [&](const api::PackageSlot& slot) {  // else its status is about the turn before
+    const auto wanted = api::version_in(turn.release.packages, slot.name);
+    return wanted.empty() || wanted == slot.version_ref.name;
+  };
+  return !has_turn(cluster, set) && status.channel && std::ranges::all_of(status.channel->packages, is_of_turn);
 }
 
 // The control plane, the add-ons and the sets each have deadlines of their own for what a class or a number changes.
@@ -119,18 +126,12 @@ std::string failure_in(const Subscriber& c) {
       return "the control plane failed with " + turn.release.control_plane.str() + ": " + status.history.back().message.str();
   }
   if (auto why = failure_of_class(*c.cluster, turn); !why.empty()) return why;
-  if (auto why = failure_of_number(c); !why.empty()) return why;
   for (const auto& rollout : status.control_plane.addon_rollouts)
     if (rollout.rejected && addons::follows_channel(*c.cluster, rollout.name) && rollout.rejected_time >= turn.start_time &&
         version_of(*rollout.rejected) == api::version_in(turn.release.addons, rollout.name))
       return addons::rejection_text(rollout);
   for (const auto* set : c.sets) {
-    if (has_turn(*c.cluster, *set) || !set->status.channel) continue;
-    const auto is_of_turn = [&](const api::PackageSlot& slot) {
-      const auto wanted = api::version_in(turn.release.packages, slot.name);
-      return wanted.empty() || wanted == slot.version_ref.name;
-    };
-    if (!std::ranges::all_of(set->status.channel->packages, is_of_turn)) continue;  // its status is about the turn before
+    if (!rolls_turn_out(*c.cluster, *set)) continue;
     for (const auto& rejected : set->status.rejected_revisions)
       if (rejected.revision == set->status.update_revision && rejected.time >= turn.start_time)
         return "MachineSet " + set->metadata.name.str() + " rejected it: " + rejected.message.str();

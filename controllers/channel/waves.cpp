@@ -108,7 +108,9 @@ bool pass_gate(ChannelPass& p, const api::Wave& wave, WaveGate gate) {
 
 // The first revision of a set is complete at once, so the turn of a new Cluster may end before it has a machine.
 bool awaits_first_machine(ChannelPass& p, const Subscriber& c) {
-  const auto wants_machines = [](const auto* set) { return follows(*set) && api::replicas(*set) > 0 && !is_witness(*set); };
+  const auto wants_machines = [&](const auto* set) {
+    return api::replicas(*set) > 0 && (follows(*set) ? !is_witness(*set) : gets_number(*c.cluster, *set) && !is_witness_of_number(*set));
+  };
   if (!p.has_completed(c) || std::ranges::none_of(c.sets, wants_machines)) return false;
   const auto left = api::progress_deadline(*c.wave) - c.since(c.turn()->end_time, p.s.now);
   if (left.count() > 0) reconcile::look_again(p.again, left);

@@ -64,6 +64,12 @@ struct ClusterFacts {
   bool takes_machines_along = false;  // it is being deleted, and none of its machines is to be kept
 };
 
+// Who wrote the template last, and when: the field manager that the API server recorded.
+struct Editor {
+  Text manager;
+  WallTime time{};
+};
+
 // What the Cluster's ReleaseChannel means for a set with packages that say fromChannel (channel/channel.hpp).
 struct ChannelFacts {
   std::vector<api::PackageSlot> packages;  // the versions that stand for fromChannel
@@ -78,8 +84,9 @@ struct ChannelFacts {
 
 // The same for a set whose template is edited for a release's number.
 struct NumberFacts {
-  std::optional<Problem> hold;  // why no further machine may get another version now
-  WallTime retry_start{};       // of a turn that lasts, is no rollback, and has its number in the template
+  std::optional<Problem> hold;   // why no further machine may get another version now
+  std::optional<Editor> editor;  // while the turn lasts
+  WallTime retry_start{};        // of a turn that lasts, is no rollback, and has its number in the template
 };
 
 // What the guard would decide by.
@@ -107,12 +114,6 @@ struct PreflightInput : SetBudgets {
   std::map<std::string, ArtifactAnswer, std::less<>> answers;  // by Query::id
   std::vector<MachineHost> hosts;                              // of machines that aren't being deleted
   bool known = true;                                           // false: a cache is not filled yet
-};
-
-// Who wrote the template last, and when: the field manager that the API server recorded.
-struct Editor {
-  Text manager;
-  WallTime time{};
 };
 
 // What is known of a probe's Job. If there is neither a job nor an error, it doesn't exist.

@@ -4,6 +4,7 @@
 
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/addons.hpp"
+#include "controllers/model/control_plane.hpp"
 
 namespace endstate::channel {
 namespace {
@@ -42,6 +43,8 @@ void add_addons(const api::Cluster& cluster, const api::ChannelTurn& turn, Clust
   }
 }
 
+bool is_half_of(const api::MachineSet& set, std::int64_t serving) { return serving > 0 && 2 * serving >= set.status.replicas; }
+
 }  // namespace
 
 ClusterRun run_of(const api::Cluster& cluster, std::span<const api::MachineSet* const> sets) {
@@ -77,7 +80,9 @@ bool is_witness(const api::Cluster& cluster, const api::PackageSlot& addon) {
 bool is_witness(const api::MachineSet& set) {
   const auto& status = set.status;
   const auto serving = status.channel ? status.channel->serving.value_or(status.ready_replicas) : 0;
-  return follows(set) && serving > 0 && 2 * serving >= status.replicas;
+  return follows(set) && is_half_of(set, serving);
 }
+
+bool is_witness_of_number(const api::MachineSet& set) { return !kubeadm_of(set).empty() && is_half_of(set, set.status.ready_replicas); }
 
 }  // namespace endstate::channel

@@ -27,6 +27,7 @@ inline bool is_behind(const api::AddonStatus& addon, const Text& version) {
 // Each says whether the part shows that the versions of the Cluster's turn work: it follows the channel, and they run there.
 bool is_witness(const api::Cluster& cluster, bool with_addons);
 bool is_witness(const api::Cluster& cluster, const api::PackageSlot& addon);
-bool is_witness(const api::MachineSet& set);  // on at least half of its machines
+bool is_witness(const api::MachineSet& set);            // on at least half of its machines
+bool is_witness_of_number(const api::MachineSet& set);  // the same, for a set of kubeadm's nodes in a Cluster that takes the number
 
 }  // namespace endstate::channel

@@ -28,6 +28,8 @@ bool follows(const api::MachineSet& set);
 // Returns null if the channel in channelRef hasn't given the Cluster a turn.
 const api::ChannelTurn* turn_of(const api::Cluster& cluster);
 bool goes_back(const api::Cluster& cluster);  // its turn is a rollback, and lasts
+// Returns who a set's history says has asked for a change that the turn brings.
+inline Text editor_of(const api::ChannelTurn& turn) { return Text("ReleaseChannel/" + turn.name.str()); }
 std::string release_text(const api::ReleaseContent& release);
 
 // Returns why nothing more may begin to get the versions of the Cluster's turn, which must exist. A rollback is held only

@@ -137,7 +137,7 @@ void follow_channel(MachineSetSnapshot& s, const api::Cluster* cluster, const ap
   if (!facts.unknown && set->status.current_revision.empty() && s.machines.empty() && s.orphans.empty()) facts.unknown = facts.hold;
   const auto& before = set->status.channel;
   if (facts.turn_start != WallTime{} && before && before->current_packages != facts.packages)
-    s.editor = Editor{Text("ReleaseChannel/" + turn->name.str()), facts.turn_start};
+    s.editor = Editor{channel::editor_of(*turn), facts.turn_start};
   s.set = std::move(set);
   s.channel = std::move(facts);
 }
@@ -149,12 +149,17 @@ void follow_number(MachineSetSnapshot& s, const api::Cluster& cluster, const api
   if (auto why = channel::why_number_held(cluster, channel, *s.set))
     facts.hold = Problem{why->reason, std::move(why->message), "ReleaseChannel", turn.name};
   if (turn.result != api::TurnResult::none) return;
+  facts.editor = {channel::editor_of(turn), turn.start_time};
   if (!channel::goes_back(cluster) && channel::is_edited_for_number(cluster, *s.set)) facts.retry_start = turn.start_time;
 }
 
 const Problem* hold_by_channel(const MachineSetSnapshot& s, const Revisions& revisions) {
   if (s.channel && s.channel->hold && brings_channel_packages(s, revisions)) return &*s.channel->hold;
   return brings_number(s, revisions) && s.number->hold ? &*s.number->hold : nullptr;
+}
+
+const std::optional<Editor>& editor_of_update(const MachineSetSnapshot& s, const Revisions& revisions) {
+  return brings_number(s, revisions) && s.number->editor ? s.number->editor : s.editor;
 }
 
 bool is_asked_for_since(const MachineSetSnapshot& s, const Revisions& revisions, WallTime time) {

@@ -18,6 +18,8 @@ void follow_number(MachineSetSnapshot& s, const api::Cluster& cluster, const api
 
 // Returns why no further machine may get the template's revision, or null. Only one that brings versions of the channel is held.
 const Problem* hold_by_channel(const MachineSetSnapshot& s, const Revisions& revisions);
+// Returns who has asked for the template's revision. The channel knows by this whether a rejection is about its number.
+const std::optional<Editor>& editor_of_update(const MachineSetSnapshot& s, const Revisions& revisions);
 // Says whether a turn that began after this time asks for the versions that the template's revision brings.
 bool is_asked_for_since(const MachineSetSnapshot& s, const Revisions& revisions, WallTime time);
 

@@ -149,6 +149,7 @@ TEST_CASE("only a later turn lifts the rejection of the channel's versions", "[m
 TEST_CASE("no further machine gets a release's number while the channel holds it", "[machine_set][channel]") {
   Numbered f;
   REQUIRE(f.edits() == 1);
+  CHECK(f.status().history.back().field_manager == "ReleaseChannel/stable");
   auto edited = machine_of(f.scene.set, "edited", "v2");
   edited.status.revision = revision_for("v1");
   edited.status.packages = {{.name = "kubelet"}};
@@ -173,11 +174,13 @@ TEST_CASE("a hold of a number stops neither the way back nor a change that bring
     f.scene.revisions.push_back(revision_of(template_of("v1"), 2));
   }
   SECTION("a user adds a package") {
+    f.scene.editor = Editor{"kubectl", f.scene.now};
     f.edit_for("v1.1.0", "v1");
     f.scene.set.spec.template_.spec.packages.push_back({"sysctl", {"own"}});
     f.scene.revisions.push_back(revision_of(f.scene.set.spec.template_, 3));
   }
   CHECK(f.edits() == 1);
+  if (f.scene.editor) CHECK(f.status().history.back().field_manager == "kubectl");
 }
 
 TEST_CASE("only a later turn with that number lifts its rejection", "[machine_set][channel]") {

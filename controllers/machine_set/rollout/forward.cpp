@@ -20,7 +20,7 @@ using api::RolloutPhase;
 void learn_editor(RolloutState& r) {
   auto* change = r.open_record();
   if (!change || !change->field_manager.empty() || r.s.now - change->start_time > ask_editor_for) return;
-  const auto& editor = r.s.editor;
+  const auto& editor = editor_of_update(r.s, r.revisions);
   if (!editor) return r.plan.queries.push_back(ask_editor(*r.s.set));
   if (editor->manager.empty()) return;
   change->field_manager = editor->manager;
