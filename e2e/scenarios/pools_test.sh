@@ -63,6 +63,10 @@ check "and the Cluster says when that is done" kubectl_admin wait clusters.endst
 blue "$server.99" "$general, {name: storage, replicas: 0}"
 refuses "rollout status fails if an edit doesn't reach the set" "doesn't get its Cluster's edit" \
   plugin rollout status machineset/blue-general --timeout 60s
+kubectl_admin create role sets --verb=get,list --resource=machinesets
+kubectl_admin create rolebinding sets --role=sets --user=sets
+refuses "and gives no verdict to a user who may not read the Cluster" "only its Cluster says" \
+  plugin --as sets rollout status machineset/blue-general --timeout 60s
 blue "$server.1" "$general, {name: storage, replicas: 0}"
 
 refuses "a pool with machines can't be dropped" "replicas: 0" blue "$server.1" "{name: storage, replicas: 0}"

@@ -65,10 +65,12 @@ struct SetAndProgress {
 };
 Result<SetAndProgress> look_at_set(const Session& s, const std::string& name) {
   auto set = s.client.get<api::MachineSet>(s.name_space, name);
-  Ref<api::Cluster> cluster;  // null also if the user may not read it
+  Ref<api::Cluster> cluster;
   if (set && (*set)->metadata.labels.has(api::label::pool)) {
-    const auto read = s.client.get<api::Cluster>(s.name_space, (*set)->spec.cluster_name);
-    if (!read && read.error().code != Code::forbidden && read.error().code != Code::not_found) return reconcile::fail(read.error());
+    auto read = s.client.get<api::Cluster>(s.name_space, (*set)->spec.cluster_name);
+    if (!read && read.error().code == Code::forbidden)
+      read.error().message.insert(0, "only its Cluster says whether the set of a pool has the last edit: ");
+    if (!read && read.error().code != Code::not_found) return reconcile::fail(read.error());
     cluster = read.value_or(nullptr);
     set = s.client.get<api::MachineSet>(s.name_space, name);
   }
