@@ -90,7 +90,16 @@ is_export_harmless() {
     holds 3 answers "$before" kubectl_admin get machinesets -o 'jsonpath={.items[*].metadata.generation}'
 }
 check "its export changes no set" is_export_harmless
-check "delete cluster is interrupted after its first write" stopped_at UPDATE clusters plugin delete cluster blue --yes
+delete_this_version() {
+  kubectl_admin get clusters.endstate.dev blue -o json |
+    jq '{propagationPolicy: "Background", preconditions: (.metadata | {uid, resourceVersion})}' |
+    kubectl_admin delete --raw /apis/endstate.dev/v1alpha1/namespaces/default/clusters/blue -f -
+}
+refuses "a tool's deletion with preconditions is refused" "kubectl endstate delete cluster blue" delete_this_version
+check "delete cluster is interrupted after its first write" stopped_at DELETE clusters plugin delete cluster blue --yes
+refuses "which admits no plain deletion" "kubectl endstate delete cluster blue" kubectl_admin delete clusters.endstate.dev blue --wait=false
+check "and after its second one" stopped_at UPDATE clusters plugin delete cluster blue --yes
+check "the deletion has begun" test -n "$(kubectl_admin get clusters.endstate.dev blue -o 'jsonpath={.metadata.deletionTimestamp}')"
 check "which takes no machine" holds 3 answers '' kubectl_admin get machines,machinesets -o 'jsonpath={..deletionTimestamp}'
 check "delete cluster isn't held by the limit on deletions" plugin delete cluster blue --yes --timeout 120s
 check "and leaves no machine" is_absent kubectl_admin get machines

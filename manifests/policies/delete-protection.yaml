@@ -139,7 +139,8 @@ spec:
   validationActions: [Deny]
 ---
 # A deletion can't be taken back, and a Cluster with pools stands for all their hosts. So a prune or a `kubectl delete -f` is refused.
-# `kubectl endstate delete cluster` names the very version of the object, and annotates it afterwards. Until then, its machines stay.
+# `kubectl endstate delete cluster` announces its deletion by an annotation, and names the very version of the object. The machines stay
+# until it has written Cascading. An announcement that an interrupted command has left admits no prune.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -156,7 +157,8 @@ spec:
   - expression: >-
       size(variables.cluster.?status.?resolved.?occupiedPools.orValue([])) == 0 || has(variables.cluster.metadata.deletionTimestamp) ||
       variables.notes[?'endstate.dev/delete-protection'].orValue('') == 'Cascading' ||
-      (dyn(request.options).?preconditions.?resourceVersion.hasValue() &&
+      (variables.notes[?'endstate.dev/confirm-delete'].orValue('') == 'begin' &&
+      dyn(request.options).?preconditions.?resourceVersion.hasValue() &&
       dyn(request.options).?propagationPolicy.orValue('') == 'Background') ||
       variables.notes[?'endstate.dev/force-delete'].orValue('') != ''
     messageExpression: >-

@@ -71,10 +71,18 @@ bool confirms_deletion(const Session& s, const std::string& name, std::istream& 
   return std::getline(answers, answer) && answer == name;
 }
 
-// The annotations come last, so that no interruption leaves them on a Cluster that lives on. The API server accepts this deletion without
-// them because of its preconditions (policies/delete-protection.yaml), and it wipes nothing by itself.
+// The annotations that let machines go come last, so that no interruption leaves them on a Cluster that lives on. The API server accepts
+// this deletion because of its announcement and its preconditions (policies/delete-protection.yaml), and it wipes nothing by itself.
 Result<void> begin_deletion(const Session& s, const reconcile::ObjectMeta& meta) {
   const auto name = meta.name.str();
+  const auto annotate = [&](Json patch) -> Result<void> {
+    patch["metadata"]["uid"] = meta.uid.str();
+    const auto done = patch_json(s.client, resource_of<api::Cluster>, s.name_space, name, patch);
+    return done || done.error().code == Code::not_found ? Result<void>() : fail(done.error());
+  };
+  constexpr std::string_view announcement = "begin";
+  if (!meta.deleting() && meta.annotations.get(api::annotation::confirm_delete) != announcement)
+    if (auto done = annotate(annotating(api::annotation::confirm_delete, announcement)); !done) return done;
   const auto delete_present = [&]() -> Result<void> {
     const auto present = cluster_if_any(s, name);
     if (!present || !*present) return present ? Result<void>() : fail(present.error());
@@ -87,9 +95,7 @@ Result<void> begin_deletion(const Session& s, const reconcile::ObjectMeta& meta)
   if (!deleted) return deleted;
   auto patch = annotating(api::annotation::delete_protection, api::protection::cascading);
   patch.merge_patch(annotating(api::annotation::confirm_delete, meta.uid.str()));
-  patch["metadata"]["uid"] = meta.uid.str();
-  const auto done = patch_json(s.client, resource_of<api::Cluster>, s.name_space, name, patch);
-  return done || done.error().code == Code::not_found ? Result<void>() : fail(done.error());
+  return annotate(std::move(patch));
 }
 
 Result<Awaited> look_at_deletion(const Session& s, const api::Cluster& deleted) {
