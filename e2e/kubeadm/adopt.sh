@@ -143,17 +143,13 @@ story_one_back() {
 }
 
 # In the place of the story `upgrade`.
-is_released() { kubectl_admin get clusters.endstate.dev prod -o json | jq -e '.status.channel.result == "Complete"'; }
 story_released() {
   publish_images "$newer" && publish "$newer"
   plugin catalog add "$(version_in "$newer")" "${from_this_site[@]}"
-  jq -n --arg me "$(kubectl_admin auth whoami -o 'jsonpath={.status.userInfo.username}')" --arg number "$(version_in "$newer")" \
-    '{apiVersion: "endstate.dev/v1alpha1", kind: "ReleaseChannel", metadata: {name: "stable"}, spec: {waves: [{name: "all",
-    clusterSelector: {}, soakSeconds: 0}], release: {id: "next", author: $me, kubernetesVersion: $number, oneWay: true}}}' |
-    kubectl_admin apply -f -
+  release "id: \"next\", oneWay: true, kubernetesVersion: \"$(version_in "$newer")\""
   kubectl_admin patch clusters.endstate.dev prod --type merge \
     -p '{"metadata": {"annotations": {"endstate.dev/no-backups": "true"}}, "spec": {"channelRef": {"name": "stable"}}}'
-  timed "a release's number upgrades the cluster" patiently 600 is_released
+  timed "a release's number upgrades the cluster" patiently 600 is_released next
   check "its API server" server_is "$newer"
   check "the member's kubelet" node_runs h2 "$newer"
   check "and the worker's" node_runs "$dotted" "$newer"

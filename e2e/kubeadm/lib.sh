@@ -85,6 +85,15 @@ conntrack: {maxPerCore: 0}
 YAML
 }
 
+# release FIELDS: applies the ReleaseChannel `stable`, whose one wave has all subscribers.
+release() {
+  jq -n --arg me "$(kubectl_admin auth whoami -o 'jsonpath={.status.userInfo.username}')" '{apiVersion: "endstate.dev/v1alpha1",
+    kind: "ReleaseChannel", metadata: {name: "stable"}, spec: {release: {author: $me, '"$1"'},
+    waves: [{name: "all", clusterSelector: {}, soakSeconds: 0}]}}' | kubectl_admin apply -f -
+}
+prod_has() { kubectl_admin get clusters.endstate.dev prod -o json | jq -e ".status | $1"; }
+is_released() { prod_has ".channel | .release.id == \"$1\" and .result == \"Complete\""; }
+
 start_world() {
   [[ -n ${E2E_NO_BUILD:-} ]] || hack/build.sh release programs
   e2e/cluster/build.sh kubeadm

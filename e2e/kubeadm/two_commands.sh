@@ -111,14 +111,6 @@ all_run() {
     length > 1 and all(. == $version)'
 }
 merge() { kubectl_admin patch "$1" --type merge -p "$(jq -cn "$2")"; }
-# release FIELDS: applies the ReleaseChannel `stable`, whose one wave has all subscribers.
-release() {
-  jq -n --arg me "$(kubectl_admin auth whoami -o 'jsonpath={.status.userInfo.username}')" '{apiVersion: "endstate.dev/v1alpha1",
-    kind: "ReleaseChannel", metadata: {name: "stable"}, spec: {release: {author: $me, '"$1"'},
-    waves: [{name: "all", clusterSelector: {}, soakSeconds: 0}]}}' | kubectl_admin apply -f -
-}
-prod_has() { kubectl_admin get clusters.endstate.dev prod -o json | jq -e ".status | $1"; }
-is_released() { prod_has ".channel | .release.id == \"$1\" and .result == \"Complete\""; }
 hosted_is_whole() {
   kubectl_admin get pods -l 'endstate.dev/component in (etcd,apiserver)' -o json --request-timeout 10s |
     jq -e --argjson wanted "$((${#members[@]} * 2))" \

@@ -50,6 +50,17 @@ void stored_or_deleted(const View& view, std::string_view, const T* before, cons
       enqueue(cluster->metadata.key());
 }
 
+std::vector<Ref<api::Host>> free_hosts_for_pools(const View& view, const api::Cluster& cluster) {
+  auto hosts = view.list<api::Host>("", cluster.metadata.name_space);
+  std::erase_if(hosts, [&](const auto& host) {
+    const auto selects_it = [&](const auto& pool) {
+      return !pool.host_selector || api::matches(*pool.host_selector, host->metadata.labels);
+    };
+    return host->spec.consumer_ref || std::ranges::none_of(cluster.spec.workers, selects_it);
+  });
+  return hosts;
+}
+
 // Both need all machines or Hosts, so they are read only while a number or a rollout is under way.
 void read_machines(const View& view, TopologySnapshot& s) {
   const auto& cluster = *s.cluster;
@@ -57,14 +68,6 @@ void read_machines(const View& view, TopologySnapshot& s) {
   const auto given = channel::given_number(cluster);
   const auto& number = given.empty() ? cluster.spec.kubernetes_version : given;
   if (number.empty() || (resolved && resolved->kubernetes_version == number && resolved->progress.empty() && !resolved->problem)) return;
-  auto hosts = view.list<api::Host>("");
-  std::erase_if(hosts, [&](const auto& host) {
-    const auto selects_it = [&](const auto& pool) {
-      return !pool.host_selector || api::matches(*pool.host_selector, host->metadata.labels);
-    };
-    return !(host->metadata.name_space == cluster.metadata.name_space) || host->spec.consumer_ref ||
-           std::ranges::none_of(cluster.spec.workers, selects_it);
-  });
   std::vector<Ref<api::Host>> own;
   for (const auto& set : s.sets)
     for (const auto& machine : machines_of(view, *set)) {
@@ -72,7 +75,7 @@ void read_machines(const View& view, TopologySnapshot& s) {
         if (auto host = view.get<api::Host>("", cluster.metadata.name_space, ref->name)) own.push_back(std::move(host));
       note_machine(s, *set, *machine);
     }
-  s.architectures = architectures_of(own.empty() ? hosts : own);
+  s.architectures = architectures_of(own.empty() ? free_hosts_for_pools(view, cluster) : own);
 }
 
 }  // namespace

@@ -46,6 +46,15 @@ Result<void> write_pool_field(Client& client, const StoredPool& pool, const std:
   return done ? Result<void>() : reconcile::fail(done.error());
 }
 
+Result<void> await_set_of_pool(Client& client, const Json& set, const std::function<bool(const Json&)>& has_edit) {
+  const auto name_space = dig_text(set, "metadata.namespace"), name = dig_text(set, "metadata.name");
+  for (const auto end = client.mono() + std::chrono::minutes(1); client.mono() < end; client.sleep(std::chrono::milliseconds(250)))
+    if (const auto now = get_json(client, reconcile::resource_of<v1alpha1::MachineSet>, name_space, name); now && has_edit(*now)) return {};
+  return reconcile::fail(reconcile::Code::unavailable, "the pool's edit is stored, but MachineSet " + name +
+                                                           " doesn't have it yet: `kubectl endstate describe -n " + name_space +
+                                                           " cluster/" + dig_text(set, "spec.clusterName") + "` says why");
+}
+
 Result<void> scale_set(Client& client, const std::string& name_space, const std::string& name, std::int64_t replicas) {
   const auto& resource = reconcile::resource_of<v1alpha1::MachineSet>;
   const auto set = get_json(client, resource, name_space, name);
@@ -53,10 +62,7 @@ Result<void> scale_set(Client& client, const std::string& name_space, const std:
   if (!pool) return reconcile::fail(pool.error());
   if (*pool && (*pool)->written().contains("replicas")) {
     if (auto written = write_pool_field(client, **pool, "replicas", replicas); !written) return written;
-    for (const auto end = client.mono() + std::chrono::minutes(1); client.mono() < end; client.sleep(std::chrono::milliseconds(250)))
-      if (const auto now = get_json(client, resource, name_space, name); now && dig(*now, "spec.replicas") == replicas) return {};
-    return reconcile::fail(reconcile::Code::unavailable, "the pool's size is stored, but MachineSet " + name +
-                                                             " doesn't have it yet: `kubectl endstate describe` of its Cluster says why");
+    return await_set_of_pool(client, *set, [&](const Json& now) { return dig(now, "spec.replicas") == replicas; });
   }
   const auto done = patch_json(client, resource, name_space, name, {{"spec", {{"replicas", replicas}}}});
   return done ? Result<void>() : reconcile::fail(done.error());

@@ -1,5 +1,6 @@
 // A Cluster as JSON has only the spec that was written. These functions give the effective one, and edit its pools.
 #pragma once
+#include <functional>
 #include <optional>
 
 #include "src/kubectl/objects/calls.hpp"
@@ -21,6 +22,8 @@ struct StoredPool {
 Result<std::optional<StoredPool>> pool_of_set(Client& client, const Json& set);
 // A null value removes the field. Fails with Cause::failed_test if the pool has been edited since it was read.
 Result<void> write_pool_field(Client& client, const StoredPool& pool, const std::string& field, const Json& value, bool dry_run = false);
+// Waits until the operator has passed one edit on. status.resolved.writtenPools would also wait for an upgrade of the control plane.
+Result<void> await_set_of_pool(Client& client, const Json& set, const std::function<bool(const Json&)>& has_edit);
 // Writes the size where it is kept: in the set, or in its pool.
 Result<void> scale_set(Client& client, const std::string& name_space, const std::string& name, std::int64_t replicas);
 

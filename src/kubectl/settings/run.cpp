@@ -7,6 +7,7 @@
 #include "reconcile/kube/secret.hpp"
 #include "reconcile/tls/base64.hpp"
 #include "reconcile/transport/url.hpp"
+#include "src/kubectl/client/decision.hpp"
 #include "src/kubectl/hosts/input.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/clusters.hpp"
@@ -14,8 +15,6 @@
 
 namespace endstate::kubectl {
 namespace {
-
-constexpr std::chrono::seconds pool_patience{30};
 
 // The set of a pool may not have the pool's last edit yet.
 Json slots_of(const Json& set, const std::optional<StoredPool>& pool) {
@@ -186,19 +185,6 @@ class SettingsCommand {
     return done ? Result<void>() : reconcile::fail(done.error());
   }
 
-  // Until the operator has passed the edit on, `rollout status` would report the rollout before it.
-  int await_set(const std::string& version) const {
-    for (const auto end = s_.client.mono() + pool_patience; s_.client.mono() < end; s_.client.sleep(std::chrono::milliseconds(250))) {
-      const auto set = get_json(s_.client, reconcile::resource_of<v1alpha1::MachineSet>, s_.name_space, args_.set);
-      if (!set) return s_.fail(set.error());
-      const auto* slot = element_named(dig_items(*set, "spec.template.spec.packages"), slot_);
-      if ((slot != nullptr ? dig_text(*slot, "versionRef.name") : "") == version) return exit_code::good;
-    }
-    return s_.fail("the edit is stored, but the MachineSet doesn't have it yet: kubectl endstate describe -n " + s_.name_space +
-                       " cluster/" + dig_text(set_, "spec.clusterName") + " says why",
-                   exit_code::pending);
-  }
-
   // `version` is what the slot is to have; empty: it is removed.
   int write_slots(const Json& wanted, const std::string& version) const {
     const bool changes = wanted != written_slots();
@@ -208,7 +194,12 @@ class SettingsCommand {
     if (!done) return s_.fail(done.error());
     s_.out << kubectl_name(pool_ ? pool_->cluster : set_) << (changes ? " configured" : " unchanged") << how() << std::flush;
     if (args_.delivery != Delivery::create) return exit_code::good;
-    if (const int code = pool_ ? await_set(version) : exit_code::good; code != exit_code::good) return code;
+    const auto has_edit = [&](const Json& set) {
+      const auto* slot = element_named(dig_items(set, "spec.template.spec.packages"), slot_);
+      return (slot != nullptr ? dig_text(*slot, "versionRef.name") : "") == version;
+    };
+    if (const auto passed_on = pool_ ? await_set_of_pool(s_.client, set_, has_edit) : Result<void>(); !passed_on)
+      return s_.fail(passed_on.error().message, exit_code::pending);
     if (changes) s_.err << "To follow it: kubectl endstate rollout status -n " << s_.name_space << " machineset/" << args_.set << "\n";
     return exit_code::good;
   }
