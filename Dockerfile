@@ -1,12 +1,12 @@
 # endstate-operator: docker build -t endstate/endstate-operator:0.2.0 .
 #
-# The image holds the operator, the plugin (for the console and backups) with tar, gzip, age and rclone, their libraries, and CA certificates: no shell, no package manager. It runs as user 65532.
+# The image holds the operator with Helm, the plugin (for the console and backups) with tar, gzip, age and rclone, their libraries, and CA certificates: no shell, no package manager. It runs as user 65532.
 # `make image` makes the same without a Docker engine.
 FROM debian:12-slim AS build
 WORKDIR /endstate
 COPY . .
 COPY --from=rclone/rclone:1.73.3 /usr/local/bin/rclone /opt/rclone
-RUN hack/setup.sh --packages && hack/build.sh release endstate-operator kubectl-endstate \
+RUN hack/setup.sh --for-image && hack/build.sh release endstate-operator kubectl-endstate \
   && ENDSTATE_RCLONE=/opt/rclone hack/image_root.sh /image build/bin/endstate-operator build/bin/kubectl-endstate
 
 FROM scratch

@@ -16,6 +16,7 @@ build: ## compile the programs into build/bin, and fetch the Helm that `bootstra
 
 up: ## start a Kubernetes control plane, the operator and SIM_HOSTS=200 simulated hosts on this machine
 	@hack/setup.sh --without-helm
+	@e2e/kubernetes/build.sh helm
 	@hack/build.sh release programs
 	@hack/up.sh
 
@@ -122,7 +123,7 @@ bench-load: build ## measure what 100 hosted control planes cost the operator (t
 	@e2e/bench/hosted.sh
 
 image: ## write the operator's container image to build/endstate-operator.tar (an OCI layout; no container engine is needed)
-	@hack/setup.sh --packages
+	@hack/setup.sh --for-image
 	@hack/build.sh release endstate-operator kubectl-endstate
 	@hack/image.sh endstate/endstate-operator:$$(build/bin/endstate-operator --version) build/bin/endstate-operator build/bin/kubectl-endstate >build/endstate-operator.tar
 	@ls -sh build/endstate-operator.tar

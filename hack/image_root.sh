@@ -16,6 +16,7 @@ mkdir -p "$root/usr/local/bin" "$root/etc/ssl/certs" "$root/tmp"
 # `held` are the packages whose code is in the image.
 mapfile -t helpers < <(for program in "$@"; do programs_run_by "$program"; done)
 mapfile -t held < <(packages_of "${helpers[@]}")
+[[ $(basename "$1") != endstate-operator ]] || set -- "$@" "$(helm_brought)"
 for program in "$@" "${helpers[@]}"; do
   [[ -x $program ]] || fail "no program $program"
   ! ldd "$program" 2>/dev/null | grep -F 'not found' || fail "$program misses libraries"

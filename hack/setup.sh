@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# setup.sh [--without-helm | --packages [FILE]]: makes a bare Debian 12 or 13 able to build, test and run endstate. Does nothing if all is
-# there. On a system without apt, it leaves the packages to the user.
+# setup.sh [--without-helm | --for-image | --packages [FILE]]: makes a bare Debian 12 or 13 able to build, test and run endstate.
+# Does nothing if all is there. On a system without apt, it leaves the packages to the user.
 #
 # Debian packages first (hack/packages.txt), then the Kubernetes binaries (e2e/kubernetes/build.sh): those that their projects publish,
 # where they can be had (ENDSTATE_KUBE_URL and ENDSTATE_ETCD_URL name a mirror; empty: never), else conda-forge's if micromamba is
 # installed, else from Go modules; and nothing else.
 # --without-helm: neither Helm nor the test library.
+# --for-image: Helm, but no Kubernetes.
 # --packages: Debian packages alone, which is enough to compile; those of FILE, if one is given.
 set -euo pipefail
 # shellcheck source=hack/lib.sh
@@ -103,7 +104,8 @@ install_packages
 
 case ${1:-} in
   --packages) ;;
+  --for-image) "$ROOT/e2e/kubernetes/build.sh" helm ;;
   --without-helm) "$ROOT/e2e/kubernetes/build.sh" etcd kubernetes ;;
   '') "$ROOT/e2e/kubernetes/build.sh" ;;
-  *) fail "setup.sh [--without-helm | --packages [FILE]], not '$1'" ;;
+  *) fail "setup.sh [--without-helm | --for-image | --packages [FILE]], not '$1'" ;;
 esac

@@ -89,7 +89,9 @@ run_integration() {
 
 # The longest come first, or they would be alone at the end.
 run_scenarios() {
-  local -a scripts=(e2e/scenarios/{rollouts,kubectl,slips,addons,tenancy,analysis,prometheus,repair,trouble,release,channel,chaos}_test.sh)
+  local -a scripts=(
+    e2e/scenarios/{rollouts,kubectl,slips,helm,addons,tenancy,analysis,prometheus,repair,trouble,release,channel,chaos}_test.sh
+  )
   if [[ -n ${ENDSTATE_KUBECONFIG:-} ]]; then
     warn "scenarios need a control plane of their own: not run with ENDSTATE_KUBECONFIG"
     return

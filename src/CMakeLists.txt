@@ -1,5 +1,6 @@
 add_subdirectory(common)
 add_subdirectory(catalog)
+add_subdirectory(helm)
 add_subdirectory(operator)
 add_subdirectory(agent)
 add_subdirectory(fleet)

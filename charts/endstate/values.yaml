@@ -66,10 +66,10 @@ rbac:
   # this.
   aggregateClustersToAdmin: true
 
-# Resources of the operator. The limit is enough for about 30,000 machines (docs/performance.md#sizing).
+# Resources of the operator. 30,000 machines need about 512Mi (docs/performance.md#sizing), and Helm runs in what is left.
 resources:
   requests: {cpu: 50m, memory: 64Mi}
-  limits: {memory: 512Mi}
+  limits: {memory: 2Gi}
 
 # Memory for the objects of all workload clusters together, and of one. A cluster that needs more isn't watched. 0: they follow the
 # operator's memory (docs/operating.md).

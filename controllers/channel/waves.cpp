@@ -10,7 +10,7 @@
 namespace endstate::channel {
 namespace {
 
-using api::ApprovalDecision, api::ChannelResult, api::TurnResult, api::WaveGate;
+using api::ApprovalDecision, api::ChannelResult, api::WaveGate;
 
 api::WaveRecord& own_record(ChannelPass& p, const api::Wave& wave) {
   auto& all = p.record().waves;

@@ -285,7 +285,9 @@ class ClusterStatusWriter {
     status_.class_rollout = class_rollout_of(*s_.cluster, are_settings_rejected, ready && !moving && !is_edit_open(), s_.now);
     set(api::condition::stalled, problem        ? *problem
                                  : has_rejected ? yes(api::reason::addon_rejected, addons_->rejection)
-                                                : no(api::reason::not_stalled));
+                                 : addons_ && !addons_->unconfirmed.empty()
+                                     ? yes(api::reason::addon_deletion_unconfirmed, addons_->unconfirmed)
+                                     : no(api::reason::not_stalled));
     if (deleting()) set(api::condition::deleting, yes(deletion_.reason, deletion_.message));
   }
 

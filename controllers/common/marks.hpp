@@ -7,8 +7,10 @@ namespace endstate {
 // The prefix of the marks of all writes by the add-on loop. The guard recognizes them by it (controllers/guard/loop/disruptive.cpp).
 inline constexpr std::string_view addon_mark = "addon/";
 inline constexpr std::string_view meta_addon_mark = "meta-addon/";  // the same, for an add-on of the meta cluster itself
-// The same for the requests to a BMC that undo what a permitted operation has left behind: its boot override, and its host's power being
-// off.
+// The end of the mark with which that loop deletes a pod that isn't Ready, and that its StatefulSet would never replace.
+inline constexpr std::string_view stuck_pod_mark = "stuck pod";
+// The same prefix for the requests to a BMC that undo what a permitted operation has left behind: its boot override, and its host's power
+// being off.
 inline constexpr std::string_view power_back_mark = "power back/";
 // The same for the patches that stop and resume the replacement of a control plane's pods, which had its permit.
 inline constexpr std::string_view standstill_mark = "standstill/";

@@ -1,5 +1,6 @@
 #include "controllers/model/addons.hpp"
 
+#include "apis/v1alpha1/names.hpp"
 #include "reconcile/json/encode.hpp"
 
 namespace endstate::addons {
@@ -10,7 +11,9 @@ std::string revision_of(const v1alpha1::ClusterAddon& addon) {
                                                                      .values = addon.values,
                                                                      .version_ref = addon.version_ref,
                                                                      .take_ownership = addon.take_ownership,
-                                                                     .attempt = addon.attempt}));
+                                                                     .attempt = addon.attempt,
+                                                                     .chart_values = addon.chart_values,
+                                                                     .secret_ref = addon.secret_ref}));
 }
 
 bool follows_channel(const v1alpha1::Cluster& cluster) {
@@ -51,7 +54,23 @@ const v1alpha1::PackageSlot* lacking_addon(const v1alpha1::Cluster& cluster, con
 std::string rejection_text(const v1alpha1::AddonRollout& rollout) {
   if (!rollout.rejected) return {};
   return "add-on " + rollout.name.str() + " failed with " + version_of(*rollout.rejected).str() +
-         (rollout.last_good ? ", and is rolled back to " + version_of(*rollout.last_good).str() : "") + ": " + rollout.message.str();
+         (rollout.last_good               ? ", and is rolled back to " + version_of(*rollout.last_good).str()
+          : rollout.left_for_good.empty() ? ""
+                                          : ", which is irreversible and stays") +
+         ": " + rollout.message.str();
+}
+
+// endstate 0.2 read the Secrets of all AddonVersions in endstate-system, and gave a rollout no start time.
+std::vector<reconcile::Text> versions_with_system_secret(const v1alpha1::Cluster& cluster, std::string_view addon) {
+  const auto* status = entry_named(cluster.status.addons, addon);
+  if (status == nullptr || !status->rollout || cluster.metadata.name_space == v1alpha1::system_namespace) return {};
+  const auto* past = entry_named(cluster.status.control_plane.addon_rollouts, addon);
+  const auto last_good = past != nullptr && past->last_good ? version_of(*past->last_good) : reconcile::Text();
+  auto out = status->system_secrets;
+  if (status->rollout->start_time == reconcile::WallTime{}) out = {status->rollout->version, last_good};
+  out.erase(std::unique(out.begin(), out.end()), out.end());
+  std::erase_if(out, [&](const auto& name) { return name.empty() || (name != last_good && name != version_in_force(cluster, addon)); });
+  return out;
 }
 
 bool has_workload(const v1alpha1::Cluster& cluster, std::string_view addon, std::string_view name) {

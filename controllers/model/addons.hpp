@@ -43,10 +43,14 @@ bool has_addon(const v1alpha1::Cluster& cluster, const v1alpha1::PackageSlot& sl
 // Returns the first of these that the Cluster follows and doesn't have yet, or null.
 const v1alpha1::PackageSlot* lacking_addon(const v1alpha1::Cluster& cluster, const std::vector<v1alpha1::PackageSlot>& release);
 
+// Returns those versions of the add-on whose Secret the Cluster may go on reading outside of its own namespace.
+std::vector<reconcile::Text> versions_with_system_secret(const v1alpha1::Cluster& cluster, std::string_view addon);
+
 // These objects are never deleted, because that would delete other people's objects and data, too.
 inline bool holds_data(std::string_view kind) {
   return kind == "Namespace" || kind == "CustomResourceDefinition" || kind == "PersistentVolumeClaim" || kind == "PersistentVolume";
 }
+inline bool stays(const v1alpha1::AddonObject& o) { return holds_data(o.kind.view()) || o.kept.value_or(false); }
 inline std::string text_of(const v1alpha1::AddonObject& o) {
   return o.kind.str() + " " + (o.name_space.empty() ? "" : o.name_space.str() + "/") + o.name.str();
 }

@@ -6,9 +6,17 @@ balancer_range=$net.210-$net.215
 create_flags=(--local-storage --load-balancer "$balancer_range" --load-balancer-chart "$cache/metallb-chart.tgz")
 metallb=(addon add metallb --chart "$cache/metallb-chart.tgz" --registry "$registry" --cluster prod --timeout 280s)
 
+helm_prod() { on_site "$(helm_binary)" --kubeconfig "$RUN_DIR/prod.kubeconfig" --namespace metallb-system "$@"; }
+metallb_pods() { kubectl_prod -n metallb-system get pods -o 'jsonpath={.items[*].metadata.uid}'; }
 add_addons() {
+  local pods
   check "it gets volumes" plugin addon add local-path --registry "$registry" --cluster prod --timeout 280s
-  check "and load balancers" plugin "${metallb[@]}" --addresses "$balancer_range"
+  check "and MetalLB, by plain Helm" helm_prod install metallb "$cache/metallb-chart.tgz" --create-namespace --wait --timeout 280s \
+    --set "speaker.frr.enabled=false,speaker.image.repository=$registry/metallb/speaker" \
+    --set "controller.image.repository=$registry/metallb/controller"
+  pods=$(metallb_pods)
+  check "which endstate takes over" plugin "${metallb[@]}" --addresses "$balancer_range" --take-ownership
+  check "without a new pod" answers "$pods" metallb_pods
 }
 publish_metallb() {
   local name
@@ -38,8 +46,14 @@ story_addons() {
   start_prober -fs --noproxy '*' "$(balancer_url)"
   refuses "a broken version of MetalLB is rolled back" "is rolled back to metallb-0.15.2" \
     plugin "${metallb[@]}" --addresses "$balancer_range" --set speaker.image.tag=none
+  check "and its image is named" cluster_is prod \
+    '.controlPlane.addonRollouts[] | select(.name == "metallb").message | contains("speaker:none")'
   check "its pods run again" kubectl_prod -n metallb-system rollout status daemonset/metallb-speaker --timeout 5s
   check "and the address has answered meanwhile" gap_is_below 30
   say "$(<"$RUN_DIR/gap")"
   check "the good version is wanted again" plugin "${metallb[@]}" --addresses "$balancer_range"
+  timed "its controller gets other values" plugin "${metallb[@]}" --set controller.logLevel=warn
+  check "it is given back to Helm" plugin addon remove metallb --cluster prod --orphan --timeout 60s
+  timed "which changes them again" helm_prod upgrade metallb "$cache/metallb-chart.tgz" --reuse-values --set controller.logLevel=info --wait
+  check "and endstate takes it once more" plugin "${metallb[@]}" --set controller.logLevel=info --take-ownership
 }

@@ -49,7 +49,7 @@ YAML
 # With a CRD of 400 kB, an object of that kind, a role, a Secret, and what only Kubernetes' own reading of YAML gets right.
 make_chart() {
   echo '{apiVersion: v2, name: shop, version: 1.0.0}' >"$work/chart/Chart.yaml"
-  echo '{greeting: hello, replicas: 0, password: hush-hush, hook: false}' >"$work/chart/values.yaml"
+  echo '{greeting: hello, replicas: 0, password: default}' >"$work/chart/values.yaml"
   echo '{"properties": {"replicas": {"type": "integer"}}}' >"$work/chart/values.schema.json"
   jq -n '{apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata: {name: "tills.example.com"},
     spec: {group: "example.com", scope: "Namespaced", names: {kind: "Till", plural: "tills"}, versions: [{name: "v1", served: true,
@@ -72,10 +72,6 @@ spec:
   template:
     metadata: {labels: {app: shop}}
     spec: {containers: [{name: shop, image: endstate.invalid/shop}], volumes: [{name: key, secret: {secretName: shop, defaultMode: 0400}}]}
-{{ if .Values.hook }}
----
-{apiVersion: batch/v1, kind: Job, metadata: {name: migrate, annotations: {helm.sh/hook: pre-upgrade}}}
-{{ end }}
 YAML
 }
 add() { endstate addon add shop --chart "$work/chart" --timeout 60s "$@"; }
@@ -83,34 +79,36 @@ add() { endstate addon add shop --chart "$work/chart" --timeout 60s "$@"; }
 story_bad_input() {
   refuses "a chart that doesn't render" "greet!" add --set greeting=null
   refuses "values against its schema" "replicas" add --set replicas=many
-  refuses "a hook, by name" "Job migrate (pre-upgrade)" add --set hook=true
-  check "which can be left out" prints "left out: Job migrate" add --set hook=true --skip-hooks --dry-run=server
   head -c 900000 /dev/urandom | base64 -w 0 |
     jq -R '{apiVersion: "v1", kind: "ConfigMap", metadata: {name: "a"}, data: {a: .}}' >"$work/large.json"
   refuses "an add-on above the stated size" "750 kB" endstate addon add large --manifests "$work/large.json"
+  head -c 1200000 /dev/urandom >"$work/chart/noise"
+  refuses "a chart, too" "may have 1087 kB" add
+  rm "$work/chart/noise"
   printf '{apiVersion: v1, kind: ConfigMap, metadata: {name: %s}}\r---\r' first second >"$work/old-mac.yaml"
   check "lines that end with CR lose no object" prints "name: second" endstate addon add note --manifests "$work/old-mac.yaml" -o yaml
   refuses "values that local-path would ignore" "takes no --values" endstate addon add local-path --set default=false
   refuses "a mistyped Cluster" "there is no Cluster egde" add --cluster egde
-  refuses "Secrets aren't printed" "--secrets-out" add -o yaml
+  refuses "Secrets aren't printed" "--secrets-out" add --set password=hush-hush -o yaml
   check "none of them has stored a version" is_absent meta get addonversions
 }
 
 story_from_git() {
-  add -o yaml --version-name shop-1 --secrets-out "$work/secret.yaml" >"$work/shop-1.yaml"
+  add --set password=hush-hush -o yaml --version-name shop-1 --secrets-out "$work/secret.yaml" >"$work/shop-1.yaml"
   check "a version is applied from a file" meta apply -f "$work/shop-1.yaml" -f "$work/secret.yaml"
-  check "and again by the command" prints "shop-1 unchanged" add --version-name shop-1
+  check "and again by the command" prints "shop-1 unchanged" add --set password=hush-hush --version-name shop-1
   refuses "but not with another password" "keeps the Secrets" add --version-name shop-1 --set password=other
-  check "a stored version is still printed for Git" prints "kind: AddonVersion" add --version-name shop-1 --cluster edge -o yaml
+  add --version-name shop-plain
+  check "a stored version is still printed for Git" prints "kind: AddonVersion" add --version-name shop-plain --cluster edge -o yaml
   meta create secret generic addon-shop-0 --from-literal left=over
-  refuses "a Secret without its version isn't used" "addon-shop-0 is left" add --version-name shop-0
+  refuses "a Secret without its version isn't used" "addon-shop-0 is left" add --set password=other --version-name shop-0
   refuses "it is immutable" "immutable" edit addonversion/shop-1 '{spec: {version: "2"}}'
   edge create namespace shop && edge -n shop create configmap shop --from-literal greeting=theirs
   edge -n shop annotate configmap shop meta.helm.sh/release-name=old
   edit clusters.endstate.dev/edge '{spec: {addons: [{name: "shop", versionRef: {name: "shop-1"}, progressDeadlineSeconds: 10}]}}'
   check "a cluster that has given no rights says how to" within 30 says edge AddonFailed "addon rights"
   endstate addon rights | tee "$work/rights.yaml" | edge apply --server-side --force-conflicts -f -
-  check "an object of Helm isn't taken" within 40 says edge AddonFailed "belongs to the Helm release old"
+  check "an object of Helm isn't taken" within 40 says edge AddonFailed "takeOwnership"
   check "and nothing else is applied" is_absent edge -n shop get deployments
   check "until that is asked for" endstate addon set shop-1 --cluster edge --take-ownership --timeout 60s
   check "then the cluster has it" greets edge hello
@@ -126,7 +124,7 @@ freeze() {
     schedules: [{name: always, type: Deny, cron: "* * * * *", durationSeconds: 3600, timeZone: UTC, operations: [ControlPlaneUpdate]}]}}'
 }
 story_rollback() {
-  add --version-name shop-bad --set replicas=1 --set greeting=broken
+  add --version-name shop-bad --set replicas=1 --set greeting=broken --set password=hush-hush
   check "diff shows the objects that would change" prints "~ Deployment shop/shop spec.replicas: 0 -> 1" endstate diff -f - < <(
     meta get clusters.endstate.dev edge -o json |
       jq '{apiVersion, kind, metadata: {name: "edge"}, spec} | .spec.addons[0].versionRef.name = "shop-bad"'
@@ -282,6 +280,14 @@ story_secrets() {
   check "the API server's refusal of it names its key" within 40 says edge AddonFailed "stringData.password is no text"
   lacks_it() { ! grep -F 18273645 <(meta get clusters.endstate.dev,events -o json) "$RUN_DIR/operator.log"; }
   check "and no status, event or log has its value" lacks_it
+  kubectl_admin create secret generic edge --from-file "value=$work/edge"
+  kubectl_admin apply -f - <<<'{apiVersion: endstate.dev/v1alpha1, kind: Cluster, metadata: {name: curious},
+    spec: {controlPlane: {type: External, kubeconfigSecret: {name: edge}}, addons: [{name: shop, versionRef: {name: shop-1}}]}}'
+  is_curious() { kubectl_admin get clusters.endstate.dev curious -o json | jq -e ".status.addons[0] | $1"; }
+  check "naming a version gives another namespace none of its Secrets" within 30 is_curious \
+    '.message // "" | startswith("waits for the Secret default/addon-shop-1")'
+  "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" addon set shop-1 --cluster curious --wait=false
+  check "but somebody who may read them passes them on" within 40 is_curious '.state == "Applied"'
 }
 
 down >/dev/null 2>&1

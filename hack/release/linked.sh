@@ -62,7 +62,7 @@ programs_run_by() {
 }
 # Those of the plugin's that a workstation may lack.
 programs_brought() { printf '%s\n' "$sysroot"/usr/bin/{age,age-keygen} "$("$ROOT/hack/rclone.sh")"; }
-# Only workstations need it.
+# Workstations and the operator need it.
 helm_brought() { if [[ -z $sysroot ]]; then helm_binary; else printf '%s' "$ROOT/.cache/kubernetes/bin/$target_arch/helm"; fi; }
 
 # packages_of FILE...: the Debian packages that these files belong to. /lib is a link to /usr/lib by now, and a package may say either.

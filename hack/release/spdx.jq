@@ -47,6 +47,6 @@ def helm: go_program("helm"; "helm.sh/helm/v3"; $helm; "Apache-2.0");
       {spdxElementId: .SPDXID, relationshipType: "STATIC_LINK", relatedSpdxElement: preact.SPDXID}] +
     [$artifacts[] | select(.name | endswith(".oci.tar")) |
       {spdxElementId: .SPDXID, relationshipType: "CONTAINS", relatedSpdxElement: own_rclone.SPDXID}] +
-    [$artifacts[] | select(.name | test("^kubectl-endstate|toolbox")) |
+    [$artifacts[] | select(.name | test("^kubectl-endstate|oci.tar$")) |
       {spdxElementId: .SPDXID, relationshipType: "CONTAINS", relatedSpdxElement: helm.SPDXID}] +
     [$relations | lines[] | split("\t") | {spdxElementId: (.[0] | id), relationshipType: .[1], relatedSpdxElement: (.[2] | id)}])}

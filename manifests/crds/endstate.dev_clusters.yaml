@@ -1401,6 +1401,33 @@ spec:
                           type: string
                           maxLength: 1024
                         maxProperties: 32
+                      chartValues:
+                        description: "chartValues holds this cluster's values for the add-on's Helm chart, as YAML."
+                        type: string
+                        maxLength: 65536
+                      secretRef:
+                        description: "secretRef refers to a Secret in the Cluster's namespace, whose key values.yaml holds further values for the chart. It is read when a rollout begins."
+                        type: object
+                        properties:
+                          name:
+                            description: name is the name of the object that is referred to.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                        required:
+                          - name
+                      confirmDeletion:
+                        description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them."
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 384
+                        maxItems: 1000
+                        x-kubernetes-list-type: atomic
+                      orphan:
+                        description: orphan says that the objects and the Helm release stay when enabled becomes false. Defaults to false.
+                        type: boolean
                       versionRef:
                         description: versionRef refers to the AddonVersion that the cluster should have. It replaces an add-on of the same name in the ClusterPackageVersion.
                         type: object
@@ -1426,7 +1453,7 @@ spec:
                         minimum: 10
                         maximum: 86400
                       attempt:
-                        description: attempt is a number. Raising it tries an AddonVersion again that was rolled back.
+                        description: attempt is a number. Raising it rolls the AddonVersion out again, also after a rollback.
                         type: integer
                         format: int64
                         minimum: 1
@@ -1878,6 +1905,33 @@ spec:
                               type: string
                               maxLength: 1024
                             maxProperties: 32
+                          chartValues:
+                            description: "chartValues holds this cluster's values for the add-on's Helm chart, as YAML."
+                            type: string
+                            maxLength: 65536
+                          secretRef:
+                            description: "secretRef refers to a Secret in the Cluster's namespace, whose key values.yaml holds further values for the chart. It is read when a rollout begins."
+                            type: object
+                            properties:
+                              name:
+                                description: name is the name of the object that is referred to.
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                            required:
+                              - name
+                          confirmDeletion:
+                            description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them."
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 384
+                            maxItems: 1000
+                            x-kubernetes-list-type: atomic
+                          orphan:
+                            description: orphan says that the objects and the Helm release stay when enabled becomes false. Defaults to false.
+                            type: boolean
                           versionRef:
                             description: versionRef refers to the AddonVersion that the cluster should have. It replaces an add-on of the same name in the ClusterPackageVersion.
                             type: object
@@ -1903,7 +1957,7 @@ spec:
                             minimum: 10
                             maximum: 86400
                           attempt:
-                            description: attempt is a number. Raising it tries an AddonVersion again that was rolled back.
+                            description: attempt is a number. Raising it rolls the AddonVersion out again, also after a rollback.
                             type: integer
                             format: int64
                             minimum: 1
@@ -1950,6 +2004,33 @@ spec:
                                   type: string
                                   maxLength: 1024
                                 maxProperties: 32
+                              chartValues:
+                                description: "chartValues holds this cluster's values for the add-on's Helm chart, as YAML."
+                                type: string
+                                maxLength: 65536
+                              secretRef:
+                                description: "secretRef refers to a Secret in the Cluster's namespace, whose key values.yaml holds further values for the chart. It is read when a rollout begins."
+                                type: object
+                                properties:
+                                  name:
+                                    description: name is the name of the object that is referred to.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 253
+                                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                                required:
+                                  - name
+                              confirmDeletion:
+                                description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them."
+                                type: array
+                                items:
+                                  type: string
+                                  maxLength: 384
+                                maxItems: 1000
+                                x-kubernetes-list-type: atomic
+                              orphan:
+                                description: orphan says that the objects and the Helm release stay when enabled becomes false. Defaults to false.
+                                type: boolean
                               versionRef:
                                 description: versionRef refers to the AddonVersion that the cluster should have. It replaces an add-on of the same name in the ClusterPackageVersion.
                                 type: object
@@ -1975,7 +2056,7 @@ spec:
                                 minimum: 10
                                 maximum: 86400
                               attempt:
-                                description: attempt is a number. Raising it tries an AddonVersion again that was rolled back.
+                                description: attempt is a number. Raising it rolls the AddonVersion out again, also after a rollback.
                                 type: integer
                                 format: int64
                                 minimum: 1
@@ -2005,6 +2086,33 @@ spec:
                                   type: string
                                   maxLength: 1024
                                 maxProperties: 32
+                              chartValues:
+                                description: "chartValues holds this cluster's values for the add-on's Helm chart, as YAML."
+                                type: string
+                                maxLength: 65536
+                              secretRef:
+                                description: "secretRef refers to a Secret in the Cluster's namespace, whose key values.yaml holds further values for the chart. It is read when a rollout begins."
+                                type: object
+                                properties:
+                                  name:
+                                    description: name is the name of the object that is referred to.
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 253
+                                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                                required:
+                                  - name
+                              confirmDeletion:
+                                description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them."
+                                type: array
+                                items:
+                                  type: string
+                                  maxLength: 384
+                                maxItems: 1000
+                                x-kubernetes-list-type: atomic
+                              orphan:
+                                description: orphan says that the objects and the Helm release stay when enabled becomes false. Defaults to false.
+                                type: boolean
                               versionRef:
                                 description: versionRef refers to the AddonVersion that the cluster should have. It replaces an add-on of the same name in the ClusterPackageVersion.
                                 type: object
@@ -2030,7 +2138,7 @@ spec:
                                 minimum: 10
                                 maximum: 86400
                               attempt:
-                                description: attempt is a number. Raising it tries an AddonVersion again that was rolled back.
+                                description: attempt is a number. Raising it rolls the AddonVersion out again, also after a rollback.
                                 type: integer
                                 format: int64
                                 minimum: 1
@@ -2048,6 +2156,14 @@ spec:
                             description: message is a human-readable explanation of the failure.
                             type: string
                             maxLength: 512
+                          leftForGood:
+                            description: leftForGood lists the last AddonVersions that an irreversible one has replaced.
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 253
+                            maxItems: 8
+                            x-kubernetes-list-type: atomic
                         required:
                           - name
                       maxItems: 16
@@ -2481,12 +2597,15 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 253
+                            kept:
+                              description: kept says that the object stays when the add-on no longer has it.
+                              type: boolean
                           required:
                             - apiVersion
                             - kind
                             - resource
                             - name
-                        maxItems: 128
+                        maxItems: 1000
                         x-kubernetes-list-type: atomic
                       packageVersion:
                         description: packageVersion is the ClusterPackageVersion that this status is about.
@@ -2531,14 +2650,64 @@ spec:
                             description: "progressTime is the time from which the deadline counts. It is empty while the cluster is paused or can't be reached."
                             type: string
                             format: date-time
+                          startTime:
+                            description: startTime is the time at which the rollout was first seen.
+                            type: string
+                            format: date-time
+                          admitted:
+                            description: admitted says that what the version deletes was checked. Nothing is changed before that.
+                            type: boolean
+                          irreversible:
+                            description: "irreversible says that the version was admitted, and can't be rolled back."
+                            type: boolean
+                          restarts:
+                            description: restarts lists the workloads that are restarted because a ConfigMap or Secret of theirs changes.
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 384
+                            maxItems: 1000
+                            x-kubernetes-list-type: atomic
                           daemonSets:
                             description: daemonSets lists the DaemonSets that had nodes with the last good version, as NAMESPACE/NAME.
                             type: array
                             items:
                               type: string
                               maxLength: 317
-                            maxItems: 128
+                            maxItems: 1000
                             x-kubernetes-list-type: atomic
+                      release:
+                        description: release identifies its Helm release. It is set while Helm manages the objects.
+                        type: object
+                        properties:
+                          namespace:
+                            description: namespace is the namespace of the release.
+                            type: string
+                            maxLength: 63
+                          interrupted:
+                            description: "interrupted is the number of a revision that Helm began and didn't end. Until there is another one, the objects may differ from the earlier revisions."
+                            type: integer
+                            format: int64
+                            minimum: 0
+                          skipHooks:
+                            description: "skipHooks says that its chart's hooks aren't run, also when it is removed."
+                            type: boolean
+                      unconfirmed:
+                        description: "unconfirmed lists the objects whose deletion the change waits for: see spec.addons[].confirmDeletion."
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 384
+                        maxItems: 1000
+                        x-kubernetes-list-type: atomic
+                      systemSecrets:
+                        description: systemSecrets lists the AddonVersions whose Secret is read in endstate-system, because the cluster had them with endstate 0.2.
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 253
+                        maxItems: 2
+                        x-kubernetes-list-type: atomic
                     required:
                       - name
                       - state
@@ -2956,7 +3125,7 @@ spec:
                           items:
                             description: ClusterAddon holds the settings of one add-on in one cluster.
                             type: object
-                            maxProperties: 8
+                            maxProperties: 12
                             x-kubernetes-preserve-unknown-fields: true
                             x-kubernetes-map-type: atomic
                           maxItems: 4

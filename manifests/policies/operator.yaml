@@ -15,10 +15,8 @@ spec:
   matchConditions:
   - name: operator-only
     expression: "request.userInfo.username == 'system:serviceaccount:endstate-system:endstate-operator'"
-  - name: not-of-add-ons  # in a cluster that has given it the rights of `kubectl endstate addon rights`
-    expression: >-
-      !(object == null ? oldObject : object).metadata.?labels[?'endstate.dev/addon'].hasValue() ||
-      !authorizer.group('rbac.authorization.k8s.io').resource('clusterroles').check('escalate').allowed()
+  - name: without-add-ons  # with `kubectl endstate addon rights` it has all rights, and a chart's hooks have no label that would tell them
+    expression: "!authorizer.group('rbac.authorization.k8s.io').resource('clusterroles').check('escalate').allowed()"
   variables:
   - name: name
     expression: "object == null ? oldObject.metadata.name : object.metadata.name"
@@ -70,10 +68,8 @@ spec:
   matchConditions:
   - name: operator-only
     expression: "request.userInfo.username == 'system:serviceaccount:endstate-system:endstate-operator'"
-  - name: not-of-add-ons
-    expression: >-
-      !(object == null ? oldObject : object).metadata.?labels[?'endstate.dev/addon'].hasValue() ||
-      !authorizer.group('rbac.authorization.k8s.io').resource('clusterroles').check('escalate').allowed()
+  - name: without-add-ons
+    expression: "!authorizer.group('rbac.authorization.k8s.io').resource('clusterroles').check('escalate').allowed()"
   variables:
   - name: secret
     expression: "object == null ? oldObject : object"

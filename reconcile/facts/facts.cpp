@@ -52,7 +52,7 @@ std::vector<const Query*> within_bounds(const std::vector<Query>& queries) {
   std::vector<const Query*> out;
   std::size_t lists = 0;
   for (const auto& q : queries) {
-    const bool list = !q.http && q.resource && q.name.empty() && q.body.empty();
+    const bool list = !q.http && q.resource && q.name.empty() && q.body.empty() && !q.keep;
     if (out.size() < max_queries && (!list || lists++ < max_lists)) out.push_back(&q);
   }
   return out;

@@ -13,8 +13,8 @@ namespace reconcile {
 
 class HttpLogins;  // logins.hpp
 
-constexpr std::size_t max_queries = 32, max_lists = 8;  // for one plan; further queries are ignored
-constexpr std::size_t max_fact = 4u << 20;              // bytes; a longer answer is Code::invalid
+constexpr std::size_t max_queries = 160, max_lists = 8;  // for one plan; further queries are ignored
+constexpr std::size_t max_fact = 4u << 20;               // bytes; a longer answer is Code::invalid
 
 using Facts = std::map<std::string, Fact, std::less<>>;
 

@@ -149,19 +149,19 @@ TEST_CASE("facts: the token and the CA are read at each use, and no error contai
   CHECK(refused.body.error().message == "connection refused");
 }
 
-TEST_CASE("facts: a plan has at most 32 queries, 8 of them lists", "[facts]") {
+TEST_CASE("facts: a plan has at most 160 queries, 8 of them lists", "[facts]") {
   World w;
   std::vector<Query> queries;
   for (int i = 0; i < 10; ++i)
     queries.push_back({.id = "list" + std::to_string(i), .resource = &resource_of<ConfigMap>, .name_space = "ns"});
-  for (int i = 0; i < 40; ++i) queries.push_back(query("h" + std::to_string(i), {.url = "http://x/" + std::to_string(i)}));
+  for (int i = 0; i < 200; ++i) queries.push_back(query("h" + std::to_string(i), {.url = "http://x/" + std::to_string(i)}));
   int lists = 0;
   w.env.on_send = [&](const Call& c) { lists += c.verb == Verb::list; };
   const auto handle = ask_facts(w.env, w.pool, queries, w.facts, [] {});
   ask_http(w.env, queries, w.facts, w.pending, [] {});
   w.world.run_for(1s);
   CHECK(lists == 8);
-  CHECK(w.seen.size() == 24);
+  CHECK(w.seen.size() == 152);
 }
 
 namespace {

@@ -44,8 +44,8 @@ StatusWrite new_status(const Kind& kind, const ObjectMeta& meta, const Status& s
 }
 
 // A question about something that no cache holds. The runtime answers it for this key by one GET, LIST or HTTP request, and passes the
-// answer to the next observe. A plan may have at most 32 queries (16 checks, 8 probes, 8 of its own). At most 8 of them may be lists,
-// because each of these may have 4 MiB.
+// answer to the next observe. A plan may have at most 160 queries. At most 8 of them may be lists without `keep`, because each of these
+// may have 4 MiB.
 struct Query {
   std::string id{};  // chosen by the plan
   std::string cluster{};
@@ -86,7 +86,7 @@ struct Memory {  // what is known of one key beyond its object; dropped with the
   std::vector<Outcome> failures;   // of the last pass
   std::optional<Refused> refused;  // the guard's last refusal, until it grants a permit or retry_after is over
   MonoTime refused_at{};
-  std::map<std::string, MonoTime, std::less<>> done;  // marks of actions that succeeded, with the last time; the newest 2,048
+  std::map<std::string, MonoTime, std::less<>> done;  // marks of actions that succeeded, with the last time; the newest 4,096
 };
 
 struct EventNote {  // events.k8s.io/v1 Event about the loop's object

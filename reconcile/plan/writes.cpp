@@ -64,7 +64,7 @@ Verb Action::verb() const {
                          [](const write::Apply&) { return Verb::apply; }, [](const write::ApplyStatus&) { return Verb::apply; },
                          [](const write::Patch&) { return Verb::merge_patch; }, [](const write::PatchSteps&) { return Verb::json_patch; },
                          [](const write::Evict&) { return Verb::create; }, [](const write::Delete&) { return Verb::remove; },
-                         [](const write::HttpRequest&) { return Verb::create; }},
+                         [](const write::HttpRequest&) { return Verb::create; }, [](const write::Start&) { return Verb::create; }},
                     operation);
 }
 
@@ -85,14 +85,15 @@ std::string encode_status(const Kind& kind, const Key& key, std::string_view uid
 
 std::string encode_body(const Action& a, std::string_view uid, std::string_view version) {
   const auto object = [&](const Value& value) { return value.object(api_version(*a.kind->resource), a.kind->resource->kind); };
-  return std::visit(Each{[&](const write::Create& o) { return object(o.object); }, [&](const write::Update& o) { return object(o.object); },
-                         [&](const write::Apply& o) { return object(o.object); },
-                         [&](const write::ApplyStatus& o) { return encode_status(*a.kind, a.key(), a.uid, a.resource_version, o.status); },
-                         [&](const write::Patch& o) { return with_preconditions(o.changes, uid, version).json(a.kind->type); },
-                         [&](const write::PatchSteps& o) { return with_tests(o.steps, uid, version); },
-                         [&](const write::Evict& o) { return encode_eviction(a.key(), o.pod_uid); },
-                         [&](const write::Delete&) { return std::string(); }, [&](const write::HttpRequest& o) { return o.body; }},
-                    a.operation);
+  return std::visit(
+      Each{[&](const write::Create& o) { return object(o.object); }, [&](const write::Update& o) { return object(o.object); },
+           [&](const write::Apply& o) { return object(o.object); },
+           [&](const write::ApplyStatus& o) { return encode_status(*a.kind, a.key(), a.uid, a.resource_version, o.status); },
+           [&](const write::Patch& o) { return with_preconditions(o.changes, uid, version).json(a.kind->type); },
+           [&](const write::PatchSteps& o) { return with_tests(o.steps, uid, version); },
+           [&](const write::Evict& o) { return encode_eviction(a.key(), o.pod_uid); }, [&](const write::Delete&) { return std::string(); },
+           [&](const write::HttpRequest& o) { return o.body; }, [&](const write::Start&) { return std::string(); }},
+      a.operation);
 }
 std::string encode_body(const Action& a) { return encode_body(a, {}, {}); }
 

@@ -5,6 +5,7 @@
 //
 // Preconditions are Action::uid and resource_version. Each operation below says how they are sent.
 #pragma once
+#include <any>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -65,7 +66,13 @@ struct HttpRequest {
   std::string if_match{};  // an ETag, or empty
 };
 
-using Operation = std::variant<Create, Update, Apply, ApplyStatus, Patch, PatchSteps, Evict, Delete, HttpRequest>;
+// Starts work that outlasts the pass, such as another program. `task` has a type of the program (ActorOptions::start), which also tells
+// its loop what has become of it, and ends it with the leadership.
+struct Start {
+  std::any task{};
+};
+
+using Operation = std::variant<Create, Update, Apply, ApplyStatus, Patch, PatchSteps, Evict, Delete, HttpRequest, Start>;
 
 }  // namespace write
 

@@ -74,6 +74,7 @@ struct ActorOptions {
   // Makes the body of an action with `secret_request` from the Secrets that it named (whole objects, as the API sent them). Called on a
   // worker. Its errors must not contain secrets. Null: such an action fails.
   std::function<Result<std::string>(const Value& what, const std::vector<std::string>& secrets, WallTime now)> make{};
+  std::function<Result<void>(const Action&)> start{};  // carries out a write::Start, and returns at once; null: such an action fails
   // `rests` returns until when the API server of a connection gets no calls, because it asked to wait; null: never. `asked_to_rest` is
   // called when it asks for that; may be null. `reachable` returns whether it can be reached; null: always.
   std::function<std::optional<MonoTime>(const std::string& cluster)> rests{};

@@ -179,6 +179,7 @@ struct Manager::Impl {
               {.lease = shared.options.lease,
                .disruptive = shared.options.disruptive,
                .make = shared.options.make,
+               .start = shared.options.start,
                .rests = [this](const std::string& cluster) { return std::max(turns.rests(cluster), fences.rests(cluster)); },
                .asked_to_rest = [this](const std::string& cluster, MonoTime until) { turns.asked_to_rest(cluster, until); },
                .reachable = [this](const std::string& cluster) { return connections.state(cluster).reachable != ConditionStatus::false_; },

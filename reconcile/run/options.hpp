@@ -32,6 +32,7 @@ struct ManagerOptions {
   std::vector<Source> also_watch{};                 // what the guard reads; changes enqueue nothing
   std::function<bool(const Action&)> disruptive{};  // says which writes need a permit (act.hpp); null: none
   std::function<Result<std::string>(const Value&, const std::vector<std::string>&, WallTime)> make{};  // as ActorOptions::make
+  std::function<Result<void>(const Action&)> start{};                                                  // as ActorOptions::start
   Following follow{};
   // Returns the kubeconfig with a client certificate of this process's own name. `issuer` is the Secret of the CA that issues it
   // (ConnectionRequest::issuer_name), as the API sent it. Called on a worker. Its errors must not contain secrets. Null: kubeconfigs are

@@ -8,7 +8,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr auto terminal_retry = 1000s;    // an error that only a change can fix is retried too, but rarely
-constexpr std::size_t max_marks = 2'048;  // limit for one key
+constexpr std::size_t max_marks = 4'096;  // limit for one key
 
 bool same_failures(const std::vector<Outcome>& a, const std::vector<Outcome>& b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const Outcome& x, const Outcome& y) {

@@ -255,6 +255,7 @@ void Sender::note(const std::string& cluster, bool eviction, std::size_t what, c
 void Sender::write(const Action& a, const Result<std::string_view>& made) {
   if (!made) return acted(a, fail(made.error()), {});
   if (const auto* http = a.get<write::HttpRequest>()) return send_http(a, *http);
+  if (a.get<write::Start>()) return calls_.later([this, &a] { start(a); });
   auto call = call_for(a, *made);
   if (!call) return calls_.later([this, &a, error = call.error()] { acted(a, fail(error), {}); });
   send(a.kind->resource, std::move(*call), [this, &a](Result<void> end, const std::string& body) { acted(a, std::move(end), body); });
@@ -346,12 +347,18 @@ void Sender::send_http(const Action& a, const write::HttpRequest& what) {
   calls_.keep(exchange_http(env_, pass_.order.logins, to, {.json = what.body, .if_match = what.if_match, .longer = longer}, may_send,
                             [this, &a, slot = calls_.next_slot()](const Result<HttpAnswer>& answer) {
                               const auto held = calls_.take(slot);
-                              calls_.safely([&] { answered(a, answer); });
+                              calls_.safely([&] { answered(a, answer ? error_in(*answer) : answer.error()); });
                             }));
 }
 
-void Sender::answered(const Action& a, const Result<HttpAnswer>& answer) {
-  const auto error = answer ? error_in(*answer) : std::optional<Error>(answer.error());
+void Sender::start(const Action& a) {
+  const auto started = time_to_send() <= 0ms ? fail(Code::fenced, "not the leader: nothing was started")
+                       : pass_.options.start ? pass_.options.start(a)
+                                             : fail(Code::invalid, "this program starts no tasks");
+  answered(a, started ? std::nullopt : std::optional(started.error()));
+}
+
+void Sender::answered(const Action& a, const std::optional<Error>& error) {
   count(a.verb(), *a.kind->resource, error ? &*error : nullptr);
   if (!error) {
     ++pass_.result.writes;

@@ -128,7 +128,8 @@ class Sender {
   void send(const Resource* resource, Call call, std::function<void(Result<void>, const std::string&)> then);
   void acted(const Action& a, Result<void> end, const std::string& body);
   void send_http(const Action& a, const write::HttpRequest& what);
-  void answered(const Action& a, const Result<HttpAnswer>& answer);
+  void start(const Action& a);
+  void answered(const Action& a, const std::optional<Error>& error);    // of a write that isn't a call of an API server
   void count(Verb verb, const Resource& resource, const Error* error);  // error: null if the write was done
   void succeeded(const Action& a, const Key& key, const Answer& answer);
   void failed(Verb verb, const Resource& resource, const Key& key, std::string_view subresource, const Error& error);

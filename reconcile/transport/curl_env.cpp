@@ -358,6 +358,12 @@ Result<void> CurlEnv::connect(const std::string& cluster, std::string_view kubec
   return core_->connect(cluster, std::move(*credentials));
 }
 
+Result<Credentials> CurlEnv::credentials(const std::string& cluster) const {
+  const auto found = core_->connections.find(cluster);
+  if (found == core_->connections.end()) return fail(Code::unavailable, "there is no connection to the cluster " + cluster);
+  return found->second->credentials;
+}
+
 Result<void> CurlEnv::connect(const std::string& cluster, Credentials credentials) {
   return core_->connect(cluster, std::move(credentials));
 }

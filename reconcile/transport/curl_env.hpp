@@ -55,6 +55,7 @@ class CurlEnv final : public Env {
   Result<void> connect(const std::string& cluster, std::string_view kubeconfig) override;
   Result<void> connect(const std::string& cluster, Credentials credentials);
   void disconnect(const std::string& cluster) override;
+  Result<Credentials> credentials(const std::string& cluster) const;  // for another program that calls the same server
 
  private:
   struct Core;

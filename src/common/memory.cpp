@@ -60,4 +60,10 @@ std::size_t available_memory(const std::filesystem::path& root) {
   return least;
 }
 
+std::size_t resident_memory() {
+  std::size_t size = 0, resident = 0;
+  std::ifstream("/proc/self/statm") >> size >> resident;
+  return resident * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+}
+
 }  // namespace endstate

@@ -16,5 +16,6 @@ void give_memory_back();
 // Returns the bytes that this process may use: the lowest limit of its control group (v1 or v2) and of those above it, at most the
 // machine's memory. `root` is for tests.
 std::size_t available_memory(const std::filesystem::path& root = "/");
+std::size_t resident_memory();  // of this process now, in bytes
 
 }  // namespace endstate

@@ -7,7 +7,7 @@ add_library(endstate_kubectl_policies STATIC ${policies.cpp} ${setup.cpp} ${sett
 set(folders . args client commands hosts input release repair rollout text)
 folder_sources(files ${folders})
 add_library(endstate_kubectl_parts STATIC ${files})
-target_link_libraries(endstate_kubectl_parts PUBLIC endstate_kubectl_policies endstate_plans endstate_addon_reader endstate_zones reconcile endstate_common
+target_link_libraries(endstate_kubectl_parts PUBLIC endstate_kubectl_policies endstate_plans endstate_addon_reader endstate_helm endstate_zones reconcile endstate_common
   PRIVATE CLI11::CLI11 nlohmann_json::nlohmann_json OpenSSL::Crypto)
 
 # The commands that set up a cluster.

@@ -17,6 +17,7 @@
 #include "src/common/output.hpp"
 #include "src/common/signals.hpp"
 #include "src/common/version.hpp"
+#include "src/helm/runner.hpp"
 #include "src/operator/options.hpp"
 #include "src/operator/wiring.hpp"
 
@@ -57,6 +58,9 @@ struct Operator {
                     .identity = options.identity,
                     .fence = fence_options(options.identity, options.address)},
                    log),
+        helm({.room = [memory = options.memory] { return room_beside(memory, resident_memory()); },
+              .now = [this] { return env.now().mono; },
+              .credentials = [this](const std::string& connection) { return env.credentials(connection); }}),
         wiring(env, leadership,
                {.identity = options.identity,
                 .hosted_control_planes = options.hosted_control_planes,
@@ -64,6 +68,8 @@ struct Operator {
                 .bmc_ranges = options.bmc_ranges,
                 .resolve = addons::NameResolver(),
                 .catalog = BackgroundCatalog(),
+                .helm_runs = [this](const std::string& cluster_uid) { return helm.runs_of(cluster_uid); },
+                .start_helm = [this](const auto& action) { return helm.start(action); },
                 .change_log = change_writer(options.change_log),
                 .cache_limits = options.cache_limits,
                 .jobs = options.jobs,
@@ -81,6 +87,7 @@ struct Operator {
     });
     lease_env.post([this] {
       leadership.start([this](bool leading) {  // called on the lease's thread
+        if (!leading) helm.stop_all();
         env.post([this, leading, since = without_leader_since(leadership, lease_env.now().wall)] { wiring.lead(leading, since); });
       });
     });
@@ -99,6 +106,7 @@ struct Operator {
   void stop() {
     env.post([this] {
       wiring.stop([this] {
+        helm.stop_all();
         lease_env.post([this] {
           leadership.release([this] {
             lease_env.stop();
@@ -121,6 +129,7 @@ struct Operator {
   reconcile::Metrics metrics{"endstate"};
   reconcile::CurlEnv env, lease_env;
   reconcile::Leadership leadership;
+  HelmRunner helm;
   Wiring wiring;
   reconcile::Handle next_;  // for stay_small()
 };

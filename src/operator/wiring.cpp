@@ -82,6 +82,7 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
                 .backups = !options.jobs.image.empty(),
                 .rehearsal = rehearsal::observer(options.jobs),
                 .restoring = options.restoring}),
+      addons_(std::make_shared<addons::Kinds>(), options.helm_runs),
       kubernetes_service_(options.resolve),
       alerts_([this](const std::string& name_space, const std::string& name) { alerts_changed(name_space, name); }),
       bmc_(options.bmc_ranges),
@@ -99,6 +100,7 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
                 .also_watch = guard::LedgerGuard::sources(),
                 .disruptive = guard::disruptive,
                 .make = make,
+                .start = options.start_helm,
                 .follow = reconcile::follow<v1alpha1::Cluster>(cluster::standby_connection),
                 .identify = [name = cluster::name_in_clusters(options.identity)](
                                 std::string_view kubeconfig, std::string_view issuer,

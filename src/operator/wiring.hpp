@@ -49,7 +49,9 @@ struct WiringOptions {
   std::vector<std::string> bmc_ranges{};  // as OperatorOptions::bmc_ranges; empty: no baseboard management controller is called
   addons::ResolveName resolve{};          // null: no DNS name is resolved
   package::Catalog catalog{};             // null: no version is added
-  observe::WriteLine change_log{};        // null: changes go to the log
+  addons::AskHelm helm_runs{};
+  std::function<reconcile::Result<void>(const reconcile::Action&)> start_helm{};  // null: no chart is installed
+  observe::WriteLine change_log{};                                                // null: changes go to the log
   reconcile::CacheLimits cache_limits{};
   backup::JobOptions jobs{};
   bool restoring = false;  // as in OperatorOptions

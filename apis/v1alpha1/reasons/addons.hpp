@@ -15,6 +15,7 @@ namespace endstate::v1alpha1::reason {
 
 inline constexpr std::string_view addon_settings_invalid = "AddonSettingsInvalid";
 inline constexpr std::string_view addon_rejected = "AddonRejected";
+inline constexpr std::string_view addon_deletion_unconfirmed = "AddonDeletionUnconfirmed";
 inline constexpr std::string_view addon_pods_missing = "AddonPodsMissing";
 inline constexpr std::string_view waiting_for_addons = "WaitingForAddons";
 inline constexpr std::string_view endpoint_not_resolved = "EndpointNotResolved";

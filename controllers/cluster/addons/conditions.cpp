@@ -7,6 +7,8 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
+#include "controllers/cluster/addons/custom_resources.hpp"
+#include "controllers/cluster/addons/pods.hpp"
 #include "controllers/cluster/addons/progress.hpp"
 #include "controllers/cluster/addons/workloads.hpp"
 #include "controllers/common/cut.hpp"
@@ -79,10 +81,7 @@ class PodConditionWriter {
 };
 
 void note_health(const AddonsSnapshot& s, const WorkloadsReport& report, api::AddonStatus& addon) {
-  const auto& machines = s.cluster->status.machines;
-  const auto down = machines ? machines->replicas - machines->ready_replicas : 0;
-  const auto fault =
-      std::ranges::find_if(report.faults, [&](const WorkloadFault& f) { return f.addon == addon.name && f.is_serious(down); });
+  const auto fault = std::ranges::find_if(report.faults, is_serious_fault_of(*s.cluster, addon));
   std::string problem = fault != report.faults.end() ? fault->text : report.known ? "" : addon.health.problem.str();
   if (addon.state != api::AddonState::applied) problem = addon.message.empty() ? "it isn't applied yet" : addon.message.str();
   addon.health = api::noted(addon.health, cut(problem, 512), std::chrono::floor<std::chrono::seconds>(s.now.wall));
@@ -117,7 +116,10 @@ std::vector<api::Condition> pod_conditions(const AddonsSnapshot& s, std::vector<
     for (auto& addon : addons) note_progress(s, nullptr, addon, plan);
     return writer.out_of_sight(s.connection.message);
   }
-  const auto report = judge_workloads(addons, connection_of(*s.cluster), *s.memory, changed);
+  const auto& machines = s.cluster->status.machines;
+  auto report = judge_workloads(addons, connection_of(*s.cluster), *s.memory, changed, machines ? machines->replicas : 0);
+  explain_by_pods(s, addons, report, plan);
+  judge_custom_resources(s, addons, changed, report);
   plan.queries.insert(plan.queries.begin(), report.queries.begin(), report.queries.end());  // those of pruning may reach the limit
   if (!report.queries.empty()) reconcile::look_again(plan.again, report.again);
   for (auto& addon : addons) {

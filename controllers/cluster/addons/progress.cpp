@@ -12,6 +12,14 @@ bool has_just_started(const AddonsSnapshot& s, const api::AddonStatus& addon) {
          addon.state == api::AddonState::pending;
 }
 
+// Each run has its own time limit, and the next one follows within moments.
+bool is_helm_at_work(const AddonsSnapshot& s, const api::AddonStatus& addon) {
+  const auto runs = s.helm.find(addon.name.view());
+  const auto is_recent = [&](const HelmRun& run) { return run.is_running || s.now.mono < run.ended + workloads_period; };
+  return addon.state == api::AddonState::pending && runs != s.helm.end() &&
+         (is_recent(runs->second.reading) || is_recent(runs->second.writing));
+}
+
 }  // namespace
 
 void note_progress(const AddonsSnapshot& s, const WorkloadsReport* report, api::AddonStatus& addon, reconcile::Plan& plan) {
@@ -27,7 +35,8 @@ void note_progress(const AddonsSnapshot& s, const WorkloadsReport* report, api::
   // The first version of a new cluster waits for nodes. A later one may be the reason why none is Ready.
   const auto* before = entry_named(s.cluster->status.control_plane.addon_rollouts, addon.name);
   const bool awaits_nodes = has_no_nodes(*s.cluster) && (before == nullptr || !before->last_good) && !addon.health.problem.empty();
-  if (report == nullptr || !report->error.empty() || is_paused(*s.cluster) || awaits_nodes || has_just_started(s, addon)) {
+  if (report == nullptr || !report->error.empty() || is_paused(*s.cluster) || awaits_nodes || !addon.unconfirmed.empty() ||
+      has_just_started(s, addon)) {
     rollout.progress_time = {};
     return;
   }
@@ -39,7 +48,7 @@ void note_progress(const AddonsSnapshot& s, const WorkloadsReport* report, api::
   rollout.pods = std::max(rollout.pods, pods);
   const auto deadline = api::progress_deadline(*settings);
   const bool is_judged = report->known || addon.state == api::AddonState::failed;
-  if (!is_judged) return;
+  if (!is_judged || is_helm_at_work(s, addon)) return;
   if (!addon.health.problem.empty()) {
     if (now - rollout.progress_time >= deadline) rollout.result = api::AddonResult::failed;
   } else if (now - std::max(rollout.progress_time, addon.health.since) >= deadline / 10) {

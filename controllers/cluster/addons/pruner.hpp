@@ -1,32 +1,20 @@
-// Deletes the objects that no add-on has any more (plan.hpp says when), and names objects for the plan and for the runtime. Pure.
+// Deletes objects that an add-on no longer has, and takes them out of its status. Pure.
+//
+// An object is deleted only while it has the add-on's label, or the annotation of its Helm release. Namespaces, CRDs and volumes stay,
+// because they may contain other people's data. Custom resources go first, because their operator may have to clean up after them.
 #pragma once
-#include "controllers/cluster/addons/snapshot.hpp"
+#include "controllers/cluster/addons/pass.hpp"
 
 namespace endstate::addons {
 
-std::string id_of(const api::AddonObject& object);  // as WantedObject::id()
-// The beginning of the marks of its writes. An object without a namespace has `default` here, because the manifest and the status may
-// differ in that.
-std::string mark_of_object(const api::Cluster& cluster, std::string_view group, std::string_view kind, std::string_view space,
-                           std::string_view name);
-void look_again_after(reconcile::Plan& plan, std::chrono::nanoseconds time);  // at least 200 ms
+using ObjectFilter = std::function<bool(const api::AddonObject&)>;
 
-class AddonPruner {
- public:
-  AddonPruner(const AddonsSnapshot& s, reconcile::Plan& plan);
+enum class PruneUntil : std::uint8_t { gone, requested };  // a finalizer may hold an object for ever
 
-  // Returns whether an object can be removed from the status: it was deleted, or it must stay, or it has another owner now. Otherwise it is
-  // deleted.
-  bool is_gone(const api::AddonStatus& a, const api::AddonObject& o);
+// Returns whether none of the objects that `is_lost` accepts is left.
+bool prune(AddonPass& pass, api::AddonStatus& status, const ObjectFilter& is_lost, PruneUntil until = PruneUntil::gone);
 
- private:
-  const reconcile::Kind* kind_of(const api::AddonObject& o) const;
-  void remove(const api::AddonObject& o, const reconcile::Kind& kind, const std::string& uid);
-
-  const AddonsSnapshot& s_;
-  reconcile::Plan& plan_;
-  const std::string connection_;
-  std::size_t asked_ = 0;
-};
+// Deletes the webhooks that only a failed version had: their servers may be down, and then they refuse the writes of the rollback.
+bool prune_webhooks(AddonPass& pass, api::AddonStatus& status, WantedObjects wanted);
 
 }  // namespace endstate::addons

@@ -55,10 +55,17 @@ AddonList requested_addons(const v1alpha1::Cluster& cluster, const std::vector<v
   return out;
 }
 
-AddonList without_rejected(AddonList addons, const std::vector<AddonRollout>& rollouts) {
-  for (auto& addon : addons)
-    if (const auto* rollout = entry_named(rollouts, addon.name); rollout && rollout->last_good && is_revision(rollout->rejected, addon))
-      addon = *rollout->last_good;
+bool is_left_for_good(const AddonRollout& rollout, const ClusterAddon& addon) {
+  return std::ranges::count(rollout.left_for_good, version_of(addon)) > 0;
+}
+
+AddonList without_rejected(const v1alpha1::Cluster& cluster, AddonList addons, const std::vector<AddonRollout>& rollouts) {
+  for (auto& addon : addons) {
+    const auto* rollout = entry_named(rollouts, addon.name);
+    const auto* present = in_force(cluster, addon.name);
+    if (rollout != nullptr && rollout->last_good && is_revision(rollout->rejected, addon)) addon = *rollout->last_good;
+    if (rollout != nullptr && present != nullptr && is_left_for_good(*rollout, addon)) addon = *present;
+  }
   return addons;
 }
 
@@ -66,6 +73,19 @@ AddonList without_rejected(AddonList addons, const std::vector<AddonRollout>& ro
 bool is_tried_again(const v1alpha1::Cluster& cluster, const ClusterAddon& requested, const AddonRollout& rollout) {
   const auto* turn = channel::turn_of(cluster);
   return is_from_channel(requested) && turn != nullptr && turn->start_time > rollout.rejected_time;
+}
+
+bool is_past_return(const v1alpha1::Cluster& cluster, const ClusterAddon& present) {
+  const auto* status = entry_named(cluster.status.addons, present.name);
+  return status != nullptr && status->rollout && status->rollout->revision == revision_of(present) && status->rollout->irreversible;
+}
+// Other values of the same version can still be taken back.
+void give_up_way_back(AddonRollout& rollout, const ClusterAddon& present) {
+  if (!rollout.last_good || version_of(*rollout.last_good) == version_of(present)) return;
+  auto& left = rollout.left_for_good;
+  if (left.size() >= v1alpha1::max_left_for_good) left.erase(left.begin());
+  left.push_back(version_of(*rollout.last_good));
+  rollout.last_good.reset();
 }
 
 AddonRollout judge_rollout(const cluster::ClusterSnapshot& s, const ClusterAddon& requested, reconcile::Plan& plan) {
@@ -76,9 +96,10 @@ AddonRollout judge_rollout(const cluster::ClusterSnapshot& s, const ClusterAddon
   const bool has_version = present != nullptr && !version_of(*present).empty();
   const auto result = has_version ? result_of(cluster, *present) : AddonResult::none;
   const bool runs_rejected = has_version && is_revision(out.rejected, *present);
+  if (has_version && is_past_return(cluster, *present)) give_up_way_back(out, *present);
   if (result == AddonResult::complete) out.last_good = *present;
   if (!is_revision(out.rejected, requested) || (runs_rejected ? result == AddonResult::complete : is_tried_again(cluster, requested, out)))
-    out = {.name = out.name, .last_good = out.last_good};
+    out = {.name = out.name, .last_good = out.last_good, .left_for_good = out.left_for_good};
   if (result != AddonResult::failed || out.rejected || !is_revision(*present, requested) || is_revision(out.last_good, requested))
     return out;
   out.rejected = *present;
@@ -108,7 +129,7 @@ AddonList with_rollbacks(const v1alpha1::Cluster& cluster, AddonList present, co
 
 bool settings_in_force(const v1alpha1::Cluster& cluster) {
   const auto& plane = cluster.status.control_plane;
-  return is_same_list(without_rejected(requested_addons(cluster, {}), plane.addon_rollouts), plane.addons);
+  return is_same_list(without_rejected(cluster, requested_addons(cluster, {}), plane.addon_rollouts), plane.addons);
 }
 
 bool is_rolling_out(const v1alpha1::Cluster& cluster) {
@@ -127,11 +148,16 @@ SettingsPlan plan_settings(const cluster::ClusterSnapshot& s, const v1alpha1::Co
     if (!has_own_versions(addon)) continue;
     auto rollout = judge_rollout(s, addon, plan);
     if (out.rejection.empty()) out.rejection = rejection_text(rollout);
-    if (rollout.last_good || rollout.rejected) out.rollouts.push_back(std::move(rollout));
+    if (is_left_for_good(rollout, addon))
+      out.rejection = "add-on " + addon.name.str() + " can't return to " + version_of(addon).str() + ", because it has had a version " +
+                      "that is irreversible. It keeps " + version_in_force(cluster, addon.name).str();
+    if (rollout.last_good || rollout.rejected || !rollout.left_for_good.empty()) out.rollouts.push_back(std::move(rollout));
   }
+  for (const auto& addon : cluster.status.addons)
+    if (!addon.unconfirmed.empty()) out.unconfirmed = "add-on " + addon.name.str() + " " + addon.message.str();
   if (wanted_reflectors(cluster) > 0 && asks_for_full_mesh(cluster))
     out.rejection = "the add-on network can't go back to a full mesh: set its value reflectors to a number from 2 to 9";
-  const auto wanted = without_rejected(requested, out.rollouts);
+  const auto wanted = without_rejected(cluster, requested, out.rollouts);
   const auto& present = cluster.status.control_plane.addons;
   if (is_paused(cluster) || is_same_list(wanted, present)) return out;
   const bool exists =

@@ -166,3 +166,18 @@ TEST_CASE_METHOD(Updating, "an add-on with versions isn't removed by a failure, 
   CHECK(settings().addons == std::vector{version("2")});
   CHECK_FALSE(plan.permit);
 }
+
+TEST_CASE_METHOD(Updating, "nothing brings back the version that an irreversible one has replaced", "[addons]") {
+  status().rollout->irreversible = true;
+  status().rollout->result = api::AddonResult::failed;
+  auto next = settings();
+  CHECK(next.addons == std::vector{version("2")});
+  CHECK_THAT(next.rejection, Catch::Contains("irreversible and stays"));
+  cluster.status.control_plane.addon_rollouts = next.rollouts;
+  cluster.spec.addons = {version("1")};
+  next = settings();
+  CHECK(next.addons == std::vector{version("2")});
+  CHECK_THAT(next.rejection, Catch::Contains("can't return to 1"));
+  cluster.spec.addons = {version("3")};
+  CHECK(settings().addons == std::vector{version("3")});
+}

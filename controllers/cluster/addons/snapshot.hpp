@@ -5,7 +5,7 @@
 
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/packages.hpp"
-#include "controllers/cluster/addons/addon.hpp"
+#include "controllers/cluster/addons/helm_task.hpp"
 #include "reconcile/cache/view.hpp"
 #include "reconcile/run/loop.hpp"
 
@@ -14,7 +14,17 @@ namespace endstate::addons {
 using reconcile::Ref;
 namespace api = v1alpha1;
 
-inline constexpr std::size_t max_actions = 64, max_prunes = 16;  // in one pass: writes; objects that are checked and deleted
+inline constexpr std::size_t max_actions = 64, max_prunes = 32;  // in one pass: writes; objects that are checked and deleted
+
+inline constexpr std::chrono::minutes period{10};         // between two applies of an object
+inline constexpr std::chrono::seconds urgent_period{30};  // the same for endstate's own, while no machine is Ready
+inline constexpr std::chrono::seconds settles{2};         // how long after the apply of a CRD its kind is served
+
+// Although it has machines.
+inline bool has_no_ready_machine(const api::Cluster& cluster) {
+  const auto& machines = cluster.status.machines;
+  return machines && machines->replicas > 0 && machines->ready_replicas == 0;
+}
 
 struct AddonsSnapshot {
   Ref<api::Cluster> cluster;
@@ -26,6 +36,7 @@ struct AddonsSnapshot {
   std::shared_ptr<const reconcile::Memory> memory;
   Kinds* kinds = nullptr;
   reconcile::Now now{};
+  HelmRunsOfCluster helm{};
 };
 
 // The part of a Cluster's status that the loops of this folder write. The rest belongs to the cluster loop.

@@ -94,6 +94,7 @@ bool changes_only(const Action& a, std::initializer_list<std::string_view> path)
   return patch && patch->subresource.empty() && patch->changes.is_within(path);
 }
 bool annotates(const Action& a) { return changes_only(a, {"metadata", "annotations"}); }
+bool changes_only_metadata(const Action& a) { return changes_only(a, {"metadata"}) || changes_only(a, {"spec", "template", "metadata"}); }
 // Returns whether a patch of a workload only stops or resumes the replacement of its pods.
 bool stands_still(const Action& a) {
   const auto* patch = a.get<write::Patch>();
@@ -117,7 +118,8 @@ bool identifies(const Action& a) { return changes_only(a, {"spec", "identity"});
 
 bool disruptive(const Action& a) {
   const auto kind = a.kind->resource->plural;
-  if (kind == "pods") return !annotates(a);
+  const bool is_of_addon = a.mark.starts_with(a.cluster.empty() ? meta_addon_mark : addon_mark);
+  if (kind == "pods") return !annotates(a) && !(is_of_addon && a.mark.ends_with(stuck_pod_mark) && a.get<write::Delete>());
   if (kind == "nodes") return !a.subresource().empty() || node_patch_disturbs(a);
   if (kind == "hostassignments") return !(a.subresource() == "status" || annotates(a) || identifies(a));
   if (kind == "hosts") return a.get<write::Delete>();
@@ -125,7 +127,9 @@ bool disruptive(const Action& a) {
   if (a.get<write::HttpRequest>()) return !a.mark.starts_with(power_back_mark);
   // Objects of add-ons, which may have any kind. Their version was put into force with a permit, so they need none of their own
   // (docs/decisions/0012-add-ons.md).
-  if (a.mark.starts_with(a.cluster.empty() ? meta_addon_mark : addon_mark)) return !a.get<write::Apply>() && !a.get<write::Delete>();
+  if (is_of_addon && kind == "customresourcedefinitions" && a.get<write::Create>()) return false;
+  if (is_of_addon) return !a.get<write::Apply>() && !a.get<write::Delete>() && !a.get<write::Start>() && !changes_only_metadata(a);
+  if (a.get<write::Start>()) return true;
   if (const auto* patch = a.get<write::Patch>(); patch && a.mark.starts_with(rewrite_mark)) return !patch->changes.empty();
   if (kind == "secrets" && a.mark == unused_settings_mark) return a.name.view().find("-settings-") == std::string_view::npos;
   // Children of a Hosted control plane. Their creation disrupts nothing. Their deletion does, and so do changes that restart pods.

@@ -199,6 +199,12 @@ TEST_CASE("the add-on loop may apply and delete objects in a hosted cluster, but
   CHECK_FALSE(disruptive(addon(of<reconcile::Deployment>(Verb::remove))));  // the release of the package had permits
   CHECK(disruptive(addon(of<reconcile::ConfigMap>(Verb::merge_patch))));
   CHECK(disruptive(addon(of<reconcile::Pod>(Verb::remove))));
+  auto stuck = addon(of<reconcile::Pod>(Verb::remove));
+  stuck.mark += "stuck pod";
+  CHECK_FALSE(disruptive(stuck));
+  Action helm{.operation = reconcile::write::Start{}, .kind = &reconcile::kind_of<api::Machine>};
+  CHECK(disruptive(helm));
+  CHECK_FALSE(disruptive(addon(helm)));
   CHECK(disruptive(addon(of<reconcile::Node>(Verb::remove))));
   CHECK(disruptive(addon(of<api::HostAssignment>(Verb::apply))));
   auto meta = addon(of<reconcile::ConfigMap>(Verb::apply));

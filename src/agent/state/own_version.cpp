@@ -148,7 +148,7 @@ void take_back(const FileTree& tree, const Trial& trial, const std::string& why)
   if (now && now->to == trial.to && current_generation(tree) == trial.to) go_back(tree, *now, why);
 }
 
-Start choose_start(const FileTree& tree) {
+AgentStart choose_start(const FileTree& tree) {
   auto current = current_generation(tree);
   auto trial = read_trial(tree);
   if (trial && trial->to == current && !current.empty()) {

@@ -42,11 +42,11 @@ std::string agent_program(std::string_view generation);  // its path on the host
 Text generation_of_program(std::string_view program);    // from the path of a running agent; empty: the first version
 
 // Decides which version the first version must execute. If the version on trial has failed, this reverts it.
-struct Start {
+struct AgentStart {
   std::string program{};  // path on the host; empty: the first version itself is the agent
   std::optional<Trial> trial{};
 };
-Start choose_start(const FileTree& tree);
+AgentStart choose_start(const FileTree& tree);
 // Restores the version before the one on trial, if `trial` is still the current trial.
 void take_back(const FileTree& tree, const Trial& trial, const std::string& why);
 

@@ -2,9 +2,12 @@
 
 #include <unistd.h>
 
+#include "apis/v1alpha1/addon_version.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/addons.hpp"
+#include "reconcile/kube/workloads.hpp"
 #include "src/kubectl/client/plain.hpp"
+#include "src/kubectl/commands/addon_changes.hpp"
 #include "src/kubectl/kubeadm/watch.hpp"
 #include "src/kubectl/objects/addon_names.hpp"
 #include "src/kubectl/objects/calls.hpp"
@@ -52,15 +55,16 @@ Result<void> merge_entry(const Json& cluster, const Json& entry, bool takes_owne
         reconcile::Error{Code::conflict, "the add-on " + name + " follows the Cluster's ReleaseChannel: put the version into its release"});
   if (!own->contains("versionRef")) own->erase("values");                                // they were those of the package's add-on
   if (dig(*own, "versionRef") != dig(entry, "versionRef")) own->erase("takeOwnership");  // it was asked for with other objects
-  own->erase("enabled");
-  own->erase("fromChannel");
+  for (const char* key : {"enabled", "fromChannel", "orphan"}) own->erase(key);
+  const auto unchanged = *own;
   own->merge_patch(entry);
+  if (*own != unchanged) own->erase("confirmDeletion");  // it was given for another change
   if (takes_ownership) (*own)["takeOwnership"] = true;
   if (dig(effective_entry(cluster, list, name), "enabled") == false) (*own)["enabled"] = true;
   const auto after = effective_entry(cluster, list, name);
   auto rollouts = dig_items(cluster, "status.controlPlane.addonRollouts");
   const auto revision = [](Json one) {
-    if (one.is_object()) one.erase("progressDeadlineSeconds");
+    if (one.is_object()) one.erase("progressDeadlineSeconds"), one.erase("confirmDeletion");
     return one;
   };
   if (const auto rollout = entry_in(rollouts, name); rollout != rollouts.end() && revision(dig(*rollout, "rejected")) == revision(after))
@@ -77,7 +81,9 @@ std::string why_addons_unseen(const api::Cluster& cluster) {
 
 std::string why_addon_waits(const api::Cluster& cluster, const api::AddonStatus* status) {
   if (status == nullptr) return cluster.status.blocked_by ? cluster.status.blocked_by->message.str() : "the operator hasn't begun";
-  return status->health.problem.empty() ? "it must stay healthy for a while" : status->health.problem.str();
+  constexpr std::string_view waits = "waits ";
+  const auto problem = status->health.problem.view();
+  return problem.empty() ? "it must stay healthy for a while" : std::string(problem.substr(problem.starts_with(waits) ? waits.size() : 0));
 }
 
 // A failure ends the wait when the rollback has ended, too.
@@ -115,17 +121,76 @@ bool confirms_removal(const Session& s, const std::string& name, std::istream& a
   return std::getline(answers, answer) && answer == name;
 }
 
-Result<Awaited> look_at_removal(const Session& s, const AddonArgs& args) {
+// Only the operator sees what owns claims in the cluster. Returns a refusal, or "" if the change goes on.
+Result<std::string> answer_operator(const Session& s, const AddonArgs& args, const api::Cluster& cluster, const std::string& name,
+                                    std::istream& answers) {
+  const auto* status = addons::entry_named(cluster.status.addons, name);
+  const auto* wanted = addons::entry_named(cluster.spec.addons, name);
+  if (status == nullptr || wanted == nullptr || !why_addons_unseen(cluster).empty()) return std::string();
+  const bool is_about_it =
+      enabled(*wanted) ? status->rollout && status->rollout->revision == addons::revision_of(*wanted) : !status->rollout;
+  auto objects = status->unconfirmed;
+  std::erase_if(objects, [&](const auto& one) { return std::ranges::count(wanted->confirm_deletion, one) > 0; });
+  if (!is_about_it || objects.empty()) return std::string();
+  s.err << "add-on " << name << " " << plain(status->message.str()) << "\n";
+  if (!args.confirms_deletion && !confirms_removal(s, name, answers))
+    return std::string("nothing was changed in the cluster: repeat the command with --confirm-deletion, or take the change back");
+  const auto written = edit_addons(s, args.cluster, [&](const Json&, Json& list) -> Result<void> {
+    auto own = entry_in(list, name);
+    if (own == list.end()) own = list.insert(list.end(), Json{{"name", name}});
+    for (const auto& one : objects) (*own)["confirmDeletion"].push_back(one.str());
+    return {};
+  });
+  if (!written) return fail(written.error());
+  return std::string();
+}
+
+bool is_same_request(api::ClusterAddon a, const api::ClusterAddon& b) {
+  a.confirm_deletion = b.confirm_deletion;
+  return a == b;
+}
+
+// A Cluster reads Secrets only in its own namespace. So one who may read a version's Secret passes it on by this command.
+Result<void> pass_on_secret(const Session& s, const Json& entry) {
+  const auto version = get_json(s.client, resource_of<api::AddonVersion>, "", dig_text(entry, "versionRef.name"));
+  const auto name = version ? dig_text(*version, "spec.secretRef.name") : "";
+  if (name.empty() || s.name_space == api::system_namespace || s.client.is_dry_run()) return {};
+  auto secret = get_json(s.client, resource_of<reconcile::Secret>, std::string(api::system_namespace), name);
+  if (!secret && secret.error().code != Code::forbidden) return fail(secret.error());
+  if (!secret || secret->is_null()) return {};  // the Cluster says so if it lacks its own
+  (*secret)["metadata"] = {{"name", name}, {"namespace", s.name_space}};
+  return create_missing(s.client, *secret, Delivery::create, s.out);
+}
+
+// Says what the entries would delete, before they are stored.
+Result<void> show_deletions(const Session& s, const Json& cluster, const Json& list, const std::vector<Json>& entries) {
+  auto edited = cluster;
+  edited["spec"]["addons"] = list;
+  const auto next = s.client.read<api::Cluster>(edited.dump());
+  if (!next) return fail(next.error());
+  for (const auto& entry : entries) {
+    const auto* wanted = addons::entry_named((*next)->spec.addons, dig_text(entry, "name"));
+    std::vector<std::string> notes;
+    for (const auto& object : wanted != nullptr ? deleted_objects(s.client, **next, *wanted, notes) : std::vector<std::string>())
+      s.err << "add-on " << wanted->name.str() << " loses " << plain(object) << "\n";
+    for (const auto& note : notes) s.err << "note: " << plain(note) << "\n";
+  }
+  return {};
+}
+
+Result<Awaited> look_at_removal(const Session& s, const AddonArgs& args, std::istream& answers, std::string& refusal) {
   const auto cluster = s.client.get<api::Cluster>(s.name_space, args.cluster);
   if (!cluster) return fail(cluster.error());
   const auto& name = args.source.name;
+  const auto answer = answer_operator(s, args, **cluster, name, answers);
+  if (!answer) return fail(answer.error());
+  if (refusal = *answer; !refusal.empty()) return Awaited{{}, true};
   const auto* settings = addons::in_force(**cluster, name);
   const auto* status = addons::entry_named((*cluster)->status.addons, name);
   if (const auto unseen = why_addons_unseen(**cluster); !unseen.empty()) return Awaited{{{name, "waits: " + unseen}}};
   if (settings == nullptr || enabled(*settings)) return Awaited{{{name, "waits: " + why_addon_waits(**cluster, nullptr)}}};
   if (status == nullptr) return Awaited{{{name, "is removed"}}, true};
-  const auto* ready = reconcile::find_condition((*cluster)->status.conditions, api::condition::addons_ready);
-  return Awaited{{{name, "is being removed" + (ready != nullptr ? ": " + ready->message.str() : "")}}};
+  return Awaited{{{name, "is being removed" + (status->message.empty() ? "" : ": " + status->message.str())}}};
 }
 
 }  // namespace
@@ -142,11 +207,14 @@ int report_addon_error(const Session& s, const reconcile::Error& error) {
   return is_own ? s.fail(plain(error.message), exit_code::no) : s.fail(error);
 }
 
-int set_addons(const Session& s, const AddonArgs& args, const std::vector<Json>& entries) {
+int set_addons(const Session& s, const AddonArgs& args, const std::vector<Json>& entries, std::istream& answers) {
+  for (const auto& entry : entries)
+    if (const auto passed = pass_on_secret(s, entry); !passed) return report_addon_error(s, passed.error());
+  bool is_shown = false;
   const auto written = edit_addons(s, args.cluster, [&](const Json& cluster, Json& list) -> Result<void> {
     for (const auto& entry : entries)
       if (auto merged = merge_entry(cluster, entry, args.take_ownership, list); !merged) return merged;
-    return {};
+    return std::exchange(is_shown, true) ? Result<void>() : show_deletions(s, cluster, list, entries);
   });
   const auto asked = written ? s.client.read<api::Cluster>(written->dump()) : fail(written.error());
   if (!asked) return report_addon_error(s, asked.error());
@@ -161,8 +229,12 @@ int set_addons(const Session& s, const AddonArgs& args, const std::vector<Json>&
     for (const auto& entry : entries) {
       const auto name = dig_text(entry, "name");
       const auto *wanted = addons::entry_named((*asked)->spec.addons, name), *now = addons::entry_named((*cluster)->spec.addons, name);
-      if (wanted == nullptr || now == nullptr || *now != *wanted)
-        failure = "somebody else has changed the add-on " + name + " meanwhile";
+      const bool is_changed = wanted == nullptr || now == nullptr || !is_same_request(*now, *wanted);
+      const auto refusal = is_changed ? Result<std::string>("somebody else has changed the add-on " + name + " meanwhile")
+                                      : answer_operator(s, args, **cluster, name, answers);
+      if (!refusal) return fail(refusal.error());
+      if (!refusal->empty())
+        failure = *refusal;
       else
         look_at_addon(**cluster, *wanted, out, failure);
     }
@@ -179,12 +251,12 @@ int remove_addon(const Session& s, const AddonArgs& args, std::istream& answers)
   if (status == nullptr && addons::entry_named((*cluster)->spec.addons, name) == nullptr)
     return s.fail("Cluster " + args.cluster + " has no add-on " + name, exit_code::no);
   if (const auto* pool = addons::entry_named((*cluster)->spec.addons, addresses_addon_name);
-      name == balancer_addon && pool && enabled(*pool))
+      name == balancer_addon && !args.orphans && pool && enabled(*pool))
     return s.fail("the add-on " + pool->name.str() + " needs it: remove that first", exit_code::no);
   if (status != nullptr)
     for (const auto& object : status->objects)
-      s.out << plain(addons::text_of(object)) << (addons::holds_data(object.kind.view()) ? " stays" : " is deleted") << "\n";
-  if (status != nullptr && !args.confirmed && !s.client.is_dry_run() && !confirms_removal(s, name, answers))
+      s.out << plain(addons::text_of(object)) << (addons::stays(object) || args.orphans ? " stays" : " is deleted") << "\n";
+  if (status != nullptr && !args.confirmed && !args.orphans && !s.client.is_dry_run() && !confirms_removal(s, name, answers))
     return s.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
   const auto written = edit_addons(s, args.cluster, [&](const Json& stored, Json& list) -> Result<void> {
     const auto before = effective_entry(stored, list, name);
@@ -192,12 +264,16 @@ int remove_addon(const Session& s, const AddonArgs& args, std::istream& answers)
     if (own == list.end()) own = list.insert(list.end(), Json{{"name", name}});
     for (const char* version : {"versionRef", "fromChannel"})  // only a Hosted cluster may list an add-on without one
       if (before.contains(version)) (*own)[version] = before[version];
+    if (dig(*own, "enabled") != false) own->erase("confirmDeletion");
     (*own)["enabled"] = false;
+    own->merge_patch({{"orphan", args.orphans ? Json(true) : Json()}});
     return {};
   });
   if (!written) return report_addon_error(s, written.error());
   if (!args.wait || s.client.is_dry_run()) return exit_code::good;
-  return GroundWatch(s, args.timeout).until_reported([&] { return look_at_removal(s, args); });
+  std::string refusal;
+  const int code = GroundWatch(s, args.timeout).until_reported([&] { return look_at_removal(s, args, answers, refusal); });
+  return code == exit_code::good && !refusal.empty() ? s.fail(refusal, exit_code::no) : code;
 }
 
 }  // namespace endstate::kubectl

@@ -5,6 +5,7 @@
 #include "src/catalog/templates.hpp"
 #include "src/kubectl/addon/embedded.hpp"
 #include "src/kubectl/addon/in_cluster.hpp"
+#include "src/kubectl/addon/present_values.hpp"
 #include "src/kubectl/addon/standard.hpp"
 #include "src/kubectl/catalog/run.hpp"
 #include "src/kubectl/client/plain.hpp"
@@ -23,17 +24,24 @@ namespace {
 namespace api = v1alpha1;
 using reconcile::Code, reconcile::fail, reconcile::resource_of;
 
-Result<std::vector<MadeAddon>> made_with_notes(const AddonSource& source, std::ostream& err) {
-  auto made = make_addons(source);
+Result<std::vector<MadeAddon>> made_with_notes(const AddonSource& source, std::ostream& err, const PresentValues* present = nullptr) {
+  auto made = make_addons(source, present);
   if (made)
     for (const auto& note : made->front().notes) err << "note: " << plain(note) << "\n";
   return made;
 }
 
-Result<void> write_secrets(const MadeAddon& made, const std::string& file) {
-  if (made.secret.is_null()) return {};
+Json in_namespace(Json object, std::string_view name_space) {
+  if (!object.is_null() && !name_space.empty()) object["metadata"]["namespace"] = name_space;
+  return object;
+}
+
+// They belong into the namespace of each Cluster, which is unknown without --cluster.
+Result<void> write_secrets(const MadeAddon& made, const std::string& file, const std::string& name_space = {}) {
+  const auto& secret = made.secret.is_null() ? made.values_secret : made.secret;
+  if (secret.is_null()) return {};
   if (file.empty()) return fail(Code::invalid, "the add-on has Secrets, which don't belong into Git: name a file with --secrets-out");
-  return write_private(file, yaml_stream(std::vector<Json>(1, made.secret)));
+  return write_private(file, yaml_stream(std::vector<Json>(1, in_namespace(secret, name_space))));
 }
 
 // A cluster that was adopted earlier has policies that know no add-ons.
@@ -62,19 +70,17 @@ Result<void> check_stored(const Session& s, const MadeAddon& made) {
   const auto version = get_json(s.client, resource_of<api::AddonVersion>, "", name);
   if (!version) return fail(version.error());
   if (!version->is_null() && expanded_spec(*version) != expanded_spec(made.version))
-    return fail(Code::conflict, "the AddonVersion " + name + " exists with other objects: give another --version-name");
+    return fail(Code::conflict, "the AddonVersion " + name + " exists with another content: give another --version-name");
   if (made.secret.is_null()) return {};
   const auto secret =
       get_json(s.client, resource_of_manifest(made.secret), std::string(api::system_namespace), dig_text(made.secret, "metadata.name"));
   if (!secret) return fail(secret.error());
   if (secret->is_null() || dig(*secret, "data") == dig(made.secret, "data")) return {};
-  if (version->is_null())  // its generated keys wouldn't fit those in this rendering
+  if (version->is_null())
     return fail(Code::conflict, "the Secret " + std::string(api::system_namespace) + "/" + dig_text(made.secret, "metadata.name") +
                                     " is left from another version of that name: delete it, or give another --version-name");
-  const auto advice = "the AddonVersion " + name + " keeps the Secrets that it was made with. For new ones, give another --version-name";
-  if (!has_same_secrets(made, *secret)) return fail(Code::conflict, advice);
-  s.err << "note: " << advice << "\n";
-  return {};
+  return fail(Code::conflict,
+              "the AddonVersion " + name + " keeps the Secrets that it was made with. For new ones, give another --version-name");
 }
 
 Result<void> check_addresses(const Session& s, const AddonArgs& args, const Json& cluster) {
@@ -115,10 +121,11 @@ bool keeps_version(const AddonSource& source) {
   return source.name == balancer_addon && source.chart.empty() && source.manifests.empty() && source.version.empty();
 }
 
-// An upgrade doesn't move an add-on, although its other flags must be repeated.
-Result<std::vector<MadeAddon>> made_for_cluster(AddonSource source, const Json& cluster, const Json& present, std::ostream& err) {
+// An upgrade doesn't move an add-on.
+Result<std::vector<MadeAddon>> made_for_cluster(const Session& s, const AddonArgs& args, const Json& cluster, const Json& present) {
+  auto source = args.source;
   if (source.name_space.empty()) source.name_space = dig_text(present, "spec.namespace");
-  if (changes_only_addresses(source, cluster)) {
+  if (changes_only_addresses(source, cluster) && !args.resets_values && !source.skip_hooks && !source.is_irreversible) {
     auto made = addresses_addon(source);
     if (!made) return fail(made.error());
     return std::vector<MadeAddon>{std::move(*made)};
@@ -130,7 +137,9 @@ Result<std::vector<MadeAddon>> made_for_cluster(AddonSource source, const Json& 
       return fail(Code::invalid, "the Cluster names the AddonVersion " + named + ", which doesn't exist: give --version");
     source.version = dig_text(present, "spec.version");
   }
-  return made_with_notes(source, err);
+  if (cluster.is_null()) return made_with_notes(source, s.err);
+  const auto values = present_values(s, args, cluster);
+  return values ? made_with_notes(source, s.err, &*values) : fail(values.error());
 }
 
 // -o yaml prints what is written, and Git needs a version also if it is stored already.
@@ -139,7 +148,7 @@ Result<void> print_if_stored(const Session& s, const Json& version) {
   return same || same.error().code == Code::not_found ? Result<void>() : fail(same.error());
 }
 
-int add_addon(const Session& s, AddonArgs args) {
+int add_addon(const Session& s, AddonArgs args, std::istream& answers) {
   if (!args.source.addresses.empty() && args.cluster.empty()) return s.fail("--addresses needs --cluster", exit_code::usage);
   const auto cluster = args.cluster.empty() ? Result<Json>() : existing_cluster(s, args.cluster).map(with_effective_spec);
   if (!cluster) return report_addon_error(s, cluster.error());
@@ -147,23 +156,24 @@ int add_addon(const Session& s, AddonArgs args) {
   const bool needs_present = args.source.name_space.empty() || keeps_version(args.source);
   const auto present = needs_present ? present_version(s, *cluster, args.source.name) : Result<Json>();
   if (!present) return s.fail(present.error());
-  const auto made = made_for_cluster(args.source, *cluster, *present, s.err);
+  const auto made = made_for_cluster(s, args, *cluster, *present);
   if (!made) return report_catalog_error(made.error(), s.err);
   auto done = check_addresses(s, args, *cluster);
   for (const auto& one : *made) done = then(done, [&] { return check_stored(s, one); });
-  if (s.client.is_dry_run() && args.secrets_out.empty() && !made->front().secret.is_null())
+  if (s.client.is_dry_run() && args.secrets_out.empty() && !(made->front().secret.is_null() && made->front().values_secret.is_null()))
     s.err << "note: the add-on has Secrets, which aren't printed: --secrets-out writes them into a file\n";
-  if (!args.secrets_out.empty()) done = then(done, [&] { return write_secrets(made->front(), args.secrets_out); });
+  if (!args.secrets_out.empty())
+    done = then(done, [&] { return write_secrets(made->front(), args.secrets_out, args.cluster.empty() ? "" : s.name_space); });
   std::vector<Json> entries;
   const auto delivery = s.client.is_dry_run() ? Delivery::dry_run_server : Delivery::create;
   for (const auto& one : *made) {
-    for (const auto* object : {&one.secret, &one.version})
-      if (done && !object->is_null()) done = create_missing(s.client, *object, delivery, s.out);
+    for (const auto& object : {in_namespace(one.secret, api::system_namespace), in_namespace(one.values_secret, s.name_space), one.version})
+      if (done && !object.is_null()) done = create_missing(s.client, object, delivery, s.out);
     if (done && s.client.is_dry_run()) done = print_if_stored(s, one.version);
-    entries.push_back(addon_entry(one.version, one.values));
+    entries.push_back(addon_entry(one.version, one.settings));
   }
   if (!done) return report_addon_error(s, done.error());
-  return args.cluster.empty() ? exit_code::good : set_addons(s, args, entries);
+  return args.cluster.empty() ? exit_code::good : set_addons(s, args, entries, answers);
 }
 
 }  // namespace
@@ -182,20 +192,20 @@ int print_addon(const AddonArgs& args, std::ostream& out, std::ostream& err) {
   if (const auto written = write_secrets(made->front(), args.secrets_out); !written) return report_catalog_error(written.error(), err);
   for (const auto& one : *made) {
     out << yaml_stream(std::vector<Json>(1, one.version));
-    if (!one.values.is_null())
-      err << "note: the Cluster's spec.addons needs " << plain(addon_entry(one.version, one.values).dump()) << "\n";
+    if (!one.settings.empty())
+      err << "note: the Cluster's spec.addons needs " << plain(addon_entry(one.version, one.settings).dump()) << "\n";
   }
   return exit_code::good;
 }
 
 int run_addon(const Session& s, const AddonArgs& args, std::istream& answers) {
-  if (args.verb == AddonVerb::add) return add_addon(s, args);
+  if (args.verb == AddonVerb::add) return add_addon(s, args, answers);
   if (args.verb == AddonVerb::remove) return remove_addon(s, args, answers);
   const auto version = get_json(s.client, resource_of<api::AddonVersion>, "", args.source.name);
   if (!version) return s.fail(version.error());
   if (version->is_null())
     return s.fail("there is no AddonVersion " + args.source.name + ": kubectl get addonversions lists them", exit_code::no);
-  return set_addons(s, args, std::vector<Json>(1, addon_entry(*version, nullptr)));
+  return set_addons(s, args, std::vector<Json>(1, addon_entry(*version, nullptr)), answers);
 }
 
 }  // namespace endstate::kubectl

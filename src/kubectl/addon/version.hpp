@@ -1,24 +1,23 @@
-// Makes an AddonVersion of rendered objects, and refuses by name what endstate can't give them. Pure.
+// What AddonVersions from charts and from manifests have in common: their names and their Secrets. Pure.
 #pragma once
-#include <set>
-
-#include "src/kubectl/addon/render.hpp"
+#include "reconcile/base/result.hpp"
+#include "src/catalog/fields.hpp"
+#include "src/kubectl/args/addon_args.hpp"
 
 namespace endstate::kubectl {
 
 struct MadeAddon {
   Json version{};
-  Json secret{};  // that of its secretRef, or null
+  Json secret{};         // that of its secretRef, or null. Like the next one, it has no namespace
+  Json values_secret{};  // a new one for the secretRef of the Cluster's entry, or null
   std::vector<std::string> notes{};
-  std::set<std::string> random_keys{};  // of its Secrets, as NAME/KEY: they differ from those of any other run
-  Json values{};                        // that a Cluster must set, or null
+  Json settings{};  // a merge patch for that entry, or null
 };
 
-// Fails with Code::invalid, and a line for each cause.
-reconcile::Result<MadeAddon> make_addon(const AddonSource& source, RenderedAddon rendered);
-// Says whether `stored`, the Secret of an earlier run, has the same data, except for what the chart generates.
-bool has_same_secrets(const MadeAddon& made, const Json& stored);
+reconcile::Result<Json> addon_spec_of(const AddonSource& source, const std::string& version);  // without its content
 // Adds apiVersion, kind and a name. That follows from the spec, so the same input gives the same version.
 Json addon_version_object(Json spec, const std::string& name = {});
+Json addon_secret(const std::string& name, std::string_view key, const std::string& content);
+void give_secret(MadeAddon& made, std::string_view key, const std::string& content);  // the public name doesn't depend on it
 
 }  // namespace endstate::kubectl

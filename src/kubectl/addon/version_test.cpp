@@ -3,6 +3,8 @@
 #include <catch2/catch.hpp>
 
 #include "controllers/cluster/addons/reader/documents.hpp"
+#include "src/kubectl/addon/chart.hpp"
+#include "src/kubectl/addon/manifests.hpp"
 #include "src/kubectl/create/balancer.hpp"
 
 using namespace endstate;
@@ -10,42 +12,47 @@ using namespace endstate::kubectl;
 
 namespace {
 
-RenderedAddon with_password(const char* password) {
+std::vector<Json> with_password(const Json& password) {
   auto secret = Json::parse(R"({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "a", "labels": null}})");
   secret["stringData"]["password"] = password;
-  return {.objects = std::vector<Json>(1, secret), .version = "v1.2.3+Build_.1", .name_space = "a"};
+  return std::vector<Json>(1, secret);
+}
+reconcile::Result<MadeAddon> made_of(const std::vector<Json>& objects) {
+  return make_manifest_addon({.name = "a", .version = "v1.2.3+Build_.1", .name_space = "a"}, objects);
 }
 
 }  // namespace
 
 TEST_CASE("an AddonVersion tells nothing of its Secrets, not even by its name", "[kubectl][addons]") {
-  const auto one = make_addon({.name = "a"}, with_password("one")), two = make_addon({.name = "a"}, with_password("two"));
+  const auto one = made_of(with_password("one")), two = made_of(with_password("two"));
   REQUIRE((one && two));
   CHECK(one->version == two->version);
   CHECK(one->secret != two->secret);
   CHECK_THAT(dig_text(one->version, "metadata.name"), Catch::StartsWith("a-v1.2.3-build--1-"));
 }
 
-TEST_CASE("a chart's random parts are named, and its Jobs refused", "[kubectl][addons]") {
-  auto rendered = with_password("one");
-  rendered.again = with_password("two").objects;
-  CHECK_THAT(make_addon({.name = "a"}, rendered).value().notes.at(0), Catch::Contains("parts of Secret a."));
-  rendered.objects.push_back(Json::parse(R"({"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "once"}})"));
-  const auto refused = make_addon({.name = "a"}, rendered);
-  REQUIRE_FALSE(refused);
-  CHECK_THAT(refused.error().message, Catch::StartsWith("Job once "));
+TEST_CASE("manifests have no Jobs, and their custom resources no nulls", "[kubectl][addons]") {
+  const auto one = [](const char* text) { return made_of(std::vector<Json>(1, Json::parse(text))); };
+  CHECK_THAT(one(R"({"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "once"}})").error().message,
+             Catch::StartsWith("Job once"));
+  const auto made = one(R"({"apiVersion": "a.example/v1", "kind": "Pool", "metadata": {"name": "a"}, "spec": {"zones": null}})");
+  CHECK_THAT(dig_text(made.value().version, "spec.manifest"), !Catch::Contains("zones"));
 }
 
-TEST_CASE("a changed password is noticed beside a generated key", "[kubectl][addons]") {
-  const auto made = [](const char* password, const char* key) {
-    auto rendered = with_password(password);
-    rendered.again = rendered.objects;
-    rendered.objects[0]["data"]["key"] = key;
-    rendered.again[0]["data"]["key"] = "AAAA";
-    return make_addon({.name = "a"}, rendered).value();
-  };
-  CHECK(has_same_secrets(made("one", "BBBB"), made("one", "CCCC").secret));
-  CHECK_FALSE(has_same_secrets(made("two", "BBBB"), made("one", "CCCC").secret));
+TEST_CASE("a chart's value is secret if its Secrets have it, or if it sounds so and no other object shows it", "[kubectl][addons]") {
+  const auto values = Json::parse(R"({"db": {"login": "postgres", "hashedPassword": "other", "keyFile": "/a", "on": true}, "mode": "b"})");
+  auto objects = with_password("app:postgres@db");
+  objects.push_back(Json::parse(R"({"kind": "ConfigMap", "data": {"image": "postgres:16", "file": "/a"}})"));
+  CHECK(sort_values(values, {}, &objects).secret.dump() == R"({"db":{"hashedPassword":"other","login":"postgres"}})");
+  CHECK(sort_values(values, {}, nullptr).open.dump() == R"({"db":{"on":true}})");
+  SECTION("what was sorted before stays where it is") {
+    const SortedValues before{Json::parse(R"({"db": {"hashedPassword": "other"}})"), Json::parse(R"({"mode": "a"})")};
+    CHECK(sort_values(values, before, &objects).secret.dump() == R"({"db":{"login":"postgres"},"mode":"b"})");
+  }
+  SECTION("also if the chart makes no Secret without its cluster") {
+    objects.erase(objects.begin());
+    CHECK(sort_values(values, {}, &objects).secret.dump() == R"({"db":{"hashedPassword":"other"}})");
+  }
 }
 
 TEST_CASE("a compressed manifest is read only if it is whole, and within its limit", "[kubectl][addons]") {
@@ -69,9 +76,7 @@ TEST_CASE("the addresses of load balancers overlap nothing", "[kubectl][addons]"
 }
 
 TEST_CASE("a Secret with a value that is no text is refused by its key", "[kubectl][addons]") {
-  auto rendered = with_password("");
-  rendered.objects[0]["stringData"]["password"] = 918273645;
-  const auto refused = make_addon({.name = "a"}, rendered);
+  const auto refused = made_of(with_password(918273645));
   REQUIRE_FALSE(refused);
   CHECK(refused.error().message == "Secret a: stringData.password is no text: put the value into quotes");
 }

@@ -11,7 +11,7 @@ namespace endstate::kubectl {
 struct AddonSource {
   std::string name;
   std::string chart{}, repository{}, version{}, ca_file{};
-  bool plain_http = false, skip_hooks = false;
+  bool plain_http = false, skip_hooks = false, is_irreversible = false;
   std::vector<std::string> value_files{}, value_sets{}, api_versions{}, manifests{};
   std::string name_space{}, kubernetes{}, version_name{};
   std::string registry{}, addresses{};
@@ -24,6 +24,7 @@ struct AddonArgs {
   AddonSource source{};  // set: its name is that of the AddonVersion
   std::string cluster{}, secrets_out{};
   bool take_ownership = false, confirmed = false, wait = true;
+  bool resets_values = false, confirms_deletion = false, orphans = false;
   std::chrono::seconds timeout{0};  // 0: no limit
 };
 

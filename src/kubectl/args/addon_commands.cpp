@@ -19,6 +19,8 @@ struct AddonFlags {
 
 std::string addon_problem(const AddonArgs& args) {
   const auto& source = args.source;
+  if (args.confirms_deletion && (!args.wait || args.cluster.empty()))
+    return "--confirm-deletion needs --cluster, and must wait until the operator has named the objects";
   if (args.verb != AddonVerb::add)
     return source.name.empty() || args.cluster.empty() ? "give a name and --cluster, as in: addon remove cert-manager --cluster prod" : "";
   if (source.name.empty()) return "name the add-on, as in: addon add cert-manager --chart oci://quay.io/jetstack/charts/cert-manager";
@@ -29,6 +31,7 @@ std::string addon_problem(const AddonArgs& args) {
   if (source.name == addons::storage_addon && source.chart.empty() && source.manifests.empty() &&
       (!(source.repository + source.version + source.name_space).empty() || !source.value_files.empty() || !source.value_sets.empty()))
     return "endstate's own local-path takes no --values, --set, --repo, --version or --target-namespace";
+  if (args.resets_values && args.cluster.empty()) return "--reset-values needs --cluster";
   return args.take_ownership && args.cluster.empty() ? "--take-ownership needs --cluster" : "";
 }
 
@@ -42,9 +45,11 @@ void add_source_flags(CLI::App& app, AddonArgs& args) {
   app.add_option("--manifests", source.manifests, "A file or a folder with objects, in the place of a chart; may be repeated")
       ->allow_extra_args(false);
   app.add_option("--target-namespace", source.name_space, "Where the add-on runs; absent: for a chart its name, else default");
-  app.add_option("--kubernetes", source.kubernetes, "The version that the chart sees; absent: that of --cluster, else Helm's");
-  app.add_option("--api-versions", source.api_versions, "Further APIs that the chart sees, as for Helm")->allow_extra_args(false);
-  app.add_flag("--skip-hooks", source.skip_hooks, "Leaves out the chart's hooks, instead of refusing it");
+  app.add_option("--kubernetes", source.kubernetes, "The version with which this command checks the chart; absent: that of --cluster");
+  app.add_option("--api-versions", source.api_versions, "Further APIs for that check, as for Helm")->allow_extra_args(false);
+  app.add_flag("--skip-hooks", source.skip_hooks, "Helm runs none of the chart's hooks");
+  app.add_flag("--reset-values", args.resets_values, "Drops the values that --cluster has for the chart");
+  app.add_flag("--irreversible", source.is_irreversible, "If the version fails, it stays: its programs refuse a downgrade");
   app.add_option("--ca-file", source.ca_file, "CAs of the chart's server, in PEM")->check(CLI::ExistingFile);
   app.add_flag("--plain-http", source.plain_http, "The OCI registry has no TLS");
   app.add_option("--version-name", source.version_name, "The AddonVersion's name; absent: NAME-VERSION-HASH");
@@ -61,10 +66,13 @@ void add_addon_verb(CLI::App& parent, const CommandTools& tools, AddonVerb verb,
   app->add_option("name", args.source.name, verb == AddonVerb::set ? "The AddonVersion" : "The add-on's name");
   if (verb == AddonVerb::add) add_source_flags(*app, args);
   app->add_option("--cluster", args.cluster, verb == AddonVerb::add ? "A Cluster that gets the version at once" : "The Cluster");
-  if (verb == AddonVerb::remove)
+  if (verb == AddonVerb::remove) {
     app->add_flag("--yes", args.confirmed, "Doesn't ask");
-  else
-    app->add_flag("--take-ownership", args.take_ownership, "Takes over objects that belong to Helm, Flux or Argo CD");
+    app->add_flag("--orphan", args.orphans, "Deletes nothing: the objects and the Helm release stay, and are yours");
+  } else {
+    app->add_flag("--take-ownership", args.take_ownership, "Takes over the Helm release of that name, and objects that exist");
+  }
+  app->add_flag("--confirm-deletion", args.confirms_deletion, "Goes on although volume claims, or all pods of the add-on, are deleted");
   app->add_flag("--wait,!--no-wait", args.wait, "Waits for the cluster; --wait=false: only stores the request");
   app->add_option("--timeout", flags->timeout, "Longest wait for that; 0s: no limit")->capture_default_str();
   tools.add_dry_run(*app);

@@ -8,6 +8,7 @@
 #include "src/kubectl/backup/testing.hpp"
 
 using namespace endstate::kubectl;
+using endstate::output_of;
 using namespace std::chrono_literals;
 using Catch::Contains;
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "apis/v1alpha1/backup.hpp"
+#include "src/common/programs.hpp"
 #include "src/kubectl/args/backup_args.hpp"
-#include "src/kubectl/backup/programs.hpp"
 
 namespace endstate::kubectl {
 

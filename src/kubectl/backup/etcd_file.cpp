@@ -8,7 +8,7 @@
 #include <stdexcept>
 #include <unordered_map>
 
-#include "src/kubectl/backup/programs.hpp"
+#include "src/common/programs.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -57,6 +57,7 @@ class StateExport {
     object["kind"] = resource.kind;
     named_.merge(references_of(object));
     if (resource.kind == "Cluster") cluster_namespaces_.insert(dig_text(object, "metadata.namespace"));
+    if (resource.kind == "AddonVersion") addon_secrets_.insert(dig_text(object, "spec.secretRef.name"));
     if (const auto server = annotation_in(object, v1alpha1::annotation::meta_server); resource.kind == "BackupTarget" && !server.empty())
       servers_.insert(server);
     out_ << object.dump() << "\n";
@@ -72,6 +73,8 @@ class StateExport {
         out.insert(one);
       else
         for (const auto& name_space : cluster_namespaces_) out.insert({one.kind, name_space, one.name});
+      if (one.kind == "Secret" && addon_secrets_.contains(one.name))
+        out.insert({one.kind, std::string(v1alpha1::system_namespace), one.name});
     }
     return out;
   }
@@ -81,8 +84,9 @@ class StateExport {
     if (!object) return fail(object.error());
     const bool is_named = named_.contains(reference);
     if (object->is_null() && is_named) missing_.push_back(reference.str());
-    if (!object->is_null() && (is_named || std::ranges::count(pull_secrets_, reference.name) > 0 ||
-                               dig(*object, "metadata.labels").contains(v1alpha1::secret_files::label)))
+    if (!object->is_null() &&
+        (is_named || addon_secrets_.contains(reference.name) || std::ranges::count(pull_secrets_, reference.name) > 0 ||
+         dig(*object, "metadata.labels").contains(v1alpha1::secret_files::label)))
       take(resource, std::move(*object));
     return {};
   }
@@ -104,7 +108,7 @@ class StateExport {
   const std::vector<std::string>& pull_secrets_;  // the Jobs of a restore look for them beside each Cluster
   std::ostream& out_;
   std::set<StateReference> named_;
-  std::set<std::string> cluster_namespaces_, servers_;
+  std::set<std::string> addon_secrets_, cluster_namespaces_, servers_;
   std::vector<std::string> missing_;
   std::int64_t count_ = 0;
 };

@@ -107,7 +107,9 @@ std::set<StateReference> references_of(const Json& object) {
   if (!own.name_space.empty()) out.insert({"Namespace", "", own.name_space});
   if (own.kind == "Cluster")
     for (auto& secret : key_secrets(object)) out.insert(std::move(secret));
-  const bool is_in_system = own.name_space.empty() && own.kind != "MachinePackageVersion";
+  const bool is_in_system = own.name_space.empty() && own.kind != "MachinePackageVersion" && own.kind != "AddonVersion";
+  for (const char* running : {"status.controlPlane.addons", "status.controlPlane.addonRollouts"})  // a rollback's values, too
+    collect_references(dig(object, running), nullptr, own.name_space, out);
   const Json effective = own.kind == "Cluster" ? with_effective_spec(object) : Json();
   collect_references(dig(effective.is_null() ? object : effective, "spec"), nullptr,
                      is_in_system ? std::string(v1alpha1::system_namespace) : own.name_space, out);

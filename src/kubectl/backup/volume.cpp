@@ -5,8 +5,8 @@
 
 #include "controllers/backup/report.hpp"
 #include "controllers/model/cluster_size.hpp"
+#include "src/common/programs.hpp"
 #include "src/common/remove_tree.hpp"
-#include "src/kubectl/backup/programs.hpp"
 
 namespace endstate::kubectl {
 namespace {

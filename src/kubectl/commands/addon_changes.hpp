@@ -1,4 +1,4 @@
-// Says which objects of a cluster change when an add-on gets another AddonVersion, for `diff`.
+// Says which objects of a cluster change when an add-on gets another AddonVersion or other values, for `diff` and `addon`.
 #pragma once
 #include "src/kubectl/client/world.hpp"
 
@@ -17,8 +17,10 @@ consteval auto describe(const AddonChange*) {
                            field<&S::objects>("objects", "A line for each object or field that changes."));
 }
 
-// Returns lines that begin with +, - or ~. Either version may be null. Pure.
-std::vector<reconcile::Text> changed_objects(const v1alpha1::AddonVersion* from, const v1alpha1::AddonVersion* to);
+Result<std::string> chart_values_in_secret(Client& client, const std::string& name_space, const std::string& name);
+// Returns the objects that the cluster would lose with these settings, as far as that can be told without it.
+std::vector<std::string> deleted_objects(Client& client, const v1alpha1::Cluster& cluster, const v1alpha1::ClusterAddon& next,
+                                         std::vector<std::string>& notes);
 // Compares the Clusters and the ReleaseChannels in the files with those that are stored.
 std::vector<AddonChange> addon_changes(Client& client, const Overrides& files, std::vector<std::string>& notes);
 std::string addon_change_text(const AddonChange& change, bool all);

@@ -27,22 +27,13 @@ Result<int> usable_helm() {
                                  (version ? "the program helm is " + *version : version.error().message));
 }
 
-HelmCall::HelmCall(std::string_view name_space, std::vector<std::string> words) : words_(std::move(words)) {
-  words_.insert(words_.begin(), {"helm", "--namespace", std::string(name_space)});
-}
-
-void HelmCall::add_file(const char* flag, std::string_view content) {
-  files_.push_back(OpenFile::in_memory(content));
-  words_.insert(words_.end(), {flag, files_.back().path()});
-}
-
 Result<void> HelmCall::begin_chart() {
   auto folder = TemporaryFolder::make();
   if (!folder) return fail(folder.error());
   folder_ = std::move(*folder);
   // In kubectl's cache, Helm would leave a list of resources from before the CRDs.
-  environment_.push_back("KUBECACHEDIR=" + (folder_.path() / "cache").string());
-  words_.push_back(folder_.path() / "chart");
+  add_variable("KUBECACHEDIR=" + (folder_.path() / "cache").string());
+  add_word(folder_.path() / "chart");
   return {};
 }
 
@@ -51,12 +42,6 @@ Result<void> HelmCall::write_chart_file(std::string_view path, std::string_view 
   std::error_code ignored;  // the next step then fails
   std::filesystem::create_directories(file.parent_path(), ignored);
   return write_private(file, content);
-}
-
-Result<std::string> HelmCall::run() const {
-  auto out = output_of({words_, environment_});
-  if (!out) out.error().message = "helm: " + out.error().message;
-  return out;
 }
 
 Result<std::string> read_value_file(const std::string& path) {

@@ -1,6 +1,6 @@
-// One call of the program helm. Values and credentials are files in memory.
+// The plugin's calls of the program helm.
 #pragma once
-#include "src/kubectl/backup/programs.hpp"
+#include "src/helm/command.hpp"
 #include "src/kubectl/backup/temporary_folder.hpp"
 
 namespace endstate::kubectl {
@@ -10,28 +10,23 @@ int leading_number(std::string_view text);  // 0: there is none
 // Returns its major version. Fails with Code::invalid if it is missing or too old.
 Result<int> usable_helm();
 
-class HelmCall {
+class HelmCall : public HelmCommand {
  public:
-  HelmCall(std::string_view name_space, std::vector<std::string> words);
+  using HelmCommand::HelmCommand;
 
-  void add_word(std::string word) { words_.push_back(std::move(word)); }
-  void add_file(const char* flag, std::string_view content);
   // Adds a chart that has these files, by their paths.
   template <class Files>
-  Result<void> add_chart(const Files& files) {
+  Result<void> add_chart_folder(const Files& files) {
     auto made = begin_chart();
     for (const auto& [path, content] : files)
       if (made) made = write_chart_file(path, content);
     return made;
   }
-  Result<std::string> run() const;
 
  private:
   Result<void> begin_chart();
   Result<void> write_chart_file(std::string_view path, std::string_view content) const;
 
-  std::vector<std::string> words_, environment_;
-  std::vector<OpenFile> files_;
   TemporaryFolder folder_;
 };
 

@@ -37,7 +37,7 @@ Result<std::string> kubeconfig_for_helm(const reconcile::Credentials& credential
 }
 
 Result<void> add_own_chart(HelmCall& call, const ChartValues& values) {
-  if (auto added = call.add_chart(chart_files()); !added) return added;
+  if (auto added = call.add_chart_folder(chart_files()); !added) return added;
   for (const auto* layer : {&values.defaults, &values.earlier}) call.add_file("--values", layer->dump());
   for (const auto& content : values.files) call.add_file("--values", content);
   for (const auto& set : values.sets) call.add_word("--set=" + set);

@@ -3,21 +3,17 @@
 #include <filesystem>
 
 #include "src/common/architecture.hpp"
+#include "src/common/programs.hpp"
 #include "src/common/version.hpp"
 #include "src/kubectl/hosts/input.hpp"
 
 namespace endstate::kubectl {
 namespace {
 
-std::filesystem::path plugin_folder() {
-  std::error_code ignored;
-  return std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path();
-}
-
 // Beside the program, as the build and a release name it, or where the plugin's Debian package has it.
 reconcile::Result<std::string> installed_bundle(std::string_view arch) {
   std::error_code ignored;
-  const auto folder = plugin_folder();
+  const auto folder = own_folder();
   const auto ending = std::string(arch) + ".tar.gz";
   const auto name = "endstate-agent-linux-" + ending, released = "endstate-agent-" + std::string(version) + "-" + ending;
   for (const auto& path : {folder / name, folder / released, folder.parent_path() / "share/endstate" / name})
@@ -37,15 +33,9 @@ std::string_view own_architecture() {
 #endif
 }
 
-std::string installed_program(const std::string& name) {
-  std::error_code ignored;
-  const auto path = plugin_folder().parent_path() / "libexec/endstate" / name;
-  return std::filesystem::is_regular_file(path, ignored) ? path.string() : name;
-}
-
 reconcile::Result<std::string> find_image_archive(const std::string& given, std::string_view arch) {
   if (!given.empty()) return given;
-  const auto folder = plugin_folder(), shared = folder.parent_path() / "share/endstate";
+  const auto folder = own_folder(), shared = folder.parent_path() / "share/endstate";
   const auto released = "endstate-operator-" + std::string(version) + "-" + std::string(arch) + ".oci.tar";
   std::vector paths{shared / ("endstate-operator-" + std::string(arch) + ".tar"), folder / released};
   if (arch == own_architecture())

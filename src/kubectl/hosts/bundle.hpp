@@ -10,8 +10,6 @@ reconcile::Result<AgentBundle> load_agent_bundle(const SetupArgs& args);
 
 // Returns the path of endstate's image as an archive: `given`, or the one that is installed with this plugin.
 reconcile::Result<std::string> find_image_archive(const std::string& given, std::string_view arch);
-// Returns the path of a program that is installed with this plugin, or else its name.
-std::string installed_program(const std::string& name);
 
 std::string_view own_architecture();  // a GOARCH
 

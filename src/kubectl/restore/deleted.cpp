@@ -51,6 +51,8 @@ void keep_version(Json& cluster, const Json& version) {
 std::set<StateReference> versions_in(const SavedState& state, const Json& cluster, const Json& version) {
   std::set<StateReference> used{{"ClusterClass", "", dig_text(cluster, "status.resolved.class")}}, out;
   for (const auto& addon : dig_items(cluster, "spec.addons")) used.insert({"AddonVersion", "", dig_text(addon, "versionRef.name")});
+  for (const auto& rollout : dig_items(cluster, "status.controlPlane.addonRollouts"))
+    used.insert({"AddonVersion", "", dig_text(rollout, "lastGood.versionRef.name")});
   for (const auto& pool : dig_items(cluster, "spec.workers")) {
     for (const auto& name : split_at(annotation_in(version, v1alpha1::annotation::machine_packages), ','))
       used.insert({"MachinePackageVersion", "", name});
@@ -61,7 +63,10 @@ std::set<StateReference> versions_in(const SavedState& state, const Json& cluste
       if (!used.contains(reference_to(object))) continue;
       out.insert(reference_to(object));
       for (const auto& one : references_of(object))
-        if (kind == "MachinePackageVersion")  // its Secrets are beside each Cluster
+        if (kind == "AddonVersion")
+          used.insert(
+              {{one.kind, reference_to(cluster).name_space, one.name}, {one.kind, std::string(v1alpha1::system_namespace), one.name}});
+        else if (kind == "MachinePackageVersion")  // its Secrets are beside each Cluster
           used.insert({one.kind, reference_to(cluster).name_space, one.name});
         else
           out.insert(one);

@@ -2,6 +2,7 @@
 
 #include <random>
 
+#include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/secret_files.hpp"
 #include "reconcile/kube/secret.hpp"

@@ -65,7 +65,8 @@ void drop_free_text(Json& object) {
   object.erase("managedFields");
   object.erase("kubectl.kubernetes.io/last-applied-configuration");
   for (auto& [key, value] : object.get_ref<Json::object_t&>()) {
-    constexpr std::array<std::string_view, 6> free_fields{"content", "manifest", "compressedManifest", "env", "values", "httpHeaders"};
+    constexpr std::array<std::string_view, 8> free_fields{"content", "manifest", "compressedManifest", "archive", "chartValues",
+                                                          "env",     "values",   "httpHeaders"};
     if (std::ranges::count(free_fields, key) > 0 && !(key == "values" && object.contains("operator"))) value = redacted_mark;
     if (key == "command" || key == "args") drop_arguments(value, key == "command");
     if (!value.is_array()) continue;

@@ -102,7 +102,8 @@ void add_addons(const api::Cluster& cluster, TextTree& root) {
   auto& node = root.add("add-ons");
   for (const auto& a : cluster.status.addons)
     node.add(a.name.str() + ": " + std::string(name_of(a.state)) + ", " + counted(static_cast<std::int64_t>(a.objects.size()), "object") +
-             (a.rollout ? ", " + a.rollout->version.str() : "") + (a.message.empty() ? "" : ": " + a.message.str()));
+             (a.rollout ? ", " + a.rollout->version.str() : "") + (a.release ? ", a Helm release in " + a.release->name_space.str() : "") +
+             (a.message.empty() ? "" : ": " + a.message.str()));
 }
 
 void add_releases(const api::Cluster& cluster, WallTime now, TextTree& root) {

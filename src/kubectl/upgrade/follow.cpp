@@ -47,7 +47,7 @@ Progress progress_of_control_plane(const api::Cluster& c) {
     return {Is::complete, "has Kubernetes " + plane.version.str()};
   const auto* stalled = reconcile::find_condition(c.status.conditions, api::condition::stalled);
   if (stalled != nullptr && stalled->status == api::ConditionStatus::true_ && !(stalled->reason == api::reason::addon_rejected) &&
-      !(stalled->reason == api::reason::pool_refused))
+      !(stalled->reason == api::reason::pool_refused) && !(stalled->reason == api::reason::addon_deletion_unconfirmed))
     return {Is::failed, stalled->message.str()};
   if (c.status.blocked_by) return {Is::going, "waits: " + c.status.blocked_by->message.str()};
   if (plane.rehearsal && plane.rehearsal->result == api::RehearsalResult::running)

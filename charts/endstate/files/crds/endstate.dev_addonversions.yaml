@@ -75,7 +75,7 @@ spec:
                   type: string
                   maxLength: 63
                 source:
-                  description: source says what the manifest was made from.
+                  description: source says what the version was made from.
                   type: string
                   maxLength: 512
                 namespace:
@@ -94,7 +94,7 @@ spec:
                   minLength: 1
                   maxLength: 1000000
                 secretRef:
-                  description: "secretRef refers to a Secret in endstate-system, whose key manifest holds the add-on's Secrets as YAML documents."
+                  description: "secretRef refers to a Secret in the namespace of each Cluster. Its key manifest holds the add-on's Secrets as YAML documents. For a chart, its key values.yaml holds further values."
                   type: object
                   properties:
                     name:
@@ -105,6 +105,33 @@ spec:
                       pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                   required:
                     - name
+                chart:
+                  description: "chart holds the chart that Helm installs, as a release with the add-on's name."
+                  type: object
+                  properties:
+                    archive:
+                      description: "archive is the chart's .tgz file in Base64."
+                      type: string
+                      minLength: 1
+                      maxLength: 1450000
+                    digest:
+                      description: "digest is the SHA-256 of that file. Another file isn't installed."
+                      type: string
+                      maxLength: 71
+                      pattern: "^sha256:[0-9a-f]{64}$"
+                    values:
+                      description: values holds the values for all clusters, as YAML. Those of a Cluster override them.
+                      type: string
+                      maxLength: 65536
+                    skipHooks:
+                      description: "skipHooks says that Helm runs none of the chart's hooks. Defaults to false."
+                      type: boolean
+                  required:
+                    - archive
+                    - digest
+                irreversible:
+                  description: "irreversible says that a cluster can't return from this version to its former one. If it fails, it stays, and the Cluster is Stalled. Defaults to false."
+                  type: boolean
                 templated:
                   description: "templated says whether variables such as ${endstate.podCIDR} and ${endstate.values.NAME} are replaced in the manifest (docs/addons.md lists them). Defaults to false."
                   type: boolean
@@ -142,8 +169,8 @@ spec:
               required:
                 - addonName
               x-kubernetes-validations:
-                - rule: "has(self.manifest) != has(self.compressedManifest)"
-                  message: give either manifest or compressedManifest
+                - rule: "has(self.chart) ? !has(self.manifest) && !has(self.compressedManifest) && !has(self.templated) : has(self.manifest) != has(self.compressedManifest)"
+                  message: "give either manifest or compressedManifest, or else a chart, which isn't templated"
                 - rule: "self.addonName != 'endstate'"
                   message: "the add-on endstate is endstate's own: give this one another name"
                 - rule: "!has(self.values) || (has(self.templated) && self.templated)"

@@ -534,6 +534,33 @@ spec:
                           type: string
                           maxLength: 1024
                         maxProperties: 32
+                      chartValues:
+                        description: "chartValues holds this cluster's values for the add-on's Helm chart, as YAML."
+                        type: string
+                        maxLength: 65536
+                      secretRef:
+                        description: "secretRef refers to a Secret in the Cluster's namespace, whose key values.yaml holds further values for the chart. It is read when a rollout begins."
+                        type: object
+                        properties:
+                          name:
+                            description: name is the name of the object that is referred to.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                        required:
+                          - name
+                      confirmDeletion:
+                        description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them."
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 384
+                        maxItems: 1000
+                        x-kubernetes-list-type: atomic
+                      orphan:
+                        description: orphan says that the objects and the Helm release stay when enabled becomes false. Defaults to false.
+                        type: boolean
                       versionRef:
                         description: versionRef refers to the AddonVersion that the cluster should have. It replaces an add-on of the same name in the ClusterPackageVersion.
                         type: object
@@ -559,7 +586,7 @@ spec:
                         minimum: 10
                         maximum: 86400
                       attempt:
-                        description: attempt is a number. Raising it tries an AddonVersion again that was rolled back.
+                        description: attempt is a number. Raising it rolls the AddonVersion out again, also after a rollback.
                         type: integer
                         format: int64
                         minimum: 1

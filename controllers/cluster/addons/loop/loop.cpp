@@ -62,7 +62,9 @@ void addon_version_changed(const View& view, std::string_view, const api::AddonV
     if (version_in_force(*c, after->spec.addon_name) == after->metadata.name) enqueue(c->metadata.key());
 }
 
-bool is_templated(const VersionInForce& own) { return own.version && own.version->spec.templated.value_or(false); }
+bool is_templated(const VersionInForce& own) {
+  return (own.version && own.version->spec.templated.value_or(false)) || std::ranges::any_of(own.former, is_templated);
+}
 
 }  // namespace
 
@@ -89,6 +91,10 @@ struct AddonsLoop::Read {
       }
       for (const auto& one : own) manifests.push_back(one.manifest());
       addons = read_manifests(manifests, kinds, variables);
+      for (const auto& one : own) {
+        const auto parsed = std::ranges::find(addons, one.settings.name.view(), &ParsedAddon::name);
+        if (parsed != addons.end()) one.complete(*parsed, kinds, variables);
+      }
     });
     return addons;
   }
@@ -135,11 +141,12 @@ std::function<reconcile::Plan()> AddonsLoop::observe(const reconcile::Snapshot& 
   const auto published = s.version ? given.view.get<RootCaMap>(connection, "kube-system", root_ca_map) : nullptr;
   const auto root_ca = published ? published->data.get("ca.crt") : std::string_view();
   for (auto at = root_ca.find(pem_start); at != std::string_view::npos; at = root_ca.find(pem_start, at + 1)) ++s.root_cas;
-  // After a start, nothing is reported before the Secrets were asked for.
+  // Nothing is decided before the Secrets were asked for.
   if (std::ranges::any_of(s.secrets, [&](const auto& query) { return !given.memory.facts.contains(query.id); }))
     return [queries = s.secrets] { return reconcile::Plan{.queries = queries, .again = std::chrono::milliseconds(200)}; };
   s.memory = std::make_shared<reconcile::Memory>(given.memory);
   s.now = given.now;
+  if (helm_) s.helm = helm_(s.cluster->metadata.uid.str());
   auto read = of(*s.cluster, s.version, std::move(own), root_ca);
   return [s = std::move(s), read = std::move(read), kinds = kinds_]() mutable {
     s.kinds = kinds.get();

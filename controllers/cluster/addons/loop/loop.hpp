@@ -15,7 +15,8 @@ namespace endstate::addons {
 class AddonsLoop final : public reconcile::Loop {
  public:
   // The kinds must outlive all calls to the API server. If the Env outlives this loop, the caller must keep them.
-  explicit AddonsLoop(std::shared_ptr<Kinds> kinds = std::make_shared<Kinds>()) : kinds_(std::move(kinds)) {}
+  explicit AddonsLoop(std::shared_ptr<Kinds> kinds = std::make_shared<Kinds>(), AskHelm helm = {})
+      : kinds_(std::move(kinds)), helm_(std::move(helm)) {}
   std::string_view name() const override { return "addons"; }
   const reconcile::Kind& kind() const override;
   std::vector<reconcile::Source> sources() const override;
@@ -29,6 +30,7 @@ class AddonsLoop final : public reconcile::Loop {
   // By Cluster. Those with the same input share one. To be used on the Env's thread only, unlike the kinds.
   mutable std::map<reconcile::Key, std::shared_ptr<Read>> read_;
   std::shared_ptr<Kinds> kinds_;
+  AskHelm helm_;
 };
 
 }  // namespace endstate::addons

@@ -201,16 +201,16 @@ TEST_CASE("if all objects of a large add-on get new names, the old ones are prun
   World w;
   const auto maps = [](const std::string& prefix) {
     std::string out;
-    for (int i = 0; i < 100; ++i) out += "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: " + prefix + std::to_string(i) + "}\n";
+    for (int i = 0; i < 520; ++i) out += "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: " + prefix + std::to_string(i) + "}\n";
     return out;
   };
   w.version("v1", {{"many", maps("a")}});
   w.start();
   REQUIRE(w.until("Ready"));
-  w.version("v2", {{"many", maps("b")}});  // 200 objects, but the status has room for 128
+  w.version("v2", {{"many", maps("b")}});  // 1,040 objects, but the status has room for 1,000
   const auto done = [&] {
-    return w.addon("many").value("objects", json::array()).size() == 100 && w.has(config_maps, "default", "b99") &&
-           !w.has(config_maps, "default", "a99");
+    return w.addon("many").value("objects", json::array()).size() == 520 && w.has(config_maps, "default", "b519") &&
+           !w.has(config_maps, "default", "a519");
   };
   CHECK(w.world.run_until(done, 10min));
   CHECK(w.until("Ready"));

@@ -78,8 +78,8 @@ TEST_CASE("an invalid document is an error of the whole add-on, which names the 
   CHECK(says(read("- a\n"), "no object"));
   CHECK(says(read("# nothing\n"), "no objects"));
   std::string many;
-  for (int i = 0; i < 129; ++i) many += "---\napiVersion: v1\nkind: Namespace\nmetadata: {name: n" + std::to_string(i) + "}\n";
-  CHECK(says(read(many), "more than 128"));
+  for (int i = 0; i < 1001; ++i) many += "---\napiVersion: v1\nkind: Namespace\nmetadata: {name: n" + std::to_string(i) + "}\n";
+  CHECK(says(read(many), "more than 1000"));
   CHECK(read("apiVersion: v1\nkind: Secret\nmetadata: {name: x}\ntype: kubernetes.io/service-account-token\n").error.empty());
 }
 

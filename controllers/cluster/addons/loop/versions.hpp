@@ -8,11 +8,14 @@ namespace endstate::addons {
 struct VersionInForce {
   api::ClusterAddon settings;
   Ref<api::AddonVersion> version{};
-  std::string secret{};  // as JSON
+  std::string secret{}, secret_values{};  // from the Secrets of the version and of the Cluster
   std::string waits{}, error{};
+  std::vector<VersionInForce> former{};  // at most one, as ParsedAddon::former
 
   bool is_same(const VersionInForce& other) const;
-  AddonManifest manifest() const;  // on a worker: it may take a while
+  // On a worker, because they may take a while:
+  AddonManifest manifest() const;
+  void complete(ParsedAddon& parsed, Kinds& kinds, const AddonVariables& variables) const;  // what its manifest doesn't say
 };
 
 // Adds the queries for their Secrets to the snapshot.

@@ -71,7 +71,7 @@ std::vector<Document> split_documents(std::string_view yaml) {
       content = true;
       now.line = line_number;
     }
-    if (now.text.empty()) now.text.assign(line_number - 1, '\n');
+    if (now.text.empty()) now.lines_before = line_number - 1;
     now.text.append(line).append("\n");
   }
   end();

@@ -11,7 +11,15 @@ namespace endstate::addons {
 
 struct Document {
   std::size_t number = 0, line = 0;  // both count from 1; line: the first line with content
-  std::string text;                  // begins with empty lines, so that errors contain the line numbers of the manifest
+  std::size_t lines_before = 0;
+  std::string text;
+
+  // After an error, `read` gets the text again behind empty lines, so that its message has the line numbers of the manifest.
+  template <class Read>
+  auto read_by(const Read& read) const {
+    auto out = read(text);
+    return out ? out : read(std::string(lines_before, '\n') + text);
+  }
 };
 std::vector<Document> split_documents(std::string_view yaml);
 

@@ -10,7 +10,9 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "controllers/cluster/addons/reader/documents.hpp"
+#include "controllers/cluster/addons/reader/object.hpp"
 #include "reconcile/json/encode.hpp"
+#include "reconcile/json/pointer.hpp"
 #include "reconcile/parse/yaml.hpp"
 
 namespace endstate::addons {
@@ -19,9 +21,9 @@ namespace {
 namespace api = v1alpha1;
 using json = nlohmann::ordered_json;
 
-std::string text_of(const json& object, const char* field) {
-  const auto it = object.is_object() ? object.find(field) : object.end();
-  return it != object.end() && it->is_string() ? it->get<std::string>() : std::string();
+std::string text_at(const json& object, const char* field) {
+  const auto& found = reconcile::value_at(object, std::string("/") + field);
+  return found.is_string() ? found.get<std::string>() : std::string();
 }
 
 struct RefusedKind {
@@ -36,17 +38,6 @@ constexpr std::array refusals{
     RefusedKind{"coordination.k8s.io", "Lease", "Leases are held by programs"},
     RefusedKind{"endstate.dev", "HostAssignment", "HostAssignments are the machine loop's"},
 };
-
-AddonPhase phase_of(const WantedObject& o) {
-  static constexpr std::array<std::string_view, 3> foundation{"Namespace", "CustomResourceDefinition", "PriorityClass"};
-  static constexpr std::array<std::string_view, 6> access{"ServiceAccount",     "Role",     "ClusterRole", "RoleBinding",
-                                                          "ClusterRoleBinding", "ConfigMap"};
-  const auto in = [&](const auto& list) { return std::find(list.begin(), list.end(), o.kind) != list.end(); };
-  if (in(foundation)) return AddonPhase::foundation;
-  if (in(access)) return AddonPhase::access;
-  // Objects that check writes come last, because their servers may not run yet.
-  return o.kind.ends_with("WebhookConfiguration") || o.kind == "APIService" ? AddonPhase::admission : AddonPhase::workload;
-}
 
 // Those in comments don't count. A document that can't be parsed is reported when it is read.
 std::set<std::string, std::less<>> variables_used(const std::vector<Document>& documents) {
@@ -78,7 +69,15 @@ class ManifestReader {
     out.spares_others = manifest.spares_others;
     out.error = manifest.error;
     out.waits = manifest.waits;
-    if (!out.error.empty() || !out.waits.empty()) return out;
+    out.is_irreversible = manifest.is_irreversible;
+    out.home = manifest.name_space.empty() ? "default" : manifest.name_space;
+    out.settings_error = manifest.is_error_of_cluster;
+    out.chart = manifest.chart;
+    if (!out.is_read() || out.chart) return out;
+    // Which of two AddonVersions may have an object depends on which had it first, so the plan decides that.
+    if (manifest.is_own && !is_own_) of_package_ = seen_;
+    if (manifest.is_own) seen_.clear();
+    is_own_ = manifest.is_own;
     home_ = manifest.name_space;
     label_ = manifest.is_own ? own_label_of(manifest.name) : manifest.name;
     const auto documents = split_documents(manifest.yaml);
@@ -100,7 +99,8 @@ class ManifestReader {
     if (!out.waits.empty()) return out;
     for (const auto& document : documents) {
       if (!out.error.empty()) break;
-      const auto text = manifest.templated ? filled_in(document.text, values.variables) : reconcile::yaml_to_json(document.text);
+      const auto text = document.read_by(
+          [&](const std::string& yaml) { return manifest.templated ? filled_in(yaml, values.variables) : reconcile::yaml_to_json(yaml); });
       if (auto why = text ? take(*text, out) : text.error().message; !why.empty())
         out.error = "document " + std::to_string(document.number) + " (from line " + std::to_string(document.line) + "): " + why;
     }
@@ -126,7 +126,9 @@ class ManifestReader {
     auto object = json::parse(text, nullptr, false);
     if (!object.is_object()) return "it is no object with apiVersion, kind and metadata";
     WantedObject o;
-    if (auto why = identify(object, o); !why.empty()) return why;
+    if (auto why = identify(text, o); !why.empty()) return why;
+    for (const auto& r : refusals)
+      if (r.group == o.group && r.kind == o.kind) return o.text() + ": " + std::string(r.why);
     if (!home_.empty()) o.home = home_;
     const auto filled = [&](const char* field) { return object.contains(field) && !object[field].empty(); };
     const bool is_of_secrets = o.group.empty() && o.kind == "Secret";
@@ -134,34 +136,15 @@ class ManifestReader {
     if (!is_secret && is_of_secrets && (filled("data") || filled("stringData")))
       return o.text() + " has data, which everyone who can read packages could read. Create the Secret in the cluster itself, or use an " +
              "AddonVersion's secretRef";
-    if (!seen_.insert(o.id()).second) return o.text() + " is there twice: leave one out";
+    if (!seen_.insert(o.id()).second || (is_own_ && of_package_.contains(o.id()))) return o.text() + " is there twice: leave one out";
     if (addon.objects.size() + (home_.empty() ? 0 : 1) >= api::max_addon_objects)
       return "more than " + std::to_string(api::max_addon_objects) + " objects: make two add-ons of it";
     object.erase("status");
     object["metadata"]["labels"][std::string(api::label::addon)] = label_;
     o.body = object.dump();
     o.hash = reconcile::hash_of(o.body);
-    o.phase = phase_of(o);
     learn(object, o);
     addon.objects.push_back(std::move(o));
-    return {};
-  }
-  static std::string identify(const json& object, WantedObject& o) {
-    o.api_version = text_of(object, "apiVersion");
-    o.kind = text_of(object, "kind");
-    const auto meta = object.find("metadata");
-    if (o.api_version.empty() || o.kind.empty()) return "it has no apiVersion or no kind";
-    if (meta == object.end() || !meta->is_object() || text_of(*meta, "name").empty())
-      return "the " + o.kind + " has no metadata.name (generateName would make another one each time)";
-    if (const auto labels = meta->find("labels"); labels != meta->end() && !labels->is_object())
-      return "the " + o.kind + "'s metadata.labels are no map";
-    o.name = text_of(*meta, "name");
-    o.name_space = text_of(*meta, "namespace");
-    const auto slash = o.api_version.find('/');
-    o.group = slash == std::string::npos ? std::string() : o.api_version.substr(0, slash);
-    o.version = slash == std::string::npos ? o.api_version : o.api_version.substr(slash + 1);
-    for (const auto& r : refusals)
-      if (r.group == o.group && r.kind == o.kind) return o.text() + ": " + std::string(r.why);
     return {};
   }
   // Finds the URL of the object's kind. If the object is a CRD, also remembers the URL of the kind that it defines.
@@ -170,8 +153,8 @@ class ManifestReader {
     if (o.kind != "CustomResourceDefinition" || !object.contains("spec")) return;
     const auto& spec = object["spec"];
     const auto names = spec.is_object() && spec.contains("names") ? spec["names"] : json();
-    o.defines = {text_of(spec, "group"), text_of(names, "kind")};
-    if (!o.defines.kind.empty()) defined_[o.defines] = {text_of(names, "plural"), text_of(spec, "scope") == "Namespaced"};
+    o.defines = {text_at(spec, "group"), text_at(names, "kind")};
+    if (!o.defines.kind.empty()) defined_[o.defines] = {text_at(names, "plural"), text_at(spec, "scope") == "Namespaced"};
   }
 
  public:
@@ -194,7 +177,8 @@ class ManifestReader {
   void imply_namespace(const std::string& name, ParsedAddon& addon) {
     WantedObject o;
     const json object{{"apiVersion", "v1"}, {"kind", "Namespace"}, {"metadata", {{"name", name}}}};
-    if (!identify(object, o).empty() || name == "default" || name == "kube-system" || seen_.contains(o.id())) return;
+    if (!identify(object.dump(), o).empty() || name == "default" || name == "kube-system") return;
+    if (std::ranges::any_of(addon.objects, [&](const WantedObject& own) { return own.id() == o.id(); })) return;
     o.body = object.dump();
     o.hash = reconcile::hash_of(o.body);
     o.is_implied = true;
@@ -204,7 +188,8 @@ class ManifestReader {
 
   Kinds& kinds_;
   const AddonVariables& variables_;
-  std::set<std::string> seen_;
+  std::set<std::string> seen_, of_package_;
+  bool is_own_ = false;
   std::string home_, label_;  // of the manifest that is being read
   std::map<GroupKind, KindLocation> defined_;
 };
@@ -220,8 +205,12 @@ AddonManifest manifest_of(const api::AddonVersion& version, const api::ClusterAd
                     .values = settings.values,
                     .name_space = spec.name_space.str(),
                     .is_own = true,
-                    .spares_others = !settings.take_ownership.value_or(false)};
-  if (auto yaml = manifest_of(spec))
+                    .spares_others = !settings.take_ownership.value_or(false),
+                    .is_irreversible = spec.irreversible.value_or(false)};
+  out.is_error_of_cluster = spec.chart && !settings.values.empty();
+  if (out.is_error_of_cluster)
+    out.error = "its version is a chart, which takes chartValues and no values";
+  else if (auto yaml = manifest_of(spec))
     out.yaml = std::move(*yaml);
   else
     out.error = "AddonVersion " + version.metadata.name.str() + ": " + yaml.error().message;

@@ -6,7 +6,7 @@
 //   - a Secret with data, because everyone who can read packages could read it
 //   - Pods, Nodes, Events, HostAssignments, Leases and ControllerRevisions, because other programs write them
 //   - a namespace for a kind that is cluster-scoped
-//   - an object that occurs twice, or more than 128 objects
+//   - an object that occurs twice, or more than 1,000 objects
 //   - the name of the built-in add-on
 //   - in a templated manifest, an unknown variable, or a value that isn't declared or doesn't match its pattern
 //
@@ -30,10 +30,11 @@ struct AddonManifest {
   reconcile::Labels values{};  // of the Cluster
   // Of an AddonVersion:
   std::string name_space{}, secrets{};  // secrets: the documents of its secretRef
-  bool is_own = false, spares_others = false;
+  bool is_own = false, spares_others = false, is_irreversible = false, is_error_of_cluster = false;
+  std::optional<ChartWithValues> chart{};
   std::string error{}, waits{};  // as in ParsedAddon
 };
-AddonManifest manifest_of(const v1alpha1::AddonVersion& version, const v1alpha1::ClusterAddon& settings);  // without its Secrets
+AddonManifest manifest_of(const v1alpha1::AddonVersion& version, const v1alpha1::ClusterAddon& settings);  // without Secrets or chart
 
 // Returns the add-ons in the same order. A CRD in one of them defines the URL of its kind for all of them. An add-on that uses
 // tunnelPort is left out if the cluster has no tunnel.

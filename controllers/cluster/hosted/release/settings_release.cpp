@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/reasons/api_server.hpp"
+#include "apis/v1alpha1/reasons/cluster.hpp"
+#include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "controllers/cluster/hosted/children/own_settings.hpp"
 #include "controllers/cluster/hosted/release/release_state.hpp"

@@ -2,6 +2,10 @@
 #pragma once
 #include <sys/types.h>
 
+#include <chrono>
+#include <filesystem>
+#include <optional>
+#include <stop_token>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -9,7 +13,7 @@
 
 #include "reconcile/base/result.hpp"
 
-namespace endstate::kubectl {
+namespace endstate {
 
 using reconcile::Result;
 
@@ -35,10 +39,22 @@ struct PipeEnds {
 };
 PipeEnds make_pipe();
 
+std::filesystem::path own_folder();  // of this program
+// Returns the path of a program that is installed with this one, or else its name.
+std::string installed_program(const std::string& name);
+
+// Such a program gets no variable of this process, and is killed when the thread that has started it ends.
+struct Confinement {
+  std::size_t memory = 0, output = 0;  // in bytes
+  std::chrono::seconds lasts{0};
+  std::stop_token stop{};
+};
+
 struct ProgramCall {
   std::vector<std::string> words;
   // Added to this process's, which loses the variables AWS_*, HELM_* and RCLONE_*. Unlike words, other users can't read them.
   std::vector<std::string> environment{};
+  std::optional<Confinement> confinement{};
 };
 
 // The destructor kills it.
@@ -56,10 +72,11 @@ class RunningProgram {
  private:
   std::string name_;
   OpenFile errors_ = OpenFile::in_memory();
+  std::optional<Confinement> confinement_;
   pid_t pid_ = -1;
   int start_error_ = 0;
 };
 
 Result<std::string> output_of(ProgramCall call, std::string_view input = {});
 
-}  // namespace endstate::kubectl
+}  // namespace endstate

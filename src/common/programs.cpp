@@ -1,20 +1,21 @@
-#include "src/kubectl/backup/programs.hpp"
+#include "src/common/programs.hpp"
 
 #include <fcntl.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
 #include <cerrno>
 #include <system_error>
+#include <thread>
 
 #include "reconcile/base/url_secrets.hpp"
-#include "src/kubectl/hosts/bundle.hpp"
 
-namespace endstate::kubectl {
+namespace endstate {
 namespace {
 
 [[noreturn]] void throw_errno(const char* what) { throw std::system_error(errno, std::generic_category(), what); }
@@ -27,7 +28,29 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
   return out;
 }
 
+// For the child between fork and exec. Returns false, with errno, if it can't.
+bool confine(const Confinement& to, pid_t parent) {
+  const rlimit memory{to.memory, to.memory}, output{to.output, to.output}, no_core{0, 0};
+  return ::prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && ::getppid() == parent && ::setrlimit(RLIMIT_DATA, &memory) == 0 &&
+         ::setrlimit(RLIMIT_FSIZE, &output) == 0 && ::setrlimit(RLIMIT_CORE, &no_core) == 0;
+}
+
+bool redirect(const OpenFile& from, int to) {
+  return from.descriptor() == to ? ::fcntl(to, F_SETFD, 0) == 0 : ::dup2(from.descriptor(), to) >= 0;
+}
+
 }  // namespace
+
+std::filesystem::path own_folder() {
+  std::error_code ignored;
+  return std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path();
+}
+
+std::string installed_program(const std::string& name) {
+  std::error_code ignored;
+  const auto path = own_folder().parent_path() / "libexec/endstate" / name;
+  return std::filesystem::is_regular_file(path, ignored) ? path.string() : name;
+}
 
 OpenFile OpenFile::in_memory(std::string_view content) {
   OpenFile out(::memfd_create("endstate", MFD_CLOEXEC));
@@ -57,20 +80,27 @@ PipeEnds make_pipe() {
   return {OpenFile(ends[0]), OpenFile(ends[1])};
 }
 
-RunningProgram::RunningProgram(ProgramCall call, const OpenFile& input, const OpenFile& output) : name_(call.words.front()) {
-  for (char** entry = environ; *entry != nullptr; ++entry)
+RunningProgram::RunningProgram(ProgramCall call, const OpenFile& input, const OpenFile& output)
+    : name_(call.words.front()), confinement_(std::move(call.confinement)) {
+  for (char** entry = environ; !confinement_ && *entry != nullptr; ++entry)
     if (const std::string_view one(*entry); !one.starts_with("AWS_") && !one.starts_with("RCLONE_") && !one.starts_with("HELM_"))
       call.environment.emplace_back(one);
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_adddup2(&files, input.descriptor(), STDIN_FILENO);
-  posix_spawn_file_actions_adddup2(&files, output.descriptor(), STDOUT_FILENO);
-  posix_spawn_file_actions_adddup2(&files, errors_.descriptor(), STDERR_FILENO);
-  pid_t pid = -1;
-  start_error_ = ::posix_spawnp(&pid, installed_program(name_).c_str(), &files, nullptr, pointers_to(call.words).data(),
-                                pointers_to(call.environment).data());
-  posix_spawn_file_actions_destroy(&files);
-  if (start_error_ == 0) pid_ = pid;
+  const auto path = installed_program(name_);
+  const auto words = pointers_to(call.words), environment = pointers_to(call.environment);
+  auto report = make_pipe();  // exec closes it
+  const pid_t parent = ::getpid();
+  pid_ = ::fork();
+  if (pid_ == 0) {
+    if (redirect(input, STDIN_FILENO) && redirect(output, STDOUT_FILENO) && redirect(errors_, STDERR_FILENO) &&
+        (!confinement_ || confine(*confinement_, parent)))
+      ::execvpe(path.c_str(), words.data(), environment.data());
+    const int error = errno;
+    ::_exit(::write(report.into.descriptor(), &error, sizeof error) > 0 ? 1 : 2);
+  }
+  if (pid_ < 0) start_error_ = errno;
+  report.into.close();
+  while (::read(report.from.descriptor(), &start_error_, sizeof start_error_) < 0 && errno == EINTR) {
+  }
 }
 
 RunningProgram::~RunningProgram() {
@@ -84,8 +114,15 @@ Result<void> RunningProgram::wait() {
   if (start_error_ == ENOENT) return fail(Code::not_found, "there is no program " + name_ + " in the PATH: install it");
   if (start_error_ != 0) return fail(Code::unavailable, "can't start " + name_ + ": " + std::generic_category().message(start_error_));
   int status = 0;
-  while (::waitpid(pid_, &status, 0) < 0)
-    if (errno != EINTR) throw_errno("waitpid");
+  const auto began = std::chrono::steady_clock::now();
+  for (pid_t ended = 0; (ended = ::waitpid(pid_, &status, confinement_ ? WNOHANG : 0)) <= 0;) {
+    if (ended < 0 && errno != EINTR) throw_errno("waitpid");
+    if (!confinement_) continue;
+    if (confinement_->stop.stop_requested()) return fail(Code::unavailable, name_ + " was stopped");
+    if (std::chrono::steady_clock::now() - began > confinement_->lasts)
+      return fail(Code::unavailable, name_ + " hasn't ended within " + std::to_string(confinement_->lasts.count()) + " s");
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
   pid_ = -1;
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
   auto said = reconcile::without_url_secrets(errors_.content());
@@ -101,4 +138,4 @@ Result<std::string> output_of(ProgramCall call, std::string_view input) {
   return output.content();
 }
 
-}  // namespace endstate::kubectl
+}  // namespace endstate

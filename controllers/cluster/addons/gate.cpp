@@ -1,0 +1,187 @@
+#include "controllers/cluster/addons/gate.hpp"
+
+#include <algorithm>
+
+#include "controllers/cluster/addons/workloads.hpp"
+#include "controllers/model/addons.hpp"
+
+namespace endstate::addons {
+namespace {
+
+constexpr reconcile::Resource claims_resource{"", "v1", "persistentvolumeclaims", "PersistentVolumeClaim"};
+
+using OwnedObjects = std::vector<const reconcile::ObjectMeta*>;
+
+// What the garbage collector deletes with an object.
+class Dependents {
+ public:
+  // Returns false until all is known.
+  bool read(AddonPass& pass, api::AddonStatus& status) {
+    bool all = read(pass, status, claims_resource, claims_);
+    for (const auto& resource : workload_resources) all = read(pass, status, resource, workloads_) && all;
+    return all;
+  }
+  bool has_workload(const api::AddonObject& o) const {
+    return std::ranges::any_of(workloads_, [&](const auto* workload) { return owns(o, *workload); });
+  }
+  // Other custom resources aren't read, so one that owns a claim counts as a dependent of all those in its API group and namespace.
+  bool has_claim(const api::AddonObject& o) const {
+    const auto group = group_of(o) + "/";
+    const bool may_own_others = is_custom(group_of(o), o.kind.view());
+    const auto may_own = [&](const reconcile::ObjectMeta& meta) {
+      const auto is_of_its_group = [&](const auto& owner) { return owner.kind != o.kind && owner.api_version.view().starts_with(group); };
+      return owns(o, meta) || (may_own_others && (o.name_space.empty() || o.name_space == meta.name_space) &&
+                               std::ranges::any_of(meta.owner_references, is_of_its_group));
+    };
+    return std::ranges::any_of(claims_, [&](const auto* claim) {
+      return may_own(*claim) || std::ranges::any_of(claim->owner_references, [&](const auto& owner) {
+               return std::ranges::any_of(workloads_,
+                                          [&](const auto* workload) { return workload->uid == owner.uid && may_own(*workload); });
+             });
+    });
+  }
+
+ private:
+  static bool read(AddonPass& pass, api::AddonStatus& status, const reconcile::Resource& resource, OwnedObjects& out) {
+    const auto& kind = *pass.s.kinds->get(resource.group, resource.version, resource.kind, {std::string(resource.plural)});
+    const auto* fact = pass.ask({.id = "owned " + std::string(resource.plural),
+                                 .resource = &resource,
+                                 .max_age = std::chrono::seconds(20),
+                                 .items = &kind,
+                                 .keep = [&kind](const void* item) { return !kind.meta(item).owner_references.empty(); }});
+    if (fact == nullptr) return false;
+    if (!fact->body) note_failure(status, "what it would delete is unknown: " + pass.explained(fact->body.error().message));
+    for (const auto& item : fact->items) out.push_back(&kind.meta(item.get()));
+    return fact->body.has_value();
+  }
+
+  OwnedObjects claims_, workloads_;
+};
+
+bool is_listed_workload(const api::AddonObject& o) { return is_workload(o.api_version.view(), o.kind.view()); }
+
+// Returns whether the Cluster has confirmed all of them.
+bool note_unconfirmed(const api::ClusterAddon& settings, const std::vector<const api::AddonObject*>& objects, api::AddonStatus& status) {
+  bool all = true;
+  for (const auto* o : objects) {
+    const reconcile::Text name = text_of(*o);
+    if (std::ranges::count(settings.confirm_deletion, name) > 0) continue;
+    if (std::ranges::count(status.unconfirmed, name) == 0) status.unconfirmed.push_back(name);
+    all = false;
+  }
+  return all;
+}
+
+// Returns what runs the add-on's pods, if the change leaves nothing that does.
+std::vector<const api::AddonObject*> last_pods(const api::AddonStatus& status, const Dependents& dependents, WantedObjects after,
+                                               WantedObjects before) {
+  if (std::ranges::any_of(after, &WantedObject::has_pods)) return {};
+  std::vector<const api::AddonObject*> out;
+  for (const auto& o : status.objects) {
+    const bool remains = stays(o) || is_among(o, after), makes_workloads = dependents.has_workload(o);
+    if (remains && makes_workloads) return {};
+    const auto had_pods = [&](const WantedObject& x) { return x.has_pods && is_same(o, x); };
+    if (remains ? std::ranges::any_of(before, had_pods) : makes_workloads || is_listed_workload(o)) out.push_back(&o);
+  }
+  return out;
+}
+
+// Returns false until the objects' dependents are known, and while a loss isn't confirmed.
+bool may_lose(AddonPass& pass, api::AddonStatus& status, WantedObjects after, WantedObjects before) {
+  const auto is_lost = [&](const api::AddonObject& o) { return !stays(o) && !is_among(o, after); };
+  Dependents dependents;
+  if (std::ranges::any_of(status.objects, is_lost) && !dependents.read(pass, status)) return false;
+  const bool is_rollback = pass.is_rollback(status);
+  std::vector<const api::AddonObject*> owners;
+  for (auto& o : status.objects) {
+    if (!is_lost(o) || !dependents.has_claim(o)) continue;
+    if (is_rollback)
+      o.kept = true;
+    else
+      owners.push_back(&o);
+  }
+  const auto& settings = *in_force(*pass.s.cluster, status.name);
+  const bool may_lose_claims = note_unconfirmed(settings, owners, status);
+  const bool may_lose_pods =
+      is_rollback || !status.rollout || note_unconfirmed(settings, last_pods(status, dependents, after, before), status);
+  if (status.unconfirmed.empty()) return true;
+  std::string text = may_lose_pods     ? "PersistentVolumeClaims"
+                     : may_lose_claims ? "all its pods"
+                                       : "PersistentVolumeClaims and all its pods";
+  for (const auto& name : status.unconfirmed) text += (&name == status.unconfirmed.data() ? " would go with " : ", ") + name.str();
+  note_wait(status, "for a confirmation, because " + text);
+  pass.look_in(workloads_period);
+  return false;
+}
+
+bool needs_restart(const WantedObject& workload, WantedObjects after, std::optional<WantedObjects> before) {
+  const auto is_changed = [&](const WantedObject& o) {
+    const auto* old = before ? counterpart(o, *before) : nullptr;
+    return old == nullptr || old->content != o.content;
+  };
+  if (before && is_changed(workload)) return false;  // its pods are replaced anyway
+  return std::ranges::any_of(workload.reads, [&](const std::string& read) {
+    const auto slash = read.find('/');
+    const auto* source = counterpart(
+        {.kind = read.substr(0, slash), .name_space = workload.name_space, .name = read.substr(slash + 1), .home = workload.home}, after);
+    return source != nullptr && !source->content.empty() && is_changed(*source);
+  });
+}
+
+}  // namespace
+
+bool is_admitted(const api::AddonStatus& status) {
+  return !status.rollout || status.rollout->admitted.value_or(false) || status.rollout->result == api::AddonResult::complete;
+}
+
+bool admit(AddonPass& pass, const ParsedAddon& addon, api::AddonStatus& status, WantedObjects after, std::optional<WantedObjects> before) {
+  if (is_admitted(status)) return true;
+  auto& rollout = *status.rollout;
+  const auto* past = entry_named(pass.s.cluster->status.control_plane.addon_rollouts, status.name);
+  const bool has_worked = before && past != nullptr && past->last_good;
+  note_wait(status);
+  if (const auto conflict = pass.conflict_in(after, status); !conflict.empty()) note_failure(status, conflict);
+  if (status.state == api::AddonState::failed || !may_lose(pass, status, after, has_worked ? *before : WantedObjects())) return false;
+  for (auto& o : status.objects) {
+    const auto wanted = std::ranges::find_if(after, [&](const WantedObject& x) { return is_same(o, x); });
+    if (wanted == after.end()) continue;
+    o.api_version = wanted->api_version;
+    o.kept = wanted->is_kept ? std::optional(true) : std::nullopt;
+    if (needs_restart(*wanted, after, before) && std::ranges::count(rollout.restarts, reconcile::Text(text_of(o))) == 0)
+      rollout.restarts.emplace_back(text_of(o));
+  }
+  rollout.admitted = true;
+  if (addon.is_irreversible) rollout.irreversible = true;
+  pass.look_in(next_step);
+  return false;
+}
+
+bool may_drop_values(AddonPass& pass, api::AddonStatus& status, const std::vector<std::string>& keys) {
+  const auto& confirmed = in_force(*pass.s.cluster, status.name)->confirm_deletion;
+  std::string names;
+  for (const auto& key : keys) {
+    if (std::ranges::count(confirmed, reconcile::Text("value " + key)) > 0) continue;
+    status.unconfirmed.emplace_back("value " + key);
+    names += (names.empty() ? "" : ", ") + key;
+  }
+  if (!names.empty()) note_wait(status, "for a confirmation, because its Helm release would lose the values " + names);
+  return names.empty();
+}
+
+bool admit_removal(AddonPass& pass, api::AddonStatus& status) { return may_lose(pass, status, {}, {}); }
+
+void restart_readers(AddonPass& pass, api::AddonStatus& status) {
+  auto& rollout = *status.rollout;
+  if (rollout.result == api::AddonResult::complete) rollout.restarts.clear();
+  const auto time = reconcile::format_rfc3339(rollout.start_time);
+  for (const auto& o : status.objects) {
+    if (rollout.restarts.empty() || std::ranges::count(rollout.restarts, reconcile::Text(text_of(o))) == 0) continue;
+    reconcile::write::Patch patch;
+    patch.changes.set({"spec", "template", "metadata", "annotations", "kubectl.kubernetes.io/restartedAt"}, reconcile::Text(time));
+    const auto done = pass.once(status, o, std::move(patch), time, "its configuration has changed");
+    pass.workloads_changed = std::max(pass.workloads_changed, done.value_or(reconcile::MonoTime()));
+    if (!done) note_wait(status);
+  }
+}
+
+}  // namespace endstate::addons
