@@ -837,8 +837,10 @@ TEST_CASE("while its class is missing, a control plane gets snapshots and renewa
   auto& plane = m.cluster.spec.control_plane;
   plane.placement.emplace().tolerations = {{.key = "planes", .op = api::TolerationOperator::exists}};
   plane.etcd->snapshots.emplace().keep = 3;
+  const auto hours = GENERATE(1, 3);
+  plane.etcd->snapshots->interval = hours * 3600s;
   m.settle();
-  for (int hour = 0; hour < 3; ++hour) m.tick(3600s), m.settle(4);
+  for (int hour = 0; hour < 3; ++hour) m.tick(hours * 3600s), m.settle(4);
   const auto spec = m.cluster.spec;
   const auto before = m.facts;
   m.operations.clear();
@@ -860,7 +862,7 @@ TEST_CASE("while its class is missing, a control plane gets snapshots and renewa
   CHECK(m.why("Stalled") == "ClassNotFound");
   CHECK(m.is("EtcdBackedUp", ConditionStatus::true_));
   const auto& snapshots = m.cluster.status.control_plane.etcd->snapshots;
-  CHECK(std::ranges::count_if(snapshots, [&](const auto& s) { return s.time > due; }) == 3);
+  CHECK(std::ranges::count_if(snapshots, [&](const auto& s) { return s.time > due; }) == (hours == 1 ? 3 : 2));
   CHECK(snapshots.size() == 3);
   CHECK_THAT(m.snapshot_job, Catch::Contains(R"("key":"planes")"));
   for (const auto& [name, leaf] : before.leaves) {
