@@ -135,6 +135,7 @@ TEST_CASE("a cluster of kubeadm gets a new minor version only one way, and no ol
   f.fails_in("test-a", "v1.34.1");
   CHECK(f.turn("test-a").rollback == true);
   CHECK(f.given("test-a") == "v1.34.1");
+  CHECK(endstate::channel::keeps_undone_number(f.cluster("test-a")));
 }
 
 TEST_CASE("a class that fails in the first wave gets no further, and is taken back", "[channel]") {

@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/reasons/channel.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
+#include "controllers/common/minor.hpp"
 #include "controllers/model/history.hpp"
 
 namespace endstate::channel {
@@ -128,6 +129,14 @@ bool has_number(const api::Cluster& cluster) {
   return number.empty() || (resolved && resolved->kubernetes_version == number && resolved->progress.empty() && !resolved->problem);
 }
 
+bool keeps_undone_number(const api::Cluster& cluster) {
+  const auto number = given_number(cluster);
+  if (number.empty()) return false;
+  const auto& turn = *turn_of(cluster);
+  const auto& asked = turn.release.kubernetes_version.empty() ? turn.kubernetes_version->former : turn.release.kubernetes_version;
+  return turn.rollback.value_or(false) && !asked.empty() && cluster::minor_of(asked) < cluster::minor_of(number);
+}
+
 bool gets_number(const api::Cluster& cluster, const api::MachineSet& set) {
   return !given_number(cluster).empty() && std::ranges::any_of(set.spec.template_.spec.packages, [](const auto& slot) {
     return slot.name == numbered_slot && !is_from_channel(slot);
@@ -147,6 +156,10 @@ bool is_edited_for_number(const api::Cluster& cluster, const api::MachineSet& se
 std::optional<ChannelProblem> why_number_held(const api::Cluster& cluster, const api::ReleaseChannel* channel, const api::MachineSet& set) {
   if (!gets_number(cluster, set)) return std::nullopt;
   if (auto held = why_held(cluster, channel)) return held;
+  if (keeps_undone_number(cluster) && member_set_of(cluster.spec.control_plane) != set.metadata.name)
+    return ChannelProblem{api::reason::release_undone, "ReleaseChannel " + turn_of(cluster)->name.str() + " has taken " +
+                                                           given_number(cluster).str() +
+                                                           " back: no further worker gets it until the next release"};
   if (!goes_back(cluster) || is_edited_for_number(cluster, set)) return std::nullopt;
   return ChannelProblem{api::reason::release_undone, "ReleaseChannel " + turn_of(cluster)->name.str() + " takes the Cluster back to " +
                                                          given_number(cluster).str() + ", which the set hasn't been given yet"};

@@ -53,6 +53,8 @@ bool has_class(const api::Cluster& cluster);
 bool takes_number(const api::Cluster& cluster, std::span<const api::MachineSet* const> sets);
 bool has_number(const api::Cluster& cluster);
 Text given_number(const api::Cluster& cluster);  // empty: it has none, or one of its own
+// Says whether the Cluster's turn is a rollback in which the number can't go down. The workers then stay as they are.
+bool keeps_undone_number(const api::Cluster& cluster);
 // Says whether the set gets that number by an edit of its template, which changes this slot. One that says fromChannel isn't edited.
 inline constexpr std::string_view numbered_slot = "kubelet";
 bool gets_number(const api::Cluster& cluster, const api::MachineSet& set);

@@ -200,6 +200,7 @@ std::optional<Slots> version_slots(TopologyPass& p, const api::MachineSet* set) 
     if (has.empty()) return std::nullopt;
     slot = {slot.name, {has}};
   }
+  if (set != nullptr && channel::keeps_undone_number(p.cluster)) return present;
   if (!may_workers_follow(p)) return set != nullptr ? std::optional(present) : std::nullopt;
   const auto* kubelet = kubelet_in(p.s, present);
   if (!is_of_kubeadm(kubelet)) return slots_of_catalog(p);

@@ -9,6 +9,7 @@
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/minor.hpp"
 #include "controllers/model/control_plane.hpp"
+#include "controllers/model/turn.hpp"
 #include "controllers/topology/pool_set.hpp"
 #include "controllers/topology/slots.hpp"
 #include "controllers/topology/undeleting.hpp"
@@ -98,7 +99,8 @@ void plan_pool(TopologyPass& p, api::WorkerPool pool) {
   const auto& number = p.next.kubernetes_version;
   const auto* kubelet = set != nullptr ? kubelet_in(p.s, set->spec.template_.spec.packages) : nullptr;
   const bool has_it = !p.is_hosted() && kubelet != nullptr && has_number(*kubelet, p.written.kubernetes_version);
-  const bool waits = !p.written.kubernetes_version.empty() && !has_it && !may_workers_follow(p);
+  const bool stands = set != nullptr && channel::keeps_undone_number(p.cluster);
+  const bool waits = !p.written.kubernetes_version.empty() && !has_it && !stands && !may_workers_follow(p);
   if (waits && number == p.written.kubernetes_version)
     p.progress("the pool " + pool.name.str() + " waits for " + awaited_by_workers(p) + " before it gets " + number.str());
   auto slots = version_slots(p, set);
@@ -122,7 +124,7 @@ void plan_pool(TopologyPass& p, api::WorkerPool pool) {
   if (set == nullptr) return write_set(p, write::create(wanted, "it is the set of a new pool"));
   if (!(wanted.spec == set->spec)) return update_set(p, *set, wanted.spec);
   if (has_version) p.next.written_pools.push_back(pool.name);
-  follow_rollout(p, *set);
+  if (!stands) follow_rollout(p, *set);
 }
 
 void remove_set(TopologyPass& p, const api::MachineSet& set) {
@@ -142,7 +144,7 @@ void follow_version(TopologyPass& p, const api::MachineSet& set) {
   const auto& present = set.spec.template_.spec.packages;
   const auto* kubelet = kubelet_in(p.s, present);
   if (number.empty() || !(number == p.written.kubernetes_version) || kubelet == nullptr || is_emulating(p)) return;
-  if (!is_of_catalog(*kubelet) && !is_of_kubeadm(kubelet)) return;
+  if ((!is_of_catalog(*kubelet) && !is_of_kubeadm(kubelet)) || (!is_members && channel::keeps_undone_number(p.cluster))) return;
   const auto version = p.is_hosted() ? p.next.package_version : number;
   const auto followed = set.metadata.annotations.get(api::annotation::followed_version);
   if (version == followed) return follow_rollout(p, set);

@@ -474,6 +474,16 @@ TEST_CASE("a number takes kubeadm's members up first, and leaves the programs wh
     CHECK(w.cluster().status.resolved->progress == "MachineSet nodes waits for its channel");
     give("v1.37.3");
   }
+  SECTION("it is taken back when the members have it") {
+    if (!is_released) return;
+    w.patch<api::Cluster>("prod", yaml("{status: {channel: {rollback: true, kubernetesVersion: {former: v1.36.1}}}}"), "status");
+    w.patch<api::MachineSet>("members", yaml("{status: {currentRevision: b}}"), "status");
+    w.settle();
+    CHECK(w.slot("nodes", "kubelet") == "kubelet-1.36.1" + suffix);
+    CHECK(w.cluster().status.resolved->progress.empty());
+    w.patch<api::Cluster>("prod", yaml("{status: {channel: {rollback: null}}}"), "status");
+    w.settle();
+  }
   SECTION("it is taken back before a member has it") {
     // Another cluster was adopted with this one. It installs nothing, so here it would bring back the programs of this adoption.
     w.create<api::MachinePackageVersion>(yaml("{metadata: {name: kubelet-1.36.1-" + reconcile::hash_of("theirs") +
