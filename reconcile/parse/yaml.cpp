@@ -249,6 +249,12 @@ Result<std::vector<YamlDocument>> read(std::string_view yaml, YamlToJsonWriter::
                                        const YamlToJsonWriter::Edit& edit = {}) {
   if (yaml.size() > max_bytes) return fail(Code::invalid, "YAML: longer than " + std::to_string(max_bytes >> 20) + " MiB");
   if (yaml.starts_with("\uFEFF")) yaml.remove_prefix(3);  // so that the positions of yaml-cpp are offsets in it
+  // A CR alone is a line break in YAML, but for yaml-cpp 0.7 a comment goes on after it.
+  if (yaml.find('\n') == std::string_view::npos && yaml.find('\r') != std::string_view::npos) {
+    std::string lines(yaml);
+    std::ranges::replace(lines, '\r', '\n');
+    return read(lines, manner, edit);
+  }
   std::vector<YamlDocument> out;
   try {
     // If a quoted scalar isn't closed, yaml-cpp 0.7 silently extends it to the end of the text if that ends with a newline. It rejects a

@@ -78,6 +78,7 @@ TEST_CASE("maps, lists and blocks of YAML become the same JSON", "[yaml]") {
   CHECK(json("{}") == "{}");
   CHECK(json("[]") == "[]");
   CHECK(json("a:\nb:\n") == R"({"a":null,"b":null})");
+  CHECK(json("# lines that end in CR\ra: 1\r") == R"({"a":1})");
   CHECK(json("text: |\n  one\n  two\n") == R"({"text":"one\ntwo\n"})");
   CHECK(json("text: >-\n  one\n  two\n") == R"({"text":"one two"})");
   CHECK(json("on: 1\nyes: 2\n5: 3\n") == R"({"on":1,"yes":2,"5":3})");  // keys are strings
