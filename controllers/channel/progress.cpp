@@ -85,6 +85,15 @@ std::string failure_of_class(const api::Cluster& cluster, const api::ChannelTurn
   return "ClusterClass " + name.str() + " has failed" + (stalled != nullptr ? ": " + stalled->message.str() : "");
 }
 
+// Says whether the turn has brought the version that was rejected. A user's own values say nothing about the release.
+bool is_given_by_turn(const api::Cluster& cluster, const api::AddonRollout& rollout) {
+  const auto& release = turn_of(cluster)->release;
+  const auto version = version_of(*rollout.rejected);
+  if (addons::follows_channel(cluster, rollout.name)) return version == api::version_in(release.addons, rollout.name);
+  return addons::has_catalog_version(*rollout.rejected) && rollout.last_good && version != version_of(*rollout.last_good) &&
+         follows(cluster) && addons::package_of(cluster) == release.control_plane;
+}
+
 // Says whether the set's present rollout brings versions of the turn. A user's own edit says nothing about the release.
 bool rolls_turn_out(const api::Cluster& cluster, const api::MachineSet& set) {
   const auto& turn = *turn_of(cluster);
@@ -127,8 +136,7 @@ std::string failure_in(const Subscriber& c) {
   }
   if (auto why = failure_of_class(*c.cluster, turn); !why.empty()) return why;
   for (const auto& rollout : status.control_plane.addon_rollouts)
-    if (rollout.rejected && addons::follows_channel(*c.cluster, rollout.name) && rollout.rejected_time >= turn.start_time &&
-        version_of(*rollout.rejected) == api::version_in(turn.release.addons, rollout.name))
+    if (rollout.rejected && rollout.rejected_time >= turn.start_time && is_given_by_turn(*c.cluster, rollout))
       return addons::rejection_text(rollout);
   for (const auto* set : c.sets) {
     if (!rolls_turn_out(*c.cluster, *set)) continue;

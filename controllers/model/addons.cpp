@@ -5,6 +5,15 @@
 
 namespace endstate::addons {
 
+reconcile::Text package_of(const v1alpha1::Cluster& cluster) {
+  const auto& now = cluster.status.control_plane.package_version;
+  if (now.empty() || (cluster.spec.package_version && cluster.spec.package_version->name == now)) return now;
+  const auto& history = cluster.status.history;
+  const auto last =
+      std::find_if(history.rbegin(), history.rend(), [](const auto& r) { return r.result == v1alpha1::ReleaseResult::complete; });
+  return last == history.rend() ? now : last->package_version;
+}
+
 std::string revision_of(const v1alpha1::ClusterAddon& addon) {
   return reconcile::hash_of(reconcile::encode(v1alpha1::ClusterAddon{.name = addon.name,
                                                                      .enabled = {},
@@ -53,8 +62,9 @@ const v1alpha1::PackageSlot* lacking_addon(const v1alpha1::Cluster& cluster, con
 
 std::string rejection_text(const v1alpha1::AddonRollout& rollout) {
   if (!rollout.rejected) return {};
-  return "add-on " + rollout.name.str() + " failed with " + version_of(*rollout.rejected).str() +
-         (rollout.last_good               ? ", and is rolled back to " + version_of(*rollout.last_good).str()
+  const auto failed = version_of(*rollout.rejected), good = rollout.last_good ? version_of(*rollout.last_good) : reconcile::Text();
+  return "add-on " + rollout.name.str() + " failed with " + failed.str() +
+         (rollout.last_good               ? ", and is rolled back to " + good.str() + (good == failed ? " with its former settings" : "")
           : rollout.left_for_good.empty() ? ""
                                           : ", which is irreversible and stays") +
          ": " + rollout.message.str();
@@ -75,7 +85,8 @@ std::vector<reconcile::Text> versions_with_system_secret(const v1alpha1::Cluster
 
 bool has_workload(const v1alpha1::Cluster& cluster, std::string_view addon, std::string_view name) {
   const auto* applied = entry_named(cluster.status.addons, addon);
-  return applied != nullptr && version_in_force(cluster, addon).empty() &&
+  const auto version = version_in_force(cluster, addon);
+  return applied != nullptr && (version.empty() || is_catalog_version(addon, version)) &&
          std::ranges::any_of(applied->objects, [&](const auto& o) { return o.name == name && o.api_version == "apps/v1"; });
 }
 

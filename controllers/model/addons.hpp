@@ -28,6 +28,17 @@ int reflectors_in(const v1alpha1::ClusterAddon* network);
 // The same for the settings in force, if the add-on has reflectors at all.
 int wanted_reflectors(const v1alpha1::Cluster& cluster);
 
+// Returns the ClusterPackageVersion whose add-ons a cluster has: the last one that a user requested and that was released successfully. The
+// versions in between, which a release over several minor versions passes through, don't count.
+reconcile::Text package_of(const v1alpha1::Cluster& cluster);
+
+// The names of the versions that the operator makes of the catalog's add-ons (catalog_addons.hpp).
+inline std::string catalog_prefix(std::string_view addon) { return std::string("catalog.").append(addon).append("."); }
+inline bool is_catalog_version(std::string_view addon, const reconcile::Text& name) {
+  return name.view().starts_with(catalog_prefix(addon));
+}
+inline bool has_catalog_version(const v1alpha1::ClusterAddon& addon) { return is_catalog_version(addon.name.view(), version_of(addon)); }
+
 // Identifies what is rolled out: the version, the values and the attempt.
 std::string revision_of(const v1alpha1::ClusterAddon& addon);
 

@@ -3,7 +3,10 @@
 # so a cluster with an older one takes the place of prod.
 # shellcheck disable=SC2034,SC2153,SC2154 # variables of lib.sh and of the other chapters
 
-addons_in_force() { kubectl_admin get clusters.endstate.dev aged -o json | jq -c '[.status.controlPlane.addons[] | .versionRef // empty]'; }
+addons_in_force() { # without the catalog's, which come with the version of Kubernetes
+  kubectl_admin get clusters.endstate.dev aged -o json |
+    jq -c '[.status.controlPlane.addons[].versionRef.name // empty | select(startswith("catalog.") | not)]'
+}
 first_starts() { in_shop exec writer-0 -- head -n 1 /data/starts && in_shop exec writer-1 -- head -n 1 /data/starts; }
 kubelets() { kubectl_prod get nodes -o 'jsonpath={.items[*].status.nodeInfo.kubeletVersion}'; }
 is_upgraded_to() { answers "$1 $1" kubelets && is_settled aged; }

@@ -1,5 +1,7 @@
 #include "src/helm/objects.hpp"
 
+#include <algorithm>
+
 #include "controllers/cluster/addons/reader/documents.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/parse/yaml.hpp"
@@ -26,6 +28,13 @@ reconcile::Result<void> for_each_object(std::string_view yaml, const std::functi
     }
   }
   return {};
+}
+
+bool differs_only_at_random(const addons::WantedObject& before, const addons::WantedObject& first, const addons::WantedObject& second) {
+  return before.keys.size() == first.keys.size() && std::ranges::all_of(first.keys, [&](const auto& entry) {
+           const auto old = before.keys.find(entry.first), again = second.keys.find(entry.first);
+           return old != before.keys.end() && (*old == entry || again == second.keys.end() || *again != entry);
+         });
 }
 
 bool is_hook(const Json& object) { return !annotation_in(object, "helm.sh/hook").empty(); }

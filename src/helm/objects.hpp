@@ -2,6 +2,7 @@
 #pragma once
 #include <functional>
 
+#include "controllers/cluster/addons/addon.hpp"
 #include "reconcile/base/result.hpp"
 #include "src/catalog/fields.hpp"
 
@@ -9,6 +10,9 @@ namespace endstate {
 
 // Passes them on one by one, so that a large chart needs little memory. Lists are expanded. It ends with the first error of `take`.
 reconcile::Result<void> for_each_object(std::string_view yaml, const std::function<reconcile::Result<void>(Json)>& take);
+
+// For a ConfigMap or a Secret before a change, and two renderings of it after that.
+bool differs_only_at_random(const addons::WantedObject& before, const addons::WantedObject& first, const addons::WantedObject& second);
 
 bool is_hook(const Json& object);
 bool has_secret_data(const Json& object);

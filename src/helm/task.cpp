@@ -128,8 +128,11 @@ class HelmWork {
     if (std::ranges::none_of(content.wanted, [&](const WantedObject& o) { return differs(o, content.last); })) return {};
     HelmContent again;
     auto done = render(again);
-    for (auto& o : content.wanted)
-      if (differs(o, again.wanted)) o.content.clear();
+    for (auto& o : content.wanted) {
+      const auto* last = addons::counterpart(o, content.last);
+      if (differs(o, again.wanted) && (last == nullptr || differs_only_at_random(*last, o, *addons::counterpart(o, again.wanted))))
+        o.content.clear();
+    }
     return done;
   }
 

@@ -1,5 +1,6 @@
 #include "src/helm/values.hpp"
 
+#include "controllers/cluster/addons/helm_task.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/parse/yaml.hpp"
 #include "reconcile/parse/yaml_manifests.hpp"
@@ -89,10 +90,8 @@ std::string helm_error_in(std::string said, const std::vector<std::string>& secr
   Json secret;
   for (const auto& text : secrets) secret["stringData"][std::to_string(dig(secret, "stringData").size())] = text;
   std::string out;
-  for (std::size_t at = 0, end = 0; at < said.size(); at = end) {  // Helm joins several errors
-    end = std::min(said.find(" && ", at + 1), said.size());
-    out += reconcile::without_secret_values({reconcile::Code::invalid, said.substr(at, end - at)}, secret.dump()).message;
-  }
+  for (const auto one : addons::helm_errors_in(said))
+    out += reconcile::without_secret_values({reconcile::Code::invalid, std::string(one)}, secret.dump()).message;
   return out;
 }
 

@@ -1,6 +1,7 @@
 // Describes an add-on after its manifest was parsed: its objects, and the order in which they can be created.
 #pragma once
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -40,6 +41,7 @@ struct WantedObject {
   bool has_pods = false;             // a workload that doesn't ask for 0 replicas
   std::string content{};             // a hash of a workload's pod template, or of the data of a ConfigMap or a Secret; "": it is random
   std::vector<std::string> reads{};  // what that template names, as ConfigMap/NAME and Secret/NAME
+  std::map<std::string, std::string> keys{};  // of that data: a hash of each value
 
   GroupKind group_kind() const { return {group, kind}; }
   // Identifies the object in its cluster. Doesn't contain the API version, because that may change.
@@ -77,6 +79,7 @@ struct ParsedAddon {
   bool uses_trust = false;      // its pods are replaced when the cluster's CAs change
   bool spares_others = false;   // it takes no object that another tool owns
   // Of an AddonVersion:
+  bool takes_over = false;                 // the fields that another installer has set become its own
   std::string home{};                      // its namespace
   std::optional<ChartWithValues> chart{};  // Helm makes its objects, so it has none here
   bool is_irreversible = false;

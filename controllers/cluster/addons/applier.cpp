@@ -6,6 +6,7 @@
 #include "controllers/cluster/addons/ownership.hpp"
 #include "controllers/cluster/addons/shared_fields.hpp"
 #include "controllers/cluster/addons/workloads.hpp"
+#include "controllers/model/addons.hpp"
 
 namespace endstate::addons {
 namespace {
@@ -33,21 +34,20 @@ class ManifestApplier {
  private:
   std::string mark_of_all(const WantedObject& o) const { return pass_.mark_of(o.group, o.kind, o.name_space, o.name); }
   // Returns when this version of the object was applied, or nullopt if it wasn't, or if it was replaced or pruned after that.
-  std::optional<MonoTime> applied(const WantedObject& o) const {
+  // Each rollout applies all its objects, because somebody may have deleted one since the last.
+  std::optional<MonoTime> applied(const WantedObject& o, bool is_own = true) const {
     const auto all = mark_of_all(o);
     const auto& done = pass_.memory.done;
     auto newest = done.end();
     for (auto it = done.lower_bound(all); it != done.end() && it->first.starts_with(all); ++it)
       if (newest == done.end() || it->second > newest->second) newest = it;
-    if (newest == done.end() || newest->first != all + o.hash || newest->second < helm_ran_) return std::nullopt;
+    if (newest == done.end() || !newest->first.starts_with(all + o.hash + (is_own ? occasion_ : "")) || newest->second < helm_ran_)
+      return std::nullopt;
     return newest->second;
   }
-  // Returns the error of the last pass for this object, or "" if there was none.
   std::string failure(const WantedObject& o, const reconcile::Kind& place) const {
-    for (const auto& f : pass_.memory.failures)
-      if (f.resource == place.resource && f.verb == reconcile::Verb::apply && f.key == key(o, place))
-        return pass_.explained(f.error.message);
-    return {};
+    const auto is_apply = [&](const auto& f) { return f.verb == reconcile::Verb::apply && f.key == key(o, place); };
+    return std::ranges::any_of(pass_.memory.failures, is_apply) ? pass_.failure_of(place.resource, key(o, place)) : "";
   }
   static reconcile::Key key(const WantedObject& o, const reconcile::Kind& place) {
     return {place.resource->namespaced && o.name_space.empty() ? Text(o.home) : Text(o.name_space), o.name};
@@ -135,7 +135,7 @@ class ManifestApplier {
     for (const auto& a : *pass_.s.addons)
       for (const auto& crd : a.objects) {
         if (crd.defines.kind != o.kind || crd.defines.group != o.group || (&a != &addon_ && defines(o))) continue;
-        const auto done = applied(crd);
+        const auto done = applied(crd, &a == &addon_);
         if (done && pass_.now < *done + settles) pass_.look_in(*done + settles - pass_.now);
         return done ? pass_.now >= *done + settles : &a != &addon_ && status_.rollout.has_value();
       }
@@ -161,6 +161,7 @@ class ManifestApplier {
     const bool has_failed = !failure(o, place).empty(), keeps = keeps_versions(o, place);
     // Objects that are refused again and again leave room for the other add-ons.
     if (pass_.plan.actions.size() >= max_actions && ++writes_ > max_actions / 16) return pass_.look_in(next_step);
+    if (!has_all_fields(o, place)) return;
     const auto body = there && (keeps || may_be_shared(o)) ? own_part(o, place, keeps) : std::optional(o.body);
     if (!body) return;
     if (!there) pass_.list(o, place, status_);
@@ -170,9 +171,31 @@ class ManifestApplier {
                                   .name_space = key(o, place).name_space,
                                   .name = o.name,
                                   .why = "an add-on of its package",
-                                  .mark = mark_of_all(o) + o.hash});
+                                  .mark = mark_of_all(o) + o.hash + occasion_});
     // After a success the next phase may begin. After an error the runtime's backoff repeats the write first, and then this does.
     pass_.look_in(has_failed ? 30s : next_step);
+  }
+
+  // Takes over what a former installer has set, so that the apply removes what this version lacks. Objects with data keep their fields.
+  bool has_all_fields(const WantedObject& o, const reconcile::Kind& place) {
+    if (!addon_.takes_over || status_.rollout->result == api::AddonResult::complete || holds_data(o.kind) || applied(o)) return true;
+    const auto mark = pass_.mark_of("fields " + o.group, o.kind, o.name_space, o.name) + occasion_;
+    if (pass_.done(mark)) return true;
+    pass_.look_in(next_step);
+    const auto* fact = ++field_checks_ > max_owner_checks / 2 ? nullptr : read("managers of " + o.id(), o, place, 2s);
+    if (fact == nullptr) return false;
+    const auto managers = fact->body ? with_fields_of_installers(*fact->body) : "";
+    if (managers.empty()) return true;
+    if (const auto why = pass_.failure_of(place.resource, key(o, place)); !why.empty()) note_failure(status_, o.text() + ": " + why);
+    reconcile::write::Patch patch;
+    patch.changes.set({"metadata", "managedFields"}, reconcile::Value::raw(managers));
+    pass_.write({.operation = std::move(patch),
+                 .kind = &place,
+                 .name_space = key(o, place).name_space,
+                 .name = o.name,
+                 .why = "its add-on takes it over",
+                 .mark = mark});
+    return false;
   }
 
   // A failed version may have added a version to a CRD, which the last good one can't take away. It must still get to its workloads.
@@ -195,8 +218,9 @@ class ManifestApplier {
   const ParsedAddon& addon_;
   api::AddonStatus& status_;
   const std::optional<MonoTime> helm_ran_;
+  const std::string occasion_ = occasion_of(status_);
   AppliedSoFar out_;
-  std::size_t checks_ = 0, writes_ = 0;
+  std::size_t checks_ = 0, field_checks_ = 0, writes_ = 0;
 };
 
 }  // namespace

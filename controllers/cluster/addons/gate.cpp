@@ -140,8 +140,9 @@ bool admit(AddonPass& pass, const ParsedAddon& addon, api::AddonStatus& status, 
   const auto* past = entry_named(pass.s.cluster->status.control_plane.addon_rollouts, status.name);
   const bool has_worked = before && past != nullptr && past->last_good;
   note_wait(status);
-  if (const auto conflict = pass.conflict_in(after, status); !conflict.empty()) note_failure(status, conflict);
-  if (status.state == api::AddonState::failed || !may_lose(pass, status, after, has_worked ? *before : WantedObjects())) return false;
+  const auto conflict = pass.conflict_in(after, status);
+  if (!conflict.empty()) note_failure(status, conflict);
+  if (!conflict.empty() || !may_lose(pass, status, after, has_worked ? *before : WantedObjects())) return false;
   for (auto& o : status.objects) {
     const auto wanted = std::ranges::find_if(after, [&](const WantedObject& x) { return is_same(o, x); });
     if (wanted == after.end()) continue;

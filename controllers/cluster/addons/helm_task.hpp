@@ -13,6 +13,13 @@ inline constexpr std::string_view helm_revision_label = "endstate.dev/revision";
 
 inline constexpr std::string_view helm_lacks_kind = "no matches for kind";
 
+// Helm joins several errors. All but the first part begin with its separator.
+inline std::vector<std::string_view> helm_errors_in(std::string_view text) {
+  std::vector<std::string_view> out;
+  for (; !text.empty(); text.remove_prefix(out.back().size())) out.push_back(text.substr(0, text.find(" && ", 1)));
+  return out;
+}
+
 enum class HelmVerb : std::uint8_t {
   inspect,    // reads revisions and renders the chart; it changes nothing
   upgrade,    // or installs

@@ -1,6 +1,6 @@
 #include <catch2/catch.hpp>
 
-#include "controllers/cluster/addons/plan.hpp"
+#include "controllers/model/addons.hpp"
 
 using namespace endstate;
 using v1alpha1::ReleaseResult;

@@ -47,6 +47,10 @@ bool is_custom(std::string_view group, std::string_view kind) {
   return group.find('.') != std::string_view::npos && !builtin_place(group, kind);
 }
 
+std::string occasion_of(const api::AddonStatus& status) {
+  return status.rollout ? status.rollout->revision.str() + " " + reconcile::format_rfc3339(status.rollout->start_time) : "no rollout";
+}
+
 void note_failure(api::AddonStatus& status, const std::string& why) {
   if (status.state == api::AddonState::failed) return;
   status.state = api::AddonState::failed;
@@ -86,6 +90,11 @@ std::string AddonPass::explained(const std::string& refusal) const {
          refusal;
 }
 
+std::string AddonPass::failure_of(const reconcile::Resource* resource, const reconcile::Key& key) const {
+  const auto found = std::ranges::find_if(memory.failures, [&](const auto& f) { return f.resource == resource && f.key == key; });
+  return found == memory.failures.end() ? "" : explained(found->error.message);
+}
+
 const reconcile::Kind* AddonPass::kind_of(const api::AddonObject& o) const {
   const auto group = group_of(o);
   const auto version = o.api_version.view().substr(group.empty() ? 0 : group.size() + 1);
@@ -114,6 +123,16 @@ bool AddonPass::has_room(const api::AddonStatus& status) const {
   std::size_t total = 0;
   for (const auto& addon : addons) total += addon.objects.size();
   return status.objects.size() < api::max_addon_objects && total < api::max_objects_of_addons;
+}
+
+std::string AddonPass::lack_of_room(WantedObjects more, const api::AddonStatus& status) const {
+  const auto added = static_cast<std::size_t>(std::ranges::count_if(more, [&](const auto& o) { return !is_listed(o, status); }));
+  auto total = added;
+  for (const auto& addon : addons) total += addon.objects.size();
+  const auto own = status.objects.size() + added;
+  if (added == 0 || (own <= api::max_addon_objects && total <= api::max_objects_of_addons)) return {};
+  return "it would have " + std::to_string(own) + " objects with those of its former version, and all add-ons " + std::to_string(total) +
+         "; the limits are " + std::to_string(api::max_addon_objects) + " and " + std::to_string(api::max_objects_of_addons);
 }
 
 void AddonPass::list(const WantedObject& o, const reconcile::Kind& place, api::AddonStatus& status) {
@@ -163,9 +182,8 @@ std::optional<reconcile::MonoTime> AddonPass::once(api::AddonStatus& status, con
   const auto* there = ask({.id = "exists: " + mark, .resource = kind->resource, .name_space = o.name_space.str(), .name = o.name.str()});
   if (there == nullptr) return std::nullopt;
   if (!there->body && there->body.error().code == reconcile::Code::not_found) return reconcile::MonoTime();
-  for (const auto& f : memory.failures)
-    if (f.resource == kind->resource && f.key == reconcile::Key{o.name_space, o.name})
-      note_failure(status, text_of(o) + ": " + explained(f.error.message));
+  if (const auto error = failure_of(kind->resource, {o.name_space, o.name}); !error.empty())
+    note_failure(status, text_of(o) + ": " + error);
   write({.operation = std::move(operation), .kind = kind, .name_space = o.name_space, .name = o.name, .why = why, .mark = mark});
   return std::nullopt;
 }

@@ -16,6 +16,7 @@ bool is_among(const api::AddonObject& listed, WantedObjects wanted);
 bool is_listed(const WantedObject& wanted, const api::AddonStatus& status);
 const WantedObject* counterpart(const WantedObject& object, WantedObjects others);  // null: there is none
 bool is_custom(std::string_view group, std::string_view kind);                      // probably of a CRD
+std::string occasion_of(const api::AddonStatus& status);                            // identifies its present rollout
 void note_failure(api::AddonStatus& status, const std::string& why);                // the first one counts
 void note_wait(api::AddonStatus& status, const std::string& what = {});             // unless it has failed
 
@@ -39,6 +40,8 @@ class AddonPass {
   // Says whether this is the add-on's last good version, to which it returns.
   bool is_rollback(const api::AddonStatus& status) const;
   std::string explained(const std::string& refusal) const;
+  // Returns why the last pass couldn't write the object, or "".
+  std::string failure_of(const reconcile::Resource* resource, const reconcile::Key& key) const;
 
   const reconcile::Kind* kind_of(const api::AddonObject& object) const;
   struct Place {
@@ -47,6 +50,7 @@ class AddonPass {
   };
   Place place_of(const WantedObject& object);
   bool has_room(const api::AddonStatus& status) const;
+  std::string lack_of_room(WantedObjects more, const api::AddonStatus& status) const;  // "": there is room
   void list(const WantedObject& object, const reconcile::Kind& place, api::AddonStatus& status);
   // Returns a refusal if another add-on has one of the objects that this one doesn't have yet, or "".
   std::string conflict_in(WantedObjects objects, const api::AddonStatus& status) const;

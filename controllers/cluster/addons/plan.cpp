@@ -15,6 +15,7 @@
 #include "controllers/cluster/addons/settings.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/addons.hpp"
+#include "controllers/model/catalog_addons.hpp"
 
 namespace endstate::addons {
 namespace {
@@ -97,8 +98,11 @@ class AddonPlanner {
 
     AddonsPlan out{.plan = std::move(pass_.plan), .addons = std::move(pass_.addons), .conditions = {}};
     std::erase_if(out.addons, [&](const api::AddonStatus& a) { return removed.contains(a.name); });
-    if (s_.version)
-      for (auto& a : out.addons) a.package_version = s_.version->metadata.name;
+    for (auto& a : out.addons) a.package_version = package_behind(a.name);
+    for (const auto& version : s_.unstored) {
+      auto& action = out.plan.actions.emplace_back(reconcile::write::create(version, "it is an add-on of the catalog"));
+      std::get<reconcile::write::Create>(action.operation).or_exists = true;
+    }
     out.conditions = {addons_ready(s_, out.addons)};
     write_addons_status(s_, pass_.workloads_changed, out);
     out.plan.status->first = out.plan.status->changed && pass_.is_lock;
@@ -106,6 +110,16 @@ class AddonPlanner {
   }
 
  private:
+  // An add-on of the catalog has the package only when it has that package's version.
+  Text package_behind(const Text& addon) const {
+    const auto version = version_in_force(*s_.cluster, addon);
+    const auto* old = entry_named(s_.cluster->status.addons, addon);
+    const auto* own = entry_named(s_.cluster->spec.addons, addon);
+    const auto is_other = [&](const api::AddonVersion& v) { return v.spec.addon_name == addon && v.metadata.name != version; };
+    const bool is_behind = is_catalog_version(addon.view(), version) && (own == nullptr || !has_own_versions(*own)) &&
+                           std::ranges::any_of(s_.of_catalog, is_other);
+    return is_behind && old != nullptr ? old->package_version : s_.version ? s_.version->metadata.name : Text();
+  }
   api::AddonStatus begun(const ParsedAddon& a) const {
     api::AddonStatus out{.name = a.name, .state = api::AddonState::applied};
     const auto* old = entry_named(s_.cluster->status.addons, a.name);
@@ -121,7 +135,12 @@ class AddonPlanner {
     // endstate 0.2 had no admission, and gave a rollout no start time.
     if (old != nullptr && old->rollout == out.rollout && old->rollout->start_time == reconcile::WallTime{} && !old->hash.empty())
       out.rollout->admitted = true;
-    if (out.rollout->start_time == reconcile::WallTime{}) out.rollout->start_time = std::chrono::floor<std::chrono::seconds>(s_.now.wall);
+    if (out.rollout->start_time != reconcile::WallTime{}) return out;
+    out.rollout->start_time = std::chrono::floor<std::chrono::seconds>(s_.now.wall);
+    if (old == nullptr || !has_catalog_version(*settings)) return out;
+    if (!old->rollout && old->hash == a.hash) out.rollout->admitted = true;  // it has these objects from its package already
+    const bool follows_failure = is_on_trial(*s_.cluster, *old) && old->rollout->result != api::AddonResult::complete;
+    if (follows_failure && !out.health.problem.empty()) out.health.since = out.rollout->start_time;
     return out;
   }
 
@@ -152,12 +171,12 @@ class AddonPlanner {
     // The hash leaves out an AddonVersion's Secrets, so there its rollout says whether all was applied.
     const bool is_complete = !status.rollout || status.rollout->result == api::AddonResult::complete;
     if (!is_complete && pass_.is_rollback(status)) prune_webhooks(pass_, status, a.objects);
-    return apply_manifests(pass_, a, status, status.hash == a.hash && is_complete);
+    return apply_manifests(pass_, a, status, status.hash == a.hash && (is_complete || !has_own_settings(status.name)));
   }
 
   bool has_own_settings(const Text& addon) const {
     const auto* settings = in_force(*s_.cluster, addon);
-    return settings != nullptr && (settings->version_ref || settings->from_channel);
+    return settings != nullptr && (settings->version_ref || settings->from_channel) && !has_catalog_version(*settings);
   }
   // A chart has its objects only in the status.
   bool is_wanted(const api::AddonObject& o, const api::AddonStatus& lister) const {
@@ -170,7 +189,13 @@ class AddonPlanner {
   // Returns whether nothing is left to do.
   bool remove(api::AddonStatus& status) {
     const auto* settings = in_force(*s_.cluster, status.name);
-    if (settings != nullptr && settings->orphan.value_or(false)) return true;
+    if (settings != nullptr && settings->orphan.value_or(false)) {
+      const auto runs = s_.helm.find(status.name.view());
+      if (runs == s_.helm.end() || !runs->second.writing.is_running) return true;
+      note_wait(status, "for the end of Helm's run");
+      pass_.look_in(1s);
+      return false;
+    }
     if (status.release && settings == nullptr) {
       note_wait(status, "for its entry in spec.addons, without which a Helm release isn't removed");
       return false;
@@ -199,15 +224,6 @@ AddonsPlan only_report(const AddonsSnapshot& s) {
 }
 
 }  // namespace
-
-Text package_of(const api::Cluster& cluster) {
-  const auto& now = cluster.status.control_plane.package_version;
-  if (now.empty() || (cluster.spec.package_version && cluster.spec.package_version->name == now)) return now;
-  const auto& history = cluster.status.history;
-  const auto last =
-      std::find_if(history.rbegin(), history.rend(), [](const api::Release& r) { return r.result == api::ReleaseResult::complete; });
-  return last == history.rend() ? now : last->package_version;
-}
 
 bool has_templates(const api::ClusterPackageVersion& version) {
   const auto& all = version.spec.addons;

@@ -18,10 +18,6 @@
 
 namespace endstate::addons {
 
-// Returns the ClusterPackageVersion whose add-ons a cluster has: the last one that a user requested and that was released successfully. The
-// versions in between, which a release over several minor versions passes through, don't count.
-reconcile::Text package_of(const api::Cluster& cluster);
-
 bool has_templates(const api::ClusterPackageVersion& version);
 
 reconcile::Plan plan(const AddonsSnapshot& snapshot);

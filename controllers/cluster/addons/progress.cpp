@@ -2,6 +2,7 @@
 
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/addons.hpp"
+#include "controllers/model/catalog_addons.hpp"
 
 namespace endstate::addons {
 namespace {
@@ -34,8 +35,9 @@ void note_progress(const AddonsSnapshot& s, const WorkloadsReport* report, api::
   }
   // The first version of a new cluster waits for nodes. A later one may be the reason why none is Ready.
   const auto* before = entry_named(s.cluster->status.control_plane.addon_rollouts, addon.name);
-  const bool awaits_nodes = has_no_nodes(*s.cluster) && (before == nullptr || !before->last_good) && !addon.health.problem.empty();
-  if (report == nullptr || !report->error.empty() || is_paused(*s.cluster) || awaits_nodes || !addon.unconfirmed.empty() ||
+  const bool awaits_nodes = has_no_nodes(*s.cluster) && (before == nullptr || !before->last_good);
+  const bool is_excused = (awaits_nodes || !is_on_trial(*s.cluster, addon)) && !addon.health.problem.empty();
+  if (report == nullptr || !report->error.empty() || is_paused(*s.cluster) || is_excused || !addon.unconfirmed.empty() ||
       has_just_started(s, addon)) {
     rollout.progress_time = {};
     return;

@@ -50,9 +50,9 @@ class AddonPruner {
         note_wait(status_, "for " + text_of(o) + ", which has the finalizers " + reconcile::list_at(meta, "/finalizers").dump());
       return until_ == PruneUntil::requested;
     }
-    for (const auto& f : pass_.memory.failures)
-      if (f.resource == kind->resource && f.key == reconcile::Key{o.name_space, o.name} && status_.state == api::AddonState::pending)
-        note_failure(status_, text_of(o) + " can't be deleted: " + pass_.explained(f.error.message));
+    if (const auto why = pass_.failure_of(kind->resource, {o.name_space, o.name});
+        !why.empty() && status_.state == api::AddonState::pending)
+      note_failure(status_, text_of(o) + " can't be deleted: " + why);
     if (pass_.plan.actions.size() >= max_actions) return false;
     pass_.plan.actions.push_back({.operation = reconcile::write::Delete{},
                                   .kind = kind,

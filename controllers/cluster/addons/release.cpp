@@ -17,13 +17,10 @@ std::vector<std::string> listed_documents(const ParsedAddon& addon, const api::A
   return out;
 }
 
-// A failed version may have added a version to a CRD, which the last good one can't take away. Helm joins its errors by " && ".
+// A failed version may have added a version to a CRD, which the last good one can't take away.
 bool is_only_about_stored_versions(std::string_view error) {
-  for (std::size_t at = 0, end = 0; at < error.size(); at = end + 1) {
-    end = std::min(error.find(" && ", at), error.size());
-    if (error.substr(at, end - at).find("status.storedVersions") == std::string_view::npos) return false;
-  }
-  return !error.empty();
+  return !error.empty() &&
+         std::ranges::all_of(helm_errors_in(error), [](auto one) { return one.find("status.storedVersions") != std::string_view::npos; });
 }
 
 class ChartInstaller {
@@ -57,11 +54,17 @@ class ChartInstaller {
   }
   // From the admission on, the objects are Helm's, and no longer those of the former version.
   bool may_change(const HelmContent& content) {
-    if (!status_.release && !may_drop_values(pass_, status_, content.dropped_values)) return false;
+    const auto* last = steps_.records().last();  // a person may have made it, whatever its label says
+    const bool takes_over = !status_.release || (!is_admitted(status_) && last != nullptr && last->label.empty());
+    if (takes_over && !may_drop_values(pass_, status_, content.dropped_values)) return false;
+    if (const auto why = is_admitted(status_) || pass_.is_rollback(status_) ? "" : pass_.lack_of_room(content.wanted, status_);
+        !why.empty()) {
+      note_failure(status_, why);
+      return false;
+    }
     const bool may = admit(pass_, addon_, status_, content.wanted, WantedObjects(content.last));
     if (!is_admitted(status_)) return false;
     status_.hash = {};
-    const auto* last = steps_.records().last();  // a person may have made it, whatever its label says
     if (!status_.release) status_.release = {addon_.home, last != nullptr ? std::optional(last->number + 1) : std::nullopt};
     status_.release->skip_hooks = addon_.chart->version->spec.chart->skip_hooks;
     return may;

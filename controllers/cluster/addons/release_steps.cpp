@@ -11,10 +11,6 @@ constexpr std::chrono::seconds first_helm_retry{5};
 constexpr std::chrono::minutes helm_of_others_lasts{15};  // after which their pending revision counts as interrupted
 constexpr int most_helm_doublings = 6;
 
-std::string occasion_of(const api::AddonStatus& status) {
-  return status.rollout ? status.rollout->revision.str() + " " + reconcile::format_rfc3339(status.rollout->start_time) : "removal";
-}
-
 reconcile::write::Patch setting(const char* map, std::string_view key, std::string_view value) {
   reconcile::write::Patch out;
   out.changes.set({"metadata", map, std::string(key)}, reconcile::Text(value));
@@ -38,8 +34,8 @@ bool ReleaseSteps::begin() {
     const bool is_of_others = error_.find("cannot be imported into the current release") != std::string::npos;
     note_failure(status_, (is_of_others ? "remove the object, or give the add-on `takeOwnership: true`: " : "") + pass_.explained(error_));
   }
-  for (const auto& f : pass_.memory.failures)
-    if (f.resource == &reconcile::resource_of<api::AddonVersion> && f.key.name == status_.name) note_failure(status_, f.error.message);
+  if (const auto why = pass_.failure_of(&reconcile::resource_of<api::AddonVersion>, {{}, status_.name}); !why.empty())
+    note_failure(status_, why);
   if (runs_.writing.is_running) {
     pass_.look_in(next_step);
     return false;
@@ -102,7 +98,13 @@ bool ReleaseSteps::list(const HelmContent& content) {
       if (is_listed(o, status_)) continue;
       const auto place = pass_.place_of(o);
       all = all && place.is_answered;
-      if (place.kind != nullptr && pass_.has_room(status_)) pass_.list(o, *place.kind, status_);
+      if (place.kind == nullptr) continue;
+      if (pass_.has_room(status_)) {
+        pass_.list(o, *place.kind, status_);
+      } else if (!pass_.is_rollback(status_) || holds_data(o.kind)) {  // nothing would keep Helm from deleting it
+        note_failure(status_, pass_.lack_of_room(*objects, status_));
+        return false;
+      }
     }
   return all;
 }
@@ -152,9 +154,7 @@ bool ReleaseSteps::create_early_crds(const HelmContent& content) {
     pass_.look_in(next_step);
     const auto* kind = pass_.place_of(crd).kind;
     if (done || kind == nullptr) continue;
-    for (const auto& f : pass_.memory.failures)
-      if (f.resource == kind->resource && f.key.name == crd.name)
-        note_failure(status_, crd.text() + ": " + pass_.explained(f.error.message));
+    if (const auto why = pass_.failure_of(kind->resource, {{}, crd.name}); !why.empty()) note_failure(status_, crd.text() + ": " + why);
     reconcile::write::Operation operation = reconcile::write::Create{reconcile::Value::raw(crd.body), true};
     if (is_listed(crd, status_)) operation = reconcile::write::Apply{reconcile::Value::raw(crd.body)};
     pass_.write(

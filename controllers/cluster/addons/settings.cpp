@@ -7,6 +7,7 @@
 #include "controllers/cluster/operations.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/addons.hpp"
+#include "controllers/model/catalog_addons.hpp"
 #include "controllers/model/turn.hpp"
 #include "reconcile/json/encode.hpp"
 
@@ -17,6 +18,7 @@ namespace {
 using reconcile::Text;
 using v1alpha1::AddonResult, v1alpha1::AddonRollout, v1alpha1::ClusterAddon;
 using AddonList = std::vector<ClusterAddon>;
+using AddonSlots = std::vector<v1alpha1::PackageSlot>;
 
 bool is_same_list(const AddonList& a, const AddonList& b) { return std::is_permutation(a.begin(), a.end(), b.begin(), b.end()); }
 bool is_revision(const std::optional<ClusterAddon>& a, const ClusterAddon& b) { return a && revision_of(*a) == revision_of(b); }
@@ -35,8 +37,31 @@ bool asks_for_full_mesh(const v1alpha1::Cluster& cluster) {
   return network != nullptr && enabled(*network) && network->values.has(reflectors_value) && reflectors_in(network) == 0;
 }
 
-// Returns the spec's list with the versions of the channel. If that gives none now, an add-on keeps its own, or the one that it has lost.
-AddonList requested_addons(const v1alpha1::Cluster& cluster, const std::vector<v1alpha1::PackageSlot>& of_channel) {
+AddonSlots catalog_slots_so_far(const v1alpha1::Cluster& cluster) {
+  AddonSlots out;
+  for (const auto& addon : cluster.status.control_plane.addons) {
+    const auto* rollout = entry_named(cluster.status.control_plane.addon_rollouts, addon.name);
+    const auto& last = rollout != nullptr && rollout->rejected && has_catalog_version(*rollout->rejected) ? *rollout->rejected : addon;
+    if (has_catalog_version(last)) out.push_back({addon.name, {version_of(last)}});
+  }
+  return out;
+}
+AddonSlots catalog_slots(const cluster::ClusterSnapshot& s) {
+  const auto package = s.hosted.packages.find(package_of(*s.cluster).view());
+  if (package == s.hosted.packages.end()) return catalog_slots_so_far(*s.cluster);
+  AddonSlots out;
+  for (const auto& version : catalog_versions(*package->second)) out.push_back({version.spec.addon_name, {version.metadata.name}});
+  return out;
+}
+void give_catalog_version(const v1alpha1::PackageSlot& slot, AddonList& addons) {
+  auto entry = std::ranges::find(addons, slot.name, &ClusterAddon::name);
+  if (entry == addons.end() && addons.size() < v1alpha1::max_cluster_addons) entry = addons.insert(entry, {.name = slot.name});
+  if (entry != addons.end() && enabled(*entry) && !has_own_versions(*entry)) entry->version_ref = slot.version_ref;
+}
+
+// Returns the spec's list with the versions of the channel and of the catalog. If the channel gives none now, an add-on keeps its own, or
+// the one that it has lost.
+AddonList requested_addons(const v1alpha1::Cluster& cluster, const AddonSlots& of_channel, const AddonSlots& of_catalog) {
   const auto& plane = cluster.status.control_plane;
   auto out = cluster.spec.addons;
   for (auto& addon : out) {
@@ -49,10 +74,28 @@ AddonList requested_addons(const v1alpha1::Cluster& cluster, const std::vector<v
   }
   // A disabled add-on may have been replaced by the user's own, which its objects would overwrite. One with versions goes only on request.
   for (const auto& had : plane.addons)
-    if (entry_named(out, had.name) == nullptr && (!enabled(had) || has_own_versions(had)) && out.size() < v1alpha1::max_cluster_addons)
+    if (entry_named(out, had.name) == nullptr && (!enabled(had) || (has_own_versions(had) && !has_catalog_version(had))) &&
+        out.size() < v1alpha1::max_cluster_addons)
       out.push_back(had);
   keep_reflectors(cluster, out);
+  for (const auto& slot : of_catalog) give_catalog_version(slot, out);
   return out;
+}
+
+// The permit of the control plane's upgrade also holds for the versions that its package brings, but for no edit of their values.
+AddonList with_package_versions(AddonList present, const AddonList& wanted, const AddonSlots& of_catalog) {
+  const auto is_dropped = [&](const ClusterAddon& a) { return has_catalog_version(a) && entry_named(of_catalog, a.name) == nullptr; };
+  for (auto& addon : present)
+    if (is_dropped(addon) && std::ranges::count(wanted, addon) == 0) addon.version_ref.reset();
+  std::erase_if(present, [&](const auto& a) { return a == ClusterAddon{.name = a.name} && entry_named(wanted, a.name) == nullptr; });
+  for (const auto& slot : of_catalog) {
+    auto next = present;
+    for (auto& addon : next)
+      if (addon.name == slot.name && has_catalog_version(addon)) addon.version_ref.reset();
+    give_catalog_version(slot, next);
+    if (const auto* entry = entry_named(next, slot.name); entry != nullptr && std::ranges::count(wanted, *entry) > 0) present = next;
+  }
+  return present;
 }
 
 bool is_left_for_good(const AddonRollout& rollout, const ClusterAddon& addon) {
@@ -72,7 +115,8 @@ AddonList without_rejected(const v1alpha1::Cluster& cluster, AddonList addons, c
 // A later turn with the same version is the channel's next attempt.
 bool is_tried_again(const v1alpha1::Cluster& cluster, const ClusterAddon& requested, const AddonRollout& rollout) {
   const auto* turn = channel::turn_of(cluster);
-  return is_from_channel(requested) && turn != nullptr && turn->start_time > rollout.rejected_time;
+  if (turn == nullptr || turn->start_time <= rollout.rejected_time) return false;
+  return is_from_channel(requested) || (has_catalog_version(requested) && channel::follows(cluster) && !turn->rollback.value_or(false));
 }
 
 bool is_past_return(const v1alpha1::Cluster& cluster, const ClusterAddon& present) {
@@ -98,6 +142,8 @@ AddonRollout judge_rollout(const cluster::ClusterSnapshot& s, const ClusterAddon
   const bool runs_rejected = has_version && is_revision(out.rejected, *present);
   if (has_version && is_past_return(cluster, *present)) give_up_way_back(out, *present);
   if (result == AddonResult::complete) out.last_good = *present;
+  if (requested.name == network_addon && wanted_reflectors(cluster) > 0 && out.last_good && reflectors_in(&*out.last_good) == 0)
+    out.last_good.reset();  // there is no way back to a full mesh
   if (!is_revision(out.rejected, requested) || (runs_rejected ? result == AddonResult::complete : is_tried_again(cluster, requested, out)))
     out = {.name = out.name, .last_good = out.last_good, .left_for_good = out.left_for_good};
   if (result != AddonResult::failed || out.rejected || !is_revision(*present, requested) || is_revision(out.last_good, requested))
@@ -129,11 +175,14 @@ AddonList with_rollbacks(const v1alpha1::Cluster& cluster, AddonList present, co
 
 bool settings_in_force(const v1alpha1::Cluster& cluster) {
   const auto& plane = cluster.status.control_plane;
-  return is_same_list(without_rejected(cluster, requested_addons(cluster, {}), plane.addon_rollouts), plane.addons);
+  const auto requested = requested_addons(cluster, {}, catalog_slots_so_far(cluster));
+  return is_same_list(without_rejected(cluster, requested, plane.addon_rollouts), plane.addons);
 }
 
 bool is_rolling_out(const v1alpha1::Cluster& cluster) {
   return std::ranges::any_of(cluster.status.control_plane.addons, [&](const ClusterAddon& addon) {
+    const auto* status = entry_named(cluster.status.addons, addon.name);
+    if (has_catalog_version(addon) && (status == nullptr || !is_on_trial(cluster, *status))) return false;
     return !version_of(addon).empty() && result_of(cluster, addon) == AddonResult::none;
   });
 }
@@ -143,7 +192,8 @@ SettingsPlan plan_settings(const cluster::ClusterSnapshot& s, const v1alpha1::Co
   if (std::ranges::any_of(cluster.status.operations, [](const auto& op) { return op.component == settings_component; }))
     reconcile::look_again(plan.again, cluster::lock_shortest);  // nothing else ends the lock
   SettingsPlan out{.addons = status.addons};
-  const auto requested = requested_addons(cluster, s.channel_addons);
+  const auto of_catalog = catalog_slots(s);
+  const auto requested = requested_addons(cluster, s.channel_addons, of_catalog);
   for (const auto& addon : requested) {
     if (!has_own_versions(addon)) continue;
     auto rollout = judge_rollout(s, addon, plan);
@@ -158,8 +208,13 @@ SettingsPlan plan_settings(const cluster::ClusterSnapshot& s, const v1alpha1::Co
   if (wanted_reflectors(cluster) > 0 && asks_for_full_mesh(cluster))
     out.rejection = "the add-on network can't go back to a full mesh: set its value reflectors to a number from 2 to 9";
   const auto wanted = without_rejected(cluster, requested, out.rollouts);
-  const auto& present = cluster.status.control_plane.addons;
-  if (is_paused(cluster) || is_same_list(wanted, present)) return out;
+  if (is_paused(cluster)) return out;
+  const auto present = with_package_versions(cluster.status.control_plane.addons, wanted, of_catalog);
+  if (present != cluster.status.control_plane.addons) {
+    out.addons = present;
+    return out;
+  }
+  if (is_same_list(wanted, present)) return out;
   const bool exists =
       cluster.spec.control_plane.type != v1alpha1::ControlPlaneType::hosted || !cluster.status.control_plane.package_version.empty();
   const auto taken_back = with_rollbacks(cluster, present, wanted, out.rollouts);

@@ -4,6 +4,8 @@
 // An edit can replace or delete the pods of every node, and no release's permit covers it. So it needs the permit ControlPlaneUpdate, and
 // is stored together with that operation's lock (controllers/cluster/operations.hpp). A cluster that is being created needs none.
 //
+// The catalog's add-ons are added to the list with their versions (controllers/model/catalog_addons.hpp).
+//
 // If the add-ons' loop reports that an AddonVersion has failed, the last good one is put back, with the permit ControlPlaneRollback. The
 // failed one stays rejected for as long as it is wanted.
 #pragma once

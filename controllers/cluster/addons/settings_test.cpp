@@ -7,6 +7,7 @@
 #include "controllers/cluster/addons/progress.hpp"
 #include "controllers/cluster/plan.hpp"
 #include "controllers/model/addons.hpp"
+#include "controllers/model/catalog_addons.hpp"
 
 using namespace endstate;
 namespace api = v1alpha1;
@@ -180,4 +181,92 @@ TEST_CASE_METHOD(Updating, "nothing brings back the version that an irreversible
   CHECK_THAT(next.rejection, Catch::Contains("can't return to 1"));
   cluster.spec.addons = {version("3")};
   CHECK(settings().addons == std::vector{version("3")});
+}
+
+namespace {
+
+// A Hosted cluster with one machine. Its package of the catalog has the add-on `network`.
+struct CatalogUpdating : Updating {
+  cluster::HostedFacts facts;
+
+  CatalogUpdating() {
+    cluster = {};
+    cluster.spec.control_plane.type = api::ControlPlaneType::hosted;
+    cluster.status.machines = {.replicas = 1, .ready_replicas = 1};
+    cluster.status.addons = {{.name = "network", .state = api::AddonState::applied}};
+    run("1");
+  }
+  void run(const char* name) {
+    api::ClusterPackageVersion package{.metadata = {.name = name, .labels = {{api::label::catalog, "v1.37.3"}}}};
+    package.spec.addons = {{.name = "network", .manifest = name}};
+    facts.packages[name] = std::make_shared<api::ClusterPackageVersion>(package);
+    cluster.status.control_plane.package_version = name;
+    store();
+  }
+  addons::SettingsPlan store() {
+    auto& plane = cluster.status.control_plane;
+    plan = {};
+    auto out = addons::plan_settings({.cluster = std::make_shared<api::Cluster>(cluster), .hosted = facts, .now = now}, plane, plan);
+    plane.addons = out.addons;
+    plane.addon_rollouts = out.rollouts;
+    if (const auto& entry = plane.addons.at(0); !status().rollout || status().rollout->revision != addons::revision_of(entry))
+      status().rollout = {.version = version_of(entry), .revision = addons::revision_of(entry), .start_time = now};
+    return out;
+  }
+  void works() {
+    look_after(1, "");
+    REQUIRE(look_after(30, "") == api::AddonResult::complete);
+    store();
+  }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(CatalogUpdating, "an add-on of the catalog comes with its package, and is rolled back by itself", "[addons][guard]") {
+  const auto first = cluster.status.control_plane.addons;
+  CHECK((addons::has_catalog_version(first.at(0)) && !plan.permit && addons::settings_in_force(cluster)));
+  works();
+  SECTION("after an upgrade") {
+    run("2");
+    CHECK_FALSE(plan.permit);
+  }
+  SECTION("after an edit of its values") {
+    cluster.spec.addons = {{.name = "network", .values = {{"overlay", "false"}}}};
+    CHECK_FALSE(addons::settings_in_force(cluster));
+    store();
+    CHECK(plan.permit.value().operation == api::operation::control_plane_update);
+  }
+  CHECK((addons::is_rolling_out(cluster) && addons::settings_in_force(cluster)));
+  look_after(1, "pods are missing");
+  REQUIRE(look_after(300, "pods are missing") == api::AddonResult::failed);
+  CHECK(store().addons == first);
+  CHECK(plan.permit.value().operation == api::operation::control_plane_rollback);
+  CHECK_THAT(store().rejection, Catch::Contains("is rolled back to catalog.network."));
+  CHECK((cluster.status.control_plane.addons == first && !plan.permit && addons::settings_in_force(cluster)));
+}
+
+TEST_CASE_METHOD(CatalogUpdating, "a version of the catalog isn't blamed for pods that were missing anyway", "[addons]") {
+  SECTION("it has never worked") {}
+  SECTION("it was unwell before") {
+    works();
+    look_after(1, "pods are missing");
+    now += std::chrono::seconds(1);
+  }
+  SECTION("the cluster has no machines") {
+    works();
+    cluster.status.machines = {};
+  }
+  run("2");
+  look_after(1, "pods are missing");
+  CHECK(look_after(900, "pods are missing") == api::AddonResult::none);
+  CHECK_FALSE(addons::is_rolling_out(cluster));
+}
+
+TEST_CASE_METHOD(CatalogUpdating, "no rollback takes a network from reflectors to a full mesh", "[addons]") {
+  works();
+  status().objects = {{"apps/v1", "DaemonSet", "daemonsets", "kube-system", addons::reflector_daemons}};
+  cluster.spec.addons = {{.name = "network", .values = {{"reflectors", "2"}}}};
+  store();
+  CHECK(store().rollouts.empty());
+  CHECK(addons::wanted_reflectors(cluster) == 2);
 }

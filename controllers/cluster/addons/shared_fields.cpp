@@ -4,6 +4,7 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
+#include "reconcile/json/pointer.hpp"
 #include "reconcile/json/untrusted.hpp"
 
 namespace endstate::addons {
@@ -60,6 +61,30 @@ std::string without_fields_of_others(const std::string& body, const std::string&
     if (is_other) drop_owned(wanted, entry.value("fieldsV1", json()), wanted.contains("aggregationRule"));
   }
   return wanted.dump();
+}
+
+std::string with_fields_of_installers(const std::string& stored) {
+  constexpr std::string_view own = "endstate-addons";
+  constexpr std::array<std::string_view, 9> former{
+      "kubectl", "kubectl-client-side-apply", "kubectl-create",   "kubectl-endstate", "endstate.dev/kubectl", "before-first-apply",
+      "helm",    "kustomize-controller",      "argocd-controller"};
+  const auto object = json::parse(stored, nullptr, false);
+  json out = json::array(), joined;
+  bool has_former = false;
+  for (const auto& entry : reconcile::list_at(object, "/metadata/managedFields")) {
+    const auto manager = reconcile::text_at(entry, "manager");
+    const bool is_former = std::ranges::count(former, manager) > 0;
+    if (entry.contains("subresource") || !(is_former || (manager == own && reconcile::text_at(entry, "operation") == "Apply"))) {
+      out.push_back(entry);
+      continue;
+    }
+    has_former = has_former || is_former;
+    joined.merge_patch(entry);
+  }
+  if (!has_former) return {};
+  joined.update({{"manager", own}, {"operation", "Apply"}});
+  out.push_back(std::move(joined));
+  return out.dump();
 }
 
 std::string with_stored_versions(const std::string& body, const std::string& stored) {

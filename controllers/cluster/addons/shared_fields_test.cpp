@@ -25,3 +25,11 @@ TEST_CASE("a CA bundle stays with its injector, in just that webhook", "[addons]
   CHECK(without_fields_of_others(R"({"webhooks":[{"caBundle":"","name":"a"},{"caBundle":"","name":"b"}]})", stored) ==
         R"({"webhooks":[{"name":"a"},{"caBundle":"","name":"b"}]})");
 }
+
+TEST_CASE("the fields of a former installer become endstate's, and a controller keeps its own", "[addons]") {
+  const auto* stored = R"({"metadata":{"managedFields":[{"manager":"helm","operation":"Update","fieldsV1":{"f:data":{"f:old":{}}}},
+    {"manager":"endstate-addons","operation":"Apply","fieldsV1":{"f:data":{"f:new":{}}}},{"manager":"cainjector"}]}})";
+  CHECK(with_fields_of_installers(stored) ==
+        R"([{"manager":"cainjector"},{"fieldsV1":{"f:data":{"f:new":{},"f:old":{}}},"manager":"endstate-addons","operation":"Apply"}])");
+  for (const auto* manager : {"kubectl-rollout", "endstate-addons"}) CHECK(with_fields_of_installers(managed_by(manager, "{}")).empty());
+}

@@ -37,6 +37,7 @@ struct AddonsSnapshot {
   Kinds* kinds = nullptr;
   reconcile::Now now{};
   HelmRunsOfCluster helm{};
+  std::vector<api::AddonVersion> of_catalog{}, unstored{};  // those of `version`; and of these, the ones in force that must be created
 };
 
 // The part of a Cluster's status that the loops of this folder write. The rest belongs to the cluster loop.

@@ -17,13 +17,29 @@ struct AddonWorkloadSelector {
 consteval auto describe(const AddonWorkloadSelector*) {
   return reconcile::object("Selects pods.", reconcile::field<&AddonWorkloadSelector::labels>("matchLabels", "Their labels."));
 }
+struct AddonWorkloadRolling {
+  std::int64_t partition = 0;
+};
+consteval auto describe(const AddonWorkloadRolling*) {
+  return reconcile::object("A rolling update.", reconcile::field<&AddonWorkloadRolling::partition>("partition", "The pods that stay."));
+}
+struct AddonWorkloadStrategy {
+  reconcile::Text type;
+  AddonWorkloadRolling rolling;
+};
+consteval auto describe(const AddonWorkloadStrategy*) {
+  return reconcile::object("How pods are replaced.", reconcile::field<&AddonWorkloadStrategy::type>("type", "Who replaces them."),
+                           reconcile::field<&AddonWorkloadStrategy::rolling>("rollingUpdate", "Which ones."));
+}
 struct AddonWorkloadSpec {
   std::optional<std::int64_t> replicas;
   AddonWorkloadSelector selector;
+  AddonWorkloadStrategy strategy;
 };
 consteval auto describe(const AddonWorkloadSpec*) {
   return reconcile::object("The desired state.", reconcile::field<&AddonWorkloadSpec::replicas>("replicas", "The pods that are wanted."),
-                           reconcile::field<&AddonWorkloadSpec::selector>("selector", "Selects them."));
+                           reconcile::field<&AddonWorkloadSpec::selector>("selector", "Selects them."),
+                           reconcile::field<&AddonWorkloadSpec::strategy>("updateStrategy", "Replaces them."));
 }
 struct AddonWorkloadStatus {
   std::int64_t observed_generation = 0, replicas = 0, updated = 0, available = 0;
@@ -71,8 +87,12 @@ std::optional<WorkloadFault> workload_fault(const v1alpha1::AddonStatus& addon, 
   if (found == list.items.end() || of(*found).metadata.deleting()) return fault("is missing", true);
   const auto& w = of(*found);
   if (w.status.observed_generation < w.metadata.generation.value_or(0)) return fault("has a change that its controller hasn't seen", true);
-  pods = {o.name_space,           w.metadata.uid, w.spec.selector.labels, w.status.update_revision, w.status.current_revision,
-          w.status.available == 0};
+  pods = {o.name_space, w.metadata.uid, w.spec.selector.labels};
+  if (w.spec.strategy.type != "OnDelete") {
+    pods.wanted_revision = w.status.update_revision;
+    pods.former_revision = w.status.current_revision;
+    pods.has_none_available = w.status.available == 0 && w.spec.strategy.rolling.partition == 0;
+  }
   const bool daemons = o.kind == "DaemonSet";
   const auto wanted = daemons ? w.status.nodes : w.spec.replicas.value_or(1);
   const auto updated = daemons ? w.status.nodes_updated : w.status.updated;

@@ -25,8 +25,8 @@ inline constexpr std::array<reconcile::Resource, 3> workload_resources{{{"apps",
 struct FaultyPods {
   reconcile::Text name_space{}, owner_uid{};
   reconcile::Labels labels{};
-  reconcile::Text wanted_revision{}, former_revision{};  // of a StatefulSet
-  bool has_none_available = false;
+  reconcile::Text wanted_revision{}, former_revision{};  // of a StatefulSet that replaces its pods by itself
+  bool has_none_available = false;                       // although all pods may be replaced
 };
 struct WorkloadFault {
   reconcile::Text addon;

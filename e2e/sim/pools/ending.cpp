@@ -10,6 +10,10 @@ std::string PoolJudge::lack_of_plane() const {
   if (truth_.runs.empty() || !truth_.plane_had.contains(number)) return "the control plane never had " + number;
   for (const auto& [name, has] : truth_.runs)
     if (name.starts_with(the_cluster) && has != number) return std::string(name).append(" runs ").append(has);
+  const auto& addons = cluster().status.addons;
+  const auto dns = std::ranges::find_if(addons, [](const auto& addon) { return addon.name == "dns"; });
+  if (dns == addons.end() || !dns->rollout || dns->package_version != cluster().status.control_plane.package_version)
+    return "the catalog's add-on isn't that of the control plane's package";
   const bool has_flag = templates_.at(std::string(the_cluster) + "-apiserver").dump().find(tuned_flag) != std::string::npos;
   return has_flag == (truth_.cluster_class == tuned_class) ? "" : "the API server's flags aren't those of its class";
 }

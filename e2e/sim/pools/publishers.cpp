@@ -30,8 +30,9 @@ package::CatalogAnswer Publishers::read(const std::string& number) {
   json components{{"etcd", {{"image", "r/etcd:3.6.4"}}}};
   for (const std::string part : {"kubeAPIServer", "kubeControllerManager", "kubeScheduler"})
     components[part]["image"] = std::string("r/").append(part).append(":").append(number);
+  const json addon{{"name", "dns"}, {"manifest", "{apiVersion: v1, kind: ConfigMap, metadata: {name: dns}, data: {for: " + number + "}}"}};
   const json version{{"metadata", {{"name", name}, {"labels", labels}, {"annotations", {{api::annotation::machine_packages, names}}}}},
-                     {"spec", {{"kubernetesVersion", number}, {"components", components}}}};
+                     {"spec", {{"kubernetesVersion", number}, {"components", components}, {"addons", json::array({addon})}}}};
   out.objects.push_back({true, name, version.dump()});
   return out;
 }

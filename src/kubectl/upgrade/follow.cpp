@@ -3,6 +3,7 @@
 #include "apis/v1alpha1/reasons/addons.hpp"
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
+#include "controllers/model/addons.hpp"
 #include "controllers/model/run.hpp"
 #include "src/kubectl/rollout/operator_pulse.hpp"
 #include "src/kubectl/text/progress_lines.hpp"
@@ -96,6 +97,12 @@ Progress progress_of_addons(const api::Cluster& cluster, reconcile::WallTime now
   const auto& status = cluster.status;
   const auto began = status.history.empty() ? reconcile::WallTime{} : status.history.back().start_time;
   const auto since = [&](reconcile::WallTime time) { return now - time < addon_patience ? Is::going : Is::failed; };
+  for (const auto& rollout : status.control_plane.addon_rollouts) {
+    const auto* addon = addons::entry_named(status.addons, rollout.name);
+    if (rollout.rejected && addon != nullptr && channel::is_behind(*addon, status.control_plane.package_version) &&
+        rollout.rejected_time >= began)
+      return {Is::failed, addons::rejection_text(rollout)};
+  }
   for (const auto& addon : status.addons)
     if (addon.state == api::AddonState::failed) return {Is::failed, addon.name.str() + ": " + addon.message.str()};
   for (const auto& addon : status.addons) {

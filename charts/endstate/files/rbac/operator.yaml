@@ -42,9 +42,9 @@ rules:
 - apiGroups: [endstate.dev]
   resources: [machinesets]
   verbs: [create, delete]
-# The operator adds the version that a kubernetesVersion names, the kubelet's settings of pools, and the default class.
+# The operator adds the version that a kubernetesVersion names with its add-ons, the kubelet's settings of pools, and the default class.
 - apiGroups: [endstate.dev]
-  resources: [clusterpackageversions, machinepackageversions, clusterclasses]
+  resources: [clusterpackageversions, addonversions, machinepackageversions, clusterclasses]
   verbs: [create]
 # It chooses the ranges and the priority of a new control plane by these.
 - apiGroups: [networking.k8s.io]

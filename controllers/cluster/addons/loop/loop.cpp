@@ -82,6 +82,11 @@ struct AddonsLoop::Read {
       if (version) manifests.push_back({std::string(api::builtin_addon), std::string(builtin_manifest()), true});
       for (const auto& a : version ? version->spec.addons : std::vector<api::Addon>()) {
         const auto set = std::find_if(settings.begin(), settings.end(), [&](const api::ClusterAddon& x) { return x.name == a.name; });
+        const auto one = std::ranges::find_if(own, [&](const VersionInForce& x) { return x.settings.name == a.name; });
+        if (one != own.end() && has_catalog_version(one->settings)) {
+          auto& manifest = manifests.emplace_back(one->manifest());
+          manifest.is_own = manifest.spares_others = false;  // so its objects are the same as those of a hand-written package
+        }
         if (set != settings.end() && (!api::enabled(*set) || has_own_versions(*set))) continue;
         manifests.push_back({.name = a.name.str(),
                              .yaml = a.manifest.str(),
@@ -89,7 +94,8 @@ struct AddonsLoop::Read {
                              .declared = a.values,
                              .values = set == settings.end() ? reconcile::Labels() : set->values});
       }
-      for (const auto& one : own) manifests.push_back(one.manifest());
+      for (const auto& one : own)
+        if (std::ranges::count(manifests, one.settings.name.view(), &AddonManifest::name) == 0) manifests.push_back(one.manifest());
       addons = read_manifests(manifests, kinds, variables);
       for (const auto& one : own) {
         const auto parsed = std::ranges::find(addons, one.settings.name.view(), &ParsedAddon::name);

@@ -9,6 +9,7 @@
 #include "apis/v1alpha1/packages.hpp"
 #include "controllers/cluster/loop/loop.hpp"
 #include "controllers/guard/loop/disruptive.hpp"
+#include "controllers/model/catalog_addons.hpp"
 #include "controllers/testing/loop_world.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/kube/workloads.hpp"
@@ -432,4 +433,33 @@ TEST_CASE("add-ons are restarted when pods get the next CA, and AddonsRestarted 
   w.status({{"controlPlane", {{"rotations", nullptr}}}});
   w.world.run_for(4s);
   CHECK(w.condition("AddonsRestarted").empty());
+}
+
+TEST_CASE("an add-on of the catalog becomes an AddonVersion, and its objects stay as they are", "[addons]") {
+  World w;
+  const std::string reader = R"({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "reader", "namespace": "dns"},
+    "spec": {"template": {"spec": {"volumes": [{"configMap": {"name": "read"}}]}}}})";
+  const std::string read = R"({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "read", "namespace": "dns"}})";
+  const auto manifest = space + ("---\n" + read) + "\n---\n" + reader;
+  w.create<api::ClusterPackageVersion>({{"metadata", {{"name", "v1"}, {"labels", {{"endstate.dev/catalog", "v1.37.3"}}}}},
+                                        {"spec", {{"addons", {{{"name", "dns"}, {"manifest", manifest}}}}}}});
+  w.went_through("v1");
+  w.start();
+  REQUIRE(w.until("Ready"));
+  const auto before = w.business.get(resource_of<Deployment>, "dns", "reader");
+  api::ClusterPackageVersion package{.metadata = {.labels = {{"endstate.dev/catalog", "v1.37.3"}}}};
+  package.spec.addons = {{.name = "dns", .manifest = manifest}};
+  const auto name = endstate::addons::catalog_versions(package).at(0).metadata.name.str();
+  json entries = {{{"name", "dns"}, {"versionRef", {{"name", name}}}}};
+  w.status({{"controlPlane", {{"addons", entries}}}});
+  w.world.run_for(20s);
+  CHECK(w.addon("dns")["rollout"]["version"] == name);
+  CHECK(w.object<api::AddonVersion>(name)["spec"]["addonName"] == "dns");
+  CHECK(w.condition("AddonsReady")["reason"] == "Ready");
+  CHECK(w.business.get(resource_of<Deployment>, "dns", "reader") == before);
+
+  REQUIRE(w.business.request({.verb = Verb::remove, .resource = &config_maps, .name_space = "dns", .name = "read"}));
+  entries[0]["attempt"] = 2;
+  w.status({{"controlPlane", {{"addons", entries}}}});
+  CHECK(w.world.run_until([&] { return w.has(config_maps, "dns", "read"); }, 20s));
 }

@@ -4,6 +4,7 @@
 
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/addons.hpp"
+#include "controllers/model/catalog_addons.hpp"
 #include "reconcile/json/pointer.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/kube/workloads.hpp"
@@ -21,6 +22,9 @@ class VersionCollector {
     const auto name = version_of(settings);
     const auto& own_space = s_.cluster->metadata.name_space;
     if (!name.empty()) out.version = given_.view.get<api::AddonVersion>("", {}, name);
+    if (const auto made = std::ranges::find_if(s_.of_catalog, [&](const auto& v) { return v.metadata.name == name; });
+        !out.version && made != s_.of_catalog.end())
+      out.version = std::make_shared<api::AddonVersion>(s_.unstored.emplace_back(*made));
     // Several tenants may have a Cluster that is the meta cluster.
     if (connection_of(*s_.cluster).empty() && own_space != api::system_namespace) {
       out.error = "the meta cluster gets add-ons only from a Cluster in the namespace endstate-system";
@@ -87,17 +91,20 @@ AddonManifest VersionInForce::manifest() const {
 
 void VersionInForce::complete(ParsedAddon& parsed, Kinds& kinds, const AddonVariables& variables) const {
   if (parsed.chart) parsed.hash = revision_of(settings);
+  parsed.takes_over = settings.take_ownership.value_or(false);
   for (const auto& one : former)
     for (auto& read : read_manifests({one.manifest()}, kinds, variables)) {
       one.complete(read, kinds, variables);
       // Both have read the version's Secret as it is now, and a higher attempt is how an edit of that is rolled out.
       for (auto& o : read.objects)
         if (o.kind == "Secret" && one.version == version && one.settings.attempt != settings.attempt) o.content = "unknown";
+      parsed.takes_over = parsed.takes_over || read.chart;
       if (read.is_read()) parsed.former = std::make_shared<const ParsedAddon>(std::move(read));
     }
 }
 
 std::vector<VersionInForce> versions_in_force(const reconcile::Snapshot& given, AddonsSnapshot& s) {
+  if (s.version) s.of_catalog = catalog_versions(*s.version);
   VersionCollector collector(given, s);
   std::vector<VersionInForce> out;
   for (const auto& settings : s.cluster->status.control_plane.addons) {

@@ -47,7 +47,12 @@ std::string identify(std::string_view text, WantedObject& o) {
     o.has_pods = value_at(object, "/spec/replicas") != 0;
     collect_sources(value_at(pods, "/spec"), o.reads);
   } else if (o.group.empty() && (o.kind == "ConfigMap" || o.kind == "Secret")) {
-    for (const char* field : {"/data", "/stringData", "/binaryData"}) o.content += reconcile::hash_of(value_at(object, field).dump());
+    for (const char* field : {"/data", "/stringData", "/binaryData"}) {
+      const auto& data = value_at(object, field);
+      o.content += reconcile::hash_of(data.dump());
+      if (!data.is_object()) continue;
+      for (const auto& [key, value] : data.items()) o.keys[key] = reconcile::hash_of(value.dump());
+    }
   }
   return {};
 }
