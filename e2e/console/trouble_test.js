@@ -64,6 +64,21 @@ spec: {controlPlane: {type: External, kubeconfigSecret: {name: far}}}`);
     await kubectl('delete clusters.endstate.dev/far secret/far -n shop --timeout 60s');
   },
 
+  async 'an add-on that is applied, but lacks its pods'({server, ada}) {
+    const name = 'clusters.endstate.dev bare -n shop';
+    await apply(`
+apiVersion: endstate.dev/v1alpha1
+kind: Cluster
+metadata: {name: bare, namespace: shop}
+spec: {controlPlane: {type: External, kubeconfigSecret: {name: none}}}`);
+    const addons = [{name: 'cache', state: 'Applied', health: {problem: 'no pod of <b>cache</b> runs'}, rollout: {version: 'cache-2'}}];
+    await patch(name, {status: {addons}}, '--subresource', 'status');
+    const page = await newPage(ada);
+    await show(page, `${server.origin}/clusters/shop/bare`);
+    await sees(page.getByRole('row', {name: 'cache'}), /cache-2\s+Degraded\s+no pod of <b>cache<\/b> runs/);
+    await kubectl(`delete ${name} --timeout 60s`);
+  },
+
   async 'a token expires: the data goes, and another token brings the same page back'({server, ada}) {
     const leaver = await person('leaver', ['endstate-view']);
     const page = await newPage();

@@ -1,4 +1,4 @@
-// A Cluster: its machines, sets, control plane and budgets.
+// A Cluster: its machines, sets, control plane, budgets and add-ons.
 import type {JSX} from 'preact';
 import {Offers, pauseOffer} from '../actions/offers';
 import {useLive} from '../data/hooks';
@@ -19,7 +19,6 @@ function ControlPlane({cluster}: {cluster: Api['Cluster']}): JSX.Element {
   const plane = cluster.status?.controlPlane ?? {};
   const [firstToEnd] = (plane.certificates ?? []).filter((c) => c.notAfter).sort((a, b) => byName(a.notAfter ?? '', b.notAfter ?? ''));
   const snapshots = (plane.etcd?.snapshots ?? []).map((s) => s.time ?? '').sort();
-  const addons = cluster.status?.addons ?? [];
   const proof = conditionOf(cluster.status?.conditions, 'BackupProven');
   return (
     <Section title="Control plane">
@@ -52,18 +51,6 @@ function ControlPlane({cluster}: {cluster: Api['Cluster']}): JSX.Element {
             ),
           ],
           ['Rotation', plane.rotations?.map((r) => `${r.name}: ${r.stage ?? ''}`).join(', ')],
-          [
-            'Add-ons',
-            addons.length > 0 && (
-              <div class="stack">
-                {addons.map((a) => (
-                  <span class="change">
-                    {a.name} <State of={a.state} /> {a.message}
-                  </span>
-                ))}
-              </div>
-            ),
-          ],
         ]}
       />
       <Table
@@ -73,6 +60,27 @@ function ControlPlane({cluster}: {cluster: Api['Cluster']}): JSX.Element {
           ['From', (s) => s.from],
           ['To', (s) => s.to],
           ['State', (s) => <State of={s.state} />],
+        ]}
+      />
+    </Section>
+  );
+}
+
+function Addons({cluster}: {cluster: Api['Cluster']}): JSX.Element | null {
+  const addons = cluster.status?.addons ?? [];
+  const rejected = (name: string): string | undefined =>
+    cluster.status?.controlPlane?.addonRollouts?.find((one) => one.name === name)?.rejected?.versionRef?.name;
+  if (addons.length === 0) return null;
+  return (
+    <Section title="Add-ons">
+      <Table
+        rows={addons}
+        columns={[
+          ['Add-on', (a) => a.name],
+          ['Version', (a) => a.rollout?.version ?? a.packageVersion],
+          ['State', (a) => <State of={a.state === 'Applied' ? (a.health?.problem ? 'Degraded' : 'Ready') : a.state} />],
+          ['Rejected', (a) => rejected(a.name)],
+          ['Why', (a) => a.message ?? a.health?.problem, 'text'],
         ]}
       />
     </Section>
@@ -222,6 +230,7 @@ function ClusterView({page, map}: {page: Api['ClusterPage']; map: MapReply}): JS
           <Budget of={budget} />
         ))}
       </div>
+      <Addons cluster={cluster} />
       <Conditions of={cluster.status?.conditions} />
     </>
   );
