@@ -18,3 +18,8 @@ manifest: |
   metadata: {name: default}
   spec:
     ipAddressPools: [default]
+---
+# It is added if MetalLB has its usual namespace. The speakers need the host's network, which a meta cluster's Pod Security forbids.
+apiVersion: v1
+kind: Namespace
+metadata: {name: metallb-system, labels: {pod-security.kubernetes.io/enforce: privileged, pod-security.kubernetes.io/warn: privileged}}

@@ -86,6 +86,11 @@ std::string yaml_stream(const std::vector<Json>& objects) {
   return out;
 }
 
+std::string api_group_of(const Json& object) {
+  const auto parts = split_at(dig_text(object, "apiVersion"), '/');
+  return parts.size() > 1 ? parts.front() : "";
+}
+
 std::vector<std::string> split_at(std::string_view text, char separator) {
   std::vector<std::string> out;
   for (std::size_t at = 0; !text.empty() && at <= text.size();) {

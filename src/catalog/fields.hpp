@@ -23,6 +23,7 @@ std::string identity_in(const Json& object);  // as v1alpha1::identity_of()
 // Returns the objects as YAML documents, with texts of several lines as literal blocks.
 std::string yaml_stream(const std::vector<Json>& objects);
 
+std::string api_group_of(const Json& object);
 std::vector<std::string> split_at(std::string_view text, char separator);  // "" has no parts
 std::string join_with(const std::vector<std::string>& parts, std::string_view separator);
 

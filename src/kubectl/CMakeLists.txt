@@ -40,10 +40,12 @@ embed(bootstrap_packages.cpp ${embedded} endstate::kubectl::bootstrap_packages_y
 embed(bootstrap_kubeadm.cpp ${embedded} endstate::kubectl::bootstrap_kubeadm_yaml ${manifests}/bootstrap/kubeadm.yaml)
 embed(bootstrap_admission.cpp ${embedded} endstate::kubectl::bootstrap_admission_yaml ${manifests}/bootstrap/admission.yaml)
 embed(bootstrap_storage.cpp ${embedded} endstate::kubectl::bootstrap_storage_yaml ${manifests}/bootstrap/storage.yaml)
+embed(bootstrap_rights.cpp ${embedded} endstate::kubectl::bootstrap_addon_rights_yaml ${manifests}/bootstrap/addon-rights.yaml)
 embed(system_namespace.cpp ${embedded} endstate::kubectl::system_namespace_yaml ${manifests}/rbac/namespace.yaml)
 embed(reset.cpp src/kubectl/reset/embedded.hpp endstate::kubectl::reset_source ${CMAKE_CURRENT_SOURCE_DIR}/reset/reset.sh)
 add_library(endstate_kubectl_ground_texts STATIC ${business.cpp} ${inspect.cpp} ${restore_member.cpp} ${revive_member.cpp} ${seed.cpp}
-  ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_admission.cpp} ${bootstrap_storage.cpp} ${system_namespace.cpp} ${reset.cpp})
+  ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_admission.cpp} ${bootstrap_storage.cpp} ${bootstrap_rights.cpp}
+  ${system_namespace.cpp} ${reset.cpp})
 set(ground_folders kubeadm bootstrap maintenance reset support export delete)
 folder_sources(files ${ground_folders})
 add_library(endstate_kubectl_ground STATIC ${files})

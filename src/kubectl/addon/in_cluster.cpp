@@ -23,20 +23,6 @@ Json::iterator entry_in(Json& list, const std::string& name) {
   return std::find_if(list.begin(), list.end(), [&](const Json& entry) { return dig_text(entry, "name") == name; });
 }
 
-// The list is written as a whole, and the operator writes the same object's status.
-Result<Json> edit_addons(const Session& s, const std::string& name, const std::function<Result<void>(const Json&, Json&)>& edit) {
-  for (int tries_left = 8;; --tries_left) {
-    auto cluster = existing_cluster(s, name);
-    if (!cluster) return cluster;
-    Json patch{{"metadata", {{"resourceVersion", dig(*cluster, "metadata.resourceVersion")}}}};
-    auto& list = patch["spec"]["addons"] = dig_items(*cluster, "spec.addons");
-    if (const auto edited = edit(*cluster, list); !edited) return fail(edited.error());
-    if (list.empty()) list = nullptr;
-    auto written = patch_json(s.client, resource_of<api::Cluster>, s.name_space, name, patch);
-    if (written || written.error().code != Code::conflict || tries_left == 0) return written;
-  }
-}
-
 // Returns an entry with what the Cluster's class adds to it, or null if neither has one.
 Json effective_entry(Json cluster, const Json& list, const std::string& name) {
   cluster["spec"]["addons"] = list;
@@ -153,6 +139,7 @@ bool is_same_request(api::ClusterAddon a, const api::ClusterAddon& b) {
 // A Cluster reads Secrets only in its own namespace. So one who may read a version's Secret passes it on by this command.
 Result<void> pass_on_secret(const Session& s, const Json& entry) {
   const auto version = get_json(s.client, resource_of<api::AddonVersion>, "", dig_text(entry, "versionRef.name"));
+  if (!version && version.error().code != Code::forbidden) return fail(version.error());
   const auto name = version ? dig_text(*version, "spec.secretRef.name") : "";
   if (name.empty() || s.name_space == api::system_namespace || s.client.is_dry_run()) return {};
   auto secret = get_json(s.client, resource_of<reconcile::Secret>, std::string(api::system_namespace), name);
@@ -194,13 +181,6 @@ Result<Awaited> look_at_removal(const Session& s, const AddonArgs& args, std::is
 }
 
 }  // namespace
-
-Result<Json> existing_cluster(const Session& s, const std::string& name) {
-  auto found = get_json(s.client, resource_of<api::Cluster>, s.name_space, name);
-  if (found && found->is_null())
-    return fail(reconcile::Error{Code::conflict, "there is no Cluster " + name + " in the namespace " + s.name_space});
-  return found;
-}
 
 int report_addon_error(const Session& s, const reconcile::Error& error) {
   const bool is_own = error.code == Code::conflict && error.reason.empty();

@@ -7,7 +7,6 @@
 
 namespace endstate::kubectl {
 
-Result<Json> existing_cluster(const Session& s, const std::string& name);
 int report_addon_error(const Session& s, const reconcile::Error& error);  // returns the exit code
 
 // Each entry is merged into the one with its name.

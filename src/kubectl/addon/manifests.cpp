@@ -16,13 +16,8 @@ namespace {
 
 using reconcile::Code, reconcile::fail, reconcile::Result;
 
-std::string group_of_object(const Json& object) {
-  const auto parts = split_at(dig_text(object, "apiVersion"), '/');
-  return parts.size() > 1 ? parts.front() : "";
-}
-
 std::optional<bool> is_namespaced(const Json& object, const std::vector<Json>& all) {
-  const auto group = group_of_object(object), kind = dig_text(object, "kind");
+  const auto group = api_group_of(object), kind = dig_text(object, "kind");
   if (const auto place = addons::builtin_place(group, kind)) return place->namespaced;
   for (const auto& crd : all)
     if (dig_text(crd, "spec.group") == group && dig_text(crd, "spec.names.kind") == kind)
@@ -43,7 +38,7 @@ void drop_nulls(Json& part) {
 // kubectl ignores the namespace of a cluster-scoped object.
 void tidy_object(Json& object, std::optional<bool> namespaced, const std::string& name_space) {
   if (!dig(object, "metadata").is_object()) return;
-  if (addons::builtin_place(group_of_object(object), dig_text(object, "kind"))) {
+  if (addons::builtin_place(api_group_of(object), dig_text(object, "kind"))) {
     for (const char* key : {"labels", "annotations", "namespace", "creationTimestamp"})
       if (dig(object["metadata"], key).is_null()) object["metadata"].erase(key);
   } else {
@@ -59,7 +54,7 @@ void tidy_object(Json& object, std::optional<bool> namespaced, const std::string
 // Returns why endstate can't apply it, or "".
 std::string refusal_of(const Json& object) {
   if (is_hook(object)) return "it is a hook, which only Helm runs: give the chart with --chart, or add --skip-hooks";
-  if (dig_text(object, "kind") == "Job" && group_of_object(object) == "batch")
+  if (dig_text(object, "kind") == "Job" && api_group_of(object) == "batch")
     return "it would be applied again and again, and couldn't be updated: leave it out, or make a chart of these files";
   return has_secret_data(object) ? reconcile::secret_fault(object.dump()) : "";
 }

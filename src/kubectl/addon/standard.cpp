@@ -4,7 +4,7 @@
 #include "src/catalog/templates.hpp"
 #include "src/kubectl/addon/embedded.hpp"
 #include "src/kubectl/addon/manifests.hpp"
-#include "src/kubectl/bootstrap/meta_plan.hpp"
+#include "src/kubectl/bootstrap/meta_addons.hpp"
 #include "src/kubectl/create/balancer.hpp"
 #include "src/kubectl/objects/addon_names.hpp"
 
@@ -36,8 +36,10 @@ void as_metallb(AddonSource& source, const PresentValues* present) {
 
 Result<MadeAddon> addresses_addon(const AddonSource& metallb) {
   if (const auto fault = balancer_range_fault(metallb.addresses); !fault.empty()) return fail(Code::invalid, fault);
-  auto spec = template_documents(addon_addresses_yaml()).at(0);
+  const auto documents = template_documents(addon_addresses_yaml());
+  auto spec = documents.at(0);
   spec["namespace"] = metallb.name_space.empty() ? metallb_namespace : metallb.name_space;
+  if (spec["namespace"] == metallb_namespace) spec["manifest"] = dig_text(spec, "manifest") + "---\n" + documents.at(1).dump() + "\n";
   return MadeAddon{.version = addon_version_object(std::move(spec)), .settings = {{"values", {{"addresses", metallb.addresses}}}}};
 }
 

@@ -8,6 +8,7 @@ std::string_view seed_source();
 std::string_view bootstrap_packages_yaml();
 std::string_view bootstrap_kubeadm_yaml();
 std::string_view bootstrap_admission_yaml();
+std::string_view bootstrap_addon_rights_yaml();
 std::string_view bootstrap_storage_yaml();
 std::string_view system_namespace_yaml();
 

@@ -4,9 +4,7 @@
 #include <regex>
 #include <set>
 
-#include "controllers/cluster/addons/variables.hpp"
 #include "controllers/common/network.hpp"
-#include "controllers/model/addons.hpp"
 #include "controllers/model/kubeadm_layout.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/parse/yaml.hpp"
@@ -103,31 +101,10 @@ void drop_our_admission(Json& ours, const Json& given) {
   if (found != flags.end()) flags.erase(found);
 }
 
-std::string image_from(const char* reference, const CatalogOptions& source) {
-  const auto name = image_name(reference, source.registry);
-  return name.repository() + ":" + name.tag;
-}
-
 // No other cluster shares the package, so a restore of those finds none of its packages with another identity.
 Json only_for_meta(Json package) {
   package["metadata"]["name"] = meta_package_prefix + dig_text(package, "metadata.name");
   return package;
-}
-
-std::vector<Json> network_objects(const MetaRequest& request, const CatalogPackages& catalog, const Json& config) {
-  for (const auto& addon : dig_items(catalog.cluster, "spec.addons")) {
-    if (dig_text(addon, "name") != "network") continue;
-    addons::AddonVariables variables{{"podCIDR", dig_text(config, "networking.podSubnet")},
-                                     {"serviceCIDR", dig_text(config, "networking.serviceSubnet")},
-                                     {"apiHost", request.address},
-                                     {"apiPort", "6443"},
-                                     {"trust", ""}};
-    for (const auto& value : dig_items(addon, "values")) variables["values." + dig_text(value, "name")] = dig_text(value, "default");
-    auto objects = template_documents(addons::replace_variables(dig_text(addon, "manifest"), variables).value());
-    std::erase_if(objects, [](const Json& object) { return dig_text(object, "metadata.name") == addons::reflector_daemons; });
-    return objects;
-  }
-  return {};
 }
 
 }  // namespace
@@ -235,23 +212,6 @@ ChartValues chart_values(const MetaRequest& request, const OwnImage& image, cons
     if (auto& ports = defaults["networkPolicy"]["egressPorts"]; std::count(ports.begin(), ports.end(), port) == 0) ports.push_back(port);
   }
   return {defaults, earlier, request.value_files, request.args.value_sets, image.name()};
-}
-
-std::vector<Json> storage_objects(const std::string& registry) {
-  CatalogOptions source;
-  source.registry = registry;
-  const TemplateValues values{{"provisioner", image_from("docker.io/rancher/local-path-provisioner:v0.0.37", source)},
-                              {"busybox", image_from("docker.io/library/busybox:1.37.0", source)}};
-  auto out = template_documents(bootstrap_storage_yaml());
-  for (auto& document : out) document = filled(std::move(document), values);
-  return out;
-}
-
-std::vector<Json> meta_objects(const MetaRequest& request, const MetaSources& sources, const Json& config) {
-  auto out = network_objects(request, sources.catalog, config);
-  for (auto& object : storage_objects(request.args.source.registry)) out.push_back(std::move(object));
-  out.push_back(template_documents(system_namespace_yaml()).at(0));
-  return out;
 }
 
 }  // namespace endstate::kubectl

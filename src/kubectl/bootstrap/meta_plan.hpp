@@ -48,12 +48,9 @@ Json seed_assignment(const std::vector<Json>& packages, const InventoryHost& fir
 
 // `earlier` are those of the release.
 ChartValues chart_values(const MetaRequest& request, const OwnImage& image, const Json& earlier);
-// The network and the storage, for a cluster with this ClusterConfiguration.
-std::vector<Json> meta_objects(const MetaRequest& request, const MetaSources& sources, const Json& config);
 // The Hosts of the inventory. Members and spares are reserved for that set, and the others are in that namespace.
 std::vector<Json> meta_hosts(const MetaRequest& request, const std::string& name_space, const std::string& reserved);
 // What makes the meta cluster a Cluster of its own operator. The last one is the set of its members, with one replica.
 std::vector<Json> member_objects(const MetaRequest& request, const MetaSources& sources, const Json& config, const std::string& keys);
-std::vector<Json> storage_objects(const std::string& registry);  // local-path, as the default StorageClass
 
 }  // namespace endstate::kubectl

@@ -1,7 +1,6 @@
-#include "src/kubectl/bootstrap/meta_plan.hpp"
-
 #include <catch2/catch.hpp>
 
+#include "src/kubectl/bootstrap/meta_addons.hpp"
 #include "src/kubectl/catalog/testing.hpp"
 #include "src/kubectl/restore/saved_state.hpp"
 
@@ -81,8 +80,31 @@ TEST_CASE_METHOD(Servers, "bootstrap: all templates are filled, and no other clu
   const auto packages = member_packages(*request, sources, "meta-keys");
   CHECK(std::ranges::all_of(packages, is_of_bootstrap));
   CHECK(std::ranges::count(packages, image_package(sources.image)) == 1);
-  const auto all = Json(packages).dump() + Json(meta_objects(*request, sources, init_configuration(*request, hosts[0]).at(1))).dump();
+  const auto addons = meta_addons(*request, sources, init_configuration(*request, hosts[0]).at(1));
+  const auto all = Json(packages).dump() + Json(meta_objects(addons)).dump();
   CHECK_THAT(all, !Catch::Contains("${catalog."));
   CHECK(dig_text(chart_values(*request, sources.image, {}).defaults, "backups.etcdutlRepository") ==
         "registry.example.com/etcd-development/etcd");
+}
+
+TEST_CASE_METHOD(Servers, "bootstrap: the operator keeps the network and the storage, and gets no right to roles", "[kubectl]") {
+  args.source.archs = {"amd64"};
+  const auto request = read().value();
+  const MetaSources sources{catalog_packages(made_up_lock("v1.34.3", {"amd64"}), args.source), {}, {}};
+  auto all = meta_addons(request, sources, init_configuration(request, hosts[0]).at(1));
+  Json cluster;
+  const auto applies_network = [&](bool has_operator) {
+    return std::ranges::count(meta_objects(all, cluster, has_operator), all[0].objects.at(0)) > 0;
+  };
+  CHECK_THAT(meta_objects(all).front()["rules"].dump(), !Catch::Contains("rbac") && Catch::Contains(R"("resourceNames":["kube-router"])"));
+  CHECK(applies_network(true));
+  cluster["spec"]["addons"] = with_meta_addons(all, cluster);
+  CHECK_FALSE(applies_network(true));
+  CHECK(applies_network(false));
+  CHECK(with_meta_addons(all, cluster) == cluster["spec"]["addons"]);
+  all[0].objects.at(0)["spec"]["minReadySeconds"] = 6;
+  CHECK(with_meta_addons(all, cluster)[0]["versionRef"]["name"] == all[0].version()["metadata"]["name"]);
+  cluster["spec"]["addons"][0]["versionRef"]["name"] = "cilium-1";
+  CHECK(with_meta_addons(all, cluster) == cluster["spec"]["addons"]);
+  CHECK_FALSE(applies_network(false));
 }

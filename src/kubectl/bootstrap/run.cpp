@@ -99,7 +99,8 @@ class Bootstrapper {
                     {"install", "installs the pod network, the storage and the chart", [this] { return install(); }},
                     {"enrol", "installs the agent on the meta hosts", [this] { return settler_->enrol_members(); }},
                     {"members", "takes the first host over, and joins the others", [this] { return settler_->join_members(); }},
-                    {"settle", "runs the operator with the new image on all of them", [this] { return settler_->settle(); }},
+                    {"settle", "runs the new operator on all of them, which then keeps the network and the storage",
+                     [this] { return settler_->settle(); }},
                     {"hosts", "installs the agent on the other servers", [this] { return settler_->enrol_others(); }}},
                    request_.args.dry_run, out_, err_);
     if (code == exit_code::good && !request_.args.dry_run) out_ << "The meta cluster runs endstate. " << how_to_use_ << "\n";
@@ -111,8 +112,8 @@ class Bootstrapper {
     const auto chart = then(read_sources_for({}), [&] { return render_chart(chart_values(request_, sources_.image, Json::object())); });
     if (!chart) return report_catalog_error(chart.error(), err_);
     auto objects = init_configuration(request_, request_.members.front());
-    for (const auto& more : {meta_objects(request_, sources_, objects.at(1)), *chart, meta_hosts(request_, name_space_, meta_set_name),
-                             member_objects(request_, sources_, objects.at(1), "")})
+    for (const auto& more : {meta_objects(meta_addons(request_, sources_, objects.at(1))), *chart,
+                             meta_hosts(request_, name_space_, meta_set_name), member_objects(request_, sources_, objects.at(1), "")})
       objects.insert(objects.end(), more.begin(), more.end());
     std::erase_if(objects, [](const Json& object) { return dig_text(object, "kind") == "Secret"; });
     objects.back()["spec"]["replicas"] = request_.members.size();

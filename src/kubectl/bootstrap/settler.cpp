@@ -1,11 +1,14 @@
 #include "src/kubectl/bootstrap/settler.hpp"
 
 #include "apis/v1alpha1/machine_set.hpp"
+#include "controllers/common/machine_state.hpp"
+#include "controllers/model/addons.hpp"
 #include "src/kubectl/client/phases.hpp"
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/hosts/run.hpp"
 #include "src/kubectl/kubeadm/access.hpp"
 #include "src/kubectl/kubeadm/members.hpp"
+#include "src/kubectl/objects/clusters.hpp"
 
 namespace endstate::kubectl {
 
@@ -47,7 +50,9 @@ int Settler::join_members() {
 int Settler::settle() {
   const auto settled = then(
       reserve(request_.members), [&] { return reserve(request_.spares); }, [&] { return upgrade_chart(); }, [&] { return spread(); });
-  return settled ? until_operator_runs() : end_phase(s_, settled);
+  if (const int code = settled ? until_operator_runs() : end_phase(s_, settled); code != exit_code::good) return code;
+  const auto handed = hand_over_addons();
+  return handed ? until_addons_run() : end_phase(s_, handed);
 }
 
 int Settler::enrol_others() const { return request_.others.empty() ? exit_code::good : enrol(s_); }
@@ -70,7 +75,10 @@ Result<void> Settler::install_objects() {
   const auto running = kubeadm ? get_operator(s_.client) : fail(kubeadm.error());
   if (!running) return fail(running.error());
   config_ = std::move(kubeadm->config);
-  auto objects = meta_objects(request_, sources_, config_);
+  addons_ = meta_addons(request_, sources_, config_);
+  const auto cluster = get_json(s_.client, resource_of<api::Cluster>, system_.name_space, meta_cluster_name);
+  if (!cluster && cluster.error().code != Code::not_found) return fail(cluster.error());  // the first run has no CRDs yet
+  auto objects = meta_objects(addons_, cluster.value_or(Json()), dig(*running, "status.availableReplicas") > 0);
   objects.push_back({{"apiVersion", "v1"}, {"kind", "Namespace"}, {"metadata", {{"name", s_.name_space}}}});
   if (auto applied = apply_all(s_.client, objects); !applied) return applied;
   if (running->is_null() || operator_image(*running) == sources_.image.name()) return upgrade_chart();
@@ -152,6 +160,41 @@ Result<void> Settler::spread() const {
   change["spec"]["template"] = annotating("endstate.dev/spread", "true");
   if (auto done = patch(core_resource::deployment, "coredns", change, "kube-system"); !done) return done;
   return patch(core_resource::deployment, operator_deployment, change);
+}
+
+Result<void> Settler::hand_over_addons() const {
+  for (const auto& addon : addons_)
+    if (auto made = create({addon.version()}); !made) return made;
+  const auto written = edit_addons(system_, meta_cluster_name, [&](const Json& cluster, Json& list) {
+    list = with_meta_addons(addons_, cluster);
+    return Result<void>();
+  });
+  return written ? Result<void>() : fail(written.error());
+}
+
+// A freeze may hold them for days, and the former versions run meanwhile.
+int Settler::until_addons_run() const {
+  return watch_.until_reported([&]() -> Result<Awaited> {
+    const auto found = s_.client.get<api::Cluster>(system_.name_space, meta_cluster_name);
+    if (!found || !*found) return found ? fail(Code::not_found, "the Cluster meta was deleted") : fail(found.error());
+    const auto& cluster = **found;
+    const auto& held = cluster.status.blocked_by;
+    Awaited out{.lines = {}, .is_done = true};
+    for (const auto& addon : addons_) {
+      const auto* wanted = addons::entry_named(cluster.spec.addons, addon.name);
+      if (wanted == nullptr || version_of(*wanted) != dig_text(addon.version(), "metadata.name")) continue;
+      const auto* status = addons::entry_named(cluster.status.addons, addon.name);
+      const bool has_begun = status != nullptr && status->rollout && status->rollout->revision == addons::revision_of(*wanted);
+      const bool runs = has_begun && status->health.problem.empty(), waits = !has_begun && (held || is_paused(cluster));
+      const auto why = has_begun ? status->health.problem.str() : held ? "waits: " + held->message.str() : "waits";
+      out.lines.push_back({addon.name, runs ? "runs" : why});
+      out.is_done = out.is_done && (runs || waits);
+      const auto* past = addons::entry_named(cluster.status.control_plane.addon_rollouts, addon.name);
+      if (past != nullptr && past->rejected && !runs && addons::revision_of(*past->rejected) == addons::revision_of(*wanted))
+        return Awaited{out.lines, false, addons::rejection_text(*past)};
+    }
+    return out;
+  });
 }
 
 }  // namespace endstate::kubectl

@@ -1,6 +1,7 @@
 // The phases of `bootstrap` that go through the API of the new cluster. Each returns an exit code.
 #pragma once
 #include "src/kubectl/bootstrap/ground.hpp"
+#include "src/kubectl/bootstrap/meta_addons.hpp"
 #include "src/kubectl/kubeadm/watch.hpp"
 
 namespace endstate::kubectl {
@@ -29,6 +30,8 @@ class Settler {
   Result<void> name_image() const;
   Result<void> widen() const;
   Result<void> spread() const;
+  Result<void> hand_over_addons() const;
+  int until_addons_run() const;
 
   const Session s_, system_;
   const MetaRequest& request_;
@@ -37,6 +40,7 @@ class Settler {
   const reconcile::Credentials& credentials_;
   const GroundWatch watch_;
   Json config_, set_;  // set_: as it was before this run
+  std::vector<MetaAddon> addons_;
   bool has_upgraded_chart_ = false;
 };
 

@@ -58,7 +58,7 @@ Result<Json> create_json(Client& client, const reconcile::Resource& resource, co
 
 Result<void> apply_json(Client& client, const Json& object, bool dry_run) {
   const auto api = split_at(dig_text(object, "apiVersion"), '/');
-  const auto kind = dig_text(object, "kind"), group = api.size() > 1 ? api.front() : "";
+  const auto kind = dig_text(object, "kind"), group = api_group_of(object);
   const auto place = addons::builtin_place(group, kind);
   const auto resource =
       place ? reconcile::Resource{group, api.back(), place->plural, kind, place->namespaced} : resource_of_manifest(object);

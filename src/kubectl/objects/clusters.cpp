@@ -17,6 +17,28 @@ Json with_effective_spec(Json cluster) {
   return cluster;
 }
 
+Result<Json> existing_cluster(const Session& s, const std::string& name) {
+  auto found = get_json(s.client, reconcile::resource_of<v1alpha1::Cluster>, s.name_space, name);
+  if (found && found->is_null())
+    return reconcile::fail(
+        reconcile::Error{reconcile::Code::conflict, "there is no Cluster " + name + " in the namespace " + s.name_space});
+  return found;
+}
+
+// The list is written as a whole, and the operator writes the same object's status.
+Result<Json> edit_addons(const Session& s, const std::string& name, const std::function<Result<void>(const Json&, Json&)>& edit) {
+  for (int tries_left = 8;; --tries_left) {
+    auto cluster = existing_cluster(s, name);
+    if (!cluster) return cluster;
+    Json patch{{"metadata", {{"resourceVersion", dig(*cluster, "metadata.resourceVersion")}}}};
+    auto& list = patch["spec"]["addons"] = dig_items(*cluster, "spec.addons");
+    if (const auto edited = edit(*cluster, list); !edited) return reconcile::fail(edited.error());
+    if (list.empty()) list = nullptr;
+    auto written = patch_json(s.client, reconcile::resource_of<v1alpha1::Cluster>, s.name_space, name, patch);
+    if (written || written.error().code != reconcile::Code::conflict || tries_left == 0) return written;
+  }
+}
+
 Result<std::optional<StoredPool>> pool_of_set(Client& client, const Json& set) {
   const auto name = reconcile::text_at(dig(set, "metadata.labels"), v1alpha1::label::pool);
   if (name.empty()) return std::optional<StoredPool>();

@@ -1,14 +1,19 @@
-// A Cluster as JSON has only the spec that was written. These functions give the effective one, and edit its pools.
+// A Cluster as JSON has only the spec that was written. These functions give the effective one, and edit its pools and add-ons.
 #pragma once
 #include <functional>
 #include <optional>
 
+#include "src/kubectl/client/session.hpp"
 #include "src/kubectl/objects/calls.hpp"
 
 namespace endstate::kubectl {
 
 // For reading only: the result must never be written back. Null stays null.
 Json with_effective_spec(Json cluster);
+
+Result<Json> existing_cluster(const Session& s, const std::string& name);
+// `edit` gets the Cluster and its spec.addons. It is called again if somebody else writes the Cluster meanwhile.
+Result<Json> edit_addons(const Session& s, const std::string& name, const std::function<Result<void>(const Json&, Json&)>& edit);
 
 struct StoredPool {
   Json cluster;

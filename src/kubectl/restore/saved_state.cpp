@@ -83,7 +83,7 @@ void adapt_to_new_meta(Json& object, const std::string& old_meta) {
 
 bool is_of_bootstrap(const Json& object) {
   const auto own = reference_to(object);
-  if (own.kind == "MachinePackageVersion") return own.name.starts_with(meta_package_prefix);
+  if (own.kind == "MachinePackageVersion" || own.kind == "AddonVersion") return own.name.starts_with(meta_package_prefix);
   if (own.name_space != v1alpha1::system_namespace) return false;
   if (own.kind == "Host") return dig(object, "metadata.labels").contains(v1alpha1::kubeadm::reserved);
   return (own.kind == "Cluster" ? own.name : dig_text(object, "spec.clusterName")) == meta_cluster_name;

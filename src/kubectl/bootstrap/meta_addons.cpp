@@ -1,0 +1,113 @@
+#include "src/kubectl/bootstrap/meta_addons.hpp"
+
+#include "controllers/cluster/addons/kinds.hpp"
+#include "controllers/cluster/addons/variables.hpp"
+#include "controllers/model/addons.hpp"
+#include "controllers/model/kubeadm_layout.hpp"
+#include "reconcile/json/encode.hpp"
+#include "src/catalog/templates.hpp"
+#include "src/kubectl/bootstrap/embedded.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+std::string image_from(const char* reference, const CatalogOptions& source) {
+  const auto name = image_name(reference, source.registry);
+  return name.repository() + ":" + name.tag;
+}
+
+std::vector<Json> network_objects(const MetaRequest& request, const CatalogPackages& catalog, const Json& config) {
+  for (const auto& addon : dig_items(catalog.cluster, "spec.addons")) {
+    if (dig_text(addon, "name") != "network") continue;
+    addons::AddonVariables variables{{"podCIDR", dig_text(config, "networking.podSubnet")},
+                                     {"serviceCIDR", dig_text(config, "networking.serviceSubnet")},
+                                     {"apiHost", request.address},
+                                     {"apiPort", "6443"},
+                                     {"trust", ""}};
+    for (const auto& value : dig_items(addon, "values")) variables["values." + dig_text(value, "name")] = dig_text(value, "default");
+    auto objects = template_documents(addons::replace_variables(dig_text(addon, "manifest"), variables).value());
+    std::erase_if(objects, [](const Json& object) { return dig_text(object, "metadata.name") == addons::reflector_daemons; });
+    return objects;
+  }
+  return {};
+}
+
+MetaAddon meta_addon(std::string name, std::vector<Json> objects) {
+  MetaAddon out{std::move(name)};
+  for (auto& object : objects) {
+    const auto kind = dig_text(object, "kind");
+    const bool gives_access = kind == "Namespace" || kind == "ServiceAccount" || dig_text(object, "apiVersion").starts_with("rbac.");
+    (gives_access ? out.access : out.objects).push_back(std::move(object));
+  }
+  return out;
+}
+
+// The operator may write just these objects. A server-side apply names its object, also when it creates that.
+std::vector<Json> rights_for(const std::vector<MetaAddon>& all) {
+  auto out = template_documents(bootstrap_addon_rights_yaml());
+  for (const auto& addon : all)
+    for (const auto& object : addon.objects) {
+      const auto group = api_group_of(object);
+      out.front()["rules"].push_back({{"apiGroups", {group}},
+                                      {"resources", {addons::builtin_place(group, dig_text(object, "kind")).value().plural}},
+                                      {"resourceNames", {dig_text(object, "metadata.name")}},
+                                      {"verbs", {"get", "create", "patch", "delete"}}});
+    }
+  return out;
+}
+
+bool is_bootstraps_entry(const Json& entry) {
+  return dig(entry, "enabled") != false &&
+         dig_text(entry, "versionRef.name").starts_with(meta_package_prefix + dig_text(entry, "name") + ".");
+}
+
+}  // namespace
+
+Json MetaAddon::version() const {
+  const auto manifest = yaml_stream(objects);
+  return {{"apiVersion", "endstate.dev/v1alpha1"},
+          {"kind", "AddonVersion"},
+          {"metadata", {{"name", meta_package_prefix + name + "." + reconcile::hash_of(manifest)}}},
+          {"spec", {{"addonName", name}, {"source", "bootstrap"}, {"manifest", manifest}}}};
+}
+
+std::vector<MetaAddon> meta_addons(const MetaRequest& request, const MetaSources& sources, const Json& config) {
+  return {meta_addon(addons::network_addon, network_objects(request, sources.catalog, config)),
+          meta_addon(addons::storage_addon, storage_objects(request.args.source.registry))};
+}
+
+// The operator can't start without the network, so it can't repair that while it doesn't run.
+std::vector<Json> meta_objects(const std::vector<MetaAddon>& all, const Json& cluster, bool has_operator) {
+  auto out = rights_for(all);
+  out.push_back(template_documents(system_namespace_yaml()).at(0));
+  for (const auto& addon : all) {
+    const auto* entry = element_named(dig_items(cluster, "spec.addons"), addon.name);
+    if (entry != nullptr && !is_bootstraps_entry(*entry)) continue;
+    out.insert(out.end(), addon.access.begin(), addon.access.end());
+    if (entry == nullptr || !has_operator) out.insert(out.end(), addon.objects.begin(), addon.objects.end());
+  }
+  return out;
+}
+
+Json with_meta_addons(const std::vector<MetaAddon>& all, const Json& cluster) {
+  Json out = dig_items(cluster, "spec.addons");
+  for (const auto& addon : all) {
+    const Json version{{"name", dig_text(addon.version(), "metadata.name")}};
+    if (element_named(out, addon.name) == nullptr) out.push_back({{"name", addon.name}, {"versionRef", version}, {"takeOwnership", true}});
+    for (auto& entry : out)
+      if (dig_text(entry, "name") == addon.name && is_bootstraps_entry(entry)) entry["versionRef"] = version;
+  }
+  return out;
+}
+
+std::vector<Json> storage_objects(const std::string& registry) {
+  CatalogOptions source;
+  source.registry = registry;
+  const TemplateValues values{{"provisioner", image_from("docker.io/rancher/local-path-provisioner:v0.0.37", source)},
+                              {"busybox", image_from("docker.io/library/busybox:1.37.0", source)}};
+  auto out = template_documents(bootstrap_storage_yaml());
+  for (auto& document : out) document = filled(std::move(document), values);
+  return out;
+}
+
+}  // namespace endstate::kubectl

@@ -1,0 +1,25 @@
+// The meta cluster's network and storage. `bootstrap` starts them, and the operator then keeps them as add-ons of the Cluster meta. Pure.
+//
+// Their namespaces, accounts and roles stay with `bootstrap`, because an operator that may write roles could give itself any right.
+#pragma once
+#include "src/kubectl/bootstrap/meta_plan.hpp"
+
+namespace endstate::kubectl {
+
+struct MetaAddon {
+  std::string name;
+  std::vector<Json> access{}, objects{};
+
+  Json version() const;  // with the objects
+};
+
+// For a cluster with this ClusterConfiguration.
+std::vector<MetaAddon> meta_addons(const MetaRequest& request, const MetaSources& sources, const Json& config);
+// Returns what `bootstrap` applies before the chart. `cluster` is the Cluster meta, or null.
+std::vector<Json> meta_objects(const std::vector<MetaAddon>& all, const Json& cluster = {}, bool has_operator = false);
+// Returns the Cluster's spec.addons with these versions. An entry that a user has given another source, or has disabled, stays.
+Json with_meta_addons(const std::vector<MetaAddon>& all, const Json& cluster);
+
+std::vector<Json> storage_objects(const std::string& registry);  // local-path, as the default StorageClass
+
+}  // namespace endstate::kubectl
