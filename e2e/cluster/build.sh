@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# build.sh [conformance | kubeadm | vet]: what `make cluster` is made of, into .cache/cluster. A second call does nothing.
+# build.sh [conformance | kubeadm | gatekeeper | vet]: what `make cluster` is made of, into .cache/cluster. A second call does nothing.
 #
 #   bin/      programs that no package registry has, from programs/go.mod; Kubernetes and etcd are those of e2e/kubernetes/build.sh.
 #             conformance: also Kubernetes' e2e.test, ginkgo, and the programs of the suite's images. vet: `go vet` on our own
@@ -61,12 +61,23 @@ build_conformance() {
   compile sample-apiserver k8s.io/sample-apiserver "$(kubernetes_flags)"
 }
 
+# pack_chart NAME MODULE: the module's folder charts/NAME, as it is.
+pack_chart() {
+  local folder archive=$bin/../$1-chart
+  [[ $archive.tgz -nt $module/go.mod ]] && return
+  folder=$("${go[@]}" -C "$module" mod download -json "$2" | jq -er .Dir)
+  tar -C "$folder/charts" -czf "$archive.part" "$1" && mv "$archive".{part,tgz}
+}
+
 build_metallb() {
-  local name folder
+  local name
   for name in controller speaker; do compile "metallb-$name" "go.universe.tf/metallb/$name"; done
-  [[ $bin/../metallb-chart.tgz -nt $module/go.mod ]] && return
-  folder=$("${go[@]}" -C "$module" mod download -json go.universe.tf/metallb | jq -er .Dir)
-  tar -C "$folder/charts" -czf "$bin/../metallb-chart.part" metallb && mv "$bin"/../metallb-chart.{part,tgz}
+  pack_chart metallb go.universe.tf/metallb
+}
+
+build_gatekeeper() {
+  compile gatekeeper github.com/open-policy-agent/gatekeeper/v3
+  pack_chart gatekeeper github.com/open-policy-agent/gatekeeper/v3
 }
 
 build_kubeadm() {
@@ -91,6 +102,7 @@ case ${1:-} in
   '') ;;
   conformance) build_conformance ;;
   kubeadm) build_kubeadm ;;
+  gatekeeper) module=$ROOT/e2e/cluster/gatekeeper unoptimized=k8s.io build_gatekeeper ;;
   vet) "${go[@]}" -C "$module" vet -trimpath '-gcflags=k8s.io/...=-l' ./... ;;
-  *) fail "build.sh [conformance | kubeadm | vet], not '$1'" ;;
+  *) fail "build.sh [conformance | kubeadm | gatekeeper | vet], not '$1'" ;;
 esac

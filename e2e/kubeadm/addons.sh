@@ -35,14 +35,18 @@ has_good_metallb() {
   kubectl_admin get clusters.endstate.dev prod -o json | jq -e 'any(.status.controlPlane.addonRollouts[]; .name == "metallb" and .lastGood)'
 }
 
+give_deadline() { # ADD-ON SECONDS
+  merge clusters.endstate.dev/prod "$(kubectl_admin get clusters.endstate.dev prod -o json |
+    jq -c "{spec: {addons: (.spec.addons | map(select(.name == \"$1\").progressDeadlineSeconds = $2))}}")"
+}
+
 story_addons() {
   check "the workload's claims have volumes" answers 'Bound Bound' in_shop get pvc -o 'jsonpath={.items[*].status.phase}'
   check "it is called from outside, at an address of MetalLB" expose_writers
   refuses "a range with a host's address is refused" "overlaps the address of Host" \
     plugin "${metallb[@]}" --addresses "$(host_address h6)-$(host_address h7)"
   check "its first version has stayed healthy, and counts as good" patiently 90 has_good_metallb
-  merge clusters.endstate.dev/prod "$(kubectl_admin get clusters.endstate.dev prod -o json |
-    jq -c '{spec: {addons: (.spec.addons | map(select(.name == "metallb").progressDeadlineSeconds = 90))}}')"
+  give_deadline metallb 90
   start_prober -fs --noproxy '*' "$(balancer_url)"
   refuses "a broken version of MetalLB is rolled back" "is rolled back to metallb-0.15.2" \
     plugin "${metallb[@]}" --addresses "$balancer_range" --set speaker.image.tag=none

@@ -28,6 +28,10 @@ source e2e/kubeadm/values.sh
 source e2e/kubeadm/runtime_settings.sh
 # shellcheck source=e2e/kubeadm/addons.sh
 source e2e/kubeadm/addons.sh
+# shellcheck source=e2e/kubeadm/gatekeeper.sh
+source e2e/kubeadm/gatekeeper.sh
+# shellcheck source=e2e/kubeadm/own_addons.sh
+source e2e/kubeadm/own_addons.sh
 # shellcheck source=e2e/kubeadm/reflectors.sh
 source e2e/kubeadm/reflectors.sh
 # shellcheck source=e2e/kubeadm/kubernetes_upgrade.sh
@@ -172,8 +176,8 @@ story_records() {
   check "kubectl endstate verify passes" plugin verify prod
 }
 
-chapters=(workload addons reflectors shrink held_drain maintenance runtime_settings own_settings values upgrade channel other_kinds
-  opened_backup rehearsal support second_cluster)
+chapters=(workload addons gatekeeper catalog_addons meta_addons meta_balancer reflectors shrink held_drain maintenance runtime_settings
+  own_settings values upgrade channel other_kinds opened_backup rehearsal support second_cluster)
 set_up_life() {
   set_up
   publish_metallb
