@@ -9,6 +9,7 @@
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/addons.hpp"
+#include "controllers/model/catalog_addons.hpp"
 
 namespace endstate::channel {
 namespace {
@@ -90,8 +91,7 @@ bool is_given_by_turn(const api::Cluster& cluster, const api::AddonRollout& roll
   const auto& release = turn_of(cluster)->release;
   const auto version = version_of(*rollout.rejected);
   if (addons::follows_channel(cluster, rollout.name)) return version == api::version_in(release.addons, rollout.name);
-  return addons::has_catalog_version(*rollout.rejected) && rollout.last_good && version != version_of(*rollout.last_good) &&
-         follows(cluster) && addons::package_of(cluster) == release.control_plane;
+  return addons::blames_catalog(rollout) && follows(cluster) && addons::package_of(cluster) == release.control_plane;
 }
 
 // Says whether the set's present rollout brings versions of the turn. A user's own edit says nothing about the release.
@@ -159,6 +159,9 @@ TurnProgress progress_in(const Subscriber& c) {
     for (const auto* set : c.sets)
       if (!has_them(set)) add_progress_of(*set, out);
     if (const auto* addon = addons::lacking_addon(*c.cluster, turn.release.addons)) add_progress_of(*c.cluster, *addon, out);
+    for (const auto& addon : c.cluster->status.addons)
+      if (follows(*c.cluster) && addon.rollout && is_behind(addon, c.cluster->status.control_plane.package_version))
+        add_progress_of(*c.cluster, {addon.name, {addon.rollout->version}}, out);
     if (!has_class(*c.cluster)) add_progress_of_given(c, "the class " + turn.cluster_class->name.str(), out);
     if (!has_number(*c.cluster)) add_progress_of_given(c, "Kubernetes " + turn.kubernetes_version->name.str(), out);
   }

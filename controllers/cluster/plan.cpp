@@ -281,7 +281,8 @@ class ClusterStatusWriter {
       why = yes(api::reason::paused, "the Cluster is paused, and the control plane isn't yet as the spec says");
     set(api::condition::reconciling, works ? yes(why.reason, why.message) : no(ready ? Text(api::reason::ready) : why.reason));
     const bool has_rejected = addons_ && !addons_->rejection.empty();
-    const bool are_settings_rejected = has_rejected || (problem && problem->reason == api::reason::settings_rejected);
+    const bool are_settings_rejected =
+        (addons_ && addons_->blames_settings) || (problem && problem->reason == api::reason::settings_rejected);
     status_.class_rollout = class_rollout_of(*s_.cluster, are_settings_rejected, ready && !moving && !is_edit_open(), s_.now);
     set(api::condition::stalled, problem        ? *problem
                                  : has_rejected ? yes(api::reason::addon_rejected, addons_->rejection)

@@ -4,6 +4,7 @@
 #include "controllers/common/broken_glass.hpp"
 #include "controllers/common/elapsed.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/catalog_addons.hpp"
 
 namespace endstate::machine_set {
 namespace {
@@ -24,6 +25,11 @@ bool are_addons_rolling(const api::Cluster& c, const reconcile::Sight& sight, Wa
   if (release.from.empty() || release.end_time == WallTime{}) return false;
   const auto since = elapsed(release.end_time, now, blind_gaps(c, sight, now));
   if (since >= longest_wait) return false;
+  // A drain would count against an add-on's new version.
+  const auto is_tried = [&](const auto& a) {
+    return a.package_version != c.status.control_plane.package_version && addons::is_being_tried(c, a);
+  };
+  if (std::ranges::any_of(c.status.addons, is_tried)) return true;
   if (available->status == api::ConditionStatus::true_) return since < until_applied;
   return available->last_transition_time >= release.start_time;
 }

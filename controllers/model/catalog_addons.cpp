@@ -29,4 +29,23 @@ bool is_on_trial(const v1alpha1::Cluster& cluster, const v1alpha1::AddonStatus& 
   return past != nullptr && past->last_good && !was_unwell && cluster.status.machines && cluster.status.machines->replicas > 0;
 }
 
+bool is_being_tried(const v1alpha1::Cluster& cluster, const v1alpha1::AddonStatus& addon) {
+  return is_on_trial(cluster, addon) && addon.rollout->result == v1alpha1::AddonResult::none;
+}
+
+bool blames_catalog(const v1alpha1::AddonRollout& rollout) {
+  const auto &bad = rollout.rejected, &good = rollout.last_good;
+  return bad && good && has_catalog_version(*bad) && version_of(*bad) != version_of(*good) && bad->values == good->values;
+}
+
+bool lacks_catalog_version(const v1alpha1::Cluster& cluster, const v1alpha1::AddonStatus& addon, const reconcile::Text& version) {
+  const auto present = version_in_force(cluster, addon.name);
+  const auto* own = entry_named(cluster.spec.addons, addon.name);
+  if (!is_catalog_version(addon.name.view(), present) || (own != nullptr && has_own_versions(*own))) return false;
+  const auto* past = entry_named(cluster.status.control_plane.addon_rollouts, addon.name);
+  if (present != version) return past == nullptr || !past->rejected || version_of(*past->rejected) != version || blames_catalog(*past);
+  return past != nullptr && past->last_good && version_of(*past->last_good) != version && is_on_trial(cluster, addon) &&
+         addon.rollout->result != v1alpha1::AddonResult::complete;
+}
+
 }  // namespace endstate::addons

@@ -103,7 +103,7 @@ story_from_git() {
   meta create secret generic addon-shop-0 --from-literal left=over
   refuses "a Secret without its version isn't used" "addon-shop-0 is left" add --set password=other --version-name shop-0
   refuses "it is immutable" "immutable" edit addonversion/shop-1 '{spec: {version: "2"}}'
-  edge create namespace shop && edge -n shop create configmap shop --from-literal greeting=theirs
+  edge create namespace shop && edge -n shop create configmap shop --from-literal greeting=theirs --from-literal stale=1
   edge -n shop annotate configmap shop meta.helm.sh/release-name=old
   edit clusters.endstate.dev/edge '{spec: {addons: [{name: "shop", versionRef: {name: "shop-1"}, progressDeadlineSeconds: 10}]}}'
   check "a cluster that has given no rights says how to" within 30 says edge AddonFailed "addon rights"
@@ -112,6 +112,8 @@ story_from_git() {
   check "and nothing else is applied" is_absent edge -n shop get deployments
   check "until that is asked for" endstate addon set shop-1 --cluster edge --take-ownership --timeout 60s
   check "then the cluster has it" greets edge hello
+  check "without the key that only its former installer had" answers '{"greeting":"hello"}' \
+    edge -n shop get configmap shop -o 'jsonpath={.data}'
   check "with its own kind" edge -n shop get till first
   check "its Secret" answers aHVzaC1odXNo edge -n shop get secret shop -o 'jsonpath={.data.password}'
   check "and its octal number" answers 256 edge -n shop get deployment shop -o 'jsonpath={..defaultMode}'

@@ -1,12 +1,15 @@
 #include "controllers/cluster/addons/applier.hpp"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "apis/v1alpha1/names.hpp"
 #include "controllers/cluster/addons/ownership.hpp"
 #include "controllers/cluster/addons/shared_fields.hpp"
 #include "controllers/cluster/addons/workloads.hpp"
 #include "controllers/model/addons.hpp"
+#include "reconcile/json/pointer.hpp"
+#include "reconcile/json/untrusted.hpp"
 
 namespace endstate::addons {
 namespace {
@@ -176,9 +179,11 @@ class ManifestApplier {
     pass_.look_in(has_failed ? 30s : next_step);
   }
 
-  // Takes over what a former installer has set, so that the apply removes what this version lacks. Objects with data keep their fields.
+  // Takes over what a former installer has set, so that the apply removes what this version lacks. What may hold a user's data keeps
+  // its fields: a Secret, and a ConfigMap that the version leaves empty.
   bool has_all_fields(const WantedObject& o, const reconcile::Kind& place) {
-    if (!addon_.takes_over || status_.rollout->result == api::AddonResult::complete || holds_data(o.kind) || applied(o)) return true;
+    if (holds_data(o.kind) || o.kind == "Secret" || (o.kind == "ConfigMap" && o.keys.empty())) return true;
+    if (!addon_.takes_over || status_.rollout->result == api::AddonResult::complete || applied(o)) return true;
     const auto mark = pass_.mark_of("fields " + o.group, o.kind, o.name_space, o.name) + occasion_;
     if (pass_.done(mark)) return true;
     pass_.look_in(next_step);
@@ -186,13 +191,18 @@ class ManifestApplier {
     if (fact == nullptr) return false;
     const auto managers = fact->body ? with_fields_of_installers(*fact->body) : "";
     if (managers.empty()) return true;
-    if (const auto why = pass_.failure_of(place.resource, key(o, place)); !why.empty()) note_failure(status_, o.text() + ": " + why);
+    const bool has_raced =
+        std::ranges::any_of(pass_.memory.failures, [](const auto& f) { return f.error.code == reconcile::Code::conflict; });
+    if (const auto why = pass_.failure_of(place.resource, key(o, place)); !why.empty() && !has_raced)
+      note_failure(status_, o.text() + ": " + why);
+    const auto stored = nlohmann::json::parse(*fact->body, nullptr, false);
     reconcile::write::Patch patch;
     patch.changes.set({"metadata", "managedFields"}, reconcile::Value::raw(managers));
     pass_.write({.operation = std::move(patch),
                  .kind = &place,
                  .name_space = key(o, place).name_space,
                  .name = o.name,
+                 .resource_version = reconcile::text_at(reconcile::value_at(stored, "/metadata"), "resourceVersion"),
                  .why = "its add-on takes it over",
                  .mark = mark});
     return false;

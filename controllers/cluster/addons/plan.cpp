@@ -98,7 +98,7 @@ class AddonPlanner {
 
     AddonsPlan out{.plan = std::move(pass_.plan), .addons = std::move(pass_.addons), .conditions = {}};
     std::erase_if(out.addons, [&](const api::AddonStatus& a) { return removed.contains(a.name); });
-    for (auto& a : out.addons) a.package_version = package_behind(a.name);
+    for (auto& a : out.addons) a.package_version = package_behind(a);
     for (const auto& version : s_.unstored) {
       auto& action = out.plan.actions.emplace_back(reconcile::write::create(version, "it is an add-on of the catalog"));
       std::get<reconcile::write::Create>(action.operation).or_exists = true;
@@ -110,15 +110,14 @@ class AddonPlanner {
   }
 
  private:
-  // An add-on of the catalog has the package only when it has that package's version.
-  Text package_behind(const Text& addon) const {
-    const auto version = version_in_force(*s_.cluster, addon);
-    const auto* old = entry_named(s_.cluster->status.addons, addon);
-    const auto* own = entry_named(s_.cluster->spec.addons, addon);
-    const auto is_other = [&](const api::AddonVersion& v) { return v.spec.addon_name == addon && v.metadata.name != version; };
-    const bool is_behind = is_catalog_version(addon.view(), version) && (own == nullptr || !has_own_versions(*own)) &&
-                           std::ranges::any_of(s_.of_catalog, is_other);
-    return is_behind && old != nullptr ? old->package_version : s_.version ? s_.version->metadata.name : Text();
+  Text package_behind(const api::AddonStatus& addon) const {
+    const auto* old = entry_named(s_.cluster->status.addons, addon.name);
+    const auto is_lacking = [&](const api::AddonVersion& version) {
+      return version.spec.addon_name == addon.name && lacks_catalog_version(*s_.cluster, addon, version.metadata.name);
+    };
+    return old != nullptr && std::ranges::any_of(s_.of_catalog, is_lacking) ? old->package_version
+           : s_.version                                                     ? s_.version->metadata.name
+                                                                            : Text();
   }
   api::AddonStatus begun(const ParsedAddon& a) const {
     api::AddonStatus out{.name = a.name, .state = api::AddonState::applied};

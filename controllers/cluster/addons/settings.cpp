@@ -82,13 +82,21 @@ AddonList requested_addons(const v1alpha1::Cluster& cluster, const AddonSlots& o
   return out;
 }
 
-// The permit of the control plane's upgrade also holds for the versions that its package brings, but for no edit of their values.
-AddonList with_package_versions(AddonList present, const AddonList& wanted, const AddonSlots& of_catalog) {
+// The permit of the control plane's upgrade also holds for the versions that its package brings, but for no edit of their values, and for
+// no second try.
+AddonList with_package_versions(const v1alpha1::Cluster& cluster, const AddonList& wanted, const AddonSlots& of_catalog) {
+  auto present = cluster.status.control_plane.addons;
+  const auto upgraded = cluster.status.history.empty() ? reconcile::WallTime{} : cluster.status.history.back().end_time;
   const auto is_dropped = [&](const ClusterAddon& a) { return has_catalog_version(a) && entry_named(of_catalog, a.name) == nullptr; };
   for (auto& addon : present)
     if (is_dropped(addon) && std::ranges::count(wanted, addon) == 0) addon.version_ref.reset();
   std::erase_if(present, [&](const auto& a) { return a == ClusterAddon{.name = a.name} && entry_named(wanted, a.name) == nullptr; });
   for (const auto& slot : of_catalog) {
+    const auto* status = entry_named(cluster.status.addons, slot.name);
+    const auto* now = entry_named(present, slot.name);
+    if (now != nullptr && has_catalog_version(*now) && status != nullptr && status->rollout && upgraded != reconcile::WallTime{} &&
+        status->rollout->start_time > upgraded)
+      continue;
     auto next = present;
     for (auto& addon : next)
       if (addon.name == slot.name && has_catalog_version(addon)) addon.version_ref.reset();
@@ -116,7 +124,8 @@ AddonList without_rejected(const v1alpha1::Cluster& cluster, AddonList addons, c
 bool is_tried_again(const v1alpha1::Cluster& cluster, const ClusterAddon& requested, const AddonRollout& rollout) {
   const auto* turn = channel::turn_of(cluster);
   if (turn == nullptr || turn->start_time <= rollout.rejected_time) return false;
-  return is_from_channel(requested) || (has_catalog_version(requested) && channel::follows(cluster) && !turn->rollback.value_or(false));
+  return is_from_channel(requested) || (blames_catalog(rollout) && channel::follows(cluster) && !turn->rollback.value_or(false) &&
+                                        turn->release.control_plane == package_of(cluster));
 }
 
 bool is_past_return(const v1alpha1::Cluster& cluster, const ClusterAddon& present) {
@@ -198,6 +207,7 @@ SettingsPlan plan_settings(const cluster::ClusterSnapshot& s, const v1alpha1::Co
     if (!has_own_versions(addon)) continue;
     auto rollout = judge_rollout(s, addon, plan);
     if (out.rejection.empty()) out.rejection = rejection_text(rollout);
+    if ((rollout.rejected && !blames_catalog(rollout)) || is_left_for_good(rollout, addon)) out.blames_settings = true;
     if (is_left_for_good(rollout, addon))
       out.rejection = "add-on " + addon.name.str() + " can't return to " + version_of(addon).str() + ", because it has had a version " +
                       "that is irreversible. It keeps " + version_in_force(cluster, addon.name).str();
@@ -205,11 +215,13 @@ SettingsPlan plan_settings(const cluster::ClusterSnapshot& s, const v1alpha1::Co
   }
   for (const auto& addon : cluster.status.addons)
     if (!addon.unconfirmed.empty()) out.unconfirmed = "add-on " + addon.name.str() + " " + addon.message.str();
-  if (wanted_reflectors(cluster) > 0 && asks_for_full_mesh(cluster))
+  if (wanted_reflectors(cluster) > 0 && asks_for_full_mesh(cluster)) {
     out.rejection = "the add-on network can't go back to a full mesh: set its value reflectors to a number from 2 to 9";
+    out.blames_settings = true;
+  }
   const auto wanted = without_rejected(cluster, requested, out.rollouts);
   if (is_paused(cluster)) return out;
-  const auto present = with_package_versions(cluster.status.control_plane.addons, wanted, of_catalog);
+  const auto present = with_package_versions(cluster, wanted, of_catalog);
   if (present != cluster.status.control_plane.addons) {
     out.addons = present;
     return out;

@@ -24,6 +24,7 @@ struct SettingsPlan {
   std::vector<v1alpha1::ClusterAddon> addons{};  // in force; with a permit, only after that is granted
   std::vector<v1alpha1::AddonRollout> rollouts{};
   std::string rejection{}, unconfirmed{};  // for the condition Stalled
+  bool blames_settings = false;            // a rejection is about what the Cluster or its class says
 };
 // Adds its permit to `plan`. If that requests another one already, the edit waits for a later pass. `status` is the one to be written.
 SettingsPlan plan_settings(const cluster::ClusterSnapshot& s, const v1alpha1::ControlPlaneStatus& status, reconcile::Plan& plan);

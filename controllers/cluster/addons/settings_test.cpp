@@ -226,7 +226,9 @@ TEST_CASE_METHOD(CatalogUpdating, "an add-on of the catalog comes with its packa
   const auto first = cluster.status.control_plane.addons;
   CHECK((addons::has_catalog_version(first.at(0)) && !plan.permit && addons::settings_in_force(cluster)));
   works();
+  bool is_upgrade = false;
   SECTION("after an upgrade") {
+    is_upgrade = true;
     run("2");
     CHECK_FALSE(plan.permit);
   }
@@ -237,12 +239,25 @@ TEST_CASE_METHOD(CatalogUpdating, "an add-on of the catalog comes with its packa
     CHECK(plan.permit.value().operation == api::operation::control_plane_update);
   }
   CHECK((addons::is_rolling_out(cluster) && addons::settings_in_force(cluster)));
+  const auto tried = addons::version_in_force(cluster, "network");
+  CHECK(addons::lacks_catalog_version(cluster, status(), tried) == is_upgrade);
   look_after(1, "pods are missing");
   REQUIRE(look_after(300, "pods are missing") == api::AddonResult::failed);
   CHECK(store().addons == first);
   CHECK(plan.permit.value().operation == api::operation::control_plane_rollback);
   CHECK_THAT(store().rejection, Catch::Contains("is rolled back to catalog.network."));
   CHECK((cluster.status.control_plane.addons == first && !plan.permit && addons::settings_in_force(cluster)));
+  works();
+  CHECK(addons::lacks_catalog_version(cluster, status(), tried) == is_upgrade);
+  CHECK(store().blames_settings == !is_upgrade);
+
+  // The next attempt of a release tries its version again, with a permit, but not the user's values.
+  cluster.spec.channel_ref = api::NameRef{"stable"};
+  cluster.spec.package_version = api::PackageVersionRef{.from_channel = true};
+  cluster.status.history = {{.package_version = cluster.status.control_plane.package_version, .end_time = now - std::chrono::hours(1)}};
+  cluster.status.channel = {.name = "stable", .release = {.control_plane = addons::package_of(cluster)}, .start_time = now};
+  CHECK((store().addons != first) == is_upgrade);
+  CHECK(plan.permit.has_value() == is_upgrade);
 }
 
 TEST_CASE_METHOD(CatalogUpdating, "a version of the catalog isn't blamed for pods that were missing anyway", "[addons]") {

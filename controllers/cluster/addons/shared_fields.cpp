@@ -4,6 +4,7 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
+#include "apis/v1alpha1/names.hpp"
 #include "reconcile/json/pointer.hpp"
 #include "reconcile/json/untrusted.hpp"
 
@@ -69,6 +70,7 @@ std::string with_fields_of_installers(const std::string& stored) {
       "kubectl", "kubectl-client-side-apply", "kubectl-create",   "kubectl-endstate", "endstate.dev/kubectl", "before-first-apply",
       "helm",    "kustomize-controller",      "argocd-controller"};
   const auto object = json::parse(stored, nullptr, false);
+  if (!reconcile::text_at(reconcile::value_at(object, "/metadata/labels"), v1alpha1::label::addon).empty()) return {};
   json out = json::array(), joined;
   bool has_former = false;
   for (const auto& entry : reconcile::list_at(object, "/metadata/managedFields")) {

@@ -13,8 +13,8 @@ bool may_be_shared(const WantedObject& object);
 // is drift, and stays in the body.
 std::string without_fields_of_others(const std::string& body, const std::string& stored);
 
-// Returns managedFields in which endstate has what other installers own in the stored object, or "" if they own nothing. An apply removes a
-// field only if nobody else owns it.
+// Returns managedFields in which endstate has what other installers own in the stored object, or "" if they own nothing, or if it is an
+// add-on's already. An apply removes a field only if nobody else owns it.
 std::string with_fields_of_installers(const std::string& stored);
 
 // Returns a CRD with the versions of the stored one. The API server refuses to drop a version in which it has stored objects.

@@ -1,5 +1,8 @@
 #include "src/kubectl/bootstrap/meta_addons.hpp"
 
+#include <array>
+#include <set>
+
 #include "controllers/cluster/addons/kinds.hpp"
 #include "controllers/cluster/addons/variables.hpp"
 #include "controllers/model/addons.hpp"
@@ -32,33 +35,48 @@ std::vector<Json> network_objects(const MetaRequest& request, const CatalogPacka
   return {};
 }
 
+bool gives_access(const Json& object) {
+  const auto kind = dig_text(object, "kind");
+  return kind == "Namespace" || kind == "ServiceAccount" || api_group_of(object) == "rbac.authorization.k8s.io";
+}
+
 MetaAddon meta_addon(std::string name, std::vector<Json> objects) {
   MetaAddon out{std::move(name)};
   for (auto& object : objects) {
-    const auto kind = dig_text(object, "kind");
-    const bool gives_access = kind == "Namespace" || kind == "ServiceAccount" || dig_text(object, "apiVersion").starts_with("rbac.");
-    (gives_access ? out.access : out.objects).push_back(std::move(object));
+    auto& part = gives_access(object) ? out.access : out.objects;
+    part.push_back(std::move(object));
   }
-  return out;
-}
-
-// The operator may write just these objects. A server-side apply names its object, also when it creates that.
-std::vector<Json> rights_for(const std::vector<MetaAddon>& all) {
-  auto out = template_documents(bootstrap_addon_rights_yaml());
-  for (const auto& addon : all)
-    for (const auto& object : addon.objects) {
-      const auto group = api_group_of(object);
-      out.front()["rules"].push_back({{"apiGroups", {group}},
-                                      {"resources", {addons::builtin_place(group, dig_text(object, "kind")).value().plural}},
-                                      {"resourceNames", {dig_text(object, "metadata.name")}},
-                                      {"verbs", {"get", "create", "patch", "delete"}}});
-    }
   return out;
 }
 
 bool is_bootstraps_entry(const Json& entry) {
   return dig(entry, "enabled") != false &&
          dig_text(entry, "versionRef.name").starts_with(meta_package_prefix + dig_text(entry, "name") + ".");
+}
+
+// The operator may write just these objects, and those of the versions that still run. A server-side apply names its object, also when it
+// creates that.
+std::vector<Json> rights_for(const std::vector<MetaAddon>& all, const Json& cluster) {
+  std::set<std::array<std::string, 3>> objects;
+  for (const auto& addon : all) {
+    for (const auto& o : addon.objects)
+      objects.insert(
+          {api_group_of(o), addons::builtin_place(api_group_of(o), dig_text(o, "kind")).value().plural, dig_text(o, "metadata.name")});
+    const auto* status = element_named(dig_items(cluster, "status.addons"), addon.name);
+    if (status == nullptr || !dig_text(*status, "rollout.version").starts_with(meta_package_prefix)) continue;
+    for (const auto& o : dig_items(*status, "objects"))
+      if (!gives_access(o)) objects.insert({api_group_of(o), dig_text(o, "resource"), dig_text(o, "name")});
+  }
+  auto out = template_documents(bootstrap_addon_rights_yaml());
+  for (const auto& [group, resource, name] : objects)
+    out.front()["rules"].push_back(
+        {{"apiGroups", {group}}, {"resources", {resource}}, {"resourceNames", {name}}, {"verbs", {"get", "create", "patch", "delete"}}});
+  return out;
+}
+
+bool was_rejected(const Json& entry, const Json& cluster) {
+  const auto* rollout = element_named(dig_items(cluster, "status.controlPlane.addonRollouts"), dig_text(entry, "name"));
+  return rollout != nullptr && dig(*rollout, "rejected") == entry;
 }
 
 }  // namespace
@@ -78,7 +96,7 @@ std::vector<MetaAddon> meta_addons(const MetaRequest& request, const MetaSources
 
 // The operator can't start without the network, so it can't repair that while it doesn't run.
 std::vector<Json> meta_objects(const std::vector<MetaAddon>& all, const Json& cluster, bool has_operator) {
-  auto out = rights_for(all);
+  auto out = rights_for(all, cluster);
   out.push_back(template_documents(system_namespace_yaml()).at(0));
   for (const auto& addon : all) {
     const auto* entry = element_named(dig_items(cluster, "spec.addons"), addon.name);
@@ -94,8 +112,11 @@ Json with_meta_addons(const std::vector<MetaAddon>& all, const Json& cluster) {
   for (const auto& addon : all) {
     const Json version{{"name", dig_text(addon.version(), "metadata.name")}};
     if (element_named(out, addon.name) == nullptr) out.push_back({{"name", addon.name}, {"versionRef", version}, {"takeOwnership", true}});
-    for (auto& entry : out)
-      if (dig_text(entry, "name") == addon.name && is_bootstraps_entry(entry)) entry["versionRef"] = version;
+    for (auto& entry : out) {
+      if (dig_text(entry, "name") != addon.name || !is_bootstraps_entry(entry)) continue;
+      entry["versionRef"] = version;
+      if (was_rejected(entry, cluster)) entry["attempt"] = entry.value("attempt", 1) + 1;
+    }
   }
   return out;
 }

@@ -17,7 +17,8 @@ struct MetaAddon {
 std::vector<MetaAddon> meta_addons(const MetaRequest& request, const MetaSources& sources, const Json& config);
 // Returns what `bootstrap` applies before the chart. `cluster` is the Cluster meta, or null.
 std::vector<Json> meta_objects(const std::vector<MetaAddon>& all, const Json& cluster = {}, bool has_operator = false);
-// Returns the Cluster's spec.addons with these versions. An entry that a user has given another source, or has disabled, stays.
+// Returns the Cluster's spec.addons with these versions, and with another attempt of one that was rejected. An entry that a user has given
+// another source, or has disabled, stays.
 Json with_meta_addons(const std::vector<MetaAddon>& all, const Json& cluster);
 
 std::vector<Json> storage_objects(const std::string& registry);  // local-path, as the default StorageClass

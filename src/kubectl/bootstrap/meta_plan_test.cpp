@@ -102,6 +102,8 @@ TEST_CASE_METHOD(Servers, "bootstrap: the operator keeps the network and the sto
   CHECK_FALSE(applies_network(true));
   CHECK(applies_network(false));
   CHECK(with_meta_addons(all, cluster) == cluster["spec"]["addons"]);
+  cluster["status"]["controlPlane"]["addonRollouts"][0] = {{"name", "network"}, {"rejected", cluster["spec"]["addons"][0]}};
+  CHECK(with_meta_addons(all, cluster)[0]["attempt"] == 2);
   all[0].objects.at(0)["spec"]["minReadySeconds"] = 6;
   CHECK(with_meta_addons(all, cluster)[0]["versionRef"]["name"] == all[0].version()["metadata"]["name"]);
   cluster["spec"]["addons"][0]["versionRef"]["name"] = "cilium-1";

@@ -78,7 +78,11 @@ Result<void> Settler::install_objects() {
   addons_ = meta_addons(request_, sources_, config_);
   const auto cluster = get_json(s_.client, resource_of<api::Cluster>, system_.name_space, meta_cluster_name);
   if (!cluster && cluster.error().code != Code::not_found) return fail(cluster.error());  // the first run has no CRDs yet
-  auto objects = meta_objects(addons_, cluster.value_or(Json()), dig(*running, "status.availableReplicas") > 0);
+  const bool has_operator = dig(*running, "status.availableReplicas") > 0;
+  // An operator that starts would bring back the versions that the Cluster names.
+  if (!has_operator && cluster && element_named(dig_items(*cluster, "spec.addons"), addons::network_addon) != nullptr)
+    if (auto handed = hand_over_addons(); !handed) return handed;
+  auto objects = meta_objects(addons_, cluster.value_or(Json()), has_operator);
   objects.push_back({{"apiVersion", "v1"}, {"kind", "Namespace"}, {"metadata", {{"name", s_.name_space}}}});
   if (auto applied = apply_all(s_.client, objects); !applied) return applied;
   if (running->is_null() || operator_image(*running) == sources_.image.name()) return upgrade_chart();

@@ -99,15 +99,14 @@ Progress progress_of_addons(const api::Cluster& cluster, reconcile::WallTime now
   const auto since = [&](reconcile::WallTime time) { return now - time < addon_patience ? Is::going : Is::failed; };
   for (const auto& rollout : status.control_plane.addon_rollouts) {
     const auto* addon = addons::entry_named(status.addons, rollout.name);
-    if (rollout.rejected && addon != nullptr && channel::is_behind(*addon, status.control_plane.package_version) &&
-        rollout.rejected_time >= began)
+    if (rollout.rejected && addon != nullptr && channel::is_behind(*addon, status.control_plane.package_version))
       return {Is::failed, addons::rejection_text(rollout)};
   }
   for (const auto& addon : status.addons)
     if (addon.state == api::AddonState::failed) return {Is::failed, addon.name.str() + ": " + addon.message.str()};
   for (const auto& addon : status.addons) {
     if (channel::is_behind(addon, status.control_plane.package_version) || addon.state != api::AddonState::applied)
-      return {Is::going, addon.name.str() + " isn't applied yet"};
+      return {Is::going, addon.name.str() + (addon.health.problem.empty() ? " is getting its version" : ": " + addon.health.problem.str())};
     if (!addon.health.problem.empty() && addon.health.since >= began)
       return {since(addon.health.since), addon.name.str() + ": " + addon.health.problem.str()};
   }
