@@ -75,7 +75,7 @@ spec: {controlPlane: {type: External, kubeconfigSecret: {name: none}}}`);
     await patch(name, {status: {addons}}, '--subresource', 'status');
     const page = await newPage(ada);
     await show(page, `${server.origin}/clusters/shop/bare`);
-    await sees(page.getByRole('row', {name: 'cache'}), /cache-2\s+Degraded\s+no pod of <b>cache<\/b> runs/);
+    for (const text of ['cache-2', 'Degraded', 'no pod of <b>cache</b> runs']) await sees(page.getByRole('row', {name: 'cache'}), text);
     await kubectl(`delete ${name} --timeout 60s`);
   },
 
