@@ -103,7 +103,7 @@ story_from_git() {
   meta create secret generic addon-shop-0 --from-literal left=over
   refuses "a Secret without its version isn't used" "addon-shop-0 is left" add --set password=other --version-name shop-0
   refuses "it is immutable" "immutable" edit addonversion/shop-1 '{spec: {version: "2"}}'
-  edge create namespace shop && edge -n shop create configmap shop --from-literal greeting=theirs --from-literal stale=1
+  edge create namespace shop && edge -n shop create configmap shop --from-literal greeting=theirs
   edge -n shop annotate configmap shop meta.helm.sh/release-name=old
   edit clusters.endstate.dev/edge '{spec: {addons: [{name: "shop", versionRef: {name: "shop-1"}, progressDeadlineSeconds: 10}]}}'
   check "a cluster that has given no rights says how to" within 30 says edge AddonFailed "addon rights"
@@ -112,8 +112,6 @@ story_from_git() {
   check "and nothing else is applied" is_absent edge -n shop get deployments
   check "until that is asked for" endstate addon set shop-1 --cluster edge --take-ownership --timeout 60s
   check "then the cluster has it" greets edge hello
-  check "without the key that only its former installer had" answers '{"greeting":"hello"}' \
-    edge -n shop get configmap shop -o 'jsonpath={.data}'
   check "with its own kind" edge -n shop get till first
   check "its Secret" answers aHVzaC1odXNo edge -n shop get secret shop -o 'jsonpath={.data.password}'
   check "and its octal number" answers 256 edge -n shop get deployment shop -o 'jsonpath={..defaultMode}'
@@ -252,6 +250,18 @@ story_metallb() {
     endstate addon add metallb --repo "$charts" --ca-file "$work/charts.crt" --cluster odd --target-namespace theirs --wait=false
 }
 
+story_former_fields() {
+  edge -n default create configmap taken --from-literal stale=1
+  edge -n default create secret generic taken --from-literal theirs=1
+  echo '{apiVersion: v1, kind: List, items: [{apiVersion: v1, kind: ConfigMap, metadata: {name: taken}, data: {new: "1"}},
+    {apiVersion: v1, kind: Secret, metadata: {name: taken}}]}' >"$work/taken.yaml"
+  endstate addon add taken --manifests "$work/taken.yaml" --cluster edge --take-ownership --wait=false
+  check "manifests remove a key that only the former installer had" within 30 \
+    answers '{"new":"1"}' edge -n default get configmap taken -o 'jsonpath={.data}'
+  check "but none of a Secret" answers MQ== edge -n default get secret taken -o 'jsonpath={.data.theirs}'
+  endstate addon remove taken --cluster edge --yes --timeout 60s
+}
+
 story_removal() {
   echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: note}}' >"$work/note.yaml"
   check "manifests become an add-on" \
@@ -296,5 +306,5 @@ down >/dev/null 2>&1
 trap '[[ -n ${KEEP:-} ]] || down >/dev/null' EXIT
 make_world >/dev/null
 make_chart
-for story in bad_input from_git rollback waves own_objects addresses metallb removal secrets; do "story_$story"; done
+for story in bad_input from_git rollback waves own_objects addresses metallb former_fields removal secrets; do "story_$story"; done
 finish
