@@ -209,6 +209,7 @@ struct EtcdStatus {
   std::vector<EtcdMember> members;
   WallTime members_time{};
   WallTime unready_since{};
+  std::optional<std::chrono::seconds> snapshot_interval;
   friend bool operator==(const EtcdStatus&, const EtcdStatus&) = default;
 };
 consteval auto describe(const EtcdStatus*) {
@@ -220,7 +221,11 @@ consteval auto describe(const EtcdStatus*) {
       field<&S::members_time>("membersTime", "membersTime is the time at which the members last reported their sizes and alarms."),
       field<&S::unready_since>("unreadySince",
                                "unreadySince is the time since which at least one member hasn't been ready. It is empty while all members "
-                               "are ready, and until the control plane is created. After 10 minutes a Repair calls a person."));
+                               "are ready, and until the control plane is created. After 10 minutes a Repair calls a person."),
+      field<&S::snapshot_interval>("snapshotIntervalSeconds",
+                                   "snapshotIntervalSeconds is the interval between snapshots that is in force. It stays in force while "
+                                   "the Cluster's class is missing.",
+                                   duration(60, 604'800)));
 }
 
 struct ReplicaRepair {

@@ -281,6 +281,7 @@ class HostedPlanner {
     if (now.empty() && !before) return;
     if (!out_.status.etcd) out_.status.etcd.emplace();
     out_.status.etcd->snapshots = std::move(now);
+    out_.status.etcd->snapshot_interval = site_.snapshots.interval;
   }
   bool hold(std::string_view hop) {
     if (out_.status.tunnel && !no_tunnel_server_) {  // a version in between must not take the tunnel away

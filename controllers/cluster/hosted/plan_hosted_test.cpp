@@ -832,6 +832,25 @@ TEST_CASE("leaves are renewed in time, without a restart", "[hosted][plan]") {
   CHECK(m.is("Ready", ConditionStatus::true_));
 }
 
+TEST_CASE("while its class is missing, weekly snapshots stay weekly", "[hosted][plan]") {
+  MetaCluster m(1);
+  auto& plane = m.cluster.spec.control_plane;
+  plane.etcd->snapshots.emplace().interval = 168h;
+  m.settle();
+  plane = {.type = plane.type};
+  const auto snapshots_after = [&](std::chrono::seconds time) {
+    m.tick(time);
+    for (int i = 0; i < 8; ++i, m.tick()) {
+      m.cluster.status.resolved = {.observed_generation = m.cluster.metadata.generation,
+                                   .problem = api::BlockedBy{.kind = "ClusterClass", .name = "next", .reason = "ClassNotFound"}};
+      m.pass();
+    }
+    return m.cluster.status.control_plane.etcd->snapshots.size();
+  };
+  CHECK(snapshots_after(100h) == 1);
+  CHECK(snapshots_after(70h) == 2);
+}
+
 TEST_CASE("while its class is missing, a control plane gets snapshots and renewals as it runs, and no other write", "[hosted][plan]") {
   MetaCluster m(3);
   auto& plane = m.cluster.spec.control_plane;

@@ -37,10 +37,12 @@ api::Placement placement_of(const reconcile::Workload& etcd) {
   return out;
 }
 
-// The middle one of the gaps before scheduled snapshots. An outage makes a longer one, so none counts as more than a day.
+// If the status was lost, it is the middle one of the gaps before scheduled snapshots, but at most a day: an outage makes a longer gap.
 std::optional<std::chrono::seconds> interval_so_far(const api::Cluster& cluster) {
   using namespace std::chrono_literals;
-  auto all = cluster.status.control_plane.etcd.value_or(api::EtcdStatus()).snapshots;
+  auto etcd = cluster.status.control_plane.etcd.value_or(api::EtcdStatus());
+  if (etcd.snapshot_interval) return etcd.snapshot_interval;
+  auto& all = etcd.snapshots;
   std::ranges::sort(all, {}, &api::EtcdSnapshot::time);
   std::vector<std::chrono::minutes> gaps;
   for (std::size_t i = 1; i < all.size(); ++i)
