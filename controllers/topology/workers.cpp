@@ -97,9 +97,11 @@ void plan_pool(TopologyPass& p, api::WorkerPool pool) {
     return p.progress("MachineSet " + name.str() + " is being deleted, and is then made again");
   if (set != nullptr && would_go_down(p, *set, p.next.kubernetes_version)) return;
   const auto& number = p.next.kubernetes_version;
+  const bool stands = channel::keeps_undone_number(p.cluster);
+  if (stands && set == nullptr)
+    return refuse("would get " + number.str() + ", which the Cluster's channel has taken back: it is made with the next release");
   const auto* kubelet = set != nullptr ? kubelet_in(p.s, set->spec.template_.spec.packages) : nullptr;
   const bool has_it = !p.is_hosted() && kubelet != nullptr && has_number(*kubelet, p.written.kubernetes_version);
-  const bool stands = set != nullptr && channel::keeps_undone_number(p.cluster);
   const bool waits = !p.written.kubernetes_version.empty() && !has_it && !stands && !may_workers_follow(p);
   if (waits && number == p.written.kubernetes_version)
     p.progress("the pool " + pool.name.str() + " waits for " + awaited_by_workers(p) + " before it gets " + number.str());

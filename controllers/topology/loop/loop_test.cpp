@@ -481,6 +481,9 @@ TEST_CASE("a number takes kubeadm's members up first, and leaves the programs wh
     w.settle();
     CHECK(w.slot("nodes", "kubelet") == "kubelet-1.36.1" + suffix);
     CHECK(w.cluster().status.resolved->progress.empty());
+    w.edit("workers: [{name: late, replicas: 1}]");
+    CHECK_THAT(w.problem(), Contains("would get v1.37.3, which the Cluster's channel has taken back"));
+    w.edit("workers: null");
     w.patch<api::Cluster>("prod", yaml("{status: {channel: {rollback: null}}}"), "status");
     w.settle();
   }
