@@ -1418,11 +1418,11 @@ spec:
                         required:
                           - name
                       confirmDeletion:
-                        description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them."
+                        description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them. Each holds for one version."
                         type: array
                         items:
                           type: string
-                          maxLength: 384
+                          maxLength: 640
                         maxItems: 1000
                         x-kubernetes-list-type: atomic
                       orphan:
@@ -1843,6 +1843,12 @@ spec:
                           description: "unreadySince is the time since which at least one member hasn't been ready. It is empty while all members are ready, and until the control plane is created. After 10 minutes a Repair calls a person."
                           type: string
                           format: date-time
+                        snapshotIntervalSeconds:
+                          description: "snapshotIntervalSeconds is the interval between snapshots that is in force. It stays in force while the Cluster's class is missing."
+                          type: integer
+                          format: int64
+                          minimum: 60
+                          maximum: 604800
                       x-kubernetes-map-type: atomic
                     repairs:
                       description: repairs lists the components of a Hosted control plane whose unhealthy pods were replaced recently.
@@ -1922,11 +1928,11 @@ spec:
                             required:
                               - name
                           confirmDeletion:
-                            description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them."
+                            description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them. Each holds for one version."
                             type: array
                             items:
                               type: string
-                              maxLength: 384
+                              maxLength: 640
                             maxItems: 1000
                             x-kubernetes-list-type: atomic
                           orphan:
@@ -2021,11 +2027,11 @@ spec:
                                 required:
                                   - name
                               confirmDeletion:
-                                description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them."
+                                description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them. Each holds for one version."
                                 type: array
                                 items:
                                   type: string
-                                  maxLength: 384
+                                  maxLength: 640
                                 maxItems: 1000
                                 x-kubernetes-list-type: atomic
                               orphan:
@@ -2103,11 +2109,11 @@ spec:
                                 required:
                                   - name
                               confirmDeletion:
-                                description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them."
+                                description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them. Each holds for one version."
                                 type: array
                                 items:
                                   type: string
-                                  maxLength: 384
+                                  maxLength: 640
                                 maxItems: 1000
                                 x-kubernetes-list-type: atomic
                               orphan:
@@ -2665,7 +2671,7 @@ spec:
                             type: array
                             items:
                               type: string
-                              maxLength: 384
+                              maxLength: 640
                             maxItems: 1000
                             x-kubernetes-list-type: atomic
                           daemonSets:
@@ -2697,7 +2703,7 @@ spec:
                         type: array
                         items:
                           type: string
-                          maxLength: 384
+                          maxLength: 640
                         maxItems: 1000
                         x-kubernetes-list-type: atomic
                       systemSecrets:

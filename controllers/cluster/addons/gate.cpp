@@ -60,15 +60,18 @@ class Dependents {
 
 bool is_listed_workload(const api::AddonObject& o) { return is_workload(o.api_version.view(), o.kind.view()); }
 
+// A confirmation names its version, so one that stays in Git doesn't hold for a later one.
+bool is_confirmed(const api::ClusterAddon& settings, const std::string& loss, api::AddonStatus& status) {
+  const reconcile::Text name = loss + " for " + (enabled(settings) ? version_of(settings).str() : "the removal");
+  if (std::ranges::contains(settings.confirm_deletion, name)) return true;
+  if (!std::ranges::contains(status.unconfirmed, name)) status.unconfirmed.push_back(name);
+  return false;
+}
+
 // Returns whether the Cluster has confirmed all of them.
 bool note_unconfirmed(const api::ClusterAddon& settings, const std::vector<const api::AddonObject*>& objects, api::AddonStatus& status) {
   bool all = true;
-  for (const auto* o : objects) {
-    const reconcile::Text name = text_of(*o);
-    if (std::ranges::count(settings.confirm_deletion, name) > 0) continue;
-    if (std::ranges::count(status.unconfirmed, name) == 0) status.unconfirmed.push_back(name);
-    all = false;
-  }
+  for (const auto* o : objects) all = is_confirmed(settings, text_of(*o), status) && all;
   return all;
 }
 
@@ -158,13 +161,10 @@ bool admit(AddonPass& pass, const ParsedAddon& addon, api::AddonStatus& status, 
 }
 
 bool may_drop_values(AddonPass& pass, api::AddonStatus& status, const std::vector<std::string>& keys) {
-  const auto& confirmed = in_force(*pass.s.cluster, status.name)->confirm_deletion;
+  const auto& settings = *in_force(*pass.s.cluster, status.name);
   std::string names;
-  for (const auto& key : keys) {
-    if (std::ranges::count(confirmed, reconcile::Text("value " + key)) > 0) continue;
-    status.unconfirmed.emplace_back("value " + key);
-    names += (names.empty() ? "" : ", ") + key;
-  }
+  for (const auto& key : keys)
+    if (!is_confirmed(settings, "value " + key, status)) names += (names.empty() ? "" : ", ") + key;
   if (!names.empty()) note_wait(status, "for a confirmation, because its Helm release would lose the values " + names);
   return names.empty();
 }

@@ -65,8 +65,9 @@ TEST_CASE_METHOD(GatedAddon, "the deletion of what owns a claim waits for its co
     give("persistentvolumeclaims", "claim", {"apps/v1", "StatefulSet", "set", "set"});
   }
   SECTION("perhaps through another custom resource") { give("persistentvolumeclaims", "claim", {"db.example/v1", "Instance", "a-1"}); }
+  cluster.status.control_plane.addons[0].confirm_deletion = {"Database shop/a for 1"};
   CHECK_FALSE(admits());
-  CHECK(status.unconfirmed == std::vector<Text>{"Database shop/a"});
+  CHECK(status.unconfirmed == std::vector<Text>{"Database shop/a for 2"});
   cluster.status.control_plane.addons[0].confirm_deletion = status.unconfirmed;
   CHECK(admits());
   CHECK_FALSE(addons::stays(status.objects[0]));
@@ -85,7 +86,7 @@ TEST_CASE_METHOD(GatedAddon, "a change that leaves an add-on without pods waits 
   SECTION("its workload is dropped") { after.erase(after.begin() + 1); }
   SECTION("or has no replicas") { after[1].has_pods = false; }
   CHECK_FALSE(admits());
-  CHECK(status.unconfirmed == std::vector<Text>{"Deployment shop/a"});
+  CHECK(status.unconfirmed == std::vector<Text>{"Deployment shop/a for 2"});
 }
 
 TEST_CASE_METHOD(GatedAddon, "a workload is restarted if only what it reads has changed", "[addons]") {
