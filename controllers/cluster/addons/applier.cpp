@@ -189,10 +189,16 @@ class ManifestApplier {
     pass_.look_in(next_step);
     const auto* fact = ++field_checks_ > max_owner_checks / 2 ? nullptr : read("managers of " + o.id(), o, place, 2s);
     if (fact == nullptr) return false;
-    const auto managers = fact->body ? with_fields_of_installers(*fact->body) : "";
+    if (!fact->body) {
+      const bool is_absent = fact->body.error().code == reconcile::Code::not_found;
+      if (!is_absent) note_failure(status_, o.text() + ": " + pass_.explained(fact->body.error().message));
+      return is_absent;
+    }
+    const auto managers = with_fields_of_installers(*fact->body);
     if (managers.empty()) return true;
-    const bool has_raced =
-        std::ranges::any_of(pass_.memory.failures, [](const auto& f) { return f.error.code == reconcile::Code::conflict; });
+    const bool has_raced = std::ranges::any_of(pass_.memory.failures, [&](const auto& f) {
+      return f.error.code == reconcile::Code::conflict && f.resource == place.resource && f.key == key(o, place);
+    });
     if (const auto why = pass_.failure_of(place.resource, key(o, place)); !why.empty() && !has_raced)
       note_failure(status_, o.text() + ": " + why);
     const auto stored = nlohmann::json::parse(*fact->body, nullptr, false);
