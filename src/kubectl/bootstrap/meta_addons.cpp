@@ -5,11 +5,14 @@
 
 #include "controllers/cluster/addons/kinds.hpp"
 #include "controllers/cluster/addons/variables.hpp"
+#include "controllers/common/machine_state.hpp"
 #include "controllers/model/addons.hpp"
 #include "controllers/model/kubeadm_layout.hpp"
 #include "reconcile/json/encode.hpp"
 #include "src/catalog/templates.hpp"
+#include "src/kubectl/addon/progress.hpp"
 #include "src/kubectl/bootstrap/embedded.hpp"
+#include "src/kubectl/objects/clusters.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -49,9 +52,12 @@ MetaAddon meta_addon(std::string name, std::vector<Json> objects) {
   return out;
 }
 
-bool is_bootstraps_entry(const Json& entry) {
-  return dig(entry, "enabled") != false &&
-         dig_text(entry, "versionRef.name").starts_with(meta_package_prefix + dig_text(entry, "name") + ".");
+// The Cluster or its class has another version of the add-on, or none.
+bool is_users_choice(const MetaAddon& addon, const Json& cluster) {
+  const auto effective = with_effective_spec(cluster);
+  const auto* entry = element_named(dig_items(effective, "spec.addons"), addon.name);
+  return entry != nullptr &&
+         (dig(*entry, "enabled") == false || !dig_text(*entry, "versionRef.name").starts_with(meta_package_prefix + addon.name + "."));
 }
 
 // The operator may write just these objects, and those of the versions that still run. A server-side apply names its object, also when it
@@ -99,8 +105,8 @@ std::vector<Json> meta_objects(const std::vector<MetaAddon>& all, const Json& cl
   auto out = rights_for(all, cluster);
   out.push_back(template_documents(system_namespace_yaml()).at(0));
   for (const auto& addon : all) {
+    if (is_users_choice(addon, cluster)) continue;
     const auto* entry = element_named(dig_items(cluster, "spec.addons"), addon.name);
-    if (entry != nullptr && !is_bootstraps_entry(*entry)) continue;
     out.insert(out.end(), addon.access.begin(), addon.access.end());
     if (entry == nullptr || !has_operator) out.insert(out.end(), addon.objects.begin(), addon.objects.end());
   }
@@ -110,12 +116,39 @@ std::vector<Json> meta_objects(const std::vector<MetaAddon>& all, const Json& cl
 Json with_meta_addons(const std::vector<MetaAddon>& all, const Json& cluster) {
   Json out = dig_items(cluster, "spec.addons");
   for (const auto& addon : all) {
+    if (is_users_choice(addon, cluster)) continue;
     const Json version{{"name", dig_text(addon.version(), "metadata.name")}};
     if (element_named(out, addon.name) == nullptr) out.push_back({{"name", addon.name}, {"versionRef", version}, {"takeOwnership", true}});
     for (auto& entry : out) {
-      if (dig_text(entry, "name") != addon.name || !is_bootstraps_entry(entry)) continue;
+      if (dig_text(entry, "name") != addon.name) continue;
       entry["versionRef"] = version;
       if (was_rejected(entry, cluster)) entry["attempt"] = entry.value("attempt", 1) + 1;
+    }
+  }
+  return out;
+}
+
+// A freeze may hold a version for days, and the former one runs meanwhile. A first version can't be rolled back, so its trial isn't
+// awaited.
+Awaited look_at_meta_addons(const std::vector<MetaAddon>& all, const v1alpha1::Cluster& cluster, std::string& failure) {
+  const auto& by = cluster.status.blocked_by;
+  const auto hold = is_paused(cluster) ? "the Cluster is paused" : by && by->kind == "ChangeBudget" ? by->message.str() : "";
+  Awaited out{.lines = {}, .is_done = true};
+  for (const auto& addon : all) {
+    const auto* wanted = addons::entry_named(cluster.spec.addons, addon.name);
+    if (wanted == nullptr || version_of(*wanted) != dig_text(addon.version(), "metadata.name")) continue;
+    const auto* status = addons::entry_named(cluster.status.addons, addon.name);
+    const auto* past = addons::entry_named(cluster.status.control_plane.addon_rollouts, addon.name);
+    const bool has_begun = status != nullptr && status->rollout && status->rollout->revision == addons::revision_of(*wanted);
+    const bool is_rejected = past != nullptr && past->rejected && addons::revision_of(*past->rejected) == addons::revision_of(*wanted);
+    if (!has_begun && !hold.empty() && !is_rejected)
+      out.lines.emplace_back(addon.name, "waits: " + hold);
+    else if (!has_begun || is_rejected ||
+             (past != nullptr && past->last_good && status->rollout->result != v1alpha1::AddonResult::complete))
+      look_at_addon(cluster, *wanted, out, failure);
+    else {
+      out.lines.emplace_back(addon.name, status->health.problem.empty() ? "runs" : status->health.problem.str());
+      out.is_done = out.is_done && status->health.problem.empty();
     }
   }
   return out;

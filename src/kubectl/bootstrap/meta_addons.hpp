@@ -2,7 +2,9 @@
 //
 // Their namespaces, accounts and roles stay with `bootstrap`, because an operator that may write roles could give itself any right.
 #pragma once
+#include "apis/v1alpha1/cluster.hpp"
 #include "src/kubectl/bootstrap/meta_plan.hpp"
+#include "src/kubectl/kubeadm/watch.hpp"
 
 namespace endstate::kubectl {
 
@@ -20,6 +22,7 @@ std::vector<Json> meta_objects(const std::vector<MetaAddon>& all, const Json& cl
 // Returns the Cluster's spec.addons with these versions, and with another attempt of one that was rejected. An entry that a user has given
 // another source, or has disabled, stays.
 Json with_meta_addons(const std::vector<MetaAddon>& all, const Json& cluster);
+Awaited look_at_meta_addons(const std::vector<MetaAddon>& all, const v1alpha1::Cluster& cluster, std::string& failure);
 
 std::vector<Json> storage_objects(const std::string& registry);  // local-path, as the default StorageClass
 

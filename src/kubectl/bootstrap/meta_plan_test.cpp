@@ -1,5 +1,6 @@
 #include <catch2/catch.hpp>
 
+#include "controllers/model/addons.hpp"
 #include "src/kubectl/bootstrap/meta_addons.hpp"
 #include "src/kubectl/catalog/testing.hpp"
 #include "src/kubectl/restore/saved_state.hpp"
@@ -109,4 +110,25 @@ TEST_CASE_METHOD(Servers, "bootstrap: the operator keeps the network and the sto
   cluster["spec"]["addons"][0]["versionRef"]["name"] = "cilium-1";
   CHECK(with_meta_addons(all, cluster) == cluster["spec"]["addons"]);
   CHECK_FALSE(applies_network(false));
+}
+
+TEST_CASE("bootstrap waits for the verdict on a new network, but not for a freeze", "[kubectl]") {
+  namespace api = endstate::v1alpha1;
+  const std::vector<MetaAddon> all{{.name = "network"}};
+  const api::ClusterAddon wanted{.name = "network", .version_ref = api::NameRef{dig_text(all[0].version(), "metadata.name")}};
+  api::Cluster cluster;
+  cluster.spec.addons = {wanted};
+  std::string failure;
+  const auto is_done = [&] { return look_at_meta_addons(all, cluster, failure).is_done; };
+  cluster.status.blocked_by = {.kind = "AddonVersion"};
+  CHECK_FALSE(is_done());
+  cluster.status.blocked_by = {.kind = "ChangeBudget"};
+  CHECK(is_done());
+  cluster.status.addons = {{.name = "network"}};
+  cluster.status.addons[0].rollout = {.revision = endstate::addons::revision_of(wanted)};
+  CHECK(is_done());
+  cluster.status.control_plane.addon_rollouts = {{.name = "network", .last_good = api::ClusterAddon{.name = "network"}}};
+  CHECK_FALSE(is_done());
+  cluster.status.addons[0].rollout->result = api::AddonResult::complete;
+  CHECK(is_done());
 }

@@ -1,9 +1,9 @@
 #include "src/kubectl/bootstrap/settler.hpp"
 
 #include "apis/v1alpha1/machine_set.hpp"
-#include "controllers/common/machine_state.hpp"
 #include "controllers/model/addons.hpp"
 #include "src/kubectl/client/phases.hpp"
+#include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/hosts/run.hpp"
 #include "src/kubectl/kubeadm/access.hpp"
@@ -176,29 +176,15 @@ Result<void> Settler::hand_over_addons() const {
   return written ? Result<void>() : fail(written.error());
 }
 
-// A freeze may hold them for days, and the former versions run meanwhile.
 int Settler::until_addons_run() const {
-  return watch_.until_reported([&]() -> Result<Awaited> {
+  std::string failure;
+  const int code = watch_.until_reported([&]() -> Result<Awaited> {
     const auto found = s_.client.get<api::Cluster>(system_.name_space, meta_cluster_name);
     if (!found || !*found) return found ? fail(Code::not_found, "the Cluster meta was deleted") : fail(found.error());
-    const auto& cluster = **found;
-    const auto& held = cluster.status.blocked_by;
-    Awaited out{.lines = {}, .is_done = true};
-    for (const auto& addon : addons_) {
-      const auto* wanted = addons::entry_named(cluster.spec.addons, addon.name);
-      if (wanted == nullptr || version_of(*wanted) != dig_text(addon.version(), "metadata.name")) continue;
-      const auto* status = addons::entry_named(cluster.status.addons, addon.name);
-      const bool has_begun = status != nullptr && status->rollout && status->rollout->revision == addons::revision_of(*wanted);
-      const bool runs = has_begun && status->health.problem.empty(), waits = !has_begun && (held || is_paused(cluster));
-      const auto why = has_begun ? status->health.problem.str() : held ? "waits: " + held->message.str() : "waits";
-      out.lines.push_back({addon.name, runs ? "runs" : why});
-      out.is_done = out.is_done && (runs || waits);
-      const auto* past = addons::entry_named(cluster.status.control_plane.addon_rollouts, addon.name);
-      if (past != nullptr && past->rejected && !runs && addons::revision_of(*past->rejected) == addons::revision_of(*wanted))
-        return Awaited{out.lines, false, addons::rejection_text(*past)};
-    }
-    return out;
+    failure.clear();
+    return look_at_meta_addons(addons_, **found, failure);
   });
+  return code == exit_code::good && !failure.empty() ? s_.fail(plain(failure), exit_code::no) : code;
 }
 
 }  // namespace endstate::kubectl
