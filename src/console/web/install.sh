@@ -5,7 +5,7 @@ set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../../hack/lib.sh"
 cd "$ROOT"
-command -v npm >/dev/null || fail "the console is built with Node.js 18 or newer, and npm: 'make setup' installs them"
+command -v npm >/dev/null || fail "the console is built with Node.js 26, and npm: 'make setup' installs them"
 mkdir -p .cache
 exec 9>.cache/npm.lock
 flock -w 900 9 || fail "another installation of npm packages doesn't end"
