@@ -1,7 +1,12 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(endstate VERSION 0.2.0 LANGUAGES CXX)
 
-set(CMAKE_CXX_STANDARD 20)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16 AND NOT CMAKE_CROSSCOMPILING)
+  message(FATAL_ERROR "endstate needs GCC 16, and ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}: see docs/contributing.md")
+endif()
+
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and a source that is scanned isn't compiled in a group
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
@@ -26,12 +31,14 @@ find_program(MOLD ld.mold)
 if(MOLD AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)  # docs/contributing.md has what it saves
 endif()
-# -Wno-missing-field-initializers: designated initializers leave out what is absent. -Wno-restrict: false in g++ 12 (GCC bug 105651).
+# -Wno-missing-field-initializers: designated initializers leave out what is absent.
 # -Wno-subobject-linkage: it takes a source within a group (unity build) for a header.
-add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wno-missing-field-initializers -Wno-restrict -Wno-subobject-linkage -Werror=return-type -fno-omit-frame-pointer)
+add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wno-missing-field-initializers -Wno-subobject-linkage -Werror=return-type -fno-omit-frame-pointer)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # The compiler collects garbage from 700 MB on, not from 128: a tenth of its time.
   add_compile_options("SHELL:--param ggc-min-expand=300" "SHELL:--param ggc-min-heapsize=700000")
+  # False alarms: for a lookup whose key is a temporary, and for std::sort in a short array.
+  add_compile_options(-Wno-dangling-reference -Wno-array-bounds)
 endif()
 if(ENDSTATE_SANITIZE STREQUAL "asan")
   # Those of UBSan's checks that find what we could get wrong; the others (null, alignment, pointer-overflow, ...) cost a third of the build's time.
@@ -47,7 +54,6 @@ include_directories(${CMAKE_SOURCE_DIR})
 
 find_package(Threads REQUIRED)
 find_package(PkgConfig REQUIRED)
-find_package(tl-expected REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 find_package(yaml-cpp REQUIRED)
 find_package(spdlog REQUIRED)
@@ -55,7 +61,6 @@ find_package(fmt REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(OpenSSL 3 REQUIRED)
 find_package(prometheus-cpp REQUIRED COMPONENTS core)
-find_package(date REQUIRED)  # date-tz: time zones over the system's tzdata
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
 pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib)
 pkg_check_modules(SIMDJSON REQUIRED IMPORTED_TARGET simdjson)

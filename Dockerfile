@@ -5,6 +5,7 @@
 FROM debian:12-slim AS build
 WORKDIR /endstate
 COPY . .
+COPY --from=mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
 COPY --from=rclone/rclone:1.73.3 /usr/local/bin/rclone /opt/rclone
 RUN hack/setup.sh --for-image && hack/build.sh release endstate-operator kubectl-endstate \
   && ENDSTATE_RCLONE=/opt/rclone hack/image_root.sh /image build/bin/endstate-operator build/bin/kubectl-endstate

@@ -158,7 +158,7 @@ lint: ## check the format, the scripts, the documents, the chart and the generat
 format: ## format the sources in C++ and TypeScript
 	@hack/setup.sh --packages hack/packages-lint.txt
 	@hack/format.sh
-	@src/console/web/install.sh && npm run --silent format
+	@hack/toolchain.sh && src/console/web/install.sh && PATH="$(CURDIR)/.cache/toolchain/bin:$$PATH" npm run --silent format
 
 generate: build ## write the generated files: CRDs, docs/api.md, the chart's copies
 	@hack/generate.sh

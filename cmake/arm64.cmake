@@ -1,4 +1,4 @@
-# Debian's cross compiler, with the libraries that hack/release/cross.sh has unpacked.
+# The cross compiler of hack/toolchain.sh, with the libraries that hack/release/cross.sh has unpacked.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_CXX_COMPILER aarch64-linux-gnu-g++)

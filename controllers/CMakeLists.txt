@@ -21,7 +21,7 @@ target_link_libraries(endstate_plans PUBLIC endstate_apis)
 
 folder_sources(files guard/zones)
 add_library(endstate_zones STATIC ${files})
-target_link_libraries(endstate_zones PUBLIC endstate_plans PRIVATE date::date-tz)
+target_link_libraries(endstate_zones PUBLIC endstate_plans)
 
 # What the operator brings into hosted clusters.
 set(builtin_manifests rbac/namespace.yaml crds/endstate.dev_hostassignments.yaml crds/endstate.dev_fences.yaml rbac/agent.yaml

@@ -12,10 +12,8 @@ umask 022
 work=$(mktemp -d)
 trap 'rm -rf "$work" "$output.part"' EXIT
 mkdir -p "$work"/{bin,lib/endstate,lib/systemd/system,share/doc/endstate-agent}
-cp "$program" "$work/bin/endstate-agent"
+copy_program "$program" "$work/bin/endstate-agent"
 bring_libraries "$program" "$work/lib/endstate"
-strip --strip-unneeded "$work/bin/endstate-agent" # Debian's libraries are stripped
-chmod 755 "$work"/bin/* "$work"/lib/endstate/*
 install -m 644 "$ROOT/manifests/agent/endstate-agent.service" "$work/lib/systemd/system/"
 mapfile -t packages < <(compiled_in endstate-agent && find "$work/lib/endstate" -type f -printf '%f\n' | packages_behind "$program")
 notices "${packages[@]}" >"$work/share/doc/endstate-agent/copyright"

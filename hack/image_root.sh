@@ -22,7 +22,9 @@ for program in "$@" "${helpers[@]}"; do
   ! ldd "$program" 2>/dev/null | grep -F 'not found' || fail "$program misses libraries"
   install -m 755 "$program" "$root/usr/local/bin/"
   mapfile -t libraries < <(shared_libraries "$program")
-  for library in "${libraries[@]}"; do install -D -m 755 "$sysroot$library" "$root$library"; done
+  for library in "${libraries[@]}"; do # the loader has no cache there, so it wouldn't look in the compiler's folder
+    if [[ $library =~ $gcc_runtime ]]; then copy_library "$library" "$root/usr/lib"; else copy_library "$library" "$root${library%/*}"; fi
+  done
   mapfile -t -O "${#held[@]}" held < <(compiled_in "$program" && packages_of "${libraries[@]}")
 done
 if ((${#held[@]} > 0)); then

@@ -10,6 +10,7 @@ RUN_DIR=${RUN_DIR:-.run}
 PORT_BASE=${PORT_BASE:-16000}
 BUILD_BIN=${BUILD_BIN:-$ROOT/build/bin}
 export ROOT RUN_DIR PORT_BASE
+[[ $PATH == *"$ROOT/.cache/toolchain/bin"* ]] || PATH=$ROOT/.cache/toolchain/bin:$PATH # see toolchain.sh
 
 # A shell's KUBECONFIG may be a production cluster: nothing here may ever fall back to it.
 unset KUBECONFIG
@@ -85,6 +86,9 @@ changed_since_landing() {
   [[ $base != "$(git rev-parse HEAD)" ]] || return 1
   git diff --name-only "$base" -- "$@" && git ls-files --others --exclude-standard -- "$@"
 }
+
+# The option that gives Clang the standard library of g++.
+with_gcc_library() { echo "--gcc-install-dir=$(dirname "$(g++ -print-libgcc-file-name)")"; }
 
 # Where clang-tidy's clean results are remembered.
 tidy_cache() { echo "$(ccache --get-config cache_dir 2>/dev/null || echo .cache)/tidy"; }

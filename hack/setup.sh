@@ -2,12 +2,12 @@
 # setup.sh [--without-helm | --for-image | --packages [FILE]]: makes a bare Debian 12 or 13 able to build, test and run endstate.
 # Does nothing if all is there. On a system without apt, it leaves the packages to the user.
 #
-# Debian packages first (hack/packages.txt), then the Kubernetes binaries (e2e/kubernetes/build.sh): those that their projects publish,
-# where they can be had (ENDSTATE_KUBE_URL and ENDSTATE_ETCD_URL name a mirror; empty: never), else conda-forge's if micromamba is
-# installed, else from Go modules; and nothing else.
+# Debian packages first (hack/packages.txt) and the compiler (hack/toolchain.sh), then the Kubernetes binaries (e2e/kubernetes/build.sh):
+# those that their projects publish, where they can be had (ENDSTATE_KUBE_URL and ENDSTATE_ETCD_URL name a mirror; empty: never), else
+# conda-forge's if micromamba is installed, else from Go modules; and nothing else.
 # --without-helm: neither Helm nor the test library.
 # --for-image: Helm, but no Kubernetes.
-# --packages: Debian packages alone, which is enough to compile; those of FILE, if one is given.
+# --packages: only what is needed to compile, or only the Debian packages of FILE.
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -98,9 +98,8 @@ if [[ ${1:-} != --packages && -z ${ENDSTATE_KUBE_BIN_DIR:-}${ENDSTATE_KUBECONFIG
   ! command -v go >/dev/null && [[ ! -x /usr/local/go/bin/go ]]; then
   wanted+=(golang-go)
 fi
-# The console is built with Node.js. Other distributions of it bring their own npm, and conflict with Debian's.
-[[ -n ${2:-} ]] || command -v npm >/dev/null || wanted+=(nodejs npm)
 install_packages
+[[ -n ${2:-} ]] || "$ROOT/hack/toolchain.sh"
 
 case ${1:-} in
   --packages) ;;

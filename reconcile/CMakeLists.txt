@@ -8,7 +8,7 @@ folder_sources(runtime parse tls transport cache facts queue telemetry fence run
 add_library(reconcile STATIC ${runtime})
 # Every byte from an API server goes through this one.
 set_source_files_properties(parse/decode.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)
-# By itself, so that a program without an HTTP server doesn't need cpp-httplib: that needs a newer libstdc++ than hosts of the agent have.
+# By itself, so that a program without an HTTP server doesn't need cpp-httplib.
 set_source_files_properties(telemetry/http.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_link_libraries(reconcile PUBLIC reconcile_pure Threads::Threads
   PRIVATE PkgConfig::CURL PkgConfig::SIMDJSON PkgConfig::HTTPLIB nlohmann_json::nlohmann_json yaml-cpp spdlog::spdlog

@@ -16,6 +16,9 @@ jobs:
     - uses: actions/checkout@v4
       with: {fetch-depth: 0}
     - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+    # For the compiler (hack/toolchain.sh) and a current rclone.
+    - uses: mamba-org/setup-micromamba@v2
+      with: {init-shell: none}
     # The long lanes boot machines, so they need one of their own, and are left out here.
     - run: CI_MINUTES=0 .ci/run
     - uses: actions/upload-artifact@v4
@@ -32,7 +35,6 @@ jobs:
     steps:
     - uses: actions/checkout@v4
     - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-    # hack/rclone.sh then takes a current rclone.
     - uses: mamba-org/setup-micromamba@v2
       with: {init-shell: none}
     - run: apt-get update && apt-get install -y --no-install-recommends gh

@@ -58,8 +58,8 @@ write_dictionary() { # TARGET
 }
 
 reached() { # TARGET
-  llvm-profdata-14 merge -o "$out/$1.profdata" "$out/$1.profraw"
-  llvm-cov-14 export --summary-only --instr-profile "$out/$1.profdata" build/fuzz/fuzzer 2>/dev/null |
+  llvm-profdata-22 merge -o "$out/$1.profdata" "$out/$1.profraw"
+  llvm-cov-22 export --summary-only --instr-profile "$out/$1.profdata" build/fuzz/fuzzer 2>/dev/null |
     jq -r --arg sources "(${parser[$1]})\\.cpp$" '[.data[0].files[] | select(.filename | test($sources)) | .summary.lines]
       | (map(.count) | add) as $all | "\(100 * (map(.covered) | add) / $all | floor) % of \($all) lines"'
 }
@@ -71,7 +71,7 @@ fuzz() { # TARGET
   write_strings "$corpus" ${tests[$1]}
   sed -n "s/^$1 //p" e2e/fuzz/seeds.txt | split --lines=1 - "$corpus/seed-"
   write_dictionary "$1" >"$out/$1.dict"
-  export FUZZ_TARGET=$1 ASAN_SYMBOLIZER_PATH=/usr/lib/llvm-14/bin/llvm-symbolizer LLVM_PROFILE_FILE=$out/$1.profraw
+  export FUZZ_TARGET=$1 ASAN_SYMBOLIZER_PATH=/usr/lib/llvm-22/bin/llvm-symbolizer LLVM_PROFILE_FILE=$out/$1.profraw
   if build/fuzz/fuzzer "$corpus" -dict="$out/$1.dict" -max_len=2048 \
     -max_total_time="${FUZZ_SECONDS:-600}" -timeout=20 -artifact_prefix="$out/$1-" >"$out/$1.log" 2>&1; then
     printf 'ok - %s: %s inputs, %s\n' "$1" "$(sed -n 's/^Done \([0-9]*\) runs.*/\1/p' "$out/$1.log")" "$(reached "$1")"
@@ -91,6 +91,7 @@ for target in "${targets[@]}"; do [[ -n ${parser[$target]:-} ]] || fail "there i
 hack/setup.sh --packages
 hack/setup.sh --packages e2e/fuzz/packages.txt
 mkdir -p "$out"
-[[ -f build/fuzz/build.ninja ]] || cmake -S e2e/fuzz -B build/fuzz -G Ninja -DCMAKE_CXX_COMPILER=clang++-14 >"$out/configure.log"
+[[ -f build/fuzz/build.ninja ]] ||
+  cmake -S e2e/fuzz -B build/fuzz -G Ninja -DCMAKE_CXX_COMPILER=clang++-22 "-DCMAKE_CXX_FLAGS=$(with_gcc_library)" >"$out/configure.log"
 hack/build.sh fuzz
 printf '%s\n' "${targets[@]}" | xargs -n 1 -P "$(nproc)" "$0" --one || fail "a parser is broken"

@@ -1,7 +1,7 @@
 // The libraries of Flux and kstatus, and Argo CD's Lua interpreter, pinned. Built by build.sh.
 module endstate.dev/e2e/gitops
 
-go 1.26.2
+go 1.27.0
 
 require (
 	github.com/fluxcd/cli-utils v0.36.0-flux.15

@@ -3,8 +3,8 @@
 #
 #   --symbols   only compares the libraries and symbol versions that the bundle needs with those of the oldest system. Needs neither root
 #               nor a network; `make test` runs it
-#   --prepare   only makes the root file systems, in .cache/systems: Debian 12 and 13 by debootstrap, and the libraries of RHEL 9 from
-#               conda-forge (AlmaLinux 9's glibc, GCC 11's libstdc++), if micromamba is installed
+#   --prepare   only makes the root file systems, in .cache/systems: Debian 12 and 13 by debootstrap, and the glibc of AlmaLinux 9 from
+#               conda-forge, if micromamba is installed
 set -euo pipefail
 # shellcheck source=hack/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../hack/lib.sh"
@@ -35,10 +35,10 @@ make_el9() {
   [[ ! -d $cache/el9 ]] || return 0
   rm -rf "$cache"/el9.{conda,part}
   with_progress "fetching the libraries of RHEL 9" "$cache/el9.log" micromamba create --yes --no-deps --prefix "$cache/el9.conda" \
-    --override-channels --channel conda-forge sysroot_linux-64=2.34 libstdcxx-ng=11 libgcc-ng=11
+    --override-channels --channel conda-forge sysroot_linux-64=2.34
   mkdir -p "$cache"/el9.part/{lib64,dev,tmp}
   cp -L "$cache"/el9.conda/*/sysroot/lib64/{ld-linux-x86-64.so.2,lib{c,m}.so.6,lib{resolv,dl}.so.2,librt.so.1,libpthread.so.0} \
-    "$cache"/el9.conda/lib/{libstdc++.so.6,libgcc_s.so.1} "$cache/el9.part/lib64/"
+    "$cache/el9.part/lib64/"
   rm -rf "$cache/el9.conda"
   mv "$cache/el9.part" "$cache/el9"
 }
@@ -67,9 +67,9 @@ needs_only_basics() {
   readelf --dynamic "${programs[@]}" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p' | sort -u >"$work/needed"
   grep -x libc.so.6 "$work/needed" >/dev/null &&
     ! grep -vxFf <(ls "$work/bundle/lib/endstate") "$work/needed" |
-    grep -vxE 'ld-linux-.*|lib[cm]\.so\.6|libresolv\.so\.2|libstdc\+\+\.so\.6|libgcc_s\.so\.1'
+    grep -vxE 'ld-linux-.*|lib[cm]\.so\.6|lib(resolv|dl)\.so\.2|librt\.so\.1|libpthread\.so\.0'
 }
-check "it needs no library but glibc, libstdc++ and libgcc_s" needs_only_basics
+check "it needs no library but glibc" needs_only_basics
 needs_at_most() { # PREFIX VERSION
   local file version status=0
   for file in "${programs[@]}"; do
@@ -81,9 +81,6 @@ needs_at_most() { # PREFIX VERSION
   return "$status"
 }
 check "glibc 2.34 is enough" needs_at_most GLIBC 2.34
-check "GCC 11's libstdc++ is enough" needs_at_most GLIBCXX 3.4.29
-check "and its C++ ABI" needs_at_most CXXABI 1.3.13
-check "GCC 11's libgcc_s is enough" needs_at_most GCC 11.0.0
 has_licences() { grep -cE '^=== (curl|openssl|systemd) ' "$work/bundle/share/doc/endstate-agent/copyright" | grep -x 3; }
 check "it has the licences of its libraries" has_licences
 check "and the unit" cmp "$work/bundle/lib/systemd/system/endstate-agent.service" "$ROOT/manifests/agent/endstate-agent.service"

@@ -27,7 +27,7 @@ start_api_server() {
 }
 plugin() { there kubectl-endstate "$@"; }
 
-# Of RHEL 9 there are only its glibc and libstdc++.
+# Of RHEL 9 there is only its glibc.
 story_workstations() {
   local release variables=(AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b)
   start_api_server
@@ -94,7 +94,7 @@ story_servers() {
 in_clone() {
   local lent=("$(git rev-parse --absolute-git-dir)" "$(kube_bin_dir)" "$ROOT/.cache/systems/ccache")
   local variables=("ENDSTATE_KUBE_BIN_DIR=${lent[1]}" "CCACHE_DIR=${lent[2]}" "PORT_BASE=$PORT_BASE" DEMO_SHORT=1
-    "GIT_URL=file://${lent[0]}" NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt)
+    "GIT_URL=file://${lent[0]}" {NODE_EXTRA_CA_CERTS,MAMBA_SSL_VERIFY}"=/etc/ssl/certs/ca-certificates.crt")
   mkdir -p "${lent[2]}"
   there sh -ec "$1" 2>&1 | tee "$RUN_DIR/clone.log"
 }
@@ -104,13 +104,15 @@ story_demo() {
   # What this machine needs to reach its mirrors.
   cp /etc/{resolv.conf,hosts} "$system/etc/"
   cp /etc/ssl/certs/ca-certificates.crt "$system/usr/local/share/ca-certificates/site.crt"
+  type -P micromamba >/dev/null || fail "the story demo needs micromamba, with which the clone fetches its compiler"
+  install "$(type -P micromamba)" "$system/usr/local/bin/"
   mkdir -p "$system"/var/lib/apt/lists/partial
   # shellcheck disable=SC2016 # the inner shell expands it
   check "trixie: a clone passes make demo" in_clone 'update-ca-certificates; apt-get update
     apt-get -y --no-install-recommends install git make; git clone "$GIT_URL" /endstate; cd /endstate; make demo; make down'
   check "without a linter or a test library" there sh -c '! { command -v shellcheck || test -e /usr/include/catch2; }'
-  check "cmake --install gives a plugin that runs" in_clone 'cd /endstate; cmake --build --preset release --target programs
-    cmake --install build/release --prefix /opt/own; /opt/own/bin/kubectl-endstate version --client'
+  check "cmake --install gives a plugin that runs" in_clone 'cd /endstate; hack/build.sh release programs
+    .cache/toolchain/bin/cmake --install build/release --prefix /opt/own; /opt/own/bin/kubectl-endstate version --client'
 }
 story_tests() { check "trixie: and make test" in_clone 'cd /endstate; make test'; }
 

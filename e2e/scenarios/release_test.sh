@@ -100,7 +100,9 @@ check "the tarball's plugin takes its own libraries" grep -F "libcurl.so.4 => $w
 check "it has the image" cmp "$work/tarball/share/endstate/endstate-operator-$arch.tar" "$image"
 check "and Helm, which renders its chart" \
   "$work/tarball/libexec/endstate/helm" template -n endstate-system "$work/tarball/share/endstate/chart"
-check "RHEL 9's libstdc++ is enough" lacks 'GLIBCXX_3.4.3[0-9]' readelf -V "$work"/tarball/{bin/kubectl-endstate,lib/*/*}
+for program in tarball/bin/kubectl-endstate kubectl-endstate/usr/bin/kubectl-endstate endstate-agent/usr/bin/endstate-agent; do
+  check "$program takes its own libstdc++" grep -F "libstdc++.so.6 => $work/${program%%/*}/" <(ldd "$work/$program")
+done
 check "and its own plugin runs" answers "$version" "$work/tarball/bin/kubectl-endstate" --version
 check "krew gets its checksum" grep -F "$(sha256sum <"$tarball" | cut -c -64)" "$files/endstate-krew-$version.yaml"
 

@@ -21,7 +21,7 @@ new_host() {
   rm -rf "$RUN_DIR"
   mkdir -p "$host"/{usr,proc,dev,run,mocks,var/lib,"disk/$2"} "$volume"
   for name in bin sbin lib lib64; do ln -s "usr/$name" "$host/$name"; done
-  install "$BUILD_BIN/endstate-agent" "$host/agent"
+  mkdir "$host/agent" && tar -C "$host/agent" -xf "$BUILD_BIN/endstate-agent-linux-$(published_architecture).tar.gz"
   touch "$host"/{dev/null,disk/theirs} "$volume/ledger"
   ln -s /disk "$host$1"
   place=$host/disk/$2
@@ -39,8 +39,8 @@ catalog_hook() {
 by_agent() {
   jq -n --arg script "$1" '{state: "Active", packages: [{name: "app", version: {name: "app-1"}, spec: {packageName: "app", version: "1",
     hooks: [{name: "remove", point: "PostUninstall", command: ["/bin/sh", "-ec", $script]}]}}]}' >"$host/order"
-  in_host sh -c '/agent --services process --seed /order && /agent --services process --reset remove' >"$RUN_DIR/said" &&
-    ! grep skipped "$RUN_DIR/said"
+  in_host sh -c 'cd /agent/bin; ./endstate-agent --services process --seed /order && ./endstate-agent --services process --reset remove' \
+    >"$RUN_DIR/said" && ! grep skipped "$RUN_DIR/said"
 }
 without_agent() { in_host env -u ENDSTATE_AGENT sh -ec "$1"; }
 files_are() { diff <(printf '%s\n' "$@") <(cd "$RUN_DIR" && find host/disk volume -type f | sort); }
@@ -77,7 +77,7 @@ leave='sh /etc/endstate/kubeadm/steps.sh leave'
 refuses "kubeadm isn't let at a link with unknown files" "is a link, behind which" by_agent "$leave"
 check "but the kubelet's key is gone" files_are host/disk/theirs volume/ledger
 rm "$host/disk/theirs"
-check "without them, the hook is run again and succeeds" in_host /agent --services process --reset remove
+check "without them, the hook is run again and succeeds" in_host /agent/bin/endstate-agent --services process --reset remove
 check "by kubeadm reset" test -f "$host/was-reset"
 check "and the volume has its file" files_are volume/ledger
 finish

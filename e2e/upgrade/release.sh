@@ -12,6 +12,10 @@ make_release() { # COMMIT FOLDER
   rm -rf "$source" "$2.part"
   git clone --quiet --shared --no-checkout . "$source"
   git -C "$source" checkout --quiet --detach "$1"
+  hack/setup.sh --packages "$source/hack/packages.txt"
+  if grep -qx 'g++' "$source/hack/packages.txt"; then # it was released with Debian's compiler and libstdc++
+    local -x CXX=/usr/bin/g++ LD_LIBRARY_PATH=/usr/lib/$HOSTTYPE-linux-gnu
+  fi
   if [[ -x $source/hack/release.sh ]]; then
     env -C "$source" -u RUN_DIR -u PORT_BASE -u BUILD_BIN hack/build.sh release programs
     env -C "$source" -u RUN_DIR -u PORT_BASE -u BUILD_BIN -u VERSION KUBERNETES_CACHE="$ROOT/.cache/kubernetes" \

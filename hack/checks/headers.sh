@@ -10,7 +10,7 @@ cd "$ROOT"
 if [[ ${1:-} == --one ]]; then # --one HEADER FOLDER: called below, in parallel
   source=$3/$(tr / _ <<<"$2").cpp
   printf '#include "%s"\n' "$2" >"$source"
-  CCACHE_BASEDIR=$ROOT ccache g++ -std=c++20 -O0 -Wall -Werror -DENDSTATE_VERSION='"0"' -I. -c "$source" -o "$source.o" || {
+  CCACHE_BASEDIR=$ROOT ccache g++ -std=c++23 -O0 -Wall -Werror -DENDSTATE_VERSION='"0"' -I. -c "$source" -o "$source.o" || {
     printf '%s does not compile by itself: include what it uses\n' "$2" >&2
     exit 1
   }

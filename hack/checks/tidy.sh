@@ -18,7 +18,8 @@ mkdir -p "$cache"
 if [[ ${1:-} == --one ]]; then # --one FILE KEY: called below, in parallel
   log=$(mktemp)
   trap 'rm -f "$log"' EXIT
-  if clang-tidy-14 --quiet -p "$build/tidy" "$2" >"$log" 2>&1 && ! grep -qE 'warning:|error:' "$log"; then
+  if clang-tidy-22 --quiet "--extra-arg=$(with_gcc_library)" -p "$build/tidy" "$2" >"$log" 2>&1 &&
+    ! grep -qE 'warning:|error:' "$log"; then
     [[ -z $3 ]] || : >"$cache/$3"
     exit 0
   fi
@@ -26,7 +27,7 @@ if [[ ${1:-} == --one ]]; then # --one FILE KEY: called below, in parallel
   exit 1
 fi
 
-command -v clang-tidy-14 >/dev/null || fail "no clang-tidy-14: run 'make lint'"
+command -v clang-tidy-22 >/dev/null || fail "no clang-tidy-22: run 'make lint'"
 [[ -f $build/compile_commands.json ]] || cmake --preset release >/dev/null
 # CMake's own configuration of the day: files added since the last build are in.
 ninja -C "$build" build.ninja >/dev/null

@@ -10,9 +10,10 @@ cd "$ROOT"
 since=5bbda60c
 work=build/tidy_tests
 cache=$(tidy_cache)
-flags=(-std=c++20 -I. -DNDEBUG -DCATCH_CONFIG_FAST_COMPILE '-DENDSTATE_VERSION="0"' -DCPPHTTPLIB_{OPENSSL,ZLIB,BROTLI}_SUPPORT)
+flags=(-std=c++23 "$(with_gcc_library)" -I. -DNDEBUG -DCATCH_CONFIG_FAST_COMPILE '-DENDSTATE_VERSION="0"'
+  -DCPPHTTPLIB_{OPENSSL,ZLIB,BROTLI}_SUPPORT)
 
-command -v clang-tidy-14 >/dev/null || fail "no clang-tidy-14: run 'make lint'"
+command -v clang-tidy-22 >/dev/null || fail "no clang-tidy-22: run 'make lint'"
 if ! old=$(git ls-tree -r --name-only "$since" 2>/dev/null); then
   warn "this clone lacks the commit $since, so clang-tidy checks no test: 'git fetch --unshallow' gets it"
   exit 0
@@ -32,10 +33,10 @@ status=0
 for name in "${!groups[@]}"; do
   group=$work/$name.cpp
   cmake "-DOUT=$group" "-DFILES=${groups[$name]#;}" -P cmake/group_tests.cmake
-  hash=$({ cat .clang-tidy hack/checks/tidy_tests.sh && clang++-14 -E -C "${flags[@]}" "$group"; } | sha256sum | cut -d ' ' -f 1)
+  hash=$({ cat .clang-tidy hack/checks/tidy_tests.sh && clang++-22 -E -C "${flags[@]}" "$group"; } | sha256sum | cut -d ' ' -f 1)
   [[ ! -e $cache/$hash ]] || continue
   say "clang-tidy: the new tests of ${name//_//}"
-  if clang-tidy-14 "${options[@]}" "$group" -- "${flags[@]}" >"$work/$name.log" 2>&1; then
+  if clang-tidy-22 "${options[@]}" "$group" -- "${flags[@]}" >"$work/$name.log" 2>&1; then
     : >"$cache/$hash"
   else
     grep -vE '^[0-9]+ warnings? ' "$work/$name.log"

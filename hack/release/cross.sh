@@ -34,5 +34,8 @@ make_sysroot() {
 hack/setup.sh --packages hack/packages-arm64.txt
 [[ -f $sysroot/packages && $(<"$sysroot/packages") == "${packages[*]}" ]] ||
   with_progress "unpacking Debian's libraries for arm64" "$sysroot.log" make_sysroot
+hack/toolchain.sh --arm64
+runtime=$(dirname "$(aarch64-linux-gnu-g++ -print-libgcc-file-name)") # the programs need the compiler's own
+install -C "$runtime"/{libstdc++.so.6,libgcc_s.so.1} "$sysroot/usr/lib/aarch64-linux-gnu/"
 hack/build.sh arm64 endstate-operator endstate-agent kubectl-endstate
 e2e/kubernetes/build.sh helm-arm64

@@ -3,7 +3,8 @@
 #
 #   endstate-agent     the files of agent_bundle.sh below /usr, the systemd unit, which isn't started, and the options as a conffile. It
 #                      needs only what a minimal Debian has
-#   kubectl-endstate   the plugin, its shell completion, Helm, and the agent's bundle. Its libraries are Debian packages
+#   kubectl-endstate   the plugin, its shell completion, Helm, and the agent's bundle. Its libraries are Debian packages,
+#                      but for GCC's runtime
 #
 #   SOURCE_DATE_EPOCH   the time of all files in the package (default: that of the last commit)
 #   RELEASE_MAINTAINER  "NAME <ADDRESS>" for the field Maintainer
@@ -50,8 +51,8 @@ lay_out_agent() {
 }
 
 lay_out_plugin() {
-  install -D -m 755 "$program" "$tree/usr/bin/kubectl-endstate"
-  strip --strip-unneeded "$tree/usr/bin/kubectl-endstate"
+  copy_program "$program" "$tree/usr/bin/kubectl-endstate"
+  bring_libraries "$program" "$tree/usr/lib/kubectl-endstate" "$gcc_runtime"
   install -m 755 "$ROOT/src/kubectl/kubectl_complete-endstate" "$tree/usr/bin/"
   install -D "$(helm_brought)" "$tree/usr/libexec/endstate/helm"
   mkdir -p "$tree/usr/share/endstate"
@@ -64,11 +65,8 @@ lay_out_plugin() {
 # Prints the dependencies of the program and its libraries, without the libraries that the package contains.
 dependencies() {
   printf 'Source: endstate\n\nPackage: %s\nArchitecture: any\n' "$name" >"$work/debian/control"
-  (
-    cd "$work"
-    shopt -s nullglob # the plugin brings no library
-    dpkg-shlibdeps -O --ignore-missing-info "${brought[@]/#/-x}" "$tree/usr/bin/$name" "$tree"/usr/lib/endstate/*
-  ) | sed -n 's/^shlibs:Depends=//p'
+  env -C "$work" dpkg-shlibdeps -O --ignore-missing-info "${brought[@]/#/-x}" "$tree/usr/bin/$name" "$tree"/usr/lib/*endstate/* |
+    sed -n 's/^shlibs:Depends=//p'
 }
 
 case $name in

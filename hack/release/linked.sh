@@ -21,35 +21,34 @@ shared_libraries() {
     { grep -oE '/[^] ]+' || true; } | awk '!seen[$0]++'
 }
 
-# bring_libraries PROGRAM FOLDER: copies them. Only glibc and GCC's libraries are the system's: Debian 12's libstdc++ and libgcc_s need a
-# newer glibc than RHEL 9 has. `e2e/hosts/systems.sh --symbols` checks that the oldest ones are enough for the agent.
-bring_libraries() {
-  local name path
-  while read -r name path; do
-    case $name in
-      libc.so.* | libm.so.* | libpthread.so.* | libdl.so.* | librt.so.* | libresolv.so.* | ld-linux* | libstdc++.so.* | libgcc_s.so.*) ;;
-      *) install "$sysroot$path" "$2/$name" ;;
-    esac
-  done < <(ldd "$1" | awk '$2 == "=>" { print $1, $3 }')
+# GCC's runtime is newer than any system's, and is no Debian package.
+gcc_runtime='lib(stdc\+\+|gcc_s)\.so'
+gcc_version() { "${sysroot:+aarch64-linux-gnu-}g++" -dumpfullversion; }
+# copy_program PROGRAM FILE: without symbols, and without a search path for libraries that leads into this checkout (hack/toolchain.sh).
+copy_program() {
+  install -D -m 755 "$1" "$2"
+  strip --strip-unneeded "$2"
+  patchelf --force-rpath --shrink-rpath --allowed-rpath-prefixes /usr/lib "$2"
+}
+# copy_library PATH FOLDER. Debian's libraries are stripped already.
+copy_library() {
+  install -D -m 755 -t "$2" "$sysroot$1"
+  [[ ! $1 =~ $gcc_runtime ]] || strip --strip-unneeded "$2/${1##*/}"
 }
 
-# for_gcc_11 FILE...: GCC 12 gave std::condition_variable::wait a new version, which lets a waiting thread be cancelled. Nothing here does
-# that, and RHEL 9 has only the old one, so the files are made to ask for that: its name, and the ELF hash of the name.
-for_gcc_11() {
-  local file section entry new=GLIBCXX_3.4.30
-  for file; do
-    read -r section entry < <(readelf --version-info "$file" | awk -v new=$new '
-      /^Version needs/ { getline; section = $4 } section && $3 == new { print section, substr($1, 1, length($1) - 1) }') || continue
-    ! readelf --wide --dyn-syms "$file" | grep -F "@$new" | grep -v condition_variable4wait || fail "$file needs more of GCC 12"
-    printf '\x61\xf8\x97\x02' | dd of="$file" bs=1 seek=$((section + entry)) conv=notrunc status=none
-    LC_ALL=C sed -i "s/$new\\x00/GLIBCXX_3.4.11\\x00/" "$file"
-  done
+# bring_libraries PROGRAM FOLDER [PATTERN]: copies them, or those that match. Only glibc is the system's. `e2e/hosts/systems.sh --symbols`
+# checks that the oldest one is enough for the agent.
+bring_libraries() {
+  local path
+  while read -r path; do
+    [[ $path =~ /(lib(c|m|pthread|dl|rt|resolv)\.so|ld-linux) || ! $path =~ ${3:-.} ]] || copy_library "$path" "$2"
+  done < <(ldd "$1" | awk '$2 == "=>" { print $3 }')
 }
 
 # compiled_in PROGRAM: the Debian packages whose code is a part of the program itself: headers, and static libraries
 # (src/agent/CMakeLists.txt).
 compiled_in() {
-  local -a headers=(libcli11-dev libexpected-dev libfmt-dev libspdlog-dev nlohmann-json3-dev)
+  local -a headers=(libcli11-dev libfmt-dev libspdlog-dev nlohmann-json3-dev)
   case $(basename "$1") in
     endstate-agent) printf '%s\n' "${headers[@]}" libarchive-dev libbz2-dev liblzma-dev libzstd-dev nettle-dev zlib1g-dev ;;
     endstate-* | kubectl-endstate) printf '%s\n' "${headers[@]}" ;;
@@ -70,7 +69,8 @@ packages_of() {
   (($# > 0)) || return 0
   local -a paths=("${@#"$sysroot"}")
   paths=("${paths[@]#/usr}")
-  { dpkg-query -S "${paths[@]}" "${paths[@]/#//usr}" 2>/dev/null || true; } | sed -nE 's/^([a-z0-9.+-]+)(:[a-z0-9]+)?: .*/\1/p' | sort -u
+  { dpkg-query -S "${paths[@]}" "${paths[@]/#//usr}" 2>/dev/null || true; } |
+    sed -nE "/$gcc_runtime/d"'; s/^([a-z0-9.+-]+)(:[a-z0-9]+)?: .*/\1/p' | sort -u
 }
 
 # packages_behind PROGRAM < names of shared libraries: the Debian packages from which the program loads them on this machine.
@@ -86,6 +86,8 @@ notices() {
   local source version package
   cat "$ROOT/LICENSE" "$ROOT/NOTICE"
   (($# > 0)) || return 0
+  printf '\n=== The runtime of GCC %s, which has the licence of the one in Debian\n\n' "$(gcc_version)"
+  cat /usr/share/doc/libstdc++6/copyright
   # shellcheck disable=SC2016 # dpkg-query's own variables
   dpkg-query -W -f '${source:Package} ${source:Version} ${Package}\n' "$@" | sort -u -k 1,1 | while read -r source version package; do
     printf '\n=== %s %s\n\n' "$source" "$version"

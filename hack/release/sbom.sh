@@ -86,7 +86,7 @@ rclone=$(grep -qx rclone <(cut -f 3 "$work/relations") ||
 helm=$(${sysroot:+qemu-aarch64-static} "$(helm_brought)" version --template '{{.Version}}')
 system=$(. /etc/os-release && printf '%s-%s' "$ID" "$VERSION_ID")
 
-jq -n --arg version "$version" --arg system "$system" --arg rclone "$rclone" --arg helm "${helm%+*}" \
+jq -n --arg version "$version" --arg system "$system" --arg rclone "$rclone" --arg helm "${helm%+*}" --arg gcc "$(gcc_version)" \
   --arg created "$(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)" \
   --arg unique "$(sha256sum <"$work/sums" | cut -c 1-16)" \
   --argjson preact "$(jq '.packages["node_modules/preact"]' "$ROOT/package-lock.json")" \

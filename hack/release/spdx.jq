@@ -36,11 +36,15 @@ def go_program($name; $modulepath; $version; $licence): {
 # The image's rclone, unless it is Debian's (hack/rclone.sh).
 def own_rclone: select($rclone != "") | go_program("rclone"; "github.com/rclone/rclone"; $rclone; "MIT");
 def helm: go_program("helm"; "helm.sh/helm/v3"; $helm; "Apache-2.0");
+def gcc_runtime: {
+  name: "gcc-runtime", SPDXID: "SPDXRef-gcc-runtime", versionInfo: $gcc, supplier: "NOASSERTION", downloadLocation: "NOASSERTION",
+  filesAnalyzed: false, licenseConcluded: "NOASSERTION", licenseDeclared: "GPL-3.0-or-later WITH GCC-exception-3.1",
+  copyrightText: "NOASSERTION"};
 ($sums | lines | map(artifact)) as $artifacts | {
   spdxVersion: "SPDX-2.3", dataLicense: "CC0-1.0", SPDXID: "SPDXRef-DOCUMENT", name: "endstate-\($version)",
   documentNamespace: "https://endstate.dev/spdx/endstate-\($version)-\($unique)",
   creationInfo: {created: $created, creators: ["Organization: endstate", "Tool: endstate-sbom.sh-\($version)"]},
-  packages: ($artifacts + ($packages | lines | map(debian)) + [preact, helm, own_rclone]),
+  packages: ($artifacts + ($packages | lines | map(debian)) + [preact, helm, own_rclone, gcc_runtime]),
   relationships: (
     [$artifacts[] | {spdxElementId: "SPDXRef-DOCUMENT", relationshipType: "DESCRIBES", relatedSpdxElement: .SPDXID}] +
     [$artifacts[] | select(.name | test("^kubectl-endstate|oci.tar$")) |
@@ -49,4 +53,6 @@ def helm: go_program("helm"; "helm.sh/helm/v3"; $helm; "Apache-2.0");
       {spdxElementId: .SPDXID, relationshipType: "CONTAINS", relatedSpdxElement: own_rclone.SPDXID}] +
     [$artifacts[] | select(.name | test("^kubectl-endstate|oci.tar$")) |
       {spdxElementId: .SPDXID, relationshipType: "CONTAINS", relatedSpdxElement: helm.SPDXID}] +
+    [$artifacts[] | select(.name | test("^kubectl-endstate|^endstate-agent|oci.tar$")) |
+      {spdxElementId: .SPDXID, relationshipType: "CONTAINS", relatedSpdxElement: gcc_runtime.SPDXID}] +
     [$relations | lines[] | split("\t") | {spdxElementId: (.[0] | id), relationshipType: .[1], relatedSpdxElement: (.[2] | id)}])}

@@ -18,10 +18,9 @@ umask 022
 tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
 mkdir -p "$tree"/{bin,lib/kubectl-endstate,libexec/endstate,share/doc/kubectl-endstate}
-install "$program" "$ROOT/src/kubectl/kubectl_complete-endstate" "$tree/bin/"
-strip --strip-unneeded "$tree/bin/kubectl-endstate"
+copy_program "$program" "$tree/bin/kubectl-endstate"
+install "$ROOT/src/kubectl/kubectl_complete-endstate" "$tree/bin/"
 bring_libraries "$program" "$tree/lib/kubectl-endstate"
-for_gcc_11 "$tree/bin/kubectl-endstate" "$tree"/lib/kubectl-endstate/*
 mapfile -t helpers < <(programs_brought)
 install "${helpers[@]}" "$(helm_brought)" "$tree/libexec/endstate/"
 [[ -x $tree/libexec/endstate/rclone ]] || fail "ENDSTATE_RCLONE must be a file with the name rclone"

@@ -1,11 +1,11 @@
-// Errors as values. Result<T> is tl::expected<T, Error>, made [[nodiscard]] (the original is not). Exceptions are thrown only for bugs (a
-// broken invariant); every failure with an external cause is returned as an Error.
+// Errors as values. Result<T> is std::expected<T, Error>, made [[nodiscard]]. Exceptions are thrown only for bugs (a broken invariant);
+// every failure with an external cause is returned as an Error.
 #pragma once
 #include <chrono>
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <utility>
 
 namespace reconcile {
@@ -43,13 +43,13 @@ struct Error {
 };
 
 template <class T>
-struct [[nodiscard]] Result : tl::expected<T, Error> {
-  using tl::expected<T, Error>::expected;
+struct [[nodiscard]] Result : std::expected<T, Error> {
+  using std::expected<T, Error>::expected;
 };
 
 // return fail(Code::invalid, "spec.replicas: must be 0 or more");
-inline tl::unexpected<Error> fail(Code code, std::string message) { return tl::unexpected<Error>(Error{code, std::move(message)}); }
-inline tl::unexpected<Error> fail(Error error) { return tl::unexpected<Error>(std::move(error)); }
+inline std::unexpected<Error> fail(Code code, std::string message) { return std::unexpected<Error>(Error{code, std::move(message)}); }
+inline std::unexpected<Error> fail(Error error) { return std::unexpected<Error>(std::move(error)); }
 
 constexpr std::string_view code_name(Code code) {
   constexpr std::string_view names[] = {"not found", "already exists", "conflict",   "gone",   "invalid",  "forbidden",

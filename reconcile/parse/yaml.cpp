@@ -239,7 +239,7 @@ class YamlToJsonWriter final : public YAML::EventHandler {
   std::vector<YamlOddity> oddities_;
 };
 
-tl::unexpected<Error> refuse(std::string_view yaml, const YAML::Mark& mark, const std::string& message) {
+std::unexpected<Error> refuse(std::string_view yaml, const YAML::Mark& mark, const std::string& message) {
   std::string where = mark.is_null() ? "" : "line " + std::to_string(mark.line + 1) + ", column " + std::to_string(mark.column + 1) + ": ";
   const auto cause = mark.is_null() ? std::nullopt : odd_space_behind_error(yaml, static_cast<std::size_t>(mark.line) + 1);
   return fail(Code::invalid, "YAML: " + (cause ? *cause + " (" + where + message + ")" : where + message));

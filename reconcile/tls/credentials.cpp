@@ -24,7 +24,7 @@ using nlohmann::json;
 
 constexpr std::size_t max_file = 1 << 20;
 
-tl::unexpected<Error> bad(std::string_view where, std::string_view field, std::string_view what) {
+std::unexpected<Error> bad(std::string_view where, std::string_view field, std::string_view what) {
   std::string message(where);
   if (!message.empty() && !field.empty()) message.append(": ");
   message.append(field);

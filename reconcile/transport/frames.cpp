@@ -16,7 +16,7 @@ bool blank(std::string_view text) {
   return true;
 }
 
-tl::unexpected<Error> too_long(std::size_t limit) {
+std::unexpected<Error> too_long(std::size_t limit) {
   return fail(Code::invalid, "the reply has a frame of more than " + std::to_string(limit) + " bytes");
 }
 

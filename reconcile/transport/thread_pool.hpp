@@ -48,8 +48,7 @@ class ThreadPool {
       std::function<void()> job;
       {
         std::unique_lock lock(mutex_);
-        // Not wait(): it needs the libstdc++ of GCC 12, and the agent runs with that of GCC 11 on RHEL 9.
-        while (!stopping_ && jobs_.empty()) wake_.wait_for(lock, std::chrono::hours(1));
+        wake_.wait(lock, [&] { return stopping_ || !jobs_.empty(); });
         if (stopping_) return;
         job = std::move(jobs_.front());
         jobs_.pop_front();

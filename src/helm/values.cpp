@@ -37,7 +37,7 @@ reconcile::Result<Json> parse_chart_values(std::string_view yaml) {
       if (oddity.is_key) return reconcile::fail(reconcile::Code::invalid, oddity.message);
     merge_chart_values(out, tree);
   }
-  return reconcile::Result<Json>(tl::in_place, std::move(out));
+  return reconcile::Result<Json>(std::in_place, std::move(out));
 }
 
 void merge_chart_values(Json& into, const Json& from) {

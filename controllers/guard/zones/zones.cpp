@@ -1,8 +1,13 @@
 #include "controllers/guard/zones/zones.hpp"
 
-#include <date/tz.h>
+#include <chrono>
 
 #include "apis/v1alpha1/change_budget.hpp"
+
+// libstdc++ calls this. Without it, a GCC that isn't the system's reads a built-in copy of the data, which no update reaches.
+namespace __gnu_cxx {  // NOLINT(bugprone-reserved-identifier): libstdc++'s name
+const char* zoneinfo_dir_override() { return "/usr/share/zoneinfo"; }
+}  // namespace __gnu_cxx
 
 namespace endstate::guard {
 
@@ -21,7 +26,7 @@ std::string unknown(std::string_view name) {
 ZoneFacts zone_facts(std::string_view name, WallTime now) {
   ZoneFacts facts{.name = name};
   try {
-    const auto* zone = date::locate_zone(std::string(name));
+    const auto* zone = std::chrono::locate_zone(name);
     auto at = std::chrono::floor<std::chrono::seconds>(now) - schedule_past;
     const auto end = std::chrono::floor<std::chrono::seconds>(now) + schedule_future;
     while (at < end && facts.segments.size() < max_segments) {

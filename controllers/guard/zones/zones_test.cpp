@@ -1,6 +1,7 @@
 #include "controllers/guard/zones/zones.hpp"
 
 #include <catch2/catch.hpp>
+#include <fstream>
 
 #include "apis/v1alpha1/change_budget.hpp"
 
@@ -32,6 +33,12 @@ TEST_CASE("the system's data says when clocks change", "[guard][zones]") {
   CHECK(zone_facts("Australia/Lord_Howe", now).segments[0].offset == 11h);  // in summer; half an hour less in winter
   CHECK(zone_facts("Etc/GMT+5", now).segments[0].offset == -5h);
   CHECK(zone_facts("UTC", now).segments[0].offset == 0h);
+}
+
+TEST_CASE("the data is the system's, and not the compiler's", "[guard][zones]") {
+  std::string first_line;
+  std::getline(std::ifstream("/usr/share/zoneinfo/tzdata.zi"), first_line);
+  CHECK(first_line == "# version " + std::chrono::get_tzdb().version);
 }
 
 TEST_CASE("the data reaches years ahead", "[guard][zones]") {

@@ -4,7 +4,7 @@ module endstate.dev/e2e/kubernetes/etcd
 go 1.26.0
 
 // The Go that builds all three modules here (see ../go.sh).
-toolchain go1.26.8
+toolchain go1.27.5
 
 require (
 	go.etcd.io/etcd/etcdctl/v3 v3.6.16

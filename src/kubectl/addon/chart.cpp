@@ -88,7 +88,7 @@ Result<Json> with_given_values(Json values, const AddonSource& source) {
     if (!tree) return fail(Code::invalid, "--values " + path + ": " + tree.error().message);
     merge_chart_values(values, *tree);
   }
-  if (source.value_sets.empty()) return Result<Json>(tl::in_place, std::move(values));
+  if (source.value_sets.empty()) return Result<Json>(std::in_place, std::move(values));
   HelmCommand call("default", {"template", "values"});
   call.add_archive(archive_with_template("all: {{ toJson .Values | b64enc }}"));
   call.add_file("--values", values.dump());
@@ -115,7 +115,7 @@ Result<std::vector<Json>> objects_of_chart(const AddonSource& source, const Char
     return fail(Code::invalid, "the chart makes more than " + std::to_string(v1alpha1::max_addon_objects) + " objects");
   });
   if (!read) return fail(read.error());
-  return Result<std::vector<Json>>(tl::in_place, std::move(out));
+  return Result<std::vector<Json>>(std::in_place, std::move(out));
 }
 
 // The name of a Secret is public, so it doesn't follow from its values.

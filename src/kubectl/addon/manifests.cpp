@@ -87,7 +87,7 @@ Result<std::vector<Json>> read_manifest_files(const std::vector<std::string>& fi
   std::size_t size = 0;
   for (const auto& path : paths)
     if (const auto read = read_manifest_file(path, size, out); !read) return fail(Code::invalid, path + ": " + read.error().message);
-  return Result<std::vector<Json>>(tl::in_place, std::move(out));
+  return Result<std::vector<Json>>(std::in_place, std::move(out));
 }
 
 Result<MadeAddon> make_manifest_addon(const AddonSource& source, const std::vector<Json>& objects) {

@@ -150,7 +150,7 @@ Result<void> print_if_stored(const Session& s, const Json& version) {
 
 int add_addon(const Session& s, AddonArgs args, std::istream& answers) {
   if (!args.source.addresses.empty() && args.cluster.empty()) return s.fail("--addresses needs --cluster", exit_code::usage);
-  const auto cluster = args.cluster.empty() ? Result<Json>() : existing_cluster(s, args.cluster).map(with_effective_spec);
+  const auto cluster = (args.cluster.empty() ? Result<Json>() : existing_cluster(s, args.cluster)).transform(with_effective_spec);
   if (!cluster) return report_addon_error(s, cluster.error());
   if (args.source.kubernetes.empty()) args.source.kubernetes = dig_text(*cluster, "status.controlPlane.version");
   const bool needs_present = args.source.name_space.empty() || keeps_version(args.source);

@@ -56,7 +56,7 @@ Result<std::vector<MadeAddon>> make_addons(AddonSource source, const PresentValu
   if (!addresses) return fail(addresses.error());
   if (is_metallb) as_metallb(source, present);
   const auto objects =
-      is_storage ? Result<std::vector<Json>>(tl::in_place, storage_objects(source.registry)) : read_manifest_files(source.manifests);
+      is_storage ? Result<std::vector<Json>>(std::in_place, storage_objects(source.registry)) : read_manifest_files(source.manifests);
   if (!objects) return fail(objects.error());
   auto made = source.chart.empty() ? make_manifest_addon(source, *objects) : make_chart_addon(source, present);
   if (!made) return fail(made.error());

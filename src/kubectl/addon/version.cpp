@@ -26,7 +26,7 @@ reconcile::Result<Json> addon_spec_of(const AddonSource& source, const std::stri
   if (!version.empty()) out["version"] = reconcile::cut(version, longest_dns_label);
   if (!source.name_space.empty()) out["namespace"] = source.name_space;
   if (source.is_irreversible) out["irreversible"] = true;
-  return reconcile::Result<Json>(tl::in_place, std::move(out));
+  return reconcile::Result<Json>(std::in_place, std::move(out));
 }
 
 Json addon_version_object(Json spec, const std::string& name) {

@@ -52,7 +52,7 @@ class CopyExamination {
   Result<Json> get_path(const std::string& path, const std::string& query = {}) {
     const auto body = copy_.send({.query = query, .path = path});
     if (!body) return fail(body.error());
-    return Result<Json>(tl::in_place, parse_object(*body));
+    return Result<Json>(std::in_place, parse_object(*body));
   }
 
   void read_everything() {

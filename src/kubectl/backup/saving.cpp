@@ -62,7 +62,7 @@ Result<void> write_objects(const StepContext& step, BackupIndex& index) {
   const std::string folder(backup::work_folder);
   std::ofstream objects(folder + "/" + objects_file);
   const auto cluster =
-      step.is_state() ? Result<Json>(tl::in_place) : existing_object(step.client, {"Cluster", step.name_space(), step.cluster()});
+      step.is_state() ? Result<Json>(std::in_place) : existing_object(step.client, {"Cluster", step.name_space(), step.cluster()});
   if (!cluster) return fail(cluster.error());
   index.identity = identity_in(*cluster);
   index.kubernetes_version = dig_text(*cluster, "status.controlPlane.version");

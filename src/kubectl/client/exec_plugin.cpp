@@ -151,7 +151,7 @@ class ExecSource final : public reconcile::CredentialSource {
   }
 
  private:
-  tl::unexpected<reconcile::Error> failure(const std::string& what) const {
+  std::unexpected<reconcile::Error> failure(const std::string& what) const {
     return fail(Code::invalid, origin_ + ": user.exec: the plugin " + plugin_.command + " " + what +
                                    (plugin_.install_hint.empty() ? "" : "\n" + plugin_.install_hint));
   }

@@ -41,7 +41,7 @@ Result<Json> read_endpoint_flag(const std::string& typed) {
     return fail(Code::invalid, "--endpoint: give HOST or HOST:PORT, like api.example.com:6443, not '" + typed + "'");
   if (looks_like_address && !is_global_unicast(host))
     return fail(Code::invalid, "--endpoint: hosts and pods can't reach " + host + "; give an address of the network, or a DNS name");
-  return Result<Json>(tl::in_place, std::move(out));
+  return Result<Json>(std::in_place, std::move(out));
 }
 
 void read_exposure_flags(ClusterRequest& request, std::vector<std::string>& wrong) {
@@ -108,7 +108,7 @@ void read_oidc_flags(ClusterRequest& request, std::vector<std::string>& wrong) {
 Result<Json> read_label_selector(std::string_view text) {
   const auto selector = parse_selector(text);
   if (!selector) return fail(selector.error());
-  return Result<Json>(tl::in_place, Json::parse(reconcile::encode(*selector)));
+  return Result<Json>(std::in_place, Json::parse(reconcile::encode(*selector)));
 }
 
 bool is_switched_off(const Json& cluster_addons, std::string_view addon) {

@@ -119,14 +119,14 @@ Result<Json> deployed_values(Client& client, const reconcile::Credentials& crede
   const auto kubeconfig = revisions ? kubeconfig_for_helm(credentials) : fail(revisions.error());
   if (!kubeconfig) return fail(kubeconfig.error());
   const int deployed = deployed_revision(*revisions);
-  if (deployed == 0) return Result<Json>(tl::in_place, Json::object());
+  if (deployed == 0) return Result<Json>(std::in_place, Json::object());
   HelmCall call(v1alpha1::system_namespace, {"get", "values", release_name, "--output=json", "--revision=" + std::to_string(deployed)});
   call.add_file("--kubeconfig", *kubeconfig);
   const auto text = call.run();
   if (!text) return fail(text.error());
   auto values = parse_object(*text);
   if (!values.is_object() && !text->starts_with("null")) return fail(Code::unavailable, "helm has printed values that can't be read");
-  return Result<Json>(tl::in_place, values.is_object() ? std::move(values) : Json::object());
+  return Result<Json>(std::in_place, values.is_object() ? std::move(values) : Json::object());
 }
 
 Result<void> upgrade_release(Client& client, const reconcile::Credentials& credentials, const ChartValues& values) {

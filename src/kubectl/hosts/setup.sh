@@ -168,7 +168,7 @@ unpack() {
   else
     # e_machine of the ELF header
     case $(od -An -j18 -N1 -tu1 "$work/bin/endstate-agent" | tr -d ' ')-$(uname -m) in
-      62-x86_64 | 183-aarch64) problem agent "it doesn't start; it needs glibc 2.34 and the libstdc++ of GCC 11, or newer ones: $why" ;;
+      62-x86_64 | 183-aarch64) problem agent "it doesn't start; it needs glibc 2.34 or newer: $why" ;;
       *) problem architecture "the agent isn't built for $(uname -m): give --agent a bundle that is" ;;
     esac
   fi

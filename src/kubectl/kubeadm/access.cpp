@@ -86,7 +86,7 @@ Result<Json> open_cluster(Client& cluster, const reconcile::Credentials& credent
            .is_null())
     notes << "note: the operator's earlier token doesn't expire. After the next backup, delete the Secret "
              "endstate-system/endstate-operator-token in the adopted cluster\n";
-  return Result<Json>(tl::in_place, std::move(secret));
+  return Result<Json>(std::in_place, std::move(secret));
 }
 
 }  // namespace endstate::kubectl

@@ -52,7 +52,7 @@ Result<Json> renewed_host(const Session& s, const std::string& set, const Revive
   out.merge_patch(
       {{"apiVersion", "endstate.dev/v1alpha1"}, {"kind", "Host"}, {"metadata", {{"name", server.host}, {"namespace", s.name_space}}}});
   if (server.host != server.node) out["spec"]["nodeName"] = server.node;
-  return Result<Json>(tl::in_place, std::move(out));
+  return Result<Json>(std::in_place, std::move(out));
 }
 
 Result<void> mark_lost_member(const Session& s, const std::string& name, const api::Cluster& cluster) {

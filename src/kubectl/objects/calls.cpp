@@ -20,14 +20,14 @@ Result<Json> object_of_answer(const Result<std::string>& answer) {
   if (!answer) return reconcile::fail(answer.error());
   auto object = reconcile::parse_untrusted(*answer, deepest_api_object);
   if (!object.is_object()) return reconcile::fail(reconcile::Code::unavailable, "the API server's answer is no JSON object");
-  return Result<Json>(tl::in_place, std::move(object));
+  return Result<Json>(std::in_place, std::move(object));
 }
 
 }  // namespace
 
 Result<Json> get_json(Client& client, const reconcile::Resource& resource, const std::string& name_space, const std::string& name) {
   auto object = object_of_answer(client.send({.resource = &resource, .name_space = name_space, .name = name}));
-  if (!object && object.error().code == reconcile::Code::not_found && !object.error().reason.empty()) return Result<Json>(tl::in_place);
+  if (!object && object.error().code == reconcile::Code::not_found && !object.error().reason.empty()) return Result<Json>(std::in_place);
   return object;
 }
 

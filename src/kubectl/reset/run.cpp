@@ -143,7 +143,7 @@ class Resetter {
     const auto& hosts = resource_of<api::Host>;
     auto found = get_json(*client_, hosts, dig_text(host, "metadata.namespace"), dig_text(host, "metadata.name"));
     if (!found) return found;
-    if (dig(*found, "metadata.uid") != dig(host, "metadata.uid")) return Result<Json>(tl::in_place);
+    if (dig(*found, "metadata.uid") != dig(host, "metadata.uid")) return Result<Json>(std::in_place);
     if (!dig(*found, "spec.consumerRef").is_null() || !dig(*found, "metadata.deletionTimestamp").is_null()) return found;
     const auto gone = delete_unchanged(*client_, hosts, *found);
     return gone || gone.error().code == Code::conflict ? found : fail(gone.error());

@@ -53,7 +53,7 @@ Result<std::int64_t> check_new_meta(Client& client, const SavedState& state) {
   for (const auto& saved : state.all("Cluster")) {
     const auto cluster = with_effective_spec(saved);
     const auto name = dig_text(cluster, "spec.controlPlane.etcd.storage.storageClassName");
-    const auto there = name.empty() ? Result<Json>(tl::in_place, true) : get_json(client, core_resource::storage_class, "", name);
+    const auto there = name.empty() ? Result<Json>(std::in_place, true) : get_json(client, core_resource::storage_class, "", name);
     if (!there) return fail(there.error());
     if (there->is_null())
       return fail(Code::invalid, "the etcd of " + reference_to(cluster).str() + " needs the StorageClass " + name + ": create it first");

@@ -13,7 +13,7 @@ using reconcile::Code, reconcile::fail;
 
 Result<BackupIndex> backup_with_keys(const BackupBucket& bucket, const std::string& subject, const Json& cluster, const std::string& name) {
   auto index = name.empty() ? newest_backup(bucket, subject, identity_in(cluster))
-                            : find_backup(bucket, subject, name).map([](auto found) { return std::optional(std::move(found)); });
+                            : Result<std::optional<BackupIndex>>(find_backup(bucket, subject, name));
   if (!index) return fail(index.error());
   if (!*index || (*index)->identity != identity_in(cluster))
     return fail(Code::invalid, bucket.url() + " has no such backup of this Cluster");

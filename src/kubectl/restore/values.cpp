@@ -10,14 +10,14 @@ namespace {
 Result<Json> saved_values(const SavedState& state) {
   for (auto& secret : state.all("Secret"))
     if (reference_to(secret) == StateReference{"Secret", std::string(v1alpha1::system_namespace), values_secret})
-      return Result<Json>(tl::in_place, std::move(secret));
+      return Result<Json>(std::in_place, std::move(secret));
   return reconcile::fail(reconcile::Code::not_found, "the backup has no values");
 }
 
 Result<Json> lacking_values(Client& client, const Json& saved) {
   const auto live = get_json(client, core_resource::secret, std::string(v1alpha1::system_namespace), values_secret);
   if (!live) return reconcile::fail(live.error());
-  return Result<Json>(tl::in_place, values_beyond(chosen_values(saved), chosen_values(*live)));
+  return Result<Json>(std::in_place, values_beyond(chosen_values(saved), chosen_values(*live)));
 }
 
 }  // namespace

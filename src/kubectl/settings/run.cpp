@@ -97,7 +97,7 @@ class SettingsCommand {
 
   Result<Json> present_package() const {
     const auto name = dig_text(present_slot(), "versionRef.name");
-    if (name.empty()) return Result<Json>(tl::in_place);
+    if (name.empty()) return Result<Json>(std::in_place);
     return get_json(s_.client, reconcile::resource_of<v1alpha1::MachinePackageVersion>, "", name);
   }
 
@@ -145,7 +145,7 @@ class SettingsCommand {
 
   Result<void> create_secret(const Json& secret) const {
     if (secret.is_null()) return {};
-    const auto made = args_.delivery == Delivery::dry_run_client ? Result<Json>(tl::in_place)
+    const auto made = args_.delivery == Delivery::dry_run_client ? Result<Json>(std::in_place)
                                                                  : create_json(s_.client, reconcile::resource_of<reconcile::SecretData>,
                                                                                secret, args_.delivery == Delivery::dry_run_server);
     if (!made && made.error().code != reconcile::Code::exists) return reconcile::fail(made.error());

@@ -106,7 +106,7 @@ Result<void> write_number(const Session& s, const UpgradeArgs& args, const Topol
     const bool writes = args.delivery == Delivery::create;
     if (writes || s.client.is_dry_run())
       if (const auto done = patch_json(s.client, resource, s.name_space, name, patch); !done)
-        return Result<void>(tl::unexpect, done.error());
+        return Result<void>(std::unexpect, done.error());
     s.out << line << (writes ? "" : " (dry run)") << std::endl;
     return Result<void>();
   };

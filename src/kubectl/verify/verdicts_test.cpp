@@ -14,7 +14,7 @@ Json yaml(const std::string& text) { return Json::parse(reconcile::yaml_to_json(
 Json ready_node(const std::string& name) {
   return yaml("{metadata: {name: " + name + "}, status: {conditions: [{type: Ready, status: 'True'}]}}");
 }
-tl::unexpected<reconcile::Error> failure(const char* message) { return reconcile::fail(reconcile::Code::unavailable, message); }
+std::unexpected<reconcile::Error> failure(const char* message) { return reconcile::fail(reconcile::Code::unavailable, message); }
 
 Json running(Json pod) {
   for (const auto& container : dig_items(pod, "spec.containers"))
