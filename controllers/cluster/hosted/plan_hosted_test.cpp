@@ -841,8 +841,9 @@ TEST_CASE("while its class is missing, weekly snapshots stay weekly", "[hosted][
   const auto snapshots_after = [&](std::chrono::seconds time) {
     m.tick(time);
     for (int i = 0; i < 8; ++i, m.tick()) {
-      m.cluster.status.resolved = {.observed_generation = m.cluster.metadata.generation,
-                                   .problem = api::BlockedBy{.kind = "ClusterClass", .name = "next", .reason = "ClassNotFound"}};
+      m.cluster.status.resolved =
+          api::Resolved{.observed_generation = m.cluster.metadata.generation,
+                        .problem = api::BlockedBy{.kind = "ClusterClass", .name = "next", .reason = "ClassNotFound"}};
       m.pass();
     }
     return m.cluster.status.control_plane.etcd->snapshots.size();

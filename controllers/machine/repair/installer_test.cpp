@@ -11,7 +11,7 @@ namespace {
 constexpr const char* installer_template = R"({"spec": {"suspend": true, "jobTemplate": {"metadata": {}, "spec": {"template": {"spec": {
   "containers": [{"name": "maas", "env": [{"name": "OWN", "value": "1"}]}]}}}}}})";
 
-reconcile::Error not_there() { return reconcile::fail(reconcile::Code::not_found, "not found").value(); }
+reconcile::Error not_there() { return {reconcile::Code::not_found, "not found"}; }
 
 void order_installation(testing::RepairWorld& w) {
   w.host.spec.installer_ref = api::NameRef{"maas"};

@@ -10,8 +10,8 @@
 #include "controllers/model/kubeadm_layout.hpp"
 #include "reconcile/json/encode.hpp"
 #include "src/catalog/templates.hpp"
-#include "src/kubectl/addon/progress.hpp"
 #include "src/kubectl/bootstrap/embedded.hpp"
+#include "src/kubectl/kubeadm/addon_progress.hpp"
 #include "src/kubectl/objects/clusters.hpp"
 
 namespace endstate::kubectl {

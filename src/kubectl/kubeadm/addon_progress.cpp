@@ -1,4 +1,4 @@
-#include "src/kubectl/addon/progress.hpp"
+#include "src/kubectl/kubeadm/addon_progress.hpp"
 
 #include "apis/v1alpha1/names.hpp"
 #include "controllers/common/machine_state.hpp"
