@@ -76,6 +76,8 @@ refuses "a misspelt setting of the kubelet" 'unknown field "spec.workers[1].kube
 refuses "its set can't be scaled" "Edit replicas there" kubectl_admin scale machineset blue-general --replicas 1
 refuses "nor edited" "Edit them there" kubectl_admin patch machineset blue-general --type merge \
   -p '{"spec": {"template": {"spec": {"labels": {"a": "b"}}}}}'
+refuses "nor lose the label by which it has a pool's usual settings" "Edit them there" kubectl_admin patch machineset blue-general \
+  --type merge -p '{"spec": {"template": {"metadata": {"labels": {"node.endstate.dev/pool": null}}}}}'
 refuses "nor deleted" "the pool general in spec.workers of Cluster blue" kubectl_admin delete machineset blue-general
 refuses "a plain deletion of the Cluster is refused" "kubectl endstate delete cluster blue" kubectl_admin delete clusters.endstate.dev blue
 check "an empty pool is dropped, and one without a size is added" blue "$server.1" "$general, {name: auto}"

@@ -47,6 +47,8 @@ spec:
   - expression: >-
       size(variables.pools) == 0 || request.operation != 'UPDATE' || variables.isScale ||
       (dyn(object).spec.template.spec == variables.before.spec.template.spec &&
+      dyn(object).spec.template.?metadata.?labels[?'node.endstate.dev/pool'].orValue('') ==
+      variables.before.spec.template.?metadata.?labels[?'node.endstate.dev/pool'].orValue('') &&
       dyn(object).spec.?rollout.orValue({}) == variables.before.spec.?rollout.orValue({}))
     messageExpression: "'its template and its rollout are those of ' + variables.place + '. Edit them there'"
     message: "its template and its rollout are those of its pool in spec.workers of its Cluster: edit them there"
