@@ -73,7 +73,7 @@ class BackupPlanner {
       return one.name == notes.get(subject_note) && one.identity == notes.get(identity_note);
     });
     if (subject == out_.status.subjects.end()) return out_.plan.actions.push_back(cluster::remove_job(job, "its Cluster isn't backed up"));
-    const auto before = *subject;
+    const auto before = *subject;  // NOLINT(performance-unnecessary-copy-initialization): the subject is changed below
     const auto trouble = trouble_of(s_.facts, job);
     const auto began = job.metadata.creation_timestamp.value_or(s_.now);
     const bool runs = cluster::state_of(job) == JobState::running;

@@ -99,7 +99,7 @@ std::optional<Key> Queue::take(MonoTime now, std::chrono::nanoseconds* waited) {
   if (next == nullptr && high.size > 0) next = next_of(high, now);
   if (next == nullptr && low.size > 0) next = next_of(low, now);
   if (next == nullptr) return std::nullopt;
-  const Key key = *next;
+  Key key = *next;
   Entry& e = entries_.at(key);
   leave_lane(e);
   if (waited) *waited = now - e.due;

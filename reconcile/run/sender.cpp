@@ -379,7 +379,7 @@ void Sender::acted(const Action& a, Result<void> end, const std::string& body) {
     succeeded(a, key, read_answer(body));
     return landed_(true);
   }
-  const Error error = end.error();
+  const Error& error = end.error();
   if (is_done_already(a, error.code)) {
     ++pass_.result.writes;
     if (error.code == Code::exists)
@@ -446,7 +446,7 @@ void Sender::write_status(std::function<void(bool good)> then) {
       read_back_.wait_version(s.cluster, s.kind, s.key, answer);
       return then(true);
     }
-    const Error error = end.error();
+    const Error& error = end.error();
     if (error.code == Code::not_found) {  // the object is gone, so it needs no status any more
       read_back_.wait_gone(s.cluster, s.kind, s.key, s.uid);
       return then(false);

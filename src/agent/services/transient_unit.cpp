@@ -30,7 +30,7 @@ Result<std::string> program_path(const std::string& program) {
   std::string_view folders = search_path;
   folders.remove_prefix(folders.find('=') + 1);
   while (!folders.empty()) {
-    const auto path = std::string(folders.substr(0, folders.find(':'))) + "/" + program;
+    auto path = std::string(folders.substr(0, folders.find(':'))) + "/" + program;
     if (::access(path.c_str(), X_OK) == 0) return path;
     folders.remove_prefix(std::min(folders.find(':'), folders.size() - 1) + 1);
   }

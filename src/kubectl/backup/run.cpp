@@ -26,7 +26,7 @@ std::string size_text(std::int64_t bytes) {
 
 Result<std::string> annotate_with_now(const Session& s, const reconcile::Resource& resource, const reconcile::ObjectMeta& meta,
                                       std::string_view key) {
-  const auto value = reconcile::format_rfc3339_micro(s.client.now());
+  auto value = reconcile::format_rfc3339_micro(s.client.now());
   const auto patched = patch_json(s.client, resource, meta.name_space.str(), meta.name.str(), annotating(key, value));
   if (!patched) return reconcile::fail(patched.error());
   return value;

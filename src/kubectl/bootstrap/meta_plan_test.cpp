@@ -122,7 +122,7 @@ TEST_CASE("bootstrap waits for the verdict on a new network, but not for a freez
   const auto is_done = [&] { return look_at_meta_addons(all, cluster, failure).is_done; };
   cluster.status.blocked_by = {.kind = "AddonVersion"};
   CHECK_FALSE(is_done());
-  cluster.status.blocked_by = {.kind = "ChangeBudget"};
+  cluster.status.blocked_by = {.kind = "ChangeBudget", .message = "a freeze"};
   CHECK(is_done());
   cluster.status.addons = {{.name = "network"}};
   cluster.status.addons[0].rollout = {.revision = endstate::addons::revision_of(wanted)};

@@ -83,7 +83,7 @@ Result<MaintenanceWrite> plan_end(const api::Host& host, const MaintenanceReques
   if (others.empty()) return MaintenanceWrite{"", title + " wasn't in maintenance"};
   const auto at = std::ranges::find_if(others, [&](const auto& one) { return is_ended_by(one, r); });
   if (at == others.end()) return MaintenanceWrite{"", title + " stays in maintenance for " + maintenances_text(others)};
-  const auto ended = *at;
+  const auto ended = *at;  // NOLINT(performance-unnecessary-copy-initialization): the original is erased
   others.erase(at);
   MergePatch changes;
   remove_maintenance(changes, host, ended);
