@@ -67,7 +67,7 @@ needs_only_basics() {
   readelf --dynamic "${programs[@]}" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p' | sort -u >"$work/needed"
   grep -x libc.so.6 "$work/needed" >/dev/null &&
     ! grep -vxFf <(ls "$work/bundle/lib/endstate") "$work/needed" |
-    grep -vxE 'ld-linux-.*|lib[cm]\.so\.6|lib(resolv|dl)\.so\.2|librt\.so\.1|libpthread\.so\.0'
+    grep -vxE 'ld-linux-.*|lib[cm]\.so\.6|lib(resolv|dl)\.so\.2'
 }
 check "it needs no library but glibc" needs_only_basics
 needs_at_most() { # PREFIX VERSION
