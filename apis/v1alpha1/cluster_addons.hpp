@@ -6,7 +6,7 @@ namespace endstate::v1alpha1 {
 
 inline constexpr std::size_t max_cluster_addons = 16, max_chart_values = 64U << 10;
 inline constexpr std::size_t max_addon_objects = 1'000, max_objects_of_addons = 3'000;  // of one add-on, and of all in a cluster
-inline constexpr Rules addon_object_names{.max_length = 640, .max_items = max_addon_objects, .atomic = true};
+inline constexpr Rules addon_object_names{.max_length = 400, .max_items = max_addon_objects, .atomic = true};
 
 struct ClusterAddon {
   Text name;
@@ -41,7 +41,7 @@ consteval auto describe(const ClusterAddon*) {
                                    "for the chart. It is read when a rollout begins."),
              field<&S::confirm_deletion>("confirmDeletion",
                                          "confirmDeletion lists objects that a change may delete although claims or all pods of the "
-                                         "add-on go with them, as status.addons[].unconfirmed names them. Each holds for one version.",
+                                         "add-on go with them, as status.addons[].unconfirmed names them. Each holds for one change.",
                                          addon_object_names),
              field<&S::orphan>("orphan",
                                "orphan says that the objects and the Helm release stay when enabled becomes false. Defaults to false."),

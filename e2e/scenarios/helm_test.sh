@@ -176,8 +176,8 @@ YAML
   refuses "the command names what a change deletes" "loses Store data" add --set store=false
   check "the owner of a claim waits for a confirmation" within 10 stalls AddonDeletionUnconfirmed "Claims would go with Store $name/data"
   check "longer than its deadline" holds 12 \
-    addon_is '.unconfirmed == ["Store \($name)/data for \(.rollout.version)"] and .rollout.result == null'
-  edit_entry 'map(select(.name == $name) |= (.confirmDeletion = ["Store \($name)/data for \(.versionRef.name)"]))' >/dev/null
+    addon_is '(.unconfirmed | map(.[:-13])) == ["Store \($name)/data"] and .rollout.result == null'
+  edit_entry "map(select(.name == \$name).confirmDeletion = $(addon_is .unconfirmed))" >/dev/null
   check "which may come from Git" within 30 is_absent own get "stores.$name.example.com"
   refuses "so do all pods" "all its pods would go with Deployment $name/agent" add --set pods=false
   check "which are still there" own get deployment agent

@@ -4,6 +4,7 @@
 
 #include "controllers/cluster/addons/workloads.hpp"
 #include "controllers/model/addons.hpp"
+#include "reconcile/json/encode.hpp"
 
 namespace endstate::addons {
 namespace {
@@ -25,7 +26,7 @@ class Dependents {
     return std::ranges::any_of(workloads_, [&](const auto* workload) { return owns(o, *workload); });
   }
   // Other custom resources aren't read, so one that owns a claim counts as a dependent of all those in its API group and namespace.
-  bool has_claim(const api::AddonObject& o) const {
+  std::string claim_uids(const api::AddonObject& o) const {
     const auto group = group_of(o) + "/";
     const bool may_own_others = is_custom(group_of(o), o.kind.view());
     const auto may_own = [&](const reconcile::ObjectMeta& meta) {
@@ -33,12 +34,13 @@ class Dependents {
       return owns(o, meta) || (may_own_others && (o.name_space.empty() || o.name_space == meta.name_space) &&
                                std::ranges::any_of(meta.owner_references, is_of_its_group));
     };
-    return std::ranges::any_of(claims_, [&](const auto* claim) {
-      return may_own(*claim) || std::ranges::any_of(claim->owner_references, [&](const auto& owner) {
-               return std::ranges::any_of(workloads_,
-                                          [&](const auto* workload) { return workload->uid == owner.uid && may_own(*workload); });
-             });
-    });
+    const auto is_its_workload = [&](const auto& owner) {
+      return std::ranges::any_of(workloads_, [&](const auto* workload) { return workload->uid == owner.uid && may_own(*workload); });
+    };
+    std::string out;
+    for (const auto* claim : claims_)
+      if (may_own(*claim) || std::ranges::any_of(claim->owner_references, is_its_workload)) out += claim->uid.view();
+    return out;
   }
 
  private:
@@ -60,19 +62,12 @@ class Dependents {
 
 bool is_listed_workload(const api::AddonObject& o) { return is_workload(o.api_version.view(), o.kind.view()); }
 
-// A confirmation names its version, so one that stays in Git doesn't hold for a later one.
-bool is_confirmed(const api::ClusterAddon& settings, const std::string& loss, api::AddonStatus& status) {
-  const reconcile::Text name = loss + " for " + (enabled(settings) ? version_of(settings).str() : "the removal");
+// A confirmation ends with a hash of the entry and of the claims that go, so one that stays in Git holds for no other loss.
+bool is_confirmed(const api::ClusterAddon& settings, const std::string& loss, const std::string& claim_uids, api::AddonStatus& status) {
+  const reconcile::Text name = loss + " (" + reconcile::hash_of(revision_of(settings) + claim_uids) + ")";
   if (std::ranges::contains(settings.confirm_deletion, name)) return true;
   if (!std::ranges::contains(status.unconfirmed, name)) status.unconfirmed.push_back(name);
   return false;
-}
-
-// Returns whether the Cluster has confirmed all of them.
-bool note_unconfirmed(const api::ClusterAddon& settings, const std::vector<const api::AddonObject*>& objects, api::AddonStatus& status) {
-  bool all = true;
-  for (const auto* o : objects) all = is_confirmed(settings, text_of(*o), status) && all;
-  return all;
 }
 
 // Returns what runs the add-on's pods, if the change leaves nothing that does.
@@ -95,18 +90,18 @@ bool may_lose(AddonPass& pass, api::AddonStatus& status, WantedObjects after, Wa
   Dependents dependents;
   if (std::ranges::any_of(status.objects, is_lost) && !dependents.read(pass, status)) return false;
   const bool is_rollback = pass.is_rollback(status);
-  std::vector<const api::AddonObject*> owners;
+  const auto& settings = *in_force(*pass.s.cluster, status.name);
+  const auto may_go = [&](const api::AddonObject& o) { return is_confirmed(settings, text_of(o), dependents.claim_uids(o), status); };
+  bool may_lose_claims = true, may_lose_pods = true;
   for (auto& o : status.objects) {
-    if (!is_lost(o) || !dependents.has_claim(o)) continue;
+    if (!is_lost(o) || dependents.claim_uids(o).empty()) continue;
     if (is_rollback)
       o.kept = true;
-    else
-      owners.push_back(&o);
+    else if (!may_go(o))
+      may_lose_claims = false;
   }
-  const auto& settings = *in_force(*pass.s.cluster, status.name);
-  const bool may_lose_claims = note_unconfirmed(settings, owners, status);
-  const bool may_lose_pods =
-      is_rollback || !status.rollout || note_unconfirmed(settings, last_pods(status, dependents, after, before), status);
+  if (!is_rollback && status.rollout)
+    for (const auto* o : last_pods(status, dependents, after, before)) may_lose_pods = may_go(*o) && may_lose_pods;
   if (status.unconfirmed.empty()) return true;
   std::string text = may_lose_pods     ? "PersistentVolumeClaims"
                      : may_lose_claims ? "all its pods"
@@ -164,7 +159,7 @@ bool may_drop_values(AddonPass& pass, api::AddonStatus& status, const std::vecto
   const auto& settings = *in_force(*pass.s.cluster, status.name);
   std::string names;
   for (const auto& key : keys)
-    if (!is_confirmed(settings, "value " + key, status)) names += (names.empty() ? "" : ", ") + key;
+    if (!is_confirmed(settings, "value " + key, "", status)) names += (names.empty() ? "" : ", ") + key;
   if (!names.empty()) note_wait(status, "for a confirmation, because its Helm release would lose the values " + names);
   return names.empty();
 }

@@ -65,12 +65,24 @@ TEST_CASE_METHOD(GatedAddon, "the deletion of what owns a claim waits for its co
     give("persistentvolumeclaims", "claim", {"apps/v1", "StatefulSet", "set", "set"});
   }
   SECTION("perhaps through another custom resource") { give("persistentvolumeclaims", "claim", {"db.example/v1", "Instance", "a-1"}); }
-  cluster.status.control_plane.addons[0].confirm_deletion = {"Database shop/a for 1"};
   CHECK_FALSE(admits());
-  CHECK(status.unconfirmed == std::vector<Text>{"Database shop/a for 2"});
+  REQUIRE(status.unconfirmed.size() == 1);
+  CHECK_THAT(status.unconfirmed[0].str(), Catch::Matches(R"(Database shop/a \(\w{10}\))"));
   cluster.status.control_plane.addons[0].confirm_deletion = status.unconfirmed;
   CHECK(admits());
   CHECK_FALSE(addons::stays(status.objects[0]));
+}
+
+TEST_CASE_METHOD(GatedAddon, "a confirmation that stays in Git holds for no other loss", "[addons]") {
+  after.erase(after.begin());
+  give("persistentvolumeclaims", "claim", {"db.example/v1", "Database", "a"});
+  REQUIRE_FALSE(admits());
+  auto& entry = cluster.status.control_plane.addons[0];
+  entry.confirm_deletion = status.unconfirmed;
+  SECTION("of another version") { entry.version_ref = v1alpha1::NameRef{"3"}; }
+  SECTION("of other values") { entry.values.set("database", "none"); }
+  SECTION("of a claim that was made again") { live["persistentvolumeclaims"][0].uid = "another"; }
+  CHECK_FALSE(admits());
 }
 
 TEST_CASE_METHOD(GatedAddon, "claims of others hold no change, and a rollback leaves their owners", "[addons]") {
@@ -86,7 +98,8 @@ TEST_CASE_METHOD(GatedAddon, "a change that leaves an add-on without pods waits 
   SECTION("its workload is dropped") { after.erase(after.begin() + 1); }
   SECTION("or has no replicas") { after[1].has_pods = false; }
   CHECK_FALSE(admits());
-  CHECK(status.unconfirmed == std::vector<Text>{"Deployment shop/a for 2"});
+  REQUIRE(status.unconfirmed.size() == 1);
+  CHECK_THAT(status.unconfirmed[0].str(), Catch::Matches(R"(Deployment shop/a \(\w{10}\))"));
 }
 
 TEST_CASE_METHOD(GatedAddon, "a workload is restarted if only what it reads has changed", "[addons]") {
