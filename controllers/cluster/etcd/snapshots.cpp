@@ -1,6 +1,7 @@
 #include "controllers/cluster/etcd/snapshots.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -19,6 +20,7 @@ using reconcile::Job;
 namespace {
 
 constexpr std::chrono::seconds report_wait_after{60};  // a pod that waits for this long probably needs a user
+constexpr std::string_view interval_note = "endstate.dev/interval-seconds";
 
 std::string place(std::int64_t i) { return snapshot_place(i); }
 std::string job_name(const Site& site, std::int64_t i) { return site.child("etcd-" + place(i)); }
@@ -153,7 +155,8 @@ class SnapshotPlanner {
     const auto file = std::string(snapshot_folder) + "/" + place(i) + ".db";
     JobSketch job{.name = job_name(in_.site, i),
                   .operation = in_.before.empty() ? "snapshot" : "snapshot before " + in_.before,
-                  .annotations = {{std::string(api::annotation::package_version), in_.package}},
+                  .annotations = {{std::string(api::annotation::package_version), in_.package},
+                                  {std::string(interval_note), std::to_string(in_.site.snapshots.interval.count())}},
                   .image = in_.image,
                   .first = {{"save", etcdctl(in_.site, {*in_.member}, {"--command-timeout=600s", "snapshot", "save", file})}},
                   .then = {{"status", {"etcdutl", "snapshot", "status", file, "--write-out=json"}, in_.etcdutl_image}},
@@ -211,6 +214,18 @@ std::vector<EtcdSnapshot> snapshots_now(const Site& site, const HostedFacts& fac
     out.push_back(std::move(snapshot));
   }
   return out;
+}
+
+std::optional<std::chrono::seconds> interval_so_far(const api::ControlPlaneStatus& status, const Site& site, const HostedFacts& facts) {
+  if (status.etcd && status.etcd->snapshot_interval) return status.etcd->snapshot_interval;
+  const Job* newest = nullptr;
+  for (std::int64_t i = 0; i < site.snapshots.keep; ++i)
+    if (const auto* job = find_job(facts, job_name(site, i)))
+      if (newest == nullptr || newest->metadata.creation_timestamp < job->metadata.creation_timestamp) newest = job;
+  const auto text = newest != nullptr ? newest->metadata.annotations.get(interval_note) : "";
+  std::int64_t seconds = 0;
+  std::from_chars(text.data(), text.data() + text.size(), seconds);
+  return seconds > 0 ? std::optional(std::chrono::seconds(seconds)) : std::nullopt;
 }
 
 SnapshotPlan plan_snapshots(const SnapshotInput& input) { return SnapshotPlanner(input).run(); }

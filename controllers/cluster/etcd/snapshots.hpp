@@ -30,4 +30,7 @@ void take_figures(std::string_view log, v1alpha1::EtcdSnapshot& out);
 
 SnapshotPlan plan_snapshots(const SnapshotInput& input);
 
+// Returns the interval that the status records or, if that was lost, the newest snapshot's Job.
+std::optional<std::chrono::seconds> interval_so_far(const v1alpha1::ControlPlaneStatus& status, const Site& site, const HostedFacts& facts);
+
 }  // namespace endstate::cluster

@@ -838,6 +838,7 @@ TEST_CASE("while its class is missing, weekly snapshots stay weekly", "[hosted][
   plane.etcd->snapshots.emplace().interval = 168h;
   m.settle();
   plane = {.type = plane.type};
+  if (GENERATE(false, true)) m.cluster.status = {};
   const auto snapshots_after = [&](std::chrono::seconds time) {
     m.tick(time);
     for (int i = 0; i < 8; ++i, m.tick()) {

@@ -37,21 +37,6 @@ api::Placement placement_of(const reconcile::Workload& etcd) {
   return out;
 }
 
-// If the status was lost, it is the middle one of the gaps before scheduled snapshots, but at most a day: an outage makes a longer gap.
-std::optional<std::chrono::seconds> interval_so_far(const api::Cluster& cluster) {
-  using namespace std::chrono_literals;
-  auto etcd = cluster.status.control_plane.etcd.value_or(api::EtcdStatus());
-  if (etcd.snapshot_interval) return etcd.snapshot_interval;
-  auto& all = etcd.snapshots;
-  std::ranges::sort(all, {}, &api::EtcdSnapshot::time);
-  std::vector<std::chrono::minutes> gaps;
-  for (std::size_t i = 1; i < all.size(); ++i)
-    if (all[i].before.empty()) gaps.push_back(std::chrono::floor<std::chrono::minutes>(all[i].time - all[i - 1].time));
-  if (gaps.empty()) return std::nullopt;
-  std::ranges::sort(gaps);
-  return std::clamp<std::chrono::seconds>(gaps[(gaps.size() - 1) / 2], 1min, 24h);
-}
-
 // No snapshot is given up, and no more are kept than the volume has held.
 Site site_as_it_runs(const HostedInput& in, Site site, const reconcile::Workload& etcd) {
   constexpr std::int64_t fewest_places = 2;
@@ -61,7 +46,7 @@ Site site_as_it_runs(const HostedInput& in, Site site, const reconcile::Workload
   keep_snapshots(in, site);
   const auto& written = in.cluster.spec.control_plane.etcd;
   if (!written || !written->snapshots || !written->snapshots->interval)
-    site.snapshots.interval = interval_so_far(in.cluster).value_or(site.snapshots.interval);
+    site.snapshots.interval = interval_so_far(in.cluster.status.control_plane, site, in.facts).value_or(site.snapshots.interval);
   fill_from(in.facts, site);
   return site;
 }
