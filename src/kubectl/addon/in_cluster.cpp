@@ -71,8 +71,7 @@ Result<std::string> answer_operator(const Session& s, const AddonArgs& args, con
   const auto* status = addons::entry_named(cluster.status.addons, name);
   const auto* wanted = addons::entry_named(cluster.spec.addons, name);
   if (status == nullptr || wanted == nullptr || !why_addons_unseen(cluster).empty()) return std::string();
-  const bool is_about_it =
-      enabled(*wanted) ? status->rollout && status->rollout->revision == addons::revision_of(*wanted) : !status->rollout;
+  const bool is_about_it = enabled(*wanted) ? has_begun(status, *wanted) : !status->rollout;
   auto objects = status->unconfirmed;
   std::erase_if(objects, [&](const auto& one) { return std::ranges::count(wanted->confirm_deletion, one) > 0; });
   if (!is_about_it || objects.empty()) return std::string();

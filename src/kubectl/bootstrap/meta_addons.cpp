@@ -139,12 +139,11 @@ Awaited look_at_meta_addons(const std::vector<MetaAddon>& all, const v1alpha1::C
     if (wanted == nullptr || version_of(*wanted) != dig_text(addon.version(), "metadata.name")) continue;
     const auto* status = addons::entry_named(cluster.status.addons, addon.name);
     const auto* past = addons::entry_named(cluster.status.control_plane.addon_rollouts, addon.name);
-    const bool has_begun = status != nullptr && status->rollout && status->rollout->revision == addons::revision_of(*wanted);
-    const bool is_rejected = past != nullptr && past->rejected && addons::revision_of(*past->rejected) == addons::revision_of(*wanted);
-    if (!has_begun && !hold.empty() && !is_rejected)
+    const bool is_new = !has_begun(status, *wanted), has_failed = is_rejected(past, *wanted);
+    const bool is_on_trial = !is_new && past != nullptr && past->last_good && status->rollout->result != v1alpha1::AddonResult::complete;
+    if (!has_failed && ((is_new && !hold.empty()) || (is_on_trial && is_paused(cluster))))
       out.lines.emplace_back(addon.name, "waits: " + hold);
-    else if (!has_begun || is_rejected ||
-             (past != nullptr && past->last_good && status->rollout->result != v1alpha1::AddonResult::complete))
+    else if (is_new || has_failed || is_on_trial)
       look_at_addon(cluster, *wanted, out, failure);
     else {
       out.lines.emplace_back(addon.name, status->health.problem.empty() ? "runs" : status->health.problem.str());

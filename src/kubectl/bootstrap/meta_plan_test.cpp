@@ -129,6 +129,9 @@ TEST_CASE("bootstrap waits for the verdict on a new network, but not for a freez
   CHECK(is_done());
   cluster.status.control_plane.addon_rollouts = {{.name = "network", .last_good = api::ClusterAddon{.name = "network"}}};
   CHECK_FALSE(is_done());
+  cluster.spec.paused = true;
+  CHECK(is_done());
+  cluster.spec.paused.reset();
   cluster.status.addons[0].rollout->result = api::AddonResult::complete;
   CHECK(is_done());
 }

@@ -8,6 +8,13 @@ namespace endstate::kubectl {
 
 namespace api = v1alpha1;
 
+bool has_begun(const api::AddonStatus* status, const api::ClusterAddon& entry) {
+  return status != nullptr && status->rollout && status->rollout->revision == addons::revision_of(entry);
+}
+bool is_rejected(const api::AddonRollout* rollout, const api::ClusterAddon& entry) {
+  return rollout != nullptr && rollout->rejected && addons::revision_of(*rollout->rejected) == addons::revision_of(entry);
+}
+
 std::string why_addons_unseen(const api::Cluster& cluster) {
   if (is_paused(cluster)) return "the Cluster is paused";
   if (cluster.status.observed_generation < cluster.metadata.generation) return "the operator hasn't seen the last edit yet";
@@ -32,7 +39,7 @@ void look_at_addon(const api::Cluster& cluster, const api::ClusterAddon& wanted,
   } else if (result == api::AddonResult::complete) {
     out.lines.emplace_back(name, "has " + version_of(wanted).str());
     if (!status->health.problem.empty()) failure = "add-on " + name + " is unhealthy: " + status->health.problem.str();
-  } else if (rollout != nullptr && rollout->rejected && addons::revision_of(*rollout->rejected) == revision) {
+  } else if (is_rejected(rollout, wanted)) {
     failure = addons::rejection_text(*rollout);
     const auto back = rollout->last_good ? addons::result_of(cluster, *rollout->last_good) : api::AddonResult::complete;
     if (back == api::AddonResult::failed) failure += ". The rollback has failed, too: " + status->health.problem.str();
@@ -42,8 +49,7 @@ void look_at_addon(const api::Cluster& cluster, const api::ClusterAddon& wanted,
              addons::revision_of(*rollout->last_good) == revision) {
     failure = "add-on " + name + " doesn't work with its last good version: " + status->health.problem.str();
   } else {
-    const bool has_begun = status != nullptr && status->rollout && status->rollout->revision == revision;
-    out.lines.emplace_back(name, "waits: " + why_addon_waits(cluster, has_begun ? status : nullptr));
+    out.lines.emplace_back(name, "waits: " + why_addon_waits(cluster, has_begun(status, wanted) ? status : nullptr));
     out.is_done = false;
   }
 }

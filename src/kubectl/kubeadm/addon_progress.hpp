@@ -5,6 +5,8 @@
 
 namespace endstate::kubectl {
 
+bool has_begun(const v1alpha1::AddonStatus* status, const v1alpha1::ClusterAddon& entry);
+bool is_rejected(const v1alpha1::AddonRollout* rollout, const v1alpha1::ClusterAddon& entry);
 // Returns why the status of the add-ons may be old, or "".
 std::string why_addons_unseen(const v1alpha1::Cluster& cluster);
 std::string why_addon_waits(const v1alpha1::Cluster& cluster, const v1alpha1::AddonStatus* status);
