@@ -17,6 +17,7 @@ namespace {
 // The operator's kubeconfig is regenerated after each change of the CAs, and used a little later.
 bool is_current(const reconcile::ServerInfo& server, const CaState& ca) {
   std::vector<std::string> trusted;
+  trusted.reserve(ca.trusted.size());
   for (const auto& c : ca.trusted) trusted.push_back(c.fingerprint);
   return server.cas == trusted && ca.issuing && server.issuer == ca.issuing->fingerprint;
 }

@@ -77,6 +77,7 @@ std::vector<std::string> Connections::ids() const {
 
 std::vector<std::string> Connections::requested() const {
   std::vector<std::string> out;
+  out.reserve(entries_.size());
   for (const auto& [id, e] : entries_) out.push_back(id);
   return out;
 }

@@ -88,6 +88,7 @@ class AddonPlanner {
       if (std::ranges::count(*s_.addons, old.name.view(), &ParsedAddon::name) == 0)
         pass_.addons.push_back({.name = old.name, .objects = old.objects, .health = old.health, .release = old.release});
     std::vector<AppliedSoFar> applied;
+    applied.reserve(wanted);
     for (std::size_t i = 0; i < wanted; ++i) applied.push_back(roll_out((*s_.addons)[i], pass_.addons[i]));
     for (std::size_t i = 0; i < wanted; ++i)
       if (applied[i].lacks_room || (applied[i].is_complete && (pass_.addons[i].rollout || is_package_applied_)))

@@ -145,6 +145,7 @@ RecordedKeys recorded_keys(const api::ControlPlaneStatus& status) {
   RecordedKeys out;
   const auto texts = [](const api::CertificateStatus& c) {
     std::vector<std::string> all;
+    all.reserve(c.fingerprints.size());
     for (const auto& f : c.fingerprints) all.push_back(f.str());
     return all;
   };

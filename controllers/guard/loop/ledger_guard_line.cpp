@@ -78,6 +78,7 @@ void Invitations::let_in() {
   const auto now = context_.env.now().mono;
   std::erase_if(invited_, [&](const auto& one) { return one.second <= now; });
   std::vector<PermitRequest> first;
+  first.reserve(invited_.size());
   for (const auto& [request, until] : invited_) first.push_back(request);
   const auto invited = first.size();
   for (auto& request : line_.next(line_group)) first.push_back(std::move(request));

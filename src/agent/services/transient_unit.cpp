@@ -178,6 +178,7 @@ class RunningUnit {
     p.add("StandardErrorFileDescriptor", "h", output);
     p.add("Environment", environment_of(command_));
     std::vector<std::string> argv;
+    argv.reserve(command_.argv.size());
     for (const auto& a : command_.argv) argv.push_back(as_it_is(a));
     p.add_command(program, argv);
     const int filled = p.done();

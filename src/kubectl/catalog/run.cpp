@@ -138,6 +138,7 @@ int list_catalog(Client& client, const CatalogArgs& args, std::ostream& out, std
   auto items = Json::array();
   for (const auto& release : *stored) {
     std::vector<std::string> names;
+    names.reserve(release.packages.machine.size());
     for (const auto& package : release.packages.machine) names.push_back(dig_text(package, "metadata.name"));
     const auto plane = dig_text(release.packages.cluster, "metadata.name");
     rows.push_back({release.version, plane, std::to_string(release.clusters), release.complete ? "yes" : "no", join_with(names, ",")});
