@@ -173,6 +173,7 @@ struct AddonStatus {
   std::optional<AddonProgress> rollout{};
   std::optional<AddonRelease> release{};
   std::vector<Text> unconfirmed{}, system_secrets{};
+  std::optional<bool> removal_admitted{};
   friend bool operator==(const AddonStatus&, const AddonStatus&) = default;
 };
 consteval auto describe(const AddonStatus*) {
@@ -202,6 +203,7 @@ consteval auto describe(const AddonStatus*) {
       field<&S::unconfirmed>("unconfirmed",
                              "unconfirmed lists the objects whose deletion the change waits for: see spec.addons[].confirmDeletion.",
                              addon_object_names),
+      field<&S::removal_admitted>("removalAdmitted", "removalAdmitted says that what the removal of the add-on deletes was checked."),
       field<&S::system_secrets>("systemSecrets",
                                 "systemSecrets lists the AddonVersions whose Secret is read in endstate-system, because the cluster had "
                                 "them with endstate 0.2.",

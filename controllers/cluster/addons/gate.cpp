@@ -4,6 +4,7 @@
 
 #include "controllers/cluster/addons/workloads.hpp"
 #include "controllers/model/addons.hpp"
+#include "reconcile/base/strings.hpp"
 #include "reconcile/json/encode.hpp"
 
 namespace endstate::addons {
@@ -64,7 +65,9 @@ bool is_listed_workload(const api::AddonObject& o) { return is_workload(o.api_ve
 
 // A confirmation ends with a hash of the entry and of the claims that go, so one that stays in Git holds for no other loss.
 bool is_confirmed(const api::ClusterAddon& settings, const std::string& loss, const std::string& claim_uids, api::AddonStatus& status) {
-  const reconcile::Text name = loss + " (" + reconcile::hash_of(revision_of(settings) + claim_uids) + ")";
+  constexpr std::size_t longest_loss = 384;
+  const auto hash = reconcile::hash_of(revision_of(settings) + (enabled(settings) ? "" : "removal") + claim_uids);
+  const reconcile::Text name = std::string(reconcile::cut(loss, longest_loss)) + " (" + hash + ")";
   if (std::ranges::contains(settings.confirm_deletion, name)) return true;
   if (!std::ranges::contains(status.unconfirmed, name)) status.unconfirmed.push_back(name);
   return false;
@@ -164,7 +167,11 @@ bool may_drop_values(AddonPass& pass, api::AddonStatus& status, const std::vecto
   return names.empty();
 }
 
-bool admit_removal(AddonPass& pass, api::AddonStatus& status) { return may_lose(pass, status, {}, {}); }
+// It is checked once, because the claims, and with them the names of the confirmations, change while the objects go.
+bool admit_removal(AddonPass& pass, api::AddonStatus& status) {
+  if (!status.removal_admitted && may_lose(pass, status, {}, {})) status.removal_admitted = true;
+  return status.removal_admitted.has_value();
+}
 
 void restart_readers(AddonPass& pass, api::AddonStatus& status) {
   auto& rollout = *status.rollout;

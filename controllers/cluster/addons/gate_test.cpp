@@ -38,11 +38,15 @@ struct GatedAddon {
   // The first pass asks, and the second one has the answers.
   bool admits() {
     auto memory = std::make_shared<reconcile::Memory>();
+    bool is_removed = false;
     for (int round = 0; round < 2; ++round) {
       const addons::AddonsSnapshot s{.cluster = std::make_shared<v1alpha1::Cluster>(cluster), .memory = memory, .kinds = &kinds};
       addons::AddonPass pass(s);
       status.unconfirmed.clear();
-      addons::admit(pass, {}, status, after, addons::WantedObjects(before));
+      if (status.rollout)
+        addons::admit(pass, {}, status, after, addons::WantedObjects(before));
+      else
+        is_removed = addons::admit_removal(pass, status);
       CHECK(pass.plan.actions.empty());
       for (const auto& query : pass.plan.queries) {
         auto& fact = memory->facts[query.id] = {};
@@ -50,7 +54,7 @@ struct GatedAddon {
           fact.items.push_back(std::make_shared<reconcile::ObjectMeta>(meta));
       }
     }
-    return addons::is_admitted(status);
+    return status.rollout ? addons::is_admitted(status) : is_removed;
   }
 };
 
@@ -81,8 +85,19 @@ TEST_CASE_METHOD(GatedAddon, "a confirmation that stays in Git holds for no othe
   entry.confirm_deletion = status.unconfirmed;
   SECTION("of another version") { entry.version_ref = v1alpha1::NameRef{"3"}; }
   SECTION("of other values") { entry.values.set("database", "none"); }
+  SECTION("of its removal") { entry.enabled = false; }
   SECTION("of a claim that was made again") { live["persistentvolumeclaims"][0].uid = "another"; }
   CHECK_FALSE(admits());
+}
+
+TEST_CASE_METHOD(GatedAddon, "a confirmed removal goes on while its claims go one by one", "[addons]") {
+  status.rollout.reset();
+  for (const auto* claim : {"first", "second"}) give("persistentvolumeclaims", claim, {"db.example/v1", "Database", "a"});
+  REQUIRE_FALSE(admits());
+  cluster.status.control_plane.addons[0].confirm_deletion = status.unconfirmed;
+  REQUIRE(admits());
+  live["persistentvolumeclaims"].pop_back();
+  CHECK(admits());
 }
 
 TEST_CASE_METHOD(GatedAddon, "claims of others hold no change, and a rollback leaves their owners", "[addons]") {

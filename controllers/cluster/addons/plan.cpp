@@ -86,7 +86,11 @@ class AddonPlanner {
     const auto wanted = pass_.addons.size();
     for (const auto& old : s_.cluster->status.addons)
       if (std::ranges::count(*s_.addons, old.name.view(), &ParsedAddon::name) == 0)
-        pass_.addons.push_back({.name = old.name, .objects = old.objects, .health = old.health, .release = old.release});
+        pass_.addons.push_back({.name = old.name,
+                                .objects = old.objects,
+                                .health = old.health,
+                                .release = old.release,
+                                .removal_admitted = old.removal_admitted});
     std::vector<AppliedSoFar> applied;
     applied.reserve(wanted);
     for (std::size_t i = 0; i < wanted; ++i) applied.push_back(roll_out((*s_.addons)[i], pass_.addons[i]));
