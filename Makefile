@@ -1,6 +1,6 @@
 # Every target calls a script, whose header describes its environment variables. `make help` lists the targets.
 .DEFAULT_GOAL := help
-.PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts e2e-life e2e-adopt e2e-bootstrap e2e-restore e2e-buckets e2e-install e2e-vm e2e-console screenshots bench bench-scale bench-console bench-build bench-load image release hooks sim sim-trace fuzz docs lint format generate
+.PHONY: help setup build up down demo test cluster conformance chaos soak fleet trouble gitops e2e upgrade e2e-hosts e2e-life e2e-adopt e2e-bootstrap e2e-restore e2e-buckets e2e-install e2e-vm e2e-hardware e2e-console screenshots bench bench-scale bench-console bench-build bench-load image release hooks sim sim-trace fuzz docs lint format generate
 export SIM_SEED SIM_SEEDS SIM_TRACE_OLD SIM_HOSTS E2E_HOSTS E2E_LANES E2E_STORIES ENDSTATE_KUBECONFIG ENDSTATE_KUBE_BIN_DIR
 
 help: ## show this list
@@ -93,6 +93,10 @@ e2e-buckets: ## take backups in MinIO and SeaweedFS, with SSE-KMS, object lock a
 e2e-install: ## use the release in a bare Debian 12 and 13 and on arm64, bootstrap with it, and play the demo on Debian 13 (needs root)
 	@hack/setup.sh
 	@e2e/install/run.sh
+
+e2e-hardware: ## break the disks, links, memory and PCIe of a virtual machine, and check what the agent finds (needs root)
+	@hack/setup.sh --packages
+	@e2e/hardware/run.sh
 
 e2e-vm: ## add a virtual machine with Debian 13 to a real cluster: behind a proxy, with a new kernel, used again, reinstalled (needs root)
 	@hack/setup.sh

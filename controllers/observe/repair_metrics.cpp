@@ -30,6 +30,7 @@ struct RepairFamilies {
                     {"namespace", "cluster", "reason"}};
   Family unacknowledged{"repairs_unacknowledged", "Repairs that need a person and that nobody has acknowledged.", {"namespace", "cluster"}};
   Family ill{"machines_with_signs", "Machines that something is wrong with.", {"namespace", "cluster"}};
+  Family broken{"machines_with_hardware_faults", "Machines whose hardware has failed or is degraded.", {"namespace", "cluster", "sign"}};
   Family full{"control_plane_disks_almost_full",
               "Machines that hold the data of control planes, and whose disks are almost full.",
               {"namespace", "cluster"}};
@@ -83,7 +84,7 @@ void count_repairs(const Records& in, RepairFamilies& out) {
 
 void count_ill(const Records& in, RepairFamilies& out) {
   Tally<2> ill;
-  Tally<3> suspected;
+  Tally<3> suspected, broken;
   for (const auto& c : in.clusters) {
     const std::string_view ns = c->metadata.name_space, cluster = c->metadata.name;
     ill[{ns, cluster}] = 0;
@@ -93,8 +94,11 @@ void count_ill(const Records& in, RepairFamilies& out) {
   for (const auto& m : in.machines) {
     const std::string_view ns = m->metadata.name_space, cluster = m->spec.cluster_name;
     if (!m->status.signs.empty()) ++ill[{ns, cluster}];
+    for (const auto& sign : m->status.signs)
+      if (sign.type == "HardwareFailed" || sign.type == "HardwareDegraded") ++broken[{ns, cluster, sign.type}];
   }
   add(out.ill, ill);
+  add(out.broken, broken);
   add(out.suspected, suspected);
 }
 
@@ -136,7 +140,7 @@ std::vector<GaugeFamily> repair_metrics(const Records& records) {
   count_quarantined(records, families);
   std::vector<GaugeFamily> out;
   for (auto* f : {&families.repairs, &families.held, &families.held_start, &families.unacknowledged, &families.ill, &families.suspected,
-                  &families.full, &families.quarantined})
+                  &families.broken, &families.full, &families.quarantined})
     out.push_back(std::move(f->out));
   return out;
 }

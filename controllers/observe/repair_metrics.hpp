@@ -8,6 +8,7 @@
 //                                                            since when the first of them has been Held, without acknowledged ones
 //   endstate_repairs_unacknowledged{namespace,cluster}       those that need a person, and that nobody has acknowledged
 //   endstate_machines_with_signs{namespace,cluster}          Machines
+//   endstate_machines_with_hardware_faults{namespace,cluster,sign}  Machines
 //   endstate_control_plane_disks_almost_full{namespace,cluster}  members of a control plane, and Machines of the meta cluster
 //   endstate_suspected_machines{namespace,cluster,scope}     Machines in suspected groups, ill or not: none of them is repaired
 //   endstate_hosts_quarantined{namespace}                    Hosts

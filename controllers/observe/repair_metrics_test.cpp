@@ -134,7 +134,7 @@ TEST_CASE("machines with signs, suspected groups and quarantined hosts", "[obser
                              {.scope = api::SuspectScope::kernel, .value = "6.1.0-1", .ill = 3, .machines = 4}};
   auto ill = named<api::Machine>("a"), well = named<api::Machine>("b");
   ill.spec.cluster_name = well.spec.cluster_name = "hz";
-  ill.status.signs = {{.type = "KernelDeadlock"}, {.type = "NodeReady"}};
+  ill.status.signs = {{.type = "HardwareFailed"}, {.type = "NodeReady"}};
   auto bad = named<api::Host>("a"), good = named<api::Host>("b"), other = named<api::Host>("c");
   reconcile::set_condition(
       bad.status.conditions,
@@ -147,6 +147,7 @@ TEST_CASE("machines with signs, suspected groups and quarantined hosts", "[obser
   const auto got = flat(in);
   CHECK(got.at("machines_with_signs{prod,hz}") == 1);
   CHECK(got.at("machines_with_signs{prod,gz}") == 0);
+  CHECK(got.at("machines_with_hardware_faults{prod,hz,HardwareFailed}") == 1);
   CHECK(got.at("suspected_machines{prod,hz,Rack}") == 30);
   CHECK(got.at("suspected_machines{prod,hz,Kernel}") == 4);
   CHECK(got.at("suspected_machines{prod,hz,Zone}") == 0);

@@ -157,6 +157,7 @@ class LinuxHost final : public HostSystem {
   Result<std::vector<std::string>> failed_units() override { return services_->failed_units(); }
   Result<void> reload_units() override { return services_->reload_units(); }
   std::string unit_output(const std::string& name) override { return services_->last_output(name); }
+  Result<std::string> kernel_errors() override { return services_->kernel_errors(cancelled_); }
   Result<void> unit_job(const std::string& unit, UnitJob job) override {
     auto done = services_->unit_job(unit, job, cancelled_);
     if (done || job == UnitJob::stop || done.error().code == Code::cancelled) return done;

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "reconcile/parse/decode.hpp"
+#include "src/agent/health/hardware.hpp"
 #include "src/agent/state/journal_file.hpp"
 
 namespace endstate::agent {
@@ -57,6 +58,15 @@ int seed_command(const AgentCommandLine& options, const reconcile::Log& log) {
     std::this_thread::sleep_for(round.plan.again - present().mono);
   }
   return refuse_lone_command("the packages aren't installed after " + std::to_string(longest_seed.count()) + " minutes");
+}
+
+int health_command(const AgentCommandLine& options) {
+  const auto faults = find_hardware_faults(*host_of(options));
+  for (const auto& text : faults.failed) std::cout << "failed: " << text << "\n";
+  for (const auto& text : faults.degraded) std::cout << "degraded: " << text << "\n";
+  for (const auto& text : faults.hung) std::cout << "hung: " << text << "\n";
+  if (!faults.is_complete) return refuse_lone_command("the kernel's log is flooded, or can't be read");
+  return faults.failed.empty() && faults.degraded.empty() && faults.hung.empty() ? 0 : 1;
 }
 
 int reset_command(const AgentCommandLine& options, const reconcile::Log& log) {

@@ -1,4 +1,4 @@
-// The commands that change a host's packages without a cluster. They return the exit code.
+// The commands that work on a host without a cluster. They return the exit code.
 #pragma once
 #include "src/agent/options.hpp"
 
@@ -9,5 +9,7 @@ namespace endstate::agent {
 int seed_command(const AgentCommandLine& options, const reconcile::Log& log);
 // `--reset` ends the last HostAssignment, as Released or as Orphaned. The agent's service must have been stopped.
 int reset_command(const AgentCommandLine& options, const reconcile::Log& log);
+// `--health` prints the broken hardware that the agent would report now.
+int health_command(const AgentCommandLine& options);
 
 }  // namespace endstate::agent

@@ -181,6 +181,7 @@ int run(const AgentCommandLine& options, bool& begins_again) {
   if (!options.enrol.empty()) return enrol_command(options, log);
   if (const auto& words = options.leave_etcd; !words.empty()) return leave_etcd_command(words[0], words[1], words[2]);
   if (!options.remove.paths.empty() || !options.remove.folders.empty()) return remove_command(options.remove);
+  if (options.prints_health) return health_command(options);
   if (!options.seed.empty()) return seed_command(options, log);
   if (!options.reset.empty()) return reset_command(options, log);
   std::optional<reconcile::Credentials> credentials;

@@ -60,6 +60,8 @@ std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* con
   app.add_option("--reset", c.reset, "For 'kubectl endstate reset': removes all packages, or keeps them and stops managing them, and exits")
       ->check(CLI::IsMember({"remove", "keep"}))
       ->configurable(false);
+  app.add_flag("--health", c.prints_health, "Prints the hardware faults and hung tasks of this host, and exits: with 1 if there is any")
+      ->configurable(false);
   app.add_option("--leave-etcd", c.leave_etcd,
                  "For kubeadm's hooks: PEER-URL API-SERVER PEM-FILE. Removes that member and lost ones, and exits")
       ->expected(3);

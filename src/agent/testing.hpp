@@ -52,6 +52,7 @@ struct UnitBook {
   std::set<std::string, std::less<>> crashing;          // end after each start, and are restarted by systemd for ever
   std::vector<std::string> log, failed;                 // failed: what failed_units() returns
   std::string last_output;                              // of every unit
+  std::string kernel_errors;
   int reboots = 0, forced_reboots = 0;
   bool refuses_reload = false;
   bool unreachable = false;
@@ -83,6 +84,7 @@ class FaultHost final : public HostSystem {
   Result<UnitInfo> unit(const std::string& name) override { return alive(), host_->unit(name); }
   Result<std::vector<std::string>> failed_units() override { return alive(), host_->failed_units(); }
   std::string unit_output(const std::string& name) override { return alive(), host_->unit_output(name); }
+  Result<std::string> kernel_errors() override { return alive(), host_->kernel_errors(); }
   Result<PackageFileInfo> package_file(PackageFormat format, const std::string& path) override {
     return alive(), host_->package_file(format, path);
   }

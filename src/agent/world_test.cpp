@@ -160,6 +160,7 @@ class BookedServices final : public Services {
     return {};
   }
   std::string last_output(const std::string&) override { return book_->last_output; }
+  Result<std::string> kernel_errors(const Cancelled&) override { return book_->kernel_errors; }
   Result<void> reboot(Shutdown how) override {
     ++book_->reboots;
     if (how == Shutdown::forced) ++book_->forced_reboots;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "src/agent/health/hardware.hpp"
 #include "src/agent/health/mounts.hpp"
 #include "src/agent/types/reasons.hpp"
 
@@ -30,9 +31,9 @@ std::optional<std::int64_t> number_of(std::string_view text, std::string_view ke
 }
 
 // `names` are strings or Texts.
-std::string first_names(const auto& names) {
+std::string first_names(const auto& names, const char* separator = ", ") {
   std::string text;
-  for (std::size_t i = 0; i < std::min(names.size(), max_named); ++i) text.append(i == 0 ? "" : ", ").append(names[i]);
+  for (std::size_t i = 0; i < std::min(names.size(), max_named); ++i) text.append(i == 0 ? "" : separator).append(names[i]);
   return names.size() > max_named ? text + " and " + std::to_string(names.size() - max_named) + " more" : text;
 }
 
@@ -60,6 +61,7 @@ const std::vector<v1alpha1::Condition>& HealthMonitor::look(const std::vector<st
   look_at_disks();
   look_at_memory(now.mono);
   look_at_clock();
+  look_at_hardware();
   if (!(memory_ == stored_) && write_health_memory(host_, memory_)) stored_ = memory_;
   std::sort(conditions_.begin(), conditions_.end(), [](const auto& a, const auto& b) { return a.type < b.type; });
   return conditions_;
@@ -129,6 +131,19 @@ void HealthMonitor::look_at_memory(reconcile::MonoTime now) {
   m.limits = limits;
   if (m.killed && time - *m.killed >= remembers_kill) m.killed.reset();
   if (m.killed) add(reason::out_of_memory, "the host ran out of memory within the last 10 minutes, and the kernel killed a process");
+}
+
+void HealthMonitor::look_at_hardware() {
+  const auto faults = find_hardware_faults(host_);
+  const auto report = [&](std::string_view type, const std::string& prefix, const std::set<std::string>& found) {
+    if (!found.empty()) return add(type, prefix + first_names(std::vector(found.begin(), found.end()), "; "));
+    if (faults.is_complete) return;
+    add(type, "the kernel's log is flooded, or can't be read");
+    conditions_.back().status = v1alpha1::ConditionStatus::unknown;
+  };
+  report(reason::hardware_failed, "", faults.failed);
+  report(reason::hardware_degraded, "", faults.degraded);
+  report(reason::task_hung, "blocked in the kernel for minutes: ", faults.hung);
 }
 
 // An agent that has just started hasn't measured the clock yet. Until then it counts as an earlier agent has found it.

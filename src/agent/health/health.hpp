@@ -8,8 +8,9 @@
 //   OutOfMemory         the host ran out of memory within the last 10 minutes, and the kernel killed a process. A container that reaches
 //                       its own limit is no problem of the host. Needs cgroup v2
 //   ClockOff            the clock differs from the API server's by more than 30 seconds; it ends below 10
+//   HardwareFailed, HardwareDegraded, TaskHung   see hardware.hpp. They are Unknown while the kernel's log can't be read in full
 //
-// To be used by one thread at a time. A look costs about 1 ms, and is taken once a minute. What an earlier agent has seen since the host's
+// To be used by one thread at a time. A look is taken once a minute. What an earlier agent has seen since the host's
 // boot is known (health_memory.hpp), so that a restart of the agent ends no condition.
 #pragma once
 #include <chrono>
@@ -45,6 +46,7 @@ class HealthMonitor {
   void look_at_disks();
   void look_at_memory(reconcile::MonoTime now);
   void look_at_clock();
+  void look_at_hardware();
   std::optional<std::int64_t> limits_reached();
   void add(std::string_view type, const std::string& message);  // the reason is the same word
 

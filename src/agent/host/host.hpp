@@ -108,6 +108,8 @@ struct UnitInfo {
 enum class Shutdown : std::uint8_t { orderly, forced };  // forced: processes are killed, and no service is stopped
 enum class UnitJob : std::uint8_t { start, stop, restart, reload };
 
+inline constexpr std::size_t max_kernel_errors = std::size_t{256} << 10U;  // bytes
+
 class HostSystem {
  public:
   virtual ~HostSystem() = default;
@@ -123,6 +125,8 @@ class HostSystem {
   virtual Result<std::vector<std::string>> failed_units() = 0;  // of the whole host, in any order; at most 1000
   // Returns the last output of a unit without secrets (last_lines.hpp), as "it said last: ...", or "" if it is not known.
   virtual std::string unit_output(const std::string& name) = 0;
+  // Returns the lines that the kernel has logged as errors within the last hour: their end, if they have more than max_kernel_errors.
+  virtual Result<std::string> kernel_errors() = 0;
   virtual Result<PackageFileInfo> package_file(PackageFormat format, const std::string& path) = 0;
   virtual Result<std::optional<InstalledPackage>> installed_package(PackageFormat format, const std::string& name) = 0;
   // The result has neither folders nor configuration files.

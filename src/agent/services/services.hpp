@@ -15,6 +15,7 @@ class Services {
   virtual Result<std::vector<std::string>> failed_units();                            // see HostSystem; none by default
   virtual Result<Ended> run(const HostCommand& command, const Cancelled& cancelled);  // by default as a child of the agent (process.hpp)
   virtual std::string last_output(const std::string& unit);                           // see HostSystem::unit_output; "" by default
+  virtual Result<std::string> kernel_errors(const Cancelled& cancelled);              // see HostSystem; none by default
 };
 
 }  // namespace endstate::agent

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "src/agent/host/last_lines.hpp"
+#include "src/agent/host/process.hpp"
 #include "src/agent/services/logind.hpp"
 #include "src/agent/services/transient_unit.hpp"
 
@@ -121,6 +122,17 @@ class Systemd final : public Services {
             never);
     const auto said = journal && journal->code == 0 ? last_lines(journal->output) : std::string();
     return said.empty() ? said : "it said last: " + said;
+  }
+
+  // Not in a unit of its own, which systemd would log every minute. Programs can write to the kernel's log, but not with its facility.
+  Result<std::string> kernel_errors(const Cancelled& cancelled) override {
+    auto journal = run_command(
+        {.argv = {"journalctl", "--dmesg", "--priority=err", "--since=-1h", "--output=cat", "--no-pager", "--quiet", "SYSLOG_FACILITY=0"},
+         .timeout = 5s,
+         .keep = max_kernel_errors},
+        cancelled);
+    if (!journal || journal->code != 0) return fail(Code::unavailable, "journalctl has failed");
+    return std::move(journal->output);
   }
 
  private:

@@ -29,7 +29,10 @@ inline constexpr std::string_view drift_contested = "DriftContested";
 inline constexpr std::string_view clock_off = "ClockOff";
 inline constexpr std::string_view disk_almost_full = "DiskAlmostFull";
 inline constexpr std::string_view filesystem_read_only = "FilesystemReadOnly";
+inline constexpr std::string_view hardware_degraded = "HardwareDegraded";
+inline constexpr std::string_view hardware_failed = "HardwareFailed";
 inline constexpr std::string_view out_of_memory = "OutOfMemory";
+inline constexpr std::string_view task_hung = "TaskHung";
 inline constexpr std::string_view unit_failed = "UnitFailed";
 }  // namespace reason
 
