@@ -1,6 +1,7 @@
 // The agent of each host renews a Lease to show that it is alive, and the machine loop reads it. The Lease is in system_namespace
 // (names.hpp), and its name is host-<Host UID>.
 #pragma once
+#include <chrono>
 #include <string>
 #include <string_view>
 
@@ -8,5 +9,10 @@ namespace endstate::v1alpha1 {
 
 inline constexpr std::string_view agent_lease_prefix = "host-";
 inline std::string agent_lease_name(std::string_view host_uid) { return std::string(agent_lease_prefix).append(host_uid); }
+
+// While the host has joined no cluster, it renews this one in the meta cluster (controllers/host/silence.hpp).
+inline constexpr std::string_view free_lease_prefix = "free-";
+inline std::string free_lease_name(std::string_view host_uid) { return std::string(free_lease_prefix).append(host_uid); }
+inline constexpr std::chrono::seconds free_lease_period{60}, free_lease_lasts = 3 * free_lease_period;
 
 }  // namespace endstate::v1alpha1

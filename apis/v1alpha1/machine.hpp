@@ -877,9 +877,9 @@ consteval auto describe(const HostStatus*) {
                           "the number of bytes that are free where packages are stored.",
                           capacity_rules),
       field<&S::conditions>("conditions",
-                            "conditions lists the conditions of the Host: Enrolled, TokenOpen, Joined, Wiped, Orphaned and Quarantined. "
-                            "Each of them is set only if it "
-                            "applies. No Machine claims a Host while Quarantined is True.",
+                            "conditions lists the conditions of the Host: Enrolled, TokenOpen, Joined, AgentAlive, Wiped, Orphaned and "
+                            "Quarantined. Each of them is set only if it applies. No Machine claims a Host while Quarantined is True, or "
+                            "AgentAlive is Unknown.",
                             condition_list));
 }
 

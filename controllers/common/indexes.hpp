@@ -104,10 +104,13 @@ inline bool has_agent(const v1alpha1::Host& h) {
 }
 // Returns whether the host is in quarantine: its last Machine was replaced because of it (docs/repair.md).
 inline bool is_quarantined(const v1alpha1::Host& h) { return reconcile::is_true(h.status.conditions, v1alpha1::condition::quarantined); }
+inline bool is_silent(const v1alpha1::Host& h) {
+  return reconcile::find_condition(h.status.conditions, v1alpha1::condition::agent_alive) != nullptr;
+}
 // Returns whether a Host can be claimed by its own state. The machine loop must also check that there is no old HostAssignment.
 inline bool claimable(const v1alpha1::Host& h) {
   return !h.spec.consumer_ref && !is_in_maintenance(h) && !h.metadata.deleting() && h.status.phase == v1alpha1::HostPhase::ready &&
-         has_agent(h) && !is_quarantined(h);
+         has_agent(h) && !is_quarantined(h) && !is_silent(h);
 }
 // Value: the namespace of a claimable host.
 inline constexpr reconcile::Index hosts_free = reconcile::index<v1alpha1::Host>("free", [](const v1alpha1::Host& h, auto& emit) {

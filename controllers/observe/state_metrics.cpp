@@ -159,7 +159,8 @@ void count_set(const api::MachineSet& s, SetFamilies& out) {
 std::string_view state_of(const api::Host& h) {
   if (h.spec.consumer_ref) return "claimed";
   if (is_in_maintenance(h)) return "maintenance";
-  return "free";
+  if (is_quarantined(h)) return "quarantined";
+  return is_silent(h) ? "silent" : "free";
 }
 
 Family count_hosts(const Records& in) {

@@ -173,7 +173,9 @@ TEST_CASE("hosts are claimed, in maintenance or free", "[observe]") {
   CHECK(got["hosts{prod,Ready,claimed}"] == 1);
   CHECK(got["hosts{prod,Maintenance,maintenance}"] == 1);
   CHECK(got["hosts{prod,Registered,free}"] == 1);
-  got = flat({.hosts = {ref(claimed)}});
+  condition(free.status.conditions, "AgentAlive", api::ConditionStatus::unknown, "AgentSilent");
+  got = flat({.hosts = {ref(claimed), ref(free)}});
+  CHECK(got["hosts{prod,Ready,silent}"] == 1);
   CHECK(got.at("hosts{prod,Ready,free}") == 0);  // exhausted is 0, not absent
   CHECK_FALSE(got.contains("hosts_orphaned{prod,MachineGone}"));
   condition(claimed.status.conditions, "Orphaned", yes, "MachineGone");

@@ -73,6 +73,12 @@ check "it was its first enrolment" test "$(number)" = 1
 may_read_next_to_its_host() { as_host host.pem get secret "endstate-host-$uid"; }
 refuses "what lies beside its Host is not its to read" "orbidden" may_read_next_to_its_host
 
+check "while it is free, it renews a Lease" within 30 kubectl_admin get lease -n endstate-system "free-$uid"
+create_lease() { as_host host.pem create -n endstate-system --validate=false -f - <<<"apiVersion: coordination.k8s.io/v1
+kind: Lease
+metadata: {name: $1}"; }
+for name in free-another "host-$uid"; do refuses "but not the Lease ${name%"$uid"}" "its own Lease only" create_lease "$name"; done
+
 # --- certificate 2 ---
 claim() {
   kubectl_admin apply -f - >/dev/null <<'YAML'
@@ -87,6 +93,7 @@ check "its agent joins the cluster" within 30 condition_is Joined HostJoined
 reports() { [[ -n $(kubectl_admin get hostassignment "$uid" -o jsonpath='{.status.agent.version}') ]]; }
 check "and reports there" within 30 reports
 check "it lives" within 30 kubectl_admin get lease -n endstate-system "host-$uid"
+check "and the Lease of the free host goes" within 30 lacks free- kubectl_admin get leases -n endstate-system
 check "certificate 2 is known as the agent" known_as agent.pem "endstate:host:$uid endstate:agents endstate:host:$uid:1"
 lives_180_days() {
   local end

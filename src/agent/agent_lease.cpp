@@ -76,13 +76,10 @@ void AgentLease::renew() {
   if (call_) return;
   const auto now = env_.now().wall;
   reconcile::Lease lease;
-  lease.metadata.name = Text(api::agent_lease_name(options_.host_uid));
+  const bool is_free = !options_.meta.empty();
+  lease.metadata.name = Text((is_free ? api::free_lease_name : api::agent_lease_name)(options_.host_uid));
   lease.metadata.name_space = api::system_namespace;
-  auto& owner = lease.metadata.owner_references.emplace_back();  // the garbage collector deletes the Lease with the HostAssignment
-  owner.api_version = "endstate.dev/v1alpha1";
-  owner.kind = "HostAssignment";
-  owner.name = options_.host_uid;
-  owner.uid = assignment_uid_;
+  if (!is_free) lease.metadata.owner_references = {{"endstate.dev/v1alpha1", "HostAssignment", options_.host_uid, assignment_uid_, {}, {}}};
   lease.spec.holder_identity = Text(options_.identity);
   lease.spec.lease_duration = options_.period * 3;
   lease.spec.renew_time = {now};
@@ -90,6 +87,7 @@ void AgentLease::renew() {
             .resource = &reconcile::resource_of<reconcile::Lease>,
             .name_space = std::string(api::system_namespace),
             .query = "fieldManager=" + std::string(field_manager)};
+  call.cluster = options_.meta;
   if (known_) {
     call.name = lease.metadata.name.str();
     call.body = reconcile::encode(lease);

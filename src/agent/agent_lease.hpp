@@ -23,6 +23,7 @@ struct AgentLeaseOptions {
   std::chrono::seconds period;  // between two renewals, +/- 10 %; the Lease expires after three periods
   // Called after each renewal that tells it, with how far the host's clock is ahead of the API server's; may be null.
   std::function<void(std::chrono::milliseconds ahead)> measured_clock{};
+  std::string meta{};  // not empty: the host is free, and this is its connection to the meta cluster
 };
 
 // Returns how far the host's clock is ahead of the API server's, from the answer to a write: metadata.managedFields has the server's time
@@ -35,8 +36,8 @@ class AgentLease {
   AgentLease(const AgentLease&) = delete;
   AgentLease& operator=(const AgentLease&) = delete;
 
-  // Renews the Lease now and then each period. It belongs to this HostAssignment, and is deleted with it. `exists`: there should be one
-  // already; a wrong guess costs one more call.
+  // Renews the Lease now and then each period. It belongs to this HostAssignment, if any, and is deleted with it. `exists`: there should
+  // be one already; a wrong guess costs one more call.
   void hold(const Text& assignment_uid, bool exists);
   void let_go();  // stops renewing it
 

@@ -148,7 +148,7 @@ class Front final : public SimServer {
              is_bound<reconcile::RoleBinding>(who, c.name_space, uid);
     if (plural == "hostassignments" && reconcile::is_read(c.verb))
       return (c.name == uid || c.query.find(uid) != std::string::npos) && is_bound<reconcile::ClusterRoleBinding>(who, {}, uid);
-    return agent && (plural == "leases" || (plural == "hostassignments" && c.subresource == "status"));
+    return plural == "leases" || (agent && plural == "hostassignments" && c.subresource == "status");
   }
 
   SimApi& api_;

@@ -23,6 +23,7 @@
 #include "controllers/guard/loop/ledger_guard.hpp"
 #include "controllers/guard/loop/loop.hpp"
 #include "controllers/host/loop/loop.hpp"
+#include "controllers/host/loop/silence_loop.hpp"
 #include "controllers/machine/loop/loop.hpp"
 #include "controllers/machine_set/loop/loop.hpp"
 #include "controllers/metric_source/loop/loop.hpp"
@@ -100,6 +101,7 @@ class Wiring {
   repair::RepairPolicyLoop repair_policy_{alerts_};
   bmc::BmcLoop bmc_;
   host::HostLoop host_;
+  host::SilenceLoop free_host_;
   package::PackageLoop package_;
   package::ClusterPackageLoop cluster_package_;
   package::AddonVersionLoop addon_version_;

@@ -411,6 +411,8 @@ void choose_named_host(const Snapshot& s, MachineInput& in) {
     in.no_candidate = "Host " + pinned.str() +
                       " is in quarantine, since its last machine was replaced. When it works again: kubectl endstate repair release " +
                       pinned.str();
+  else if (is_silent(*host))
+    in.no_candidate = "the agent of Host " + pinned.str() + " is silent: switch the server on";
   else if (!claimable(*host))
     in.no_candidate = "Host " + pinned.str() + " is not Ready, or in maintenance";
   else if (left_behind(s, in, *host))

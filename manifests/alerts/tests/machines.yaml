@@ -64,6 +64,30 @@ tests:
   - {series: 'endstate_machines_stalled{namespace="prod",cluster="hz",reason="PackageNotFound"}', values: '1x120'}
   promql_expr_test:
   - {expr: 'count(ALERTS{alertname="EndstateDrainHeld",alertstate="firing"})', eval_time: 20m, exp_samples: []}
+- name: 'EndstateHardwareFault fires'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_machines_with_hardware_faults{namespace="prod",cluster="hz",sign="HardwareFailed"}', values: '1x120'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateHardwareFault",alertstate="firing"})', eval_time: 6m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateHardwareFault is silent: a switch has restarted'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_machines_with_hardware_faults{namespace="prod",cluster="hz",sign="HardwareDegraded"}', values: '20x6 stale'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateHardwareFault",alertstate="firing"})', eval_time: 6m, exp_samples: []}
+- name: 'EndstateSpareSilent fires'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_hosts{namespace="prod",phase="Ready",state="silent"}', values: '1x120'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateSpareSilent",alertstate="firing"})', eval_time: 13m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateSpareSilent is silent: a reboot'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_hosts{namespace="prod",phase="Ready",state="silent"}', values: '1x20 stale'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateSpareSilent",alertstate="firing"})', eval_time: 13m, exp_samples: []}
 - name: 'EndstateHostOrphaned fires'
   interval: 30s
   input_series:

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "apis/v1alpha1/agent_lease.hpp"
 #include "apis/v1alpha1/enrolment.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "reconcile/tls/base64.hpp"
@@ -121,7 +122,18 @@ void Enrolment::look_round() {
     lonely_since_ = env_.now().mono;
   else if (env_.now().mono - *lonely_since_ >= lonely)
     forget();
+  hold_free_lease(is_enrolled() && (!joined_.certificate || joined_.certificate->pem().empty()));
   info_.keep();
+}
+
+void Enrolment::hold_free_lease(bool wanted) {
+  if (!wanted) return free_lease_.reset();
+  if (free_lease_) return;
+  const AgentLeaseOptions options{.host_uid = file_.host_uid,
+                                  .identity = known::user(file_.host_uid),
+                                  .period = v1alpha1::free_lease_period,
+                                  .meta = std::string(meta)};
+  free_lease_.emplace(env_, options, log_).hold({}, false);
 }
 
 void Enrolment::watch_hand_over(bool wanted) {

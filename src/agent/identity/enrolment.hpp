@@ -3,7 +3,7 @@
 //
 //   the host is    what Enrolment does                                              connection
 //   unknown        requests certificate 1 with the token that a user has brought    "enrol", then "meta"
-//   known          watches its hand-over Secret while it has no HostAssignment      "meta"
+//   known          renews a Lease, and watches its hand-over Secret                 "meta"
 //   claimed        requests certificate 2 with the credentials of the hand-over     "hand-over" (or "meta"), then "" for the agent
 //   released       deletes certificate 2; the host is known again
 //
@@ -18,6 +18,7 @@
 #include "apis/v1alpha1/machine.hpp"
 #include "reconcile/cache/reflector.hpp"
 #include "reconcile/kube/secret.hpp"
+#include "src/agent/agent_lease.hpp"
 #include "src/agent/identity/certificate.hpp"
 #include "src/agent/identity/enrolment_info.hpp"
 
@@ -50,6 +51,7 @@ class Enrolment {
   void host_certificate();
   void agent_certificate();
   void look_round();
+  void hold_free_lease(bool wanted);
   void watch_hand_over(bool wanted);
   void on_hand_over(const reconcile::SecretData* hand_over);
   void take(const reconcile::SecretData& hand_over);
@@ -70,6 +72,7 @@ class Enrolment {
   reconcile::Pool pool_;
   std::unique_ptr<reconcile::Store> store_;
   std::unique_ptr<reconcile::Reflector> reflector_;
+  std::optional<AgentLease> free_lease_;
   bool has_hand_over_ = false;
   std::optional<reconcile::MonoTime> lonely_since_;  // since when there has been neither a HostAssignment nor a hand-over
   std::string last_refusal_;

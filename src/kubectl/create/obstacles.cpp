@@ -104,6 +104,7 @@ const char* why_not_claimable(const v1alpha1::Host& host) {
   if (is_in_maintenance(host)) return "in maintenance";
   if (is_quarantined(host)) return "in quarantine";
   if (host.metadata.deleting()) return "being deleted";
+  if (is_silent(host)) return "silent";
   return host.status.phase == v1alpha1::HostPhase::failed ? "failed" : "not enrolled";
 }
 

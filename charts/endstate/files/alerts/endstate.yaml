@@ -345,6 +345,24 @@ groups:
       description: Add hosts, end the maintenance of some, or scale a set down.
       runbook_url: docs/runbook/alerts/EndstateHostsExhausted.md
       console_url: "/hosts?namespace={{ $labels.namespace }}"
+  - alert: EndstateHardwareFault
+    expr: max by (namespace, cluster, sign) (endstate_machines_with_hardware_faults) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $value }} machines of {{ $labels.namespace }}/{{ $labels.cluster }} have the symptom {{ $labels.sign }}."
+      description: Its message names the part. Put the host into maintenance, and replace that.
+      runbook_url: docs/runbook/alerts/EndstateHardwareFault.md
+      console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
+  - alert: EndstateSpareSilent
+    expr: sum by (namespace) (endstate_hosts{state="silent"}) > 0
+    for: 12m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $value }} free hosts in namespace {{ $labels.namespace }} are silent."
+      description: No Machine claims them. Switch them on, or put them into maintenance.
+      runbook_url: docs/runbook/alerts/EndstateSpareSilent.md
+      console_url: "/hosts?namespace={{ $labels.namespace }}"
   - alert: EndstateHostOrphaned
     expr: sum by (namespace) (endstate_hosts_orphaned) > 0
     for: 15m

@@ -551,11 +551,11 @@ spec:
                         required:
                           - name
                       confirmDeletion:
-                        description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them. Each holds for one version."
+                        description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them. Each holds for one change."
                         type: array
                         items:
                           type: string
-                          maxLength: 640
+                          maxLength: 400
                         maxItems: 1000
                         x-kubernetes-list-type: atomic
                       orphan:

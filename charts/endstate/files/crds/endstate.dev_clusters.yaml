@@ -1418,11 +1418,11 @@ spec:
                         required:
                           - name
                       confirmDeletion:
-                        description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them. Each holds for one version."
+                        description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them. Each holds for one change."
                         type: array
                         items:
                           type: string
-                          maxLength: 640
+                          maxLength: 400
                         maxItems: 1000
                         x-kubernetes-list-type: atomic
                       orphan:
@@ -1928,11 +1928,11 @@ spec:
                             required:
                               - name
                           confirmDeletion:
-                            description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them. Each holds for one version."
+                            description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them. Each holds for one change."
                             type: array
                             items:
                               type: string
-                              maxLength: 640
+                              maxLength: 400
                             maxItems: 1000
                             x-kubernetes-list-type: atomic
                           orphan:
@@ -2027,11 +2027,11 @@ spec:
                                 required:
                                   - name
                               confirmDeletion:
-                                description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them. Each holds for one version."
+                                description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them. Each holds for one change."
                                 type: array
                                 items:
                                   type: string
-                                  maxLength: 640
+                                  maxLength: 400
                                 maxItems: 1000
                                 x-kubernetes-list-type: atomic
                               orphan:
@@ -2109,11 +2109,11 @@ spec:
                                 required:
                                   - name
                               confirmDeletion:
-                                description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them. Each holds for one version."
+                                description: "confirmDeletion lists objects that a change may delete although claims or all pods of the add-on go with them, as status.addons[].unconfirmed names them. Each holds for one change."
                                 type: array
                                 items:
                                   type: string
-                                  maxLength: 640
+                                  maxLength: 400
                                 maxItems: 1000
                                 x-kubernetes-list-type: atomic
                               orphan:
@@ -2671,7 +2671,7 @@ spec:
                             type: array
                             items:
                               type: string
-                              maxLength: 640
+                              maxLength: 400
                             maxItems: 1000
                             x-kubernetes-list-type: atomic
                           daemonSets:
@@ -2703,7 +2703,7 @@ spec:
                         type: array
                         items:
                           type: string
-                          maxLength: 640
+                          maxLength: 400
                         maxItems: 1000
                         x-kubernetes-list-type: atomic
                       systemSecrets:

@@ -456,7 +456,7 @@ spec:
                     maxLength: 32
                   maxProperties: 32
                 conditions:
-                  description: "conditions lists the conditions of the Host: Enrolled, TokenOpen, Joined, Wiped, Orphaned and Quarantined. Each of them is set only if it applies. No Machine claims a Host while Quarantined is True."
+                  description: "conditions lists the conditions of the Host: Enrolled, TokenOpen, Joined, AgentAlive, Wiped, Orphaned and Quarantined. Each of them is set only if it applies. No Machine claims a Host while Quarantined is True, or AgentAlive is Unknown."
                   type: array
                   items:
                     description: Condition describes one aspect of the state of the object, as metav1.Condition does.

@@ -64,7 +64,8 @@ spec:
     reason: Forbidden
   - expression: >-
       request.resource.resource != 'leases' ||
-      (request.namespace == 'endstate-system' && object.metadata.name == 'host-' + variables.uid)
+      (request.namespace == 'endstate-system' && (object.metadata.name == 'free-' + variables.uid ||
+      (object.metadata.name == 'host-' + variables.uid && 'endstate:agents' in request.userInfo.groups)))
     message: "an agent may write its own Lease only"
     reason: Forbidden
   - expression: >-

@@ -24,7 +24,7 @@ subjects:
   kind: Group
   name: endstate:agents
 ---
-# Each agent renews a Lease, so that the operator knows that it is running.
+# Each agent renews a Lease, so that the operator knows that it is running. A free host does so in the meta cluster.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -48,6 +48,9 @@ subjects:
 - apiGroup: rbac.authorization.k8s.io
   kind: Group
   name: endstate:agents
+- apiGroup: rbac.authorization.k8s.io
+  kind: Group
+  name: endstate:hosts
 ---
 # Events about objects without a namespace, such as HostAssignments, are in the namespace `default`.
 apiVersion: rbac.authorization.k8s.io/v1
