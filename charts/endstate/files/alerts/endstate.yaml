@@ -355,7 +355,7 @@ groups:
       runbook_url: docs/runbook/alerts/EndstateHardwareFault.md
       console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateSpareSilent
-    expr: sum by (namespace) (endstate_hosts{state="silent"}) > 0
+    expr: sum by (namespace) (max by (namespace, phase) (endstate_hosts{state="silent"})) > 0
     for: 12m
     labels: {severity: warning}
     annotations:

@@ -2706,6 +2706,9 @@ spec:
                           maxLength: 400
                         maxItems: 1000
                         x-kubernetes-list-type: atomic
+                      removalAdmitted:
+                        description: removalAdmitted says that what the removal of the add-on deletes was checked.
+                        type: boolean
                       systemSecrets:
                         description: systemSecrets lists the AddonVersions whose Secret is read in endstate-system, because the cluster had them with endstate 0.2.
                         type: array
