@@ -48,9 +48,9 @@ boot_machine() { # OPTION...
   make_ramdisk
   mkfifo "$RUN_DIR"/{commands,monitor}.{in,out}
   exec 3<>"$RUN_DIR/commands.in" 4<>"$RUN_DIR/commands.out" 5<>"$RUN_DIR/monitor.in"
-  start_process machine qemu-system-x86_64 -machine q35,accel=kvm:tcg -m 1024 -nodefaults -display none -no-reboot \
+  start_process machine qemu-system-x86_64 -machine q35,accel=tcg -m 1024 -nodefaults -display none -no-reboot \
     -kernel "$cache/vmlinuz" -initrd "$RUN_DIR/ramdisk" \
-    -append 'console=ttyS0 quiet rdinit=/lib/systemd/systemd mitigations=off pcie_ports=native' \
+    -append 'console=ttyS0 quiet rdinit=/lib/systemd/systemd mitigations=off pcie_ports=native net.ifnames=0' \
     -serial "file:$RUN_DIR/console.log" -serial "pipe:$RUN_DIR/commands" -monitor "pipe:$RUN_DIR/monitor" "$@"
   answer_of_machine && in_machine "modprobe --all ${modules[*]}"
 }

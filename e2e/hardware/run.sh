@@ -26,7 +26,7 @@ set_up() {
     file=
   done
   for name in 0 1; do
-    options+=(-device "pcie-root-port,id=port$name,chassis=$name" -netdev "hubport,id=hub$name,hubid=$name")
+    options+=(-device "pcie-root-port,id=port$name,chassis=$name,hotplug=off" -netdev "hubport,id=hub$name,hubid=$name")
     options+=(-device "virtio-net-pci,id=nic$name,netdev=hub$name,bus=port$name,aer=on,romfile=")
   done
   boot_machine "${options[@]}"
