@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "apis/v1alpha1/agent_lease.hpp"
 #include "apis/v1alpha1/enrolment.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "controllers/common/marks.hpp"
@@ -147,6 +148,7 @@ bool disruptive(const Action& a) {
   if (a.kind->resource->group == "rbac.authorization.k8s.io")
     return !starts_with(a.name.view(), api::enrolment::user_prefix) ||
            (!a.get<write::Create>() && !a.get<write::Apply>() && !(a.get<write::Delete>() && a.name_space == api::system_namespace));
+  if (kind == "leases") return !a.get<write::Delete>() || !a.cluster.empty() || !starts_with(a.name.view(), api::free_lease_prefix);
   if (kind == "certificatesigningrequests") return a.subresource() != "approval";
   return std::find(harmless.begin(), harmless.end(), kind) == harmless.end();
 }
