@@ -10,9 +10,9 @@
 #include "reconcile/base/env.hpp"
 #include "reconcile/base/log.hpp"
 #include "reconcile/cache/reflector.hpp"
-#include "src/agent/agent_lease.hpp"
 #include "src/agent/converge/engine.hpp"
 #include "src/agent/host/system_info.hpp"
+#include "src/agent/identity/agent_lease.hpp"
 #include "src/agent/secret_files.hpp"
 
 namespace endstate::agent {

@@ -18,7 +18,7 @@
 #include "apis/v1alpha1/machine.hpp"
 #include "reconcile/cache/reflector.hpp"
 #include "reconcile/kube/secret.hpp"
-#include "src/agent/agent_lease.hpp"
+#include "src/agent/identity/agent_lease.hpp"
 #include "src/agent/identity/certificate.hpp"
 #include "src/agent/identity/enrolment_info.hpp"
 

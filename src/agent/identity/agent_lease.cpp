@@ -1,4 +1,4 @@
-#include "src/agent/agent_lease.hpp"
+#include "src/agent/identity/agent_lease.hpp"
 
 #include <algorithm>
 #include <vector>
