@@ -13,7 +13,9 @@ namespace {
 
 using Voter = GuardedFleet::Member;
 
+// The status of a paused Machine is as old as the pause, also for a moment after that has ended.
 bool is_healthy_voter(const v1alpha1::Machine& m) {
+  if (reconcile::is_true(m.status.conditions, v1alpha1::condition::paused)) return false;
   const auto causes = verdict_of(m).causes;
   return reconcile::is_true(m.status.conditions, v1alpha1::kubeadm::member_healthy) && !causes.has(MachineCause::unreachable) &&
          !causes.has(MachineCause::out_of_sight) && !causes.has(MachineCause::finishes_late);
