@@ -93,8 +93,9 @@ YAML
   check "the same command changes nothing" add "${apis[@]}" --set a=one
   check "not even the release" answers 2 eval 'helm history "$name" -o json | jq length'
   check "diff shows what other values change" prints 'data.a: one -> two' diff_with_two
-  check "values can be dropped" add "${apis[@]}" --reset-values --set password=other
+  check "values can be dropped" add "${apis[@]}" --reset-values --set password=12345678
   check "and are then gone" has ' ' configmap/own '{.data.a} {.data.size}'
+  check "a password of digits stays as it is" has MTIzNDU2Nzg= secret/own '{.data.password}'
 }
 diff_with_two() {
   sed -i '/no budgets/d' "$work/$name/templates/all.yaml" && add >/dev/null &&

@@ -1,7 +1,9 @@
 #include "src/helm/command.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstdio>
+#include <format>
 #include <numeric>
 
 #include "controllers/cluster/addons/reader/documents.hpp"
@@ -70,7 +72,12 @@ Result<void> HelmCommand::add_chart(const addons::ChartWithValues& chart) {
     if (values.is_secret) collect_texts(*tree, secrets_);
     if (!tree->empty()) add_file("--values", values.yaml);
   }
-  for (const auto& number : large_integers_in(merged)) add_word("--set=" + number);
+  // Each user of the node can read a command line. So a secret number comes from a file, and is a string.
+  for (const auto& [path, digits] : large_integers_in(merged))
+    if (std::ranges::contains(secrets_, digits))
+      add_word(std::format("--set-file={}={}", path, files_.emplace_back(OpenFile::in_memory(digits)).path()));
+    else
+      add_word(std::format("--set={}={}", path, digits));
   return {};
 }
 

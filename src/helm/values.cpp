@@ -11,10 +11,9 @@ namespace {
 
 constexpr int deepest_chart_value = 100;
 
-void collect_large_integers(const Json& value, const std::string& path, std::vector<std::string>& out) {
+void collect_large_integers(const Json& value, const std::string& path, std::vector<std::pair<std::string, std::string>>& out) {
   constexpr std::int64_t large = 1'000'000;
-  if (value.is_number_integer() && value.get<double>() < 9e18 && (value >= large || value <= -large))
-    out.push_back(path + "=" + value.dump());
+  if (value.is_number_integer() && value.get<double>() < 9e18 && (value >= large || value <= -large)) out.emplace_back(path, value.dump());
   if (!value.is_structured()) return;
   for (const auto& [key, below] : value.items()) {
     std::string step = path.empty() ? "" : ".";
@@ -66,8 +65,8 @@ std::vector<std::string> keys_lacking(const Json& values, const Json& in) {
   return out;
 }
 
-std::vector<std::string> large_integers_in(const Json& values) {
-  std::vector<std::string> out;
+std::vector<std::pair<std::string, std::string>> large_integers_in(const Json& values) {
+  std::vector<std::pair<std::string, std::string>> out;
   collect_large_integers(values, "", out);
   return out;
 }

@@ -11,8 +11,8 @@ void collect_texts(const Json& values, std::vector<std::string>& out);  // of st
 
 std::vector<std::string> keys_lacking(const Json& values, const Json& in);  // as paths with dots
 
-// Helm reads the numbers of a file as floats, and prints 1000000 as 1e+06. Returns these as PATH=NUMBER, for --set.
-std::vector<std::string> large_integers_in(const Json& values);
+// Helm reads the numbers of a file as floats, and prints 1000000 as 1e+06. Returns their paths, as --set takes them, and digits.
+std::vector<std::pair<std::string, std::string>> large_integers_in(const Json& values);
 
 inline constexpr std::string_view helm_lacks_memory = "it has too little memory: if that lasts, raise the operator's memory limit";
 

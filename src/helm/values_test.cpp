@@ -14,7 +14,7 @@ TEST_CASE("values are merged as Helm merges its files", "[helm]") {
 
 TEST_CASE("a large integer is given to Helm in a way that keeps its digits", "[helm]") {
   const auto values = parse_chart_values("small: 999999\nids: [1, {a.b: 1000000}]\ntext: '2000000'").value();
-  CHECK(large_integers_in(values) == std::vector<std::string>{"ids[1].a\\.b=1000000"});
+  CHECK(large_integers_in(values) == std::vector<std::pair<std::string, std::string>>{{"ids[1].a\\.b", "1000000"}});
 }
 
 TEST_CASE("Helm's errors are passed on without warnings and without secret values", "[helm]") {

@@ -1,5 +1,6 @@
 #include "src/kubectl/addon/chart.hpp"
 
+#include <format>
 #include <random>
 
 #include "reconcile/base/strings.hpp"
@@ -92,7 +93,7 @@ Result<Json> with_given_values(Json values, const AddonSource& source) {
   HelmCommand call("default", {"template", "values"});
   call.add_archive(archive_with_template("all: {{ toJson .Values | b64enc }}"));
   call.add_file("--values", values.dump());
-  for (const auto& number : large_integers_in(values)) call.add_word("--set=" + number);
+  for (const auto& [path, digits] : large_integers_in(values)) call.add_word(std::format("--set={}={}", path, digits));
   for (const auto& set : source.value_sets) call.add_word("--set=" + set);
   const auto printed = call.run();
   const auto all = printed ? parse_chart_values(*printed) : fail(printed.error());
