@@ -250,6 +250,18 @@ story_metallb() {
     endstate addon add metallb --repo "$charts" --ca-file "$work/charts.crt" --cluster odd --target-namespace theirs --wait=false
 }
 
+story_pod_security() {
+  local label=pod-security.kubernetes.io
+  edge create namespace guarded
+  edge label namespace guarded "$label/enforce=restricted"
+  echo "{apiVersion: v1, kind: Namespace, metadata: {name: guarded, labels: {$label/enforce: privileged, $label/warn: privileged}}}" \
+    >"$work/guarded.yaml"
+  check "an add-on has a namespace that exists" endstate addon add guarded --manifests "$work/guarded.yaml" --cluster edge --timeout 60s
+  check "it adds a level of Pod Security, and replaces none" answers 'restricted privileged' \
+    edge get namespace guarded -o "jsonpath={.metadata.labels['${label//./\\.}/enforce', '${label//./\\.}/warn']}"
+  endstate addon remove guarded --cluster edge --yes --timeout 60s
+}
+
 story_former_fields() {
   edge -n default create configmap taken --from-literal stale=1
   edge -n default create secret generic taken --from-literal theirs=1
@@ -306,5 +318,5 @@ down >/dev/null 2>&1
 trap '[[ -n ${KEEP:-} ]] || down >/dev/null' EXIT
 make_world >/dev/null
 make_chart
-for story in bad_input from_git rollback waves own_objects addresses metallb former_fields removal secrets; do "story_$story"; done
+for story in bad_input from_git rollback waves own_objects addresses metallb pod_security former_fields removal secrets; do "story_$story"; done
 finish

@@ -165,7 +165,7 @@ class ManifestApplier {
     // Objects that are refused again and again leave room for the other add-ons.
     if (pass_.plan.actions.size() >= max_actions && ++writes_ > max_actions / 16) return pass_.look_in(next_step);
     if (!has_all_fields(o, place)) return;
-    const auto body = there && (keeps || may_be_shared(o)) ? own_part(o, place, keeps) : std::optional(o.body);
+    const auto body = (there && (keeps || may_be_shared(o))) || sets_pod_security(o) ? own_part(o, place, keeps) : std::optional(o.body);
     if (!body) return;
     if (!there) pass_.list(o, place, status_);
     pass_.plan.actions.push_back({.operation = reconcile::write::Apply{reconcile::Value::raw(*body)},

@@ -16,6 +16,8 @@ using nlohmann::json;
 // They set first values, as endstate does. One from which an object was taken over stays a manager of the fields that didn't change.
 constexpr std::array installers{"endstate", "kubectl", "helm", "kustomize-controller", "argocd"};
 
+constexpr std::string_view addons_manager = "endstate-addons", pod_security_prefix = "pod-security.kubernetes.io/";
+
 // Of the items of a list, managedFields names the one with these keys as k:{"name":"a"}.
 json* item_with_keys(json& list, std::string_view keys_text) {
   const auto keys = json::parse(keys_text, nullptr, false);
@@ -43,7 +45,17 @@ void drop_owned(json& wanted, const json& owned, bool is_aggregated) {
   }
 }
 
+void drop_pod_security(json& wanted, const json& entry) {
+  const json::json_pointer labels("/metadata/labels");
+  if (!wanted.contains(labels) || !wanted[labels].is_object()) return;
+  const auto owned = reconcile::value_at(entry, "/fieldsV1/f:metadata/f:labels");
+  for (const auto& label : owned.items())
+    if (label.key().starts_with("f:" + std::string(pod_security_prefix))) wanted[labels].erase(label.key().substr(2));
+}
+
 }  // namespace
+
+bool sets_pod_security(const WantedObject& object) { return object.kind == "Namespace" && object.body.contains(pod_security_prefix); }
 
 bool may_be_shared(const WantedObject& object) {
   if (object.kind == "CustomResourceDefinition") return object.body.find(R"("caBundle":")") != std::string::npos;
@@ -60,12 +72,12 @@ std::string without_fields_of_others(const std::string& body, const std::string&
     const auto manager = reconcile::text_at(entry, "manager");
     const bool is_other = !manager.empty() && std::ranges::none_of(installers, [&](const char* own) { return manager.starts_with(own); });
     if (is_other) drop_owned(wanted, entry.value("fieldsV1", json()), wanted.contains("aggregationRule"));
+    if (manager != addons_manager && reconcile::text_at(wanted, "kind") == "Namespace") drop_pod_security(wanted, entry);
   }
   return wanted.dump();
 }
 
 std::string with_fields_of_installers(const std::string& stored) {
-  constexpr std::string_view own = "endstate-addons";
   constexpr std::array<std::string_view, 9> former{
       "kubectl", "kubectl-client-side-apply", "kubectl-create",   "kubectl-endstate", "endstate.dev/kubectl", "before-first-apply",
       "helm",    "kustomize-controller",      "argocd-controller"};
@@ -76,7 +88,7 @@ std::string with_fields_of_installers(const std::string& stored) {
   for (const auto& entry : reconcile::list_at(object, "/metadata/managedFields")) {
     const auto manager = reconcile::text_at(entry, "manager");
     const bool is_former = std::ranges::count(former, manager) > 0;
-    if (entry.contains("subresource") || !(is_former || (manager == own && reconcile::text_at(entry, "operation") == "Apply"))) {
+    if (entry.contains("subresource") || !(is_former || (manager == addons_manager && reconcile::text_at(entry, "operation") == "Apply"))) {
       out.push_back(entry);
       continue;
     }
@@ -84,7 +96,7 @@ std::string with_fields_of_installers(const std::string& stored) {
     joined.merge_patch(entry);
   }
   if (!has_former) return {};
-  joined.update({{"manager", own}, {"operation", "Apply"}});
+  joined.update({{"manager", addons_manager}, {"operation", "Apply"}});
   out.push_back(std::move(joined));
   return out.dump();
 }

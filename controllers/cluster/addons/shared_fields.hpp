@@ -8,9 +8,11 @@
 namespace endstate::addons {
 
 bool may_be_shared(const WantedObject& object);
+// Such a namespace is read also before its first apply: a level that somebody else has chosen is never replaced.
+bool sets_pod_security(const WantedObject& object);
 
 // Returns the body without such fields as a controller owns in the stored object, by its managedFields. What a person has set with kubectl
-// is drift, and stays in the body.
+// is drift, and stays in the body, except the labels of Pod Security.
 std::string without_fields_of_others(const std::string& body, const std::string& stored);
 
 // Returns managedFields in which endstate has what other installers own in the stored object, or "" if they own nothing, or if it is an

@@ -33,3 +33,13 @@ TEST_CASE("the fields of a former installer become endstate's, and a controller 
         R"([{"manager":"cainjector"},{"fieldsV1":{"f:data":{"f:new":{},"f:old":{}}},"manager":"endstate-addons","operation":"Apply"}])");
   for (const auto* manager : {"kubectl-rollout", "endstate-addons"}) CHECK(with_fields_of_installers(managed_by(manager, "{}")).empty());
 }
+
+TEST_CASE("a level of Pod Security stays with whoever has chosen it", "[addons]") {
+  const std::string body =
+      R"({"kind":"Namespace","metadata":{"labels":{"a":"1","pod-security.kubernetes.io/enforce":"privileged"},"name":"n"}})";
+  const std::string fields = R"({"f:metadata":{"f:labels":{"f:a":{},"f:pod-security.kubernetes.io/enforce":{}}}})";
+  for (const auto* manager : {"kubectl-label", "kustomize-controller"})
+    CHECK(without_fields_of_others(body, managed_by(manager, fields)) ==
+          R"({"kind":"Namespace","metadata":{"labels":{"a":"1"},"name":"n"}})");
+  CHECK(without_fields_of_others(body, managed_by("endstate-addons", fields)) == body);
+}
