@@ -14,8 +14,10 @@ namespace {
 using Voter = GuardedFleet::Member;
 
 // The status of a paused Machine is as old as the pause, also for a moment after that has ended.
+bool has_old_status(const v1alpha1::Machine& m) { return reconcile::is_true(m.status.conditions, v1alpha1::condition::paused); }
+
 bool is_healthy_voter(const v1alpha1::Machine& m) {
-  if (reconcile::is_true(m.status.conditions, v1alpha1::condition::paused)) return false;
+  if (has_old_status(m)) return false;
   const auto causes = verdict_of(m).causes;
   return reconcile::is_true(m.status.conditions, v1alpha1::kubeadm::member_healthy) && !causes.has(MachineCause::unreachable) &&
          !causes.has(MachineCause::out_of_sight) && !causes.has(MachineCause::finishes_late);
@@ -23,6 +25,7 @@ bool is_healthy_voter(const v1alpha1::Machine& m) {
 
 // A silent agent alone proves nothing, and neither does a silent kubelet: etcd runs without both.
 bool is_broken_voter(const v1alpha1::Machine& m) {
+  if (has_old_status(m)) return false;
   const auto causes = verdict_of(m).causes;
   return reconcile::is_false(m.status.conditions, v1alpha1::kubeadm::member_healthy) ||
          (causes.has(MachineCause::unreachable) && causes.has(MachineCause::agent_silent));
@@ -67,7 +70,8 @@ std::string quorum_problem(const Account& account, const Voter& subject, std::st
   }
   if (is_broken) return {};
   for (const auto* v : others)
-    if (!is_healthy_voter(*v->machine)) return named(v) + " isn't known to be healthy: repair or delete it first";
+    if (!is_healthy_voter(*v->machine))
+      return named(v) + " isn't known to be healthy: " + (has_old_status(*v->machine) ? "end its pause" : "repair or delete it") + " first";
   for (const auto* v : others)
     if (is_installing(*v->machine)) return named(v) + " is still installing packages, and only one may be changed at a time";
   for (const auto* v : others)

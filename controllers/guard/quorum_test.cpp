@@ -153,3 +153,12 @@ TEST_CASE("whatever is asked for at once, no operation takes etcd's quorum", "[g
   }
   CHECK(begun > 1000);
 }
+
+TEST_CASE("a paused member counts neither as healthy nor as broken", "[guard]") {
+  Members w(3);
+  Members::dies(w.at(1));
+  Members::dies(w.at(2));
+  Members::says(w.at(2), "Paused", ConditionStatus::true_);
+  CHECK(w.one(w.ask(w.at(2), op::machine_repair)) == at_risk);
+  CHECK(w.one(w.ask(w.at(1), op::machine_repair)) == "granted");
+}
