@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include <atomic>
+#include <csignal>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -86,6 +87,7 @@ class LoopbackServer {
         getsockname(listener_, reinterpret_cast<sockaddr*>(&address), &size) != 0)
       throw std::runtime_error("listen");
     port_ = ntohs(address.sin_port);
+    std::signal(SIGPIPE, SIG_IGN);  // OpenSSL writes to clients that have gone
     acceptor_ = std::thread([this] { accept_all(); });
   }
   LoopbackServer(const LoopbackServer&) = delete;
