@@ -68,13 +68,15 @@ stuck_bytes() { ss -Htn "sport = :$relay_port" | awk '{ sum += $2 } END { print 
 # the leader is stopped, too, and the change is undone. So its writes reach the API server when the other operator is the leader, and nobody
 # wants these machines any more. Without the fence they would be created: the other operator has not created them, so their names are free.
 freeze_with_writes() {
-  local deadline=$((SECONDS + 60)) replicas=100 more=$((SECONDS + 10))
+  local deadline=$((SECONDS + 60)) replicas=100 created
   relay_signal fence STOP
   kubectl scale machineset wave --replicas "$replicas"
-  until sleep 0.2 && (($(stuck_bytes) > 5000)); do
+  # Only creations are sure to reach the fence: a write to a machine that has changed or is gone is refused before that.
+  until sleep 0.2 && created=$(kubectl get machines -l pool=wave -o name | wc -l) &&
+    ((created > 0 && created <= replicas - 20 && $(stuck_bytes) > 5000)); do
     ((SECONDS < deadline)) || return 1
-    if ((SECONDS >= more)); then # on a busy machine a moment can be so long that all writes get through
-      replicas=$((replicas + 100)) more=$((SECONDS + 10))
+    if ((created > replicas - 20)); then # on a busy machine a moment can be so long that all writes get through
+      replicas=$((replicas + 100))
       kubectl scale machineset wave --replicas "$replicas"
     fi
     relay_signal fence CONT
