@@ -139,6 +139,7 @@ struct MachineInput {
   Ref<api::Host> former_host;  // if no Host is claimed: the one that status.hostRef or the assignment names; null if that is gone, too
   Ref<api::Host> candidate;    // the Host to claim next (host_pool.hpp, or spec.hostName), or null
   std::string no_candidate;    // why there is no candidate
+  Text lost_member{};          // for a member without a host: the Node of a former one that keeps_vote()
   Ref<api::Host> namesake;     // without a candidate: a Host that names this Machine by another uid, as after a restored backup
   // The assignment that is named by the Host's uid, whichever machine it is for. Without a Host it is found by the machine's uid.
   Ref<api::HostAssignment> assignment;

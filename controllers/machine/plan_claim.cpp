@@ -3,7 +3,9 @@
 // them gets a 409, sees that the Host is taken, and chooses again.
 #include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
+#include "controllers/common/indexes.hpp"
 #include "controllers/machine/pass.hpp"
 
 namespace endstate::machine {
@@ -72,6 +74,16 @@ bool waits_for_host(Pass& p) {
   return true;
 }
 
+// Or etcd would have four members, one of them dead, and lose its quorum at the next restart of another.
+bool waits_for_lost_member(Pass& p) {
+  if (p.in.lost_member.empty()) return false;
+  const auto message = "the Node " + p.in.lost_member.str() + " of a member that was given up must go first, when the budgets permit that";
+  p.condition(api::condition::host_claimed, ConditionStatus::unknown, reason::quorum_at_risk, message);
+  p.block("Node", p.in.lost_member, reason::quorum_at_risk, message);
+  p.again(reopen_wait);
+  return true;
+}
+
 // The claim is a lock, and would keep other machines from being created for as long as this one waits. The next attempt asks anew.
 void give_grant_back(Pass& p, std::string_view message) {
   const auto& last = p.machine.status.last_operation;
@@ -116,7 +128,7 @@ void plan_claim(Pass& p) {
     if (!withheld) p.ask(std::move(request));
     return p.condition(api::condition::host_claimed, ConditionStatus::unknown, reason::progressing, "waiting for a permit to claim one");
   }
-  if (waits_for_host(p) || name_is_taken(p)) return;
+  if (waits_for_host(p) || name_is_taken(p) || waits_for_lost_member(p)) return;
   p.condition(api::condition::host_claimed, ConditionStatus::unknown, reason::progressing,
               "claiming Host " + p.in.candidate->metadata.name.str());
   const std::string grant = request.id();

@@ -27,6 +27,10 @@ bool was_given_back(const MachineRemains& r) {
   return r.assignment->spec.state == api::AssignmentState::orphaned || is_kept;
 }
 
+bool has_own_node(const MachineRemains& r) {
+  return r.node && r.node->metadata.annotations.get(api::annotation::machine_uid) == r.assignment->spec.machine_uid.view();
+}
+
 // Returns whether another Machine has had a later assignment for this host. That is known even if the host is down.
 bool was_succeeded(const MachineRemains& r) {
   if (!r.successor || !belongs_to(*r.host, *r.successor) || !(r.successor->spec.cluster_name == r.cluster.name)) return false;
@@ -122,6 +126,11 @@ bool is_long_gone(const MachineRemains& r) {
   return is_ignored(a) ? !(a.status.kept->machine_uid == a.spec.machine_uid) : was_succeeded(r);
 }
 
+bool keeps_vote(const MachineRemains& r) {
+  return was_given_up(r) && !is_long_gone(r) && !was_given_back(r) && has_own_node(r) &&
+         find_condition(r.assignment->status.conditions, api::kubeadm::member_healthy);
+}
+
 reconcile::Plan plan_remains(const std::vector<MachineRemains>& remains, WallTime now) {
   reconcile::Plan out;
   for (const MachineRemains& r : remains) {
@@ -137,19 +146,19 @@ reconcile::Plan plan_remains(const std::vector<MachineRemains>& remains, WallTim
                                           .subject = {r.cluster.name_space, r.assignment->spec.node_name},
                                           .subject_uid = r.assignment->spec.machine_uid,
                                           .lasts = std::chrono::seconds(60)};
-    if (given_up) {
-      out.actions.push_back(release_remains(r));
-      continue;
-    }
     const auto remove = [&](const reconcile::Kind& kind, const reconcile::ObjectMeta& meta) {
-      Action a = write::remove(kind, meta, "left behind by a machine that is gone, wiped now");
+      Action a = write::remove(kind, meta, "left behind by a machine that is gone");
       a.cluster = r.connection;
       a.guarded = true;
       out.actions.push_back(std::move(a));
     };
-    if (r.node && !was_given_back(r) &&
-        r.node->metadata.annotations.get(api::annotation::machine_uid) == r.assignment->spec.machine_uid.view())
-      remove(kind_of<Node>, r.node->metadata);
+    if (given_up) {
+      if (keeps_vote(r)) remove(kind_of<Node>, r.node->metadata);  // only a forced deletion gives a member up
+      out.actions.push_back(release_remains(r));
+      out.actions.back().stage = 1;
+      continue;
+    }
+    if (has_own_node(r) && !was_given_back(r)) remove(kind_of<Node>, r.node->metadata);
     remove(kind_of<api::HostAssignment>, r.assignment->metadata);
     if (!frees_host(r)) continue;
     Action a = host_phase(*r.host, api::HostPhase::ready,

@@ -17,6 +17,10 @@ std::string local_volume_in(const reconcile::Fact& listing, const reconcile::Obj
 bool is_worth_asking_again(const reconcile::Fact& listing);  // it has failed, and not for lack of a right
 reconcile::Action mark_local_volumes(const api::Host& host, const std::string& found, WallTime now);
 
+// Returns whether it is a member of a control plane that was given up, and whose Node is still there. A member that joins takes a lost one
+// out of etcd only if that Node is gone.
+bool keeps_vote(const MachineRemains& r);
+
 // Returns whether a restore has brought the assignment back, and the host has been wiped of that machine since.
 bool is_long_gone(const MachineRemains& r);
 

@@ -15,6 +15,7 @@
 #include "controllers/common/twins.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/refusals.hpp"
+#include "controllers/machine/remains.hpp"
 #include "controllers/model/consent.hpp"
 #include "controllers/model/local_volumes.hpp"
 #include "controllers/model/members.hpp"
@@ -327,6 +328,17 @@ bool read_remains(const Snapshot& s, const Key& key, const api::Cluster& cluster
   return true;
 }
 
+void read_lost_member(const Snapshot& s, MachineInput& in) {
+  if (!is_member(*in.machine, in.cluster.get())) return;
+  const auto& name_space = in.machine->metadata.name_space;
+  std::vector<MachineRemains> left;
+  for (const auto& host : s.view.list<api::Host>("", name_space))
+    if (const auto a = is_marked(*host) ? s.view.get<api::HostAssignment>(in.connection, {}, api::identity_of(host->metadata)) : nullptr;
+        a && !has_machine(s, name_space, *a))
+      read_remains(s, {name_space, key_of(a->metadata.annotations.get(api::annotation::machine)).name}, *in.cluster, {}, left);
+  if (const auto lost = std::ranges::find_if(left, keeps_vote); lost != left.end()) in.lost_member = lost->node->metadata.name;
+}
+
 }  // namespace
 
 // ---- observe ----
@@ -625,6 +637,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   if (!in.host && !in.machine->metadata.deleting() && in.cluster && in.sight.seen && (!waits || in.former_host)) {
     choose_host(s, in);
     look_for_namesake(s, in);
+    read_lost_member(s, in);
   }
   if (!in.node && in.candidate) in.node = s.view.get<Node>(in.connection, {}, node_name_of(*in.candidate));  // an older Node
   if (waits)
