@@ -14,5 +14,6 @@ inline std::string agent_lease_name(std::string_view host_uid) { return std::str
 inline constexpr std::string_view free_lease_prefix = "free-";
 inline std::string free_lease_name(std::string_view host_uid) { return std::string(free_lease_prefix).append(host_uid); }
 inline constexpr std::chrono::seconds free_lease_period{60}, free_lease_lasts = 3 * free_lease_period;
+inline constexpr std::chrono::seconds claimed_lease_lasts = 2 * free_lease_period;  // a Machine waits for this host
 
 }  // namespace endstate::v1alpha1

@@ -5,6 +5,7 @@
 // only.
 #pragma once
 #include "apis/v1alpha1/cluster_info.hpp"
+#include "apis/v1alpha1/host_health.hpp"
 #include "apis/v1alpha1/packages.hpp"
 
 namespace endstate::v1alpha1 {
@@ -776,13 +777,14 @@ struct BmcStatus {
   std::optional<bool> network_boot{};
   WallTime on_due_time{};
   std::optional<BmcCheck> check{};
+  Text health{};
   friend bool operator==(const BmcStatus&, const BmcStatus&) = default;
 };
 consteval auto describe(const BmcStatus*) {
   using S = BmcStatus;
   return object(
-      "BmcStatus is what endstate knows from the BMC of a Host. The BMC is asked when its settings have changed, and while "
-      "the Host's Machine is unhealthy.",
+      "BmcStatus is what endstate knows from the BMC of a Host. The BMC is asked when its settings have changed, twice a day, "
+      "and while the Host's Machine is unhealthy.",
       field<&S::power>("power", "power is the power state that the BMC reported last: Unknown, On, Off or Changing.", {.required = true}),
       field<&S::operation_id>("operationID",
                               "operationID is the ID of the Machine's operation that the BMC carries out or carried out "
@@ -815,6 +817,10 @@ consteval auto describe(const BmcStatus*) {
       field<&S::on_due_time>("onDueTime",
                              "onDueTime is the time since which endstate may have switched the Host off, and has to switch it on again. It "
                              "stays when the operation ends, until the power is read as On."),
+      field<&S::health>("health",
+                        "health is Warning or Critical if the BMC's summary of the server says so. It is only shown, because vendors "
+                        "differ in what they count.",
+                        text(16)),
       field<&S::check>("check", "check is the result of the check of spec.bmc. It is not set before the first check."));
 }
 
@@ -853,6 +859,9 @@ struct HostStatus {
   Boxed<BmcStatus> bmc;
   Labels capacity;
   std::vector<Condition> conditions;
+  Boxed<Parts> parts{};
+  std::optional<std::int64_t> crashes{};
+  std::vector<HostEvent> history{};
   friend bool operator==(const HostStatus&, const HostStatus&) = default;
 };
 consteval auto describe(const HostStatus*) {
@@ -876,10 +885,15 @@ consteval auto describe(const HostStatus*) {
                           "capacity holds the resources of the Host as quantities, for example cpu and memory. endstate.dev/free-disk is "
                           "the number of bytes that are free where packages are stored.",
                           capacity_rules),
+      field<&S::parts>("parts", "parts lists the hardware that the Host should have. If it has less, the condition PartLost says so."),
+      field<&S::crashes>("crashes", "crashes is the agent's count of boots without a shutdown, as far as history has them.", counter),
+      field<&S::history>("history", "history lists the last 32 crashes, hardware faults and repairs of the Host, the newest last.",
+                         {.max_items = max_host_events, .atomic = true}),
       field<&S::conditions>("conditions",
-                            "conditions lists the conditions of the Host: Enrolled, TokenOpen, Joined, AgentAlive, Wiped, Orphaned and "
-                            "Quarantined. Each of them is set only if it applies. No Machine claims a Host while Quarantined is True, or "
-                            "AgentAlive is Unknown.",
+                            "conditions lists the conditions of the Host: Enrolled, TokenOpen, Joined, AgentAlive, Wiped, Orphaned, "
+                            "Quarantined, HardwareFailed, HardwareDegraded, PartLost and RepeatedFailures. Each of them is set only if it "
+                            "applies. No Machine claims a Host while Quarantined, HardwareFailed or PartLost is True, or AgentAlive is "
+                            "Unknown.",
                             condition_list));
 }
 

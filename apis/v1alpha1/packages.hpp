@@ -159,10 +159,19 @@ inline std::chrono::seconds timeout(const Probe& p) { return p.timeout.value_or(
 inline std::chrono::seconds period(const Probe& p) { return p.period.value_or(std::chrono::seconds(5)); }
 inline std::int64_t failure_threshold(const Probe& p) { return p.failure_threshold.value_or(12); }
 
-enum class HookPoint : std::uint8_t { pre_install, post_install, pre_update, post_update, pre_uninstall, post_uninstall, pre_start };
+enum class HookPoint : std::uint8_t {
+  pre_install,
+  post_install,
+  pre_update,
+  post_update,
+  pre_uninstall,
+  post_uninstall,
+  pre_start,
+  validate
+};
 consteval auto describe(const HookPoint*) {
   return names("HookPoint says when a hook runs. PreStart means each time before the agent starts or restarts the service.", "PreInstall",
-               "PostInstall", "PreUpdate", "PostUpdate", "PreUninstall", "PostUninstall", "PreStart");
+               "PostInstall", "PreUpdate", "PostUpdate", "PreUninstall", "PostUninstall", "PreStart", "Validate");
 }
 enum class HookFailure : std::uint8_t { fail, ignore };
 consteval auto describe(const HookFailure*) {
@@ -183,9 +192,11 @@ consteval auto describe(const Hook*) {
       "Hook describes a command that the agent runs at a certain point, e.g. before an update. Hooks of the same point run one after "
       "another, by priority and then in the order of the list.",
       field<&Hook::name>("name", "name is the name of the hook. It identifies the hook in messages.", slot_name),
-      field<&Hook::point>("point",
-                          "point says when the hook runs. PreStart means each time before the agent starts or restarts the service.",
-                          {.required = true}),
+      field<&Hook::point>(
+          "point",
+          "point says when the hook runs. PreStart means each time before the agent starts or restarts the service. Validate "
+          "means before a new or repaired host takes pods, which it doesn't until the hook has succeeded.",
+          {.required = true}),
       field<&Hook::command>(
           "command", "command lists the command and its arguments. It runs without a shell. The hook succeeds if the exit code is 0.",
           {.required = true, .max_length = 4096, .min_items = 1, .max_items = 32, .atomic = true}),

@@ -251,7 +251,7 @@ struct RepairPolicy {
 };
 consteval auto describe(const RepairPolicy*) {
   using T = RepairPolicy;
-  return object("RepairPolicy says how unhealthy Machines are repaired. Without one they are only reported.",
+  return object("RepairPolicy says how unhealthy Machines are repaired. Without one, a person is called.",
                 field<&T::metadata>("metadata", "metadata is the standard object metadata."),
                 field<&T::spec>("spec", "spec says which Machines are repaired and how.", {.required = true}),
                 field<&T::status>("status", "status is the observed state of the RepairPolicy. It is written by endstate."));

@@ -60,15 +60,17 @@ std::optional<reconcile::MonoTime> CheckQueue::take_turn(const reconcile::Key& k
   const bool is_idle = s.host->spec.bmc && !s.host->metadata.deleting() && !is_power_wanted(s);
   auto digest = is_idle ? digest_of_settings(s) : std::string();
   const bool is_same = stored && stored->digest == digest;
-  if (!is_idle || (is_same && (stored->reason == check_passed || s.ranges.empty()))) {
+  if (!is_idle || (is_same && s.ranges.empty())) {
     forget(key);
     return std::nullopt;
   }
   const auto now = s.now.mono;
   const auto failing = is_same ? std::chrono::floor<seconds>(s.now.wall - stored->time) : seconds(0);
-  const auto pause = std::clamp(failing / 4, first_repeat, last_repeat);
+  const bool has_passed = is_same && stored->reason == check_passed;
+  const auto pause = has_passed ? seconds(health_repeat) : std::clamp(failing / 4, first_repeat, last_repeat);
   auto& turn = waiting_[key];
-  if (turn.digest != digest) turn = {.digest = std::move(digest), .at = now + (is_same ? pause : check_settles)};
+  if (turn.digest != digest || turn.has_passed != has_passed)
+    turn = {.digest = std::move(digest), .at = now + (is_same ? pause : check_settles), .has_passed = has_passed};
   if (now >= turn.at && !turn.is_given) {
     auto& last = last_[is_same ? 2 : stored ? 1 : 0];
     turn.at = last = std::max(now, last + (is_same ? between_repeats : between_checks));

@@ -14,6 +14,7 @@ inline constexpr std::string_view check_passed = "Ready";  // BmcCheck::reason
 inline constexpr std::chrono::milliseconds between_checks{200}, between_repeats{1'000};
 // Secrets aren't watched, so a check that has failed is repeated: after a quarter of the time for which it has failed, within these limits.
 inline constexpr std::chrono::seconds first_repeat{30}, last_repeat{3'600};
+inline constexpr std::chrono::hours health_repeat{12};  // of a check that has passed, for the BMC's summary of the server's health
 
 // Returns the reader for a check that is due. It asks for everything once.
 BmcReader reader_for_check(const BmcSnapshot& s);
@@ -33,6 +34,7 @@ class CheckQueue {
     std::string digest;
     reconcile::MonoTime at{};
     bool is_given = false;  // false: `at` is when it joins its line
+    bool has_passed = false;
   };
   std::map<reconcile::Key, Turn> waiting_;
   std::array<reconcile::MonoTime, 3> last_{};  // the last turn of each line

@@ -1,6 +1,7 @@
 #include "controllers/bmc/plan.hpp"
 
 #include "apis/v1alpha1/names.hpp"
+#include "apis/v1alpha1/reasons/hardware.hpp"
 #include "controllers/bmc/check.hpp"
 #include "controllers/bmc/pass.hpp"
 #include "controllers/common/machine_state.hpp"
@@ -21,6 +22,13 @@ bool is_paused_now(const BmcSnapshot& s) {
 
 // The reason and message of a failed operation stay until the next one.
 void record_check(PowerPass& p, const reconcile::Result<System>& system) {
+  if (system) p.bmc.health = system->health;
+  if (!p.bmc.health.empty() && p.bmc.health != p.known.health)
+    p.out.events.push_back({.warning = true,
+                            .reason = api::reason::bmc_warns,
+                            .action = "CheckBMC",
+                            .note = "its BMC says that the health of the server is " + p.bmc.health.str(),
+                            .regarding = {}});
   const auto& check = p.bmc.check.emplace(check_of(p.s, system));
   const bool is_good = check.reason == check_passed;
   if (!is_good && (!p.known.check || !(p.known.check->reason == check.reason)))
@@ -74,6 +82,7 @@ reconcile::Plan plan(const BmcSnapshot& s) {
     run_check(p);
   } else if (has_outdated_check(p.host)) {
     p.bmc.check.reset();
+    p.bmc.health = {};
     if (p.bmc.result != api::BmcResult::failed) p.explain({}, {});
   }
   if (p.bmc == p.known) {

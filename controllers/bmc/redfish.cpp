@@ -203,6 +203,8 @@ Result<System> read_system(const Fact& system) {
   out.serial_number = text_at(object, "SerialNumber");
   if (lower(text_at(object, "Manufacturer")).starts_with("dell")) out.service_tag = text_at(object, "SKU");  // elsewhere it is a model
   out.power = power_of(text_at(object, "PowerState"));
+  for (const char* key : {"Health", "HealthRollup"})
+    if (const auto health = text_at(object_at(object, "Status"), key); health == "Warning" || health == "Critical") out.health = health;
   const json action = object_at(object_at(object, "Actions"), "#ComputerSystem.Reset");
   out.reset_path = text_at(action, "target");
   if (!out.reset_path.empty() && !is_own_path(out.reset_path)) return fail(foreign(out.reset_path));

@@ -36,6 +36,7 @@ struct System {
   std::vector<std::string> reset_types;  // that the BMC allows; empty: it doesn't say
   BootOverride boot;
   std::string settings_path;  // of the Settings object (DSP0266, "Settings resource"); empty: it has none
+  std::string health{};       // Warning or Critical; empty: OK, or it doesn't say
 };
 
 inline constexpr std::string_view force_off = "ForceOff", power_on = "On";  // ResetType

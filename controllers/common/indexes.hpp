@@ -8,6 +8,7 @@
 #include "apis/v1alpha1/enrolment.hpp"
 #include "apis/v1alpha1/machine.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
+#include "apis/v1alpha1/reasons/hardware.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "reconcile/cache/view.hpp"
 #include "reconcile/kube/core.hpp"
@@ -107,10 +108,20 @@ inline bool is_quarantined(const v1alpha1::Host& h) { return reconcile::is_true(
 inline bool is_silent(const v1alpha1::Host& h) {
   return reconcile::find_condition(h.status.conditions, v1alpha1::condition::agent_alive) != nullptr;
 }
+// Returns the condition by which the host is unfit for a new Machine, or null.
+inline const v1alpha1::Condition* broken_hardware(const v1alpha1::Host& h) {
+  const auto* failed = reconcile::find_condition(h.status.conditions, v1alpha1::reason::hardware_failed);
+  return failed ? failed : reconcile::find_condition(h.status.conditions, v1alpha1::reason::part_lost);
+}
+// Such a host is claimed only if no other is free.
+inline bool is_doubtful(const v1alpha1::Host& h) {
+  return reconcile::is_true(h.status.conditions, v1alpha1::reason::hardware_degraded) ||
+         reconcile::is_true(h.status.conditions, v1alpha1::reason::repeated_failures);
+}
 // Returns whether a Host can be claimed by its own state. The machine loop must also check that there is no old HostAssignment.
 inline bool claimable(const v1alpha1::Host& h) {
   return !h.spec.consumer_ref && !is_in_maintenance(h) && !h.metadata.deleting() && h.status.phase == v1alpha1::HostPhase::ready &&
-         has_agent(h) && !is_quarantined(h) && !is_silent(h);
+         has_agent(h) && !is_quarantined(h) && !is_silent(h) && !broken_hardware(h);
 }
 // Value: the namespace of a claimable host.
 inline constexpr reconcile::Index hosts_free = reconcile::index<v1alpha1::Host>("free", [](const v1alpha1::Host& h, auto& emit) {

@@ -21,7 +21,7 @@ reconcile::Plan plan_silence(const SilenceSnapshot& s) {
       s.lease ? "its agent was last heard at " + reconcile::format_rfc3339(s.lease->spec.renew_time.time) + ", so no Machine claims it"
               : "";
   const auto* shown = reconcile::find_condition(conditions, api::condition::agent_alive);
-  const auto left = api::free_lease_lasts - s.silence;
+  const auto left = (s.host->spec.consumer_ref ? api::claimed_lease_lasts : api::free_lease_lasts) - s.silence;
   if (s.lease && !has_joined && (left <= left.zero() || (shown != nullptr && shown->message == message))) {
     reconcile::set_condition(conditions,
                              {.type = api::condition::agent_alive,

@@ -273,6 +273,8 @@ bool has_kubeadm(const Pass& p) {
 
 bool is_adopted(const Pass& p) { return p.in.node && adopted_node(p.machine, p.in.host.get()) == p.in.node->metadata.uid.view(); }
 
+bool is_for_adoption(const Pass& p) { return p.machine.metadata.annotations.has(api::annotation::adopt_node) || is_adopted(p); }
+
 bool has_opened_node(const Pass& p) {
   return p.node_is == NodeIs::ours &&
          p.in.node->metadata.annotations.get(api::annotation::machine_uid) == api::identity_of(p.machine.metadata).view();

@@ -9,6 +9,7 @@
 #include "apis/v1alpha1/prefetch.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/hardware.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_permit.hpp"
@@ -145,6 +146,7 @@ void Pass::assign(std::uint8_t stage, std::string_view grant, std::optional<std:
   if (assignment) a = *assignment;
   if ((!assignment || outdated) && in.cluster_info) a.spec.cluster_info = *in.cluster_info;  // otherwise plan_info.cpp changes it
   if (outdated) a.spec.requests.clear();
+  if (!assignment && !in_service && !is_for_adoption(*this)) a.metadata.annotations.set(api::validation::annotation, "as a new host");
   std::erase_if(a.spec.requests.edit(), [&](const auto& r) { return r.id == a.spec.grant_id; });  // the reboot for the former packages
   a.spec.state = api::AssignmentState::active;
   a.spec.node_name = node_name_of(host);

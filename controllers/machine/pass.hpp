@@ -149,13 +149,19 @@ bool same_signs(const std::vector<api::MachineSign>& a, const std::vector<api::M
 const api::MachinePackageVersion* kubeadm_settings_of(const MachineInput& in);  // null: it has none
 bool has_kubeadm(const Pass& p);                                                // facts.cpp: kubeadm has made its node
 bool is_adopted(const Pass& p);                                                 // its Node was there before it
+bool is_for_adoption(const Pass& p);                                            // the same, or an annotation names such a Node
 
 // facts.cpp: returns HostAssignment.spec.values for the desired packages. Fails if the Cluster doesn't say a value that they use.
 Result<reconcile::Labels> package_values(const MachineInput& in);
 
+// validation.cpp
+std::optional<Gate> validation_gate(const Pass& p);  // nullopt: no check is due
+void ask_for_validation(Pass& p);                    // when a Repair has ended
+
 // plan_claim.cpp
 void plan_claim(Pass& p);
-void plan_assign(Pass& p);  // for a host that has no assignment of this machine
+void plan_assign(Pass& p);        // for a host that has no assignment of this machine
+bool leave_silent_host(Pass& p);  // returns whether the machine gives its claim up, because no agent has seen it
 
 // plan_update.cpp
 bool plan_update(Pass& p);  // returns whether an update is in progress or begins

@@ -154,6 +154,7 @@ void act(Pass& p) {
     return inform_idle(p);
   }
   if (!p.in.host) return plan_claim(p);
+  if (leave_silent_host(p)) return;
   if (!p.assignment) return plan_assign(p);
   if (p.outdated && can_restore(p)) return restore_assignment(p);
   work(p);
@@ -192,6 +193,7 @@ reconcile::Plan plan_active(const MachineInput& in) {
   act(p);
   number_patches(p);
   keep_identity(p);
+  ask_for_validation(p);
   keep_node_spec(p);
   end_quarantine(p);
   remove_restored_node(p);

@@ -137,6 +137,34 @@ void plan_claim(Pass& p) {
   p.assign(1, grant);
 }
 
+// A silent Host hasn't joined its cluster (controllers/host/silence.hpp), so nothing was installed there. Each step takes a pass: the
+// assignment goes, then the status forgets the Host, and only then is that freed. In another order the machine would have lost its host.
+bool leave_silent_host(Pass& p) {
+  const auto& host = *p.in.host;
+  const bool was_seen = p.in.assignment && (!p.assignment || p.assignment->status.agent || p.assignment->status.observed_generation);
+  if (!is_silent(host) || p.in_service || was_seen || p.in.agent_silence || p.in.repair || p.in.node) return false;
+  if (!p.machine.spec.host_name.empty() || is_for_adoption(p)) return false;
+  const auto message = "the agent of Host " + host.metadata.name.str() + " is silent, so the machine takes another";
+  p.status.phase = api::MachinePhase::pending;
+  if (p.assignment) {
+    if (!p.ask(p.creation_request())) return true;
+    p.remove(kind_of<api::HostAssignment>, p.in.connection, p.assignment->metadata, 0, message);
+    p.out.actions.back().guarded = true;
+    return true;
+  }
+  give_grant_back(p, message);
+  p.status.host_ref.reset();
+  p.status.assignment_sequence.reset();
+  p.status.failure_domain = {};
+  p.status.host_address = {};
+  p.condition(api::condition::host_claimed, ConditionStatus::unknown, reason::agent_silent, message);
+  p.write_now = true;
+  if (p.machine.status.host_ref || p.status.last_operation != p.machine.status.last_operation) return true;
+  p.warn(reason::agent_silent, "Claim", message);
+  p.free_host(host, 0);
+  return true;
+}
+
 void plan_assign(Pass& p) {
   if (p.in_service) {
     if (!host_is_taken(p)) restore_assignment(p);

@@ -8,6 +8,7 @@
 #include "apis/v1alpha1/downloads.hpp"
 #include "apis/v1alpha1/prefetch.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/hardware.hpp"
 #include "apis/v1alpha1/reasons/info.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
@@ -28,7 +29,8 @@ constexpr std::array own_types = {api::condition::ready,          api::condition
                                   api::condition::packages_ready, api::condition::node_ready,   api::condition::scheduling_open,
                                   api::condition::drained,        api::condition::cordoned,     api::condition::isolated,
                                   api::condition::agent_alive,    api::condition::wiped,        api::condition::external_conditions,
-                                  api::prefetch::condition,       api::condition::cluster_info, api::condition::replacement_wanted};
+                                  api::prefetch::condition,       api::condition::cluster_info, api::condition::replacement_wanted,
+                                  api::validation::condition};
 
 // Others may report a status that Kubernetes doesn't have. The API server would refuse it in a Machine.
 ConditionStatus valid_status(ConditionStatus status) { return reconcile::is_known(status) ? status : ConditionStatus::unknown; }
@@ -352,6 +354,7 @@ void judge_gates(Pass& p) {
     else
       p.gates.push_back({type, ConditionStatus::unknown, reason::unknown, "nobody has reported this readiness gate yet"});
   }
+  if (auto gate = validation_gate(p)) p.gates.push_back(std::move(*gate));
   for (const Gate& g : reports.all) p.condition(g.type, g.status, g.reason, g.message);
   p.gates_status = ConditionStatus::true_;
   for (std::size_t i = 0; i < p.gates.size(); ++i) {

@@ -2,6 +2,7 @@
 // been False for long enough.
 #include <algorithm>
 
+#include "apis/v1alpha1/reasons/hardware.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/model/verdict.hpp"
@@ -47,9 +48,12 @@ void create(Pass& p) {
   if (is_reboot_due(p) && !(failed_before && is_withheld(p, op.type)) && p.ask(p.creation_request())) ask_for_reboot(p);
   const auto left = p.left(op);
   const bool late = good ? is_late_for_node(p, op) : left <= left.zero();
-  if (!p.packages.failed.empty() || late) {
+  const auto check = std::ranges::find_if(p.gates, [](const Gate& g) { return g.reason == reason::validation_failed; });
+  if (!p.packages.failed.empty() || late || check != p.gates.end()) {
     if (!failed_before && good)
       fail_for_node(p, op);
+    else if (!failed_before && check != p.gates.end())  // that speaks against the host, not against the revision
+      end_operation(p, op, api::OperationResult::lost, check->reason, check->message);
     else if (!failed_before)
       end_operation(p, op, p.silent() && late ? api::OperationResult::lost : api::OperationResult::failed,
                     late ? reason::machine_timed_out : reason::package_failed, p.worst().type.str() + ": " + p.worst().message.str());

@@ -6,6 +6,7 @@
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/default_policy.hpp"
 #include "controllers/model/verdict.hpp"
 
 namespace endstate::repair {
@@ -57,6 +58,14 @@ bool is_failing_gate(const api::Machine& machine, const api::MachineSign& sign) 
   if (type == api::condition::node_ready || type == api::condition::packages_ready || type == api::condition::agent_alive) return true;
   const auto& gates = machine.spec.readiness_gates;
   return std::any_of(gates.begin(), gates.end(), [&](const api::ReadinessGate& gate) { return gate.condition_type == type; });
+}
+
+std::vector<Ref<api::RepairPolicy>> selecting(const api::Machine& machine, std::span<const Ref<api::RepairPolicy>> all) {
+  std::vector<Ref<api::RepairPolicy>> out;
+  for (const auto& policy : all)
+    if (!policy->metadata.deleting() && api::matches(policy->spec.selector, machine.metadata.labels)) out.push_back(policy);
+  if (out.empty()) out.push_back(default_policy());
+  return out;
 }
 
 const api::RepairRule* find_rule(const api::RepairPolicy& policy, std::string_view name) {
@@ -119,19 +128,15 @@ std::vector<const api::MachineSign*> faults_of(const api::Machine& machine, std:
   if (machine.status.signs.empty()) return out;  // nearly all Machines
   for (const auto& sign : machine.status.signs)
     if (is_failing_gate(machine, sign)) out.push_back(&sign);
-  for (const auto& policy : policies) {
-    if (policy->metadata.deleting() || !api::matches(policy->spec.selector, machine.metadata.labels)) continue;
+  for (const auto& policy : selecting(machine, policies))
     for (const auto& rule : policy->spec.rules) add_signs_of(rule, machine, out);
-  }
   std::sort(out.begin(), out.end());  // several rules may name the same sign
   out.erase(std::unique(out.begin(), out.end()), out.end());
   return out;
 }
 
 std::vector<Ref<api::RepairPolicy>> policies_for(const api::Machine& machine, const std::vector<Ref<api::RepairPolicy>>& all) {
-  std::vector<Ref<api::RepairPolicy>> out;
-  for (const auto& policy : all)
-    if (!policy->metadata.deleting() && api::matches(policy->spec.selector, machine.metadata.labels)) out.push_back(policy);
+  auto out = selecting(machine, all);
   std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) {
     const auto x = api::priority(a->spec), y = api::priority(b->spec);
     if (x != y) return x > y;

@@ -44,7 +44,8 @@ inline bool is_acting(const api::RepairPolicy& policy) { return api::mode(policy
 bool is_catch_all(const api::RepairRule& rule);
 
 // Returns the policies that select the Machine: those with the highest priority first, then those in the mode Act, then the oldest, then by
-// name. So a policy that acts on a few Machines isn't hidden by one that observes all of them.
+// name. So a policy that acts on a few Machines isn't hidden by one that observes all of them. If there is none, it returns the default
+// one.
 std::vector<Ref<api::RepairPolicy>> policies_for(const api::Machine& machine, const std::vector<Ref<api::RepairPolicy>>& all);
 
 struct Match {

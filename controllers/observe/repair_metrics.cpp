@@ -30,7 +30,7 @@ struct RepairFamilies {
                     {"namespace", "cluster", "reason"}};
   Family unacknowledged{"repairs_unacknowledged", "Repairs that need a person and that nobody has acknowledged.", {"namespace", "cluster"}};
   Family ill{"machines_with_signs", "Machines that something is wrong with.", {"namespace", "cluster"}};
-  Family broken{"machines_with_hardware_faults", "Machines whose hardware has failed or is degraded.", {"namespace", "cluster", "sign"}};
+  Family broken{"machines_with_hardware_faults", "Machines with a symptom of their hardware.", {"namespace", "cluster", "sign"}};
   Family full{"control_plane_disks_almost_full",
               "Machines that hold the data of control planes, and whose disks are almost full.",
               {"namespace", "cluster"}};
@@ -85,11 +85,10 @@ void count_repairs(const Records& in, RepairFamilies& out) {
 void count_ill(const Records& in, RepairFamilies& out) {
   Tally<2> ill;
   Tally<3> suspected, broken;
-  constexpr std::array<std::string_view, 2> of_hardware{"HardwareFailed", "HardwareDegraded"};
   for (const auto& c : in.clusters) {
     const std::string_view ns = c->metadata.name_space, cluster = c->metadata.name;
     ill[{ns, cluster}] = 0;
-    for (const auto type : of_hardware) broken[{ns, cluster, type}] = 0;
+    for (const auto type : api::hardware_conditions) broken[{ns, cluster, type}] = 0;
     for (const auto scope : all_names<api::SuspectScope>) suspected[{ns, cluster, scope}] = 0;
     for (const auto& s : c->status.suspects) suspected[{ns, cluster, name_of(s.scope)}] += static_cast<double>(s.machines);
   }
@@ -97,7 +96,7 @@ void count_ill(const Records& in, RepairFamilies& out) {
     const std::string_view ns = m->metadata.name_space, cluster = m->spec.cluster_name;
     if (!m->status.signs.empty()) ++ill[{ns, cluster}];
     for (const auto& sign : m->status.signs)
-      if (std::ranges::contains(of_hardware, sign.type.view())) ++broken[{ns, cluster, sign.type}];
+      if (std::ranges::contains(api::hardware_conditions, sign.type.view())) ++broken[{ns, cluster, sign.type}];
   }
   add(out.ill, ill);
   add(out.broken, broken);

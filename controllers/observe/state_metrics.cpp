@@ -160,7 +160,7 @@ std::string_view state_of(const api::Host& h) {
   if (h.spec.consumer_ref) return "claimed";
   if (is_in_maintenance(h)) return "maintenance";
   if (is_quarantined(h)) return "quarantined";
-  return is_silent(h) ? "silent" : "free";
+  return is_silent(h) ? "silent" : broken_hardware(h) ? "broken" : "free";
 }
 
 Family count_hosts(const Records& in) {

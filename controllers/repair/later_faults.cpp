@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/reasons/repair.hpp"
+#include "controllers/model/default_policy.hpp"
 #include "controllers/repair/workflow.hpp"
 #include "reconcile/plan/plan.hpp"
 
@@ -30,7 +31,7 @@ bool goes_first(const Match& found, const api::Repair& repair, const std::vector
       }
       is_earlier = is_earlier || &rule == found.rule;
     }
-  return false;
+  return repair.spec.policy_ref && repair.spec.policy_ref->name == default_policy()->metadata.name;  // a user's policy has come
 }
 
 void add_untold(const api::Repair& repair, WallTime called, const Match& found, std::vector<api::MachineSign>& out) {

@@ -92,7 +92,7 @@ TEST_CASE("one ill machine: its Repair is created, ordered, and ends", "[repair]
 TEST_CASE("without a policy that acts nothing is ordered", "[repair]") {
   Scene scene;
   scene.break_machine(0);
-  SECTION("no policy: no Repair") {
+  SECTION("no policy: no Repair at first") {
     scene.policies.clear();
     scene.run(60s);
     CHECK(scene.repairs.empty());

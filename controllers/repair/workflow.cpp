@@ -7,6 +7,7 @@
 
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/guard.hpp"
+#include "apis/v1alpha1/reasons/hardware.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
@@ -271,10 +272,27 @@ bool is_left_off(const Case& c, const api::RepairStatus& status) {
   return c.host && is_fenced(*c.host) && c.host->status.bmc->off_again_time >= status.start_time;
 }
 
+// What a vendor's ticket needs: the server, and the parts.
+std::string hardware_evidence(const Case& c) {
+  std::string out;
+  for (const auto& sign : c.machine->status.signs)
+    if (std::ranges::contains(api::hardware_conditions, sign.type.view()) || sign.type == api::validation::condition)
+      out.append("; ").append(cut(sign.message, 300));
+  if (out.empty() || !c.host) return out;
+  const auto& hardware = c.host->spec.hardware;
+  std::string server = "; Host " + c.host->metadata.name.str();
+  for (const auto& [label, text] : {std::pair<const char*, Text>{", ", hardware.vendor},
+                                    {", ", hardware.model},
+                                    {", serial number ", hardware.serial_number},
+                                    {", rack ", hardware.rack}})
+    if (!text.empty()) server.append(label).append(text.view());
+  return server + out;
+}
+
 // What a person who is called must know: how the Machine is, and what came of the steps.
 std::string findings(const Case& c, const api::RepairStatus& status) {
   const auto signs = list_signs(c.machine->status.signs), tries = list_tries(status.history);
-  return (signs.empty() ? "" : "; symptoms: " + signs) + (tries.empty() ? "" : "; steps: " + tries);
+  return (signs.empty() ? "" : "; symptoms: " + signs) + hardware_evidence(c) + (tries.empty() ? "" : "; steps: " + tries);
 }
 
 // ---- the progress ----

@@ -170,9 +170,14 @@ story_slips() {
   play_slips "^unslot .* kubelet$|^(scale|unpool) |^delete (Cluster default|$deleted)"
 }
 
+# Stories pull the plugs of servers, which are crashes.
+hardware_findings() {
+  kubectl_admin get hosts -A -o json | jq -r '.items[].status.history[]? | select(.type | test("^(Hardware|PartLost)")) | .message'
+}
 story_records() {
   check "every record that was written is there" patiently 60 has_all_records
   say "$(records_summary)"
+  check "no symptom of the hardware was raised" answers '' hardware_findings
   check "kubectl endstate verify passes" plugin verify prod
 }
 

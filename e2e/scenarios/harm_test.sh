@@ -102,6 +102,15 @@ check "and the rollout ends" rolled_out
 refuses "a Machine isn't told to move" "doesn't move" kubectl_admin patch "$(kubectl_admin get machines -o name | head -n 1)" \
   --type merge -p '{"spec": {"hostName": "elsewhere"}}'
 
+refuses "a server in use isn't removed without a word" "confirm it, or add --yes" plugin hosts remove "$host" </dev/null
+check "nor by a dry run" plugin hosts remove "$host" --dry-run
+check "so it is in no maintenance" answers '' kubectl_admin get host "$host" -o 'jsonpath={.spec.maintenance}{.spec.maintenances}'
+check "its hardware is accepted" plugin hosts accept "$host" --reason "new memory"
+check "which its history shows" says "new memory" plugin describe "host/$host"
+check "it is removed" plugin hosts remove "$host" --yes --timeout 120s
+check "with its Node" answers '' kubectl_admin get "host/$host" "node/$host" --ignore-not-found -o name
+check "and the set takes a spare" within 120 set_has '.readyReplicas == 4'
+
 kubectl_admin apply -f - <<<'{apiVersion: endstate.dev/v1alpha1, kind: ChangeBudget, metadata: {name: deletions}, spec: {
   clusterSelector: {}, limits: [{name: deletions, operations: [MachineDelete], windows: [{durationSeconds: 600, max: 1}]}]}}'
 kubectl_admin wait changebudget deletions --for condition=Ready --timeout 60s

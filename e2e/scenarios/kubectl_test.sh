@@ -290,7 +290,7 @@ repair_of() { # MACHINE PHASE: the name of its Repair in that phase
 }
 has_repair() { [[ -n $(repair_of "$1" "$2") ]]; }
 check "no Repair is open" listed "No Repair is open"
-check "repair start without a policy: refused, exit code 1" gives 1 "no RepairPolicy selects" endstate repair start "$machine"
+check "repair start without a symptom: refused, exit code 1" gives 1 "endstate-default/unreachable" endstate repair start "$machine"
 kubectl_admin apply -f "$work/repairs.yaml" >/dev/null
 check "repair start, dry: what would be done" \
   gives 0 "then: rule kernel of RepairPolicy mend: RestartService" endstate repair start "$machine" --dry-run=client

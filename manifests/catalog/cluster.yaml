@@ -37,35 +37,12 @@ spec:
   rollout:
     maxUnavailable: 20%
 ---
+# Its mode and its rules are those of controllers/model/default_policy.cpp.
 apiVersion: endstate.dev/v1alpha1
 kind: RepairPolicy
 metadata:
   name: ${catalog.name}
   namespace: ${catalog.namespace}
 spec:
-  mode: Observe
   selector:
     matchLabels: {endstate.dev/cluster-name: "${catalog.name}"}
-  rules:
-  - name: unreachable
-    when: [{type: NodeReady, status: Unknown, forSeconds: 300}]
-    workflow:
-    - {step: Isolate}
-    - {step: Reboot, timeoutSeconds: 900}
-    - {step: HardwareRepair}
-  - name: package
-    when: [{type: PackagesReady, status: "False", forSeconds: 300}]
-    workflow:
-    - {step: RestartService}
-    - {step: RecoverPackage, slot: containerd}
-    - {step: RecoverPackage, slot: kubelet}
-    - {step: Isolate}
-    - {step: Evict}
-    - {step: Reboot, timeoutSeconds: 900}
-  - name: node
-    when: [{type: NodeReady, status: "False", forSeconds: 300}]
-    workflow:
-    - {step: RestartService}
-    - {step: Isolate}
-    - {step: Evict}
-    - {step: Reboot, timeoutSeconds: 900}

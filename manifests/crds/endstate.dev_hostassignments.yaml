@@ -528,7 +528,7 @@ spec:
                                   maxLength: 63
                                   pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
                                 point:
-                                  description: point says when the hook runs. PreStart means each time before the agent starts or restarts the service.
+                                  description: "point says when the hook runs. PreStart means each time before the agent starts or restarts the service. Validate means before a new or repaired host takes pods, which it doesn't until the hook has succeeded."
                                   type: string
                                   enum:
                                     - PreInstall
@@ -538,6 +538,7 @@ spec:
                                     - PreUninstall
                                     - PostUninstall
                                     - PreStart
+                                    - Validate
                                 command:
                                   description: command lists the command and its arguments. It runs without a shell. The hook succeeds if the exit code is 0.
                                   type: array

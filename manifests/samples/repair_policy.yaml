@@ -22,7 +22,7 @@ spec:
     - {step: Evict, after: OutOfService}
     - {step: Reboot, timeoutSeconds: 900}
     - {step: HardwareRepair}
-  # node-problem-detector reports it.
+  # node-problem-detector reports it, with its stock rules only if Docker hangs. The agent's TaskHung is left to the last rule.
   - name: kernel
     when:
     - {type: KernelDeadlock, status: "True", forSeconds: 60}
@@ -61,6 +61,30 @@ spec:
     workflow:
     - {step: Isolate}
     - {step: Evict}
+    - {step: HardwareRepair}
+  # These two are node-problem-detector's, with its stock rules.
+  - name: xfs
+    when:
+    - {type: XfsShutdown, status: "True", forSeconds: 60}
+    workflow:
+    - {step: Isolate}
+    - {step: Evict}
+    - {step: HardwareRepair}
+  - name: firmware
+    when:
+    - {type: CperHardwareErrorFatal, status: "True", forSeconds: 0}
+    workflow:
+    - {step: HardwareRepair}
+  # The agent has found a part that has failed, or that is missing.
+  - name: hardware
+    when:
+    - {type: HardwareFailed, status: "True", forSeconds: 0}
+    workflow:
+    - {step: HardwareRepair}
+  - name: parts
+    when:
+    - {type: PartLost, status: "True", forSeconds: 120}
+    workflow:
     - {step: HardwareRepair}
   # The pods run, but nothing can be installed or repaired on the host.
   - name: agent

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include "apis/v1alpha1/reasons/hardware.hpp"
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/parse/decode.hpp"
@@ -39,7 +40,8 @@ Order order_in(const api::HostAssignment& assignment) {
           .spec = assignment.spec,
           .prefetch = prefetch_of(assignment),
           .created = assignment.metadata.creation_timestamp.value_or(WallTime()),
-          .host = assignment.metadata.name};
+          .host = assignment.metadata.name,
+          .validation = assignment.metadata.annotations.get(api::validation::annotation)};
 }
 
 reconcile::Condition not_workable(const Error& error) {
@@ -194,6 +196,11 @@ void HostAgent::on_round(Round round) {
   if (round.begin_again && options_.begin_again) {
     log_(Level::info, "another version of the agent takes over", {});
     return options_.begin_again();
+  }
+  if (round.health) {
+    round.health->crashes = options_.crashes;
+    health_ = reconcile::encode(*round.health);
+    lease_.report(health_);
   }
   make_report(round);
   const bool rests = !round.did && (rounds_in_a_row_ > 0 || !rested_);

@@ -31,6 +31,7 @@ struct AgentOptions {
   std::function<std::optional<api::CertificatePeriod>()> first_to_expire{};  // of this host's certificates; may be null
   std::chrono::seconds lease_period{60};  // between two renewals, +/- 10 %; the Lease expires after three periods
   bool is_free = false;                   // the host has no cluster at the start, so the order in its journal is a former one
+  std::int64_t crashes = 0;               // crashes.hpp
 };
 
 class HostAgent {
@@ -48,6 +49,7 @@ class HostAgent {
   std::chrono::nanoseconds silence() const;                      // time since the last contact with the API server; 0: the watch is live
   void look() { work(); }                                        // to be called when something has changed on the host
   void report_cluster_info(const api::ClusterInfoReport& info);  // adds `info` to the status
+  const std::string& health() const { return health_; }          // the HostReport as JSON; empty: there is none yet
   // Returns the number of finished rounds. It grows at least once each look_period unless the engine is blocked in a round.
   std::uint64_t rounds() const { return rounds_; }
 
@@ -95,6 +97,7 @@ class HostAgent {
   bool has_status_ = false;
   std::uint64_t reported_free_ = 0;
   std::string sending_;
+  std::string health_;
   int report_failures_ = 0;
   reconcile::Handle report_call_, report_timer_;
 

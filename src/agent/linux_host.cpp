@@ -169,6 +169,9 @@ class LinuxHost final : public HostSystem {
     const auto hook = with_own_program(command);
     return hook ? run_(*hook) : fail(hook.error());
   }
+  void start_apart(const std::string& name, const std::vector<std::string>& argv, const std::string& output) override {
+    services_->start_apart(name, argv, tree_.outside(output), cancelled_);
+  }
   Result<int> http_status(const std::string& url, std::chrono::milliseconds timeout) override {
     return http_status_of(url, timeout, cancelled_);
   }

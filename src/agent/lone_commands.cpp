@@ -8,6 +8,7 @@
 
 #include "reconcile/parse/decode.hpp"
 #include "src/agent/health/hardware.hpp"
+#include "src/agent/host/node_modules.hpp"
 #include "src/agent/state/journal_file.hpp"
 
 namespace endstate::agent {
@@ -65,8 +66,13 @@ int health_command(const AgentCommandLine& options) {
   for (const auto& text : faults.failed) std::cout << "failed: " << text << "\n";
   for (const auto& text : faults.degraded) std::cout << "degraded: " << text << "\n";
   for (const auto& text : faults.hung) std::cout << "hung: " << text << "\n";
-  if (!faults.is_complete) return refuse_lone_command("the kernel's log is flooded, or can't be read");
+  if (!faults.unknown.empty()) return refuse_lone_command(*faults.unknown.begin());
   return faults.failed.empty() && faults.degraded.empty() && faults.hung.empty() ? 0 : 1;
+}
+
+int modules_command(const AgentCommandLine& options) {
+  const auto missing = missing_node_modules(*linux_host({.root = options.root}, nullptr));
+  return missing.empty() ? 0 : refuse_lone_command("the running kernel lacks " + missing + ": install its modules, or boot another one");
 }
 
 int reset_command(const AgentCommandLine& options, const reconcile::Log& log) {

@@ -11,5 +11,6 @@ int seed_command(const AgentCommandLine& options, const reconcile::Log& log);
 int reset_command(const AgentCommandLine& options, const reconcile::Log& log);
 // `--health` prints the broken hardware that the agent would report now.
 int health_command(const AgentCommandLine& options);
+int modules_command(const AgentCommandLine& options);  // `--check-modules`
 
 }  // namespace endstate::agent

@@ -7,6 +7,7 @@
 #include "reconcile/transport/curl_env.hpp"
 #include "src/agent/enrol_command.hpp"
 #include "src/agent/etcd/command.hpp"
+#include "src/agent/health/crashes.hpp"
 #include "src/agent/host/file_watch.hpp"
 #include "src/agent/identity/enrolling.hpp"
 #include "src/agent/identity/enrolment.hpp"
@@ -68,7 +69,10 @@ class Program {
          "this host has not enrolled: 'kubectl endstate enrol HOST' prints what 'endstate-agent --enrol -' takes", {});
     return {};
   }
-  void run() { env_.run(); }
+  void run() {
+    env_.run();
+    note_stop(*identity_host_);
+  }
   // May be called from any thread. It also ends the work on the worker thread: a running hook is killed, and the next agent runs it again.
   void stop() {
     host_->cancel();
@@ -80,6 +84,7 @@ class Program {
   void make_agent(AgentOptions options) {
     const auto uid = options.host_uid;
     options.system = system_info(*identity_host_);
+    options.crashes = note_start(*identity_host_);
     options.idle = endstate::give_memory_back;  // returns memory that was needed for an archive or for TLS
     options.begin_again = [this] { begin_again(); };
     options.watch = [this](const std::vector<std::string>& paths) {
@@ -109,7 +114,8 @@ class Program {
                     return env_.compute([this, end]() -> std::function<void()> {
                       return [end, done = restart_kubelet(*host_, engine_.journal())] { end(done); };
                     });
-                  }};
+                  },
+                  [this] { return agent_->health(); }};
     enrolment_ = std::make_unique<Enrolment>(env_, identity_, *file_, Enrolment::Options{options_.certificate_life}, std::move(worker),
                                              nullptr, log_);
     return enrolment_->start();
@@ -182,6 +188,7 @@ int run(const AgentCommandLine& options, bool& begins_again) {
   if (const auto& words = options.leave_etcd; !words.empty()) return leave_etcd_command(words[0], words[1], words[2]);
   if (!options.remove.paths.empty() || !options.remove.folders.empty()) return remove_command(options.remove);
   if (options.prints_health) return health_command(options);
+  if (options.checks_modules) return modules_command(options);
   if (!options.seed.empty()) return seed_command(options, log);
   if (!options.reset.empty()) return reset_command(options, log);
   std::optional<reconcile::Credentials> credentials;

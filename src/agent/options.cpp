@@ -62,6 +62,7 @@ std::variant<AgentCommandLine, int> parse_command_line(int argc, const char* con
       ->configurable(false);
   app.add_flag("--health", c.prints_health, "Prints the hardware faults and hung tasks of this host, and exits: with 1 if there is any")
       ->configurable(false);
+  app.add_flag("--check-modules", c.checks_modules, "Exits with 1 if the kernel lacks a module that each node needs")->configurable(false);
   app.add_option("--leave-etcd", c.leave_etcd,
                  "For kubeadm's hooks: PEER-URL API-SERVER PEM-FILE. Removes that member and lost ones, and exits")
       ->expected(3);

@@ -13,10 +13,11 @@
 namespace endstate::agent {
 
 struct AgentCommandLine {
-  std::string kubeconfig, context;      // if kubeconfig is empty, the host enrols (enrolment.hpp)
-  std::string enrol;                    // file with the output of `kubectl endstate enrol`, or "-" for stdin: enrol and exit
-  std::string seed;                     // file with the spec of a HostAssignment: install it and exit
-  bool prints_health = false;           // print the hardware faults and exit
+  std::string kubeconfig, context;  // if kubeconfig is empty, the host enrols (enrolment.hpp)
+  std::string enrol;                // file with the output of `kubectl endstate enrol`, or "-" for stdin: enrol and exit
+  std::string seed;                 // file with the spec of a HostAssignment: install it and exit
+  bool prints_health = false;       // print the hardware faults and exit
+  bool checks_modules = false;
   std::string reset;                    // "remove" or "keep": do that with all packages and exit
   std::vector<std::string> leave_etcd;  // the three arguments of etcd/command.hpp: do that and exit
   RemoveArguments remove;               // if it names anything: delete that and exit

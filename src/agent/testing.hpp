@@ -157,6 +157,9 @@ class FaultHost final : public HostSystem {
   Result<Ended> run(const HostCommand& command) override {
     return change("run " + command.argv.front(), false, [&] { return host_->run(command); });
   }
+  void start_apart(const std::string& name, const std::vector<std::string>& argv, const std::string& output) override {
+    alive(), host_->start_apart(name, argv, output);
+  }
   Result<int> http_status(const std::string& url, std::chrono::milliseconds timeout) override {
     return alive(), host_->http_status(url, timeout);
   }

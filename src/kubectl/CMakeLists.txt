@@ -46,7 +46,7 @@ embed(reset.cpp src/kubectl/reset/embedded.hpp endstate::kubectl::reset_source $
 add_library(endstate_kubectl_ground_texts STATIC ${business.cpp} ${inspect.cpp} ${restore_member.cpp} ${revive_member.cpp} ${seed.cpp}
   ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_admission.cpp} ${bootstrap_storage.cpp} ${bootstrap_rights.cpp}
   ${system_namespace.cpp} ${reset.cpp})
-set(ground_folders kubeadm bootstrap maintenance reset support export delete)
+set(ground_folders kubeadm bootstrap maintenance reset support export delete servers)
 folder_sources(files ${ground_folders})
 add_library(endstate_kubectl_ground STATIC ${files})
 target_link_libraries(endstate_kubectl_ground PUBLIC endstate_kubectl_backups endstate_kubectl_ground_texts)

@@ -31,6 +31,7 @@
 #include "src/kubectl/reset/run.hpp"
 #include "src/kubectl/restore/run.hpp"
 #include "src/kubectl/rollout/run.hpp"
+#include "src/kubectl/servers/run.hpp"
 #include "src/kubectl/settings/run.hpp"
 #include "src/kubectl/support/run.hpp"
 #include "src/kubectl/upgrade/run.hpp"
@@ -71,6 +72,8 @@ int run_in_session(const Session& session, const Args& args, const reconcile::Cr
   if (const auto* support = std::get_if<SupportArgs>(&args.command)) return run_support(session, *support);
   if (const auto* exported = std::get_if<ExportArgs>(&args.command)) return run_export_cluster(session, *exported);
   if (const auto* deleted = std::get_if<DeleteArgs>(&args.command)) return run_delete_cluster(session, *deleted, std::cin);
+  if (const auto* accepted = std::get_if<AcceptHostArgs>(&args.command)) return run_accept_host(session, *accepted);
+  if (const auto* removed = std::get_if<RemoveHostArgs>(&args.command)) return run_remove_host(session, *removed, std::cin);
   return run_describe(session, std::get<DescribeArgs>(args.command));
 }
 

@@ -22,6 +22,7 @@
 #include "controllers/enrolment/loop/loop.hpp"
 #include "controllers/guard/loop/ledger_guard.hpp"
 #include "controllers/guard/loop/loop.hpp"
+#include "controllers/host/loop/health_loop.hpp"
 #include "controllers/host/loop/loop.hpp"
 #include "controllers/host/loop/silence_loop.hpp"
 #include "controllers/machine/loop/loop.hpp"
@@ -102,6 +103,7 @@ class Wiring {
   bmc::BmcLoop bmc_;
   host::HostLoop host_;
   host::SilenceLoop free_host_;
+  host::HealthLoop host_health_;
   package::PackageLoop package_;
   package::ClusterPackageLoop cluster_package_;
   package::AddonVersionLoop addon_version_;

@@ -160,7 +160,12 @@ TEST_CASE("while the operator sees a cluster minutes late, a machine that has he
   if (lag == 4min) CHECK(w.watch(is_shown, 90s));
   w.watch_for(5min);
   w.op->env.delay_events("default/blue", 0s);
-  const auto are_over = [&] { return w.in_phase("Recovered") == static_cast<int>(w.repairs().size()); };
+  const auto is_over = [](const json& r) {  // the policy has taken over from the built-in one
+    const bool is_built_in = r.value("/spec/policyRef/name"_json_pointer, "") == "endstate-default";
+    const auto phase = r.value("/status/phase"_json_pointer, "");
+    return phase == "Recovered" || (is_built_in && phase == "Cancelled");
+  };
+  const auto are_over = [&] { return std::ranges::all_of(w.repairs(), is_over); };
   CHECK(w.watch([&] { return are_over() && w.are_ready() == 10; }, 30min));  // the events that are under way come as late as before
   CHECK(w.orders.empty());
 }

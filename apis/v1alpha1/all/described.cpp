@@ -19,6 +19,7 @@ template struct TypeOf<Fence>;
 template struct TypeOf<GuardLedger>;
 template struct TypeOf<Host>;
 template struct TypeOf<HostAssignment>;
+template struct TypeOf<HostReport>;
 template struct TypeOf<Machine>;
 template struct TypeOf<MachinePackageVersion>;
 template struct TypeOf<MachineSet>;

@@ -40,6 +40,7 @@ class Device {
   // Returns the answer to a PATCH that isn't carried out, or nullopt.
   std::function<std::optional<HttpAnswer>(const HttpCall&, const json& boot)> objects;
   json boot{{"BootSourceOverrideTarget", "None"}, {"BootSourceOverrideEnabled", "Disabled"}, {"BootSourceOverrideMode", "UEFI"}};
+  std::string health = "OK";
   int network_boots = 0;
   std::size_t sessions() const { return sessions_.size(); }
   int switched_off = 0, switched_on = 0;  // changes of the power
@@ -109,6 +110,7 @@ class Device {
     const bool reported = says_on || (!says_off && (world_.now() < changed_ + old ? !on_ : on_));
     return {{"@odata.id", "/redfish/v1/Systems/1"},
             {"SerialNumber", serial},
+            {"Status", {{"Health", "OK"}, {"HealthRollup", health}}},
             {"Boot", has_settings ? json{{"BootSourceOverrideTarget", "None"}, {"BootSourceOverrideEnabled", "Disabled"}} : boot},
             {"@Redfish.Settings", {{"SettingsObject", {{"@odata.id", "/redfish/v1/Systems/1/Settings"}}}}},
             {"PowerState", reported ? "On" : "Off"},
@@ -505,6 +507,23 @@ TEST_CASE("bmc loop: a check says what is wrong, locks no account, and notices w
   r.patch<api::Host>("h1", {{"spec", {{"bmc", nullptr}}}});
   r.world.run_for(5s);
   CHECK_FALSE(r.bmc().contains("check"));
+  CHECK(r.device.resets == 0);
+}
+
+TEST_CASE("bmc loop: the summary of the server's health is read twice a day, and switches nothing", "[bmc]") {
+  Rig r;
+  r.start();
+  r.world.run_for(5s);
+  const auto gets = r.device.gets;
+  r.device.health = "Critical";
+  r.world.run_for(11h);
+  CHECK(r.device.gets == gets);
+  r.world.run_for(2h);
+  CHECK(r.bmc()["health"] == "Critical");
+  CHECK(r.bmc()["check"]["reason"] == "Ready");
+  r.device.health = "OK";
+  r.world.run_for(12h);
+  CHECK_FALSE(r.bmc().contains("health"));
   CHECK(r.device.resets == 0);
 }
 

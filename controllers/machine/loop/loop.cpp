@@ -425,6 +425,8 @@ void choose_named_host(const Snapshot& s, MachineInput& in) {
                       pinned.str();
   else if (is_silent(*host))
     in.no_candidate = "the agent of Host " + pinned.str() + " is silent: switch the server on";
+  else if (const auto* fault = broken_hardware(*host))
+    in.no_candidate = "Host " + pinned.str() + " has the condition " + fault->type.str() + ": " + fault->message.str();
   else if (!claimable(*host))
     in.no_candidate = "Host " + pinned.str() + " is not Ready, or in maintenance";
   else if (left_behind(s, in, *host))
@@ -487,8 +489,10 @@ void MachineLoop::choose_host(const Snapshot& s, MachineInput& in) const {
   const auto pick = [&](const std::function<bool(const Text&)>& refuse) {
     return pool.pick(api::identity_of(in.machine->metadata), group_of(*in.machine), s.now.mono, refuse);
   };
+  const auto is_unfit = [&](const Text& name) { return taken(name) || has_node(name); };
   const auto choose = [&] {
-    Text name = pick([&](const Text& host) { return taken(host) || has_node(host); });
+    Text name = pick([&](const Text& host) { return is_unfit(host) || is_doubtful(*s.view.get<api::Host>("", name_space, host)); });
+    if (name.empty()) name = pick(is_unfit);
     if (!name.empty()) return name;
     name = pick(taken);
     pool.release(api::identity_of(in.machine->metadata));

@@ -26,9 +26,7 @@ bool is_reboot_done(const api::HostAssignment& a) {
 }
 
 // A Node that is adopted has pods, and its creation doesn't drain it. So its packages wait for the next update.
-bool waits_with_pods(const Pass& p) {
-  return (p.machine.metadata.annotations.has(api::annotation::adopt_node) || is_adopted(p)) && !p.updating() && !has_failed(p);
-}
+bool waits_with_pods(const Pass& p) { return is_for_adoption(p) && !p.updating() && !has_failed(p); }
 
 // The operation remembers it, because an older agent doesn't report RebootRequired, and nor does any for a package that was removed.
 bool operation_needs_boot(const Pass& p) {

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "apis/v1alpha1/reasons/hardware.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/common/repairs.hpp"
@@ -30,7 +31,7 @@ const MachineSign* find_sign(const Signs& all, std::string_view type) {
 // An alert may have the same name.
 bool is_flapping(const MachineSign& s) { return s.source == SignSource::probe && s.type == api::sign::flapping; }
 // Returns whether the sign says that something is wrong now.
-bool is_failure(const MachineSign& s) { return s.source != SignSource::user && !is_flapping(s); }
+bool is_failure(const MachineSign& s) { return s.source != SignSource::user && !is_flapping(s) && s.type != reason::repeated_failures; }
 bool has_failure(const Signs& all) { return std::any_of(all.begin(), all.end(), is_failure); }
 
 // `known` is the stored sign of the same type, or null. A change of the status doesn't begin a new sign: its Repair is known by `since`.
@@ -49,6 +50,7 @@ class SignFinder {
     add_request();
     add_gates();
     add_power();
+    add_host();
     const auto own = seen_.size();
     add_node();
     add_agent();
@@ -70,12 +72,19 @@ class SignFinder {
   }
   void add_gates() {
     for (const Gate& g : p_.gates)
-      if (g.status != ConditionStatus::true_) add(source_of_gate(g.type), g.type, g.status, g.reason, g.message);
+      if (g.status != ConditionStatus::true_ && g.reason != reason::validating)
+        add(source_of_gate(g.type), g.type, g.status, g.reason, g.message);
   }
   void add_power() {
     const auto* bmc = p_.in.host && p_.in.host->status.bmc ? &*p_.in.host->status.bmc : nullptr;
     if (bmc && bmc->power == api::PowerState::off && !hears_agent())
       add(SignSource::probe, api::sign::powered_off, ConditionStatus::true_, {}, "the BMC reports that the power is off");
+  }
+  // The agent reports the other conditions of the Host here, too.
+  void add_host() {
+    for (const auto type : {reason::part_lost, reason::repeated_failures})
+      if (const auto* c = p_.in.host ? find_condition(p_.in.host->status.conditions, type) : nullptr)
+        add(SignSource::probe, c->type, c->status, c->reason, c->message);
   }
   void add_node() {
     if (p_.node_is != NodeIs::ours) return keep(SignSource::node);

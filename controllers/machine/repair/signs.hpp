@@ -6,6 +6,7 @@
 //   the agent     the same, of its own conditions
 //   alerts        each firing one
 //   the BMC       PoweredOff, if the agent is silent and the power was read as Off
+//   the Host      PartLost and RepeatedFailures (controllers/host/health.hpp)
 //   a user        RepairRequested, by the annotation endstate.dev/remediate-machine
 //   endstate      Flapping, if the Machine was well again 5 times within 30 minutes. Signs that end with an update or its rollback, or
 //                 that came from the replacement of a gate's pod, don't count

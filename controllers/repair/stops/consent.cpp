@@ -6,6 +6,7 @@
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/consent.hpp"
+#include "controllers/model/default_policy.hpp"
 #include "controllers/model/rules.hpp"
 #include "controllers/repair/workflow.hpp"
 
@@ -29,12 +30,14 @@ std::optional<api::BlockedBy> stopped_by_policy(const api::Repair& repair, const
   const auto stop = [&](std::string_view why, const char* what) {
     return blocked_by("RepairPolicy", name, why, "RepairPolicy " + name.str() + what);
   };
-  const auto at =
-      std::find_if(policies.begin(), policies.end(), [&](const auto& p) { return p->metadata.name == name && !p->metadata.deleting(); });
-  if (at == policies.end()) return stop(api::reason::policy_not_found, " does not exist any more");
+  const auto is_it = [&](const auto& p) { return p->metadata.name == name && !p->metadata.deleting(); };
+  const auto selecting = policies_for(machine, policies);
+  const auto at = std::ranges::find_if(selecting, is_it);
+  if (at == selecting.end()) {
+    const bool exists = is_it(default_policy()) || std::ranges::any_of(policies, is_it);
+    return stop(api::reason::policy_not_found, exists ? " doesn't select the Machine any more" : " does not exist any more");
+  }
   const auto& policy = **at;
-  if (!api::matches(policy.spec.selector, machine.metadata.labels))
-    return stop(api::reason::policy_not_found, " doesn't select the Machine any more");
   if (policy.metadata.annotations.has(api::annotation::paused)) return stop(api::reason::observe_only, " is paused");
   if (api::mode(policy.spec) != api::RepairMode::act && repair.spec.requested_by.empty())
     return stop(api::reason::observe_only, " has the mode Observe");

@@ -76,6 +76,18 @@ tests:
   - {series: 'endstate_machines_with_hardware_faults{namespace="prod",cluster="hz",sign="HardwareDegraded"}', values: '20x6 stale'}
   promql_expr_test:
   - {expr: 'count(ALERTS{alertname="EndstateHardwareFault",alertstate="firing"})', eval_time: 6m, exp_samples: []}
+- name: 'EndstateSpareBroken fires'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_hosts{namespace="prod",phase="Ready",state="broken"}', values: '1x120'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateSpareBroken",alertstate="firing"})', eval_time: 6m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateSpareBroken is silent: a disk comes late after a boot'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_hosts{namespace="prod",phase="Ready",state="broken"}', values: '1x4 stale'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateSpareBroken",alertstate="firing"})', eval_time: 6m, exp_samples: []}
 - name: 'EndstateSpareSilent fires'
   interval: 30s
   input_series:

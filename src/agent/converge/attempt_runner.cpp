@@ -5,7 +5,9 @@
 #include "reconcile/base/strings.hpp"
 #include "src/agent/converge/attempt.hpp"
 #include "src/agent/converge/change.hpp"
+#include "src/agent/converge/kernel_trial.hpp"
 #include "src/agent/converge/secret_text.hpp"
+#include "src/agent/packages/boot_once.hpp"
 #include "src/agent/packages/kernel.hpp"
 #include "src/agent/types/reasons.hpp"
 
@@ -61,8 +63,12 @@ Result<void> AttemptRunner::run_phase(const ConvergeStep& step) {
     case InstallPhase::prepare:
       done = bring_back_unfinished(next, record);
       if (done) done = run_hooks(engine_.host, context_of(record, seen_));
+      if (done) done = before_kernel_change(engine_.host, context_of(record, seen_));
       break;
-    case InstallPhase::finish: done = run_hooks(engine_.host, context_of(record, seen_)); break;
+    case InstallPhase::finish:
+      done = run_hooks(engine_.host, context_of(record, seen_));
+      if (done) done = after_kernel_change(engine_.host, context_of(record, seen_), next, seen_);
+      break;
     case InstallPhase::change: done = change_over(engine_.host, record, seen_, [&] { return engine_.save(next); }); break;
     case InstallPhase::start:
       if (record.slot == agent_slot) {
@@ -135,11 +141,7 @@ Result<void> AttemptRunner::check_after_boot(const TargetSlot& target) {
   asked.attempt = Attempt{.work = Work::update, .phase = InstallPhase::probe, .to = record.good};
   const auto context = context_of(asked, seen_);
   auto& memory = engine_.memory[target.slot.str()];
-  std::string pinned;
-  for (const auto& slot : next.slots)
-    if (const auto good = seen_.generations.find(slot.good.view()); pinned.empty() && good != seen_.generations.end())
-      pinned = kernel_in(*good->second.manifest);
-  auto checked = check_kernel(engine_.host, *context.to, pinned);
+  auto checked = record.keeps_kernel ? Result<void>() : check_kernel(engine_.host, *context.to, pinned_kernel(next, seen_));
   if (checked) {
     const auto wait = probe(engine_.host, context, memory, now_.mono);
     if (wait && *wait) {
@@ -148,6 +150,7 @@ Result<void> AttemptRunner::check_after_boot(const TargetSlot& target) {
     }
     if (!wait) checked = fail(wait.error());
   }
+  if (checked && are_others_booted(next, record)) checked = end_boot_trial(engine_.host, true);
   if (!checked && checked.error().code == Code::cancelled) return checked;
   record.installed_in_boot = checked ? Text() : Text(seen_.boot_id);
   record.failure.reset();
@@ -168,6 +171,10 @@ Result<void> AttemptRunner::end_phase(Journal& journal, SlotRecord& record, cons
   const auto slot = record.slot;
   const bool installs = (work == Work::install || work == Work::update) && record.attempt->phase == InstallPhase::probe;
   if (installs) record.installed_in_boot = needs_boot(engine_.host, context) ? Text(seen_.boot_id) : Text();
+  if (installs) record.keeps_kernel = returns_to_former_kernel(engine_.host, context);
+  if (const auto why = installs ? why_no_way_back(engine_.host, context) : ""; !why.empty())
+    out_.events.push_back(
+        {true, std::string(reason::no_boot_once), "slot " + slot.str() + ": if its kernel doesn't boot, the host won't return: " + why});
   const auto is_of_slot = [&](const SkippedHooks& s) { return s.slot == slot; };
   if (installs) std::erase_if(journal.skipped, is_of_slot);  // what they have left is this package's again
   const auto ending = advance(record);

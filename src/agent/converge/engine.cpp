@@ -176,6 +176,8 @@ Round Engine::round(const std::optional<Order>& order, Now now, const SecretCont
   out.plan = plan({.now = now, .journal = state_.journal, .target = target, .seen = *seen, .memory = state_.memory});
   const auto& host_conditions = health_.look(package_units(*seen, target), now);
   out.plan.conditions.insert(out.plan.conditions.end(), host_conditions.begin(), host_conditions.end());
+  out.health = health_.report();
+  if (out.order && !has_ended(out.order->spec.state)) out.plan.conditions.push_back(validator_.look(*seen, out.plan, now.mono));
   if (const auto& member = member_.look(now.mono, has_worked_ && !out.plan.step); member && !target.wipe)
     out.plan.conditions.push_back(*member);
   has_worked_ = out.plan.step.has_value();

@@ -11,6 +11,7 @@
 
 #include "src/agent/converge/round.hpp"
 #include "src/agent/converge/stage.hpp"
+#include "src/agent/converge/validation.hpp"
 #include "src/agent/health/health.hpp"
 #include "src/agent/health/member.hpp"
 
@@ -63,6 +64,7 @@ class Engine {
   Observer observer_;
   HealthMonitor health_;
   MemberWatch member_{state_.host};
+  Validator validator_{state_};
   bool loaded_ = false, has_worked_ = false;
   static constexpr std::int64_t not_measured = INT64_MIN;
   std::atomic<std::int64_t> clock_ahead_{not_measured};  // milliseconds

@@ -55,20 +55,6 @@ std::vector<const api::Hook*> hooks_of(const api::MachinePackageVersionSpec& spe
   return hooks;
 }
 
-Result<void> run_hook(HostSystem& host, const api::Hook& hook) {
-  const bool uninstalls = hook.point == api::HookPoint::pre_uninstall || hook.point == api::HookPoint::post_uninstall;
-  auto ended = host.run({.argv = argv_of(hook.command), .timeout = timeout(hook), .is_hook = true, .guards_rm = uninstalls});
-  if (!ended && ended.error().code == Code::cancelled) return fail(ended.error());
-  if (on_failure(hook) == api::HookFailure::ignore) return {};
-  if (!ended) return fail(bad(reason::hook_failed, "hook " + hook.name.str() + ": " + ended.error().message));
-  if (ended->timed_out)
-    return fail(bad(reason::hook_failed, "hook " + hook.name.str() + " did not end within " + std::to_string(timeout(hook).count()) +
-                                             " s and was killed" + tail(ended->output)));
-  if (ended->code != 0)
-    return fail(bad(reason::hook_failed, "hook " + hook.name.str() + " ended with " + std::to_string(ended->code) + tail(ended->output)));
-  return {};
-}
-
 Result<void> run_hooks_at(HostSystem& host, const api::MachinePackageVersionSpec& spec, api::HookPoint point) {
   for (const auto* hook : hooks_of(spec, point))
     if (auto ran = run_hook(host, *hook); !ran) return ran;
@@ -148,6 +134,20 @@ std::vector<api::Hook> hooks_at(const PackageManifest& manifest, api::HookPoint 
 std::vector<api::Hook> uninstall_hooks(const PhaseContext& context) {
   const auto* of = context.good != nullptr ? context.good : context.unfinished;
   return of == nullptr ? std::vector<api::Hook>() : hooks_at(*of, *hook_point(Work::remove, context.record.attempt->phase));
+}
+
+Result<void> run_hook(HostSystem& host, const api::Hook& hook) {
+  const bool uninstalls = hook.point == api::HookPoint::pre_uninstall || hook.point == api::HookPoint::post_uninstall;
+  auto ended = host.run({.argv = argv_of(hook.command), .timeout = timeout(hook), .is_hook = true, .guards_rm = uninstalls});
+  if (!ended && ended.error().code == Code::cancelled) return fail(ended.error());
+  if (on_failure(hook) == api::HookFailure::ignore) return {};
+  if (!ended) return fail(bad(reason::hook_failed, "hook " + hook.name.str() + ": " + ended.error().message));
+  if (ended->timed_out)
+    return fail(bad(reason::hook_failed, "hook " + hook.name.str() + " did not end within " + std::to_string(timeout(hook).count()) +
+                                             " s and was killed" + tail(ended->output)));
+  if (ended->code != 0)
+    return fail(bad(reason::hook_failed, "hook " + hook.name.str() + " ended with " + std::to_string(ended->code) + tail(ended->output)));
+  return {};
 }
 
 Result<void> run_uninstall_hooks(HostSystem& host, const std::vector<api::Hook>& hooks) {

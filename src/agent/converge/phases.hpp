@@ -31,6 +31,7 @@ Result<std::optional<std::chrono::nanoseconds>> confirm_version(const SlotRecord
 
 PhaseContext context_of(const SlotRecord& record, const Seen& seen);
 
+Result<void> run_hook(HostSystem& host, const api::Hook& hook);
 Result<void> run_hooks(HostSystem& host, const PhaseContext& context);  // of the phases Prepare and Finish
 Result<void> run_uninstall_hooks(HostSystem& host, const std::vector<api::Hook>& hooks);
 std::vector<api::Hook> hooks_at(const PackageManifest& manifest, api::HookPoint point);  // in their order

@@ -26,6 +26,7 @@ struct Round {
   Text machine_uid;              // of the Machine that owns the disk; empty: none
   std::string boot_id;
   std::uint64_t free_bytes = 0;
+  std::optional<api::HostReport> health;  // unless there is an error
 };
 
 // Shared by the engine and its AttemptRunner.

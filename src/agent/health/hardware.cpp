@@ -1,17 +1,13 @@
 #include "src/agent/health/hardware.hpp"
 
 #include <algorithm>
-#include <initializer_list>
 #include <ranges>
+
+#include "src/agent/health/smart.hpp"
+#include "src/agent/health/sysfs.hpp"
 
 namespace endstate::agent {
 namespace {
-
-using Words = std::initializer_list<std::string_view>;
-
-bool has_any(std::string_view text, Words words) {
-  return std::ranges::any_of(words, [&](std::string_view word) { return text.contains(word); });
-}
 
 // Returns "" if one of the two is missing.
 std::string_view between(std::string_view text, std::string_view before, std::string_view after) {
@@ -21,54 +17,24 @@ std::string_view between(std::string_view text, std::string_view before, std::st
   return text.contains(after) ? text.substr(0, text.find(after)) : std::string_view();
 }
 
-// Firmware and processes choose these texts.
-std::string as_name(std::string_view text) {
-  constexpr std::size_t longest_name = 64;
-  auto out = text | std::views::filter([](char c) { return c >= ' ' && c <= '~'; }) | std::ranges::to<std::string>();
-  out.erase(0, out.find_first_not_of(' '));
-  out.resize(std::min(out.find_last_not_of(' ') + 1, longest_name));
-  return out;
-}
-
-class HardwareReader {
+class HardwareReader : Sysfs {
  public:
-  explicit HardwareReader(HostSystem& host) : host_(host) {}
+  explicit HardwareReader(HostSystem& host) : Sysfs(host), system_(host) {}
 
   HardwareFaults run() {
     read_log();
     read_memory();
+    read_smart(system_, out_);
     for (const auto& name : names_in("/sys/block", "md")) read_array(name);
     for (const auto& name : names_in("/proc/net/bonding", "")) read_bond(name);
     return std::move(out_);
   }
 
  private:
-  std::string text_of(const std::string& path) { return host_.read(path, 65'536).value_or(""); }
-  std::string word_in(const std::string& path) { return as_name(text_of(path)); }
-  bool has_counted(const std::string& path) { return word_in(path).find_first_not_of('0') != std::string::npos; }
-  std::vector<std::string> names_in(const std::string& folder, std::string_view prefix) {
-    auto names = host_.list(folder).value_or({});
-    std::erase_if(names, [&](const std::string& name) { return !name.starts_with(prefix); });
-    return names;
-  }
-
-  // `folder` is that of a disk or of its partition. SCSI's page 0x80 has a header of four bytes.
-  std::string with_serial(const std::string& name, const std::string& folder) {
-    const auto disk = folder + (has_counted(folder + "/partition") ? "/.." : "");
-    const auto page = text_of(disk + "/device/vpd_pg80");
-    auto serial = word_in(disk + "/serial") + word_in(disk + "/device/serial");
-    if (serial.empty() && page.size() > 4) serial = as_name(std::string_view(page).substr(4));
-    return name + (serial.empty() ? "" : " (serial number " + serial + ")");
-  }
-  // The volumes of pods come over iSCSI, Fibre Channel or fabrics, and a BMC's virtual media over USB. Their errors aren't the server's.
-  bool is_own_disk(const std::string& name) {
-    const auto link = host_.look("/sys/block/" + name);
-    return link && *link && !name.starts_with("sr") && !has_any((*link)->target, {"/virtual/", "/session", "/rport-", "/usb", "/rbd/"});
-  }
-
   void read_log() {
-    const auto log = host_.kernel_errors();
-    out_.is_complete = log && log->size() < max_kernel_errors;
+    const auto log = system_.kernel_errors();
+    out_.has_whole_log = log && log->size() < max_kernel_errors;
+    if (!out_.has_whole_log) out_.unknown.insert("the kernel's log is flooded, or can't be read");
     if (!log) return;
     std::set<std::string> disks;
     for (const auto one : std::views::split(*log, '\n')) {
@@ -122,7 +88,7 @@ class HardwareReader {
     }
   }
 
-  HostSystem& host_;
+  HostSystem& system_;
   HardwareFaults out_;
 };
 

@@ -2,7 +2,10 @@
 
 #include <catch2/catch.hpp>
 
+#include "src/agent/health/crashes.hpp"
 #include "src/agent/health/health.hpp"
+#include "src/agent/health/parts.hpp"
+#include "src/agent/host/node_modules.hpp"
 #include "src/agent/testing.hpp"
 
 using namespace endstate::agent;
@@ -67,4 +70,57 @@ TEST_CASE_METHOD(Server, "a flood in the kernel's log makes what wasn't found Un
   for (const auto& c : monitor.look({}, now())) seen += c.type.str() + "=" + std::string(reconcile::name_of(c.status)) + " ";
   CHECK(seen == "HardwareDegraded=Unknown HardwareFailed=Unknown TaskHung=True ");
   CHECK(find().hung == Texts{"kworker/0:1"});
+}
+
+TEST_CASE_METHOD(Server, "smartctl's verdict counts, and an answer that is missing or strange is Unknown", "[agent][health]") {
+  add_disk("sda", "ata1/host0");
+  const auto with = [&](const std::string& answer) {
+    put(at("/run/endstate/smart-sda.json"), answer);
+    return find();
+  };
+  const auto says = [&](const std::string& more) { return with(R"({"json_format_version": [1, 0])" + more + "}"); };
+  CHECK(says(R"(, "smart_status": {"passed": false})").degraded == Texts{"disk sda (serial number Z1Z0sda) fails its SMART check"});
+  CHECK(says(R"(, "smart_status": {"passed": false, "nvme": {"media_read_only": true}})").failed.size() == 1);
+  for (const auto& faults : {says(R"(, "smart_status": {"passed": true})"), says("")})
+    CHECK(faults.failed.size() + faults.degraded.size() + faults.unknown.size() == 0);
+  for (const auto* answer : {"", "UNRECOGNIZED OPTION", R"({"json_format_version": [2, 0], "smart_status": {"passed": false}})"}) {
+    const auto faults = with(answer);
+    CHECK(faults.unknown.size() == 1);
+    CHECK(faults.degraded.empty());
+  }
+}
+
+TEST_CASE_METHOD(Server, "the parts of a host are its own, whatever pods and the kernel have taken", "[agent][health]") {
+  for (const auto* name : {"cpu/cpu0", "cpu/cpu11", "cpu/cpufreq", "memory/memory0", "memory/memory32", "memory/memory33"})
+    put(at("/sys/devices/system/" + std::string(name) + "/online"), "0\n");
+  put(at("/sys/devices/system/memory/block_size_bytes"), "80000000\n");
+  for (const auto& [name, bus] : {std::pair{"sda", "ata1/host0"}, {"sdb", "host3/session1"}}) {
+    add_disk(name, bus);
+    put(at("/sys/block/" + std::string(name) + "/size"), "4096000\n");
+  }
+  for (const auto& [address, type] : {std::pair{"01:00.0", "0x020000"}, {"01:10.0", "0x020000"}, {"02:00.0", "0x010802"}})
+    put(at("/sys/bus/pci/devices/" + std::string(address) + "/class"), type);
+  put(at("/sys/bus/pci/devices/01:10.0/physfn"), "");
+  CHECK(find_parts(*fault) == api::Parts{2, 6144, {"Z1Z0sda"}, {"01:00.0"}});
+}
+
+TEST_CASE_METHOD(Server, "only a boot that ends while the agent runs is a crash", "[agent][health]") {
+  std::filesystem::create_directories(at("/var/lib/endstate"));
+  CHECK(note_start(*fault) == 0);
+  CHECK(note_start(*fault) == 0);  // it was killed
+  note_stop(*fault);
+  reboot();
+  CHECK(note_start(*fault) == 0);
+  reboot();
+  CHECK(note_start(*fault) == 1);
+  CHECK(note_start(*fault) == 1);
+}
+
+TEST_CASE_METHOD(Server, "a module that a node needs must work, or be loadable", "[agent][health]") {
+  put(at("/proc/filesystems"), "nodev\toverlay\n");
+  put(at("/proc/sys/kernel/osrelease"), "6.1\n");
+  CHECK(missing_node_modules(*fault) == "br_netfilter, nf_conntrack");
+  put(at("/lib/modules/6.1/modules.dep"), "kernel/net/bridge/br_netfilter.ko.xz: kernel/net/bridge/bridge.ko.xz\n");
+  put(at("/proc/sys/net/netfilter/nf_conntrack_max"), "1\n");
+  CHECK(missing_node_modules(*fault) == "");
 }

@@ -3,8 +3,11 @@
 #include <algorithm>
 #include <charconv>
 
+#include "apis/v1alpha1/reasons/hardware.hpp"
 #include "src/agent/health/hardware.hpp"
 #include "src/agent/health/mounts.hpp"
+#include "src/agent/health/parts.hpp"
+#include "src/agent/health/smart.hpp"
 #include "src/agent/types/reasons.hpp"
 
 namespace endstate::agent {
@@ -135,15 +138,25 @@ void HealthMonitor::look_at_memory(reconcile::MonoTime now) {
 
 void HealthMonitor::look_at_hardware() {
   const auto faults = find_hardware_faults(host_);
-  const auto report = [&](std::string_view type, const std::string& prefix, const std::set<std::string>& found) {
-    if (!found.empty()) return add(type, prefix + first_names(std::vector(found.begin(), found.end()), "; "));
-    if (faults.is_complete) return;
-    add(type, "the kernel's log is flooded, or can't be read");
+  ask_next_disk(host_);
+  parts_ = find_parts(host_);
+  const auto listed = [](const std::set<std::string>& texts) { return first_names(std::vector(texts.begin(), texts.end()), "; "); };
+  const auto tell = [&](std::string_view type, const std::string& prefix, const std::set<std::string>& found, bool is_sure) {
+    if (!found.empty()) return add(type, prefix + listed(found));
+    if (is_sure) return;
+    add(type, listed(faults.unknown));
     conditions_.back().status = v1alpha1::ConditionStatus::unknown;
   };
-  report(reason::hardware_failed, "", faults.failed);
-  report(reason::hardware_degraded, "", faults.degraded);
-  report(reason::task_hung, "blocked in the kernel for minutes: ", faults.hung);
+  tell(v1alpha1::reason::hardware_failed, "", faults.failed, faults.unknown.empty());
+  tell(v1alpha1::reason::hardware_degraded, "", faults.degraded, faults.unknown.empty());
+  tell(reason::task_hung, "blocked in the kernel for minutes: ", faults.hung, faults.has_whole_log);
+}
+
+v1alpha1::HostReport HealthMonitor::report() const {
+  v1alpha1::HostReport out{.parts = parts_};
+  for (const auto& c : conditions_)
+    if (std::ranges::contains(v1alpha1::hardware_conditions, c.type.view())) out.conditions.push_back(c);
+  return out;
 }
 
 // An agent that has just started hasn't measured the clock yet. Until then it counts as an earlier agent has found it.

@@ -8,7 +8,7 @@
 //   OutOfMemory         the host ran out of memory within the last 10 minutes, and the kernel killed a process. A container that reaches
 //                       its own limit is no problem of the host. Needs cgroup v2
 //   ClockOff            the clock differs from the API server's by more than 30 seconds; it ends below 10
-//   HardwareFailed, HardwareDegraded, TaskHung   see hardware.hpp. They are Unknown while the kernel's log can't be read in full
+//   HardwareFailed, HardwareDegraded, TaskHung   see hardware.hpp. They are Unknown while a source can't be read in full
 //
 // To be used by one thread at a time. A look is taken once a minute. What an earlier agent has seen since the host's
 // boot is known (health_memory.hpp), so that a restart of the agent ends no condition.
@@ -22,7 +22,7 @@
 #include <utility>
 #include <vector>
 
-#include "apis/v1alpha1/common.hpp"
+#include "apis/v1alpha1/host_health.hpp"
 #include "reconcile/base/time.hpp"
 #include "src/agent/health/health_memory.hpp"
 #include "src/agent/host/host.hpp"
@@ -40,6 +40,7 @@ class HealthMonitor {
   // Returns the conditions of the moment, sorted by type. Within health_period it returns the last ones again. `own_units` are the units of
   // the installed packages, which are reported there. Something that can't be read is left out, and not reported as a problem.
   const std::vector<v1alpha1::Condition>& look(const std::vector<std::string>& own_units, reconcile::Now now);
+  v1alpha1::HostReport report() const;  // of the last look, without crashes
 
  private:
   void look_at_units(const std::vector<std::string>& own_units);
@@ -54,6 +55,7 @@ class HealthMonitor {
   std::function<std::optional<std::chrono::milliseconds>()> clock_offset_;
   std::optional<reconcile::MonoTime> looked_;
   std::vector<v1alpha1::Condition> conditions_;
+  v1alpha1::Parts parts_;
   HealthMemory memory_, stored_;  // stored_: as it is in the file
 };
 

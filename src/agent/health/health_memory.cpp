@@ -22,9 +22,13 @@ HealthMemory read_health_memory(HostSystem& host) {
   return memory ? std::move(*memory) : HealthMemory();
 }
 
+Result<void> make_run_folder(HostSystem& host) {
+  if (auto made = host.make_folder("/run", 0755); !made) return made;
+  return host.make_folder(std::string(run_folder), 0755);
+}
+
 Result<void> write_health_memory(HostSystem& host, const HealthMemory& memory) {
-  for (const auto* folder : {"/run", "/run/endstate"})
-    if (auto made = host.make_folder(folder, 0755); !made) return made;
+  if (auto made = make_run_folder(host); !made) return made;
   return host.write(health_memory_path, reconcile::encode(memory), 0600);
 }
 

@@ -32,6 +32,9 @@ consteval auto describe(const HealthMemory*) {
                            field<&S::clock>("clock", "How the clock differs from the API server's."));
 }
 
+inline constexpr std::string_view run_folder = "/run/endstate";
+Result<void> make_run_folder(HostSystem& host);
+
 HealthMemory read_health_memory(HostSystem& host);  // empty if there is none, or if it can't be read
 Result<void> write_health_memory(HostSystem& host, const HealthMemory& memory);
 

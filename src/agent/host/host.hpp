@@ -166,6 +166,8 @@ class HostSystem {
   // Starts the job and waits for its end, for a bounded time. If a unit doesn't start, the error includes its unit_output().
   virtual Result<void> unit_job(const std::string& unit, UnitJob job) = 0;
   virtual Result<Ended> run(const HostCommand& command) = 0;  // fails only if the command could not be started, or was cancelled
+  // Starts a program that the agent doesn't wait for, unless the last one of that name still runs. Its output replaces that file.
+  virtual void start_apart(const std::string& name, const std::vector<std::string>& argv, const std::string& output) = 0;
   // For probes. The API allows only loopback addresses in their URLs.
   virtual Result<int> http_status(const std::string& url, std::chrono::milliseconds timeout) = 0;
   virtual Result<void> pull_image(const std::string& image, std::chrono::milliseconds timeout) = 0;  // by containerd, as for a pod

@@ -20,6 +20,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 constexpr std::chrono::milliseconds look_around{200};  // how often cancel() is checked
+constexpr int dies_within_ms = 10'000;
 
 }  // namespace
 
@@ -104,9 +105,11 @@ Result<Ended> run_command(const HostCommand& command, const Cancelled& cancelled
     stopped = cancelled && !command.finishes && !ended();
   }
   ::kill(-*child, SIGKILL);  // its whole session, also processes that it left behind when it ended by itself
-  int status = 0;
-  while (::waitpid(*child, &status, 0) < 0 && errno == EINTR) {
+  int status = SIGKILL;
+  pollfd end{process.get(), POLLIN, 0};
+  while (::poll(&end, 1, dies_within_ms) < 0 && errno == EINTR) {
   }
+  ::waitpid(*child, &status, WNOHANG);  // one that waits for a broken disk can't be killed, and is left behind
   if (stopped) return fail(Code::cancelled, "the agent stops");
   out.output = output.rest();
   out.code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);

@@ -1,9 +1,11 @@
 #include "src/agent/identity/agent_lease.hpp"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "apis/v1alpha1/agent_lease.hpp"
+#include "apis/v1alpha1/reasons/hardware.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/kube/core.hpp"
 #include "reconcile/kube/kind.hpp"
@@ -72,6 +74,10 @@ void AgentLease::let_go() {
   known_ = false;
 }
 
+void AgentLease::report(const std::string& text) {
+  if (std::exchange(report_, text) != text && timer_ && failures_ == 0) renew();
+}
+
 void AgentLease::renew() {
   if (call_) return;
   const auto now = env_.now().wall;
@@ -80,6 +86,8 @@ void AgentLease::renew() {
   lease.metadata.name = Text((is_free ? api::free_lease_name : api::agent_lease_name)(options_.host_uid));
   lease.metadata.name_space = api::system_namespace;
   if (!is_free) lease.metadata.owner_references = {{"endstate.dev/v1alpha1", "HostAssignment", options_.host_uid, assignment_uid_, {}, {}}};
+  sent_report_ = report_;
+  if (!report_.empty()) lease.metadata.annotations.set(api::annotation::host_report, report_);
   lease.spec.holder_identity = Text(options_.identity);
   lease.spec.lease_duration = options_.period * 3;
   lease.spec.renew_time = {now};
@@ -110,6 +118,7 @@ void AgentLease::renewed(const Result<void>& result, reconcile::WallTime sent) {
   if (result) {
     known_ = true;
     failures_ = 0;
+    if (sent_report_ != report_) wait = 0ns;
   } else {
     ++failures_;
     const auto code = result.error().code;

@@ -39,7 +39,8 @@ class AgentLease {
   // Renews the Lease now and then each period. It belongs to this HostAssignment, if any, and is deleted with it. `exists`: there should
   // be one already; a wrong guess costs one more call.
   void hold(const Text& assignment_uid, bool exists);
-  void let_go();  // stops renewing it
+  void let_go();                         // stops renewing it
+  void report(const std::string& text);  // a HostReport as JSON, which the Lease has from now on; a new one is sent at once
 
  private:
   void renew();
@@ -52,6 +53,7 @@ class AgentLease {
   bool known_ = false;  // the Lease exists, as far as the agent knows
   int failures_ = 0;    // in a row
   std::string answer_;  // to the renewal that is under way
+  std::string report_, sent_report_;
   reconcile::Handle call_, timer_;
 };
 

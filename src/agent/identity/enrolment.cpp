@@ -128,12 +128,14 @@ void Enrolment::look_round() {
 
 void Enrolment::hold_free_lease(bool wanted) {
   if (!wanted) return free_lease_.reset();
-  if (free_lease_) return;
+  const auto health = worker_.health ? worker_.health() : "";
+  if (free_lease_) return free_lease_->report(health);
   const AgentLeaseOptions options{.host_uid = file_.host_uid,
                                   .identity = known::user(file_.host_uid),
                                   .period = v1alpha1::free_lease_period,
                                   .meta = std::string(meta)};
-  free_lease_.emplace(env_, options, log_).hold({}, false);
+  free_lease_.emplace(env_, options, log_).report(health);
+  free_lease_->hold({}, false);
 }
 
 void Enrolment::watch_hand_over(bool wanted) {

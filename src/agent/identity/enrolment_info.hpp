@@ -30,6 +30,7 @@ struct Worker {
   std::function<std::chrono::nanoseconds()> silence;            // time since the last contact with that cluster; 0: it is live
   std::function<void(const api::ClusterInfoReport&)> report{};  // adds this to the host's status there
   std::function<reconcile::Handle(std::function<void(Result<void>)> end)> restart_kubelet{};  // must not run during other work on the host
+  std::function<std::string()> health{};  // the HostReport for the Lease, as JSON; empty: there is none yet
 };
 
 // The connections to the business cluster: for the agent's work, and to request certificate 2 with the token of a hand-over.

@@ -78,18 +78,25 @@ Result<std::string> newest_kernel(HostSystem& host, const std::string& running) 
 }
 
 // Patches answer for a kernel that earlier ones have installed, too.
+Result<std::string> wanted_kernel(HostSystem& host, const PackageManifest& manifest, const std::string& pinned) {
+  if (!manifest.patches) return kernel_in(manifest);
+  if (!pinned.empty()) return pinned;
+  return newest_kernel(host, host.sysctl("kernel.osrelease").value_or(""));
+}
+
 Result<void> check_kernel(HostSystem& host, const PackageManifest& manifest, const std::string& pinned) {
   if (!manifest.patches && kernel_in(manifest).empty()) return {};
   const auto running = host.sysctl("kernel.osrelease");
   if (!running) return fail(running.error());
-  const auto found = manifest.patches && pinned.empty() ? newest_kernel(host, *running) : manifest.patches ? pinned : kernel_in(manifest);
+  const auto found = wanted_kernel(host, manifest, pinned);
   if (!found) return fail(found.error());
   const auto& wanted = *found;
   if (wanted.empty() || *running == wanted || running->starts_with(wanted + ".")) return {};  // Red Hat appends the architecture
-  return fail(Error{Code::invalid,
-                    "the host has booted kernel " + *running + ", not " + wanted + ": look at the default entry of its boot loader",
-                    {},
-                    std::string(reason::other_kernel_booted)});
+  return fail(
+      Error{Code::invalid,
+            "the host has booted kernel " + *running + ", not " + wanted + ": that one has crashed, or the boot loader hasn't chosen it",
+            {},
+            std::string(reason::other_kernel_booted)});
 }
 
 }  // namespace endstate::agent

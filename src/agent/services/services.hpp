@@ -16,6 +16,8 @@ class Services {
   virtual Result<Ended> run(const HostCommand& command, const Cancelled& cancelled);  // by default as a child of the agent (process.hpp)
   virtual std::string last_output(const std::string& unit);                           // see HostSystem::unit_output; "" by default
   virtual Result<std::string> kernel_errors(const Cancelled& cancelled);              // see HostSystem; none by default
+  // See HostSystem. By default nothing is started.
+  virtual void start_apart(const std::string&, const std::vector<std::string>&, const std::string&, const Cancelled&) {}
 };
 
 }  // namespace endstate::agent

@@ -10,6 +10,7 @@
 //                     current/SLOT             link to the generation that is in effect; replacing this link is what switches versions
 //                     displaced/SLOT-HASH      copy of a host file that a package's file replaced; restored when the package is removed
 //                     journal.before.json      copy made before a new agent version took over; removed when its installation is over
+//                     boot.json                whether the agent was stopped before the last boot (health/crashes.hpp)
 //                     reserve                  4 MiB that are freed when the disk is full, so that a package can be reverted
 //
 // Each file of a package appears on the host as a link: /usr/local/bin/x -> /var/lib/endstate/current/SLOT/root/usr/local/bin/x.
@@ -130,6 +131,7 @@ struct Order {
   std::optional<api::Prefetch> prefetch;
   WallTime created{};
   Text host{};
+  Text validation{};
   friend bool operator==(const Order&, const Order&) = default;
 };
 consteval auto describe(const Order*) {
@@ -137,7 +139,8 @@ consteval auto describe(const Order*) {
                 field<&Order::generation>("generation", ""), field<&Order::spec>("spec", ""),
                 field<&Order::prefetch>("prefetch", "prefetch lists the artifacts that will be needed later."),
                 field<&Order::created>("created", "created is the creationTimestamp of the HostAssignment."),
-                field<&Order::host>("host", "host is the uid of its Host. It is empty if that is not known."));
+                field<&Order::host>("host", "host is the uid of its Host. It is empty if that is not known."),
+                field<&Order::validation>("validation", "validation is the id of the check that the host must pass, or empty."));
 }
 bool precedes(const Order& order, const Order& other);  // it was written before the other one, so only a restore can bring it afterwards
 
@@ -234,7 +237,8 @@ struct SlotRecord {
   Text installed_in_boot{};       // set until a good version that needs a reboot has been checked in a later boot
   // A first installation that has begun and not succeeded, if it has uninstall hooks: they undo it when the slot is removed.
   Text unfinished{};
-  bool was_started = false;  // such an installation has got as far as the phase Start
+  bool was_started = false;   // such an installation has got as far as the phase Start
+  bool keeps_kernel = false;  // the good version has taken back patches whose kernel has failed, so the newest one isn't expected
   friend bool operator==(const SlotRecord&, const SlotRecord&) = default;
 };
 consteval auto describe(const SlotRecord*) {
@@ -252,7 +256,8 @@ consteval auto describe(const SlotRecord*) {
       field<&S::repairs>("repairs", "repairs lists the times of the latest repairs."),
       field<&S::installed_in_boot>("installedInBoot", "installedInBoot is the boot after which the good generation must be checked."),
       field<&S::unfinished>("unfinished", "unfinished is the generation whose hooks undo a first installation that has not succeeded."),
-      field<&S::was_started>("wasStarted", "wasStarted says whether such an installation has got as far as the phase Start."));
+      field<&S::was_started>("wasStarted", "wasStarted says whether such an installation has got as far as the phase Start."),
+      field<&S::keeps_kernel>("keepsKernel", "keepsKernel says whether the host is to boot its former kernel instead of the newest."));
 }
 
 struct RequestRecord {
@@ -305,6 +310,19 @@ consteval auto describe(const SkippedHooks*) {
                 field<&S::again>("again", "again lists the hooks that can be run without their package."));
 }
 
+struct ValidationRecord {
+  Text machine_uid, id;
+  std::int64_t starts = 0;  // that haven't ended; limited, because a check may kill the host
+  bool passed = false;
+  friend bool operator==(const ValidationRecord&, const ValidationRecord&) = default;
+};
+consteval auto describe(const ValidationRecord*) {
+  using S = ValidationRecord;
+  return object("ValidationRecord is the state of the last check of the host.", field<&S::machine_uid>("machineUID", ""),
+                field<&S::id>("id", ""), field<&S::starts>("starts", "starts counts the runs that have begun and not ended."),
+                field<&S::passed>("passed", ""));
+}
+
 // New versions may add fields and enum values. An agent ignores fields that it doesn't know, but refuses the journal if the work or phase
 // of an attempt is unknown. `format` changes only if older agents must not read the journal at all.
 inline constexpr std::int64_t journal_format = 1;
@@ -317,6 +335,7 @@ struct Journal {
   std::vector<Preparation> preparations;
   std::vector<SkippedHooks> skipped{};
   bool withdrawn = false;  // `order` is known not to exist any more: what is installed is kept, and nothing else of it is carried out
+  std::optional<ValidationRecord> validation{};
   friend bool operator==(const Journal&, const Journal&) = default;
 };
 consteval auto describe(const Journal*) {
@@ -326,7 +345,8 @@ consteval auto describe(const Journal*) {
                 field<&S::order>("order", "order is the last HostAssignment that the agent has accepted."), field<&S::slots>("slots", ""),
                 field<&S::requests>("requests", ""), field<&S::preparations>("preparations", ""),
                 field<&S::skipped>("skipped", "skipped lists the uninstall hooks that were given up."),
-                field<&S::withdrawn>("withdrawn", "withdrawn says whether the HostAssignment is known to be gone."));
+                field<&S::withdrawn>("withdrawn", "withdrawn says whether the HostAssignment is known to be gone."),
+                field<&S::validation>("validation", ""));
 }
 
 SlotRecord* find_slot(Journal& journal, std::string_view slot);

@@ -1,10 +1,9 @@
 #include "src/kubectl/addon/in_cluster.hpp"
 
-#include <unistd.h>
-
 #include "apis/v1alpha1/addon_version.hpp"
 #include "controllers/model/addons.hpp"
 #include "reconcile/kube/workloads.hpp"
+#include "src/kubectl/client/confirm.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/commands/addon_changes.hpp"
 #include "src/kubectl/kubeadm/addon_progress.hpp"
@@ -58,13 +57,6 @@ Result<void> merge_entry(const Json& cluster, const Json& entry, bool takes_owne
   return {};
 }
 
-bool confirms_removal(const Session& s, const std::string& name, std::istream& answers) {
-  if (::isatty(STDIN_FILENO) != 1) return false;
-  s.err << "This can't be undone. Type the add-on's name to go on: " << std::flush;
-  std::string answer;
-  return std::getline(answers, answer) && answer == name;
-}
-
 // Only the operator sees what owns claims in the cluster. Returns a refusal, or "" if the change goes on.
 Result<std::string> answer_operator(const Session& s, const AddonArgs& args, const api::Cluster& cluster, const std::string& name,
                                     std::istream& answers) {
@@ -76,7 +68,7 @@ Result<std::string> answer_operator(const Session& s, const AddonArgs& args, con
   std::erase_if(objects, [&](const auto& one) { return std::ranges::count(wanted->confirm_deletion, one) > 0; });
   if (!is_about_it || objects.empty()) return std::string();
   s.err << "add-on " << name << " " << plain(status->message.str()) << "\n";
-  if (!args.confirms_deletion && !confirms_removal(s, name, answers))
+  if (!args.confirms_deletion && !confirms_by_name(s, "add-on", name, answers))
     return std::string("nothing was changed in the cluster: repeat the command with --confirm-deletion, or take the change back");
   const auto written = edit_addons(s, args.cluster, [&](const Json&, Json& list) -> Result<void> {
     auto own = entry_in(list, name);
@@ -193,7 +185,7 @@ int remove_addon(const Session& s, const AddonArgs& args, std::istream& answers)
   if (status != nullptr)
     for (const auto& object : status->objects)
       s.out << plain(addons::text_of(object)) << (addons::stays(object) || args.orphans ? " stays" : " is deleted") << "\n";
-  if (status != nullptr && !args.confirmed && !args.orphans && !s.client.is_dry_run() && !confirms_removal(s, name, answers))
+  if (status != nullptr && !args.confirmed && !args.orphans && !s.client.is_dry_run() && !confirms_by_name(s, "add-on", name, answers))
     return s.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
   const auto written = edit_addons(s, args.cluster, [&](const Json& stored, Json& list) -> Result<void> {
     const auto before = effective_entry(stored, list, name);

@@ -225,6 +225,7 @@ class Builder {
     add_settings_commands(app, tools);
     add_addon_commands(app, tools);
     add_maintenance_commands(app, tools);
+    add_host_commands(*app.get_subcommand("hosts"), tools);
     add_backup_commands(app, tools);
     add_support_command(app, tools);
     version_command();

@@ -116,6 +116,14 @@ struct MaintenanceArgs {
   bool drain = true, wait = true;
   std::chrono::seconds timeout{0};  // 0: no limit
 };
+struct AcceptHostArgs {
+  std::string host, reason;
+};
+struct RemoveHostArgs {
+  std::string host;
+  bool confirmed = false;
+  std::chrono::seconds timeout{0};  // 0: no limit
+};
 struct SupportArgs {
   std::vector<std::string> hosts{};
   std::string output{};
@@ -160,7 +168,7 @@ struct Args {
   std::variant<RolloutArgs, DiffArgs, DescribeArgs, KubeconfigArgs, TopArgs, EnrolArgs, RepairArgs, RightsArgs, DoctorArgs, LeaderArgs,
                CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs, ConsoleArgs,
                SettingsArgs, BackupArgs, BackupStepArgs, RestoreClusterArgs, RestoreMetaArgs, AdoptArgs, BootstrapArgs, MaintenanceArgs,
-               SupportArgs, ResetArgs, AddonArgs, ExportArgs, DeleteArgs>
+               SupportArgs, ResetArgs, AddonArgs, ExportArgs, DeleteArgs, AcceptHostArgs, RemoveHostArgs>
       command;
 };
 

@@ -6,6 +6,8 @@
 #include <string>
 #include <variant>
 
+#include "reconcile/json/bounds.hpp"
+
 namespace CLI {
 class App;
 }
@@ -36,6 +38,11 @@ struct CommandTools {
   std::function<void(CLI::App& command)> add_dry_run;
 };
 
+inline bool is_all_utf8(std::string_view text) {
+  while (!text.empty() && reconcile::utf8_length(text) > 0) text.remove_prefix(reconcile::utf8_length(text));
+  return text.empty();
+}
+
 void add_addon_commands(CLI::App& root, const CommandTools& tools);
 void add_backup_commands(CLI::App& root, const CommandTools& tools);
 void add_cluster_commands(CLI::App& root, const CommandTools& tools);
@@ -43,6 +50,7 @@ void add_console_command(CLI::App& root, const CommandTools& tools);
 void add_delete_command(CLI::App& root, const CommandTools& tools);
 void add_export_command(CLI::App& root, const CommandTools& tools);
 void add_ground_commands(CLI::App& root, const CommandTools& tools);
+void add_host_commands(CLI::App& hosts, const CommandTools& tools);
 void add_kubeconfig_command(CLI::App& root, const CommandTools& tools);
 void add_maintenance_commands(CLI::App& root, const CommandTools& tools);
 void add_release_commands(CLI::App& root, const CommandTools& tools);

@@ -114,7 +114,7 @@ void add_ssh_options(CLI::App& command, SetupArgs& args) {
   repeated("--skip-check", args.skip_checks, "Leaves out a check of the host; may be repeated")
       ->delimiter(',')
       ->check(CLI::IsMember({"systemd", "architecture", "cgroups", "swap", "clock", "ports", "noexec", "server", "identity", "ca",
-                             "address", "selinux", "firewall", "nftables", "networkd"}));
+                             "address", "selinux", "firewall", "nftables", "networkd", "modules"}));
   command.add_option("--proxy", args.proxy, "http://[USER:PASSWORD@]HOST:PORT, for the downloads of the agent, containerd, apt and dnf");
   command.add_option("--no-proxy", args.no_proxy, "Names, domains and ranges that hosts reach without it, with commas")->needs("--proxy");
   add_login_options(command, args);

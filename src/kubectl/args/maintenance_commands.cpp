@@ -1,7 +1,6 @@
 // The flags of the command maintenance.
 #include <CLI/CLI.hpp>
 
-#include "reconcile/json/bounds.hpp"
 #include "src/kubectl/args/args.hpp"
 #include "src/kubectl/args/command_tools.hpp"
 
@@ -12,11 +11,6 @@ struct MaintenanceFlags {
   MaintenanceArgs args;
   std::string timeout = "30m";
 };
-
-bool is_all_utf8(std::string_view text) {
-  while (!text.empty() && reconcile::utf8_length(text) > 0) text.remove_prefix(reconcile::utf8_length(text));
-  return text.empty();
-}
 
 std::variant<Args, int> made_maintenance_args(const MaintenanceFlags& flags, const CommandTools& tools) {
   auto args = flags.args;

@@ -105,6 +105,7 @@ const char* why_not_claimable(const v1alpha1::Host& host) {
   if (is_quarantined(host)) return "in quarantine";
   if (host.metadata.deleting()) return "being deleted";
   if (is_silent(host)) return "silent";
+  if (broken_hardware(host)) return "broken";
   return host.status.phase == v1alpha1::HostPhase::failed ? "failed" : "not enrolled";
 }
 

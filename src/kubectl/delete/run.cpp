@@ -1,12 +1,11 @@
 #include "src/kubectl/delete/run.hpp"
 
-#include <unistd.h>
-
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "controllers/guard/default_budget.hpp"
 #include "controllers/machine/remains.hpp"
+#include "src/kubectl/client/confirm.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/delete/farewell.hpp"
 #include "src/kubectl/kubeadm/watch.hpp"
@@ -62,13 +61,6 @@ Result<Farewell> read_farewell(const Session& s, const std::string& name) {
   Farewell out{*cluster, *sets, *machines};
   find_budgets_and_policy(s, name, out);
   return out;
-}
-
-bool confirms_deletion(const Session& s, const std::string& name, std::istream& answers) {
-  if (::isatty(STDIN_FILENO) != 1) return false;
-  s.err << "This can't be undone. Type the cluster's name to go on: " << std::flush;
-  std::string answer;
-  return std::getline(answers, answer) && answer == name;
 }
 
 // The annotations that let machines go come last, so that no interruption leaves them on a Cluster that lives on. The API server accepts
@@ -158,7 +150,7 @@ int run_delete_cluster(const Session& s, const DeleteArgs& args, std::istream& a
     return s.fail("Cluster " + args.cluster + " isn't deleted: " + why, exit_code::no);
   s.out << farewell_text(*f) << std::flush;
   if (args.dry_run) return exit_code::good;
-  if (!args.confirmed && !confirms_deletion(s, args.cluster, answers))
+  if (!args.confirmed && !confirms_by_name(s, "cluster", args.cluster, answers))
     return s.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
   if (!f->cluster) return delete_own_objects(s, *f);
   if (const auto begun = begin_deletion(s, f->cluster->metadata); !begun) return s.fail(begun.error());

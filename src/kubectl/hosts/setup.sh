@@ -150,21 +150,24 @@ fetch() { proxied download >"$work/bundle" 2>"$work/why"; }
 # A minimal RHEL has no tar.
 extract() { if has tar; then tar -xzof "$work/bundle" -C "$work"; else python3 -m tarfile -e "$work/bundle" "$work"; fi; }
 
+said() { tail -n 1 "$work/why"; }
+
 # Sets `agent` if the bundle's program runs here.
 unpack() {
   if [ -z "$agent_url" ]; then
     bundle | base64 -d >"$work/bundle" || die "can't store the agent in $work: is the disk full?"
   elif ! patiently fetch; then
-    problem agent "can't download it from --agent-url: $(tail -n 1 "$work/why")"
+    problem agent "can't download it from --agent-url: $(said)"
     return
   fi
   sum=$(sha256sum <"$work/bundle" | cut -c 1-64)
   if [ "$sum" != "$agent_sha256" ]; then
     problem agent "its bundle has the SHA-256 $sum, not $agent_sha256: check --agent-url and --agent-sha256"
   elif ! extract 2>"$work/why" || [ ! -f "$work/lib/systemd/system/endstate-agent.service" ]; then
-    problem agent "can't unpack it; it needs tar and gzip, or python3, and the bundle of this version. $(tail -n 1 "$work/why")"
+    problem agent "can't unpack it; it needs tar and gzip, or python3, and this version's bundle. $(said)"
   elif why=$("$work/bin/endstate-agent" --version 2>&1); then
     agent=$work/bin/endstate-agent
+    why=$("$agent" --check-modules --root "$root/" 2>&1) || problem modules "${why#*: }"
   else
     # e_machine of the ELF header
     case $(od -An -j18 -N1 -tu1 "$work/bin/endstate-agent" | tr -d ' ')-$(uname -m) in
@@ -178,7 +181,7 @@ unpack() {
 ask_server() {
   unreachable='' answer=''
   if [ -n "$agent" ]; then
-    answer=$(printf %s "$enrolment" | "$agent" --enrol - --check-server 2>"$work/why") || unreachable=$(tail -n 1 "$work/why")
+    answer=$(printf %s "$enrolment" | "$agent" --enrol - --check-server 2>"$work/why") || unreachable=$(said)
   fi
   now=$(date +%s)
   off=$((now - ${answer:-$((now < made ? made : now))}))
@@ -186,7 +189,7 @@ ask_server() {
 }
 check_server() {
   patiently ask_server
-  [ -z "$unreachable" ] || problem server "${unreachable#endstate-agent: }. Check the firewall, --server and --tls-server-name"
+  [ -z "$unreachable" ] || problem server "${unreachable#*agent: }. Check the firewall, --server and --tls-server-name"
   [ "${off#-}" -le 30 ] ||
     problem clock "it differs by ${off#-} s from the meta cluster's: set it, and run timedatectl set-ntp true"
   [ "${answer:-0}" -lt "$expires" ] || problem token "it has expired: run 'kubectl endstate enrol $host' again; --ttl gives it more time"
@@ -251,12 +254,12 @@ main() {
   install_agent || die "can't install the agent into /usr/local"
   configure || die "can't write $conf"
   sync "$agent" "$conf" "${agent%/bin/*}"/lib/endstate/*
-  { systemctl daemon-reload && systemctl -q enable endstate-agent; } || die "can't enable endstate-agent.service"
+  { systemctl daemon-reload && systemctl -q enable endstate-agent; } || die "can't enable its unit"
   result=$(printf %s "$enrolment" | "$agent" --enrol - --root "${root:-/}" --config "$conf" --enrol-timeout-seconds 120 2>&1)
   status=$?
   # Also without a certificate: the service goes on asking for it.
   systemctl restart endstate-agent || die "the agent doesn't start: see 'journalctl -u endstate-agent'"
   result=$(say "$result" | tail -n 1)
-  [ $status = 0 ] || die "${result#endstate-agent: }"
+  [ $status = 0 ] || die "${result#*agent: }"
   say "$result"
 }

@@ -90,7 +90,6 @@ WriteDecision start_repair(const api::Machine& machine, const std::vector<Ref<ap
   auto asked = machine;
   asked.metadata.annotations.set(api::annotation::remediate_machine, value);
   const auto selecting = repair::policies_for(machine, policies);
-  if (selecting.empty()) return {What::refused, "no RepairPolicy selects " + name + ", so nothing says how it is repaired: create one"};
   const auto match = repair::requested(asked, selecting);
   if (!match && rule.empty())
     return {What::refused, name + " has the symptoms of no rule: choose one with --rule; there are " + list_rules(machine, policies)};

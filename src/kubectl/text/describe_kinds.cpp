@@ -81,6 +81,12 @@ TextTree tree_of(const api::Host& host, WallTime now) {
   if (st.agent) add_encoded("agent", *st.agent, root);
   if (st.bmc) add_encoded("BMC", *st.bmc, root);
   add_encoded("capacity", st.capacity, root);
+  if (st.parts) add_encoded("parts", *st.parts, root);
+  if (!st.history.empty()) {
+    auto& history = root.add("history");
+    for (const auto& event : st.history)
+      history.add(reconcile::format_rfc3339(event.time) + " " + event.type.str() + ": " + event.message.str());
+  }
   return with_spec_and_conditions(host, std::move(root), now);
 }
 

@@ -354,6 +354,15 @@ groups:
       description: Its message names the part. Put the host into maintenance, and replace that.
       runbook_url: docs/runbook/alerts/EndstateHardwareFault.md
       console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
+  - alert: EndstateSpareBroken
+    expr: sum by (namespace) (max by (namespace, phase) (endstate_hosts{state="broken"})) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $value }} free hosts in namespace {{ $labels.namespace }} have a failed or lost part."
+      description: No Machine claims them. Put them into maintenance, and replace the parts that their conditions name.
+      runbook_url: docs/runbook/alerts/EndstateSpareBroken.md
+      console_url: "/hosts?namespace={{ $labels.namespace }}"
   - alert: EndstateSpareSilent
     expr: sum by (namespace) (max by (namespace, phase) (endstate_hosts{state="silent"})) > 0
     for: 12m

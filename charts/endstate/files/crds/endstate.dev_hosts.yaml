@@ -426,6 +426,10 @@ spec:
                       description: onDueTime is the time since which endstate may have switched the Host off, and has to switch it on again. It stays when the operation ends, until the power is read as On.
                       type: string
                       format: date-time
+                    health:
+                      description: "health is Warning or Critical if the BMC's summary of the server says so. It is only shown, because vendors differ in what they count."
+                      type: string
+                      maxLength: 16
                     check:
                       description: check is the result of the check of spec.bmc. It is not set before the first check.
                       type: object
@@ -455,8 +459,67 @@ spec:
                     type: string
                     maxLength: 32
                   maxProperties: 32
+                parts:
+                  description: parts lists the hardware that the Host should have. If it has less, the condition PartLost says so.
+                  type: object
+                  properties:
+                    processors:
+                      description: processors counts the logical processors. It is 0 if that is not known.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    memoryMiB:
+                      description: memoryMiB is the size of the memory in MiB. It is 0 if that is not known.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                    disks:
+                      description: "disks lists the server's own disks by their serial numbers, or by their sizes if they have none."
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 128
+                      maxItems: 128
+                      x-kubernetes-list-type: atomic
+                    links:
+                      description: links lists the network adapters by their PCI addresses.
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 128
+                      maxItems: 128
+                      x-kubernetes-list-type: atomic
+                crashes:
+                  description: "crashes is the agent's count of boots without a shutdown, as far as history has them."
+                  type: integer
+                  format: int64
+                  minimum: 0
+                history:
+                  description: history lists the last 32 crashes, hardware faults and repairs of the Host, the newest last.
+                  type: array
+                  items:
+                    description: HostEvent is an entry in the history of a Host.
+                    type: object
+                    properties:
+                      type:
+                        description: type is Crash, Repair, RequestedRepair, Accepted, or the type of a symptom that has begun.
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                      message:
+                        description: message is a human-readable explanation of the entry.
+                        type: string
+                        maxLength: 512
+                      time:
+                        description: time is the time when endstate learned of it.
+                        type: string
+                        format: date-time
+                    required:
+                      - type
+                  maxItems: 32
+                  x-kubernetes-list-type: atomic
                 conditions:
-                  description: "conditions lists the conditions of the Host: Enrolled, TokenOpen, Joined, AgentAlive, Wiped, Orphaned and Quarantined. Each of them is set only if it applies. No Machine claims a Host while Quarantined is True, or AgentAlive is Unknown."
+                  description: "conditions lists the conditions of the Host: Enrolled, TokenOpen, Joined, AgentAlive, Wiped, Orphaned, Quarantined, HardwareFailed, HardwareDegraded, PartLost and RepeatedFailures. Each of them is set only if it applies. No Machine claims a Host while Quarantined, HardwareFailed or PartLost is True, or AgentAlive is Unknown."
                   type: array
                   items:
                     description: Condition describes one aspect of the state of the object, as metav1.Condition does.

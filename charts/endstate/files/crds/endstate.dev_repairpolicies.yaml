@@ -58,7 +58,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: RepairPolicy says how unhealthy Machines are repaired. Without one they are only reported.
+          description: RepairPolicy says how unhealthy Machines are repaired. Without one, a person is called.
           type: object
           properties:
             apiVersion:

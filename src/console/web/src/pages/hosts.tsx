@@ -8,12 +8,20 @@ import type {Api} from '../data/types';
 import {counted, number, spaced} from '../data/words';
 import {Empty, Facts, Head, Live, Section} from '../parts/layout';
 import {LinkTo} from '../parts/links';
-import {Callout, State} from '../parts/state';
+import {Callout, State, type Tone} from '../parts/state';
 import {conditionOf, Conditions, Why} from '../parts/status';
 import {Choice, Filter, Pager, Table} from '../parts/table';
-import {Timeline} from '../parts/timeline';
+import {type Moment, Timeline} from '../parts/timeline';
 
 const states: Api['HostState'][] = ['InUse', 'Free', 'NotReady', 'Quarantined', 'Maintenance'];
+// The conditions that a Host has only while something is wrong.
+const faults: [type: string, tone: Tone, title: string][] = [
+  ['HardwareFailed', 'bad', 'A part has failed'],
+  ['PartLost', 'bad', 'A part is missing'],
+  ['HardwareDegraded', 'warn', 'A part is degraded'],
+  ['RepeatedFailures', 'warn', 'It fails again and again'],
+  ['AgentAlive', 'warn', 'Its agent is silent'],
+];
 
 // A link couldn't carry the viewer's token.
 function Download({path}: {path: string}): JSX.Element {
@@ -140,6 +148,17 @@ export function hostFacts({spec, status}: Api['Host']): [string, ComponentChildr
   ];
 }
 
+function partsInWords({processors = 0, memoryMiB = 0, disks = [], links = []}: Api['Parts']): string {
+  return [
+    processors > 0 && counted(processors, 'processor'),
+    memoryMiB > 0 && `${number(memoryMiB)} MiB`,
+    counted(disks.length, 'disk'),
+    counted(links.length, 'network adapter'),
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
 function HostView({host, state, notReadyForWork}: Api['HostPage']): JSX.Element {
   const {metadata, spec, status} = host;
   const machine = spec?.consumerRef?.name;
@@ -147,6 +166,11 @@ function HostView({host, state, notReadyForWork}: Api['HostPage']): JSX.Element 
   const isQuarantined = quarantine?.status === 'True';
   const maintenances = [...(spec?.maintenance ? [spec.maintenance] : []), ...(spec?.maintenances ?? [])];
   const enrolled = conditionOf(status?.conditions, 'Enrolled');
+  const history = (status?.history ?? []).map(({time, type, message}): Moment => ({
+    time,
+    tone: type === 'Accepted' ? 'idle' : 'warn',
+    what: `${spaced(type)}: ${message ?? ''}`,
+  }));
   return (
     <>
       <Head
@@ -200,6 +224,16 @@ function HostView({host, state, notReadyForWork}: Api['HostPage']): JSX.Element 
           <Why reason={enrolled.reason} message={enrolled.message} />
         </Callout>
       )}
+      {faults.map(([type, tone, title]) => {
+        const fault = conditionOf(status?.conditions, type);
+        return (
+          fault && (
+            <Callout key={type} tone={tone} title={title}>
+              <Why reason={fault.reason} message={fault.message} />
+            </Callout>
+          )
+        );
+      })}
       {maintenances.map(({reason, owner, startedBy}) => (
         <Callout key={reason} tone="wait" title={['In maintenance', owner ?? startedBy].filter(Boolean).join(', by ')}>
           {reason}
@@ -214,6 +248,7 @@ function HostView({host, state, notReadyForWork}: Api['HostPage']): JSX.Element 
         <Facts
           of={[
             ...hostFacts(host),
+            ['Parts', status?.parts && partsInWords(status.parts)],
             [
               'Labels',
               metadata.labels && (
@@ -229,7 +264,7 @@ function HostView({host, state, notReadyForWork}: Api['HostPage']): JSX.Element 
           ]}
         />
       </Section>
-      <Timeline of={metadata} moments={[{time: metadata.creationTimestamp, tone: 'idle', what: 'The Host was registered'}]} />
+      <Timeline of={metadata} moments={[{time: metadata.creationTimestamp, tone: 'idle', what: 'The Host was registered'}, ...history]} />
       <Conditions of={status?.conditions} />
     </>
   );

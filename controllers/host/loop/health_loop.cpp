@@ -1,0 +1,82 @@
+#include "controllers/host/loop/health_loop.hpp"
+
+#include "apis/v1alpha1/agent_lease.hpp"
+#include "controllers/common/machine_state.hpp"
+#include "controllers/common/repairs.hpp"
+#include "controllers/host/health.hpp"
+#include "reconcile/parse/decode.hpp"
+
+namespace endstate::host {
+namespace {
+
+namespace api = v1alpha1;
+using reconcile::Enqueue, reconcile::Lease, reconcile::View;
+
+std::string_view report_in(const Lease* lease) { return lease ? lease->metadata.annotations.get(api::annotation::host_report) : ""; }
+
+// An agent, and the administrator of its cluster, can write anything there. What doesn't fit into the Host would be written for ever.
+std::optional<api::HostReport> decoded_report(std::string_view text) {
+  reconcile::Pool pool;
+  auto report = reconcile::decode<api::HostReport>(text, pool, reconcile::UnknownWords::kept);
+  if (!report) return std::nullopt;
+  const auto fits = [](const std::vector<api::Text>& names) {
+    const auto is_plain = [](char c) { return c >= ' ' && c <= '~'; };
+    const auto is_name = [&](const api::Text& name) {
+      return name.view().size() <= api::longest_part && std::ranges::all_of(name.view(), is_plain);
+    };
+    return names.size() <= api::max_parts && std::ranges::all_of(names, is_name);
+  };
+  const auto& parts = report->parts;
+  if (!fits(parts.disks) || !fits(parts.links) || std::min({parts.processors, parts.memory_mib, report->crashes}) < 0) return std::nullopt;
+  return std::move(*report);
+}
+
+// A mere renewal wakes no Host.
+void report_changed(const View& view, std::string_view connection, const Lease* before, const Lease* after, const Enqueue& enqueue) {
+  if (!after || report_in(before) == report_in(after)) return;
+  const auto name = after->metadata.name.view();
+  for (const auto prefix : {api::agent_lease_prefix, api::free_lease_prefix})
+    if (name.starts_with(prefix))
+      for (const auto& host : hosts_named(view, connection, name.substr(prefix.size()))) enqueue(host->metadata.key());
+}
+
+void host_repair_changed(const View& view, std::string_view, const api::Repair*, const api::Repair* after, const Enqueue& enqueue) {
+  if (!after) return;
+  for (const auto& host : hosts_claimed_by(view, after->metadata.name_space, after->spec.subject.uid)) enqueue(host->metadata.key());
+}
+
+}  // namespace
+
+const reconcile::Kind& HealthLoop::kind() const { return reconcile::kind_of<api::Host>; }
+
+std::vector<reconcile::Source> HealthLoop::sources() const {
+  return {reconcile::own_kind<api::Host>(), reconcile::source<api::Repair>(host_repair_changed),
+          reconcile::source<Lease>(report_changed, {.remote = true, .name_space = std::string(api::system_namespace)}),
+          reconcile::watched<api::Machine>(), reconcile::watched<api::Cluster>()};
+}
+
+std::function<reconcile::Plan()> HealthLoop::observe(const reconcile::Snapshot& given, const reconcile::Key& key) const {
+  const auto& view = given.view;
+  HealthSnapshot s{.host = view.get<api::Host>("", key.name_space, key.name),
+                   .now = std::chrono::floor<std::chrono::seconds>(given.now.wall)};
+  if (!s.host) return nullptr;
+  const auto& uid = api::identity_of(s.host->metadata);
+  reconcile::Ref<Lease> lease;
+  const auto* claim = claim_of(*s.host);
+  if (const auto machine = claim ? view.get<api::Machine>("", claim->name_space, claim->name) : nullptr;
+      machine && belongs_to(*s.host, *machine)) {
+    s.repair = open_repair_of(view, *machine);
+    if (const auto cluster = view.get<api::Cluster>("", key.name_space, machine->spec.cluster_name))
+      lease = view.get<Lease>(connection_of(*cluster), api::system_namespace, api::agent_lease_name(uid));
+  }
+  if (!lease) lease = view.get<Lease>("", api::system_namespace, api::free_lease_name(uid));
+  const auto& status = s.host->status;
+  const bool is_asked = s.host->metadata.annotations.has(api::annotation::accept_hardware);
+  if (report_in(lease.get()).empty() && !s.repair && status.history.empty() && !is_asked) return nullptr;
+  return [s = std::move(s), lease]() mutable {
+    s.report = decoded_report(report_in(lease.get()));
+    return plan_health(s);
+  };
+}
+
+}  // namespace endstate::host

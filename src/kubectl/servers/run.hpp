@@ -1,0 +1,12 @@
+// The commands `hosts accept` and `hosts remove`. Each can be interrupted, and run again.
+#pragma once
+#include <istream>
+
+#include "src/kubectl/client/session.hpp"
+
+namespace endstate::kubectl {
+
+int run_accept_host(const Session& s, const AcceptHostArgs& args);
+int run_remove_host(const Session& s, const RemoveHostArgs& args, std::istream& answers);
+
+}  // namespace endstate::kubectl
