@@ -94,9 +94,10 @@ e2e-install: ## use the release in a bare Debian 12 and 13 and on arm64, bootstr
 	@hack/setup.sh
 	@e2e/install/run.sh
 
-e2e-hardware: ## break the disks, links, memory and PCIe of a virtual machine, and check what the agent finds (needs root)
-	@hack/setup.sh --packages
+e2e-hardware: ## break the parts and the kernel of a virtual machine, and check what endstate finds and undoes (needs root)
+	@hack/setup.sh
 	@e2e/hardware/run.sh
+	@e2e/hardware/managed.sh
 
 e2e-vm: ## add a virtual machine with Debian 13 to a real cluster: behind a proxy, with a new kernel, used again, reinstalled (needs root)
 	@hack/setup.sh

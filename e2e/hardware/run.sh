@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# run.sh (`make e2e-hardware`, as root): breaks parts of a virtual machine, and checks what the agent finds on its kernel. With --prepare,
-# it only builds the machine.
+# run.sh (the first half of `make e2e-hardware`, as root): breaks parts of a virtual machine, and checks what the agent finds on its kernel.
+# With --prepare, it only builds the machine.
 set -euo pipefail
 export RUN_DIR=.run/hardware
 # shellcheck source=hack/lib.sh

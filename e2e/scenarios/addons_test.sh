@@ -318,5 +318,7 @@ down >/dev/null 2>&1
 trap '[[ -n ${KEEP:-} ]] || down >/dev/null' EXIT
 make_world >/dev/null
 make_chart
-for story in bad_input from_git rollback waves own_objects addresses metallb pod_security former_fields removal secrets; do "story_$story"; done
+for story in bad_input from_git rollback waves own_objects addresses metallb pod_security former_fields removal secrets; do
+  "story_$story"
+done
 finish

@@ -40,7 +40,12 @@ Result<void> tell_grub(HostSystem& host, std::vector<std::string> argv) {
   const auto said = run_grub(host, std::move(argv));
   return said ? Result<void>() : fail(said.error());
 }
-Result<void> update_grub(HostSystem& host) { return tell_grub(host, {"update-grub"}); }
+
+// The program doesn't sync the menu, and GRUB reads no journal.
+Result<void> update_grub(HostSystem& host) {
+  if (auto updated = tell_grub(host, {"update-grub"}); !updated) return updated;
+  return host.sync("/boot/grub");
+}
 
 Result<void> choose_kernel(HostSystem& host, const std::string& release) {
   const auto entry = grub_entry(host, release);
