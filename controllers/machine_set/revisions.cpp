@@ -265,6 +265,7 @@ std::vector<Action> plan_history_trim(const MachineSetSnapshot& s, const Revisio
   std::sort(old.begin(), old.end(), [](const Revision* a, const Revision* b) { return a->number < b->number; });
   const auto excess = old.size() > limit ? old.size() - limit : 0;
   std::vector<Action> out;
+  out.reserve(excess);
   for (std::size_t i = 0; i < excess; ++i)
     out.push_back({.operation = reconcile::write::Delete{},
                    .kind = &reconcile::kind_of<reconcile::ControllerRevision>,
