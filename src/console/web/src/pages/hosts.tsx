@@ -148,7 +148,8 @@ export function hostFacts({spec, status}: Api['Host']): [string, ComponentChildr
   ];
 }
 
-function partsInWords({processors = 0, memoryMiB = 0, disks = [], links = []}: Api['Parts']): string {
+type Parts = NonNullable<NonNullable<Api['Host']['status']>['parts']>;
+function partsInWords({processors = 0, memoryMiB = 0, disks = [], links = []}: Parts): string {
   return [
     processors > 0 && counted(processors, 'processor'),
     memoryMiB > 0 && `${number(memoryMiB)} MiB`,
