@@ -65,10 +65,24 @@ void add_what_lacks(TopologyPass& p) {
     p.problem(api::reason::version_not_found, "Cluster", p.cluster.metadata.name, why);
 }
 
+// Of a status that is incomplete, only the package version of a new number is recorded. Or each pass would look that up again.
+std::optional<api::Resolved> recorded_with_new_pin(const TopologyPass& p) {
+  const auto& number = p.next.kubernetes_version;
+  if (!p.s.record || !p.s.record->settled || !p.is_hosted() || number.empty() || !(number == p.written.kubernetes_version) ||
+      number == p.s.record->resolved.kubernetes_version)
+    return std::nullopt;
+  auto out = lasting_part(p.s.record->resolved);
+  out.kubernetes_version = number;
+  out.package_version = p.next.package_version;
+  out.named_package_version = p.next.named_package_version;
+  return out;
+}
+
 // Both go to the same object, so the record waits for a pass in which the status is as it should be.
 void write_record(TopologyPass& p) {
-  if (p.is_incomplete && !p.proposed) return;
-  Record record{Text(p.cluster.metadata.key().str()), p.proposed ? std::nullopt : std::optional(true), lasting_part(p.next)};
+  const auto lasting = p.is_incomplete && !p.proposed ? recorded_with_new_pin(p) : lasting_part(p.next);
+  if (!lasting) return;
+  Record record{Text(p.cluster.metadata.key().str()), p.proposed ? std::nullopt : std::optional(true), *lasting};
   if (p.proposed) record.resolved.chosen = *p.proposed;
   const auto text = reconcile::encode(record);
   const bool may_write_sets = p.plan.actions.empty() && !p.proposed && !is_paused(p.cluster) && !p.s.restoring;
