@@ -30,6 +30,7 @@ SimServer::Reply SimApi::serve(const Call& call) {
   if (impl_->down) return {fail(Code::unavailable, "connection refused"), {}};
   if (!call.resource) {
     if (call.path == "/version") return {{}, {nlohmann::json{{"gitVersion", impl_->options.version}}.dump()}};
+    if (const auto found = paths.find(call.path); found != paths.end()) return {{}, {found->second}};
     if (call.path == "/readyz" || call.path == "/livez") return {{}, {"ok"}};
     return {fail(Code::not_found, "the server could not find the requested resource"), {}};
   }

@@ -73,7 +73,10 @@ void AddonPass::look_in(std::chrono::nanoseconds time) {
 const reconcile::Fact* AddonPass::ask(reconcile::Query query) {
   const auto fact = memory.facts.find(query.id);
   query.cluster = connection;
-  if (std::ranges::count(plan.queries, query.id, &reconcile::Query::id) == 0) plan.queries.push_back(std::move(query));
+  if (const auto asked = std::ranges::find(plan.queries, query.id, &reconcile::Query::id); asked != plan.queries.end())
+    asked->max_age = std::min(asked->max_age, query.max_age);  // one answer serves all who ask, so it is as young as any of them needs
+  else
+    plan.queries.push_back(std::move(query));
   if (fact != memory.facts.end()) return &fact->second;
   look_in(next_step);
   return nullptr;

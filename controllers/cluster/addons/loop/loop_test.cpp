@@ -255,6 +255,18 @@ TEST_CASE("an object waits for its CRD: one beside it, or one that the cluster g
     REQUIRE(w.until("AddonFailed"));
     CHECK(w.condition("AddonsReady")["message"].get<std::string>().find("knows no Widget of example.com/v1") != std::string::npos);
   }
+  SECTION("from elsewhere, later than another kind of its group") {
+    const auto serve = [&](const char* more) {
+      w.business.paths["/apis/example.com/v1"] = std::string(R"({"resources": [{"name": "gadgets", "kind": "Gadget"})") + more + "]}";
+    };
+    serve("");
+    w.version("v1", {{"both", "apiVersion: example.com/v1\nkind: Gadget\nmetadata: {name: g}\n---\n" + widget}});
+    w.start();
+    REQUIRE(w.until("AddonFailed"));
+    Objects::must(w.business, {.verb = Verb::create, .resource = &crds, .body = R"({"metadata": {"name": "widgets.example.com"}})"});
+    serve(R"(, {"name": "widgets", "kind": "Widget"})");
+    CHECK(w.until("Ready", 20s));
+  }
 }
 
 TEST_CASE("all add-ons are applied and pruned, whatever calls fail, and however often the operator is killed", "[addons][seeds]") {
