@@ -65,16 +65,20 @@ Result<void> HelmCommand::add_chart(const addons::ChartWithValues& chart) {
     return fail(Code::invalid, "the chart in the AddonVersion " + chart.version->metadata.name.str() + " isn't that of its digest");
   add_archive(bytes);
   Json merged = Json::object();
+  std::vector<std::pair<std::string, std::string>> secret_numbers;
   for (const auto& values : chart.values) {
     const auto tree = parse_chart_values(values.yaml);
     if (!tree) return fail(Code::invalid, (values.is_secret ? "the values in its Secret: " : "its values: ") + tree.error().message);
     merge_chart_values(merged, *tree);
-    if (values.is_secret) collect_texts(*tree, secrets_);
+    if (values.is_secret) {
+      collect_texts(*tree, secrets_);
+      secret_numbers.append_range(large_integers_in(*tree));
+    }
     if (!tree->empty()) add_file("--values", values.yaml);
   }
   // Each user of the node can read a command line. So a secret number comes from a file, and is a string.
   for (const auto& [path, digits] : large_integers_in(merged))
-    if (std::ranges::contains(secrets_, digits))
+    if (std::ranges::contains(secret_numbers, std::pair(path, digits)))
       add_word(std::format("--set-file={}={}", path, files_.emplace_back(OpenFile::in_memory(digits)).path()));
     else
       add_word(std::format("--set={}={}", path, digits));
