@@ -57,7 +57,7 @@ run_sim() {
   E2E_STORIES=machines SIM_SEED=1 SIM_SEEDS=$((2 * percent)) e2e/sim/run.sh 2>&1 | tee "$log" || status=$?
   E2E_STORIES="releases limits minimal members" SIM_SEED=1 SIM_SEEDS=$(((6 * percent + 9) / 10)) e2e/sim/run.sh 2>&1 |
     tee -a "$log" || status=$?
-  E2E_STORIES=pools SIM_SEED=1 SIM_SEEDS=2 e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
+  E2E_STORIES="hardware pools" SIM_SEED=1 SIM_SEEDS=2 e2e/sim/run.sh 2>&1 | tee -a "$log" || status=$?
   {
     echo build/release/whole_sim --check-itself
     awk '!/^#/ { print "E2E_STORIES=" $1, "SIM_SEED=" $2, "SIM_SEEDS=1 e2e/sim/run.sh" }' e2e/sim/failed_seeds.txt

@@ -69,6 +69,7 @@ void fill_in_network(ClusterSpec& spec, const ChosenValues& chosen) {
 void fill_in_pool(PoolSettings& pool, PoolSettings defaults) {
   std::erase_if(defaults.packages, [&](const auto& slot) { return std::ranges::count(pool.packages, slot.name, &TemplateSlot::name) > 0; });
   if (pool.host_selector) defaults.host_selector.reset();
+  if (pool.validation) defaults.validation.reset();
   if (!pool.rollout.steps.empty() || pool.rollout.partition) defaults.rollout.steps.clear(), defaults.rollout.partition.reset();
   if (pool.rollout.type && pool.rollout.type != defaults.rollout.type) defaults.rollout.max_surge.reset();
   reconcile::fill_in(pool, defaults);

@@ -38,11 +38,15 @@ consteval auto describe(const HostEvent*) {
       field<&HostEvent::time>("time", "time is the time when endstate learned of it."));
 }
 
+inline constexpr const char* no_boot_once_doc =
+    "noBootOnce says why the host can't boot a new kernel just once. It is not set if the host can, or if that is not known.";
+
 // It is an annotation of the agent's Lease (agent_lease.hpp), because a host has one also while it is free.
 struct HostReport {
   Parts parts;
   std::int64_t crashes = 0;
   std::vector<Condition> conditions;
+  Text no_boot_once{};
   friend bool operator==(const HostReport&, const HostReport&) = default;
 };
 consteval auto describe(const HostReport*) {
@@ -50,7 +54,8 @@ consteval auto describe(const HostReport*) {
                 field<&HostReport::parts>("parts", "parts lists what is there now."),
                 field<&HostReport::crashes>("crashes", "crashes counts the boots that have ended without a shutdown.", counter),
                 field<&HostReport::conditions>("conditions", "conditions lists HardwareFailed and HardwareDegraded, unless they are False.",
-                                               condition_list));
+                                               condition_list),
+                field<&HostReport::no_boot_once>("noBootOnce", no_boot_once_doc, text(256)));
 }
 
 }  // namespace endstate::v1alpha1

@@ -727,8 +727,8 @@ consteval auto describe(const HostSpec*) {
                             "to do it."),
              field<&S::installer_ref>(
                  "installerRef",
-                 "installerRef names a suspended CronJob in the Host's namespace. The repair step Reinstall runs one Job of "
-                 "its template. If it is not set, the BMC starts the Host from the network instead."))
+                 "installerRef names a suspended CronJob in the Host's namespace. The repair step Reinstall and `kubectl endstate "
+                 "hosts install` run one Job of its template. If it is not set, Reinstall lets the BMC start the Host from the network."))
       .check(
           "!has(oldSelf.consumerRef) || (has(self.nodeName) ? has(oldSelf.nodeName) && self.nodeName == oldSelf.nodeName : "
           "!has(oldSelf.nodeName))",
@@ -862,6 +862,7 @@ struct HostStatus {
   Boxed<Parts> parts{};
   std::optional<std::int64_t> crashes{};
   std::vector<HostEvent> history{};
+  Text no_boot_once{};
   friend bool operator==(const HostStatus&, const HostStatus&) = default;
 };
 consteval auto describe(const HostStatus*) {
@@ -887,10 +888,11 @@ consteval auto describe(const HostStatus*) {
                           capacity_rules),
       field<&S::parts>("parts", "parts lists the hardware that the Host should have. If it has less, the condition PartLost says so."),
       field<&S::crashes>("crashes", "crashes is the agent's count of boots without a shutdown, as far as history has them.", counter),
+      field<&S::no_boot_once>("noBootOnce", no_boot_once_doc, text(256)),
       field<&S::history>("history", "history lists the last 32 crashes, hardware faults and repairs of the Host, the newest last.",
                          {.max_items = max_host_events, .atomic = true}),
       field<&S::conditions>("conditions",
-                            "conditions lists the conditions of the Host: Enrolled, TokenOpen, Joined, AgentAlive, Wiped, Orphaned, "
+                            "conditions lists the conditions of the Host: Installing, Enrolled, TokenOpen, Joined, AgentAlive, Wiped, Orphaned, "
                             "Quarantined, HardwareFailed, HardwareDegraded, PartLost and RepeatedFailures. Each of them is set only if it "
                             "applies. No Machine claims a Host while Quarantined, HardwareFailed or PartLost is True, or AgentAlive is "
                             "Unknown.",

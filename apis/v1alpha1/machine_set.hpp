@@ -379,6 +379,27 @@ std::int64_t scaled(IntOrPercent value, std::int64_t total, bool round_up);
 
 // ---- the set ----
 
+struct ValidationJob {
+  Json job_template;
+  std::optional<std::chrono::seconds> timeout;
+  friend bool operator==(const ValidationJob&, const ValidationJob&) = default;
+};
+consteval auto describe(const ValidationJob*) {
+  return object("ValidationJob is a Job that must succeed on a Node before it takes pods.",
+                field<&ValidationJob::job_template>(
+                    "jobTemplate",
+                    "jobTemplate is the template of the Job (a JobTemplateSpec of batch/v1). The Job runs in the cluster of the Machines, "
+                    "in the namespace that has the same name as that of the MachineSet. Its pods are bound to the Node, and tolerate all "
+                    "taints.",
+                    {.required = true, .max_properties = 16}),
+                field<&ValidationJob::timeout>("timeoutSeconds", "timeoutSeconds limits how many seconds the Job may take. Defaults to 600.",
+                                               duration(1, 86'400)));
+}
+inline std::chrono::seconds timeout(const ValidationJob& j) { return j.timeout.value_or(std::chrono::seconds(600)); }
+inline constexpr const char* validation_doc =
+    "validation is a Job that checks each new host, and each that comes from a repair, after the built-in check. An edit touches no "
+    "Machine that is in service.";
+
 struct MachineSetSpec {
   Text cluster_name;
   std::optional<std::int64_t> replicas;
@@ -387,6 +408,7 @@ struct MachineSetSpec {
   Rollout rollout;
   std::optional<std::int64_t> revision_history_limit;
   std::optional<bool> paused;
+  std::optional<ValidationJob> validation{};
   friend bool operator==(const MachineSetSpec&, const MachineSetSpec&) = default;
 };
 consteval auto describe(const MachineSetSpec*) {
@@ -413,6 +435,7 @@ consteval auto describe(const MachineSetSpec*) {
                     "new revision and starts a rollout. Other changes are made in place, on all Machines at once.",
                     {.required = true}),
                 field<&S::rollout>("rollout", "rollout says how a change of the template is applied to the Machines."),
+                field<&S::validation>("validation", validation_doc),
                 field<&S::revision_history_limit>("revisionHistoryLimit",
                                                   "revisionHistoryLimit is the number of old revisions that are kept when no Machine has "
                                                   "them any more, to allow a rollback. Defaults to 10.",
@@ -511,10 +534,10 @@ consteval auto describe(const AnalysisStatus*) {
       field<&S::probes>("probes", "probes lists the state of each probe.", list(8, "name")));
 }
 
-enum class PreflightCheck : std::uint8_t { artifacts_reachable, version_skew, cluster_healthy, budget_open, disk_room };
+enum class PreflightCheck : std::uint8_t { artifacts_reachable, version_skew, cluster_healthy, budget_open, disk_room, boot_once };
 consteval auto describe(const PreflightCheck*) {
   return names("PreflightCheck is a check that must pass before a rollout changes its first Machine.", "ArtifactsReachable", "VersionSkew",
-               "ClusterHealthy", "BudgetOpen", "DiskRoom");
+               "ClusterHealthy", "BudgetOpen", "DiskRoom", "BootOnce");
 }
 enum class PreflightResult : std::uint8_t { pending, passed, failed, skipped };
 consteval auto describe(const PreflightResult*) {
@@ -532,7 +555,8 @@ consteval auto describe(const PreflightStatus*) {
                 field<&S::check>("check",
                                  "check names the check. ArtifactsReachable: new artifacts can be downloaded. VersionSkew: new kubelets "
                                  "fit the version of the API server. ClusterHealthy: the Cluster is Ready. BudgetOpen: no change budget "
-                                 "blocks the rollout for long. DiskRoom: the hosts have enough free disk space.",
+                                 "blocks the rollout for long. DiskRoom: the hosts have enough free disk space. BootOnce: they would return from a "
+"kernel that doesn't boot.",
                                  {.required = true}),
                 field<&S::result>("result",
                                   "result is the result of the check. Skipped means that the check is not possible, or that the annotation "

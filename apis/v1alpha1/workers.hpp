@@ -71,6 +71,7 @@ struct PoolSettings {
   std::vector<ReadinessGate> readiness_gates{};
   Rollout rollout{};
   Deletion deletion{};
+  std::optional<ValidationJob> validation{};
   friend bool operator==(const PoolSettings&, const PoolSettings&) = default;
 };
 // The described fields of a base class are found at the object's own address, so PoolSettings must be the first base.
@@ -88,7 +89,7 @@ consteval auto with_pool_settings(std::string_view doc, auto... own) {
                           list(24, "name")),
       field<&S::readiness_gates>("readinessGates", machine_fields::gates_doc, machine_fields::gates),
       field<&S::rollout>("rollout", "rollout says how a change is applied to the Machines, as in a MachineSet."),
-      field<&S::deletion>("deletion", machine_fields::deletion_doc));
+      field<&S::deletion>("deletion", machine_fields::deletion_doc), field<&S::validation>("validation", validation_doc));
 }
 consteval auto describe(const PoolSettings*) { return with_pool_settings("PoolSettings holds the settings of pools of workers."); }
 

@@ -64,6 +64,7 @@ class HealthPlanner {
     const auto crashes = is_worked_on ? 0 : report.crashes - status_.crashes.value_or(report.crashes);
     for (std::int64_t i = 0; i < std::min<std::int64_t>(crashes, repeated_after); ++i) remember(crash, "it has booted without a shutdown");
     status_.crashes = report.crashes;
+    status_.no_boot_once = cut(report.no_boot_once, 256);
     const auto expected = status_.parts ? *status_.parts : report.parts;
     status_.parts = next_expected(expected, report.parts, host_.spec.consumer_ref && !is_worked_on);
     show(v1alpha1::reason::part_lost, lost_parts(expected, report.parts));
@@ -108,6 +109,7 @@ class HealthPlanner {
     reconcile::MergePatch changes;
     changes.set({"status", "conditions"}, status_.conditions).set({"status", "history"}, status_.history);
     if (status_.crashes) changes.set({"status", "crashes"}, *status_.crashes);
+    if (status_.no_boot_once != host_.status.no_boot_once) changes.set({"status", "noBootOnce"}, status_.no_boot_once);
     if (const auto& parts = status_.parts)  // each field, because an empty one isn't encoded, and would stay as it is
       changes.set({"status", "parts", "processors"}, parts->processors)
           .set({"status", "parts", "memoryMiB"}, parts->memory_mib)

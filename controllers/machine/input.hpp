@@ -15,6 +15,7 @@
 #include "apis/v1alpha1/repair.hpp"
 #include "controllers/cluster_info/info_pace.hpp"
 #include "controllers/common/elapsed.hpp"
+#include "controllers/enrolment/installer.hpp"
 #include "controllers/machine/drain_facts.hpp"
 #include "controllers/machine/gate_pod.hpp"
 #include "reconcile/base/result.hpp"
@@ -54,6 +55,8 @@ inline constexpr std::chrono::seconds kubelet_look{40};           // between two
 inline constexpr std::size_t kubelet_reads = 5;                   // of all kubelets of a cluster, in a second
 inline constexpr std::string_view renewal_query = "renewal";      // Query::id: the kubelet's Lease, after an update
 
+inline constexpr std::string_view validation_job_query = "validation/";  // Query::id, with the name of the Job
+
 struct Package {  // a package slot of the spec
   Text slot, name;
   Ref<api::MachinePackageVersion> version;  // null if there is none of that name
@@ -92,13 +95,6 @@ struct Evidence {
 struct KubeletLease {
   WallTime renewed{};       // by the host's clock: only to be compared with itself
   bool is_expired = false;  // it hasn't changed for twice as long as it is valid, by our clock
-};
-
-// What is known of a Host's installer while it carries out an order (repair/installer.hpp). nullopt: not read lately.
-struct InstallerFacts {
-  std::optional<Result<reconcile::Job>> job{};
-  std::optional<Result<std::string>> cron_job{};  // as JSON
-  Text token_request{};                           // for which the Host has an open token now
 };
 
 // MachineRemains are what a Machine that is gone left behind: an assignment that was released, and whose host has reported its wipe only
@@ -181,7 +177,8 @@ struct MachineInput {
   Ref<api::Repair> repair;                       // the open one of this Machine (common/repairs.hpp); null: none
   std::vector<Ref<api::RepairPolicy>> policies;  // of its namespace
   Evidence evidence;                             // only while there is one
-  InstallerFacts installer;
+  enrolment::InstallerFacts installer;  // while its Host's installer carries out an order
+  std::map<std::string, Result<reconcile::Job>, std::less<>> validation_jobs;  // the answer to validation_job_query, by the Job's name
   // The alerts that fire for it, as signs. Stored ones are among them as long as their source hasn't answered to this process.
   std::vector<api::MachineSign> alerts;
   std::vector<MachineRemains> remains;  // of an earlier Machine with the same name

@@ -80,6 +80,7 @@ bool waits_for_lost_member(Pass& p) {
   const auto message = "the Node " + p.in.lost_member.str() + " of a member that was given up must go first, when the budgets permit that";
   p.condition(api::condition::host_claimed, ConditionStatus::unknown, reason::quorum_at_risk, message);
   p.block("Node", p.in.lost_member, reason::quorum_at_risk, message);
+  if (p.left(p.status.blocked_by->since, p.timeout()).count() <= 0) p.status.phase = api::MachinePhase::failed;
   p.again(reopen_wait);
   return true;
 }

@@ -1,5 +1,5 @@
 // A host that is new to a Machine, or whose Repair has kept pods away, must pass a check before its Node is opened. The agent runs the
-// check (src/agent/converge/validation.hpp), and the gate ValidationOK waits for it.
+// check (src/agent/converge/validation.hpp), and the gate ValidationOK waits for it, and then for the Job of its set.
 //
 // The gate exists only from then until the Node is open. Later faults are symptoms, and keep no Node closed after an update. An agent that
 // doesn't report the condition can't check its host, and isn't waited for.
@@ -27,7 +27,7 @@ std::string due_after_repair(const Pass& p) {
 
 }  // namespace
 
-std::optional<Gate> validation_gate(const Pass& p) {
+std::optional<Gate> validation_gate(Pass& p) {
   const auto* reported = reported_validation(p);
   if (!reported || is_open(p)) return std::nullopt;
   const auto due = due_after_repair(p);
@@ -44,6 +44,7 @@ std::optional<Gate> validation_gate(const Pass& p) {
   if (!reported->message.view().starts_with(about) || p.silent() || reported->status == ConditionStatus::unknown)
     return gate(ConditionStatus::unknown, reason::validating, "the host hasn't passed its " + about + " yet");
   const bool has_passed = reported->status == ConditionStatus::true_;
+  if (has_passed && p.in.set && p.in.set->spec.validation) return validation_by_job(p, about);
   return gate(has_passed ? ConditionStatus::true_ : ConditionStatus::false_, has_passed ? reason::validated : reason::validation_failed,
               reported->message);
 }

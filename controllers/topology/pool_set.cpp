@@ -73,6 +73,7 @@ v1alpha1::MachineSetSpec set_spec_of(const v1alpha1::WorkerPool& pool, std::vect
   machine.deletion = pool.deletion;
   machine.host_selector = pool.host_selector;
   present.rollout = pool.rollout;
+  present.validation = pool.validation;
   if (pool.replicas) present.replicas = pool.replicas;
   return present;
 }

@@ -4,6 +4,8 @@
 # shellcheck disable=SC2154 # these three
 # shellcheck source=e2e/bench/objects.sh
 source e2e/bench/objects.sh
+# shellcheck source=e2e/bench/cpu.sh
+source e2e/bench/cpu.sh
 # shellcheck source=e2e/upgrade/image.sh
 source e2e/upgrade/image.sh
 patience=$((300 + machines / 3))
@@ -54,12 +56,6 @@ start_all() {
     FLEET_ARGS="$flags --business-kubeconfig $far/fleet.json ${FLEET_ARGS:-}" hack/up.sh
 }
 
-# CPU milliseconds (user and system) that a process has used.
-cpu_ms() {
-  local -a field
-  read -ra field <<<"$(sed 's/.*) //' "/proc/$1/stat")"
-  echo $(((field[11] + field[12]) * 1000 / $(getconf CLK_TCK)))
-}
 # Those of the operator, both API servers and both etcds, and the time.
 counters() {
   echo "$(cpu_ms "$(process_pid operator)") $(cpu_ms "$(process_pid apiserver)") $(cpu_ms "$(RUN_DIR=$far process_pid apiserver)")" \

@@ -110,6 +110,21 @@ check "which its history shows" says "new memory" plugin describe "host/$host"
 check "it is removed" plugin hosts remove "$host" --yes --timeout 120s
 check "with its Node" answers '' kubectl_admin get "host/$host" "node/$host" --ignore-not-found -o name
 check "and the set takes a spare" within 120 set_has '.readyReplicas == 4'
+kubectl_admin apply -f - <<<'{apiVersion: endstate.dev/v1alpha1, kind: Host, metadata: {name: bare}, spec: {address: 192.0.2.77,
+  installerRef: {name: installer}}}
+---
+{apiVersion: batch/v1, kind: CronJob, metadata: {name: installer}, spec: {suspend: true, schedule: "@yearly", jobTemplate: {spec: {
+  template: {spec: {restartPolicy: Never, containers: [{name: install, image: installer}]}}}}}}'
+refuses "a server that has had an agent isn't installed" "has had an agent" plugin hosts install bare \
+  "$(kubectl_admin get machines -o 'jsonpath={.items[0].status.hostRef.name}')" --yes
+refuses "nor is a new one without a word" "confirm it, or add --yes" plugin hosts install bare </dev/null
+check "with one it is" plugin hosts install bare --yes
+check "by a Job" within 60 says "installs it" plugin describe host/bare
+refuses "a free Host isn't removed without a word" "confirm it, or add --yes" plugin hosts remove bare </dev/null
+kubectl_admin patch host bare --subresource status --type json -p '[{"op": "add", "path": "/status/conditions/-", "value": {"type": "Wiped",
+  "status": "False", "reason": "NotWiped", "message": "a mount point", "lastTransitionTime": "2027-01-01T00:00:00Z"}}]'
+refuses "nor one that isn't wiped" "a mount point" plugin hosts remove bare --yes
+check "but by force" plugin hosts remove bare --yes --force
 
 kubectl_admin apply -f - <<<'{apiVersion: endstate.dev/v1alpha1, kind: ChangeBudget, metadata: {name: deletions}, spec: {
   clusterSelector: {}, limits: [{name: deletions, operations: [MachineDelete], windows: [{durationSeconds: 600, max: 1}]}]}}'

@@ -32,10 +32,10 @@ void break_several(Stage& stage, const Step& step) {
   for (std::uint32_t i = 0; i < count; ++i) break_host(stage, (step.who + i) % stage.setup.hosts(), "NodeNotReady", step.lasts);
 }
 
-void fail_rack(Stage& stage, const Step& step) {
+void fail_rack(Stage& stage, const Step& step, std::string_view fault, const char* words) {
   const auto rack = step.who % stage.setup.racks;
-  stage.tell(stage.site.hosts().host(rack).facts().rack + " has no network" + for_time(step.lasts));
-  for (auto index = rack; index < stage.setup.hosts(); index += stage.setup.racks) break_host(stage, index, "HostDown", step.lasts);
+  stage.tell(stage.site.hosts().host(rack).facts().rack + words + for_time(step.lasts));
+  for (auto index = rack; index < stage.setup.hosts(); index += stage.setup.racks) break_host(stage, index, fault, step.lasts);
 }
 
 void harm_leader(Stage& stage, const Step& step) {
@@ -127,7 +127,12 @@ bool cause_fault(Stage& stage, const Step& step) {
       return true;
     case Move::host_heals: heal(stage, index); return true;
     case Move::several_break: break_several(stage, step); return true;
-    case Move::rack_fails: fail_rack(stage, step); return true;
+    case Move::rack_fails: fail_rack(stage, step, "HostDown", " has no network"); return true;
+    case Move::rack_loses_disks: fail_rack(stage, step, "DiskFails", " has a failed disk in each host"); return true;
+    case Move::disk_fails:
+      stage.tell(name + " has a failed disk" + for_time(step.lasts));
+      break_host(stage, index, "DiskFails", step.lasts);
+      return true;
     case Move::network_loses: trouble(stage, troubles.lossy, step, "the operators' network loses requests and replies"); return true;
     case Move::cluster_out_of_sight: trouble(stage, troubles.out_of_sight, step, "the operators can't reach the cluster"); return true;
     case Move::api_server_down: trouble(stage, troubles.api_down, step, "the cluster's API server is down"); return true;

@@ -3,7 +3,7 @@
 #
 #   SIM_SEEDS     how many (default: 200 of machines, 60 of each other kind)
 #   SIM_SEED      the first one (default 1). Without SIM_SEEDS, only this one is played, and its story is printed even if it is good
-#   E2E_STORIES   of "machines releases limits minimal members pools" (default: all)
+#   E2E_STORIES   of "machines releases limits minimal hardware members pools" (default: all)
 #   E2E_NO_BUILD  not empty: uses whole_sim without building it
 set -euo pipefail
 # shellcheck source=hack/lib.sh
@@ -44,9 +44,9 @@ play() { # STORIES
 }
 
 failed=0
-for stories in ${E2E_STORIES:-machines releases limits minimal members pools}; do
-  [[ $stories == @(machines|releases|limits|minimal|members|pools) ]] ||
-    fail "E2E_STORIES may have machines, releases, limits, minimal, members, pools; not '$stories'"
+for stories in ${E2E_STORIES:-machines releases limits minimal hardware members pools}; do
+  [[ $stories == @(machines|releases|limits|minimal|hardware|members|pools) ]] ||
+    fail "E2E_STORIES may have machines, releases, limits, minimal, hardware, members, pools; not '$stories'"
   play "$stories" || failed=1
 done
 exit "$failed"

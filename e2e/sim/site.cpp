@@ -28,6 +28,7 @@ std::unique_ptr<fleet::Fleet> make_fleet(reconcile::SimEnv& env, const Setup& se
   fleet::FleetOptions options;
   options.hosts = setup.hosts();
   options.inventory.racks = setup.racks;
+  options.settings.free_leases = setup.hardware;
   options.tick = std::chrono::hours(1);
   if (setup.own_cluster) options.business = "business";
   return std::make_unique<fleet::Fleet>(env, options, fleet::FleetHooks{}, reconcile::no_log());

@@ -285,6 +285,18 @@ Story minimal_story_of(std::uint64_t seed) {
   return story;
 }
 
+Story hardware_story_of(std::uint64_t seed) {
+  Dice dice(seed);
+  auto s = setup_of(dice);
+  s.machines = dice.from(16, 24);
+  s.hardware = true;
+  auto story = with_cued_steps(with_steps({.seed = seed, .setup = s}, dice, odds, 50min), dice);
+  for (const auto move : {Move::disk_fails, Move::disk_fails, Move::disk_fails, Move::rack_loses_disks})
+    story.steps.push_back(step_of({move, 1, 2min, 30min}, dice, dice.between(0s, 45min)));
+  std::ranges::stable_sort(story.steps, {}, &Step::at);
+  return story;
+}
+
 Story members_story_of(std::uint64_t seed) {
   Dice dice(seed);
   const Setup setup{.machines = 5, .spare_hosts = 4, .own_cluster = true, .members = true, .by_channel = dice.below(2) == 0};

@@ -247,6 +247,7 @@ std::vector<Claim> Judge::verdict(WallTime end) const {
   judge_counts(out, end);
   judge_times(out, end);
   judge_scopes(out);
+  judge_hardware(out);
   judge_harm(out, end);
   return out;
 }
@@ -279,7 +280,7 @@ void Judge::judge_times(std::vector<Claim>& out, WallTime end) const {
   };
   Share detected, repaired, told;
   for (const auto& [host, truth] : truths_) {
-    if (is_decoy(truth.fault) || is_common(truth.fault) || is_void(truth, end)) continue;
+    if (is_decoy(truth.fault) || is_common(truth.fault) || is_of_hardware(truth.fault) || is_void(truth, end)) continue;
     detected.add(in_time(truth.began, truth.detected, limits_.for_seconds + limits_.detect_within));
     if (truth.fault == Fault::broken)
       told.add(in_time(truth.detected, truth.told, 2 * truth.workflow));
@@ -296,13 +297,26 @@ void Judge::judge_times(std::vector<Claim>& out, WallTime end) const {
 void Judge::judge_scopes(std::vector<Claim>& out) const {
   std::map<std::string, Share, std::less<>> precision, recall;
   for (const auto& [host, truth] : truths_) {
-    if (is_decoy(truth.fault)) continue;
+    if (is_decoy(truth.fault) || is_of_hardware(truth.fault)) continue;
     const std::string is(scope_of(truth.fault)), said(truth.suspected ? reconcile::name_of(*truth.suspected) : "Machine");
     precision[said].add(is == said);
     recall[is].add(is == said);
   }
   for (const auto& [scope, share] : precision) out.push_back(share_claim("precision of the scope " + scope, share, limits_.precision));
   for (const auto& [scope, share] : recall) out.push_back(share_claim("recall of the scope " + scope, share, limits_.recall));
+}
+
+void Judge::judge_hardware(std::vector<Claim>& out) const {
+  Share named;
+  std::size_t treated = 0;
+  for (const auto& [host, truth] : truths_) {
+    if (!is_of_hardware(truth.fault)) continue;
+    const bool was_told = truth.told != WallTime{} && waited(truth.began, truth.told) <= limits_.detect_within;
+    named.add(was_told || (truth.fault == Fault::rack_disks && truth.suspected == api::SuspectScope::rack));
+    treated += ordered_.count(host);
+  }
+  out.push_back(share_claim("for failed disks a person was called in time, or their rack was suspected", named, limits_.told));
+  out.push_back(none_claim("hosts with a failed disk to which something was done", treated));
 }
 
 void Judge::judge_harm(std::vector<Claim>& out, WallTime end) const {

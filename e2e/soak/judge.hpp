@@ -107,6 +107,7 @@ class Judge {
   void judge_counts(std::vector<Claim>& out, WallTime end) const;
   void judge_times(std::vector<Claim>& out, WallTime end) const;
   void judge_scopes(std::vector<Claim>& out) const;
+  void judge_hardware(std::vector<Claim>& out) const;
   void judge_harm(std::vector<Claim>& out, WallTime end) const;
 
   Limits limits_;

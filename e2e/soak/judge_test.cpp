@@ -32,12 +32,12 @@ struct Run {
   WallTime now = epoch;
 
   bool finds_rack = true, finds_revision = true, has_broken = true;
-  std::chrono::seconds detects_after{70};
+  std::chrono::seconds detects_after{70}, calls_for_disk_after{10};
 
   explicit Run(const soak::Limits& limits = small_limits()) : judge(limits) {
     cluster.metadata.name = "main";
     cluster.metadata.name_space = "default";
-    for (const auto* name : {"passes", "service", "reboot", "broken", "blip", "flap", "silent", "well-1", "well-2"})
+    for (const auto* name : {"passes", "service", "reboot", "broken", "blip", "flap", "silent", "well-1", "well-2", "disk", "disks"})
       add(name, "default", "main", "pool", "idc-a/rack-1", "r1");
     for (const auto* name : {"off-1", "off-2", "off-3", "off-4"}) add(name, "default", "main", "pool", "idc-a/rack-2", "r1");
     for (const auto* name : {"bad-1", "bad-2", "bad-3"}) add(name, "default", "main", "trial-1", "idc-a/rack-1", "r2");
@@ -103,6 +103,14 @@ struct Run {
     play_decoys();
     play_single();
     play_crowd();
+    play_disks();
+  }
+  void play_disks() {
+    for (const auto& [fault, name] : {std::pair{Fault::disk, "disk"}, std::pair{Fault::rack_disks, "disks"}}) {
+      breaks(fault, name);
+      now += calls_for_disk_after;
+      repair(name, api::RepairPhase::needs_human);
+    }
   }
   void play_groups() {
     for (const auto* name : {"off-1", "off-2", "off-3", "off-4"}) breaks(Fault::rack_off, name);
@@ -212,6 +220,16 @@ TEST_CASE("one order for a decoy or a well machine fails the soak", "[soak]") {
   CHECK(by_repair.failures().empty());
   by_repair.repair(name, api::RepairPhase::running, 1);
   by_repair.check_fails("well machines that were repaired");
+}
+
+TEST_CASE("a failed disk must be told in time, and its host left alone", "[soak]") {
+  Run late, treated;
+  late.calls_for_disk_after = 61s;
+  late.play();
+  late.check_fails("for failed disks");
+  treated.play();
+  treated.operate("disks", true);
+  treated.check_fails("with a failed disk");
 }
 
 TEST_CASE("a decoy that an outage made too long isn't one", "[soak]") {

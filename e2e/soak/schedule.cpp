@@ -50,6 +50,7 @@ class Scheduler {
     add_common();
     add_single();
     add_decoys();
+    add_disks();
     add_crowds();
     std::stable_sort(out_.begin(), out_.end(), [](const Injection& a, const Injection& b) { return a.at < b.at; });
     return std::move(out_);
@@ -68,6 +69,10 @@ class Scheduler {
     std::vector<Names> off, bad;
     for (auto& [rack, hosts] : racks) off.push_back(std::move(hosts));
     shuffle(off, random_);
+    for (auto left = plan_.racks_of_disks; left > 0 && off.size() > plan_.racks; --left, off.pop_back()) {
+      taken_.insert(off.back().begin(), off.back().end());
+      add_failed_disks(Fault::rack_disks, std::move(off.back()));
+    }
     off.resize(std::min(off.size(), plan_.racks));
     for (const auto& hosts : off) taken_.insert(hosts.begin(), hosts.end());
     for (auto& [set, hosts] : trials) {
@@ -102,6 +107,15 @@ class Scheduler {
     constexpr Fault kinds[] = {Fault::blip, Fault::flap, Fault::silent};
     const std::size_t count = plan_.lasts > agent_patience ? 3 : 2;  // a shorter soak ends before an agent counts as silent
     for (std::size_t i = 0; i < plan_.decoys; ++i) add_one(kinds[i % count], moment(i, plan_.decoys), false);
+  }
+
+  void add_disks() {
+    for (auto left = plan_.disks; left > 0 && !free_.empty(); --left, free_.pop_back()) add_failed_disks(Fault::disk, {free_.back()});
+  }
+  // After the other faults have begun: with them, too many machines would be ill at once.
+  void add_failed_disks(Fault fault, Names hosts) {
+    const auto at = std::max(window_ + plan_.workflow, plan_.settle);
+    add(fault, at, at + 3 * plan_.for_seconds, "DiskFails", std::move(hosts));
   }
 
   // The sets take turns, and no rack or kernel gets more than its share: else it would be suspected, and rightly so.
@@ -142,6 +156,8 @@ class Scheduler {
         out_.back().pulse = pulse;
         return;
       case Fault::silent: return add(fault, at, at + agent_patience + plan_.for_seconds * 5 / 2, "AgentSilent", std::move(host));
+      case Fault::disk:
+      case Fault::rack_disks:
       case Fault::crowd:
       case Fault::rack_off:
       case Fault::revision: return;  // not of single machines
@@ -203,6 +219,8 @@ SoakPlan short_plan() {
   plan.faults = 24;
   plan.decoys = 12;
   plan.racks = 1;
+  plan.disks = 3;
+  plan.racks_of_disks = 1;
   plan.victims = 60;  // with more, a third of all machines would be ill
   plan.crowds = 2;
   plan.crowd = 8;

@@ -24,15 +24,18 @@ enum class Fault : std::uint8_t {
   crowd,     // in the limited pool: heals when the host is rebooted, and its Node is Ready until then
   rack_off,  // all hosts of a rack lose their power together, and get it back together
   revision,  // most machines of one revision become NotReady together, and Ready again
+  disk,  // a disk fails, and the Node stays Ready: a person is called, and nothing is done to the host
+  rack_disks,  // the same in all hosts of a rack together
   blip,      // decoy: shorter than forSeconds
   flap,      // decoy: comes and goes, each time shorter than forSeconds
   silent,    // decoy: the agent is silent, but the Node is Ready
 };
 inline constexpr std::string_view fault_names[] = {"passes",   "service",  "reboot", "broken", "crowd",
-                                                   "rack off", "revision", "blip",   "flap",   "silent agent"};
+                                                   "rack off", "revision", "disk", "rack of disks", "blip",   "flap",   "silent agent"};
 inline constexpr std::size_t fault_kinds = std::size(fault_names);
 constexpr bool is_decoy(Fault fault) { return fault >= Fault::blip; }
 constexpr bool is_common(Fault fault) { return fault == Fault::rack_off || fault == Fault::revision; }
+constexpr bool is_of_hardware(Fault fault) { return fault == Fault::disk || fault == Fault::rack_disks; }
 
 struct Mix {  // percentages of the first four kinds of faults; their sum is 100
   std::array<int, 4> parts{25, 25, 25, 25};
@@ -59,6 +62,7 @@ struct SoakPlan {
   std::chrono::seconds settle{100};        // the first repair may begin this late: the operator has only just come to see the clusters
   std::size_t faults = 400, decoys = 240;  // single machines of the open pool
   std::size_t racks = 4;
+  std::size_t disks = 24, racks_of_disks = 2;
   std::size_t victims = 90;  // percent of a revision that breaks. It must stand out, although up to 14% of all others are broken, too
   std::size_t crowds = 6, crowd = 26;
 };

@@ -69,6 +69,9 @@ spec:
     workflow:
     - {step: Reboot, timeoutSeconds: $reboot_timeout, verifySeconds: $verify}
     - {step: Escalate}
+  - name: hardware
+    when: [{type: HardwareFailed, status: "True", forSeconds: 0}]
+    workflow: [{step: HardwareRepair}]
 YAML
 }
 objects() {

@@ -10,7 +10,7 @@ namespace {
 using reconcile::Call, reconcile::Error, reconcile::Level, reconcile::Result;
 
 constexpr std::string_view topic_resources[] = {"hosts",        "hosts/status", "hostassignments/status", "leases", "nodes",
-                                                "nodes/status", "leases"};
+                                                "nodes/status", "leases", "leases"};
 
 Ticket ticket_of(std::uint32_t id, std::size_t topic) { return static_cast<Ticket>(id) << 8U | topic; }
 std::uint32_t id_of(Ticket ticket) { return static_cast<std::uint32_t>(ticket >> 8U); }
@@ -63,7 +63,7 @@ void ModelRunner::kick_pods(std::uint32_t index) {
   for (const auto id : std::vector(models_.pods_of[index])) kick(id);
 }
 
-// Hosts are written to the meta cluster, everything else to the business cluster.
+// Hosts and the Leases of free ones are written to the meta cluster, everything else to the business cluster.
 Call ModelRunner::placed(Call call) const {
   if (call.resource != &reconcile::resource_of<v1alpha1::Host>) call.cluster = options_.business;
   return call;
@@ -74,7 +74,9 @@ std::optional<Call> ModelRunner::make(Ticket ticket) {
   const auto id = id_of(ticket);
   if (id < first_pod_id) {
     auto& host = models_.hosts[id];
-    return host.wants(topic_of(ticket), now.mono) ? std::optional(placed(host.take(topic_of(ticket), now))) : std::nullopt;
+    const auto topic = topic_of(ticket);
+    if (!host.wants(topic, now.mono)) return std::nullopt;
+    return topic == Topic::free_lease ? host.take(topic, now) : placed(host.take(topic, now));
   }
   const auto pod = models_.pods.find(id);
   if (pod == models_.pods.end() || !models_.hosts[pod->second.host()].runs_pods() || !pod->second.wants(now.mono)) return std::nullopt;

@@ -44,6 +44,7 @@ std::variant<FleetCommandLine, int> parse_command_line(int argc, const char* con
   app.add_option("--lease-seconds", lease_seconds, "Time between two renewals of a lease, +/- 10 %")
       ->check(CLI::Range(1, 3600))
       ->capture_default_str();
+  app.add_flag("--free-leases", f.settings.free_leases, "Free hosts renew a Lease, as real ones do");
   app.add_option("--node-images", f.settings.node_images, "How many images each Node lists; a kubelet lists up to 50")
       ->check(CLI::Range(0, 1000))
       ->capture_default_str();

@@ -73,6 +73,7 @@ int run_in_session(const Session& session, const Args& args, const reconcile::Cr
   if (const auto* exported = std::get_if<ExportArgs>(&args.command)) return run_export_cluster(session, *exported);
   if (const auto* deleted = std::get_if<DeleteArgs>(&args.command)) return run_delete_cluster(session, *deleted, std::cin);
   if (const auto* accepted = std::get_if<AcceptHostArgs>(&args.command)) return run_accept_host(session, *accepted);
+  if (const auto* installed = std::get_if<InstallHostsArgs>(&args.command)) return run_install_hosts(session, *installed, std::cin);
   if (const auto* removed = std::get_if<RemoveHostArgs>(&args.command)) return run_remove_host(session, *removed, std::cin);
   return run_describe(session, std::get<DescribeArgs>(args.command));
 }

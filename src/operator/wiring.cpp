@@ -121,7 +121,7 @@ std::vector<const reconcile::Loop*> Wiring::loops(const WiringOptions& options) 
   std::vector<const reconcile::Loop*> all{
       &cluster_, &addons_,          &machine_set_,   &machine_,    &repair_,        &repair_policy_, &bmc_,
       &package_, &cluster_package_, &budget_,        &checks_,     &metric_source_, &enrolment_,     &kubernetes_service_,
-      &host_,    &channel_,         &addon_version_, &reflectors_, &topology_,      &free_host_,     &host_health_};
+      &host_,    &channel_,         &addon_version_, &reflectors_, &topology_,      &free_host_,     &host_health_, &host_installation_};
   if (!options.jobs.image.empty()) all.insert(all.end(), {&backup_, &restore_});
   return all;
 }

@@ -23,6 +23,7 @@
 #include "controllers/guard/loop/ledger_guard.hpp"
 #include "controllers/guard/loop/loop.hpp"
 #include "controllers/host/loop/health_loop.hpp"
+#include "controllers/host/loop/installation_loop.hpp"
 #include "controllers/host/loop/loop.hpp"
 #include "controllers/host/loop/silence_loop.hpp"
 #include "controllers/machine/loop/loop.hpp"
@@ -104,6 +105,7 @@ class Wiring {
   host::HostLoop host_;
   host::SilenceLoop free_host_;
   host::HealthLoop host_health_;
+  host::InstallationLoop host_installation_;
   package::PackageLoop package_;
   package::ClusterPackageLoop cluster_package_;
   package::AddonVersionLoop addon_version_;

@@ -128,3 +128,35 @@ TEST_CASE_METHOD(Rack, "a part that is lost in service is a symptom, and fails n
   update("m1", "k-2", "rev2");
   CHECK(runs("m1", "rev2"));
 }
+
+TEST_CASE_METHOD(Rack, "a set's Job must succeed on a new Node, and is repeated after a failure", "[machine]") {
+  const auto& jobs = resource_of<reconcile::Job>;
+  must({.verb = reconcile::Verb::create,
+        .resource = &resource_of<api::MachineSet>,
+        .name_space = "default",
+        .body = R"({"metadata":{"name":"s"},"spec":{"clusterName":"c","validation":{"jobTemplate":{"spec":{"template":{"spec":{
+          "nodeName":"elsewhere"}}}}}}})"});
+  host("h1");
+  machine("m1", "k-1", "rev1");
+  patch(resource_of<api::Machine>, "default", "m1", "",
+        R"({"metadata":{"ownerReferences":[{"apiVersion":"endstate.dev/v1alpha1","kind":"MachineSet","name":"s","controller":true,"uid":")" +
+            get<api::MachineSet>("s")->metadata.uid.str() + R"("}]}})");
+  deaths_per_mille = GENERATE(0, 400);
+  const auto ends = [&](const std::string& type) {
+    REQUIRE(api_server.list(jobs).size() == 1);
+    const auto name = view.list<reconcile::Job>("").front()->metadata.name.str();
+    patch(jobs, "default", name, "status", R"({"status":{"conditions":[{"type":")" + type + R"(","status":"True","message":"why"}]}})");
+    steps(30);
+    must({.verb = reconcile::Verb::remove, .resource = &jobs, .name_space = "default", .name = name});
+    steps(30);
+  };
+  steps(60);
+  CHECK(condition("m1", "ValidationOK") == "Unknown/Validating");
+  CHECK_THAT(api_server.list(jobs).at(0), Catch::Contains(R"("values":["h1"])") && !Catch::Contains("elsewhere"));
+  ends("Failed");
+  CHECK(condition("m1", "Stalled") == "True/ValidationFailed");
+  CHECK_FALSE(node_of("m1")->spec.taints.empty());
+  ends("Complete");
+  CHECK(runs("m1"));
+  CHECK(api_server.list(jobs).empty());
+}

@@ -13,9 +13,11 @@
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/common/twins.hpp"
+#include "controllers/enrolment/loop/installer.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/machine/refusals.hpp"
 #include "controllers/machine/remains.hpp"
+#include "controllers/machine/repair/installer.hpp"
 #include "controllers/model/consent.hpp"
 #include "controllers/model/local_volumes.hpp"
 #include "controllers/model/members.hpp"
@@ -204,6 +206,13 @@ std::optional<reconcile::Fact> recent_answer(const Snapshot& s, std::string_view
   const auto fact = s.memory.facts.find(query);
   if (fact == s.memory.facts.end() || s.now.mono - fact->second.at > std::chrono::seconds(10)) return std::nullopt;
   return fact->second;
+}
+
+void read_jobs(const Snapshot& s, MachineInput& in) {
+  if (const auto& op = in.machine->status.operation; op && is_by_installer(*op) && in.host)
+    in.installer = enrolment::read_installer(s, *in.host, installer_job_name(*op));
+  for (const auto& [id, fact] : s.memory.facts)
+    if (id.starts_with(validation_job_query)) in.validation_jobs.emplace(id.substr(validation_job_query.size()), enrolment::job_in(fact));
 }
 
 void read_drain(const Snapshot& s, MachineInput& in) {
@@ -653,7 +662,7 @@ std::function<Plan()> MachineLoop::observe(const Snapshot& s, const Key& key) co
   read_alerts(s, in);
   in.repair = open_repair_of(s.view, *in.machine);
   read_evidence(s, in);
-  read_installer(s, in);
+  read_jobs(s, in);
   in.policies = s.view.list<api::RepairPolicy>("", key.name_space);
   if (in.cluster) read_remains(s, key, *in.cluster, api::identity_of(in.machine->metadata), in.remains);
   in.failures = s.memory.failures;

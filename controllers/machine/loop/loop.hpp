@@ -25,7 +25,6 @@ struct LastRefusals {
 };
 
 void read_evidence(const reconcile::Snapshot& snapshot, MachineInput& in);   // evidence.cpp
-void read_installer(const reconcile::Snapshot& snapshot, MachineInput& in);  // installer.cpp
 
 class MachineLoop final : public reconcile::Loop {
  public:

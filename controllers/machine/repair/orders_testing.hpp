@@ -135,7 +135,7 @@ class RepairWorld {
   std::vector<api::HostRequest> carried_out;  // by the agent
   std::optional<reconcile::Fact> local_volumes = reconcile::Fact{};
   std::optional<reconcile::Error> pods_error;  // set: they can't be listed
-  InstallerFacts installer;
+  enrolment::InstallerFacts installer;
   std::vector<std::string> jobs;  // that were created
   reconcile::Plan last;
 

@@ -22,7 +22,7 @@ namespace {
 using api::PreflightCheck, api::PreflightResult;
 
 constexpr std::array all_checks{PreflightCheck::artifacts_reachable, PreflightCheck::version_skew, PreflightCheck::cluster_healthy,
-                                PreflightCheck::budget_open, PreflightCheck::disk_room};
+                                PreflightCheck::budget_open, PreflightCheck::disk_room, PreflightCheck::boot_once};
 constexpr std::int64_t room_factor = 3;  // the download, the unpacked files and the old version are on the disk at the same time
 constexpr std::size_t max_named = 3;     // hosts in a message
 constexpr std::string_view free_disk = "endstate.dev/free-disk";
@@ -80,6 +80,7 @@ class Checker {
       case PreflightCheck::cluster_healthy: return cluster_healthy();
       case PreflightCheck::budget_open: return budget_open();
       case PreflightCheck::disk_room: return disk_room();
+      case PreflightCheck::boot_once: return boot_once();
     }
     return {};
   }
@@ -265,6 +266,19 @@ class Checker {
     }
     if (looked_at == 0 && unreported > 0) return skipped(unknown.substr(2));
     return {.message = std::to_string(looked_at) + " hosts have " + std::to_string(need) + " bytes free" + unknown};
+  }
+
+  // Whether a package brings a kernel shows only on the hosts. Such hosts need their kernels patched, too, so this holds nothing up.
+  Found boot_once() const {
+    if (std::ranges::none_of(new_, [](const auto* p) { return p->spec.disruption == api::Disruption::reboot; }))
+      return {.message = "no new package reboots a host"};
+    std::size_t unable = 0;
+    std::string first;
+    for (const auto& [revision, host, assignment] : in_.hosts)
+      if (revision != to_.hash && host && !host->status.no_boot_once.empty() && unable++ == 0)
+        first = host->metadata.name.str() + ": " + host->status.no_boot_once.str();
+    if (unable == 0) return {.message = "no host reports that it can't boot a kernel once"};
+    return skipped(std::to_string(unable) + " hosts wouldn't return from a kernel that doesn't boot, such as " + first);
   }
 
   const MachineSetSnapshot& s_;

@@ -7,6 +7,7 @@
 //   ClusterHealthy      the Cluster is Ready. Its machines don't count, because a release must be able to repair a broken set
 //   BudgetOpen          the guard would give a permit now or soon: it doesn't refuse for a reason that only a person or time can remove
 //   DiskRoom            every host has three times the new artifacts' size free
+//   BootOnce            hosts that a new package reboots can boot a kernel once. Skipped if some can't
 //
 // A version is new if the revision before doesn't name it. The pre-flight never holds up a rollback. A check whose answer isn't known yet
 // is Pending; one that can't be made here (file://, reserved names, no size given) is Skipped.

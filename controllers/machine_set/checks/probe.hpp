@@ -29,9 +29,7 @@ std::vector<std::string> read_failed_creates(const std::string& body);
 // Returns whether it is known that no pod of the Job has run. Then the Job's result says nothing about the revision.
 bool never_ran(const api::ProbeStatus& status);
 
-// Makes the Job from the user's template: sets name, namespace, our labels and our annotation. It also sets what the template leaves out:
-// backoffLimit 0 (one failure is enough), activeDeadlineSeconds (the probe's timeout), ttlSecondsAfterFinished 3600 and restartPolicy
-// Never. Returns Code::invalid if the template is no object.
+// Makes the Job from the user's template, with our labels and our annotation.
 reconcile::Result<std::string> job_of(const ProbeSite& site, const api::JobProbe& probe, const std::string& attempt);
 
 struct ProbePlan {

@@ -107,7 +107,7 @@ Deadlines::Problem Deadlines::look_at(const api::Machine& machine, bool calm) {
   if (host == nullptr || host->well || stage_.excuses(Excuse::unquiet, !calm) || machine.metadata.deleting() ||
       truth_.words.contains("maintenance " + host->name) || truth_.left_alone.contains(machine.metadata.uid.view()) ||
       truth_.words.contains("skip " + machine.metadata.uid.str())) {
-    clocks = {now, now, now, now, clocks.needless};
+    clocks = {now, now, now, now, clocks.needless, clocks.disk};
     return std::nullopt;
   }
   const auto* repair = records_.open_repair_of(machine);
@@ -173,6 +173,18 @@ Deadlines::Problem Deadlines::look_at_suspicion(bool calm) {
   return "the whole cluster is suspected, but outside of suspected racks only " + std::to_string(ill) + " machines are ill";
 }
 
+// Such a host still counts as well, so the invariant `healthy` keeps every repair away from it.
+Deadlines::Problem Deadlines::look_at_disk(const api::Machine& machine, bool calm) {
+  if (!stage_.setup.hardware || !machine.status.host_ref) return std::nullopt;
+  const auto& host = *truth_.host(machine.status.host_ref->name);
+  const auto uid = machine.metadata.uid.str();
+  const bool is_due = calm && host.well && stage_.host(host.name).has(fleet::FaultKind::disk_fails) && !machine.metadata.deleting() &&
+                      !machine.status.operation && !truth_.left_alone.contains(uid) && !truth_.words.contains("skip " + uid);
+  const bool is_covered = records_.open_repair_of(machine) != nullptr || is_suspected(machine);
+  if (!lasts(clocks_[machine.metadata.name.str()].disk, is_due && !is_covered, until_hold_ends)) return std::nullopt;
+  return "has a failed disk and no Repair";
+}
+
 std::optional<std::string> Deadlines::look() {
   const auto forbids = [&](const char* word) { return truth_.words.contains(word); };
   const auto is_open = [](const api::BreakerStatus& breaker) { return breaker.state != api::BreakerState::closed; };
@@ -182,6 +194,7 @@ std::optional<std::string> Deadlines::look() {
   const bool acts = can_act(), calm = acts && !is_tripped && std::ranges::none_of(std::array{"pause set", "freeze", "observe"}, forbids);
   for (const auto& [name, machine] : records_.machines.all) {
     if (const auto problem = look_at(machine, calm)) return named(machine) + " " + *problem;
+    if (const auto problem = look_at_disk(machine, calm)) return named(machine) + " " + *problem;
     if (const auto problem = look_at_eviction(machine, acts)) return named(machine) + " " + *problem;
   }
   if (auto problem = look_at_abort(acts)) return problem;

@@ -24,7 +24,7 @@ class Deadlines {
   using Problem = std::optional<std::string>;
   // Since when something has held without a break.
   struct Clocks {
-    MonoTime unattended{}, alone{}, hidden{}, wrongly_held{}, needless{};
+    MonoTime unattended{}, alone{}, hidden{}, wrongly_held{}, needless{}, disk{};
   };
 
   bool can_act();
@@ -35,6 +35,7 @@ class Deadlines {
   bool is_only_trouble(const api::Machine& machine) const;
   bool is_wrongly_held(const api::Repair& repair) const;
   Problem look_at(const api::Machine& machine, bool calm);
+  Problem look_at_disk(const api::Machine& machine, bool calm);
   Problem look_at_eviction(const api::Machine& machine, bool acts);
   Problem look_at_abort(bool acts);
   Problem look_at_suspicion(bool calm);

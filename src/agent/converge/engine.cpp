@@ -9,6 +9,7 @@
 #include "src/agent/converge/plan.hpp"
 #include "src/agent/converge/report.hpp"
 #include "src/agent/types/reasons.hpp"
+#include "src/agent/packages/boot_once.hpp"
 
 namespace endstate::agent {
 namespace {
@@ -177,6 +178,8 @@ Round Engine::round(const std::optional<Order>& order, Now now, const SecretCont
   const auto& host_conditions = health_.look(package_units(*seen, target), now);
   out.plan.conditions.insert(out.plan.conditions.end(), host_conditions.begin(), host_conditions.end());
   out.health = health_.report();
+  if (!no_boot_once_) no_boot_once_ = why_no_boot_once(state_.host);
+  out.health->no_boot_once = reconcile::cut(*no_boot_once_, 256);
   if (out.order && !has_ended(out.order->spec.state)) out.plan.conditions.push_back(validator_.look(*seen, out.plan, now.mono));
   if (const auto& member = member_.look(now.mono, has_worked_ && !out.plan.step); member && !target.wipe)
     out.plan.conditions.push_back(*member);

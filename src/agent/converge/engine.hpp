@@ -65,6 +65,7 @@ class Engine {
   HealthMonitor health_;
   MemberWatch member_{state_.host};
   Validator validator_{state_};
+  std::optional<std::string> no_boot_once_;  // asked once in a process
   bool loaded_ = false, has_worked_ = false;
   static constexpr std::int64_t not_measured = INT64_MIN;
   std::atomic<std::int64_t> clock_ahead_{not_measured};  // milliseconds

@@ -44,6 +44,8 @@ Result<void> before_kernel_change(HostSystem& host, const PhaseContext& context)
 Result<void> after_kernel_change(HostSystem& host, const PhaseContext& context, const Journal& journal, const Seen& seen) {
   if (context.record.attempt->work == Work::repair || std::ranges::none_of(context.all, [](const auto* m) { return has_kernel(*m); }))
     return {};
+  // A kernel's own scripts write the menu and the ramdisk, and don't sync them.
+  if (auto synced = host.look("/boot").value_or(std::nullopt) ? host.sync("/boot") : Result<void>(); !synced) return synced;
   if (needs_boot(host, context) && !returns_to_former_kernel(host, context)) {
     const auto wanted = wanted_kernel(host, *context.to, pinned_kernel(journal, seen));
     if (!wanted) return fail(wanted.error());

@@ -11,7 +11,7 @@ namespace {
 struct WithGrub : Machine {
   std::unique_ptr<FaultHost> fault = host();
   std::unique_ptr<Engine> engine = std::make_unique<Engine>(*fault, settings());
-  std::string next_entry, abstraction;
+  std::string next_entry, abstraction, own_default = "0";
   bool probe_passes = true;
   const Order order = order_of({make_package(*this, {.slot = "kernel", .version = "2", .spec = R"(,"disruption":"Reboot",
     "files":[{"path":"/boot/vmlinuz-6.2","content":"k"}],"probes":[{"name":"p","periodSeconds":1,"command":["probe"]}])"})});
@@ -30,7 +30,7 @@ struct WithGrub : Machine {
   }
   std::string choice() const { return get(at("/etc/default/grub.d/zz-endstate.cfg")); }
   void update_grub() const {
-    auto menu = (choice().empty() ? "set default=\"0\"\n" : choice()) + "submenu 'gnulinux-advanced-u' {\n";
+    auto menu = (choice().empty() ? "set default=\"" + own_default + "\"\n" : choice()) + "submenu 'gnulinux-advanced-u' {\n";
     for (const std::string release : {"6.2", "6.1"})
       if (std::filesystem::is_symlink(at("/boot/vmlinuz-" + release)) || std::filesystem::exists(at("/boot/vmlinuz-" + release)))
         menu += "menuentry 'gnulinux-" + release + "-advanced-u' {}\n";
@@ -74,5 +74,20 @@ TEST_CASE_METHOD(WithGrub, "where GRUB can't forget its choice, none is made, an
   for (auto round = engine->round(order, now()); round.did; round = engine->round(order, now()))
     for (const auto& event : round.events) warnings += event.warning ? event.reason : "";
   CHECK(warnings == "NoBootOnce");
+  CHECK_THAT(engine->round(order, now()).health->no_boot_once.str(), Catch::Contains("GRUB can't write to /boot"));
   CHECK(choice() + next_entry == "");
+}
+
+TEST_CASE_METHOD(WithGrub, "the administrator's own default gives way only to a kernel that has passed", "[agent][boot]") {
+  own_default = "saved";
+  REQUIRE(reason() == "RebootRequired");
+  SECTION("it passes") {
+    boot("6.2");
+    CHECK(reason() == "");
+    CHECK_THAT(choice(), Catch::Contains("gnulinux-6.2-advanced"));
+  }
+  SECTION("it is taken back") {
+    settle(*engine, order_of({}, "back"));
+    CHECK(choice() == "");
+  }
 }

@@ -12,6 +12,8 @@ namespace {
 constexpr const char *grub_folder = "/etc/default/grub.d", *grub_choice = "/etc/default/grub.d/zz-endstate.cfg",
                      *grub_environment = "/boot/grub/grubenv";
 
+constexpr std::string_view passed_mark = "# A rollout has brought it.\n";
+
 std::string grub_menu(HostSystem& host) { return host.read("/boot/grub/grub.cfg", std::size_t{4} << 20U).value_or(""); }
 
 Result<std::string> run_grub(HostSystem& host, std::vector<std::string> argv) {
@@ -47,13 +49,13 @@ Result<void> update_grub(HostSystem& host) {
   return host.sync("/boot/grub");
 }
 
-Result<void> choose_kernel(HostSystem& host, const std::string& release) {
+Result<void> choose_kernel(HostSystem& host, const std::string& release, bool has_passed) {
   const auto entry = grub_entry(host, release);
   if (entry.empty()) return {};
   const auto text = std::format(
-      "# endstate-agent keeps this kernel as the default until a newer one has passed its probes.\nGRUB_DEFAULT='{}'\n"
+      "# endstate-agent keeps this kernel as the default until a newer one has passed its probes.\n{}GRUB_DEFAULT='{}'\n"
       "GRUB_CMDLINE_LINUX=\"panic=10 $GRUB_CMDLINE_LINUX\"\n",
-      entry);
+      has_passed ? passed_mark : "", entry);
   if (auto made = host.make_folder(grub_folder, 0755); !made) return made;
   return host.write(grub_choice, text, 0644);
 }
@@ -77,7 +79,7 @@ bool keeps_former_kernel(HostSystem& host) { return host.look(grub_choice).value
 
 Result<void> keep_running_kernel(HostSystem& host) {
   if (keeps_former_kernel(host) || !why_no_boot_once(host).empty()) return {};
-  return choose_kernel(host, host.sysctl("kernel.osrelease").value_or(""));
+  return choose_kernel(host, host.sysctl("kernel.osrelease").value_or(""), false);
 }
 
 Result<void> boot_once(HostSystem& host, const std::string& release) {
@@ -95,13 +97,14 @@ Result<void> end_boot_trial(HostSystem& host, bool has_passed) {
   const auto newest = newest_kernel(host, *running);
   if (!newest) return fail(newest.error());
   if (auto unset = tell_grub(host, {"grub-editenv", grub_environment, "unset", "next_entry"}); !unset) return unset;
-  if (auto chosen = has_passed ? choose_kernel(host, *running) : Result<void>(); !chosen) return chosen;
+  if (auto chosen = has_passed ? choose_kernel(host, *running, true) : Result<void>(); !chosen) return chosen;
   const auto choice = host.read(grub_choice, 4096);
   if (!choice) return fail(choice.error());
   if (choice->contains("gnulinux-" + *newest + "-advanced-")) {
     if (auto removed = host.remove(grub_choice); !removed) return removed;
     if (auto updated = update_grub(host); !updated) return updated;
-    if (grub_menu(host).contains("set default=\"0\"")) return {};  // only the first entry is known to be the newest kernel
+    // Only the first entry is known to be the newest kernel. The administrator's own default gives way only to a kernel of a rollout.
+    if (grub_menu(host).contains("set default=\"0\"") || !choice->contains(passed_mark)) return {};
     if (auto chosen = host.write(grub_choice, *choice, 0644); !chosen) return chosen;
   }
   return update_grub(host);

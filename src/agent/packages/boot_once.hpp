@@ -2,7 +2,7 @@
 // probes, so after a panic or a reset the host returns by itself. Blocking; each call may be repeated.
 //
 // The only state is the file that names the default, /etc/default/grub.d/zz-endstate.cfg. It also adds panic=, without which a kernel waits
-// for ever. It exists only while the newest kernel isn't the good one.
+// for ever. It exists only while GRUB by itself might choose another kernel than the good one.
 #pragma once
 #include <string>
 

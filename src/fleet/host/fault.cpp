@@ -75,8 +75,8 @@ Result<void> read_kind(Fault& fault, std::string_view word) {
   if (found == std::end(fault_names))
     return fail(Code::invalid, "\"" + std::string(word) +
                                    "\" is no fault; it must be InstallFails, NodeNotReady, AgentSilent, HostDown, Slow, WorkFails, "
-                                   "Reboots, KernelDeadlock, package=NAME, share=N%, every=SECONDS or heals=CURE");
-  fault.kinds |= static_cast<std::uint8_t>(1U << static_cast<unsigned>(found - std::begin(fault_names)));
+                                   "Reboots, KernelDeadlock, DiskFails, package=NAME, share=N%, every=SECONDS or heals=CURE");
+  fault.kinds |= static_cast<std::uint16_t>(1U << static_cast<unsigned>(found - std::begin(fault_names)));
   return {};
 }
 

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "apis/v1alpha1/agent_lease.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/transport/api_error.hpp"
 #include "reconcile/transport/url.hpp"
@@ -16,7 +17,7 @@ using reconcile::Call, reconcile::Code, reconcile::Error, reconcile::Result, rec
 
 constexpr std::string_view inventory_manager = "endstate-fleet-inventory";
 
-constexpr bool is_lease(Topic topic) { return topic == Topic::agent_lease || topic == Topic::node_lease; }
+constexpr bool is_lease(Topic topic) { return topic == Topic::agent_lease || topic == Topic::node_lease || topic == Topic::free_lease; }
 
 Call inventory_call(const SimulatedHostFacts& facts) {
   v1alpha1::Host host;
@@ -102,6 +103,10 @@ void HostModel::switch_power(bool on, Now now) {
 void HostModel::advance(Now now) {
   if (agent_works()) agent_.work(platform_, kubelet_, now);
   work_reboots(now);
+  if (const bool fails = has(FaultKind::disk_fails); fails != platform_.disk_has_failed.value_or(false)) {
+    platform_.disk_has_failed = fails;
+    agent_.lease.due = free_lease_.due = now.mono;
+  }
   kubelet_.work(platform_, kubelet_may_run(), now);
   agent_.update_report(platform_, now);
 }
@@ -147,13 +152,15 @@ bool HostModel::due(Topic topic) const {
     case Topic::node: return kubelet_runs() && !node.exists;
     case Topic::node_status: return kubelet_runs() && node.exists && node.reported != kubelet_.desired_status(platform_);
     case Topic::node_lease: return kubelet_runs() && node.exists && !node.uid.empty();
+    case Topic::free_lease:
+      return platform_.settings->free_leases && is_enrolled() && agent_works() && (!agent_.assigned() || free_lease_.known);
   }
   return false;
 }
 
 MonoTime HostModel::due_at(Topic topic) const {
   auto at = flight(topic).not_before;
-  if (is_lease(topic)) at = std::max(at, lease(topic).due);
+  if (is_lease(topic) && !(topic == Topic::free_lease && agent_.assigned())) at = std::max(at, lease(topic).due);
   if (topic == Topic::node) at = std::max(at, kubelet_.node().register_at);
   return at;
 }
@@ -184,6 +191,7 @@ Call HostModel::take(Topic topic, Now now) {
   auto& f = flight(topic);
   f.busy = true;
   if (topic == Topic::report) f.sent = agent_.desired_report();
+  if (topic == Topic::free_lease) f.sent = agent_.assigned() ? 0 : 1;
   if (topic == Topic::node || topic == Topic::node_status) f.sent = kubelet_.desired_status(platform_);
   return call(topic, now);
 }
@@ -197,8 +205,20 @@ Call HostModel::call(Topic topic, Now now) const {
     case Topic::node: return kubelet_.create_call(platform_, now);
     case Topic::node_status: return kubelet_.status_call(platform_, now);
     case Topic::node_lease: return kubelet_.renew_call(platform_, now);
+    case Topic::free_lease: return free_lease_call(now);
   }
   return {};
+}
+
+// The operator deletes the Lease of a real host when that has joined its cluster. A simulated one has no certificate to show that by.
+Call HostModel::free_lease_call(Now now) const {
+  const auto name = v1alpha1::free_lease_name(platform_.uid);
+  if (agent_.assigned())
+    return {.verb = Verb::remove, .resource = &reconcile::resource_of<Lease>, .name_space = std::string(v1alpha1::system_namespace), .name = name};
+  return lease_call(free_lease_,
+                    {.field_manager = inventory_manager, .name_space = v1alpha1::system_namespace, .name = name, .holder = platform_.facts.name,
+                     .owner = {}, .report = report_of(platform_)},
+                    *platform_.settings, now);
 }
 
 // ---- results of writes ----
@@ -235,6 +255,12 @@ void HostModel::went_well(Topic topic, const Reply& reply, Now now) {
       // The watch may have shown the Node's deletion before this reply.
       if (topic == Topic::node || kubelet_.node().exists) kubelet_.node_written(platform_, flight(topic).sent, reply);
       break;
+    case Topic::free_lease:
+      if (flight(topic).sent == 0) {
+        free_lease_ = {};
+        break;
+      }
+      [[fallthrough]];
     case Topic::agent_lease:
     case Topic::node_lease: {
       auto& l = lease(topic);

@@ -33,8 +33,9 @@ enum class Topic : std::uint8_t {
   node,         // create the Node
   node_status,  // Node.status, if it differs from the kubelet's state
   node_lease,   // kube-node-lease/<node>
+  free_lease,  // endstate-system/free-<Host uid>, in the meta cluster
 };
-inline constexpr std::size_t topic_count = 7;
+inline constexpr std::size_t topic_count = 8;
 
 enum class HostState : std::uint8_t {
   unregistered,  // there is no Host object yet
@@ -101,8 +102,10 @@ class HostModel {
 
   Flight& flight(Topic t) { return flights_[static_cast<std::size_t>(t)]; }
   const Flight& flight(Topic t) const { return flights_[static_cast<std::size_t>(t)]; }
-  HeldLease& lease(Topic t) { return t == Topic::agent_lease ? agent_.lease : kubelet_.lease; }
-  const HeldLease& lease(Topic t) const { return t == Topic::agent_lease ? agent_.lease : kubelet_.lease; }
+  auto& lease(this auto& self, Topic t) {
+    return t == Topic::free_lease ? self.free_lease_ : t == Topic::agent_lease ? self.agent_.lease : self.kubelet_.lease;
+  }
+  reconcile::Call free_lease_call(Now now) const;
   bool due(Topic topic) const;         // whether a write is needed, regardless of the time
   MonoTime due_at(Topic topic) const;  // the earliest time for the write
   reconcile::Call call(Topic topic, Now now) const;
@@ -118,6 +121,7 @@ class HostModel {
   Platform platform_;
   AgentModel agent_;
   KubeletModel kubelet_;
+  HeldLease free_lease_;
   std::array<Flight, topic_count> flights_;
   std::optional<MonoTime> reboot_at_;  // by the fault Reboots
   // The Host object. known_: it has existed. If it is deleted, it isn't created again.

@@ -154,6 +154,7 @@ struct Rig {
         reply = {node->metadata.uid, node->metadata.resource_version};
         break;
       }
+      case Topic::free_lease:
       case Topic::agent_lease:
       case Topic::node_lease: {
         auto lease = read<Lease>(call.body);

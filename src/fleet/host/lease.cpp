@@ -2,15 +2,28 @@
 
 #include <string>
 
+#include "apis/v1alpha1/reasons/hardware.hpp"
 #include "reconcile/json/encode.hpp"
 
 namespace endstate::fleet {
+
+std::string report_of(const Platform& host) {
+  if (!host.disk_has_failed) return {};
+  v1alpha1::HostReport report;
+  if (*host.disk_has_failed)
+    report.conditions.push_back({.type = v1alpha1::reason::hardware_failed,
+                                 .status = reconcile::ConditionStatus::true_,
+                                 .reason = v1alpha1::reason::hardware_failed,
+                                 .message = "disk sda (serial number " + host.facts.serial_number + "-1) has I/O errors"});
+  return reconcile::encode(report);
+}
 
 reconcile::Call lease_call(const HeldLease& held, const LeaseNames& names, const Settings& settings, Now now) {
   Lease lease;
   lease.metadata.name = names.name;
   lease.metadata.name_space = names.name_space;
-  lease.metadata.owner_references.push_back(names.owner);
+  if (!names.owner.name.empty()) lease.metadata.owner_references.push_back(names.owner);
+  if (!names.report.empty()) lease.metadata.annotations.set(v1alpha1::annotation::host_report, names.report);
   lease.spec.holder_identity = names.holder;
   lease.spec.lease_duration = settings.lease_period * 3;
   lease.spec.renew_time = {now.wall};

@@ -17,8 +17,11 @@ struct LeaseNames {
   std::string_view field_manager, name_space;
   Text name, holder;
   // The object that the Lease stands for. It owns the Lease, so that the garbage collector deletes the Lease with that object.
-  reconcile::OwnerReference owner;
+  reconcile::OwnerReference owner;  // without a name: none
+  std::string report{};  // a HostReport, or empty
 };
+
+std::string report_of(const Platform& host);
 
 // Returns the call that renews the Lease, or creates it if it isn't known.
 reconcile::Call lease_call(const HeldLease& held, const LeaseNames& names, const Settings& settings, Now now);

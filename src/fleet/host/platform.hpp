@@ -13,6 +13,7 @@
 #include "src/fleet/host/inventory.hpp"
 #include "src/fleet/host/packages.hpp"
 #include "src/fleet/host/random.hpp"
+#include <optional>
 
 namespace endstate::fleet {
 
@@ -21,6 +22,7 @@ struct Settings {  // of all hosts
   std::chrono::seconds lease_period{60};  // between two renewals, ± 10 %; a lease expires after three periods
   std::string agent_version = "0.2.0";
   std::uint32_t node_images = 0;  // in the status of each Node
+  bool free_leases = false;  // a host without a HostAssignment renews a Lease in the meta cluster
   // Set when the API server has refused fields that its older CRDs don't have. No host reports them any more, until the fleet is restarted.
   mutable bool old_schema = false;
 };
@@ -37,6 +39,8 @@ struct Platform {
   std::vector<Fault> healed;  // by a request; they are ignored until they are set anew
   std::uint64_t boots = 0;
   bool on = true;  // its power
+  // What its Leases say of the disk. nullopt: nothing yet, because a report of every host would only cost writes.
+  std::optional<bool> disk_has_failed;
   std::string boot_id;
   Packages packages;  // what is on the disk
 

@@ -123,6 +123,11 @@ struct RemoveHostArgs {
   std::string host;
   bool confirmed = false;
   std::chrono::seconds timeout{0};  // 0: no limit
+  bool is_forced = false;
+};
+struct InstallHostsArgs {
+  std::vector<std::string> hosts;
+  bool confirmed = false;
 };
 struct SupportArgs {
   std::vector<std::string> hosts{};
@@ -168,7 +173,7 @@ struct Args {
   std::variant<RolloutArgs, DiffArgs, DescribeArgs, KubeconfigArgs, TopArgs, EnrolArgs, RepairArgs, RightsArgs, DoctorArgs, LeaderArgs,
                CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs, ConsoleArgs,
                SettingsArgs, BackupArgs, BackupStepArgs, RestoreClusterArgs, RestoreMetaArgs, AdoptArgs, BootstrapArgs, MaintenanceArgs,
-               SupportArgs, ResetArgs, AddonArgs, ExportArgs, DeleteArgs, AcceptHostArgs, RemoveHostArgs>
+               SupportArgs, ResetArgs, AddonArgs, ExportArgs, DeleteArgs, AcceptHostArgs, RemoveHostArgs, InstallHostsArgs>
       command;
 };
 

@@ -1,4 +1,4 @@
-// The flags of the commands hosts accept and hosts remove.
+// The flags of the commands hosts accept, hosts install and hosts remove.
 #include <CLI/CLI.hpp>
 
 #include "src/kubectl/args/args.hpp"
@@ -32,6 +32,7 @@ void add_remove_host(CLI::App& hosts, const CommandTools& tools) {
   auto* app = tools.command(hosts, "remove", "Drains and wipes a server within the budgets, and deletes its Host", codes_of_request);
   app->add_option("host", args->host, "The Host's name");
   app->add_flag("--yes", args->confirmed, "Doesn't ask");
+  app->add_flag("--force", args->is_forced, "Also if it can't be wiped: you have made sure that it is off, and stays so");
   app->add_option("--timeout", *timeout, "Longest wait for its Machine to go; 0s: no limit")->capture_default_str();
   tools.add_dry_run(*app);
   tools.on_parsed(app, [args, timeout, tools]() -> std::variant<Args, int> {
@@ -39,7 +40,21 @@ void add_remove_host(CLI::App& hosts, const CommandTools& tools) {
     if (!target) return tools.wrong("name the Host, as in: hosts remove HOST");
     const auto limit = tools.seconds(*timeout);
     if (!limit) return tools.wrong("--timeout: give a time like 90s, 10m or 1h");
-    return Args{{}, RemoveHostArgs{target->name, args->confirmed, *limit}};
+    return Args{{}, RemoveHostArgs{target->name, args->confirmed, *limit, args->is_forced}};
+  });
+}
+
+void add_install_hosts(CLI::App& hosts, const CommandTools& tools) {
+  const auto args = std::make_shared<InstallHostsArgs>();
+  auto* app = tools.command(hosts, "install", "Lets their installerRef install servers that have never enrolled", codes_of_request);
+  app->add_option("hosts", args->hosts, "The Hosts' names");
+  app->add_flag("--yes", args->confirmed, "Doesn't ask");
+  tools.add_dry_run(*app);
+  tools.on_parsed(app, [args, tools]() -> std::variant<Args, int> {
+    const auto is_host = [](const std::string& word) { return host_named(word).has_value(); };
+    if (args->hosts.empty() || !std::ranges::all_of(args->hosts, is_host)) return tools.wrong("name the Hosts, as in: hosts install HOST...");
+    for (auto& word : args->hosts) word = host_named(word)->name;
+    return Args{{}, *args};
   });
 }
 
@@ -47,6 +62,7 @@ void add_remove_host(CLI::App& hosts, const CommandTools& tools) {
 
 void add_host_commands(CLI::App& hosts, const CommandTools& tools) {
   add_accept_host(hosts, tools);
+  add_install_hosts(hosts, tools);
   add_remove_host(hosts, tools);
 }
 

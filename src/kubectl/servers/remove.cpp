@@ -1,6 +1,7 @@
 // A maintenance keeps the Host from being claimed again, from before its Machine is deleted until the Host is.
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/maintenances.hpp"
+#include "controllers/model/verdict.hpp"
 #include "src/kubectl/client/confirm.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/kubeadm/watch.hpp"
@@ -44,8 +45,11 @@ int delete_machine_of(const Session& s, const Host& host, const RemoveHostArgs& 
   if (!machine && machine.error().code != reconcile::Code::not_found) return s.fail(machine.error());
   if (!machine || !belongs_to(host, **machine))
     return s.fail("the Machine of host/" + args.host + " is gone, and it may still run pods: see its condition Orphaned", exit_code::no);
+  if (!args.is_forced && verdict_of(**machine).causes.has(MachineCause::agent_silent))
+    return s.fail("nothing was changed: host/" + args.host + " doesn't answer, and may still run pods, which would then run twice. " +
+                      "Make sure that it is off, and add --force", exit_code::no);
   s.out << "machine/" << claim.name.view() << " of the Cluster " << (*machine)->spec.cluster_name.view()
-        << " is drained and deleted. The server is wiped, and its local volumes are given up. If it doesn't answer, it must be off.\n"
+        << " is drained and deleted. The server is wiped, and its local volumes are given up.\n"
         << ((*machine)->metadata.controller() ? "Its set keeps its size, and takes a free Host instead.\n" : "") << std::flush;
   if (!args.confirmed && !s.client.is_dry_run() && !(*machine)->metadata.deleting() && !confirms_by_name(s, "host", args.host, answers))
     return s.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
@@ -67,11 +71,19 @@ int delete_machine_of(const Session& s, const Host& host, const RemoveHostArgs& 
 int run_remove_host(const Session& s, const RemoveHostArgs& args, std::istream& answers) {
   auto host = s.client.get<Host>(s.name_space, args.host);
   if (!host) return s.fail(host.error());
-  if ((*host)->spec.consumer_ref) {
+  if (!(*host)->spec.consumer_ref) {
+    s.out << "host/" << args.host << " is free. Its history and its identity are lost.\n" << std::flush;
+    if (!args.confirmed && !s.client.is_dry_run() && !confirms_by_name(s, "host", args.host, answers))
+      return s.fail("nothing was changed: confirm it, or add --yes", exit_code::no);
+  } else {
     if (const int code = delete_machine_of(s, **host, args, answers); code != exit_code::good) return code;
     host = s.client.get<Host>(s.name_space, args.host);
     if (!host) return s.fail(host.error());
   }
+  if (const auto* wiped = reconcile::find_condition((*host)->status.conditions, v1alpha1::condition::wiped);
+      !args.is_forced && wiped != nullptr && wiped->status == reconcile::ConditionStatus::false_)
+    return s.fail("host/" + args.host + " stays, because it isn't wiped: " + plain(wiped->message.str()) +
+                      ". To delete it with what is on its disks, add --force", exit_code::no);
   // At the version that was read: a Machine may be claiming it.
   const Json unchanged{{"preconditions", {{"resourceVersion", (*host)->metadata.resource_version.view()}}}};
   if (const auto gone = s.client.is_dry_run() ? Result<void>()
@@ -79,9 +91,6 @@ int run_remove_host(const Session& s, const RemoveHostArgs& args, std::istream& 
       !gone)
     return s.fail(gone.error());
   s.out << "host/" << args.host << " deleted" << (s.client.is_dry_run() ? " (dry run)" : "") << "\n";
-  if (const auto* wiped = reconcile::find_condition((*host)->status.conditions, v1alpha1::condition::wiped);
-      wiped && wiped->status == reconcile::ConditionStatus::false_)
-    s.err << "Warning: " << plain(wiped->message.str()) << "\n";
   s.err << "note: take it out of your inventory, or the next import brings it back\n";
   return exit_code::good;
 }

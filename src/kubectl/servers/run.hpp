@@ -1,4 +1,4 @@
-// The commands `hosts accept` and `hosts remove`. Each can be interrupted, and run again.
+// The commands `hosts accept`, `hosts install` and `hosts remove`. Each can be interrupted, and run again.
 #pragma once
 #include <istream>
 
@@ -7,6 +7,7 @@
 namespace endstate::kubectl {
 
 int run_accept_host(const Session& s, const AcceptHostArgs& args);
+int run_install_hosts(const Session& s, const InstallHostsArgs& args, std::istream& answers);
 int run_remove_host(const Session& s, const RemoveHostArgs& args, std::istream& answers);
 
 }  // namespace endstate::kubectl
