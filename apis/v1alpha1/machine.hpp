@@ -863,6 +863,7 @@ struct HostStatus {
   std::optional<std::int64_t> crashes{};
   std::vector<HostEvent> history{};
   Text no_boot_once{};
+  Text problem{};
   friend bool operator==(const HostStatus&, const HostStatus&) = default;
 };
 consteval auto describe(const HostStatus*) {
@@ -888,15 +889,20 @@ consteval auto describe(const HostStatus*) {
                           capacity_rules),
       field<&S::parts>("parts", "parts lists the hardware that the Host should have. If it has less, the condition PartLost says so."),
       field<&S::crashes>("crashes", "crashes is the agent's count of boots without a shutdown, as far as history has them.", counter),
+      field<&S::problem>("problem",
+                         "problem is the reason of what is wrong with the server, for example AgentSilent, also if its Machine or its Node "
+                         "reports that. It is empty if nothing is known to be wrong.",
+                         text(128)),
       field<&S::no_boot_once>("noBootOnce", no_boot_once_doc, text(256)),
       field<&S::history>("history", "history lists the last 32 crashes, hardware faults and repairs of the Host, the newest last.",
                          {.max_items = max_host_events, .atomic = true}),
-      field<&S::conditions>("conditions",
-                            "conditions lists the conditions of the Host: Installing, Enrolled, TokenOpen, Joined, AgentAlive, Wiped, Orphaned, "
-                            "Quarantined, HardwareFailed, HardwareDegraded, PartLost and RepeatedFailures. Each of them is set only if it "
-                            "applies. No Machine claims a Host while Quarantined, HardwareFailed or PartLost is True, or AgentAlive is "
-                            "Unknown.",
-                            condition_list));
+      field<&S::conditions>(
+          "conditions",
+          "conditions lists the conditions of the Host: Installing, Enrolled, TokenOpen, Joined, AgentAlive, Wiped, Orphaned, "
+          "Quarantined, HardwareFailed, HardwareDegraded, PartLost and RepeatedFailures. Each of them is set only if it "
+          "applies. No Machine claims a Host while Quarantined, HardwareFailed or PartLost is True, or AgentAlive is "
+          "Unknown.",
+          condition_list));
 }
 
 struct Host {
@@ -927,6 +933,7 @@ inline constexpr Column host_columns[] = {
     {"Maintenance", "string", ".spec.maintenance.reason", "Why the Host is in maintenance.", 1},
     {"Serial", "string", ".spec.hardware.serialNumber", "The manufacturer's serial number.", 1},
     {"Orphaned", "string", ".status.conditions[?(@.type==\"Orphaned\")].reason", "Why the Host is claimed although its Machine is gone."},
+    {"Problem", "string", ".status.problem", "What is wrong with the server."},
     {"Quarantined", "string", ".status.conditions[?(@.type==\"Quarantined\")].status", "Whether the Host is in quarantine.", 1},
     {"BMC", "string", ".status.bmc.check.reason", "The result of the check of the Host's BMC.", 1},
     {"Further maintenance", "string", ".spec.maintenances[0].reason", "The first of the Host's further maintenances.", 1},

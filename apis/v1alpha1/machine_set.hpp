@@ -392,8 +392,8 @@ consteval auto describe(const ValidationJob*) {
                     "in the namespace that has the same name as that of the MachineSet. Its pods are bound to the Node, and tolerate all "
                     "taints.",
                     {.required = true, .max_properties = 16}),
-                field<&ValidationJob::timeout>("timeoutSeconds", "timeoutSeconds limits how many seconds the Job may take. Defaults to 600.",
-                                               duration(1, 86'400)));
+                field<&ValidationJob::timeout>(
+                    "timeoutSeconds", "timeoutSeconds limits how many seconds the Job may take. Defaults to 600.", duration(1, 86'400)));
 }
 inline std::chrono::seconds timeout(const ValidationJob& j) { return j.timeout.value_or(std::chrono::seconds(600)); }
 inline constexpr const char* validation_doc =
@@ -551,18 +551,19 @@ struct PreflightStatus {
 };
 consteval auto describe(const PreflightStatus*) {
   using S = PreflightStatus;
-  return object("PreflightStatus is the state of one pre-flight check.",
-                field<&S::check>("check",
-                                 "check names the check. ArtifactsReachable: new artifacts can be downloaded. VersionSkew: new kubelets "
-                                 "fit the version of the API server. ClusterHealthy: the Cluster is Ready. BudgetOpen: no change budget "
-                                 "blocks the rollout for long. DiskRoom: the hosts have enough free disk space. BootOnce: they would return from a "
-"kernel that doesn't boot.",
-                                 {.required = true}),
-                field<&S::result>("result",
-                                  "result is the result of the check. Skipped means that the check is not possible, or that the annotation "
-                                  "endstate.dev/skip-preflight of the MachineSet names it.",
-                                  {.required = true}),
-                field<&S::message>("message", "message is a human-readable explanation of the result.", text(512)));
+  return object(
+      "PreflightStatus is the state of one pre-flight check.",
+      field<&S::check>("check",
+                       "check names the check. ArtifactsReachable: new artifacts can be downloaded. VersionSkew: new kubelets "
+                       "fit the version of the API server. ClusterHealthy: the Cluster is Ready. BudgetOpen: no change budget "
+                       "blocks the rollout for long. DiskRoom: the hosts have enough free disk space. BootOnce: they would return from a "
+                       "kernel that doesn't boot.",
+                       {.required = true}),
+      field<&S::result>("result",
+                        "result is the result of the check. Skipped means that the check is not possible, or that the annotation "
+                        "endstate.dev/skip-preflight of the MachineSet names it.",
+                        {.required = true}),
+      field<&S::message>("message", "message is a human-readable explanation of the result.", text(512)));
 }
 
 struct RolloutStatus {

@@ -37,7 +37,8 @@ void tell_installer(nlohmann::json& container, const v1alpha1::Host& host, std::
 }
 
 // The API server has validated the CronJob, so its members have their types.
-reconcile::Result<std::string> installer_job(std::string_view cron_job, const v1alpha1::Host& host, const std::string& name, std::chrono::seconds limit) {
+reconcile::Result<std::string> installer_job(std::string_view cron_job, const v1alpha1::Host& host, const std::string& name,
+                                             std::chrono::seconds limit) {
   constexpr int deepest = 64;
   auto from = reconcile::parse_untrusted(cron_job, deepest);
   if (!from.is_object()) return reconcile::fail(reconcile::Code::invalid, "is no JSON object");
@@ -45,10 +46,7 @@ reconcile::Result<std::string> installer_job(std::string_view cron_job, const v1
     return reconcile::fail(reconcile::Code::invalid, "isn't suspended, so it is not taken for an installer: set its spec.suspend");
   auto job = std::move(from["spec"]["jobTemplate"]);
   auto &meta = job["metadata"], &spec = job["spec"];
-  meta = {{"name", name},
-          {"namespace", host.metadata.name_space.view()},
-          {"labels", meta["labels"]},
-          {"annotations", meta["annotations"]}};
+  meta = {{"name", name}, {"namespace", host.metadata.name_space.view()}, {"labels", meta["labels"]}, {"annotations", meta["annotations"]}};
   meta["annotations"][std::string(v1alpha1::enrolment::host)] = host.metadata.key().str();
   spec.emplace("backoffLimit", 0);
   spec.emplace("ttlSecondsAfterFinished", installer_logs_kept.count());

@@ -6,6 +6,7 @@
 #include "apis/v1alpha1/reasons/hardware.hpp"
 #include "controllers/common/cut.hpp"
 #include "controllers/host/parts.hpp"
+#include "controllers/model/problems.hpp"
 
 namespace endstate::host {
 namespace {
@@ -20,6 +21,7 @@ class HealthPlanner {
     if (s_.report) follow(*s_.report);
     if (s_.repair) note_repair(*s_.repair);
     count_failures();
+    show_problem();
     auto& history = status_.history;
     if (history.size() > v1alpha1::max_host_events) history.erase(history.begin(), history.end() - v1alpha1::max_host_events);
     if (status_ != host_.status) {
@@ -105,11 +107,20 @@ class HealthPlanner {
     show(v1alpha1::reason::repeated_failures, message);
   }
 
+  // Some problems begin only when they have lasted.
+  void show_problem() {
+    const auto problem = problem_of_server(&host_, s_.machine.get(), s_.cluster.get(), s_.now);
+    status_.problem = problem ? cut(problem->reason, 128) : "";
+    const auto later = problem_of_server(&host_, s_.machine.get(), s_.cluster.get(), s_.now + std::chrono::minutes(1));
+    if (later && later->reason != status_.problem) reconcile::look_again(out_.again, std::chrono::seconds(30));
+  }
+
   void write_status() {
     reconcile::MergePatch changes;
     changes.set({"status", "conditions"}, status_.conditions).set({"status", "history"}, status_.history);
     if (status_.crashes) changes.set({"status", "crashes"}, *status_.crashes);
     if (status_.no_boot_once != host_.status.no_boot_once) changes.set({"status", "noBootOnce"}, status_.no_boot_once);
+    if (status_.problem != host_.status.problem) changes.set({"status", "problem"}, status_.problem);
     if (const auto& parts = status_.parts)  // each field, because an empty one isn't encoded, and would stay as it is
       changes.set({"status", "parts", "processors"}, parts->processors)
           .set({"status", "parts", "memoryMiB"}, parts->memory_mib)

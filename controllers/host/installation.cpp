@@ -42,7 +42,8 @@ InstallerLimits limits_of_installer(const enrolment::InstallerFacts& facts) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out.at_once);
   if (error == std::errc() && end == text.data() + text.size() && out.at_once >= 1 && out.at_once <= most_installing) return out;
   out.at_once = 0;
-  out.problem = std::format("its CronJob's annotation {} must be a number from 1 to {}", v1alpha1::annotation::max_installing, most_installing);
+  out.problem =
+      std::format("its CronJob's annotation {} must be a number from 1 to {}", v1alpha1::annotation::max_installing, most_installing);
   return out;
 }
 
@@ -112,7 +113,9 @@ class InstallationPlanner {
     if (!request.starts_with("install-") || one.host->metadata.annotations.has(v1alpha1::enrolment::wanted)) return;
     out_.actions.push_back(enrolment::withdraw_installer_token({*one.host, one.facts, request.substr(0, request.find(';')), {}}));
   }
-  void wait(const v1alpha1::Host& host, const std::string& why) { show(host, Status::unknown, v1alpha1::reason::waiting_for_installer, why); }
+  void wait(const v1alpha1::Host& host, const std::string& why) {
+    show(host, Status::unknown, v1alpha1::reason::waiting_for_installer, why);
+  }
   void fail(const v1alpha1::Host& host, const std::string& why) { show(host, Status::false_, v1alpha1::reason::installer_failed, why); }
   // An empty reason ends the condition.
   void show(const v1alpha1::Host& host, Status status, std::string_view why, std::string_view message) {
@@ -120,7 +123,8 @@ class InstallationPlanner {
     if (why.empty())
       std::erase_if(conditions, [](const auto& c) { return c.type == v1alpha1::condition::installing; });
     else
-      reconcile::set_condition(conditions, {.type = v1alpha1::condition::installing, .status = status, .reason = why, .message = cut(message, 1000)}, s_.now);
+      reconcile::set_condition(
+          conditions, {.type = v1alpha1::condition::installing, .status = status, .reason = why, .message = cut(message, 1000)}, s_.now);
     if (conditions == host.status.conditions) return;
     auto changes = reconcile::MergePatch().set({"status", "phase"}, host.status.phase).set({"status", "conditions"}, std::move(conditions));
     out_.actions.push_back(reconcile::write::on(reconcile::kind_of<v1alpha1::Host>, host.metadata,
@@ -142,7 +146,7 @@ bool is_being_installed(const v1alpha1::Host& host) {
 }
 
 std::string why_not_installable(const v1alpha1::Host& host, const std::vector<reconcile::Ref<v1alpha1::Host>>& twins) {
-  if (is_established(host) || host.status.identity|| host.status.phase != v1alpha1::HostPhase::registered)
+  if (is_established(host) || host.status.identity || host.status.phase != v1alpha1::HostPhase::registered)
     return "the Host has had an agent. Only a repair installs such a server again";
   for (const auto& twin : twins)
     if (twin->metadata.uid != host.metadata.uid) return twin_for_readers_of(host, *twin) + " has the same address";

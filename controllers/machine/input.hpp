@@ -177,7 +177,7 @@ struct MachineInput {
   Ref<api::Repair> repair;                       // the open one of this Machine (common/repairs.hpp); null: none
   std::vector<Ref<api::RepairPolicy>> policies;  // of its namespace
   Evidence evidence;                             // only while there is one
-  enrolment::InstallerFacts installer;  // while its Host's installer carries out an order
+  enrolment::InstallerFacts installer;           // while its Host's installer carries out an order
   std::map<std::string, Result<reconcile::Job>, std::less<>> validation_jobs;  // the answer to validation_job_query, by the Job's name
   // The alerts that fire for it, as signs. Stored ones are among them as long as their source hasn't answered to this process.
   std::vector<api::MachineSign> alerts;

@@ -155,9 +155,9 @@ bool is_for_adoption(const Pass& p);                                            
 Result<reconcile::Labels> package_values(const MachineInput& in);
 
 // validation.cpp
-std::optional<Gate> validation_gate(Pass& p);  // after the other gates. nullopt: no check is due
+std::optional<Gate> validation_gate(Pass& p);               // after the other gates. nullopt: no check is due
 Gate validation_by_job(Pass& p, const std::string& check);  // validation_job.cpp: when the host has passed its own part of that check
-void ask_for_validation(Pass& p);                    // when a Repair has ended
+void ask_for_validation(Pass& p);                           // when a Repair has ended
 
 // plan_claim.cpp
 void plan_claim(Pass& p);

@@ -189,7 +189,10 @@ ConditionVerdict readiness(const Pass& p) {
   }
   // A machine that has never been in service is not Unknown but False, because it isn't ready yet.
   const bool unknown = p.gates_status == ConditionStatus::unknown && p.in_service;
-  return {unknown ? ConditionStatus::unknown : no, p.worst().reason.view(), p.worst().type.str() + ": " + p.worst().message.str()};
+  // The pods of a Node that isn't Ready aren't Ready either, which is only its effect.
+  const bool is_effect = p.in_service && p.worst().reason == reason::waiting_for_pod && p.node_ready().status != ConditionStatus::true_;
+  const Gate& cause = is_effect ? p.node_ready() : p.worst();
+  return {unknown ? ConditionStatus::unknown : no, cause.reason.view(), cause.type.str() + ": " + cause.message.str()};
 }
 
 void summarize(Pass& p) {

@@ -38,4 +38,11 @@ const reconcile::Ref<v1alpha1::RepairPolicy>& default_policy() {
   return policy;
 }
 
+const v1alpha1::RepairRule& reboot_rule() {
+  using enum v1alpha1::RepairStepType;
+  static const v1alpha1::RepairRule rule{
+      "endstate-reboot", {}, {{isolate}, {evict}, {.step = reboot, .timeout = std::chrono::minutes(15)}}};
+  return rule;
+}
+
 }  // namespace endstate::repair

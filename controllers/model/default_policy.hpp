@@ -10,4 +10,7 @@ namespace endstate::repair {
 
 const reconcile::Ref<v1alpha1::RepairPolicy>& default_policy();
 
+// What `kubectl endstate reboot` asks for. Every policy has it, and it applies only on request.
+const v1alpha1::RepairRule& reboot_rule();
+
 }  // namespace endstate::repair

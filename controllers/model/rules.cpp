@@ -71,7 +71,7 @@ std::vector<Ref<api::RepairPolicy>> selecting(const api::Machine& machine, std::
 const api::RepairRule* find_rule(const api::RepairPolicy& policy, std::string_view name) {
   for (const auto& rule : policy.spec.rules)
     if (rule.name == name) return &rule;
-  return nullptr;
+  return reboot_rule().name == name ? &reboot_rule() : nullptr;
 }
 
 // The sign of the request itself comes a moment after its annotation. Signs that nobody has looked at lately choose no rule: that for a

@@ -5,7 +5,7 @@
 
 namespace endstate::observe {
 
-std::vector<reconcile::GaugeFamily> backup_metrics(const Records& records) {
+std::vector<reconcile::GaugeFamily> backup_metrics(const FleetRecords& records) {
   Family latest{"backup_timestamp_seconds", "When the newest backup of the state or of a Cluster was begun.", {"target", "subject"}};
   Family proven{"backup_proven_timestamp_seconds", "The same of the newest one that a drill has restored.", {"target", "subject"}};
   Family overdue{"backup_overdue_timestamp_seconds", "When it will have missed two backups or two drills.", {"target", "subject"}};

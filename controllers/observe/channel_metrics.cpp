@@ -65,7 +65,7 @@ void count_subscriber(const api::Cluster& c, ChannelFamilies& out) {
 
 }  // namespace
 
-std::vector<reconcile::GaugeFamily> channel_metrics(const Records& records) {
+std::vector<reconcile::GaugeFamily> channel_metrics(const FleetRecords& records) {
   ChannelFamilies all;
   for (const auto& c : records.channels) count_channel(*c, all);
   for (const auto& c : records.clusters) count_subscriber(*c, all);

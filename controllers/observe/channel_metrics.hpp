@@ -2,11 +2,11 @@
 #pragma once
 #include <vector>
 
-#include "controllers/observe/records.hpp"
+#include "controllers/model/records.hpp"
 #include "reconcile/telemetry/metrics.hpp"
 
 namespace endstate::observe {
 
-std::vector<reconcile::GaugeFamily> channel_metrics(const Records& records);
+std::vector<reconcile::GaugeFamily> channel_metrics(const FleetRecords& records);
 
 }  // namespace endstate::observe

@@ -55,7 +55,7 @@ Tally<4> with_few_rules(const Tally<4>& all) {
   return out;
 }
 
-void count_repairs(const Records& in, RepairFamilies& out) {
+void count_repairs(const FleetRecords& in, RepairFamilies& out) {
   Tally<4> repairs;
   Tally<3> held, held_start;
   Tally<2> unacknowledged;
@@ -82,7 +82,7 @@ void count_repairs(const Records& in, RepairFamilies& out) {
   add(out.unacknowledged, unacknowledged);
 }
 
-void count_ill(const Records& in, RepairFamilies& out) {
+void count_ill(const FleetRecords& in, RepairFamilies& out) {
   Tally<2> ill;
   Tally<3> suspected, broken;
   for (const auto& c : in.clusters) {
@@ -104,7 +104,7 @@ void count_ill(const Records& in, RepairFamilies& out) {
 }
 
 // Hosted control planes have their volumes on any machine of the meta cluster.
-void count_full_disks(const Records& in, RepairFamilies& out) {
+void count_full_disks(const FleetRecords& in, RepairFamilies& out) {
   Tally<2> full;
   std::map<std::array<std::string_view, 2>, const api::Cluster*> clusters;
   for (const auto& c : in.clusters) {
@@ -122,7 +122,7 @@ void count_full_disks(const Records& in, RepairFamilies& out) {
   add(out.full, full);
 }
 
-void count_quarantined(const Records& in, RepairFamilies& out) {
+void count_quarantined(const FleetRecords& in, RepairFamilies& out) {
   Tally<1> quarantined;
   for (const auto& h : in.hosts) {
     const std::string_view ns = h->metadata.name_space;
@@ -133,7 +133,7 @@ void count_quarantined(const Records& in, RepairFamilies& out) {
 
 }  // namespace
 
-std::vector<GaugeFamily> repair_metrics(const Records& records) {
+std::vector<GaugeFamily> repair_metrics(const FleetRecords& records) {
   RepairFamilies families;
   count_repairs(records, families);
   count_ill(records, families);

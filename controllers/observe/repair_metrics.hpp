@@ -15,11 +15,11 @@
 #pragma once
 #include <vector>
 
-#include "controllers/observe/records.hpp"
+#include "controllers/model/records.hpp"
 #include "reconcile/telemetry/metrics.hpp"
 
 namespace endstate::observe {
 
-std::vector<reconcile::GaugeFamily> repair_metrics(const Records& records);
+std::vector<reconcile::GaugeFamily> repair_metrics(const FleetRecords& records);
 
 }  // namespace endstate::observe

@@ -43,7 +43,7 @@ api::Repair held(std::string_view reason, reconcile::WallTime since) {
 }
 
 // "name{values,...}" -> value
-std::map<std::string, double> flat(const Records& records) {
+std::map<std::string, double> flat(const FleetRecords& records) {
   std::map<std::string, double> out;
   for (const auto& f : repair_metrics(records))
     for (const auto& s : f.series) {
@@ -60,7 +60,7 @@ std::map<std::string, double> flat(const Records& records) {
 TEST_CASE("open repairs are counted by rule and phase", "[observe]") {
   auto replica = with_rule("", api::RepairPhase::needs_human);
   replica.spec.subject.kind = api::RepairSubjectKind::control_plane_replica;
-  Records in;
+  FleetRecords in;
   in.repairs = {ref(with_rule("silent", api::RepairPhase::running)),   ref(with_rule("silent", api::RepairPhase::running)),
                 ref(with_rule("deadlock", api::RepairPhase::running)), ref(with_rule("silent", api::RepairPhase::running, "gz")),
                 ref(with_rule("silent", api::RepairPhase::recovered)), ref(with_rule("silent", api::RepairPhase::replaced)),
@@ -76,7 +76,7 @@ TEST_CASE("open repairs are counted by rule and phase", "[observe]") {
 }
 
 TEST_CASE("at most 16 rules of a cluster have series of their own", "[observe]") {
-  Records in;
+  FleetRecords in;
   for (int i = 10; i < 30; ++i) {
     in.repairs.push_back(ref(with_rule("r" + std::to_string(i), api::RepairPhase::running)));
     in.repairs.push_back(ref(with_rule("r" + std::to_string(i), api::RepairPhase::held)));
@@ -95,7 +95,7 @@ TEST_CASE("at most 16 rules of a cluster have series of their own", "[observe]")
 TEST_CASE("held repairs are counted by what holds them, with the time of the first", "[observe]") {
   auto known = held(api::reason::scope_suspected, t0);
   known.status.acknowledged = api::Acknowledgement{.text = "we are there", .time = t0};
-  Records in;
+  FleetRecords in;
   in.repairs = {ref(held(api::reason::scope_suspected, t0 + 90s)),
                 ref(held(api::reason::scope_suspected, t0 + 60s)),
                 ref(known),
@@ -118,7 +118,7 @@ TEST_CASE("held repairs are counted by what holds them, with the time of the fir
 TEST_CASE("repairs that need a person are counted until somebody acknowledges them", "[observe]") {
   auto known = with_rule("silent", api::RepairPhase::needs_human);
   known.status.acknowledged = api::Acknowledgement{.text = "a disk is ordered", .time = t0};
-  Records in;
+  FleetRecords in;
   in.clusters = {ref(named<api::Cluster>("hz")), ref(named<api::Cluster>("gz"))};
   in.repairs = {ref(with_rule("silent", api::RepairPhase::needs_human)), ref(known), ref(with_rule("silent", api::RepairPhase::held))};
   const auto got = flat(in);
@@ -140,7 +140,7 @@ TEST_CASE("machines with signs, suspected groups and quarantined hosts", "[obser
       bad.status.conditions,
       {.type = api::condition::quarantined, .status = api::ConditionStatus::true_, .reason = api::reason::quarantined, .message = {}}, t0);
   other.metadata.name_space = "test";
-  Records in;
+  FleetRecords in;
   in.clusters = {ref(cluster), ref(named<api::Cluster>("gz"))};
   in.machines = {ref(ill), ref(well)};
   in.hosts = {ref(bad), ref(good), ref(other)};
@@ -170,7 +170,7 @@ TEST_CASE("a full disk counts where control planes have their data", "[observe]"
     m.status.signs = {{.type = sign}};
     return ref(m);
   };
-  Records in;
+  FleetRecords in;
   in.clusters = {ref(meta), ref(adopted), ref(hosted)};
   in.machines = {with("DiskAlmostFull", "meta", "any"), with("ClockOff", "meta", "any"), with("DiskPressure", "adopted", "members"),
                  with("DiskPressure", "adopted", "workers"), with("DiskAlmostFull", "hosted", "workers")};

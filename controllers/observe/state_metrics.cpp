@@ -43,7 +43,7 @@ struct MachineFamilies {
       "machines_packages", "Machines by what their hosts report as installed.", {"namespace", "cluster", "package", "version", "state"}};
 };
 
-void count_machines(const Records& in, MachineFamilies& out) {
+void count_machines(const FleetRecords& in, MachineFamilies& out) {
   Tally<3> phases, operations, blocked, stalled;
   Tally<2> unavailable, deadlines, without_host;
   Tally<5> packages;
@@ -163,7 +163,7 @@ std::string_view state_of(const api::Host& h) {
   return is_silent(h) ? "silent" : broken_hardware(h) ? "broken" : "free";
 }
 
-Family count_hosts(const Records& in) {
+Family count_hosts(const FleetRecords& in) {
   Family out{"hosts", "Hosts by phase and state. Those that are free and Ready can be claimed.", {"namespace", "phase", "state"}};
   Tally<3> tally;
   for (const auto& h : in.hosts) {
@@ -175,7 +175,7 @@ Family count_hosts(const Records& in) {
   return out;
 }
 
-Family count_orphans(const Records& in) {
+Family count_orphans(const FleetRecords& in) {
   Family out{
       "hosts_orphaned", "Hosts that are claimed by a Machine that is gone, by the reason of their condition.", {"namespace", "reason"}};
   Tally<2> tally;
@@ -193,7 +193,7 @@ struct ExpiryFamilies {
   Family lifetime{"host_certificate_lifetime_seconds", "For how long that certificate was issued.", {"namespace", "cluster"}};
 };
 
-void count_expiries(const Records& in, ExpiryFamilies& out) {
+void count_expiries(const FleetRecords& in, ExpiryFamilies& out) {
   std::unordered_map<std::string_view, const api::CertificatePeriod*> by_host;
   for (const auto& h : in.hosts)
     if (const auto& agent = h->status.agent; agent && agent->certificate)
@@ -234,7 +234,7 @@ void count_space(const api::Cluster& c, HostedFamilies& out) {
   out.quota.add({c.metadata.name_space, c.metadata.name}, static_cast<double>(fullest->quota_bytes));
 }
 
-void count_hosted(const Records& in, HostedFamilies& out) {
+void count_hosted(const FleetRecords& in, HostedFamilies& out) {
   for (const auto& c : in.clusters) {
     const std::string_view ns = c->metadata.name_space, name = c->metadata.name;
     const auto& plane = c->status.control_plane;
@@ -248,7 +248,7 @@ void count_hosted(const Records& in, HostedFamilies& out) {
   }
 }
 
-Family count_support_ends(const Records& in) {
+Family count_support_ends(const FleetRecords& in) {
   Family out{"kubernetes_support_end_timestamp_seconds",
              "When Kubernetes stops patching the minor version of the Cluster's oldest API server.",
              {"namespace", "cluster", "minor"}};
@@ -275,7 +275,7 @@ void add_stalled(Family& out, std::string_view kind, const reconcile::ObjectMeta
   if (c && c->status == api::ConditionStatus::true_) out.add({kind, meta.name_space, meta.name, c->reason}, 1);
 }
 
-void count_conditions(const Records& in, ConditionFamilies& out) {
+void count_conditions(const FleetRecords& in, ConditionFamilies& out) {
   for (const auto& c : in.clusters) {
     add_stalled(out.stalled, "Cluster", c->metadata, c->status.conditions);
     for (const auto type : {api::condition::ready, api::condition::stalled, api::condition::connected, api::condition::machines_ready,
@@ -297,7 +297,7 @@ void count_conditions(const Records& in, ConditionFamilies& out) {
 
 }  // namespace
 
-std::vector<GaugeFamily> state_metrics(const Records& records) {
+std::vector<GaugeFamily> state_metrics(const FleetRecords& records) {
   MachineFamilies machines;
   count_machines(records, machines);
   SetFamilies sets;

@@ -6,12 +6,12 @@
 #pragma once
 #include <vector>
 
-#include "controllers/observe/records.hpp"
+#include "controllers/model/records.hpp"
 #include "reconcile/telemetry/metrics.hpp"
 
 namespace endstate::observe {
 
 // Always returns the same families in the same order, with those of repair_metrics.hpp at the end. A family may have no series.
-std::vector<reconcile::GaugeFamily> state_metrics(const Records& records);
+std::vector<reconcile::GaugeFamily> state_metrics(const FleetRecords& records);
 
 }  // namespace endstate::observe

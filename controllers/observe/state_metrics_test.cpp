@@ -40,7 +40,7 @@ api::Machine machine(const std::string& name, api::MachinePhase phase, bool avai
 }
 
 // "name{values,...}" -> value
-std::map<std::string, double> flat(const Records& records) {
+std::map<std::string, double> flat(const FleetRecords& records) {
   std::map<std::string, double> out;
   for (const auto& f : state_metrics(records))
     for (const auto& s : f.series) {
@@ -55,7 +55,7 @@ std::map<std::string, double> flat(const Records& records) {
 }  // namespace
 
 TEST_CASE("machines are counted by cluster, phase and operation", "[observe]") {
-  Records in;
+  FleetRecords in;
   auto busy = machine("b", api::MachinePhase::updating, false);
   busy.status.operation = api::Operation{.type = api::OperationType::update, .deadline = t0 + 600s};
   auto later = machine("c", api::MachinePhase::updating, true);
@@ -86,7 +86,7 @@ TEST_CASE("machines are counted by cluster, phase and operation", "[observe]") {
 }
 
 TEST_CASE("packages are counted by their installed version and state", "[observe]") {
-  Records in;
+  FleetRecords in;
   auto m = machine("a", api::MachinePhase::running, true);
   m.status.packages = {{.name = "kubelet", .actual = api::PackageIdentity{.name = "kubelet-1.34.3"}, .state = api::PackageState::ready},
                        {.name = "runtime", .state = api::PackageState::applying}};
@@ -210,7 +210,7 @@ TEST_CASE("the metrics of repairs are among them", "[observe]") {
 }
 
 TEST_CASE("ten thousand machines are counted in milliseconds", "[observe]") {
-  Records in;
+  FleetRecords in;
   for (int i = 0; i < 10'000; ++i) {
     auto m = machine("m" + std::to_string(i), api::MachinePhase::running, true);
     for (const auto* slot : {"containerd", "kubelet", "node-exporter", "config"})
@@ -223,7 +223,7 @@ TEST_CASE("ten thousand machines are counted in milliseconds", "[observe]") {
 }
 
 TEST_CASE("each cluster has the expiry and the lifetime of its hosts' first certificate", "[observe]") {
-  Records in;
+  FleetRecords in;
   for (const auto& [name, cluster, left] : {std::tuple{"a", "hz", 48h}, {"b", "hz", 24h}, {"c", "sh", 72h}, {"free", "", 1h}}) {
     auto host = named<api::Host>(name);
     host.metadata.uid = name;
@@ -243,7 +243,7 @@ TEST_CASE("the expiry of a hosted control plane's certificates, and the time of 
   auto c = named<api::Cluster>("hz");
   c.status.control_plane.certificates = {{.name = "apiserver", .not_after = t0 + 24h, .fingerprints = {}},
                                          {.name = "sa", .not_after = {}, .fingerprints = {"k"}}};
-  Records records;
+  FleetRecords records;
   records.clusters = {ref(c)};
   auto found = flat(records);
   CHECK(found.at("certificate_expiry_timestamp_seconds{prod,hz,apiserver}") == 1'700'086'400);
@@ -275,7 +275,7 @@ TEST_CASE("a Cluster shows when its version loses its support, if that is known"
     c.metadata.name_space = "prod";
     c.metadata.name = "hz";
     c.status.control_plane.version = version;
-    Records records;
+    FleetRecords records;
     records.clusters = {ref(c)};
     for (const auto& [series, value] : flat(records))
       if (series.starts_with("kubernetes_support_end")) return series + " " + std::to_string(static_cast<std::int64_t>(value));

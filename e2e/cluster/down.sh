@@ -12,7 +12,7 @@ source e2e/cluster/servers.sh
 
 [[ -d $site ]] || exit 0 # the networks may be another run's
 stop_processes 10 prober versions tunnel-calls installer # of an upgrade that was interrupted
-stop_processes 10 interrupted api-forward operator token-refresher prometheus # of e2e/kubeadm
+stop_processes 10 interrupted api-forward operator token-refresher prometheus overview console reboot # of e2e/kubeadm
 stop_servers
 stop_meta_cluster
 stop_site

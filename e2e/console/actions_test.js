@@ -49,7 +49,7 @@ export default {
     await sees(page.locator('.result'), 'already');
     await page.getByRole('button', {name: 'Dismiss'}).click();
     assert.equal((await get('machinesets.endstate.dev carts -n shop')).status.updateRevision, first);
-    await act('Scale', {text: '5', preview: /from 3 to 5/});
+    await act('Scale', {text: '5', preview: /from 3 to 5/, write: 'patch machinesets/scale'});
     await untilSet('carts', 'has grown', (status) => status.readyReplicas === 5);
   },
 

@@ -51,7 +51,7 @@ export default {
     const page = await newPage(ada);
     await show(page, server.origin);
     const concerns = await page.locator('.concerns strong').allTextContents();
-    assert.equal(concerns[0], 'Machines have broken together');
+    assert.match(concerns[0], /^A rack is down/);
     for (const title of ['Release second waits for an approval', 'A rollout waits for a person'])
       assert.ok(concerns.includes(title), title);
     assert.match(

@@ -36,6 +36,8 @@ source e2e/kubeadm/own_addons.sh
 source e2e/kubeadm/reflectors.sh
 # shellcheck source=e2e/kubeadm/kubernetes_upgrade.sh
 source e2e/kubeadm/kubernetes_upgrade.sh
+# shellcheck source=e2e/kubeadm/on_call.sh
+source e2e/kubeadm/on_call.sh
 # shellcheck source=e2e/kubeadm/reset.sh
 source e2e/kubeadm/reset.sh
 

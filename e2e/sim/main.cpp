@@ -10,9 +10,9 @@ namespace {
 
 using namespace endstate::sim;
 
-const std::map<std::string, Story (*)(std::uint64_t)> story_kinds{{"machines", story_of},        {"releases", release_story_of},
-                                                                  {"limits", limits_story_of},   {"minimal", minimal_story_of},
-                                                                  {"members", members_story_of}, {"pools", pools_story_of}, {"hardware", hardware_story_of}};
+const std::map<std::string, Story (*)(std::uint64_t)> story_kinds{
+    {"machines", story_of},        {"releases", release_story_of}, {"limits", limits_story_of},    {"minimal", minimal_story_of},
+    {"members", members_story_of}, {"pools", pools_story_of},      {"hardware", hardware_story_of}};
 
 struct SimOptions {
   std::uint64_t first = 1, count = 1, stride = 1;

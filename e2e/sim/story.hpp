@@ -163,7 +163,7 @@ struct Setup {
   std::int64_t surge = 0, rack_concurrent = 0;  // 0: none
   bool breaker = false, holds_drains = false;
   bool is_minimal = false;  // no budget, and a set with nothing but its packages: the numbers above are the defaults
-  bool hardware = false;  // disks fail, and free hosts report their health
+  bool hardware = false;    // disks fail, and free hosts report their health
   // A story of members has a control plane on three of its machines.
   bool members = false, by_channel = false;
   // A story of pools has a short Cluster, which is Hosted or External, and further Hosted ones without machines.
@@ -177,13 +177,13 @@ struct Story {
   std::vector<Step> steps;  // by time
 };
 
-Story story_of(std::uint64_t seed);          // of one set of machines
-Story release_story_of(std::uint64_t seed);  // of releases through several clusters
-Story limits_story_of(std::uint64_t seed);   // of one small set with tight limits
-Story minimal_story_of(std::uint64_t seed);  // of the shortest manifests
+Story story_of(std::uint64_t seed);           // of one set of machines
+Story release_story_of(std::uint64_t seed);   // of releases through several clusters
+Story limits_story_of(std::uint64_t seed);    // of one small set with tight limits
+Story minimal_story_of(std::uint64_t seed);   // of the shortest manifests
 Story hardware_story_of(std::uint64_t seed);  // of one set whose servers lose disks
-Story members_story_of(std::uint64_t seed);  // of a control plane on machines, and its workers
-Story pools_story_of(std::uint64_t seed);    // of edits of a Cluster's pools, class and number
+Story members_story_of(std::uint64_t seed);   // of a control plane on machines, and its workers
+Story pools_story_of(std::uint64_t seed);     // of edits of a Cluster's pools, class and number
 std::string describe(const Setup& setup);
 std::string clock_text(seconds time);  // "1:02:03"
 

@@ -17,21 +17,21 @@
 namespace endstate::soak {
 
 enum class Fault : std::uint8_t {
-  passes,    // heals by itself, but only after its rule's forSeconds
-  service,   // heals when its services are restarted
-  reboot,    // heals when the host is rebooted
-  broken,    // heals by no repair; a technician mends it long after somebody should have been called
-  crowd,     // in the limited pool: heals when the host is rebooted, and its Node is Ready until then
-  rack_off,  // all hosts of a rack lose their power together, and get it back together
-  revision,  // most machines of one revision become NotReady together, and Ready again
-  disk,  // a disk fails, and the Node stays Ready: a person is called, and nothing is done to the host
+  passes,      // heals by itself, but only after its rule's forSeconds
+  service,     // heals when its services are restarted
+  reboot,      // heals when the host is rebooted
+  broken,      // heals by no repair; a technician mends it long after somebody should have been called
+  crowd,       // in the limited pool: heals when the host is rebooted, and its Node is Ready until then
+  rack_off,    // all hosts of a rack lose their power together, and get it back together
+  revision,    // most machines of one revision become NotReady together, and Ready again
+  disk,        // a disk fails, and the Node stays Ready: a person is called, and nothing is done to the host
   rack_disks,  // the same in all hosts of a rack together
-  blip,      // decoy: shorter than forSeconds
-  flap,      // decoy: comes and goes, each time shorter than forSeconds
-  silent,    // decoy: the agent is silent, but the Node is Ready
+  blip,        // decoy: shorter than forSeconds
+  flap,        // decoy: comes and goes, each time shorter than forSeconds
+  silent,      // decoy: the agent is silent, but the Node is Ready
 };
-inline constexpr std::string_view fault_names[] = {"passes",   "service",  "reboot", "broken", "crowd",
-                                                   "rack off", "revision", "disk", "rack of disks", "blip",   "flap",   "silent agent"};
+inline constexpr std::string_view fault_names[] = {"passes",   "service", "reboot",        "broken", "crowd", "rack off",
+                                                   "revision", "disk",    "rack of disks", "blip",   "flap",  "silent agent"};
 inline constexpr std::size_t fault_kinds = std::size(fault_names);
 constexpr bool is_decoy(Fault fault) { return fault >= Fault::blip; }
 constexpr bool is_common(Fault fault) { return fault == Fault::rack_off || fault == Fault::revision; }

@@ -63,7 +63,7 @@ class SimApi final : public SimServer {
   // Called after every successful write ("create machines", "patch machines/status", ...), with its field manager.
   std::function<void(const Call& call, std::string_view field_manager)> written;
   std::map<std::string, std::string> paths;  // the answers to other paths than those of resources, such as discovery
-  std::map<std::string, int> writes;  // "<verb> <plural>[/<subresource>]" -> how many succeeded (including those without a change)
+  std::map<std::string, int> writes;         // "<verb> <plural>[/<subresource>]" -> how many succeeded (including those without a change)
 
  private:
   struct Impl;

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include "apis/v1alpha1/log_request.hpp"
 #include "apis/v1alpha1/reasons/hardware.hpp"
 #include "reconcile/base/strings.hpp"
 #include "reconcile/json/encode.hpp"
@@ -119,6 +120,7 @@ void HostAgent::on_assignment(const api::HostAssignment* assignment) {
     if (!has_status_) take_up(assignment->status);
     lease_.hold(assignment_uid_, assignment->status.agent.has_value());
   }
+  logs_.follow(assignment->metadata.annotations.get(api::logs::request));
   const bool is_known = !std::exchange(withdrawn_, false) && order_ == order;
   order_ = std::move(order);
   pass_on(*assignment);

@@ -13,6 +13,7 @@
 #include "src/agent/converge/engine.hpp"
 #include "src/agent/host/system_info.hpp"
 #include "src/agent/identity/agent_lease.hpp"
+#include "src/agent/log_answers.hpp"
 #include "src/agent/secret_files.hpp"
 
 namespace endstate::agent {
@@ -102,6 +103,7 @@ class HostAgent {
   reconcile::Handle report_call_, report_timer_;
 
   AgentLease lease_;
+  LogAnswers logs_{env_, [this](const std::string& answer) { lease_.answer_logs(answer); }};
   SecretFiles secrets_{env_, options_.host_uid, [this] { work(); }};
 };
 

@@ -15,6 +15,8 @@ set_source_files_properties(server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_link_libraries(endstate_console PUBLIC endstate_kubectl_ground nlohmann_json::nlohmann_json
   PRIVATE endstate_console_assets PkgConfig::HTTPLIB OpenSSL::Crypto)
 
-unit_test(console_tests FOLDERS ${folders} LINK endstate_console)
+embed_folder(runbook.cpp src/console/pages/testing.hpp endstate::console::runbook_files ${CMAKE_SOURCE_DIR}/docs/runbook)
+add_library(endstate_console_runbook STATIC EXCLUDE_FROM_ALL ${runbook.cpp})
+unit_test(console_tests FOLDERS ${folders} LINK endstate_console endstate_console_runbook)
 
 optimize(-Og endstate_console)

@@ -149,7 +149,7 @@ paths:
       operationId: hosts
       summary: The inventory, 50 Hosts on a page
       parameters:
-      - {name: q, in: query, description: "A text in any column.", schema: {type: string}}
+      - {name: q, in: query, description: "A text in any column, or the whole name of a rack.", schema: {type: string}}
       - {name: state, in: query, description: "Only Hosts in this state.", schema: {type: string}}
       - {name: namespace, in: query, description: "Only Hosts of this namespace.", schema: {type: string}}
       - {name: page, in: query, description: "From 1.", schema: {type: integer}}
@@ -297,7 +297,7 @@ components:
     Action:
       description: |
         MachineSet: pause, resume, promote, abort, retry, undo, scale. Cluster: pause, resume, abort. ReleaseChannel: pause, resume, undo,
-        approve, reject. Machine: repair. Repair: acknowledge, release, cancel. Host: release, maintain, end-maintenance.
+        approve, reject. Machine: repair, reboot. Repair: acknowledge, release, cancel. Host: release, maintain, end-maintenance.
       type: object
       additionalProperties: false
       required: [action, kind, name]
@@ -333,7 +333,7 @@ components:
       properties:
         rights: {type: object, additionalProperties: {type: boolean}, description: "By names such as 'patch machinesets'."}
     Kind: {type: string, enum: [Cluster, MachineSet, Machine, Host, Repair, ReleaseChannel]}
-    MachineHealth: {type: string, enum: [Down, Ailing, Unknown, Changing, Ready]}
+    MachineHealth: {type: string, enum: [Down, Ailing, Unknown, Changing, Maintenance, Ready]}
     Hidden: {type: array, items: {type: string}, description: Kinds of which the caller may read nothing.}
     ObjectName:
       type: object
@@ -346,8 +346,9 @@ components:
     Found:
       type: object
       additionalProperties: false
-      required: [found]
+      required: [found, count]
       properties:
+        count: {type: integer, description: "All that match."}
         found: {type: array, items: {$ref: '#/components/schemas/ObjectName'}}
     Progress:
       type: object
@@ -359,10 +360,14 @@ components:
     Concern:
       type: object
       additionalProperties: false
-      required: [urgency, kind, namespace, name, title, reason, message, since]
+      description: A problem, as in `kubectl endstate status -o json`.
+      required: [urgency, kind, namespace, name, title, reason, message, since, next]
       properties:
         urgency: {type: string, enum: [Critical, Warning, Waiting]}
-        kind: {$ref: '#/components/schemas/Kind'}
+        kind: {type: string, description: "That of an object, or Rack."}
+        cluster: {type: string}
+        holdsUp: {type: string}
+        next: {type: string, description: "The command to run next."}
         namespace: {type: string}
         name: {type: string}
         title: {type: string}
@@ -377,11 +382,14 @@ components:
         count: {type: integer}
         first: {type: array, items: {$ref: '#/components/schemas/Concern'}}
     Packages: {$ref: '../../manifests/crds/endstate.dev_machines.yaml#/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/packages'}
+    SetState: {type: string, enum: [UpToDate, Degraded, UnderWay, Held, Waiting, Stalled, RollingBack, RolledBack]}
+    ChannelState: {type: string, description: "Its phase, or Paused or WaitingForApproval."}
     SetRow:
       type: object
       additionalProperties: false
-      required: [name, replicas, ready, upToDate, revision, phase, packages, progress]
+      required: [name, replicas, ready, upToDate, revision, phase, state, packages, progress]
       properties:
+        state: {$ref: '#/components/schemas/SetState'}
         name: {type: string}
         replicas: {type: integer}
         ready: {type: integer}
@@ -407,7 +415,7 @@ components:
         message: {type: string}
         machines: {type: integer}
         readyMachines: {type: integer}
-        health: {type: string, enum: [OutOfSight, NotReady, Starting, Degraded, Healthy]}
+        health: {type: string, enum: [Unknown, OutOfSight, NotReady, Starting, Degraded, Healthy]}
         phase: {type: string}
         paused: {type: boolean}
         outOfSightSince: {$ref: '#/components/schemas/Time'}
@@ -416,8 +424,9 @@ components:
     ChannelRow:
       type: object
       additionalProperties: false
-      required: [name, release, phase, waves, progress]
+      required: [name, release, phase, state, waves, progress]
       properties:
+        state: {$ref: '#/components/schemas/ChannelState'}
         name: {type: string}
         release: {type: string}
         phase: {type: string}
@@ -436,8 +445,9 @@ components:
     ClusterPage:
       type: object
       additionalProperties: false
-      required: [cluster, summary, sets, budgets]
+      required: [cluster, summary, attention, sets, budgets]
       properties:
+        attention: {$ref: '#/components/schemas/Attention'}
         cluster: {$ref: '#/components/schemas/Cluster'}
         summary: {$ref: '#/components/schemas/ClusterRow'}
         sets: {type: array, items: {$ref: '#/components/schemas/SetRow'}}
@@ -486,8 +496,9 @@ components:
     RolloutPage:
       type: object
       additionalProperties: false
-      required: [set, progress, packages, earliestEnd, outOfSightSince, machines, steps, samples]
+      required: [set, progress, state, packages, earliestEnd, outOfSightSince, machines, steps, samples]
       properties:
+        state: {$ref: '#/components/schemas/SetState'}
         set: {$ref: '#/components/schemas/MachineSet'}
         progress: {$ref: '#/components/schemas/Progress'}
         packages: {$ref: '#/components/schemas/Packages'}
@@ -513,8 +524,9 @@ components:
     MachinePage:
       type: object
       additionalProperties: false
-      required: [machine, health, host, repairs, outOfSightSince]
+      required: [machine, health, problem, host, repairs, outOfSightSince]
       properties:
+        problem: {oneOf: [{$ref: '#/components/schemas/Concern'}, {type: "null"}]}
         machine: {$ref: '#/components/schemas/Machine'}
         health: {$ref: '#/components/schemas/MachineHealth'}
         host: {oneOf: [{$ref: '#/components/schemas/Host'}, {type: "null"}]}
@@ -536,8 +548,9 @@ components:
     ReleasePage:
       type: object
       additionalProperties: false
-      required: [channel, progress, clusters]
+      required: [channel, progress, state, clusters]
       properties:
+        state: {$ref: '#/components/schemas/ChannelState'}
         channel: {$ref: '#/components/schemas/ReleaseChannel'}
         progress: {$ref: '#/components/schemas/Progress'}
         clusters: {type: array, items: {$ref: '#/components/schemas/Subscriber'}}
@@ -610,7 +623,7 @@ components:
       properties:
         outOfSightSince: {$ref: '#/components/schemas/Time'}
         repair: {$ref: '#/components/schemas/Repair'}
-    HostState: {type: string, enum: [InUse, Free, NotReady, Quarantined, Maintenance]}
+    HostState: {type: string, enum: [InUse, Down, Ailing, Free, NotReady, Quarantined, Draining, Maintenance]}
     HostRow:
       type: object
       additionalProperties: false
@@ -642,8 +655,9 @@ components:
     HostPage:
       type: object
       additionalProperties: false
-      required: [host, state, notReadyForWork]
+      required: [host, state, problem, notReadyForWork]
       properties:
+        problem: {oneOf: [{$ref: '#/components/schemas/Concern'}, {type: "null"}]}
         host: {$ref: '#/components/schemas/Host'}
         notReadyForWork: {type: string, description: "During a maintenance: why the host may not be switched off yet. Else empty."}
         state: {$ref: '#/components/schemas/HostState'}
@@ -680,8 +694,10 @@ components:
     Event:
       type: object
       additionalProperties: false
-      required: [time, type, reason, message]
+      required: [time, firstTime, count, type, reason, message]
       properties:
+        firstTime: {$ref: '#/components/schemas/Time'}
+        count: {type: integer, description: "Of a series, whose message is that of its first event."}
         time: {$ref: '#/components/schemas/Time'}
         type: {type: string}
         reason: {type: string}

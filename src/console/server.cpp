@@ -116,7 +116,7 @@ class ConsoleServer : private httplib::Server {
     });
     // cpp-httplib refuses such a request itself, and without a word.
     set_error_handler([](const Request&, Response& response) {
-      if (response.status == 400 && response.body.empty())
+      if (response.status == 400 && !response.has_header("Content-Type"))
         send_reply(
             response,
             refusal(400,

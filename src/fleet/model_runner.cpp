@@ -9,8 +9,8 @@ namespace {
 
 using reconcile::Call, reconcile::Error, reconcile::Level, reconcile::Result;
 
-constexpr std::string_view topic_resources[] = {"hosts",        "hosts/status", "hostassignments/status", "leases", "nodes",
-                                                "nodes/status", "leases", "leases"};
+constexpr std::string_view topic_resources[] = {"hosts",  "hosts/status", "hostassignments/status", "leases", "nodes", "nodes/status",
+                                                "leases", "leases"};
 
 Ticket ticket_of(std::uint32_t id, std::size_t topic) { return static_cast<Ticket>(id) << 8U | topic; }
 std::uint32_t id_of(Ticket ticket) { return static_cast<std::uint32_t>(ticket >> 8U); }

@@ -15,6 +15,7 @@
 #include "src/kubectl/bootstrap/run.hpp"
 #include "src/kubectl/catalog/run.hpp"
 #include "src/kubectl/client/kubeconfig.hpp"
+#include "src/kubectl/client/servers.hpp"
 #include "src/kubectl/commands/run.hpp"
 #include "src/kubectl/commands/run_top.hpp"
 #include "src/kubectl/complete.hpp"
@@ -39,7 +40,11 @@
 namespace endstate::kubectl {
 namespace {
 
-int run_in_session(const Session& session, const Args& args, const reconcile::Credentials& credentials, Interruption& interruption) {
+int run_in_session(const Session& session, Args args, const reconcile::Credentials& credentials, Interruption& interruption) {
+  use_own_names(session, args);
+  if (const auto* status = std::get_if<StatusArgs>(&args.command)) return run_status(session, *status, args.common.name_space.empty());
+  if (const auto* logs = std::get_if<LogsArgs>(&args.command)) return run_logs(session, *logs);
+  if (const auto* reboot = std::get_if<RebootArgs>(&args.command)) return run_reboot(session, *reboot);
   if (const auto* rollout = std::get_if<RolloutArgs>(&args.command)) return run_rollout(session, *rollout);
   if (const auto* release = std::get_if<ReleaseArgs>(&args.command)) return run_release(session.in(""), *release);
   if (const auto* fleet = std::get_if<FleetArgs>(&args.command)) return run_fleet(session, *fleet, args.common.name_space.empty());

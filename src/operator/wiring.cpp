@@ -119,9 +119,9 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
 std::vector<const reconcile::Loop*> Wiring::loops(const WiringOptions& options) {
   if (options.restoring) return {&cluster_, &restore_, &topology_};
   std::vector<const reconcile::Loop*> all{
-      &cluster_, &addons_,          &machine_set_,   &machine_,    &repair_,        &repair_policy_, &bmc_,
-      &package_, &cluster_package_, &budget_,        &checks_,     &metric_source_, &enrolment_,     &kubernetes_service_,
-      &host_,    &channel_,         &addon_version_, &reflectors_, &topology_,      &free_host_,     &host_health_, &host_installation_};
+      &cluster_,         &addons_,     &machine_set_, &machine_,       &repair_,      &repair_policy_,      &bmc_,      &package_,
+      &cluster_package_, &budget_,     &checks_,      &metric_source_, &enrolment_,   &kubernetes_service_, &host_,     &channel_,
+      &addon_version_,   &reflectors_, &topology_,    &free_host_,     &host_health_, &host_installation_,  &host_logs_};
   if (!options.jobs.image.empty()) all.insert(all.end(), {&backup_, &restore_});
   return all;
 }

@@ -24,6 +24,7 @@
 #include "controllers/guard/loop/loop.hpp"
 #include "controllers/host/loop/health_loop.hpp"
 #include "controllers/host/loop/installation_loop.hpp"
+#include "controllers/host/loop/log_loop.hpp"
 #include "controllers/host/loop/loop.hpp"
 #include "controllers/host/loop/silence_loop.hpp"
 #include "controllers/machine/loop/loop.hpp"
@@ -106,6 +107,7 @@ class Wiring {
   host::SilenceLoop free_host_;
   host::HealthLoop host_health_;
   host::InstallationLoop host_installation_;
+  host::LogLoop host_logs_;
   package::PackageLoop package_;
   package::ClusterPackageLoop cluster_package_;
   package::AddonVersionLoop addon_version_;

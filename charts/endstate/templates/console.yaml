@@ -18,8 +18,13 @@ metadata:
   labels: {{- $labels | nindent 4 }}
 rules:
 - apiGroups: [endstate.dev]
-  resources: [clusters, machinesets, machines, hosts, repairs, changebudgets, releasechannels]
+  resources: [clusters, machinesets, machines, hosts, repairs, changebudgets, releasechannels, backuptargets, clusterrestores, metricsources,
+    repairpolicies]
   verbs: [list, watch]
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  resourceNames: [endstate-operator]
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -21,8 +21,8 @@ InstallerFacts read_installer(const reconcile::Snapshot& s, const v1alpha1::Host
   InstallerFacts out;
   if (const auto* answer = answer_to(installer_job_query(host, job))) out.job = job_in(*answer);
   if (const auto* answer = host.spec.installer_ref ? answer_to(installer_template_query(host)) : nullptr) out.cron_job = answer->body;
-  const auto token =
-      s.view.get<reconcile::Secret>("", v1alpha1::system_namespace, v1alpha1::enrolment::token_secret(v1alpha1::identity_of(host.metadata)));
+  const auto token = s.view.get<reconcile::Secret>("", v1alpha1::system_namespace,
+                                                   v1alpha1::enrolment::token_secret(v1alpha1::identity_of(host.metadata)));
   if (token && is_published(*token)) out.token_request = token->metadata.annotations.get(v1alpha1::enrolment::wanted);
   return out;
 }

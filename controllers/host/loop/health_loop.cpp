@@ -4,6 +4,7 @@
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/repairs.hpp"
 #include "controllers/host/health.hpp"
+#include "controllers/model/problems.hpp"
 #include "reconcile/parse/decode.hpp"
 
 namespace endstate::host {
@@ -45,6 +46,16 @@ void host_repair_changed(const View& view, std::string_view, const api::Repair*,
   for (const auto& host : hosts_claimed_by(view, after->metadata.name_space, after->spec.subject.uid)) enqueue(host->metadata.key());
 }
 
+// Most changes of Machines are of those that are well, or at work.
+void hosted_machine_changed(const View&, std::string_view, const api::Machine* before, const api::Machine* after, const Enqueue& enqueue) {
+  const auto may_have_problem = [](const api::Machine* m) {
+    return m != nullptr && problem_of_server(nullptr, m, nullptr, reconcile::WallTime::max()).has_value();
+  };
+  if (!may_have_problem(before) && !may_have_problem(after)) return;
+  const auto& machine = after != nullptr ? *after : *before;
+  if (machine.status.host_ref) enqueue({machine.metadata.name_space, machine.status.host_ref->name});
+}
+
 }  // namespace
 
 const reconcile::Kind& HealthLoop::kind() const { return reconcile::kind_of<api::Host>; }
@@ -52,7 +63,7 @@ const reconcile::Kind& HealthLoop::kind() const { return reconcile::kind_of<api:
 std::vector<reconcile::Source> HealthLoop::sources() const {
   return {reconcile::own_kind<api::Host>(), reconcile::source<api::Repair>(host_repair_changed),
           reconcile::source<Lease>(report_changed, {.remote = true, .name_space = std::string(api::system_namespace)}),
-          reconcile::watched<api::Machine>(), reconcile::watched<api::Cluster>()};
+          reconcile::source<api::Machine>(hosted_machine_changed), reconcile::watched<api::Cluster>()};
 }
 
 std::function<reconcile::Plan()> HealthLoop::observe(const reconcile::Snapshot& given, const reconcile::Key& key) const {
@@ -66,13 +77,15 @@ std::function<reconcile::Plan()> HealthLoop::observe(const reconcile::Snapshot& 
   if (const auto machine = claim ? view.get<api::Machine>("", claim->name_space, claim->name) : nullptr;
       machine && belongs_to(*s.host, *machine)) {
     s.repair = open_repair_of(view, *machine);
-    if (const auto cluster = view.get<api::Cluster>("", key.name_space, machine->spec.cluster_name))
-      lease = view.get<Lease>(connection_of(*cluster), api::system_namespace, api::agent_lease_name(uid));
+    s.machine = machine;
+    s.cluster = view.get<api::Cluster>("", key.name_space, machine->spec.cluster_name);
+    if (s.cluster) lease = view.get<Lease>(connection_of(*s.cluster), api::system_namespace, api::agent_lease_name(uid));
   }
   if (!lease) lease = view.get<Lease>("", api::system_namespace, api::free_lease_name(uid));
   const auto& status = s.host->status;
   const bool is_asked = s.host->metadata.annotations.has(api::annotation::accept_hardware);
-  if (report_in(lease.get()).empty() && !s.repair && status.history.empty() && !is_asked) return nullptr;
+  const bool has_problem = !status.problem.empty() || problem_of_server(s.host.get(), s.machine.get(), nullptr, reconcile::WallTime::max());
+  if (report_in(lease.get()).empty() && !s.repair && status.history.empty() && !is_asked && !has_problem) return nullptr;
   return [s = std::move(s), lease]() mutable {
     s.report = decoded_report(report_in(lease.get()));
     return plan_health(s);

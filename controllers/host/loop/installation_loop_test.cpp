@@ -26,7 +26,9 @@ struct NewRack : LoopWorld {
   std::optional<OperatorProcess> op;
 
   NewRack() : LoopWorld(1, "endstate-system") {
-    Objects::must(server, {.verb = reconcile::Verb::create, .resource = &installers, .name_space = name_space,
+    Objects::must(server, {.verb = reconcile::Verb::create,
+                           .resource = &installers,
+                           .name_space = name_space,
                            .body = R"({"metadata": {"name": "maas", "annotations": {"endstate.dev/max-installing": "2"}}, "spec": {
                              "suspend": true, "jobTemplate": {"spec": {"template": {"spec": {"containers": [{"name": "c"}]}}}}}})"});
     for (const std::string n : {"1", "2", "3"}) add("h" + n, "10.0.0." + n);
@@ -34,7 +36,8 @@ struct NewRack : LoopWorld {
     start();
   }
   void start() {
-    op.emplace(world, server, Loops{&loop, &tokens}, reconcile::ManagerOptions{.program = "endstate", .disruptive = endstate::guard::disruptive});
+    op.emplace(world, server, Loops{&loop, &tokens},
+               reconcile::ManagerOptions{.program = "endstate", .disruptive = endstate::guard::disruptive});
     op->manager.start();
   }
   void add(const std::string& name, const std::string& address) {
@@ -50,11 +53,15 @@ struct NewRack : LoopWorld {
       const auto wanted = host.value("/metadata/annotations/endstate.dev~1enrol"_json_pointer, "");
       if (wanted.empty()) continue;
       if (!object<reconcile::Secret>(token_of(host)).empty()) remove<reconcile::Secret>(token_of(host));
-      create<reconcile::Secret>({{"metadata", {{"name", token_of(host)}, {"annotations", {{"endstate.dev/enrol", wanted}, {"endstate.dev/published", "true"}}}}}});
+      create<reconcile::Secret>(
+          {{"metadata",
+            {{"name", token_of(host)}, {"annotations", {{"endstate.dev/enrol", wanted}, {"endstate.dev/published", "true"}}}}}});
       annotate(host["metadata"]["name"], "endstate.dev/enrol", nullptr);
     }
   }
-  void pass(std::chrono::seconds time) { until([] { return false; }, time); }
+  void pass(std::chrono::seconds time) {
+    until([] { return false; }, time);
+  }
   void enrol(const std::string& name) {
     auto conditions = object<api::Host>(name).value("/status/conditions"_json_pointer, json::array());
     conditions.push_back({{"type", "Enrolled"}, {"status", "True"}, {"reason", "HostEnrolled"}});

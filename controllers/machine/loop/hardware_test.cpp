@@ -138,9 +138,10 @@ TEST_CASE_METHOD(Rack, "a set's Job must succeed on a new Node, and is repeated 
           "nodeName":"elsewhere"}}}}}}})"});
   host("h1");
   machine("m1", "k-1", "rev1");
-  patch(resource_of<api::Machine>, "default", "m1", "",
-        R"({"metadata":{"ownerReferences":[{"apiVersion":"endstate.dev/v1alpha1","kind":"MachineSet","name":"s","controller":true,"uid":")" +
-            get<api::MachineSet>("s")->metadata.uid.str() + R"("}]}})");
+  patch(
+      resource_of<api::Machine>, "default", "m1", "",
+      R"({"metadata":{"ownerReferences":[{"apiVersion":"endstate.dev/v1alpha1","kind":"MachineSet","name":"s","controller":true,"uid":")" +
+          get<api::MachineSet>("s")->metadata.uid.str() + R"("}]}})");
   deaths_per_mille = GENERATE(0, 400);
   const auto ends = [&](const std::string& type) {
     REQUIRE(api_server.list(jobs).size() == 1);

@@ -24,7 +24,7 @@ struct LastRefusals {
   void note(const reconcile::Outcome& failure, reconcile::MonoTime now);
 };
 
-void read_evidence(const reconcile::Snapshot& snapshot, MachineInput& in);   // evidence.cpp
+void read_evidence(const reconcile::Snapshot& snapshot, MachineInput& in);  // evidence.cpp
 
 class MachineLoop final : public reconcile::Loop {
  public:

@@ -22,7 +22,7 @@ namespace {
 using api::PreflightCheck, api::PreflightResult;
 
 constexpr std::array all_checks{PreflightCheck::artifacts_reachable, PreflightCheck::version_skew, PreflightCheck::cluster_healthy,
-                                PreflightCheck::budget_open, PreflightCheck::disk_room, PreflightCheck::boot_once};
+                                PreflightCheck::budget_open,         PreflightCheck::disk_room,    PreflightCheck::boot_once};
 constexpr std::int64_t room_factor = 3;  // the download, the unpacked files and the old version are on the disk at the same time
 constexpr std::size_t max_named = 3;     // hosts in a message
 constexpr std::string_view free_disk = "endstate.dev/free-disk";

@@ -2,10 +2,10 @@
 #include <nlohmann/json.hpp>
 
 #include "controllers/common/cut.hpp"
+#include "controllers/common/job_template.hpp"
 #include "controllers/machine_set/checks/probe.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/untrusted.hpp"
-#include "controllers/common/job_template.hpp"
 
 namespace endstate::machine_set {
 
@@ -28,11 +28,13 @@ std::vector<std::string> read_failed_creates(const std::string& body) {
 std::string probe_query(const Text& step, const Text& probe) { return "probe/" + step.str() + "/" + probe.str(); }
 
 reconcile::Result<std::string> job_of(const ProbeSite& site, const api::JobProbe& probe, const std::string& attempt) {
-  return job_from_template(probe.job_template.raw, {.name = job_name(site, probe.name),
-   .name_space = site.set.metadata.name_space.str(),
-   .labels = {{api::label::set_name, site.set.metadata.name}, {api::label::revision, site.revision}},
-   .annotations = {{api::annotation::probe_attempt, attempt}},
-   .timeout = api::timeout(probe), .kept = std::chrono::hours(1)});
+  return job_from_template(probe.job_template.raw,
+                           {.name = job_name(site, probe.name),
+                            .name_space = site.set.metadata.name_space.str(),
+                            .labels = {{api::label::set_name, site.set.metadata.name}, {api::label::revision, site.revision}},
+                            .annotations = {{api::annotation::probe_attempt, attempt}},
+                            .timeout = api::timeout(probe),
+                            .kept = std::chrono::hours(1)});
 }
 
 }  // namespace endstate::machine_set

@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/change_budget.hpp"
 #include "apis/v1alpha1/metric_source.hpp"
+#include "controllers/observe/problem_metrics.hpp"
 #include "controllers/observe/state_metrics.hpp"
 
 namespace endstate::observe {
@@ -19,6 +20,12 @@ const reconcile::Kind* const kinds[] = {
     &reconcile::kind_of<api::Host>,    &reconcile::kind_of<api::ChangeBudget>, &reconcile::kind_of<api::MetricSource>,
     &reconcile::kind_of<api::Repair>,  &reconcile::kind_of<api::RepairPolicy>, &reconcile::kind_of<api::ReleaseChannel>};
 
+std::vector<reconcile::GaugeFamily> all_gauges(const FleetRecords& records, reconcile::WallTime now) {
+  auto out = state_metrics(records);
+  out.push_back(problem_metrics(problems_of(records, now)));
+  return out;
+}
+
 }  // namespace
 
 std::vector<std::uint64_t> StateExporter::versions() const {
@@ -27,14 +34,15 @@ std::vector<std::uint64_t> StateExporter::versions() const {
     if (!caches_.synced("", *kind)) return {};  // the counts would be too low
     out.push_back(caches_.version("", *kind->resource));
   }
-  if (const auto& optional = reconcile::kind_of<api::BackupTarget>; caches_.synced("", optional))
-    out.push_back(caches_.version("", *optional.resource));
+  for (const auto* optional : {&reconcile::kind_of<api::BackupTarget>, &reconcile::kind_of<api::ClusterRestore>})
+    if (caches_.synced("", *optional)) out.push_back(caches_.version("", *optional->resource));
+  out.push_back(env_.now().mono.time_since_epoch() / std::chrono::minutes(1));  // some problems begin only when they have lasted
   return out;
 }
 
 void StateExporter::tick() {
   if (!leading_()) {
-    if (!counted_.empty()) show(state_metrics({}));
+    if (!counted_.empty()) show(all_gauges({}, {}));
     counted_.clear();
     counting_.reset();
   } else if (auto now = versions(); !now.empty() && now != counted_) {
@@ -45,18 +53,10 @@ void StateExporter::tick() {
 }
 
 void StateExporter::count() {
-  auto records = std::make_shared<Records>(Records{.clusters = caches_.list<api::Cluster>(""),
-                                                   .sets = caches_.list<api::MachineSet>(""),
-                                                   .machines = caches_.list<api::Machine>(""),
-                                                   .hosts = caches_.list<api::Host>(""),
-                                                   .budgets = caches_.list<api::ChangeBudget>(""),
-                                                   .sources = caches_.list<api::MetricSource>(""),
-                                                   .repairs = caches_.list<api::Repair>(""),
-                                                   .policies = caches_.list<api::RepairPolicy>(""),
-                                                   .channels = caches_.list<api::ReleaseChannel>(""),
-                                                   .targets = caches_.list<api::BackupTarget>("")});
-  counting_ = env_.compute([this, records]() -> std::function<void()> {
-    auto families = std::make_shared<std::vector<reconcile::GaugeFamily>>(state_metrics(*records));
+  auto records = std::make_shared<FleetRecords>();
+  records->each([&]<class T>(std::vector<reconcile::Ref<T>>& list) { list = caches_.list<T>(""); });
+  counting_ = env_.compute([this, records, now = env_.now().wall]() -> std::function<void()> {
+    auto families = std::make_shared<std::vector<reconcile::GaugeFamily>>(all_gauges(*records, now));
     return [this, families] { show(*families); };
   });
 }

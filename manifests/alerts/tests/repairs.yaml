@@ -64,3 +64,20 @@ tests:
   - {series: 'endstate_repairs_held_start_timestamp_seconds{namespace="prod",cluster="hz",reason="RemediationSkipped"}', values: '0x400'}
   promql_expr_test:
   - {expr: 'count(ALERTS{alertname="EndstateRepairStuck",alertstate="firing"})', eval_time: 13h, exp_samples: []}
+- name: 'EndstateProblem fires for a cause that has no alert of its own'
+  interval: 1m
+  input_series:
+  - {series: 'endstate_problems{urgency="Warning",namespace="prod",cluster="hz",kind="Cluster",reason="AddonPodsMissing"}', values: '1x30'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateProblem",alertstate="firing"})', eval_time: 10m, exp_samples: []}
+  - {expr: 'count(ALERTS{alertname="EndstateProblem",alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateProblem is silent: what only waits, and what another alert tells'
+  interval: 1m
+  input_series:
+  - {series: 'endstate_problems{urgency="Waiting",namespace="prod",cluster="hz",kind="Cluster",reason="Paused"}', values: '1x30'}
+  - {series: 'endstate_problems{urgency="Warning",namespace="prod",cluster="hz",kind="Cluster",reason="BackupFailed"}', values: '1x30'}
+  - {series: 'endstate_problems{urgency="Warning",namespace="prod",kind="Host",reason="AgentSilent"}', values: '1x30'}
+  - {series: 'endstate_problems{urgency="Warning",namespace="prod",cluster="hz",kind="Cluster",reason="ClassNotFound"}', values: '1x30'}
+  - {series: 'endstate_object_stalled{kind="Cluster",namespace="prod",name="hz",reason="ClassNotFound"}', values: '1x30'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateProblem",alertstate="firing"})', eval_time: 20m, exp_samples: []}

@@ -8,8 +8,8 @@
 #include "src/agent/converge/give_back.hpp"
 #include "src/agent/converge/plan.hpp"
 #include "src/agent/converge/report.hpp"
-#include "src/agent/types/reasons.hpp"
 #include "src/agent/packages/boot_once.hpp"
+#include "src/agent/types/reasons.hpp"
 
 namespace endstate::agent {
 namespace {

@@ -86,7 +86,9 @@ void HealthMonitor::look_at_units(const std::vector<std::string>& own_units) {
     return !is_of_host(unit) || std::find(own_units.begin(), own_units.end(), unit) != own_units.end();
   });
   std::sort(failed->begin(), failed->end());
-  if (!failed->empty()) add(reason::unit_failed, "failed: " + first_names(*failed));
+  const auto first = failed->empty() ? "" : failed->front();
+  if (std::exchange(quoted_unit_, first) != first) quoted_ = first.empty() ? "" : host_.unit_output(first);
+  if (!failed->empty()) add(reason::unit_failed, "failed: " + first_names(*failed) + (quoted_.empty() ? "" : "; " + quoted_));
 }
 
 void HealthMonitor::look_at_disks() {

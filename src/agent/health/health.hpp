@@ -56,7 +56,8 @@ class HealthMonitor {
   std::optional<reconcile::MonoTime> looked_;
   std::vector<v1alpha1::Condition> conditions_;
   v1alpha1::Parts parts_;
-  HealthMemory memory_, stored_;  // stored_: as it is in the file
+  std::string quoted_unit_, quoted_;  // the first failed unit, and its last lines when it was found
+  HealthMemory memory_, stored_;      // stored_: as it is in the file
 };
 
 }  // namespace endstate::agent

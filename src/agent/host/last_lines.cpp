@@ -67,10 +67,13 @@ std::string printable(std::string_view line) {
 }  // namespace
 
 std::string without_secrets(std::string line) {
-  for (const auto& rule : rules) {
-    const auto flags = std::regex::ECMAScript | (rule.any_case ? std::regex::icase : std::regex::flag_type{});
-    line = std::regex_replace(line, std::regex(rule.pattern, flags), "$1***");
-  }
+  static const auto patterns = [] {
+    std::vector<std::regex> all;
+    for (const auto& rule : rules)
+      all.emplace_back(rule.pattern, std::regex::ECMAScript | (rule.any_case ? std::regex::icase : std::regex::flag_type{}));
+    return all;
+  }();
+  for (const auto& pattern : patterns) line = std::regex_replace(line, pattern, "$1***");
   return without_random_words(line);
 }
 
@@ -86,7 +89,7 @@ std::string lines_without_secrets(std::string_view output) {
   return out;
 }
 
-std::string last_lines(std::string_view output, std::size_t lines, std::size_t bytes) {
+std::string last_lines(std::string_view output, std::size_t lines, std::size_t bytes, const char* separator) {
   std::vector<std::string> kept;
   std::size_t size = 0;
   while (!output.empty() && kept.size() < lines && size < bytes) {
@@ -101,7 +104,7 @@ std::string last_lines(std::string_view output, std::size_t lines, std::size_t b
     kept.push_back(std::move(line));
   }
   std::string out;
-  for (auto line = kept.rbegin(); line != kept.rend(); ++line) out += (out.empty() ? "" : " | ") + *line;
+  for (auto line = kept.rbegin(); line != kept.rend(); ++line) out += (out.empty() ? "" : separator) + *line;
   return out;
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "apis/v1alpha1/agent_lease.hpp"
+#include "apis/v1alpha1/log_request.hpp"
 #include "apis/v1alpha1/reasons/hardware.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/kube/core.hpp"
@@ -78,6 +79,10 @@ void AgentLease::report(const std::string& text) {
   if (std::exchange(report_, text) != text && timer_ && failures_ == 0) renew();
 }
 
+void AgentLease::answer_logs(const std::string& text) {
+  if (std::exchange(logs_, text) != text && timer_ && failures_ == 0) renew();
+}
+
 void AgentLease::renew() {
   if (call_) return;
   const auto now = env_.now().wall;
@@ -88,6 +93,8 @@ void AgentLease::renew() {
   if (!is_free) lease.metadata.owner_references = {{"endstate.dev/v1alpha1", "HostAssignment", options_.host_uid, assignment_uid_, {}, {}}};
   sent_report_ = report_;
   if (!report_.empty()) lease.metadata.annotations.set(api::annotation::host_report, report_);
+  sent_logs_ = logs_;
+  if (logs_) lease.metadata.annotations.set(api::logs::answer, *logs_);
   lease.spec.holder_identity = Text(options_.identity);
   lease.spec.lease_duration = options_.period * 3;
   lease.spec.renew_time = {now};
@@ -118,7 +125,7 @@ void AgentLease::renewed(const Result<void>& result, reconcile::WallTime sent) {
   if (result) {
     known_ = true;
     failures_ = 0;
-    if (sent_report_ != report_) wait = 0ns;
+    if (sent_report_ != report_ || sent_logs_ != logs_) wait = 0ns;
   } else {
     ++failures_;
     const auto code = result.error().code;

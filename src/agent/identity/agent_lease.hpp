@@ -39,8 +39,9 @@ class AgentLease {
   // Renews the Lease now and then each period. It belongs to this HostAssignment, if any, and is deleted with it. `exists`: there should
   // be one already; a wrong guess costs one more call.
   void hold(const Text& assignment_uid, bool exists);
-  void let_go();                         // stops renewing it
-  void report(const std::string& text);  // a HostReport as JSON, which the Lease has from now on; a new one is sent at once
+  void let_go();                              // stops renewing it
+  void report(const std::string& text);       // a HostReport as JSON, which the Lease has from now on; a new one is sent at once
+  void answer_logs(const std::string& text);  // the same for apis/v1alpha1/log_request.hpp; "": there is no answer any more
 
  private:
   void renew();
@@ -54,6 +55,7 @@ class AgentLease {
   int failures_ = 0;    // in a row
   std::string answer_;  // to the renewal that is under way
   std::string report_, sent_report_;
+  std::optional<std::string> logs_, sent_logs_;  // nullopt: none was asked for
   reconcile::Handle call_, timer_;
 };
 

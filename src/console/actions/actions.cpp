@@ -14,6 +14,7 @@
 #include "src/kubectl/repair/run.hpp"
 #include "src/kubectl/rollout/run.hpp"
 #include "src/kubectl/rollout/verbs.hpp"
+#include "src/kubectl/servers/run.hpp"
 #include "src/kubectl/text/preview_text.hpp"
 
 namespace endstate::console {
@@ -23,9 +24,9 @@ using namespace std::chrono_literals;
 namespace exit_code = kubectl::exit_code;
 
 constexpr auto request_timeout = 15s;
-constexpr ViewerRight action_rights[] = {{"patch", "machinesets"},     {"patch", "clusters"},  {"patch", "machines"},
-                                         {"patch", "repairs"},         {"patch", "hosts"},     {"patch", "hosts", "status"},
-                                         {"patch", "releasechannels"}, {"create", "approvals"}};
+constexpr ViewerRight action_rights[] = {
+    {"patch", "machinesets"}, {"patch", "machinesets", "scale"}, {"patch", "clusters"},        {"patch", "machines"},  {"patch", "repairs"},
+    {"patch", "hosts"},       {"patch", "hosts", "status"},      {"patch", "releasechannels"}, {"create", "approvals"}};
 
 struct CommandOutput {
   int code = exit_code::good;
@@ -47,6 +48,7 @@ int run_words(const kubectl::Session& s, std::vector<std::string> words) {
   if (const auto* release = std::get_if<kubectl::ReleaseArgs>(&command)) return run_release(s, *release);
   if (const auto* repair = std::get_if<kubectl::RepairArgs>(&command)) return run_repair(s, *repair);
   if (const auto* maintenance = std::get_if<kubectl::MaintenanceArgs>(&command)) return run_maintenance(s, *maintenance);
+  if (const auto* reboot = std::get_if<kubectl::RebootArgs>(&command)) return run_reboot(s, *reboot);
   std::istringstream nothing;
   return run_diff(s, std::get<kubectl::DiffArgs>(command), nothing);
 }
@@ -59,6 +61,7 @@ int scale_set(const kubectl::Session& s, const ActionCommand& c) {
                                     .resource = &reconcile::resource_of<api::MachineSet>,
                                     .name_space = c.name_space,
                                     .name = c.name,
+                                    .subresource = "scale",
                                     .query = reconcile::encode_query({{"fieldManager", kubectl::field_manager}}),
                                     .body = json{{"spec", {{"replicas", c.replicas}}}}.dump()});
   if (!reply) return s.fail(reply.error());

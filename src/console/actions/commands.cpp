@@ -38,6 +38,7 @@ constexpr ActionForm action_forms[] = {
     {"release", "Host", "repair", "release"},
     {"cancel", "Repair", "repair", "cancel"},
     {"scale", "MachineSet", "", "scale"},
+    {"reboot", "Machine", "", "reboot"},
     {"maintain", "Host", "maintenance", "start"},
     {"end-maintenance", "Host", "maintenance", "end"},
 };
@@ -107,13 +108,14 @@ reconcile::Result<ActionCommand> command_for(const json& request) {
   if (const auto why = why_incomplete(c, request); !why.empty()) return fail(Code::invalid, std::string(why));
   if (!form->group.empty()) c.words.emplace_back(form->group);
   c.words.insert(c.words.end(),
-                 {std::string(form->verb), reconcile::lower(c.kind) + (form->group.empty() ? ".endstate.dev/" : "/") + c.name});
+                 {std::string(form->verb), reconcile::lower(c.kind) + (c.action == "scale" ? ".endstate.dev/" : "/") + c.name});
   if (has_namespace) c.words.insert(c.words.end(), {"-n", c.name_space});
   if (c.action == "scale") return with_replicas(std::move(c), request);
   const auto add_flag = [&](const char* flag, const std::string& value) {
     if (!value.empty()) c.words.push_back(std::string(flag) + "=" + value);
   };
   if (c.action == "undo") add_flag(has_namespace ? "--to-revision" : "--to", c.to = text_at(request, "to"));
+  if (c.action == "reboot") add_flag("--wait", "false");
   if (form->group == "maintenance") add_flag("--reason", text);
   if (c.action == "repair") add_flag("--rule", text_at(request, "rule"));
   if (c.action == "approve" || c.action == "reject") {

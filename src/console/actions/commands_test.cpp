@@ -21,6 +21,7 @@ TEST_CASE("an action is shown as the command that does the same", "[console]") {
   CHECK(command_or_error("approve", "ReleaseChannel", {{"wave", "prod"}, {"gate", "Before"}, {"release", "r2"}, {"text", "fine"}}) ==
         "kubectl endstate release approve releasechannel/a --wave=prod --gate=Before --release=r2 --comment=fine");
   CHECK(command_or_error("scale", "MachineSet", {{"replicas", 0U}}) == "kubectl scale machineset.endstate.dev/a -n shop --replicas=0");
+  CHECK(command_or_error("reboot", "Machine") == "kubectl endstate reboot machine/a -n shop --wait=false");
   CHECK(command_or_error("end-maintenance", "Host") == "kubectl endstate maintenance end host/a -n shop");
   CHECK(command_or_error("maintain", "Host", {{"text", "new fan"}}) ==
         "kubectl endstate maintenance start host/a -n shop '--reason=new fan'");

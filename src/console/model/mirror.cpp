@@ -1,5 +1,7 @@
 #include "src/console/model/mirror.hpp"
 
+#include "apis/v1alpha1/names.hpp"
+#include "reconcile/parse/decode.hpp"
 #include "src/common/version.hpp"
 
 namespace endstate::console {
@@ -9,7 +11,7 @@ using namespace std::chrono_literals;
 
 constexpr auto probe_period = 2s, probe_timeout = 4s;
 constexpr auto tolerated_lag = 3s;        // a watch that has ended is opened again at once
-constexpr auto oldest_picture = 30s;      // pages also depend on the time
+constexpr auto oldest_picture = 15s;      // pages also depend on the time
 constexpr std::size_t max_samples = 600;  // of one set
 
 }  // namespace
@@ -25,6 +27,7 @@ Mirror::Mirror(const reconcile::Credentials& credentials, std::vector<reconcile:
     for (const auto& one : watched) caches_.watch("", one);
     answered_ = env_.now().wall;
     probe();
+    read_lease();
     tick();
   });
   thread_ = std::thread([this] { env_.run(); });
@@ -52,6 +55,24 @@ void Mirror::probe() {
         unanswered_ = end ? "" : is_expired ? "the API server refuses the console's credentials" : "the API server doesn't answer";
         if (end) answered_ = env_.now().wall;
         probe_timer_ = env_.at(env_.now().mono + probe_period, [this] { probe(); });
+      });
+}
+
+// A Lease that can't be read says nothing.
+void Mirror::read_lease() {
+  lease_reader_ = env_.call(
+      {.resource = &reconcile::resource_of<reconcile::Lease>,
+       .name_space = std::string(api::system_namespace),
+       .name = std::string(api::operator_lease),
+       .timeout = probe_timeout},
+      [this](std::string_view body) {
+        reconcile::Pool pool;
+        if (const auto lease = reconcile::decode<reconcile::Lease>(body, pool)) leader_.saw(*lease, env_.now());
+      },
+      [this](reconcile::Result<void> end) {
+        if (!end) leader_ = {};
+        const bool is_forbidden = !end && end.error().code == reconcile::Code::forbidden;
+        lease_timer_ = env_.at(env_.now().mono + (is_forbidden ? 60s : probe_period), [this] { read_lease(); });
       });
 }
 
@@ -83,6 +104,7 @@ Staleness Mirror::staleness() const {
     if (out.why.empty() && (!watch.synced || watch.lag > tolerated_lag))
       out = {whole_seconds(env_.now().wall - std::chrono::ceil<std::chrono::seconds>(std::min<std::chrono::nanoseconds>(watch.lag, 24h))),
              "the watch of " + std::string(watch.kind->resource->plural) + " is interrupted"};
+  if (const auto since = leader_.absent_since(); since && out.why.empty()) out = {whole_seconds(*since), "no operator leads"};
   if (!out.why.empty() && picture_ && !picture_->stale.why.empty()) out.since = picture_->stale.since;
   return out;
 }
@@ -105,6 +127,7 @@ void Mirror::publish(Staleness stale) {
         last = &*picture->namespaces.insert(name_space).first;
   });
   picture->samples = samples_;
+  if (const auto since = leader_.absent_since()) picture->leaderless_since = std::chrono::floor<std::chrono::seconds>(*since);
   picture->stale = std::move(stale);
   picture->now = std::chrono::floor<std::chrono::seconds>(env_.now().wall);
   changed_ = false;

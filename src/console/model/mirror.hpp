@@ -6,6 +6,7 @@
 #include "reconcile/cache/caches.hpp"
 #include "reconcile/transport/curl_env.hpp"
 #include "src/console/model/picture.hpp"
+#include "src/kubectl/client/leader_watch.hpp"
 
 namespace endstate::console {
 
@@ -26,6 +27,7 @@ class Mirror {
  private:
   void tick();
   void probe();
+  void read_lease();
   void remember_answers(const api::MachineSet* before, const api::MachineSet* after);
   Staleness staleness() const;
   void publish(Staleness stale);
@@ -36,7 +38,8 @@ class Mirror {
   WallTime answered_{};     // when the API server last answered a probe
   std::string unanswered_;  // why it doesn't now
   std::map<reconcile::Key, Ref<std::vector<CheckSample>>> samples_;
-  reconcile::Handle ticker_, prober_, probe_timer_;
+  kubectl::LeaderWatch leader_;
+  reconcile::Handle ticker_, prober_, probe_timer_, lease_reader_, lease_timer_;
 
   mutable std::mutex mutex_;
   mutable std::condition_variable published_;

@@ -26,6 +26,7 @@ Ref<FleetPicture> readable_part(const Ref<FleetPicture>& whole, const MayList& m
     for (const auto& [set, samples] : whole->samples)
       if (part->find<api::MachineSet>(set.name_space, set.name)) part->samples.emplace(set, samples);
     part->stale = whole->stale;
+    part->leaderless_since = whole->leaderless_since;
     part->now = whole->now;
     return part;
   });

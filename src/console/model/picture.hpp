@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -23,7 +24,8 @@ template <class T>
 using Refs = std::vector<Ref<T>>;  // by key
 
 using Shown = std::tuple<Refs<api::Cluster>, Refs<api::MachineSet>, Refs<api::Machine>, Refs<api::Host>, Refs<api::Repair>,
-                         Refs<api::ChangeBudget>, Refs<api::ReleaseChannel>>;
+                         Refs<api::ChangeBudget>, Refs<api::ReleaseChannel>, Refs<api::BackupTarget>, Refs<api::ClusterRestore>,
+                         Refs<api::MetricSource>, Refs<api::RepairPolicy>>;
 // Calls `visit` with each list.
 template <class Lists, class Visit>
 void each_list(Lists& lists, const Visit& visit) {
@@ -55,6 +57,7 @@ class FleetPicture {
   std::set<Text> namespaces;                                        // of all objects
   std::vector<std::string> hidden;                                  // kinds of which the viewer may read nothing
   Staleness stale;
+  std::optional<WallTime> leaderless_since;
   WallTime now{};
 
   template <class T>

@@ -23,7 +23,7 @@ TEST_CASE("a viewer's part of the picture has only what they may list, by kind a
   CHECK(part->all<api::ReleaseChannel>().empty());
   CHECK(part->samples.size() == 1);
   CHECK(part->namespaces.empty());
-  CHECK(part->hidden == std::vector<std::string>{"Host", "ChangeBudget", "ReleaseChannel"});
+  CHECK(part->hidden == std::vector<std::string>{"Host", "ChangeBudget", "ReleaseChannel", "BackupTarget"});
 
   CHECK(readable_part(whole, tenant) == part);  // made once
   const auto other =

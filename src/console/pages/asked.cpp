@@ -26,6 +26,8 @@ ApiReply events_of(kubectl::Client& client, const std::string& name_space, const
   auto out = json::array();
   for (const auto& e : *events)
     out.push_back({{"time", time_json(kubectl::last_time_of(*e))},
+                   {"firstTime", time_json(std::max(e->event_time.time, e->first_time))},
+                   {"count", std::max<std::int64_t>({1, e->series ? e->series->count : 0, e->old_count})},
                    {"type", e->type.view()},
                    {"reason", e->reason.view()},
                    {"message", e->note.view()}});

@@ -58,6 +58,8 @@ json calendar_page(const FleetPicture& p) {
     for (const auto& schedule : budget->spec.schedules) {
       auto row = described_json(schedule);
       auto periods = periods_of(schedule, guard::zone_of(schedule, zones), from, row);
+      if (periods.size() >= max_periods)  // they must reach beyond the present
+        periods = periods_of(schedule, guard::zone_of(schedule, zones), from + std::chrono::days(1), row);
       row.update({{"budget", budget->metadata.name.view()},
                   {"cut", periods.size() >= max_periods},
                   {"periods", std::move(periods)},

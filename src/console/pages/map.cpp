@@ -22,9 +22,10 @@ void add_item(std::string& list, const std::string& item) { list.append(list.emp
 
 MachineHealth health_of(const api::Machine& m) {
   const auto& status = m.status;
-  const bool is_repaired = status.operation && status.operation->step;
-  if (status.phase == api::MachinePhase::failed || is_repaired) return MachineHealth::down;
   const auto verdict = verdict_of(m);
+  if (verdict.in_maintenance) return MachineHealth::maintenance;
+  const bool is_repaired = status.operation && status.operation->step && !m.metadata.annotations.has(api::annotation::remediate_machine);
+  if (status.phase == api::MachinePhase::failed || is_repaired) return MachineHealth::down;
   if (verdict.causes.has(MachineCause::operation) || verdict.state == MachineState::never_opened || m.metadata.deleting())
     return MachineHealth::changing;
   if (verdict.state != MachineState::serving) return verdict.state == MachineState::out ? MachineHealth::down : MachineHealth::unknown;

@@ -6,9 +6,9 @@
 
 namespace endstate::console {
 
-enum class MachineHealth : std::uint8_t { down, ailing, unknown, changing, ready };  // the worst first
+enum class MachineHealth : std::uint8_t { down, ailing, unknown, changing, maintenance, ready };  // the worst first
 consteval auto describe(const MachineHealth*) {
-  return reconcile::names("How a machine is.", "Down", "Ailing", "Unknown", "Changing", "Ready");
+  return reconcile::names("How a machine is.", "Down", "Ailing", "Unknown", "Changing", "Maintenance", "Ready");
 }
 MachineHealth health_of(const api::Machine& machine);
 

@@ -1,12 +1,13 @@
 #include "src/console/pages/pages.hpp"
 
 #include "apis/v1alpha1/identity.hpp"
+#include "apis/v1alpha1/reasons/channel.hpp"
+#include "apis/v1alpha1/reasons/common.hpp"
 #include "controllers/channel/subscribers.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
 #include "controllers/model/history.hpp"
 #include "controllers/model/verdict.hpp"
-#include "reconcile/base/strings.hpp"
 #include "src/console/pages/map.hpp"
 #include "src/kubectl/release/fleet.hpp"
 #include "src/kubectl/release/texts.hpp"
@@ -15,12 +16,33 @@
 namespace endstate::console {
 namespace {
 
-constexpr std::size_t max_listed_machines = 10, max_listed_repairs = 200, max_found = 20;
+constexpr std::size_t max_listed_machines = 10, max_listed_repairs = 200;
 
 template <class T>
 json progress_json(const T& object) {
   const auto progress = kubectl::progress_of(object);
   return {{"verdict", reconcile::name_of(progress.verdict)}, {"message", progress.line}};
+}
+
+// A machine that is down is no change.
+bool only_lacks_machines(const api::MachineSet& set) {
+  const auto& status = set.status;
+  return kubectl::progress_of(set).verdict == kubectl::Progress::Verdict::going && status.observed_generation == set.metadata.generation &&
+         status.rollout && status.rollout->phase == api::RolloutPhase::complete && status.replicas == api::replicas(set) &&
+         status.up_to_date_replicas == status.replicas;
+}
+
+std::string_view set_state(const api::MachineSet& set) {
+  using Verdict = kubectl::Progress::Verdict;
+  const auto& rollout = set.status.rollout;
+  const auto phase = rollout ? reconcile::name_of(rollout->phase) : "";
+  switch (kubectl::progress_of(set).verdict) {
+    case Verdict::complete: return "UpToDate";
+    case Verdict::failed: return phase.starts_with("Roll") ? phase : "Stalled";
+    case Verdict::waits: return "Waiting";
+    case Verdict::going: break;
+  }
+  return only_lacks_machines(set) ? "Degraded" : rollout && rollout->blocked_by ? "Held" : "UnderWay";
 }
 
 json set_row(const api::MachineSet& set) {
@@ -31,18 +53,20 @@ json set_row(const api::MachineSet& set) {
           {"upToDate", status.up_to_date_replicas},
           {"revision", status.update_revision.view()},
           {"phase", status.rollout ? reconcile::name_of(status.rollout->phase) : ""},
+          {"state", set_state(set)},
           {"packages", described_json(channel::packages_of(set))},
           {"progress", progress_json(set)}};
 }
 
-std::string_view cluster_health(const api::Cluster& c) {
+std::string_view cluster_health(const FleetPicture& p, const api::Cluster& c) {
+  if (p.leaderless_since) return "Unknown";
   if (out_of_sight_since(c)) return "OutOfSight";
   if (!reconcile::is_true(c.status.conditions, api::condition::ready))
     return c.status.control_plane.version.empty() ? "Starting" : "NotReady";
-  return reconcile::is_false(c.status.conditions, api::condition::machines_ready) ? "Degraded" : "Healthy";
+  return reconcile::is_false(c.status.conditions, api::condition::machines_ready) || is_troubled(p, c) ? "Degraded" : "Healthy";
 }
 
-json cluster_row(const Ref<api::Cluster>& cluster, const Refs<api::MachineSet>& sets) {
+json cluster_row(const FleetPicture& p, const Ref<api::Cluster>& cluster, const Refs<api::MachineSet>& sets) {
   auto row = described_json(kubectl::fleet_of({cluster}, sets, {}).clusters.front());
   auto machines = cluster->status.machines.value_or(api::ClusterMachines{});
   api::ClusterMachines of_sets;  // their statuses are written sooner than the Cluster's
@@ -51,27 +75,34 @@ json cluster_row(const Ref<api::Cluster>& cluster, const Refs<api::MachineSet>& 
   for (const char* counted_from_machines : {"packages", "unknownMachines"}) row.erase(counted_from_machines);
   row.update({{"machines", machines.replicas},
               {"readyMachines", machines.ready_replicas},
-              {"health", cluster_health(*cluster)},
+              {"health", cluster_health(p, *cluster)},
               {"phase", reconcile::name_of(cluster->status.phase)},
               {"paused", is_paused(*cluster)},
               {"outOfSightSince", time_json(out_of_sight_since(*cluster).value_or(WallTime{}))},
               {"changes", json::array()}});
   for (const auto& set : sets)
-    if (kubectl::progress_of(*set).verdict != kubectl::Progress::Verdict::complete) row["changes"].push_back(set_row(*set));
+    if (kubectl::progress_of(*set).verdict != kubectl::Progress::Verdict::complete && !only_lacks_machines(*set))
+      row["changes"].push_back(set_row(*set));
   return row;
 }
 
+std::string_view channel_state(const api::ReleaseChannel& c) {
+  const auto* ready = reconcile::find_condition(c.status.conditions, api::condition::ready);
+  if (ready != nullptr && (ready->reason == api::reason::waiting_for_approval || ready->reason == api::reason::paused))
+    return ready->reason;
+  const auto phase = reconcile::name_of(c.status.phase);
+  return phase.empty() ? "Pending" : phase;
+}
+
 json channel_row(const api::ReleaseChannel& c) {
-  return {{"name", c.metadata.name.view()},
-          {"release", c.spec.release.id.view()},
-          {"phase", reconcile::name_of(c.status.phase)},
-          {"waves", described_json(c.status.waves)},
-          {"progress", progress_json(c)}};
+  return {{"name", c.metadata.name.view()}, {"release", c.spec.release.id.view()},     {"phase", reconcile::name_of(c.status.phase)},
+          {"state", channel_state(c)},      {"waves", described_json(c.status.waves)}, {"progress", progress_json(c)}};
 }
 
 json overview_page(const FleetPicture& p) {
   json out{{"attention", attention_in(p)}, {"clusters", json::array()}, {"channels", json::array()}, {"hidden", p.hidden}};
-  for (const auto& c : p.all<api::Cluster>()) out["clusters"].push_back(cluster_row(c, p.of_cluster<api::MachineSet>(c->metadata.key())));
+  for (const auto& c : p.all<api::Cluster>())
+    out["clusters"].push_back(cluster_row(p, c, p.of_cluster<api::MachineSet>(c->metadata.key())));
   for (const auto& c : p.all<api::ReleaseChannel>()) out["channels"].push_back(channel_row(*c));
   out["openRepairs"] = std::ranges::count_if(p.all<api::Repair>(), [](const auto& r) { return !is_final(r->status.phase); });
   return out;
@@ -92,7 +123,8 @@ json cluster_page(const FleetPicture& p, const Ref<api::Cluster>& cluster) {
   auto shown = *cluster;
   for (auto& addon : shown.status.addons) addon.objects.clear();
   json out{{"cluster", object_json(std::move(shown))},
-           {"summary", cluster_row(cluster, sets)},
+           {"summary", cluster_row(p, cluster, sets)},
+           {"attention", attention_in(p, *cluster)},
            {"sets", json::array()},
            {"budgets", json::array()}};
   for (const auto& set : sets) out["sets"].push_back(set_row(*set));
@@ -120,8 +152,13 @@ WallTime earliest_end(const api::MachineSet& set, const std::vector<machine_set:
 }
 
 // Returns a reason and a message.
-std::pair<Text, Text> trouble_of(const api::Machine& m) {
+std::pair<Text, Text> trouble_of(const api::Machine& m, WallTime now) {
   const auto& status = m.status;
+  if (const auto* drained = reconcile::find_condition(status.conditions, api::condition::drained);
+      drained != nullptr && drained->status == api::ConditionStatus::false_)
+    return {drained->reason, drained->message};
+  if (const auto problem = problem_of_server(nullptr, &m, nullptr, now); problem && problem->layer < ProblemLayer::packages)
+    return {problem->reason, problem->message};
   const auto package = std::ranges::find(status.packages, api::PackageState::failed, &api::MachinePackageStatus::state);
   if (package != status.packages.end()) return {package->reason, package->name.str() + ": " + package->message.str()};
   if (const auto verdict = verdict_of(m); verdict.ready != nullptr && !verdict.is_ready())
@@ -141,7 +178,7 @@ json troubled_machines(const FleetPicture& p, const api::MachineSet& set) {
   json out{{"count", all.size()}, {"first", json::array()}};
   all.resize(std::min(all.size(), max_listed_machines));
   for (const auto& [health, m] : all) {
-    const auto [reason, message] = trouble_of(*m);
+    const auto [reason, message] = trouble_of(*m, p.now);
     out["first"].push_back({{"name", m->metadata.name.view()},
                             {"health", reconcile::name_of(health)},
                             {"reason", reason.view()},
@@ -154,6 +191,7 @@ json set_page(const FleetPicture& p, const Ref<api::MachineSet>& set) {
   const auto steps = machine_set::resolve_steps(set->spec.rollout, api::replicas(*set));
   json out{{"set", object_json(*set)},
            {"progress", progress_json(*set)},
+           {"state", set_state(*set)},
            {"packages", described_json(channel::packages_of(*set))},
            {"earliestEnd", time_json(earliest_end(*set, steps, p.now))},
            {"outOfSightSince", sight_of(p, set->metadata.name_space, set->spec.cluster_name)},
@@ -192,7 +230,10 @@ json channel_page(const FleetPicture& p, const Ref<api::ReleaseChannel>& channel
   channel::ChannelSnapshot s{.name = channel->metadata.name, .channel = channel, .sets = p.all<api::MachineSet>(), .now = p.now};
   for (const auto& c : p.all<api::Cluster>())
     if (c->spec.channel_ref && c->spec.channel_ref->name == s.name) s.clusters.push_back(c);
-  json out{{"channel", object_json(*channel)}, {"progress", progress_json(*channel)}, {"clusters", json::array()}};
+  json out{{"channel", object_json(*channel)},
+           {"progress", progress_json(*channel)},
+           {"state", channel_state(*channel)},
+           {"clusters", json::array()}};
   std::optional<std::chrono::seconds> unused;
   for (const auto& c : channel::subscribers_of(s, unused)) {
     if (c.wave == nullptr && std::ranges::count(p.hidden, "MachineSet") > 0) continue;  // without its sets, nothing is known of it
@@ -216,6 +257,7 @@ json machine_page(const FleetPicture& p, const Ref<api::Machine>& m) {
   std::erase_if(repairs, [&](const auto& r) { return !(r->spec.subject.uid == api::identity_of(m->metadata)); });
   return {{"machine", object_json(*m)},
           {"health", reconcile::name_of(health_of(*m))},
+          {"problem", server_problem_json(p, host, m)},
           {"host", host ? object_json(*host) : json()},
           {"repairs", repairs_json(std::move(repairs), max_listed_machines)},
           {"outOfSightSince", sight_of(p, m->metadata.name_space, m->spec.cluster_name)}};
@@ -230,29 +272,6 @@ json repairs_page(const FleetPicture& p, bool with_ended) {
     for (const auto& suspect : c->status.suspects)
       out["suspects"].push_back(
           {{"namespace", c->metadata.name_space.view()}, {"cluster", c->metadata.name.view()}, {"suspect", described_json(suspect)}});
-  return out;
-}
-
-// Names that begin with the text come first, and each kind has a share of the places.
-json search_page(const FleetPicture& p, const std::string& typed) {
-  const auto text = reconcile::lower(typed);
-  std::vector<std::pair<bool, json>> found;
-  each_list(p.objects, [&](const auto& list) {
-    const auto kind = kind_in<decltype(list)>.resource->kind;
-    if (text.empty() || kind == "ChangeBudget") return;
-    std::size_t room = max_found / 2;
-    for (const bool begins : {true, false})
-      for (const auto& o : list) {
-        const auto at = o->metadata.name.view().find(text);
-        if (room == 0 || at == std::string_view::npos || (at == 0) != begins) continue;
-        --room;
-        found.emplace_back(!(o->metadata.name == text),
-                           json{{"kind", kind}, {"namespace", o->metadata.name_space.view()}, {"name", o->metadata.name.view()}});
-      }
-  });
-  std::ranges::stable_sort(found, {}, [](const auto& one) { return one.first; });
-  json out{{"found", json::array()}};
-  for (std::size_t i = 0; i < std::min(found.size(), max_found); ++i) out["found"].push_back(std::move(found[i].second));
   return out;
 }
 
@@ -276,24 +295,13 @@ ApiReply make_page(const FleetPicture& p, const PageAddress& a) {
       return json{{"repair", object_json(*r)}, {"outOfSightSince", sight_of(fleet, r->metadata.name_space, r->spec.cluster_name)}};
     });
   if (a.is({"hosts"})) return hosts_page(p, a);
-  if (a.is({"hosts", "*", "*"}))
-    return page_about<api::Host>(p, a, [](const FleetPicture& fleet, const Ref<api::Host>& h) {
-      return json{{"host", object_json(*h)}, {"state", state_of(*h)}, {"notReadyForWork", why_not_ready_for_work(fleet, *h)}};
-    });
+  if (a.is({"hosts", "*", "*"})) return page_about(p, a, host_page);
   if (a.is({"calendar"})) return reply_with(calendar_page(p));
   if (a.is({"search"})) return reply_with(search_page(p, a.get("q")));
   return refusal(404, "There is no such address. /api/v1/openapi.json lists them.");
 }
 
 }  // namespace
-
-std::optional<WallTime> out_of_sight_since(const api::Cluster& cluster) {
-  const auto& status = cluster.status;
-  if (!status.blind.empty() && status.blind.back().end_time == WallTime{}) return status.blind.back().start_time;
-  const auto* connected = reconcile::find_condition(status.conditions, api::condition::connected);
-  const bool is_lost = connected != nullptr && connected->status == api::ConditionStatus::false_ && !status.control_plane.version.empty();
-  return is_lost ? std::optional(connected->last_transition_time) : std::nullopt;
-}
 
 Ref<ApiReply> page_of(const FleetPicture& picture, const PageAddress& address) {
   const auto make = [&] { return std::make_shared<const ApiReply>(make_page(picture, address)); };

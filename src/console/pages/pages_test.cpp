@@ -34,7 +34,7 @@ TEST_CASE("what needs a person comes worst first, and an acknowledged repair doe
   const auto attention = attention_in(p);
   std::string all;
   for (const auto& one : attention["first"]) all += one["urgency"].get<std::string>() + " " + one["name"].get<std::string>() + ", ";
-  CHECK(all == "Critical blind, Critical well, Critical stuck, Warning ending, Warning new, ");
+  CHECK(all == "Critical blind, Critical well, Warning new, Warning stuck, Warning ending, ");
 }
 
 TEST_CASE("a Cluster's page has nothing of a budget's other clusters", "[console]") {
@@ -87,8 +87,9 @@ TEST_CASE("the search finds the exact name first", "[console]") {
 TEST_CASE("the page of a Host in maintenance warns until its present request is confirmed", "[console]") {
   const auto warning = [](const std::string& status, int confirmed) {
     FleetPicture p;
-    add_object<api::Host>(p, "shop", "h",
-                          R"("spec":{"maintenances":[{"reason":"fan"}],"consumerRef":{"namespace":"shop","name":"m","uid":"m"}})");
+    add_object<api::Host>(
+        p, "shop", "h",
+        R"("spec":{"maintenances":[{"reason":"fan","drain":true}],"consumerRef":{"namespace":"shop","name":"m","uid":"m"}})");
     auto host = std::make_shared<api::Host>(*p.all<api::Host>()[0]);
     host->metadata.generation = 2;
     std::get<Refs<api::Host>>(p.objects) = {host};
@@ -100,4 +101,50 @@ TEST_CASE("the page of a Host in maintenance warns until its present request is 
   CHECK(warning("False", 2) == "a pod is left");
   CHECK(warning("True", 1) == "The operator hasn't confirmed it.");
   CHECK(warning("True", 2) == "");
+}
+
+TEST_CASE("a Host may not be switched off while nothing has drained its node", "[console]") {
+  FleetPicture p;
+  add_object<api::Host>(p, "shop", "given", R"("spec":{"maintenance":{"reason":"its node was given back, and still runs"}})");
+  add_object<api::Host>(p, "shop", "held",
+                        R"("spec":{"maintenance":{"reason":"fan","drain":true},"consumerRef":{"namespace":"shop","name":"m","uid":"m"}})");
+  add_object<api::Host>(p, "shop", "plain",
+                        R"("spec":{"maintenance":{"reason":"fan"},"consumerRef":{"namespace":"shop","name":"m","uid":"m"}})");
+  add_object<api::Host>(p, "shop", "spare", R"("spec":{"maintenance":{"reason":"fan"}})");
+  for (const char* name : {"given", "held", "plain"}) CHECK(page_at(p, {"hosts", "shop", name})["notReadyForWork"] != "");
+  CHECK(page_at(p, {"hosts", "shop", "held"})["state"] == "Draining");
+  CHECK(page_at(p, {"hosts", "shop", "spare"})["notReadyForWork"] == "");
+}
+
+TEST_CASE("the whole name of a rack selects that rack alone, and the search says how many it leaves out", "[console]") {
+  FleetPicture p;
+  for (int i = 10; i < 40; ++i)
+    add_object<api::Host>(p, "shop", std::format("h{}", i),
+                          std::format(R"("spec":{{"hardware":{{"idc":"fra1","rack":"r{}"}}}})", i / 2 - 4));
+  for (const char* rack : {"r1", "fra1/r1", "FRA1/R1"}) CHECK(page_at(p, {"hosts"}, {{"q", rack}})["count"] == 2);
+  CHECK(page_at(p, {"hosts"}, {{"q", "fra1"}})["count"] == 30);
+  CHECK(page_at(p, {"search"}, {{"q", "h"}})["count"] == 30);
+}
+
+TEST_CASE("a cluster is healthy only without a problem, and while an operator leads", "[console]") {
+  const auto health = [](const std::string& condition, bool has_leader = true) {
+    FleetPicture p;
+    p.now = WallTime{1000s};
+    if (!has_leader) p.leaderless_since = p.now;
+    add_object<api::Cluster>(p, "shop", "c", R"("spec":{},"status":{"conditions":[{"type":"Ready","status":"True"})" + condition + "]}");
+    return page_at(p, {"overview"})["clusters"][0]["health"];
+  };
+  CHECK(health("") == "Healthy");
+  CHECK(health("", false) == "Unknown");
+  CHECK(health(R"(,{"type":"BackupProven","status":"False","reason":"BackupFailed"})") == "Degraded");
+  CHECK(health(R"(,{"type":"AddonsAvailable","status":"False","reason":"AddonsUnavailable"})") == "Degraded");
+}
+
+TEST_CASE("the calendar reaches the present, however often a window opens", "[console]") {
+  FleetPicture p;
+  p.now = *reconcile::parse_rfc3339("2026-03-26T12:31:00Z");
+  add_object<api::ChangeBudget>(p, "", "b",
+                                R"("spec":{"schedules":[{"name":"often","type":"Allow","cron":"*/10 * * * *","durationSeconds":300}]})");
+  CHECK(std::ranges::contains(page_at(p, {"calendar"})["schedules"][0]["periods"], json("2026-03-26T12:30:00Z"),
+                              [](const json& one) { return one["start"]; }));
 }

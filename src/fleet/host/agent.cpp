@@ -231,7 +231,8 @@ Call AgentModel::renew_call(const Platform& host, Now now) const {
                      .name_space = v1alpha1::system_namespace,
                      .name = Text(v1alpha1::agent_lease_name(host.uid)),
                      .holder = Text(host.facts.name),
-                     .owner = {.api_version = "endstate.dev/v1alpha1", .kind = "HostAssignment", .name = host.uid, .uid = assignment_uid_}, .report = report_of(host)},
+                     .owner = {.api_version = "endstate.dev/v1alpha1", .kind = "HostAssignment", .name = host.uid, .uid = assignment_uid_},
+                     .report = report_of(host)},
                     *host.settings, now);
 }
 

@@ -37,10 +37,10 @@ enum class FaultKind : std::uint8_t {
   work_fails,       // everything looks well, but requests to the host fail, which only a metric shows
   reboots,          // the host reboots by itself at regular intervals
   kernel_deadlock,  // the Node has the condition KernelDeadlock, as node-problem-detector reports it; all else works
-  disk_fails,  // the agent reports HardwareFailed; all else works
+  disk_fails,       // the agent reports HardwareFailed; all else works
 };
-inline constexpr std::string_view fault_names[] = {"InstallFails", "NodeNotReady", "AgentSilent", "HostDown",
-                                                   "Slow",         "WorkFails",    "Reboots",     "KernelDeadlock", "DiskFails"};
+inline constexpr std::string_view fault_names[] = {"InstallFails", "NodeNotReady", "AgentSilent",    "HostDown", "Slow",
+                                                   "WorkFails",    "Reboots",      "KernelDeadlock", "DiskFails"};
 
 // What ends a fault.
 enum class Cure : std::uint8_t { none, restart, reboot };
@@ -48,7 +48,7 @@ inline constexpr std::string_view cure_names[] = {"", "Restart", "Reboot"};
 
 // The faults of one annotation or flag.
 struct Fault {
-  std::uint16_t kinds = 0;          // bits of FaultKind
+  std::uint16_t kinds = 0;         // bits of FaultKind
   reconcile::Text package;         // empty: the fault is always active
   std::uint8_t share = 100;        // percentage of the hosts
   std::chrono::seconds every{60};  // for Reboots only

@@ -214,10 +214,17 @@ Call HostModel::call(Topic topic, Now now) const {
 Call HostModel::free_lease_call(Now now) const {
   const auto name = v1alpha1::free_lease_name(platform_.uid);
   if (agent_.assigned())
-    return {.verb = Verb::remove, .resource = &reconcile::resource_of<Lease>, .name_space = std::string(v1alpha1::system_namespace), .name = name};
+    return {.verb = Verb::remove,
+            .resource = &reconcile::resource_of<Lease>,
+            .name_space = std::string(v1alpha1::system_namespace),
+            .name = name};
   return lease_call(free_lease_,
-                    {.field_manager = inventory_manager, .name_space = v1alpha1::system_namespace, .name = name, .holder = platform_.facts.name,
-                     .owner = {}, .report = report_of(platform_)},
+                    {.field_manager = inventory_manager,
+                     .name_space = v1alpha1::system_namespace,
+                     .name = name,
+                     .holder = platform_.facts.name,
+                     .owner = {},
+                     .report = report_of(platform_)},
                     *platform_.settings, now);
 }
 

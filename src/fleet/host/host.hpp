@@ -33,7 +33,7 @@ enum class Topic : std::uint8_t {
   node,         // create the Node
   node_status,  // Node.status, if it differs from the kubelet's state
   node_lease,   // kube-node-lease/<node>
-  free_lease,  // endstate-system/free-<Host uid>, in the meta cluster
+  free_lease,   // endstate-system/free-<Host uid>, in the meta cluster
 };
 inline constexpr std::size_t topic_count = 8;
 

@@ -18,7 +18,7 @@ struct LeaseNames {
   Text name, holder;
   // The object that the Lease stands for. It owns the Lease, so that the garbage collector deletes the Lease with that object.
   reconcile::OwnerReference owner;  // without a name: none
-  std::string report{};  // a HostReport, or empty
+  std::string report{};             // a HostReport, or empty
 };
 
 std::string report_of(const Platform& host);

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -13,7 +14,6 @@
 #include "src/fleet/host/inventory.hpp"
 #include "src/fleet/host/packages.hpp"
 #include "src/fleet/host/random.hpp"
-#include <optional>
 
 namespace endstate::fleet {
 
@@ -22,7 +22,7 @@ struct Settings {  // of all hosts
   std::chrono::seconds lease_period{60};  // between two renewals, ± 10 %; a lease expires after three periods
   std::string agent_version = "0.2.0";
   std::uint32_t node_images = 0;  // in the status of each Node
-  bool free_leases = false;  // a host without a HostAssignment renews a Lease in the meta cluster
+  bool free_leases = false;       // a host without a HostAssignment renews a Lease in the meta cluster
   // Set when the API server has refused fields that its older CRDs don't have. No host reports them any more, until the fleet is restarted.
   mutable bool old_schema = false;
 };

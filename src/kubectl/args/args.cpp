@@ -224,6 +224,7 @@ class Builder {
     add_ground_commands(app, tools);
     add_settings_commands(app, tools);
     add_addon_commands(app, tools);
+    add_on_call_commands(app, tools);
     add_maintenance_commands(app, tools);
     add_host_commands(*app.get_subcommand("hosts"), tools);
     add_backup_commands(app, tools);
@@ -349,9 +350,11 @@ class Builder {
 
   void describe() {
     auto* app = sub(app_, "describe", "A tree of what is going on, and what blocks it", codes_of_read);
-    add_targets(*app, raw_, "KIND [NAME...] or KIND/NAME...; without a name: all of the kind");
+    add_targets(*app, raw_, "A server's name, KIND [NAME...] or KIND/NAME...; without a name: all of the kind");
     add_scope(*app, raw_.describe.scope);
     commands_.push_back({app, [this]() -> std::variant<Args, int> {
+                           if (const auto server = server_in(raw_.target))
+                             return Args{{}, DescribeArgs{{{std::string(any_server), *server}}, raw_.describe.scope}};
                            auto targets = targets_in(raw_.describe.scope, raw_.target, kinds_of_users());
                            if (!targets) return wrong(targets.error().message);
                            return Args{{}, DescribeArgs{std::move(*targets), raw_.describe.scope}};

@@ -129,6 +129,21 @@ struct InstallHostsArgs {
   std::vector<std::string> hosts;
   bool confirmed = false;
 };
+struct StatusArgs {
+  std::string cluster;  // "": the whole fleet
+  std::string output;   // "", json
+};
+struct LogsArgs {
+  std::string server, unit;  // no unit: the kernel
+  std::int64_t lines = 100;
+  std::chrono::seconds timeout{30};
+};
+struct RebootArgs {
+  std::vector<std::string> servers;
+  std::string rack, pool;
+  bool wait = true;
+  std::chrono::seconds timeout{0};  // 0: no limit
+};
 struct SupportArgs {
   std::vector<std::string> hosts{};
   std::string output{};
@@ -173,7 +188,8 @@ struct Args {
   std::variant<RolloutArgs, DiffArgs, DescribeArgs, KubeconfigArgs, TopArgs, EnrolArgs, RepairArgs, RightsArgs, DoctorArgs, LeaderArgs,
                CatalogArgs, CreateClusterArgs, VerifyArgs, ImportArgs, VersionArgs, ReleaseArgs, FleetArgs, UpgradeArgs, ConsoleArgs,
                SettingsArgs, BackupArgs, BackupStepArgs, RestoreClusterArgs, RestoreMetaArgs, AdoptArgs, BootstrapArgs, MaintenanceArgs,
-               SupportArgs, ResetArgs, AddonArgs, ExportArgs, DeleteArgs, AcceptHostArgs, RemoveHostArgs, InstallHostsArgs>
+               SupportArgs, ResetArgs, AddonArgs, ExportArgs, DeleteArgs, AcceptHostArgs, RemoveHostArgs, InstallHostsArgs, StatusArgs,
+               LogsArgs, RebootArgs>
       command;
 };
 

@@ -53,6 +53,7 @@ void add_ground_commands(CLI::App& root, const CommandTools& tools);
 void add_host_commands(CLI::App& hosts, const CommandTools& tools);
 void add_kubeconfig_command(CLI::App& root, const CommandTools& tools);
 void add_maintenance_commands(CLI::App& root, const CommandTools& tools);
+void add_on_call_commands(CLI::App& root, const CommandTools& tools);
 void add_release_commands(CLI::App& root, const CommandTools& tools);
 void add_settings_commands(CLI::App& root, const CommandTools& tools);
 void add_support_command(CLI::App& root, const CommandTools& tools);

@@ -52,7 +52,8 @@ void add_install_hosts(CLI::App& hosts, const CommandTools& tools) {
   tools.add_dry_run(*app);
   tools.on_parsed(app, [args, tools]() -> std::variant<Args, int> {
     const auto is_host = [](const std::string& word) { return host_named(word).has_value(); };
-    if (args->hosts.empty() || !std::ranges::all_of(args->hosts, is_host)) return tools.wrong("name the Hosts, as in: hosts install HOST...");
+    if (args->hosts.empty() || !std::ranges::all_of(args->hosts, is_host))
+      return tools.wrong("name the Hosts, as in: hosts install HOST...");
     for (auto& word : args->hosts) word = host_named(word)->name;
     return Args{{}, *args};
   });

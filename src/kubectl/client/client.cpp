@@ -7,7 +7,9 @@ namespace endstate::kubectl {
 using reconcile::Call, reconcile::Code, reconcile::fail;
 
 Client::Client(reconcile::Credentials credentials, Options options)
-    : options_(options), env_({.user_agent = "kubectl-endstate/" + std::string(version)}, std::move(credentials)) {}
+    : credentials_(credentials),
+      options_(options),
+      env_({.user_agent = "kubectl-endstate/" + std::string(version)}, std::move(credentials)) {}
 
 Result<void> Client::each(Call call, const std::function<Result<void>(std::string_view)>& item) {
   call.timeout = options_.timeout;

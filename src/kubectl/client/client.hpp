@@ -30,6 +30,7 @@ class Client {
     bool is_dry_run = false;                    // the API server checks each write, and stores none
   };
   Client(reconcile::Credentials credentials, Options options);
+  std::unique_ptr<Client> for_other_thread() const { return std::make_unique<Client>(credentials_, options_); }  // to be called there
 
   // Returns the body of the response. A list is returned as {"items":[...]}.
   Result<std::string> send(reconcile::Call call);
@@ -78,6 +79,7 @@ class Client {
   void sleep(std::chrono::milliseconds time);
 
  private:
+  const reconcile::Credentials credentials_;
   Options options_;
   std::vector<std::string> unstored_;
   reconcile::Pool pool_;

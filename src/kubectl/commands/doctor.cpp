@@ -6,10 +6,12 @@
 #include <set>
 
 #include "apis/v1alpha1/reasons/backup.hpp"
+#include "apis/v1alpha1/reasons/cluster.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/backups.hpp"
 #include "reconcile/base/describe.hpp"
 #include "src/kubectl/client/plain.hpp"
+#include "src/kubectl/text/problems.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -30,6 +32,7 @@ class Doctor {
       backups(*c);
       encryption(*c);
     }
+    problems();
     hosts();
     budgets();
     people();
@@ -75,23 +78,27 @@ class Doctor {
           network && (network->pods.cidr_blocks.size() > 1 || network->services.cidr_blocks.size() > 1))
         add(Severity::note, "Cluster " + name + " names two ranges, of which the first alone is used",
             "create another Cluster with one range");
-      if (c->status.break_glass && c->status.break_glass->state == "Active")
-        add(Severity::danger, "Cluster " + name + ": break-glass is active, by " + c->status.break_glass->by.str() + ": budgets don't hold",
-            "take the annotation endstate.dev/break-glass off");
     }
   }
 
-  // The condition comes only when the cluster has run, and while an operator does.
+  // A Cluster says that it has no backups only when it has run, and while an operator does.
   void backups(const api::Cluster& c) {
-    const auto name = "Cluster " + c.metadata.key().str();
     const auto* proof = reconcile::find_condition(c.status.conditions, api::condition::backup_proven);
     const bool had_no_target = proof && proof->reason == api::reason::no_backup_target;
     const auto selects = [&](const auto& target) { return !target->metadata.deleting() && backup::selects(*target, c); };
     if (backup::needs_backups(c) && (f_.targets ? std::ranges::none_of(*f_.targets, selects) : had_no_target))
-      return add(Severity::danger, name + " has no backups: it would be lost with its disks", backup::how_to_get_backups(c));
-    if (!proof || proof->status == api::ConditionStatus::true_ || (had_no_target && !backup::needs_backups(c))) return;
-    add(proof->reason == api::reason::backup_pending ? Severity::note : Severity::danger,
-        name + " has no proven backup: " + plain(proof->message.str()), "see docs/runbook/" + plain(proof->reason.str()) + ".md");
+      add(Severity::danger, "Cluster " + c.metadata.key().str() + " has no backups: it would be lost with its disks",
+          backup::how_to_get_backups(c));
+    else if (proof && proof->reason == api::reason::backup_pending)
+      add(Severity::note, "Cluster " + c.metadata.key().str() + " has no proven backup yet",
+          "wait, or run: kubectl endstate backup now --drill");
+  }
+
+  // Of the fleet's problems, those that put data or the budgets at risk.
+  void problems() {
+    for (const auto& p : problems_of({.clusters = f_.clusters}, f_.now))
+      if ((p.layer == ProblemLayer::backups && p.reason != api::reason::no_backup_target) || p.reason == api::reason::break_glass)
+        add(Severity::danger, problem_line(p, f_.now), "see docs/runbook/" + plain(p.reason) + ".md");
   }
 
   void encryption(const api::Cluster& c) {

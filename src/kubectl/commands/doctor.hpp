@@ -35,6 +35,7 @@ struct DoctorFacts {
   std::vector<Holder> holders;              // of edit, admin or cluster-admin in namespaces with Clusters or Hosts
   std::vector<std::string> old_hand_overs;  // Secrets endstate-host-... outside endstate-system, as <namespace>/<name>
   std::optional<std::vector<Ref<v1alpha1::BackupTarget>>> targets{};  // nullopt: they can't be read
+  reconcile::WallTime now{};
 };
 
 enum class Severity : std::uint8_t { danger, note };

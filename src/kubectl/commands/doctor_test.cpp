@@ -65,7 +65,7 @@ TEST_CASE("clusters, hosts, budgets and people are looked at", "[kubectl][doctor
   f.old_hand_overs = {"prod/endstate-host-u1"};
 
   CHECK(says(f, Severity::note, "is the meta cluster itself"));
-  CHECK(says(f, Severity::danger, "break-glass is active"));
+  CHECK(says(f, Severity::danger, "budgets of a cluster are suspended"));
   CHECK(says(f, Severity::note, "1 Hosts have certificates without a number"));
   CHECK(says(f, Severity::note, "lack the finalizer"));
   CHECK(says(f, Severity::note, "Novelty"));
@@ -98,7 +98,7 @@ TEST_CASE("a cluster without backups or encryption is a danger, unless its owner
     c->status.control_plane.encryption.emplace().resources = {"secrets"};
     CHECK(diagnose(f).front().severity == Severity::note);
     c->status.conditions = {{.type = "BackupProven", .status = api::ConditionStatus::false_, .reason = "DrillFailed"}};
-    CHECK(says(f, Severity::danger, "has no proven backup"));
+    CHECK(says(f, Severity::danger, "DrillFailed"));
   }
   SECTION("the target is for other clusters") {
     target->spec.cluster_selector.emplace().match_labels.set("tier", "gold");

@@ -9,6 +9,7 @@ namespace endstate::kubectl {
 
 int run_diff(const Session& session, const DiffArgs& args, std::istream& standard_input);
 int run_describe(const Session& session, const DescribeArgs& args);
+int run_status(const Session& session, const StatusArgs& args, bool is_everywhere);
 int run_rights(const Session& session, const RightsArgs& args);
 int run_doctor(const Session& session);
 int run_leader(const Session& session, const LeaderArgs& args);

@@ -6,12 +6,14 @@
 #include "reconcile/transport/url.hpp"
 #include "src/kubectl/client/effect.hpp"
 #include "src/kubectl/client/scope.hpp"
+#include "src/kubectl/client/servers.hpp"
 #include "src/kubectl/client/world.hpp"
 #include "src/kubectl/commands/run.hpp"
 #include "src/kubectl/repair/repairs.hpp"
 #include "src/kubectl/text/describe.hpp"
 #include "src/kubectl/text/describe_spec.hpp"
 #include "src/kubectl/text/events.hpp"
+#include "src/kubectl/text/problems.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -19,7 +21,8 @@ namespace {
 namespace api = v1alpha1;
 using reconcile::Code;
 
-void print(const Session& s, TextTree tree, const reconcile::ObjectMeta& about) {
+void print(const Session& s, TextTree tree, const reconcile::ObjectMeta& about, const FleetRecords& records) {
+  add_problems(problems_of(records, s.client.now()), s.client.now(), tree);
   const auto name_space = about.name_space.empty() ? "default" : about.name_space.str();  // where the events of such objects are
   auto events = s.client.list<ListedEvent>(name_space, reconcile::encode_query({{"fieldSelector", "regarding.uid=" + about.uid.str()}}));
   if (events)
@@ -46,7 +49,7 @@ int set(const Session& s, World& world, const std::string& name) {
   auto tree = tree_of(**found, own, budgets, s.client.now());
   for (auto& node : tree.below)
     if (!all && node.text.starts_with("machines: ")) node.text = "machines: you have no right to list them";
-  print(s, std::move(tree), (*found)->metadata);
+  print(s, std::move(tree), (*found)->metadata, {.sets = {*found}, .machines = own});
   return exit_code::good;
 }
 
@@ -78,7 +81,8 @@ int cluster(const Session& s, World& world, const std::string& name) {
   auto tree = tree_of(**found, *sets, *machines, world.budgets(**found), ledger ? ledger->get() : nullptr, s.client.now(),
                       workloads ? &*workloads : nullptr);
   add_effective_spec(**found, tree);
-  print(s, std::move(tree), (*found)->metadata);
+  print(s, std::move(tree), (*found)->metadata,
+        {.clusters = {*found}, .sets = *sets, .machines = *machines, .budgets = world.budgets(**found)});
   if (!ledger && ledger.error().code == Code::forbidden)
     s.err << "note: you have no right to get its guardledger: permits that were given are not shown\n";
   return exit_code::good;
@@ -92,14 +96,18 @@ void print_case(const Session& s, const api::Machine& machine) {
   if (!text.empty()) s.out << "\n" << text;
 }
 
-int machine(const Session& s, const std::string& name) {
-  const auto found = s.client.get<api::Machine>(s.name_space, name);
+// Shows the object of that kind. Without a kind, it is the Machine if the server has one.
+int server(const Session& s, std::string_view kind, const std::string& name) {
+  const auto found = server_named(s, name);
   if (!found) return s.fail(found.error());
-  Ref<api::Host> host;
-  if (const auto& ref = (*found)->status.host_ref)
-    if (auto h = s.client.get<api::Host>(s.name_space, ref->name)) host = *h;
-  print(s, tree_of(**found, host.get(), s.client.now()), (*found)->metadata);
-  print_case(s, **found);
+  const auto& [host, machine] = *found;
+  const auto cluster = machine ? s.client.get<api::Cluster>(s.name_space, machine->spec.cluster_name).value_or(nullptr) : nullptr;
+  const auto problem = problem_of_server(host.get(), machine.get(), cluster.get(), s.client.now());
+  const bool shows_host = !machine || (host && kind == "Host");
+  auto tree = shows_host ? tree_of(*host, s.client.now()) : tree_of(*machine, host.get(), s.client.now());
+  if (problem) add_problems({*problem}, s.client.now(), tree);
+  print(s, std::move(tree), shows_host ? host->metadata : machine->metadata, {});
+  if (!shows_host) print_case(s, *machine);
   return exit_code::good;
 }
 
@@ -107,15 +115,16 @@ template <class T>
 int describe_alone(const Session& s, const std::string& name) {
   const auto found = s.client.get<T>(reconcile::resource_of<T>.namespaced ? s.name_space : "", name);
   if (!found) return s.fail(found.error());
-  print(s, tree_of(**found, s.client.now()), (*found)->metadata);
+  FleetRecords records;
+  records.add(*found);
+  print(s, tree_of(**found, s.client.now()), (*found)->metadata, records);
   return exit_code::good;
 }
 
 int describe_object(const Session& s, World& world, const ScopedObject& o) {
   if (o.kind == "MachineSet") return set(s, world, o.name);
   if (o.kind == "Cluster") return cluster(s, world, o.name);
-  if (o.kind == "Machine") return machine(s, o.name);
-  if (o.kind == "Host") return describe_alone<api::Host>(s, o.name);
+  if (o.kind == "Machine" || o.kind == "Host" || o.kind == any_server) return server(s, o.kind, o.name);
   if (o.kind == "ChangeBudget") return describe_alone<api::ChangeBudget>(s, o.name);
   if (o.kind == "Repair") return describe_alone<api::Repair>(s, o.name);
   if (o.kind == "RepairPolicy") return describe_alone<api::RepairPolicy>(s, o.name);

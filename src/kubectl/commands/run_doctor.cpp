@@ -49,6 +49,7 @@ class FactReader {
 
   DoctorFacts run() {
     f_.expected = policy_names();
+    f_.now = s_.client.now();
     version();
     note("admission policies",
          each(s_, admission_policies, "", [&](const json& o) { f_.policies.push_back({text(o, "metadata", "name")}); }));

@@ -90,7 +90,8 @@ std::string fill_from_set(TopologyPass& p, const api::MachineSet& set, api::Work
                                            .taints = machine.taints,
                                            .readiness_gates = machine.readiness_gates,
                                            .rollout = set.spec.rollout,
-                                           .deletion = machine.deletion, .validation = set.spec.validation};
+                                           .deletion = machine.deletion,
+                                           .validation = set.spec.validation};
   pool.replicas = machine_set::is_autoscaled(set) ? std::nullopt : set.spec.replicas;
   std::vector<std::string> pinned;
   for (const auto& slot : machine.packages) {

@@ -3,12 +3,12 @@
 #include <utility>
 
 #include "apis/v1alpha1/names.hpp"
+#include "apis/v1alpha1/reasons/problems.hpp"
 #include "reconcile/kube/core.hpp"
 
 namespace endstate::kubectl {
 namespace {
 
-constexpr std::string_view operator_lease = "endstate-operator";
 constexpr std::chrono::seconds longest_renewal{10};  // a leader that takes longer stops acting (reconcile/run/lease.hpp)
 constexpr std::chrono::seconds first_passes{5};      // of a new leader
 constexpr std::chrono::milliseconds pulse_look_period{200};
@@ -36,7 +36,7 @@ bool OperatorPulse::sees_renewal() {
   using reconcile::Code;
   std::optional<reconcile::WallTime> first;
   for (const auto end = client_.mono() + longest_renewal; client_.mono() < end; client_.sleep(pulse_look_period)) {
-    const auto lease = client_.get<reconcile::Lease>(v1alpha1::system_namespace, operator_lease);
+    const auto lease = client_.get<reconcile::Lease>(v1alpha1::system_namespace, v1alpha1::operator_lease);
     if (!lease && (lease.error().code == Code::not_found || lease.error().code == Code::forbidden)) return true;
     if (!lease) continue;
     const auto& spec = (*lease)->spec;

@@ -47,7 +47,8 @@ int delete_machine_of(const Session& s, const Host& host, const RemoveHostArgs& 
     return s.fail("the Machine of host/" + args.host + " is gone, and it may still run pods: see its condition Orphaned", exit_code::no);
   if (!args.is_forced && verdict_of(**machine).causes.has(MachineCause::agent_silent))
     return s.fail("nothing was changed: host/" + args.host + " doesn't answer, and may still run pods, which would then run twice. " +
-                      "Make sure that it is off, and add --force", exit_code::no);
+                      "Make sure that it is off, and add --force",
+                  exit_code::no);
   s.out << "machine/" << claim.name.view() << " of the Cluster " << (*machine)->spec.cluster_name.view()
         << " is drained and deleted. The server is wiped, and its local volumes are given up.\n"
         << ((*machine)->metadata.controller() ? "Its set keeps its size, and takes a free Host instead.\n" : "") << std::flush;
@@ -83,7 +84,8 @@ int run_remove_host(const Session& s, const RemoveHostArgs& args, std::istream& 
   if (const auto* wiped = reconcile::find_condition((*host)->status.conditions, v1alpha1::condition::wiped);
       !args.is_forced && wiped != nullptr && wiped->status == reconcile::ConditionStatus::false_)
     return s.fail("host/" + args.host + " stays, because it isn't wiped: " + plain(wiped->message.str()) +
-                      ". To delete it with what is on its disks, add --force", exit_code::no);
+                      ". To delete it with what is on its disks, add --force",
+                  exit_code::no);
   // At the version that was read: a Machine may be claiming it.
   const Json unchanged{{"preconditions", {{"resourceVersion", (*host)->metadata.resource_version.view()}}}};
   if (const auto gone = s.client.is_dry_run() ? Result<void>()

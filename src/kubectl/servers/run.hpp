@@ -1,4 +1,4 @@
-// The commands `hosts accept`, `hosts install` and `hosts remove`. Each can be interrupted, and run again.
+// The commands `hosts accept`, `hosts install`, `hosts remove`, `logs` and `reboot`. Each can be interrupted, and run again.
 #pragma once
 #include <istream>
 
@@ -9,5 +9,7 @@ namespace endstate::kubectl {
 int run_accept_host(const Session& s, const AcceptHostArgs& args);
 int run_install_hosts(const Session& s, const InstallHostsArgs& args, std::istream& answers);
 int run_remove_host(const Session& s, const RemoveHostArgs& args, std::istream& answers);
+int run_logs(const Session& s, const LogsArgs& args);
+int run_reboot(const Session& s, const RebootArgs& args);
 
 }  // namespace endstate::kubectl

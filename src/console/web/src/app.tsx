@@ -104,7 +104,7 @@ export function App(): JSX.Element {
       </header>
       <main ref={main} tabIndex={-1}>
         {state === 'signedOut' ? <SignIn refusal={refusal} /> : <Page key={path} path={path} />}
-        <ActionDialog />
+        {state !== 'signedOut' && <ActionDialog />}
       </main>
     </>
   );

@@ -33,7 +33,7 @@ function Input({field, value, onChange}: {field: Field; value: string; onChange:
       ) : field.name === 'replicas' ? (
         <input type="number" min={0} value={value} onInput={changed} required />
       ) : (
-        <input type="text" maxLength={256} value={value} onInput={changed} required={field.required ?? false} />
+        <input type="text" value={value} onInput={changed} required={field.required ?? false} />
       )}
     </label>
   );

@@ -26,9 +26,11 @@ export interface Chosen extends Offer {
   request: Api['Action'];
 }
 export const chosen = new Store<Chosen | undefined>(undefined);
+addEventListener('popstate', () => chosen.set(undefined));
 
 function rightFor({kind, action}: Api['Action']): string {
   if (action === 'approve' || action === 'reject') return 'create approvals';
+  if (action === 'scale') return 'patch machinesets/scale';
   return `patch ${kind.toLowerCase()}s${kind === 'Host' && action === 'release' ? '/status' : ''}`;
 }
 
@@ -70,4 +72,12 @@ export function pauseOffer(isPaused: boolean): Offer {
   return isPaused
     ? {label: 'Resume', request: {action: 'resume'}, about: 'Changes go on where they have stopped.', look: 'primary'}
     : {label: 'Pause', request: {action: 'pause'}, about: 'No further change begins. What has begun is finished.'};
+}
+
+export function rebootOffer(machine: string): Offer {
+  return {
+    label: 'Reboot',
+    request: {action: 'reboot', kind: 'Machine', name: machine},
+    about: 'Drains the server within the budgets, and reboots it.',
+  };
 }

@@ -45,3 +45,5 @@ const folders: Record<Api['Kind'], string> = {
 export function pathOf(kind: Api['Kind'], namespace: string | undefined, name: string): string {
   return [folders[kind], ...(namespace ? [namespace] : []), name].map(encodeURIComponent).join('/');
 }
+
+export const hasPage = (kind: string | undefined): kind is Api['Kind'] => Object.hasOwn(folders, kind ?? '');

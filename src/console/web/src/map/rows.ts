@@ -21,12 +21,13 @@ export interface Mark {
   shape: Shape;
 }
 
-export const healthOrder: Api['MachineHealth'][] = ['Down', 'Ailing', 'Unknown', 'Changing', 'Ready'];
+export const healthOrder: Api['MachineHealth'][] = ['Down', 'Ailing', 'Unknown', 'Changing', 'Maintenance', 'Ready'];
 const healthLooks: [string, Shape][] = [
   ['--map-bad', 'cross'],
   ['--map-warn', 'triangle'],
   ['--map-unknown', 'ring'],
   ['--map-busy', 'circle'],
+  ['--map-3', 'frame'],
   ['--map-good', 'square'],
 ];
 // The commonest value is calm, so that the others stand out.

@@ -8,8 +8,9 @@ import {byName, number} from '../data/words';
 import {Machines, type MapReply} from '../map/machines';
 import {Empty, Facts, Head, Live, Section} from '../parts/layout';
 import {LinkTo} from '../parts/links';
-import {Callout, State} from '../parts/state';
-import {conditionOf, Conditions, Held, OutOfSight, Stalled, Versions, Why} from '../parts/status';
+import {Attention} from '../parts/problems';
+import {State} from '../parts/state';
+import {conditionOf, Conditions, Held, OutOfSight, Versions, Why} from '../parts/status';
 import {Table} from '../parts/table';
 import {Age} from '../parts/times';
 import {SetChange} from './overview';
@@ -124,28 +125,11 @@ function Troubles({page}: {page: Api['ClusterPage']}): JSX.Element {
   return (
     <>
       <OutOfSight since={page.summary.outOfSightSince} />
-      <Stalled of={status?.conditions} />
       <Held by={status?.blockedBy} namespace={metadata.namespace} />
       {status?.suspects?.map((suspect) => (
         <CommonFault of={suspect} />
       ))}
-      {page.budgets.flatMap((budget) =>
-        (budget.status?.breakers ?? [])
-          .filter((b) => b.state === 'Open')
-          .map((b) => (
-            <Callout
-              tone="bad"
-              title={
-                <>
-                  The breaker of budget {budget.metadata.name} has been open for <Age of={b.since} bare />
-                </>
-              }
-            >
-              <Why reason={b.reason} message={b.message} />
-              <Why reason="BreakerOpen" />
-            </Callout>
-          )),
-      )}
+      {page.attention.count > 0 && <Attention of={page.attention} />}
     </>
   );
 }
@@ -212,7 +196,7 @@ function ClusterView({page, map}: {page: Api['ClusterPage']; map: MapReply}): JS
               ),
               'count',
             ],
-            ['Rollout', (s) => (s.progress.verdict === 'Complete' ? <State of="UpToDate" /> : <SetChange set={s} />)],
+            ['Rollout', (s) => (['UpToDate', 'Degraded'].includes(s.state) ? <State of={s.state} /> : <SetChange set={s} />)],
             ['Revision', (s) => <code>{s.revision}</code>],
             ['Packages', (s) => <Versions of={s.packages} />, 'text'],
           ]}

@@ -1,26 +1,26 @@
 // The inventory, and one Host.
 import type {ComponentChildren, JSX} from 'preact';
 import {useState} from 'preact/hooks';
-import {Offers} from '../actions/offers';
+import {Offers, rebootOffer} from '../actions/offers';
 import {go, useQuery} from '../data/address';
 import {send, withQuery} from '../data/requests';
 import type {Api} from '../data/types';
 import {counted, number, spaced} from '../data/words';
 import {Empty, Facts, Head, Live, Section} from '../parts/layout';
 import {LinkTo} from '../parts/links';
+import {ServerProblem} from '../parts/problems';
 import {Callout, State, type Tone} from '../parts/state';
-import {conditionOf, Conditions, Why} from '../parts/status';
+import {conditionOf, Conditions, isTrue, Why} from '../parts/status';
 import {Choice, Filter, Pager, Table} from '../parts/table';
 import {type Moment, Timeline} from '../parts/timeline';
 
-const states: Api['HostState'][] = ['InUse', 'Free', 'NotReady', 'Quarantined', 'Maintenance'];
+const states: Api['HostState'][] = ['InUse', 'Down', 'Ailing', 'Free', 'NotReady', 'Quarantined', 'Draining', 'Maintenance'];
 // The conditions that a Host has only while something is wrong.
 const faults: [type: string, tone: Tone, title: string][] = [
   ['HardwareFailed', 'bad', 'A part has failed'],
   ['PartLost', 'bad', 'A part is missing'],
   ['HardwareDegraded', 'warn', 'A part is degraded'],
   ['RepeatedFailures', 'warn', 'It fails again and again'],
-  ['AgentAlive', 'warn', 'Its agent is silent'],
 ];
 
 // A link couldn't carry the viewer's token.
@@ -160,13 +160,10 @@ function partsInWords({processors = 0, memoryMiB = 0, disks = [], links = []}: P
     .join(', ');
 }
 
-function HostView({host, state, notReadyForWork}: Api['HostPage']): JSX.Element {
+function HostView({host, state, problem, notReadyForWork}: Api['HostPage']): JSX.Element {
   const {metadata, spec, status} = host;
   const machine = spec?.consumerRef?.name;
-  const quarantine = conditionOf(status?.conditions, 'Quarantined');
-  const isQuarantined = quarantine?.status === 'True';
   const maintenances = [...(spec?.maintenance ? [spec.maintenance] : []), ...(spec?.maintenances ?? [])];
-  const enrolled = conditionOf(status?.conditions, 'Enrolled');
   const history = (status?.history ?? []).map(({time, type, message}): Moment => ({
     time,
     tone: type === 'Accepted' ? 'idle' : 'warn',
@@ -191,11 +188,12 @@ function HostView({host, state, notReadyForWork}: Api['HostPage']): JSX.Element 
           kind="Host"
           of={metadata}
           offers={[
-            isQuarantined && {
+            isTrue(status?.conditions, 'Quarantined') && {
               label: 'Release',
               request: {action: 'release'},
               about: 'Ends the quarantine, so that a Machine may claim the host again.',
             },
+            machine !== undefined && maintenances.length === 0 && rebootOffer(machine),
             {
               label: 'Put into maintenance',
               request: {action: 'maintain'},
@@ -215,20 +213,12 @@ function HostView({host, state, notReadyForWork}: Api['HostPage']): JSX.Element 
           ]}
         />
       </Head>
-      {isQuarantined && (
-        <Callout tone="bad" title="In quarantine">
-          <Why reason={quarantine.reason} message={quarantine.message} />
-        </Callout>
-      )}
-      {enrolled?.reason === 'DuplicateHost' && (
-        <Callout tone="bad" title="A second Host of one server">
-          <Why reason={enrolled.reason} message={enrolled.message} />
-        </Callout>
-      )}
+      <ServerProblem of={problem} />
       {faults.map(([type, tone, title]) => {
         const fault = conditionOf(status?.conditions, type);
         return (
-          fault && (
+          fault &&
+          fault.message !== problem?.message && (
             <Callout key={type} tone={tone} title={title}>
               <Why reason={fault.reason} message={fault.message} />
             </Callout>
@@ -236,7 +226,13 @@ function HostView({host, state, notReadyForWork}: Api['HostPage']): JSX.Element 
         );
       })}
       {maintenances.map(({reason, owner, startedBy}) => (
-        <Callout key={reason} tone="wait" title={['In maintenance', owner ?? startedBy].filter(Boolean).join(', by ')}>
+        <Callout
+          key={reason}
+          tone="wait"
+          title={[state === 'Draining' ? 'A maintenance was requested' : 'In maintenance', owner ?? startedBy]
+            .filter(Boolean)
+            .join(', by ')}
+        >
           {reason}
         </Callout>
       ))}
@@ -245,6 +241,7 @@ function HostView({host, state, notReadyForWork}: Api['HostPage']): JSX.Element 
           {notReadyForWork}
         </Callout>
       )}
+      {maintenances.length > 0 && !notReadyForWork && <Callout tone="good" title="It may be switched off" />}
       <Section title="Host">
         <Facts
           of={[

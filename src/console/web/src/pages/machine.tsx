@@ -1,21 +1,31 @@
 // A Machine: its packages, signs and host, and one timeline of its events, operations and repairs.
 import type {JSX} from 'preact';
-import {Offers} from '../actions/offers';
-import type {Api} from '../data/types';
+import {Offers, rebootOffer} from '../actions/offers';
+import type {Api, StatusOf} from '../data/types';
 import {Empty, Facts, Head, Live, Section} from '../parts/layout';
 import {LinkTo} from '../parts/links';
-import {Callout, State, toneOf} from '../parts/state';
-import {conditionOf, Conditions, Held, OutOfSight, Signs, Versions, Why} from '../parts/status';
+import {ServerProblem} from '../parts/problems';
+import {State, toneOf} from '../parts/state';
+import {Conditions, Held, OutOfSight, Signs, Versions, Why} from '../parts/status';
 import {Table} from '../parts/table';
 import {Timeline, type Moment} from '../parts/timeline';
 import {Age} from '../parts/times';
 import {hostFacts} from './hosts';
 import {isOpen, momentsOf, RepairTable} from './repairs';
 
+const namesByOwner = new Map([
+  ['maintenance', 'The drain for a maintenance'],
+  ['cluster-info', "The update of its cluster's address and keys"],
+]);
+const nameOf = (operation: StatusOf<'Machine'>['operation']): string | undefined =>
+  namesByOwner.get(operation?.owner ?? '') ?? operation?.step ?? operation?.type;
+
 function operationsOf({metadata, status}: Api['Machine']): Moment[] {
-  const {operation, lastOperation: last} = status ?? {};
+  const {operation, lastOperation} = status ?? {};
+  const last = lastOperation?.type === 'Repair' ? undefined : lastOperation; // maintenances have this type, too, and a Repair tells its own
   return [
-    {time: operation?.startTime, tone: 'busy', what: <>{operation?.step ?? operation?.type} has begun</>},
+    {time: operation?.startTime, tone: 'busy', what: <>{nameOf(operation)} has begun</>},
+    ...(status?.signs ?? []).map((s): Moment => ({time: s.since, tone: 'warn', what: `Symptom ${s.type} has appeared`})),
     {
       time: last?.endTime,
       tone: toneOf(last?.result),
@@ -35,11 +45,10 @@ function operationsOf({metadata, status}: Api['Machine']): Moment[] {
   ];
 }
 
-function MachineView({machine, health, host, repairs, outOfSightSince}: Api['MachinePage']): JSX.Element {
+function MachineView({machine, health, problem, host, repairs, outOfSightSince}: Api['MachinePage']): JSX.Element {
   const {metadata, spec, status} = machine;
   const {namespace} = metadata;
   const set = metadata.labels?.['endstate.dev/set-name'];
-  const ready = conditionOf(status?.conditions, 'Ready');
   const open = repairs.filter(isOpen);
   return (
     <>
@@ -63,6 +72,7 @@ function MachineView({machine, health, host, repairs, outOfSightSince}: Api['Mac
           kind="Machine"
           of={metadata}
           offers={[
+            open.length === 0 && host !== null && rebootOffer(metadata.name),
             open.length === 0 && {
               label: 'Start a repair',
               request: {action: 'repair'},
@@ -73,18 +83,7 @@ function MachineView({machine, health, host, repairs, outOfSightSince}: Api['Mac
         />
       </Head>
       <OutOfSight since={outOfSightSince} />
-      {health === 'Down' && ready && ready.status !== 'True' && (
-        <Callout
-          tone="bad"
-          title={
-            <>
-              Not ready for <Age of={ready.lastTransitionTime} bare />
-            </>
-          }
-        >
-          <Why reason={ready.reason} message={ready.message} />
-        </Callout>
-      )}
+      <ServerProblem of={problem} />
       <Held by={status?.blockedBy} namespace={namespace} />
       {open.length > 0 && (
         <Section title="Open repair">
@@ -101,7 +100,7 @@ function MachineView({machine, health, host, repairs, outOfSightSince}: Api['Mac
                 'Operation',
                 status?.operation && (
                   <>
-                    {status.operation.step ?? status.operation.type}, for <Age of={status.operation.startTime} bare />
+                    {nameOf(status.operation)}, for <Age of={status.operation.startTime} bare />
                   </>
                 ),
               ],

@@ -4,73 +4,21 @@ import type {Api} from '../data/types';
 import {counted, number, spaced} from '../data/words';
 import {Empty, Head, Live, Section} from '../parts/layout';
 import {LinkTo} from '../parts/links';
-import {Bar, Icon, State, toneOf, type Tone} from '../parts/state';
-import {HiddenKinds, Why} from '../parts/status';
+import {Attention} from '../parts/problems';
+import {Bar, Icon, State, toneOf} from '../parts/state';
+import {HiddenKinds} from '../parts/status';
 import {Table} from '../parts/table';
 import {Age} from '../parts/times';
 
-const shownAtOnce = 6;
-const worstFirst: Api['ClusterRow']['health'][] = ['OutOfSight', 'NotReady', 'Degraded', 'Starting', 'Healthy'];
-export const progressTone = ({verdict}: Api['Progress']): Tone => (verdict === 'Waiting' ? 'wait' : toneOf(verdict));
-
-export function rolloutState({verdict}: Api['Progress'], phase: string): string {
-  if (verdict === 'Failed') return phase.startsWith('Roll') ? phase : 'Stalled';
-  return verdict === 'Complete' ? 'UpToDate' : verdict;
-}
-
-function Concerns({of}: {of: Api['Concern'][]}): JSX.Element {
-  return (
-    <ul class="concerns">
-      {of.map((c) => (
-        <li key={c.title + c.namespace + c.name}>
-          <State of={c.urgency} tone={c.urgency === 'Waiting' ? 'wait' : toneOf(c.urgency)} />
-          <div>
-            <LinkTo {...c}>
-              <strong>{c.title}</strong> <span class="quiet">{[c.namespace, c.name].filter(Boolean).join('/')}</span>
-            </LinkTo>
-            <p>
-              <Why reason={c.reason} message={c.message} />
-            </p>
-          </div>
-          <span class="quiet">
-            <Age of={c.since} bare />
-          </span>
-        </li>
-      ))}
-    </ul>
-  );
-}
-
-function Attention({of}: {of: Api['Attention']}): JSX.Element {
-  const rest = of.first.slice(shownAtOnce);
-  return (
-    <Section title="Needs a person" beside={of.count > 0 && <span class="quiet">{number(of.count)}</span>}>
-      {of.count === 0 ? (
-        <p class="padded state good">
-          <Icon tone="good" />
-          Nothing does.
-        </p>
-      ) : (
-        <Concerns of={of.first.slice(0, shownAtOnce)} />
-      )}
-      {rest.length > 0 && (
-        <details>
-          <summary>{number(of.count - shownAtOnce)} more</summary>
-          <Concerns of={rest} />
-          {of.count > of.first.length && <p class="padded quiet">These are the first {of.first.length}.</p>}
-        </details>
-      )}
-    </Section>
-  );
-}
+const worstFirst: Api['ClusterRow']['health'][] = ['Unknown', 'OutOfSight', 'NotReady', 'Degraded', 'Starting', 'Healthy'];
 
 export function SetChange({set}: {set: Api['SetRow']}): JSX.Element {
   const isRollout = set.phase !== '' && set.phase !== 'Complete';
-  const tone = progressTone(set.progress);
+  const tone = toneOf(set.state);
   const done = isRollout || set.upToDate < set.ready ? set.upToDate : set.ready;
   return (
     <span class="change" title={set.progress.message}>
-      <State of={rolloutState(set.progress, set.phase)} tone={tone} />
+      <State of={set.state} />
       <Bar done={done} all={set.replicas} tone={tone} />
       <span class="quiet">
         {number(done)} of {number(set.replicas)}
@@ -204,19 +152,14 @@ export function OverviewPage(): JSX.Element {
                 columns={[
                   ['Channel', (c) => <LinkTo kind="ReleaseChannel" name={c.name} />],
                   ['Release', (c) => c.release],
-                  [
-                    'State',
-                    (c) => (
-                      <State of={c.progress.verdict === 'Waiting' && c.phase !== 'Paused' ? 'WaitingForApproval' : c.phase || 'Pending'} />
-                    ),
-                  ],
+                  ['State', (c) => <State of={c.state} />],
                   ['Waves', (c) => <Waves of={c.waves} />, 'text'],
                 ]}
               />
             </Section>
           )}
           {page.clusters.length > 0 && (
-            <HiddenKinds of={page.hidden} among={['MachineSet', 'Machine', 'Repair', 'ChangeBudget', 'ReleaseChannel']} />
+            <HiddenKinds of={page.hidden} among={['MachineSet', 'Machine', 'Repair', 'ChangeBudget', 'ReleaseChannel', 'BackupTarget']} />
           )}
         </>
       )}

@@ -9,7 +9,7 @@ import {ruleText, shortValue} from '../parts/checks';
 import {Empty, Head, Live, Loading, Section} from '../parts/layout';
 import {LinkTo} from '../parts/links';
 import {Bar, Callout, State, toneOf} from '../parts/state';
-import {conditionOf, Conditions, hasPause, isTrue, Stalled, Versions, Why} from '../parts/status';
+import {conditionOf, Conditions, hasPause, isTrue, Stalled, Tags, Why} from '../parts/status';
 import {Table} from '../parts/table';
 import {Age, Clock, Took} from '../parts/times';
 
@@ -19,6 +19,20 @@ type Release = ItemOf<StatusOf<'ReleaseChannel'>['history']>;
 
 const comment: Field = {name: 'text', label: 'Comment for the history (optional)'};
 const recordOf = (page: Page): Release | undefined => page.channel.status?.history?.at(-1);
+
+function contentOf({
+  kubernetesVersion,
+  class: ofClass,
+  controlPlane,
+  packages = [],
+  addons = [],
+}: NonNullable<Release['release']>): string[] {
+  return [kubernetesVersion, ofClass, controlPlane, ...[...packages, ...addons].map((slot) => slot.versionRef?.name)].filter(
+    (name): name is string => !!name,
+  );
+}
+const wantedBy = (release: Page['channel']['spec']['release']): string[] =>
+  contentOf({...release, class: release.classRef?.name ?? '', controlPlane: release.controlPlane?.packageVersion.name ?? ''});
 
 function offersFor(page: Page): (Offer | false | undefined)[] {
   const {spec, status} = page.channel;
@@ -39,7 +53,7 @@ function offersFor(page: Page): (Offer | false | undefined)[] {
       request: {action: 'approve', ...gate},
       look: waiting && 'primary',
       field: comment,
-      about: `Approves release ${spec.release.id} ${where}, in your name.`,
+      about: `Approves release ${spec.release.id} (${wantedBy(spec.release).join(', ')}) ${where}, in your name.`,
     },
     pauseOffer(hasPause(page.channel)),
     complete.size > 0 && {
@@ -57,7 +71,7 @@ function offersFor(page: Page): (Offer | false | undefined)[] {
       request: {action: 'reject', ...gate},
       look: 'danger',
       field: comment,
-      about: `Ends release ${spec.release.id} like a failure.`,
+      about: `Ends release ${spec.release.id} like a failure: clusters that have it are rolled back, unless the channel says otherwise.`,
     },
   ];
 }
@@ -198,13 +212,10 @@ function ReleaseView({page, path}: {page: Page; path: string}): JSX.Element {
       <Head
         title={`${metadata.name}: release ${release.id}`}
         above={['ReleaseChannel', release.author && `released by ${release.author}`]}
-        state={
-          <State of={verdict === 'Waiting' && status?.phase !== 'Paused' ? 'WaitingForApproval' : (status?.phase ?? 'Pending')} pill />
-        }
+        state={<State of={page.state} pill />}
         below={
           <>
-            {number(status?.updated)} of {counted(status?.subscribers ?? 0, 'cluster')} have{' '}
-            <Versions of={[{name: '', versionRef: {name: release.controlPlane?.packageVersion.name ?? ''}}, ...(release.packages ?? [])]} />
+            {number(status?.updated)} of {counted(status?.subscribers ?? 0, 'cluster')} have <Tags of={wantedBy(release)} />
           </>
         }
       >
@@ -214,7 +225,7 @@ function ReleaseView({page, path}: {page: Page; path: string}): JSX.Element {
       {!isTrue(status?.conditions, 'Stalled') && (verdict === 'Waiting' || verdict === 'Failed') && (
         <Callout
           tone={verdict === 'Waiting' ? 'wait' : 'bad'}
-          title={verdict === 'Failed' ? 'It has failed' : hasPause(page.channel) ? 'It is paused' : 'It waits for an approval'}
+          title={verdict === 'Failed' ? 'It has failed' : page.state === 'Paused' ? 'A pause holds it' : 'It waits for an approval'}
         >
           <Why reason={ready?.reason} message={ready?.message} />
         </Callout>
@@ -245,7 +256,7 @@ function ReleaseView({page, path}: {page: Page; path: string}): JSX.Element {
               'Versions',
               (r) => (
                 <>
-                  <Versions of={[{name: '', versionRef: {name: r.release?.controlPlane ?? ''}}, ...(r.release?.packages ?? [])]} />
+                  <Tags of={contentOf(r.release ?? {})} />
                   {r.message && <p class="quiet">{sentence(r.message)}</p>}
                 </>
               ),

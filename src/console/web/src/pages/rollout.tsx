@@ -8,11 +8,10 @@ import {counted, number, sentence} from '../data/words';
 import {Check} from '../parts/checks';
 import {Empty, Facts, Head, Live, Section} from '../parts/layout';
 import {LinkTo} from '../parts/links';
-import {Bar, Callout, Icon, State, type Tone} from '../parts/state';
+import {Bar, Callout, Icon, State, toneOf, type Tone} from '../parts/state';
 import {conditionOf, Conditions, hasPause, Held, isTrue, OutOfSight, Stalled, Versions, Why} from '../parts/status';
 import {Table} from '../parts/table';
 import {Age, Clock, Took} from '../parts/times';
-import {progressTone, rolloutState} from './overview';
 
 type Page = Api['RolloutPage'];
 type StepSpec = ItemOf<NonNullable<Api['MachineSet']['spec']['rollout']>['steps']>;
@@ -23,19 +22,25 @@ const specOf = (page: Page, step: string | undefined): StepSpec | undefined =>
   page.set.spec.rollout?.steps?.find((one) => one.name === step);
 
 function offersFor(page: Page, revisions: Api['Revision'][]): (Offer | false)[] {
-  const {rollout, rejectedRevisions, updateRevision, currentRevision, conditions} = statusOf(page);
+  const {rollout, rejectedRevisions, updateRevision, currentRevision, conditions, history} = statusOf(page);
   const isRejected = rejectedRevisions?.some((r) => r.revision === updateRevision) ?? false;
   const others = revisions.filter((r) => r.hash !== updateRevision).sort((a, b) => b.number - a.number);
   const choices = others.map((r): [string, string] => [
     String(r.number),
-    `${r.number}: ${r.hash}${r.hash === currentRevision ? ' (the last complete one)' : ''}`,
+    [
+      `${r.number}: ${r.hash}`,
+      r.hash === currentRevision && 'the last complete one',
+      history?.findLast((c) => c.revision === r.hash)?.change,
+    ]
+      .filter(Boolean)
+      .join(', '),
   ]);
   const waits = rollout?.phase === 'Paused' && !isRejected && !hasPause(page.set);
   return [
     waits && {
       label: 'Promote',
       request: {action: 'promote'},
-      look: 'primary',
+      look: isTrue(conditions, 'Stalled') ? undefined : 'primary',
       about: `Ends the wait at step ${rollout.step ?? ''}, and lets the next one begin.`,
     },
     isRejected && {label: 'Retry', request: {action: 'retry'}, about: 'Rolls the rejected revision out again.'},
@@ -76,7 +81,7 @@ function gatesOf(step: StepSpec | undefined): string {
 function Steps({page}: {page: Page}): JSX.Element {
   const {rollout} = statusOf(page);
   const at = rollout?.phase === 'Complete' ? page.steps.length : page.steps.findIndex((step) => step.name === rollout?.step);
-  const present = isOpen(page) ? progressTone(page.progress) : 'bad';
+  const present = isOpen(page) ? toneOf(page.state) : 'bad';
   return (
     <ol class="steps">
       {page.steps.map((step, i) => {
@@ -229,13 +234,7 @@ function RolloutView({page, path}: {page: Page; path: string}): JSX.Element {
             cluster <LinkTo kind="Cluster" namespace={namespace} name={spec.clusterName} />
           </>,
         ]}
-        state={
-          <State
-            of={hasPause(page.set) ? 'Paused' : rolloutState(page.progress, status.rollout?.phase ?? '')}
-            tone={hasPause(page.set) ? 'wait' : progressTone(page.progress)}
-            pill
-          />
-        }
+        state={<State of={hasPause(page.set) ? 'Paused' : page.state} pill />}
         below={`${number(status.readyReplicas)} of ${number(spec.replicas ?? 1)} machines ready`}
       >
         <Offers kind="MachineSet" of={metadata} offers={offersFor(page, revisions?.ok ? revisions.body.revisions : [])} />

@@ -17,8 +17,8 @@ const shapes: Record<Tone, string> = {
 const namesByTone: Record<Exclude<Tone, 'idle'>, string> = {
   bad: 'Critical Down Failed NeedsHuman NotReady Open OutOfSight Quarantined Reject Rejected Stalled TimedOut Lost',
   warn: 'Ailing Blocked Degraded Drifted HalfOpen Held Inconclusive RolledBack RollingBack Warning',
-  wait: 'Maintenance Paused WaitingForApproval',
-  busy: 'Applying Changing Deleting Probing Progressing Provisioning Running Soaking Starting UnderWay Updating',
+  wait: 'Maintenance Paused Waiting WaitingForApproval',
+  busy: 'Applying Changing Deleting Draining Probing Progressing Provisioning Running Soaking Starting UnderWay Updating',
   good: 'Applied Approve Closed Complete Done Healthy InUse Passed Ready Recovered Replaced Succeeded UpToDate',
 };
 const tones = new Map(

@@ -1,5 +1,6 @@
 // Parts of a status that several kinds have.
 import type {JSX} from 'preact';
+import {hasPage} from '../data/address';
 import type {Api, Condition, Hold, Sign, When} from '../data/types';
 import {sentence} from '../data/words';
 import {Section} from './layout';
@@ -56,12 +57,11 @@ export function Stalled({of}: {of: Condition[] | undefined}): JSX.Element | null
   );
 }
 
-const withPage: Api['Kind'][] = ['Cluster', 'MachineSet', 'Machine', 'Host', 'Repair', 'ReleaseChannel'];
-
 export function Held({by, namespace}: {by: Hold | undefined; namespace: string | undefined}): JSX.Element | null {
   if (!by) return null;
-  const kind = withPage.find((one) => one === by.kind);
-  const holder = kind && by.name ? <LinkTo kind={kind} namespace={kind === 'ReleaseChannel' ? '' : namespace} name={by.name} /> : by.name;
+  const {kind} = by;
+  const holder =
+    hasPage(kind) && by.name ? <LinkTo kind={kind} namespace={kind === 'ReleaseChannel' ? '' : namespace} name={by.name} /> : by.name;
   return (
     <Callout
       tone="warn"
@@ -121,8 +121,12 @@ export function Signs({of}: {of: Sign[] | undefined}): JSX.Element | null {
   );
 }
 
+export function Tags({of}: {of: (string | undefined)[] | undefined}): JSX.Element {
+  return <span class="tags">{of?.map((name) => name && <code>{name}</code>)}</span>;
+}
+
 export function Versions({of}: {of: {name: string; versionRef?: {name: string}}[] | undefined}): JSX.Element {
-  return <span class="tags">{of?.map((slot) => slot.versionRef?.name && <code>{slot.versionRef.name}</code>)}</span>;
+  return <Tags of={of?.map((slot) => slot.versionRef?.name)} />;
 }
 
 export function HiddenKinds({of, among}: {of: string[]; among: string[]}): JSX.Element | null {

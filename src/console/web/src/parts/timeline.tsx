@@ -18,9 +18,19 @@ const longest = 40;
 export function Timeline({of, moments}: {of: Api['Metadata']; moments: Moment[]}): JSX.Element {
   const reply = useAsked<Api['Events']>(`events/${of.namespace ?? 'default'}/${of.uid}`, 15, moments.map((m) => m.time).join());
   const events = (reply?.ok ? reply.body.events : []).map((e): Moment => ({
-    time: e.time,
+    time: e.firstTime ?? e.time,
     tone: e.type === 'Warning' ? 'warn' : 'idle',
-    what: <Why reason={e.reason} message={e.message} />,
+    what: (
+      <>
+        <Why reason={e.reason} message={e.message} />
+        {e.count > 1 && (
+          <span class="quiet">
+            {' '}
+            ({e.count} like it, the last at <Clock of={e.time} />)
+          </span>
+        )}
+      </>
+    ),
   }));
   const all = [...moments, ...events].filter((m) => m.time).sort((a, b) => Date.parse(b.time ?? '') - Date.parse(a.time ?? ''));
   return (

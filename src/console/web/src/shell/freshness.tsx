@@ -45,7 +45,7 @@ export function StaleBanner(): JSX.Element {
             )
           }
         >
-          {stale.why} The page keeps trying.
+          {stale.why} The page recovers by itself.
         </Callout>
       )}
     </div>

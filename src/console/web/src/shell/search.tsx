@@ -68,7 +68,9 @@ function Finder({onClose}: {onClose: () => void}): JSX.Element {
             ? answer.reply.body.error
             : answer?.text.trim() && found.length === 0
               ? 'No name contains that.'
-              : '↑ ↓ to choose, Enter to open, Esc to close'}
+              : answer?.reply.ok && answer.reply.body.count > found.length
+                ? `These are ${found.length} of ${answer.reply.body.count}. Type more of the name.`
+                : '↑ ↓ to choose, Enter to open, Esc to close'}
         </p>
       </div>
     </Modal>

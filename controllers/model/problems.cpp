@@ -1,0 +1,75 @@
+#include "controllers/model/problems.hpp"
+
+#include <algorithm>
+#include <format>
+
+#include "apis/v1alpha1/names.hpp"
+#include "apis/v1alpha1/reasons/problems.hpp"
+#include "controllers/model/problem_parts.hpp"
+#include "reconcile/base/strings.hpp"
+
+namespace endstate {
+
+std::string ProblemSubject::command(std::string_view words) const {
+  return std::format("kubectl endstate {} {}/{}{}{}", words, reconcile::lower(kind), meta.name.view(),
+                     meta.name_space.empty() ? "" : " -n ", meta.name_space.view());
+}
+
+FleetProblem ProblemSubject::problem() const {
+  return {.urgency = Urgency::warning,
+          .layer = ProblemLayer::changes,
+          .kind = kind,
+          .name_space = meta.name_space,
+          .name = meta.name,
+          .cluster = cluster,
+          .next = command("describe")};
+}
+
+void add_condition_problems(const ProblemSubject& subject, const std::vector<reconcile::Condition>& conditions,
+                            std::span<const ConditionProblem> rows, reconcile::WallTime now, FleetProblems& out) {
+  const auto first = out.size();
+  std::vector<std::string_view> judged;
+  for (const auto& row : rows) {
+    const auto* c = reconcile::find_condition(conditions, row.type);
+    if (c == nullptr || c->status != row.status || (!row.reason.empty() && c->reason != row.reason) ||
+        std::ranges::contains(judged, row.type))
+      continue;
+    judged.push_back(row.type);
+    const bool is_known = std::ranges::contains(std::span(out).subspan(first), c->reason, &FleetProblem::reason);
+    if (row.title.empty() || is_known || (row.after > row.after.zero() && now - c->last_transition_time < row.after)) continue;
+    auto& p = out.emplace_back(subject.problem());
+    p.urgency = row.urgency, p.layer = row.layer, p.title = row.title, p.holds_up = row.holds_up;
+    p.reason = c->reason, p.message = c->message, p.since = c->last_transition_time;
+  }
+}
+
+std::optional<reconcile::WallTime> out_of_sight_since(const v1alpha1::Cluster& cluster) {
+  const auto& status = cluster.status;
+  if (!status.blind.empty() && status.blind.back().end_time == reconcile::WallTime{}) return status.blind.back().start_time;
+  const auto* connected = reconcile::find_condition(status.conditions, v1alpha1::condition::connected);
+  const bool is_lost =
+      connected != nullptr && connected->status == reconcile::ConditionStatus::false_ && !status.control_plane.version.empty();
+  return is_lost ? std::optional(connected->last_transition_time) : std::nullopt;
+}
+
+FleetProblems problems_of(const FleetRecords& records, reconcile::WallTime now, std::optional<reconcile::WallTime> leaderless_since) {
+  FleetProblems out;
+  if (leaderless_since)
+    out.push_back({.urgency = Urgency::critical,
+                   .layer = ProblemLayer::leader,
+                   .kind = "Lease",
+                   .name_space = v1alpha1::system_namespace,
+                   .name = v1alpha1::operator_lease,
+                   .title = "No operator leads",
+                   .reason = v1alpha1::reason::no_leader,
+                   .message = "all else that is shown is as it was then",
+                   .since = *leaderless_since,
+                   .holds_up = "all changes, repairs and backups",
+                   .next = std::format("kubectl get pods -n {}", v1alpha1::system_namespace)});
+  add_server_problems(records, now, out);
+  add_object_problems(records, now, out);
+  std::ranges::stable_sort(out, {}, [](const FleetProblem& p) { return std::tuple(p.urgency, p.layer, -p.since.time_since_epoch()); });
+  return out;
+}
+
+}  // namespace endstate

@@ -1,0 +1,82 @@
+#include "controllers/model/problems.hpp"
+
+#include <catch2/catch.hpp>
+#include <format>
+
+#include "reconcile/parse/decode.hpp"
+
+using namespace endstate;
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr std::string_view sign_of_silence = R"("signs":[{"type":"NodeReady","source":"Node","status":"Unknown","reason":"KubeletSilent"},)"
+                                             R"({"type":"AgentAlive","source":"Agent","status":"Unknown","reason":"AgentSilent"}])";
+
+struct TroubledFleet {
+  FleetRecords records;
+  reconcile::Pool pool;
+
+  template <class T>
+  void add(const std::string& name, std::string_view spec, std::string_view status, std::string_view meta = "") {
+    const auto text = std::format(R"({{"metadata":{{"namespace":"shop","name":"{0}","uid":"{0}"{3}}},"spec":{{{1}}},"status":{{{2}}}}})",
+                                  name, spec, status, meta);
+    records.add<T>(std::make_shared<const T>(reconcile::decode<T>(text, pool).value()));
+  }
+  void add_server(const std::string& name, std::string_view rack, std::string_view status, std::string_view more_spec = "") {
+    add<v1alpha1::Host>(name, std::format(R"("hardware":{{"idc":"fra","rack":"{}"}}{})", rack, more_spec), "");
+    add<v1alpha1::Machine>("m-" + name, R"("clusterName":"c")",
+                           std::format(R"("hostRef":{{"name":"{0}","uid":"{0}"}}{1}{2})", name, status.empty() ? "" : ",", status));
+  }
+  std::string shown(std::optional<reconcile::WallTime> leaderless = {}) const {
+    std::string out;
+    for (const auto& p : problems_of(records, reconcile::WallTime{1h}, leaderless))
+      out += std::format("{}{} {} {}", out.empty() ? "" : ", ", p.kind.view(), p.name.view(), p.reason.view());
+    return out;
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a dead rack is one problem, and a dead server elsewhere another", "[problems]") {
+  TroubledFleet f;
+  for (int i = 0; i < 8; ++i) f.add_server(std::format("a{}", i), "r1", sign_of_silence);
+  for (int i = 0; i < 8; ++i) f.add_server(std::format("b{}", i), "r2", i == 3 ? sign_of_silence : "");
+  CHECK(f.shown() == "Rack fra/r1 KubeletSilent, Host b3 KubeletSilent");
+}
+
+TEST_CASE("a server's cause hides its effects, and no leader comes before all", "[problems]") {
+  TroubledFleet f;
+  f.add_server("h", "r1",
+               R"("signs":[{"type":"PackagesReady","source":"Probe","status":"False","reason":"PackageFailed"},)"
+               R"({"type":"NodeReady","source":"Node","status":"False","reason":"KubeletNotReady"},)"
+               R"({"type":"DiskAlmostFull","source":"Agent","status":"True"}])");
+  f.add<v1alpha1::Cluster>("c", "", R"("conditions":[{"type":"AddonsAvailable","status":"False","reason":"AddonsUnavailable"}])");
+  CHECK(f.shown() == "Host h DiskAlmostFull, Cluster c AddonsUnavailable");
+  CHECK(f.shown(reconcile::WallTime{1s}).starts_with("Lease endstate-operator NoLeader, Host h"));
+}
+
+TEST_CASE("planned work is no problem, unless its drain is held", "[problems]") {
+  TroubledFleet f;
+  constexpr std::string_view in_maintenance = R"(,"maintenance":{"reason":"fan","drain":true})";
+  f.add_server("off", "r1", sign_of_silence, in_maintenance);
+  f.add_server("rebooted", "r1", std::string(sign_of_silence) + R"(,"operation":{"id":"1","type":"Update"})");
+  CHECK(f.shown() == "");
+  f.add_server("held", "r1", R"("conditions":[{"type":"Drained","status":"False","reason":"DrainBlocked"}])", in_maintenance);
+  CHECK(f.shown() == "Host held DrainBlocked");
+}
+
+TEST_CASE("the machines of an unreachable cluster are no problems of their own", "[problems]") {
+  TroubledFleet f;
+  f.add_server("h", "r1", sign_of_silence);
+  f.add<v1alpha1::Cluster>("c", "", R"("blind":[{"startTime":"1970-01-01T00:10:00Z"}])");
+  CHECK(f.shown() == "Cluster c ConnectionLost");
+}
+
+TEST_CASE("what is in no condition is a problem, too", "[problems]") {
+  TroubledFleet f;
+  f.add<v1alpha1::Cluster>("glass", "", R"("breakGlass":{"state":"Refused"})");
+  f.add<v1alpha1::Cluster>("old", "", R"("controlPlane":{"certificates":[{"name":"ca","notAfter":"1970-01-03T00:00:00Z"}]})");
+  f.add<v1alpha1::Machine>("m", "", R"("blockedBy":{"reason":"NotKubeadmNode"})", R"(,"deletionTimestamp":"1970-01-01T00:00:01Z")");
+  CHECK(f.shown() == "Cluster old CertificateExpiring, Cluster glass BreakGlassRefused, Machine m NotKubeadmNode");
+}
