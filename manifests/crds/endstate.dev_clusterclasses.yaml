@@ -1198,6 +1198,23 @@ spec:
                           format: int64
                           minimum: 1
                           maximum: 86400
+                    validation:
+                      description: validation is a Job that checks each new host, and each that comes from a repair, after the built-in check. An edit touches no Machine that is in service.
+                      type: object
+                      properties:
+                        jobTemplate:
+                          description: jobTemplate is the template of the Job (a JobTemplateSpec of batch/v1). The Job runs in the cluster of the Machines, in the namespace that has the same name as that of the MachineSet. Its pods are bound to the Node, and tolerate all taints.
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          maxProperties: 16
+                        timeoutSeconds:
+                          description: timeoutSeconds limits how many seconds the Job may take. Defaults to 600.
+                          type: integer
+                          format: int64
+                          minimum: 1
+                          maximum: 86400
+                      required:
+                        - jobTemplate
                 nodePortAddress:
                   description: "nodePortAddress is an address or a name of the meta cluster's nodes, on which new control planes get two node ports. Defaults to the address that `bootstrap` was given. Without either, they get a Service of type LoadBalancer."
                   type: string

@@ -68,6 +68,10 @@ spec:
           type: string
           jsonPath: ".status.conditions[?(@.type==\"Orphaned\")].reason"
           description: Why the Host is claimed although its Machine is gone.
+        - name: Problem
+          type: string
+          jsonPath: ".status.problem"
+          description: What is wrong with the server.
         - name: Quarantined
           type: string
           jsonPath: ".status.conditions[?(@.type==\"Quarantined\")].status"
@@ -297,7 +301,7 @@ spec:
                   required:
                     - address
                 installerRef:
-                  description: "installerRef names a suspended CronJob in the Host's namespace. The repair step Reinstall runs one Job of its template. If it is not set, the BMC starts the Host from the network instead."
+                  description: "installerRef names a suspended CronJob in the Host's namespace. The repair step Reinstall and `kubectl endstate hosts install` run one Job of its template. If it is not set, Reinstall lets the BMC start the Host from the network."
                   type: object
                   properties:
                     name:
@@ -494,6 +498,14 @@ spec:
                   type: integer
                   format: int64
                   minimum: 0
+                problem:
+                  description: problem is the reason of what is wrong with the server, for example AgentSilent, also if its Machine or its Node reports that. It is empty if nothing is known to be wrong.
+                  type: string
+                  maxLength: 128
+                noBootOnce:
+                  description: "noBootOnce says why the host can't boot a new kernel just once. It is not set if the host can, or if that is not known."
+                  type: string
+                  maxLength: 256
                 history:
                   description: history lists the last 32 crashes, hardware faults and repairs of the Host, the newest last.
                   type: array
@@ -519,7 +531,7 @@ spec:
                   maxItems: 32
                   x-kubernetes-list-type: atomic
                 conditions:
-                  description: "conditions lists the conditions of the Host: Enrolled, TokenOpen, Joined, AgentAlive, Wiped, Orphaned, Quarantined, HardwareFailed, HardwareDegraded, PartLost and RepeatedFailures. Each of them is set only if it applies. No Machine claims a Host while Quarantined, HardwareFailed or PartLost is True, or AgentAlive is Unknown."
+                  description: "conditions lists the conditions of the Host: Installing, Enrolled, TokenOpen, Joined, AgentAlive, Wiped, Orphaned, Quarantined, HardwareFailed, HardwareDegraded, PartLost and RepeatedFailures. Each of them is set only if it applies. No Machine claims a Host while Quarantined, HardwareFailed or PartLost is True, or AgentAlive is Unknown."
                   type: array
                   items:
                     description: Condition describes one aspect of the state of the object, as metav1.Condition does.

@@ -683,6 +683,23 @@ spec:
                       message: "maxUnavailable and maxSurge can't both be 0: no machine could ever be updated"
                     - rule: "!has(self.maxSurge) || self.maxSurge == 0 || self.maxSurge == '0%' || (has(self.type) && self.type == 'Recreate')"
                       message: "maxSurge is for type Recreate only: an InPlace rollout makes no machines"
+                validation:
+                  description: validation is a Job that checks each new host, and each that comes from a repair, after the built-in check. An edit touches no Machine that is in service.
+                  type: object
+                  properties:
+                    jobTemplate:
+                      description: jobTemplate is the template of the Job (a JobTemplateSpec of batch/v1). The Job runs in the cluster of the Machines, in the namespace that has the same name as that of the MachineSet. Its pods are bound to the Node, and tolerate all taints.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                      maxProperties: 16
+                    timeoutSeconds:
+                      description: timeoutSeconds limits how many seconds the Job may take. Defaults to 600.
+                      type: integer
+                      format: int64
+                      minimum: 1
+                      maximum: 86400
+                  required:
+                    - jobTemplate
                 revisionHistoryLimit:
                   description: revisionHistoryLimit is the number of old revisions that are kept when no Machine has them any more, to allow a rollback. Defaults to 10.
                   type: integer
@@ -855,7 +872,7 @@ spec:
                         type: object
                         properties:
                           check:
-                            description: "check names the check. ArtifactsReachable: new artifacts can be downloaded. VersionSkew: new kubelets fit the version of the API server. ClusterHealthy: the Cluster is Ready. BudgetOpen: no change budget blocks the rollout for long. DiskRoom: the hosts have enough free disk space."
+                            description: "check names the check. ArtifactsReachable: new artifacts can be downloaded. VersionSkew: new kubelets fit the version of the API server. ClusterHealthy: the Cluster is Ready. BudgetOpen: no change budget blocks the rollout for long. DiskRoom: the hosts have enough free disk space. BootOnce: they would return from a kernel that doesn't boot."
                             type: string
                             enum:
                               - ArtifactsReachable
@@ -863,6 +880,7 @@ spec:
                               - ClusterHealthy
                               - BudgetOpen
                               - DiskRoom
+                              - BootOnce
                           result:
                             description: result is the result of the check. Skipped means that the check is not possible, or that the annotation endstate.dev/skip-preflight of the MachineSet names it.
                             type: string
@@ -1242,6 +1260,7 @@ spec:
                             - ClusterHealthy
                             - BudgetOpen
                             - DiskRoom
+                            - BootOnce
                         maxItems: 8
                         x-kubernetes-list-type: set
                       steps:

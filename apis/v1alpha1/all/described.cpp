@@ -1,5 +1,6 @@
 // Instantiates the descriptions of this API once for all programs (reconcile/base/describe_once.hpp).
 #include "apis/v1alpha1/all/kinds.hpp"
+#include "apis/v1alpha1/log_request.hpp"
 #include "apis/v1alpha1/prefetch.hpp"
 #include "reconcile/base/describe_once.hpp"
 
@@ -20,6 +21,7 @@ template struct TypeOf<GuardLedger>;
 template struct TypeOf<Host>;
 template struct TypeOf<HostAssignment>;
 template struct TypeOf<HostReport>;
+template struct TypeOf<LogRequest>;
 template struct TypeOf<Machine>;
 template struct TypeOf<MachinePackageVersion>;
 template struct TypeOf<MachineSet>;

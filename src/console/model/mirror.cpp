@@ -1,6 +1,7 @@
 #include "src/console/model/mirror.hpp"
 
 #include "apis/v1alpha1/names.hpp"
+#include "apis/v1alpha1/reasons/problems.hpp"
 #include "reconcile/parse/decode.hpp"
 #include "src/common/version.hpp"
 

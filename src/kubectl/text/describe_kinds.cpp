@@ -3,6 +3,7 @@
 #include <set>
 
 #include "apis/v1alpha1/reasons/backup.hpp"
+#include "apis/v1alpha1/reasons/repair.hpp"
 #include "reconcile/json/encode.hpp"
 #include "src/kubectl/text/describe.hpp"
 

@@ -532,6 +532,22 @@ groups:
       description: More machines have symptoms than maxUnhealthy of a RepairPolicy allows, and {{ $value }} repairs wait. Find out why so many machines are unhealthy before you raise the limit.
       runbook_url: docs/runbook/alerts/EndstateRepairStorm.md
       console_url: "/repairs"
+  - alert: EndstateProblem
+    # Every problem that has no alert of its own, so also those of later versions.
+    expr: |
+      sum by (namespace, cluster, kind, reason) (endstate_problems{urgency!="Waiting",kind!~"MachineSet|Repair|ReleaseChannel|Rack",
+        reason!~"ConnectionLost|ScopeSuspected|BreakerOpen|CertificateExpiring|NoBackupTarget|Backup.*|DrillFailed|SnapshotFailed|EtcdFull|EtcdSpaceLow|ClusterOutgrown|QuotaDoesNotFit",
+        reason!~"NoFreeHost|MachineGone|Hardware(Failed|Degraded)|PartLost|RepeatedFailures"}) > 0
+      unless on (namespace, kind, reason) endstate_object_stalled
+      unless on (namespace, cluster, reason) (endstate_machines_stalled or endstate_cluster_unsubscribed)
+      unless on (namespace, cluster, reason) endstate_problems{cluster="",reason="AgentSilent"}
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "A {{ $labels.kind }} of {{ $labels.namespace }}/{{ $labels.cluster }} has the problem {{ $labels.reason }}."
+      description: "`kubectl endstate status` names the object, the cause and the next command."
+      runbook_url: docs/runbook/alerts/EndstateProblem.md
+      console_url: "/"
   - alert: EndstateRepairStuck
     # With ObserveOnly and RemediationSkipped, a user has chosen that the repair waits.
     expr: |

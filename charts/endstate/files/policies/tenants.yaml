@@ -56,6 +56,13 @@ spec:
       authorizer.group('endstate.dev').resource('hosts').namespace(request.namespace).check('claim').allowed()
     message: "only endstate may write spec.consumerRef, when a Machine claims the Host: leave it out, or don't change it"
     reason: Forbidden
+  # Whoever sets this annotation chooses the key for which the host encrypts its logs.
+  - expression: >-
+      !object.metadata.?annotations[?'endstate.dev/logs'].hasValue() ||
+      (oldObject != null && oldObject.metadata.?annotations[?'endstate.dev/logs'] == object.metadata.?annotations[?'endstate.dev/logs']) ||
+      authorizer.group('endstate.dev').resource('hosts').namespace(request.namespace).check('logs').allowed()
+    message: "to read the logs of hosts, ask an administrator to bind the ClusterRole endstate-log-reader to you in this namespace"
+    reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

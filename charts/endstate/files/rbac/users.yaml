@@ -44,6 +44,11 @@ rules:
 - apiGroups: [endstate.dev]
   resources: [machinesets/scale]
   verbs: [get]
+# Whether an operator leads. That needs a binding for all namespaces, or in endstate-system.
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  resourceNames: [endstate-operator]
+  verbs: [get]
 # The revisions of machine sets, for kubectl endstate diff and rollout history. Kubernetes' role `view` has this right, too.
 - apiGroups: [apps]
   resources: [controllerrevisions]
@@ -126,6 +131,16 @@ rules:
 - apiGroups: [endstate.dev]
   resources: [hosts]
   verbs: [claim]
+---
+# For `kubectl endstate logs`, beside the right to patch Hosts. The journal of a host may have data of any pod that has run on it.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: endstate-log-reader
+rules:
+- apiGroups: [endstate.dev]
+  resources: [hosts]
+  verbs: [logs]
 ---
 # The roles for ReleaseChannels need a ClusterRoleBinding, and are bound to nobody by default. manifests/policies/releases.yaml limits them.
 # For single channels, copy a role and add resourceNames. To see the Clusters of a release, a user also needs endstate-view.
