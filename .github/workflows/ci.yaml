@@ -35,6 +35,8 @@ jobs:
     steps:
     - uses: actions/checkout@v4
     - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+    - name: Every lane has passed on this tree (.ci/run all)
+      run: git fetch origin refs/notes/lanes:refs/notes/lanes && git notes --ref lanes show 'HEAD^{tree}'
     - uses: mamba-org/setup-micromamba@v2
       with: {init-shell: none}
     - run: apt-get update && apt-get install -y --no-install-recommends gh

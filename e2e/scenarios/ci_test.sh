@@ -24,7 +24,9 @@ SH
 sed -i '/== --call/i source stages.sh' .ci/run
 git init --quiet
 git add .
-git -c user.name=test -c user.email=test@example.com commit --quiet --message test
+git config user.name test
+git config user.email test@example.com
+git commit --quiet --message test
 
 ci() { rm -f .run/played && .ci/run "$@"; }
 played() { paste -sd ' ' .run/played; }
@@ -53,6 +55,13 @@ refuses "a lane without stories says so" "no stories to select" ci soak:first
 TEST_PRESET=debug ci members >/dev/null
 ci all >/dev/null
 check "nor does a pass count that had other variables" answers "setup build members" played
+git notes --ref lanes remove --ignore-missing 'HEAD^{tree}' 2>/dev/null
+may_be_released() { git notes --ref lanes show 'HEAD^{tree}'; }
+plain_run() { env -i PATH="$PATH" "$@" .ci/run all >/dev/null; }
+plain_run SOAK_SHORT=1
+refuses "a smaller run doesn't let the tree be released" "no note" may_be_released
+plain_run
+check "a whole one does" grep -E '^soak .* passed' <(may_be_released)
 echo '# an edit' >>stages.sh
 ci all >/dev/null
 check "after an edit, everything is played" test "$(wc -l <.run/played)" = "$(in_junit 'count(//testsuite)')"
