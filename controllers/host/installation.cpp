@@ -75,6 +75,7 @@ class InstallationPlanner {
     const auto& annotations = host.metadata.annotations;
     if (annotations.get(v1alpha1::annotation::install) == host.metadata.uid.view()) {
       if (shown == nullptr || shown->status == Status::false_) return wait(host, "it is requested");
+      if (shown->status == Status::unknown) ++taken_;  // a repeated request doesn't lose its place to a later Host
       return out_.actions.push_back(reconcile::write::annotate(reconcile::kind_of<v1alpha1::Host>, host.metadata,
                                                                v1alpha1::annotation::install, {}, "its status has the request"));
     }

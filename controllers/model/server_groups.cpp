@@ -158,7 +158,7 @@ class ServerProblems {
   const reconcile::WallTime now_;
   FleetProblems& out_;
   std::map<Pair, const v1alpha1::Cluster*> clusters_;
-  std::map<std::string_view, const v1alpha1::Repair*> repairs_;  // the open ones that no server's problem tells of, by their subjects
+  std::multimap<std::string_view, const v1alpha1::Repair*> repairs_;  // the open ones that no server's problem tells of, by their subjects
   std::vector<Ill> ill_;
 };
 

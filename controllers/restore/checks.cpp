@@ -24,6 +24,8 @@ const v1alpha1::EtcdSnapshot* named_snapshot(const RestoreSnapshot& s) {
 
 std::string why_refused(const RestoreSnapshot& s) {
   const auto& spec = s.restore->spec;
+  if (s.cluster->spec.control_plane.type == v1alpha1::ControlPlaneType::machines)
+    return "a control plane on machines is restored by `kubectl endstate restore cluster --ssh`";
   if (s.cluster->spec.control_plane.type != v1alpha1::ControlPlaneType::hosted)
     return "endstate doesn't run the etcd of an External Cluster";
   if (!s.hosted_on) return "this operator doesn't run Hosted control planes";

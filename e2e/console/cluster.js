@@ -142,13 +142,18 @@ export async function openStream(server, who, paths) {
   return stream;
 }
 
-// The writes of a user that the API server has accepted and stored.
-export function writesOf(user) {
-  const entries = readFileSync(`${RUN_DIR}/audit.log`, 'utf8')
+// The requests of a user that could change an object.
+export function auditOf(user) {
+  return readFileSync(`${RUN_DIR}/audit.log`, 'utf8')
     .split('\n')
     .filter((line) => line.includes(user) && line.endsWith('}'))
-    .map((line) => JSON.parse(line));
-  return entries
-    .filter((e) => e.user.username === user && e.responseStatus.code < 300 && !e.requestURI.includes('dryRun'))
+    .map((line) => JSON.parse(line))
+    .filter((e) => e.user.username === user);
+}
+
+// Those that the API server has accepted and stored.
+export function writesOf(user) {
+  return auditOf(user)
+    .filter((e) => e.responseStatus.code < 300 && !e.requestURI.includes('dryRun'))
     .map((e) => `${e.verb} ${e.objectRef.resource}${e.objectRef.subresource ? `/${e.objectRef.subresource}` : ''}`);
 }

@@ -3,7 +3,7 @@ import {closeBrowser, openPages} from './browser.js';
 import {person, RUN_DIR, startTeamConsole} from './cluster.js';
 import {openShop} from './shop.js';
 
-const files = (process.env.E2E_STORIES || 'pages access story trouble actions').split(' ');
+const files = (process.env.E2E_STORIES || 'pages access commands story trouble actions').split(' ');
 const operating = ['endstate-view', 'endstate-edit', 'endstate-admin', 'endstate-releaser', 'endstate-release-approver'];
 const world = {
   server: await startTeamConsole(),

@@ -159,7 +159,8 @@ TEST_CASE("every fault begins early enough to be repaired, and a decoy never las
   const auto plan = long_plan();
   const auto all = soak::schedule(plan);
   CHECK(std::is_sorted(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.at < b.at; }));
-  for (const auto& i : all) CHECK(i.at + plan.for_seconds + 2 * plan.workflow + plan.spare <= plan.lasts);
+  for (const auto& i : all)  // a failed disk has no steps to go through
+    CHECK(i.at + plan.for_seconds + (is_of_hardware(i.fault) ? 1 : 2) * plan.workflow + plan.spare <= plan.lasts);
   std::map<std::string, std::chrono::seconds> since;
   for (const auto& c : soak::changes(all)) {
     if (c.fault != Fault::blip && c.fault != Fault::flap) continue;

@@ -26,10 +26,10 @@ TEST_CASE("kubeconfig is completed by clusters' names, its file by files", "[com
 }
 
 TEST_CASE("completion: commands, verbs and flags, by what is typed", "[kubectl]") {
-  CHECK(words_of({""}) == Words{"rollout", "diff",        "describe", "top",        "hosts",   "enrol",     "repair", "rights",
-                                "doctor",  "leader",      "release",  "fleet",      "console", "catalog",   "create", "upgrade",
-                                "verify",  "export",      "delete",   "kubeconfig", "adopt",   "bootstrap", "reset",  "settings",
-                                "addon",   "maintenance", "backup",   "restore",    "support", "version"});
+  CHECK(words_of({""}) == Words{"rollout", "diff",        "describe", "top",       "hosts",   "enrol",    "repair",  "rights", "doctor",
+                                "leader",  "release",     "fleet",    "console",   "catalog", "create",   "upgrade", "verify", "export",
+                                "delete",  "kubeconfig",  "adopt",    "bootstrap", "reset",   "settings", "addon",   "status", "logs",
+                                "reboot",  "maintenance", "backup",   "restore",   "support", "version"});
   CHECK(words_of({"d"}) == Words{"diff", "describe", "doctor", "delete"});
   CHECK(words_of({"rollout", "p"}) == Words{"pause", "promote"});
   CHECK(words_of({"-n", "prod", "rollout", "st"}) == Words{"status"});

@@ -154,8 +154,8 @@ TEST_CASE("while the operator sees a cluster minutes late, a machine that has he
   w.fault(3, nullptr);
   w.policy({rule("node", "NodeReady", {step("RestartService")})});
   const auto is_shown = [&] {
-    const auto all = w.repairs();
-    return !all.empty() && all.front().value("/status/blockedBy/reason"_json_pointer, "") == "ConnectionLost";
+    return std::ranges::any_of(w.repairs(),
+                               [](const json& r) { return r.value("/status/blockedBy/reason"_json_pointer, "") == "ConnectionLost"; });
   };
   if (lag == 4min) CHECK(w.watch(is_shown, 90s));
   w.watch_for(5min);

@@ -56,6 +56,11 @@ std::string named_package(const api::MachinePackageVersion& p) {
 }
 
 // Returns the end of a sentence about a package, or nothing if it fits.
+std::string_view newest_api_server(const MachineSetSnapshot& s) {
+  const auto& newest = s.cluster.control_plane.newest;
+  return newest.empty() ? s.cluster.version.view() : std::string_view(newest);
+}
+
 std::string skew_text(cluster::Minor ours, std::string_view server_version) {
   const auto theirs = cluster::facts_of_version(server_version);
   const auto skew = theirs.kubernetes ? skew_of(ours, theirs) : cluster::Skew::fits;
@@ -138,8 +143,7 @@ class Checker {
     const auto& version = (*kubeadm)->spec.version;
     const auto next = cluster::minor_of(version);
     if (!next) return no(**kubeadm, "has a version that doesn't begin with two numbers: give it Kubernetes' own");
-    const auto& newest = s_.cluster.control_plane.newest;
-    if (const auto why = why_no_step(s_.cluster.version, newest.empty() ? s_.cluster.version.view() : newest, *next); !why.empty())
+    if (const auto why = why_no_step(s_.cluster.version, newest_api_server(s_), *next); !why.empty())
       return no(**kubeadm, "doesn't follow the control plane's " + s_.cluster.version.str() + ": " + why);
     for (const auto* p : new_)
       if (const auto ours = has_skew_policy(*p) ? cluster::minor_of(p->spec.version) : std::nullopt)
@@ -361,10 +365,12 @@ Preflight plan_preflight(const MachineSetSnapshot& s, const Revision* from, cons
 }
 
 std::optional<Problem> skew_of_first_machine(const MachineSetSnapshot& s, const Facts& facts, const Revision& revision) {
+  // A member's kubelet talks to its own API server, which joins with the version of the members that are upgraded already.
+  const auto server = s.cluster.member_set == s.set->metadata.name ? newest_api_server(s) : s.cluster.version.view();
   for (const auto& slot : revision.template_.spec.packages) {
     const auto p = std::ranges::find(s.packages, slot.version_ref.name, [](const auto& one) { return one->metadata.name; });
     const auto ours = p != s.packages.end() && has_skew_policy(**p) ? cluster::minor_of((*p)->spec.version) : std::nullopt;
-    const auto why = ours ? skew_text(*ours, s.cluster.version) : std::string();
+    const auto why = ours ? skew_text(*ours, server) : std::string();
     if (why.empty()) continue;
     Preflight asked;
     read_skips(s, asked);

@@ -44,7 +44,7 @@ Preflight look(const Scene& scene) {
   return plan_preflight(s, &from, to);
 }
 const api::PreflightStatus& of(const Preflight& p, PreflightCheck check) {
-  REQUIRE(p.checks.size() == 5);
+  REQUIRE(p.checks.size() == 6);
   for (const auto& c : p.checks)
     if (c.check == check) return c;
   throw std::logic_error("no such check");
@@ -504,7 +504,7 @@ TEST_CASE("no machine is touched before the pre-flight is passed, and it heals b
   REQUIRE(p.status);
   CHECK(p.status->rollout->phase == RolloutPhase::paused);
   CHECK(p.status->rollout->step.empty());
-  CHECK(p.status->rollout->preflight.size() == 5);
+  CHECK(p.status->rollout->preflight.size() == 6);
   CHECK(condition(p, "Stalled")->status == api::ConditionStatus::true_);
   CHECK(condition(p, "Stalled")->reason == api::reason::preflight_failed);
   CHECK(has(condition(p, "Stalled")->message, "VersionSkew"));

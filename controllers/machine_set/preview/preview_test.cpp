@@ -539,7 +539,7 @@ TEST_CASE("the pre-flight is reported as the rollout would find it", "[preview][
   SECTION("all of it") {
     const auto result = preview(release(scene, kubelet("v2", "1.34.4", "https://mirror.test/new")));
     INFO(reconcile::encode(result));
-    REQUIRE(result.preflight.size() == 5);
+    REQUIRE(result.preflight.size() == 6);
     CHECK(check_of(result, Check::version_skew).result == PreviewVerdict::passed);
     CHECK(check_of(result, Check::cluster_healthy).result == PreviewVerdict::passed);
     CHECK(check_of(result, Check::budget_open).result == PreviewVerdict::passed);

@@ -69,6 +69,7 @@ void MemberTeam::release(int minor, std::string_view bad_slot) {
   }
   stage_.tell(version + " is released" + (bad_slot.empty() ? "" : ", whose " + std::string(bad_slot) + " can't be installed"));
   pushed_.push_back(version);
+  needs_new_version_ = !bad_slot.empty();
   push(version);
 }
 
@@ -121,11 +122,12 @@ void MemberTeam::act(const Step& step) {
                                                                                     : step.how < 7 ? "kubeadm"
                                                                                                    : "kubelet");
     case Move::revert:
-      if (pushed_.size() > 1) pushed_.pop_back();
+      if (pushed_.size() > 1) pushed_.pop_back(), needs_new_version_ = true;
       [[fallthrough]];
     case Move::apply_from_git: stage_.tell("Git has " + pushed_.back()); return push(pushed_.back());
     case Move::abort:
       stage_.tell("the members' rollout is aborted");
+      needs_new_version_ = true;
       site.patch(resource_of<api::MachineSet>, the_members,
                  annotation(api::annotation::reject, stage_.records.sets.find(the_members)->status.update_revision.str()));
       return;
@@ -198,9 +200,8 @@ void MemberTeam::mend() {
     site.patch(resource_of<api::Machine>, name, annotation(api::annotation::force_delete, "the server is gone"));
     site.remove(resource_of<api::Machine>, name);
   }
-  if (is_behind && stage_.now() > quiet_ + std::chrono::minutes(15)) release(newest_minor());
+  if (is_behind && needs_new_version_ && stage_.now() > quiet_ + std::chrono::minutes(15)) release(newest_minor());
   replace_deleted_members();
-  let_members_join_in_upgrade();
 }
 
 // When the quorum rule holds the deletion of all members, docs/runbook/QuorumAtRisk.md has two more added until they are gone.
@@ -212,17 +213,6 @@ void MemberTeam::replace_deleted_members() {
   if (std::exchange(members_, wanted) == wanted) return;
   stage_.tell("a person scales the members' set to " + std::to_string(wanted));
   apply_set(the_members);
-}
-
-// The same page: deleted members aren't upgraded any more, so those that replace them in the middle of an upgrade need a check skipped.
-void MemberTeam::let_members_join_in_upgrade() {
-  const auto* set = stage_.records.sets.find(the_members);
-  const auto* stalled = set != nullptr ? reconcile::find_condition(set->status.conditions, api::condition::stalled) : nullptr;
-  const bool is_refused = stalled != nullptr && stalled->reason == "VersionSkew";
-  const bool skips = members_ == 5 && (skips_skew_ || is_refused) && minor_in("kubeadm-" + pushed_.back()) == newest_minor();
-  if (std::exchange(skips_skew_, skips) == skips) return;
-  stage_.tell(skips ? "a person skips the check VersionSkew" : "a person lets the check VersionSkew run again");
-  stage_.site.patch(resource_of<api::MachineSet>, the_members, annotation(api::annotation::skip_preflight, skips ? "VersionSkew" : ""));
 }
 
 }  // namespace endstate::sim

@@ -25,13 +25,12 @@ class MemberTeam {
   void play_jobs();
   void mend();
   void replace_deleted_members();
-  void let_members_join_in_upgrade();
 
   Stage& stage_;
   std::vector<std::string> pushed_;  // versions, like 1.34.2
   int releases_ = 0, bucket_down_ = 0, members_ = 3;
-  bool skips_skew_ = false;
-  MonoTime quiet_{};  // when the last step has ended
+  bool needs_new_version_ = false;  // the last one is bad, or was aborted or reverted
+  MonoTime quiet_{};                // when the last step has ended
 };
 
 }  // namespace endstate::sim

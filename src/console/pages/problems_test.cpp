@@ -20,7 +20,7 @@ namespace {
 constexpr std::string_view planned_reasons[] = {"InMaintenance"};
 // These hold a Repair, whose machine's symptom is the problem.
 constexpr std::string_view reasons_beside_symptoms[] = {"ObserveOnly", "RemediationSkipped"};
-// Their places have another form. controllers/model/problems_test.cpp raises them.
+// Their places have another form. controllers/observe/loop/problems_test.cpp raises them.
 constexpr std::string_view reasons_raised_by_hand[] = {"BreakGlassRefused", "CertificateExpiring", "NotKubeadmNode"};
 
 std::string runbook_line(std::string_view page, std::string_view begin) {
@@ -57,7 +57,7 @@ std::vector<RaisedReason> places_of_reason(const std::string& reason, const std:
 
 // An event answers a request, the result of a step lets its Repair go on, and the others are in the message of a problem.
 bool is_told_otherwise(const std::string& where) {
-  static const std::regex only_event(R"(^an? (Warning )?event of)"),
+  static const std::regex only_event(R"(^an? (Warning )?event of|^the reason of a denied CertificateSigningRequest)"),
       detail(R"(message of \[PackageFailed\]|rejectedRevisions\[\]|`status.lastOperation.reason`|packages and the condition)");
   return std::regex_search(where, only_event) || std::regex_search(where, detail);
 }

@@ -1,3 +1,4 @@
+// Tests controllers/model/problems.hpp here, where objects can be decoded from text.
 #include "controllers/model/problems.hpp"
 
 #include <catch2/catch.hpp>
