@@ -16,6 +16,7 @@ void add_static_pod(Site& site, const std::string& component) {
   auto pod = json::parse(R"({"metadata":{"annotations":{"kubernetes.io/config.mirror":"1"},"labels":{"tier":"control-plane"}},
     "spec":{"containers":[{"name":"c","image":"image:3.6.4"}]},"status":{"podIP":"10.0.0.1","conditions":[{"type":"Ready","status":"True"}]}})");
   pod["metadata"]["name"] = pod["metadata"]["labels"]["component"] = component;
+  pod["spec"]["containers"][0]["command"] = {component};
   reconcile::Call call{
       .verb = reconcile::Verb::create, .resource = &resource_of<reconcile::Pod>, .name_space = "kube-system", .body = pod.dump()};
   site.business().request(call).value();
@@ -169,7 +170,8 @@ void MemberTeam::play_jobs() {
     auto& meta = job["metadata"];
     const std::string name = meta["name"];
     if (job["status"].contains("conditions")) continue;
-    const json end{{"type", bucket_down_ > 0 ? "Failed" : "Complete"},
+    const bool is_rehearsal = name.starts_with("rehearsal-");
+    const json end{{"type", bucket_down_ > 0 && !is_rehearsal ? "Failed" : "Complete"},
                    {"status", "True"},
                    {"lastTransitionTime", reconcile::format_rfc3339(site.world.wall())}};
     site.meta
@@ -180,7 +182,7 @@ void MemberTeam::play_jobs() {
                   .subresource = "status",
                   .body = json{{"status", {{"conditions", json::array({end})}}}}.dump()})
         .value();
-    if (bucket_down_ == 0 && meta["annotations"][std::string(backup::subject_note)] != api::state_subject &&
+    if (bucket_down_ == 0 && !is_rehearsal && meta["annotations"][std::string(backup::subject_note)] != api::state_subject &&
         name.find("drill") == std::string::npos)
       stage_.truth.backed_up = stage_.now() - (site.world.wall() - reconcile::parse_rfc3339(meta.value("creationTimestamp", "")).value());
   }

@@ -7,6 +7,7 @@
 #include "apis/v1alpha1/agent_lease.hpp"
 #include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/names.hpp"
+#include "apis/v1alpha1/reasons/hardware.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/transport/url.hpp"
 
@@ -185,7 +186,8 @@ v1alpha1::HostAssignmentStatus AgentModel::report(const Platform& host) const {
 }
 
 void AgentModel::update_report(const Platform& host, Now now) {
-  if (!report_dirty_) return;
+  const bool has_news = host.disk_has_failed.value_or(false) != (find_condition(conditions_, v1alpha1::reason::hardware_failed) != nullptr);
+  if (!report_dirty_ && !has_news) return;
   report_dirty_ = false;
   const auto& packages = host.packages;
   const auto* runtime = host.runtime_slot();
@@ -209,6 +211,10 @@ void AgentModel::update_report(const Platform& host, Now now) {
     if (const auto* etcd = packages.find("etcd"); etcd != nullptr && etcd->actual && packages.find(v1alpha1::kubeadm::package) != nullptr)
       put_condition(conditions_, v1alpha1::kubeadm::member_healthy, true, "Ready", "", now.wall);
   }
+  if (host.disk_has_failed == true)
+    reconcile::set_condition(conditions_, failed_disk_of(host), now.wall);
+  else
+    std::erase_if(conditions_, [](const Condition& c) { return c.type == v1alpha1::reason::hardware_failed; });
   report_ = fingerprint(reconcile::encode(report(host)));
 }
 

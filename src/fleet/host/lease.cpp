@@ -7,14 +7,17 @@
 
 namespace endstate::fleet {
 
+reconcile::Condition failed_disk_of(const Platform& host) {
+  return {.type = v1alpha1::reason::hardware_failed,
+          .status = reconcile::ConditionStatus::true_,
+          .reason = v1alpha1::reason::hardware_failed,
+          .message = "disk sda (serial number " + host.facts.serial_number + "-1) has I/O errors"};
+}
+
 std::string report_of(const Platform& host) {
   if (!host.disk_has_failed) return {};
   v1alpha1::HostReport report;
-  if (*host.disk_has_failed)
-    report.conditions.push_back({.type = v1alpha1::reason::hardware_failed,
-                                 .status = reconcile::ConditionStatus::true_,
-                                 .reason = v1alpha1::reason::hardware_failed,
-                                 .message = "disk sda (serial number " + host.facts.serial_number + "-1) has I/O errors"});
+  if (*host.disk_has_failed) report.conditions.push_back(failed_disk_of(host));
   return reconcile::encode(report);
 }
 

@@ -21,6 +21,7 @@ struct LeaseNames {
   std::string report{};             // a HostReport, or empty
 };
 
+reconcile::Condition failed_disk_of(const Platform& host);
 std::string report_of(const Platform& host);
 
 // Returns the call that renews the Lease, or creates it if it isn't known.
