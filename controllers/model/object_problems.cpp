@@ -20,6 +20,7 @@
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/problem_parts.hpp"
+#include "controllers/model/problems.hpp"
 
 namespace endstate {
 namespace {

@@ -2,7 +2,8 @@
 #pragma once
 #include <span>
 
-#include "controllers/model/problems.hpp"
+#include "controllers/model/problem.hpp"
+#include "controllers/model/records.hpp"
 
 namespace endstate {
 

@@ -8,6 +8,7 @@
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/model/problem_parts.hpp"
+#include "controllers/model/problems.hpp"
 
 namespace endstate {
 namespace {

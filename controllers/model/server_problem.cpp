@@ -15,6 +15,7 @@
 #include "controllers/common/operation_name.hpp"
 #include "controllers/model/members.hpp"
 #include "controllers/model/problem_parts.hpp"
+#include "controllers/model/problems.hpp"
 #include "controllers/model/verdict.hpp"
 
 namespace endstate {
@@ -98,9 +99,11 @@ class ServerProblem {
     const auto& [meaning, sign] = all.front();
     auto& p = found_.emplace_back(subject_.problem());
     p.layer = meaning.layer, p.title = meaning.title, p.reason = meaning.reason, p.since = sign->since;
+    const auto is_silence = [](const auto& one) { return one.first.reason == v1alpha1::reason::agent_silent; };
+    if (meaning.layer == Layer::power && std::ranges::any_of(all, is_silence)) p.reason = v1alpha1::reason::agent_silent;
     auto message = words_of(*sign);
-    constexpr std::size_t most_named = 3;
-    for (std::size_t i = 1; i < std::min(all.size(), most_named); ++i)
+    constexpr std::size_t most_symptoms = 3;
+    for (std::size_t i = 1; i < std::min(all.size(), most_symptoms); ++i)
       if (meaning.layer != Layer::power || all[i].first.layer == Layer::power) message += "; " + words_of(*all[i].second);
     p.message = message;
     if (!meaning.log.empty() && host_ != nullptr) p.next = subject_.command(std::format("logs {}", meaning.log));

@@ -25,7 +25,8 @@ measure() { # WORD HOSTS
   writes=$(renewals) cpu=$(used)
   sleep "$seconds"
   awk -v word="$1" -v hosts="$2" -v ms=$(($(used) - cpu)) -v writes=$(($(renewals) - writes)) -v s="$seconds" 'BEGIN {
-    printf "%d %s hosts: %.1f %% of a core; a host a minute: %.2f writes, %.2f ms\n", hosts, word, ms / s / 10, writes / hosts, ms / hosts }'
+    printf "%d %s hosts: %.1f %% of a core; a host a minute: %.2f writes, %.2f ms\n",
+      hosts, word, ms / s / 10, writes / hosts, ms / hosts }'
 }
 
 start "${FREE:-10000}"

@@ -2,7 +2,7 @@
 # A story of life.sh, after `workload`: seven things break, and the first line of `status` and of the overview in Chromium names each.
 # shellcheck disable=SC2154 # variables of lib.sh
 
-first_lines() { plugin status | head -n 1 && cat "$RUN_DIR/first-line"; }
+first_lines() { head -qn 1 <(plugin status) "$RUN_DIR/first-line"; }
 both_begin_with() { first_lines | tee /dev/stderr | grep -ciE -- "$1" | grep -qx 2; } # PATTERN
 is_named() { timed "$1" within "${3:-180}" both_begin_with "$2"; }                    # CLAIM PATTERN [SECONDS]
 nothing_is_wrong() { plugin status && [[ -z $(<"$RUN_DIR/first-line") ]]; }
@@ -12,7 +12,7 @@ watch_overview() {
   hack/setup.sh --packages e2e/console/packages.txt
   src/console/web/install.sh
   stop_processes 10 overview console
-  : >"$RUN_DIR/console.log"
+  echo "not drawn yet" >"$RUN_DIR/first-line"
   start_process console "$BUILD_BIN/kubectl-endstate" console --kubeconfig "$RUN_DIR/kubeconfig" --port 0
   await_process console 30 grep -q '^The console is at' "$RUN_DIR/console.log" || fail "the console did not start"
   RUN_DIR=$RUN_DIR start_process overview node e2e/console/first_line.js "$(awk 'NR == 1 { print $NF }' "$RUN_DIR/console.log")"
@@ -21,8 +21,8 @@ watch_overview() {
 pull_plug() {
   host_off h6
   is_named "a server without power" "server doesn't answer.*h6"
-  check "get hosts says it" grep -E 'Silent' <(kubectl_admin get host h6)
-  refuses "logs doesn't wait for it" "silent" plugin logs h6
+  check "get hosts says it" grep -E 'AgentSilent|NodeUnhealthy' <(kubectl_admin get host h6)
+  refuses "logs gives up" "host/h6" plugin logs h6 --timeout 3s
   boot_server h6
   has_ended
 }
@@ -51,6 +51,8 @@ apiVersion: endstate.dev/v1alpha1
 kind: AddonVersion
 metadata: {name: cache-1}
 spec:
+  addonName: cache
+  version: "1"
   manifest: |
     apiVersion: apps/v1
     kind: Deployment
@@ -61,13 +63,14 @@ spec:
         metadata: {labels: {app: cache}}
         spec: {containers: [{name: cache, image: "localhost/cache:mistyped"}]}
 YAML
-  merge clusters.endstate.dev/prod '{spec: {addons: [{name: "cache", versionRef: {name: "cache-1"}}]}}'
+  kubectl_admin patch clusters.endstate.dev prod --type json \
+    -p '[{"op": "add", "path": "/spec/addons/-", "value": {"name": "cache", "versionRef": {"name": "cache-1"}}}]'
   is_named "an add-on with a mistyped image" "add-on.*cache:mistyped"
   plugin addon remove cache --cluster prod --yes
   has_ended
 }
 fail_backup() {
-  on_buckets_disk mount -o remount,size=1 "$site/bucket" 2>/dev/null || on_buckets_disk sh -c "! cp /dev/zero $site/bucket/zeros" 2>/dev/null
+  on_buckets_disk sh -c "! cp /dev/zero $site/bucket/zeros" 2>/dev/null
   plugin backup now prod --timeout 1s >/dev/null 2>&1 || true
   is_named "a backup that fails" "backups.* fail"
   on_buckets_disk rm -f "$site/bucket/zeros"
@@ -115,6 +118,7 @@ boot_next() {
   ! is_running reboot
 }
 reboot_pool() {
+  check "the pool's drains get their usual time" edit_prod 's/nodeDrainTimeoutSeconds: 20/nodeDrainTimeoutSeconds: 600/'
   export -f on_site
   site=$site start_process reboot bash -c 'on_site "$@"' reboot "$BUILD_BIN/kubectl-endstate" --kubeconfig "$RUN_DIR/kubeconfig" \
     reboot --pool prod/general

@@ -43,7 +43,7 @@ TEST_CASE("a dead rack is one problem, and a dead server elsewhere another", "[p
   TroubledFleet f;
   for (int i = 0; i < 8; ++i) f.add_server(std::format("a{}", i), "r1", sign_of_silence);
   for (int i = 0; i < 8; ++i) f.add_server(std::format("b{}", i), "r2", i == 3 ? sign_of_silence : "");
-  CHECK(f.shown() == "Rack fra/r1 KubeletSilent, Host b3 KubeletSilent");
+  CHECK(f.shown() == "Rack fra/r1 AgentSilent, Host b3 AgentSilent");
 }
 
 TEST_CASE("a server's cause hides its effects, and no leader comes before all", "[problems]") {

@@ -70,7 +70,11 @@ void MemberTeam::release(int minor, std::string_view bad_slot) {
   }
   stage_.tell(version + " is released" + (bad_slot.empty() ? "" : ", whose " + std::string(bad_slot) + " can't be installed"));
   pushed_.push_back(version);
-  needs_new_version_ = !bad_slot.empty();
+  const auto is_two_behind = [&](const HostTruth& host) {
+    const auto has = installed_on(stage_, host.name, "kubeadm");
+    return !has.empty() && !installed_on(stage_, host.name, "etcd").empty() && minor_in(has) + 1 < minor;
+  };
+  needs_new_version_ = !bad_slot.empty() || std::ranges::any_of(stage_.truth.hosts, is_two_behind);
   push(version);
 }
 

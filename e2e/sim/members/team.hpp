@@ -29,7 +29,7 @@ class MemberTeam {
   Stage& stage_;
   std::vector<std::string> pushed_;  // versions, like 1.34.2
   int releases_ = 0, bucket_down_ = 0, members_ = 3;
-  bool needs_new_version_ = false;  // the last one is bad, or was aborted or reverted
+  bool needs_new_version_ = false;  // the last one is bad, skips a minor version, or was aborted or reverted
   MonoTime quiet_{};                // when the last step has ended
 };
 

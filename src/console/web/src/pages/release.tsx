@@ -32,7 +32,7 @@ function contentOf({
   );
 }
 const wantedBy = (release: Page['channel']['spec']['release']): string[] =>
-  contentOf({...release, class: release.classRef?.name ?? '', controlPlane: release.controlPlane?.packageVersion.name ?? ''});
+  contentOf({...release, class: release.class?.name ?? '', controlPlane: release.controlPlane?.packageVersion.name ?? ''});
 
 function offersFor(page: Page): (Offer | false | undefined)[] {
   const {spec, status} = page.channel;
