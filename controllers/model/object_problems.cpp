@@ -19,6 +19,7 @@
 #include "apis/v1alpha1/reasons/release.hpp"
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
+#include "controllers/model/consent.hpp"
 #include "controllers/model/problem_parts.hpp"
 #include "controllers/model/problems.hpp"
 

@@ -66,7 +66,7 @@ class ServerProblems {
   static void tell_of(const v1alpha1::Repair& repair, FleetProblem& p) {
     const auto& by = repair.status.blocked_by;
     const bool needs_person = repair.status.phase == v1alpha1::RepairPhase::needs_human;
-    p.message = std::format("{}. Its repair {}{}", p.message.view(),
+    p.message = std::format("{}; its repair {}{}", p.message.view(),
                             needs_person ? "needs a person"
                             : by         ? "waits"
                                          : "is under way",
@@ -95,7 +95,9 @@ class ServerProblems {
     return p;
   }
 
-  static bool is_dead(const FleetProblem& p) { return p.layer == ProblemLayer::power || p.reason == v1alpha1::reason::agent_silent; }
+  static bool is_dead(const FleetProblem& p) {
+    return p.layer == ProblemLayer::power || p.layer == ProblemLayer::node || p.reason == v1alpha1::reason::agent_silent;
+  }
 
   std::map<std::pair<reconcile::Text, std::string>, std::size_t> sizes_of_racks() const {
     std::map<std::pair<reconcile::Text, std::string>, std::size_t> out;
@@ -115,9 +117,8 @@ class ServerProblems {
     std::erase_if(dead, [&](const auto& rack) { return sizes[rack.first] == 0 || 3 * rack.second.size() < sizes[rack.first]; });
     for (const auto& [rack, group] : dead) {
       auto& p = add_group(group);
-      p.kind = "Rack", p.name = rack.second,
-      p.title = std::format("A rack is down: {} of {} servers don't answer", group.size(), sizes[rack]);
-      if (p.urgency == Urgency::warning && p.layer == ProblemLayer::power) p.urgency = Urgency::critical;
+      p.kind = "Rack", p.name = rack.second, p.title = std::format("A rack is down: {} of its {} servers", group.size(), sizes[rack]);
+      if (p.urgency == Urgency::warning && p.layer != ProblemLayer::foresight) p.urgency = Urgency::critical;
     }
     std::erase_if(ill_, [&](const Ill& one) { return is_dead(one.problem) && dead.contains({one.problem.name_space, one.rack}); });
   }

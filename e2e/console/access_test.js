@@ -89,7 +89,7 @@ export default {
     assert.deepEqual(writesOf(reader.name), []);
     const page = await newPage(reader);
     await show(page, `${server.origin}/machinesets/default/workers`);
-    await sees(page, 'You lack the right to patch machinesets in default.');
+    await sees(page, 'You lack the right to patch machinesets and to patch machinesets/scale in default.');
     assert.equal(await page.locator('.offers button:enabled').count(), 0);
   },
 

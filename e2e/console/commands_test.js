@@ -35,7 +35,10 @@ async function withWrites(who, server, act) {
   const marks = () => auditOf(who.name).slice(before);
   await call(server, who, 'actions/preview', {action: 'pause', kind: 'MachineSet', namespace: 'shop', name: 'tills'});
   await until('the audit log has the mark', () => marks().at(-1)?.objectRef.name === 'tills');
-  const writes = marks().map((e) => `${e.verb} ${e.requestURI} ${e.responseStatus.code}`);
+  const isOfDiff = (e) => e.requestURI.includes('fieldValidation=Strict'); // a preview also shows what `diff` prints
+  const writes = marks()
+    .filter((e) => !isOfDiff(e))
+    .map((e) => `${e.verb} ${e.requestURI} ${e.responseStatus.code}`);
   return {...result, writes};
 }
 

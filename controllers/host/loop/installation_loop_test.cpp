@@ -3,6 +3,7 @@
 #include "apis/v1alpha1/machine.hpp"
 #include "controllers/guard/loop/disruptive.hpp"
 #include "controllers/testing/loop_world.hpp"
+#include "reconcile/kube/workloads.hpp"
 
 using namespace endstate::testing;
 using namespace std::chrono_literals;

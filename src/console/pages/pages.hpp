@@ -14,7 +14,7 @@ json calendar_page(const FleetPicture& picture);  // calendar.cpp
 // problems.cpp
 json attention_in(const FleetPicture& picture);  // what needs a person, the worst first
 json attention_in(const FleetPicture& picture, const api::Cluster& cluster);
-bool is_troubled(const FleetPicture& picture, const api::Cluster& cluster);  // by more than a risk, or a wait for a person
+bool is_troubled(const FleetPicture& picture, const api::Cluster& cluster);  // by more than a risk, or a change that is held
 json server_problem_json(const FleetPicture& picture, const Ref<api::Host>& host, const Ref<api::Machine>& machine);
 
 // hosts.cpp

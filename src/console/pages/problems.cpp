@@ -43,7 +43,7 @@ json attention_in(const FleetPicture& p, const api::Cluster& cluster) {
 
 bool is_troubled(const FleetPicture& p, const api::Cluster& cluster) {
   return std::ranges::any_of(*problems_in(p), [is_its = concerning(cluster)](const FleetProblem& one) {
-    return one.urgency != Urgency::waiting && one.layer != ProblemLayer::foresight && is_its(one);
+    return one.urgency != Urgency::waiting && one.layer < ProblemLayer::changes && is_its(one);
   });
 }
 

@@ -1,3 +1,5 @@
+#include <format>
+
 #include "apis/v1alpha1/reasons/installation.hpp"
 #include "controllers/host/installation.hpp"
 #include "src/kubectl/client/confirm.hpp"
@@ -12,7 +14,7 @@ int run_install_hosts(const Session& s, const InstallHostsArgs& args, std::istre
     auto found = s.client.get<v1alpha1::Host>(s.name_space, name);
     if (!found) return s.fail(found.error());
     if (const auto why = host::why_not_installable(**found, {}); !why.empty())
-      return s.fail("nothing was changed, because host/" + name + " can't be installed: " + why, exit_code::no);
+      return s.fail(std::format("nothing was changed, because host/{} can't be installed: {}", name, why), exit_code::no);
     hosts.push_back(std::move(*found));
   }
   s.out << "All data on " << (hosts.size() == 1 ? "this server" : "these " + std::to_string(hosts.size()) + " servers") << " is lost.\n"

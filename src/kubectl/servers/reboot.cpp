@@ -37,7 +37,7 @@ Result<RebootedMachines> machines_to_reboot(const Session& s, const RebootArgs& 
       out.push_back(server->machine);
   }
   if (!args.servers.empty()) return out;
-  const auto all = s.client.list<v1alpha1::Machine>(s.name_space);
+  auto all = s.client.list<v1alpha1::Machine>(s.name_space);
   if (!all) return all;
   std::set<std::string> racks;
   for (const auto& m : *all) {
