@@ -476,7 +476,7 @@ TEST_CASE("checks are skipped by name, and an unknown name skips nothing", "[pre
   CHECK(of(p, skew).result == PreflightResult::skipped);
   CHECK(of(p, healthy).result == PreflightResult::failed);
   p = say("all");
-  CHECK(p.skipped.size() == 5);
+  CHECK(p.skipped.size() == 6);
   CHECK_FALSE(p.problem);
   p = say("versionskew,,Everything");
   CHECK(p.skipped.empty());
