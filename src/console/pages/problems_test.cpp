@@ -18,8 +18,8 @@ namespace {
 
 // What a person has asked for, and endstate does.
 constexpr std::string_view planned_reasons[] = {"InMaintenance"};
-// These hold a Repair, whose machine's symptom is the problem.
-constexpr std::string_view reasons_beside_symptoms[] = {"ObserveOnly", "RemediationSkipped"};
+// These come with another problem: the symptom of a Repair's machine, or RevisionRejected.
+constexpr std::string_view reasons_beside_others[] = {"ObserveOnly", "RemediationSkipped", "RolledBack"};
 // Their places have another form. controllers/observe/loop/problems_test.cpp raises them.
 constexpr std::string_view reasons_raised_by_hand[] = {"BreakGlassRefused", "CertificateExpiring", "NotKubeadmNode"};
 
@@ -36,7 +36,7 @@ struct RaisedReason {
 std::vector<RaisedReason> places_of_reason(const std::string& reason, const std::string& where) {
   static const std::regex condition(R"(`(\w+)=(True|False|Unknown)`|onditions? (?:Ready and )?(Stalled))"),
       kind(
-          R"(\bof (?:an?|its|the) (?:\w+ )?(Cluster|MachineSet|Machine|Host|Repair|ReleaseChannel|BackupTarget|ClusterRestore|ChangeBudget|object)\b)");
+          R"(\bof (?:an?|its|the) (?:\w+ ){0,2}?(Cluster|MachineSet|Machine|Host|Repair|ReleaseChannel|BackupTarget|ClusterRestore|ChangeBudget|object)\b)");
   const json cause{{"reason", reason}, {"message", "the cause of " + reason}};
   const auto with = [&](json more) { return more.update(cause), more; };
   std::vector<RaisedReason> out;
@@ -45,12 +45,11 @@ std::vector<RaisedReason> places_of_reason(const std::string& reason, const std:
   if (where.contains("`status.bmc.check.reason`")) out.push_back({"Host", {{"bmc", {{"check", cause}}}}});
   for (const auto part : std::views::split(where, ';')) {
     const std::string clause(std::from_range, part);
-    std::smatch of;
-    if (!std::regex_search(clause, of, kind)) continue;
     auto conditions = json::array();
     for (auto c = std::sregex_iterator(clause.begin(), clause.end(), condition); c != std::sregex_iterator(); ++c)
       conditions.push_back(with({{"type", (*c)[(*c)[3].matched ? 3 : 1].str()}, {"status", (*c)[3].matched ? "True" : (*c)[2].str()}}));
-    if (!conditions.empty()) out.push_back({of[1] == "object" ? "Cluster" : of[1].str(), {{"conditions", conditions}}});
+    for (auto of = std::sregex_iterator(clause.begin(), clause.end(), kind); !conditions.empty() && of != std::sregex_iterator(); ++of)
+      out.push_back({(*of)[1] == "object" ? "Cluster" : (*of)[1].str(), {{"conditions", conditions}}});
   }
   return out;
 }
@@ -89,7 +88,7 @@ TEST_CASE("a reason that needs a person is a problem, with the same cause in the
     const std::string reason(path.substr(0, path.find('.')));
     const auto heals = runbook_line(page, "**Does it heal by itself?** "), where = runbook_line(page, "*Where:* ");
     if (path.contains('/') || !std::regex_search(heals, std::regex(R"(^(No|Only)\b)"))) continue;
-    if (std::ranges::contains(planned_reasons, reason) || std::ranges::contains(reasons_beside_symptoms, reason) ||
+    if (std::ranges::contains(planned_reasons, reason) || std::ranges::contains(reasons_beside_others, reason) ||
         std::ranges::contains(reasons_raised_by_hand, reason))
       continue;
     INFO(reason << ": " << where);
