@@ -3,6 +3,7 @@
 #include "apis/v1alpha1/machine.hpp"
 #include "controllers/guard/loop/disruptive.hpp"
 #include "controllers/testing/loop_world.hpp"
+#include "reconcile/kube/core.hpp"
 #include "reconcile/kube/workloads.hpp"
 
 using namespace endstate::testing;
@@ -32,7 +33,7 @@ struct NewRack : LoopWorld {
                            .name_space = name_space,
                            .body = R"({"metadata": {"name": "maas", "annotations": {"endstate.dev/max-installing": "2"}}, "spec": {
                              "suspend": true, "jobTemplate": {"spec": {"template": {"spec": {"containers": [{"name": "c"}]}}}}}})"});
-    for (const std::string n : {"1", "2", "3"}) add("h" + n, "10.0.0." + n);
+    for (const char* n : {"1", "2", "3"}) add(std::string("h") + n, std::string("10.0.0.") + n);
     each_second = [this] { give_tokens(); };
     start();
   }
