@@ -102,8 +102,8 @@ if [[ -z $some ]] && (($# == 0)); then
   mv "$build/tidy/commands.json" "$build/tidy/compile_commands.json"
 fi
 
-# Tests are left to tidy_tests.sh.
-(($# > 0)) || mapfile -t all < <(jq -r '.[].file' "$build/tidy/compile_commands.json" | grep -v '_test\.cpp$' | sort -u)
+# Tests are left to tidy_tests.sh. Generated sources hold data, and those of tests don't exist before these are built.
+(($# > 0)) || mapfile -t all < <(jq -r '.[].file' "$build/tidy/compile_commands.json" | grep -vE '_test\.cpp$|/generated/' | sort -u)
 (($# == 0)) || all=("$@")
 
 todo=() gone=0

@@ -17,6 +17,7 @@ target_link_libraries(endstate_console PUBLIC endstate_kubectl_ground nlohmann_j
 
 embed_folder(runbook.cpp src/console/pages/testing.hpp endstate::console::runbook_files ${CMAKE_SOURCE_DIR}/docs/runbook)
 add_library(endstate_console_runbook STATIC EXCLUDE_FROM_ALL ${runbook.cpp})
+set_target_properties(endstate_console_runbook PROPERTIES UNITY_BUILD OFF)
 unit_test(console_tests FOLDERS ${folders} LINK endstate_console endstate_console_runbook)
 
 optimize(-Og endstate_console)
