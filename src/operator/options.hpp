@@ -5,6 +5,8 @@
 #include <variant>
 #include <vector>
 
+#include "apis/v1alpha1/names.hpp"
+#include "apis/v1alpha1/reasons/problems.hpp"
 #include "controllers/backup/options.hpp"
 #include "controllers/cluster/hosted/children/hosted_network.hpp"
 #include "reconcile/base/log.hpp"
@@ -14,10 +16,10 @@
 namespace endstate {
 
 struct OperatorOptions {
-  std::string kubeconfig{};                    // "": the pod's ServiceAccount
-  std::string context{};                       // context of the kubeconfig; "": its current-context
-  std::string name_space = "endstate-system";  // of the Lease
-  std::string lease_name = "endstate-operator";
+  std::string kubeconfig{};                            // "": the pod's ServiceAccount
+  std::string context{};                               // context of the kubeconfig; "": its current-context
+  std::string name_space{v1alpha1::system_namespace};  // of the Lease
+  std::string lease_name{v1alpha1::operator_lease};
   std::string identity{};  // --identity, else $POD_NAME, else the host's name
   std::string http_address = "127.0.0.1:8080";
   std::string address{};  // http_address as others can reach it: with the pod's address ($POD_IP) if it means all addresses
