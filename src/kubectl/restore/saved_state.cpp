@@ -4,6 +4,7 @@
 #include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/reasons/backup.hpp"
+#include "apis/v1alpha1/reasons/installation.hpp"
 #include "apis/v1alpha1/repair.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/parse/decode.hpp"
@@ -66,9 +67,17 @@ void unenrol_free_host(Json& host) {
                 {"message", "it enrolled in the meta cluster before this one: kubectl endstate enrol --all --ssh"}});
 }
 
+// The server may have been installed since, and may serve: it must not be wiped again.
+void cancel_installation(Json& host) {
+  if (dig_condition(host, v1alpha1::condition::installing).is_null()) return;
+  std::erase_if(host["status"]["conditions"].get_ref<Json::array_t&>(),
+                [](const Json& c) { return dig_text(c, "type") == v1alpha1::condition::installing; });
+}
+
 void adapt_to_new_meta(Json& object, const std::string& old_meta) {
   const auto kind = dig_text(object, "kind");
   if (kind == "Host") unenrol_free_host(object);
+  if (kind == "Host") cancel_installation(object);
   if (kind == "Machine" && !dig(object, "status.operation").is_null()) hold(object, paused_for_person);
   if (kind == "MachineSet" || (kind == "Machine" && dig_items(object, "metadata.ownerReferences").empty())) hold(object, paused_for_hosts);
   if (kind == "ReleaseChannel" && dig_text(dig_condition(object, v1alpha1::condition::reconciling), "status") == "True")

@@ -129,6 +129,12 @@ TEST_CASE("what could undo newer work is restored paused, and free hosts can't b
   CHECK(dig_text(dig_condition(state.restored(host, {}), "Enrolled"), "status") == "True");
 }
 
+TEST_CASE("a restore installs no server again", "[kubectl][backup]") {
+  auto host = saved("Host", "h");
+  host["status"]["conditions"] = {{{"type", "Installing"}, {"status", GENERATE("True", "Unknown")}}, {{"type", "Other"}}};
+  CHECK(dig(SavedState(archive_of({})).restored(host, {}), "status.conditions") == Json::parse(R"([{"type":"Other"}])"));
+}
+
 TEST_CASE("the old meta cluster's own Cluster is left out, with all that is its", "[kubectl][backup]") {
   const SavedState state(archive_of({saved("Cluster", "meta", R"({"spec":{"controlPlane":{"type":"External"}}})"),
                                      saved("Cluster", "c", hosted), saved("MachineSet", "s", R"({"spec":{"clusterName":"meta"}})"),
