@@ -51,6 +51,8 @@ reconcile::Result<std::string> job_from_template(std::string_view job_template, 
   unless_set(*spec, "backoffLimit", 0);
   unless_set(*spec, "activeDeadlineSeconds", wanted.timeout.count());
   unless_set(*spec, "ttlSecondsAfterFinished", wanted.kept.count());
+  constexpr int least_kept = 60;  // or its end might never be seen
+  if (auto& kept = (*spec)["ttlSecondsAfterFinished"]; kept.is_number() && kept < least_kept) kept = least_kept;
   if (auto* pod = part_of_job(part_of_job(spec, "template"), "spec")) {
     unless_set(*pod, "restartPolicy", "Never");
     if (!wanted.node.empty()) bind_to_node(*pod, wanted.node);

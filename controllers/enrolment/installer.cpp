@@ -49,7 +49,8 @@ reconcile::Result<std::string> installer_job(std::string_view cron_job, const v1
   meta = {{"name", name}, {"namespace", host.metadata.name_space.view()}, {"labels", meta["labels"]}, {"annotations", meta["annotations"]}};
   meta["annotations"][std::string(v1alpha1::enrolment::host)] = host.metadata.key().str();
   spec.emplace("backoffLimit", 0);
-  spec.emplace("ttlSecondsAfterFinished", installer_logs_kept.count());
+  // A Job that is gone before its host has enrolled counts as cancelled.
+  spec["ttlSecondsAfterFinished"] = std::max(spec.value("ttlSecondsAfterFinished", installer_logs_kept.count()), limit.count());
   spec["activeDeadlineSeconds"] = std::min(spec.value("activeDeadlineSeconds", limit.count()), limit.count());
   auto& pod = spec["template"]["spec"];
   pod["volumes"].push_back(

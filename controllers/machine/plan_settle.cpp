@@ -27,13 +27,14 @@ api::Operation creation(const Pass& p) {
   WallTime start = a.metadata.creation_timestamp.value_or(p.now);
   if (last && !ended) start = std::max(start, last->end_time);
   if (const auto* op = p.operation(api::OperationType::create); op && op->id == a.spec.grant_id) start = op->start_time;
+  const auto of_job = p.in.set && p.in.set->spec.validation ? api::timeout(*p.in.set->spec.validation) : std::chrono::seconds(0);
   return {.id = a.spec.grant_id,
           .type = api::OperationType::create,
           .owner = "machine",
           .revision = a.spec.revision,
           .attempt = ended ? last->attempt : creation_attempt(p),
           .start_time = start,
-          .deadline = start + p.timeout() * (includes_reboot(p) ? 2 : 1)};
+          .deadline = start + p.timeout() * (includes_reboot(p) ? 2 : 1) + of_job};
 }
 
 void create(Pass& p) {

@@ -51,9 +51,9 @@ class ValidationJobPass {
   Gate waits(std::string_view text) const {
     return shown_ && shown_->status == ConditionStatus::false_ ? *shown_ : gate(ConditionStatus::unknown, reason::validating, text);
   }
+  // That says nothing about the host.
   Gate refused(std::string_view what, const reconcile::Error& error) const {
-    if (!enrolment::is_lasting(error)) return waits("hasn't succeeded yet");
-    return gate(ConditionStatus::false_, reason::validation_failed, std::format("{}: {}", what, error.message));
+    return waits(enrolment::is_lasting(error) ? std::format("{}: {}", what, error.message) : "hasn't succeeded yet");
   }
 
   Gate judge(const reconcile::Job& job) const {

@@ -134,7 +134,8 @@ TEST_CASE_METHOD(Rack, "a set's Job must succeed on a new Node, and is repeated 
   must({.verb = reconcile::Verb::create,
         .resource = &resource_of<api::MachineSet>,
         .name_space = "default",
-        .body = R"({"metadata":{"name":"s"},"spec":{"clusterName":"c","validation":{"jobTemplate":{"spec":{"template":{"spec":{
+        .body = R"({"metadata":{"name":"s"},"spec":{"clusterName":"c","validation":{"timeoutSeconds":7200,
+          "jobTemplate":{"spec":{"ttlSecondsAfterFinished":0,"template":{"spec":{
           "nodeName":"elsewhere"}}}}}}})"});
   host("h1");
   machine("m1", "k-1", "rev1");
@@ -154,6 +155,9 @@ TEST_CASE_METHOD(Rack, "a set's Job must succeed on a new Node, and is repeated 
   steps(60);
   CHECK(condition("m1", "ValidationOK") == "Unknown/Validating");
   CHECK_THAT(api_server.list(jobs).at(0), Catch::Contains(R"("values":["h1"])") && !Catch::Contains("elsewhere"));
+  CHECK_THAT(api_server.list(jobs).at(0), Catch::Contains(R"("ttlSecondsAfterFinished":60)"));
+  const auto creation = get<api::Machine>("m1")->status.operation;
+  CHECK(creation->deadline - creation->start_time > std::chrono::hours(2));
   ends("Failed");
   CHECK(condition("m1", "Stalled") == "True/ValidationFailed");
   CHECK_FALSE(node_of("m1")->spec.taints.empty());
