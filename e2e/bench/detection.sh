@@ -14,9 +14,10 @@ trap 'stop_processes 5 npd' EXIT
 looks=100 seconds=300 TIMEFORMAT='%U %S'
 
 module=$("$(e2e/kubernetes/go.sh)" env GOMODCACHE)/k8s.io/node-problem-detector
-start_process npd unshare --net .cache/hosts/node-problem-detector --enable-k8s-exporter=false --port=0 --prometheus-port=0 \
-  --config.system-log-monitor="$(find "$module"@* -name kernel-monitor.json -print -quit)"
+start_process npd unshare --net .cache/hosts/node-problem-detector --enable-k8s-exporter=false --port=0 \
+  --prometheus-address=0.0.0.0 --config.system-log-monitor="$(find "$module"@* -name kernel-monitor.json -print -quit)"
 sleep 5
+is_running npd || fail "node-problem-detector has ended: $(tail -n 3 "$RUN_DIR/npd.log")"
 before=$(cpu_ms "$(process_pid npd)")
 sleep "$seconds"
 awk -v ms=$(($(cpu_ms "$(process_pid npd)") - before)) -v s="$seconds" '$1 == "VmRSS:" {

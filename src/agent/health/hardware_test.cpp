@@ -90,6 +90,17 @@ TEST_CASE_METHOD(Server, "smartctl's verdict counts, and an answer that is missi
   }
 }
 
+TEST_CASE_METHOD(Server, "a new verdict of smartctl doesn't wait for the next look", "[agent][health]") {
+  add_disk("sda", "ata1/host0");
+  HealthMonitor monitor(*fault, [] { return std::nullopt; });
+  const auto is_degraded = [&] {
+    return std::ranges::any_of(monitor.look({}, {}), [](const auto& c) { return c.message.view().contains("SMART check"); });
+  };
+  CHECK_FALSE(is_degraded());
+  put(at("/run/endstate/smart-sda.json"), R"({"json_format_version": [1, 0], "smart_status": {"passed": false}})");
+  CHECK(is_degraded());
+}
+
 TEST_CASE_METHOD(Server, "the parts of a host are its own, whatever pods and the kernel have taken", "[agent][health]") {
   for (const auto* name : {"cpu/cpu0", "cpu/cpu11", "cpu/cpufreq", "memory/memory0", "memory/memory32", "memory/memory33"})
     put(at("/sys/devices/system/" + std::string(name) + "/online"), "0\n");

@@ -56,7 +56,7 @@ bool is_almost_full(const DiskSpace& disk, bool was) { return disk.free < disk.s
 }  // namespace
 
 const std::vector<v1alpha1::Condition>& HealthMonitor::look(const std::vector<std::string>& own_units, reconcile::Now now) {
-  if (looked_ && now.mono - *looked_ < health_period) return conditions_;
+  if (const bool is_news = has_new_smart_verdict(); looked_ && !is_news && now.mono - *looked_ < health_period) return conditions_;
   if (!looked_) memory_ = stored_ = read_health_memory(host_);
   looked_ = now.mono;
   conditions_.clear();
@@ -136,6 +136,15 @@ void HealthMonitor::look_at_memory(reconcile::MonoTime now) {
   m.limits = limits;
   if (m.killed && time - *m.killed >= remembers_kill) m.killed.reset();
   if (m.killed) add(reason::out_of_memory, "the host ran out of memory within the last 10 minutes, and the kernel killed a process");
+}
+
+// smartctl answers a moment after the look that has started it.
+bool HealthMonitor::has_new_smart_verdict() {
+  HardwareFaults faults;
+  read_smart(host_, faults);
+  if (!faults.unknown.empty()) return false;
+  faults.failed.merge(faults.degraded);
+  return std::exchange(smart_faults_, faults.failed) != faults.failed;
 }
 
 void HealthMonitor::look_at_hardware() {

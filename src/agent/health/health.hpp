@@ -17,6 +17,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -37,8 +38,9 @@ class HealthMonitor {
   HealthMonitor(HostSystem& host, std::function<std::optional<std::chrono::milliseconds>()> clock_offset)
       : host_(host), clock_offset_(std::move(clock_offset)) {}
 
-  // Returns the conditions of the moment, sorted by type. Within health_period it returns the last ones again. `own_units` are the units of
-  // the installed packages, which are reported there. Something that can't be read is left out, and not reported as a problem.
+  // Returns the conditions of the moment, sorted by type. Within health_period it returns the last ones again, unless smartctl has a new
+  // verdict. `own_units` are the units of the installed packages, which are reported there. Something that can't be read is left out, and
+  // not reported as a problem.
   const std::vector<v1alpha1::Condition>& look(const std::vector<std::string>& own_units, reconcile::Now now);
   v1alpha1::HostReport report() const;  // of the last look, without crashes
 
@@ -48,6 +50,7 @@ class HealthMonitor {
   void look_at_memory(reconcile::MonoTime now);
   void look_at_clock();
   void look_at_hardware();
+  bool has_new_smart_verdict();
   std::optional<std::int64_t> limits_reached();
   void add(std::string_view type, const std::string& message);  // the reason is the same word
 
@@ -56,6 +59,7 @@ class HealthMonitor {
   std::optional<reconcile::MonoTime> looked_;
   std::vector<v1alpha1::Condition> conditions_;
   v1alpha1::Parts parts_;
+  std::set<std::string> smart_faults_;
   std::string quoted_unit_, quoted_;  // the first failed unit, and its last lines when it was found
   HealthMemory memory_, stored_;      // stored_: as it is in the file
 };
