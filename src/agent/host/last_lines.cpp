@@ -26,7 +26,7 @@ constexpr RedactionRule rules[] = {
     {"(--[\\w-]*" SECRET "\\s+)[^\\s-]\\S*"},        // --token ...
     {"(\\b[A-Z][A-Z0-9_]{2,}=)[^\\s]+", false},      // A_VARIABLE=...
     {"()\\b[a-z0-9]{6}\\.[a-z0-9]{16}\\b", false},   // a bootstrap token of Kubernetes
-    {"^()[A-Za-z0-9+/]{60,}={0,2}\\s*$", false},     // a line of a PEM block
+    {"(^|: )[A-Za-z0-9+/]{60,}={0,2}\\s*$", false},  // a line of a PEM block, also after the journal's prefix
 };
 #undef SECRET
 
@@ -95,7 +95,7 @@ std::string last_lines(std::string_view output, std::size_t lines, std::size_t b
   while (!output.empty() && kept.size() < lines && size < bytes) {
     while (output.ends_with('\n')) output.remove_suffix(1);
     const auto from = output.rfind('\n') + 1;  // npos + 1: the beginning
-    const bool ends_pem = !kept.empty() && kept.back().starts_with("-----END");
+    const bool ends_pem = !kept.empty() && kept.back().contains("-----END");
     auto line = ends_pem ? std::string("***") : without_secrets(printable(output.substr(from, longest_line)));
     output = output.substr(0, from);
     if (line.find_first_not_of(' ') == std::string::npos) continue;

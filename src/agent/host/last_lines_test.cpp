@@ -40,6 +40,14 @@ TEST_CASE("the last lines are kept, up to a limit", "[agent][output]") {
   CHECK(last_lines(long_lines).size() < 520);
 }
 
+TEST_CASE("no piece of a key is left in the journal's lines", "[agent][output]") {
+  const std::string prefix = "2026-01-01T00:00:00+0000 app[7]: ";
+  std::string line;
+  for (int i = 0; i < 8; ++i) line += "piece12/";
+  const auto said = last_lines(prefix + line + "\n" + prefix + "piece==\n" + prefix + "-----END PRIVATE KEY-----\n", 9, 999, "\n");
+  CHECK((said.contains("-----END") && !said.contains("piece")));
+}
+
 TEST_CASE("the last words of a command are one line without control characters", "[agent][output]") {
   CHECK(last_words("50 %\r100 %\nno \x1b[1mspace\x7f left in caf\xc3\xa9\n\n") == "50 % 100 % no  [1mspace  left in caf\xc3\xa9");
   CHECK(last_words(std::string(400, '.')).size() == 300);
