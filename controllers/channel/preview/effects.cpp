@@ -98,6 +98,7 @@ void reach_turn(const reconcile::Key& key, ChannelSnapshot& s) {
     has.current_packages = has.packages;
     auto& status = own_copy(set).status;
     status.channel = std::move(has);
+    if (status.replicas == 0) status.replicas = status.ready_replicas = set->spec.replicas.value_or(0);  // it has waited for its versions
     status.rollout = api::RolloutStatus{.phase = api::RolloutPhase::complete};
   }
 }

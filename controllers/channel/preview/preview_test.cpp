@@ -32,3 +32,16 @@ TEST_CASE("the preview says when each cluster changes at the earliest, and what 
     CHECK(play().duration == 90min);
   }
 }
+
+TEST_CASE("the preview of a first release counts the machines that empty sets will get", "[channel][preview]") {
+  FleetScene f;
+  const std::int64_t wanted = GENERATE(0, 3);
+  for (const char* name : {"test-a", "prod-a", "prod-b"}) {
+    auto& set = f.set(name);
+    set.spec.replicas = wanted;
+    set.status.replicas = set.status.ready_replicas = 0;
+    set.status.channel = api::ChannelPackages{};
+  }
+  const auto preview = preview_channel(f.s, [](const auto&, const auto&, WallTime) { return ClusterWork{10min, 3}; });
+  CHECK(preview.completes == (wanted > 0));
+}

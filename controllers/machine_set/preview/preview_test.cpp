@@ -708,3 +708,14 @@ TEST_CASE("the preview knows that another minor version drains", "[preview]") {
     CHECK(preview(release(scene, v2)).drains == drains);
   }
 }
+
+TEST_CASE("a drain that is held refuses no edit", "[preview]") {
+  auto in = input(settled(3, "v1"));
+  auto held = std::make_shared<api::Machine>(*in.machines[0]);
+  held->status.conditions.push_back(
+      {.type = api::condition::drained, .status = api::ConditionStatus::false_, .reason = api::reason::drain_held});
+  in.machines[0] = held;
+  const auto p = preview(in);
+  CHECK(p.problems.empty());
+  CHECK(says(p.assumptions, "is held"));
+}

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "apis/v1alpha1/reasons/machine.hpp"
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/machine_set/preview/work.hpp"
 #include "controllers/machine_set/preview/world_view.hpp"
@@ -103,6 +104,7 @@ void report_stall(const PreviewWorld& w, Preview& result) {
   const auto* stalled = reconcile::find_condition(status.conditions, api::condition::stalled);
   if (!stalled || stalled->status != api::ConditionStatus::true_) return;
   if (status.rollout && status.rollout->phase == api::RolloutPhase::rolled_back) return;  // report_revisions has warned of it
+  if (stalled->reason == api::reason::drain_held) return assume(result, stalled->message.str() + ". What follows is as if it ended");
   if (result.problems.size() < max_stalls) add_problem(result, stalled->reason.str() + ": " + stalled->message.str());
 }
 

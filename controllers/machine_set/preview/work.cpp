@@ -43,6 +43,7 @@ void note_success(api::Machine& m, WallTime now) {
                                                  .start_time = op->start_time,
                                                  .end_time = now};
   m.status.operation.reset();
+  std::erase_if(m.status.conditions, [](const api::Condition& c) { return c.type == api::condition::drained; });
   m.status.revision = m.metadata.labels.get(api::label::revision);
   if (!m.status.node_ref) m.status.node_ref = m.status.host_ref;
   set_ready(m, true, api::reason::ready, now);
