@@ -10,10 +10,11 @@ namespace {
 
 void add_status_command(CLI::App& root, const CommandTools& tools) {
   const auto args = std::make_shared<StatusArgs>();
-  auto* app = tools.command(root, "status", "What is wrong, the cause first, with the next command",
-                            "Exit codes: 0 nothing is wrong; 1 something is; 2 wrong command line; 3 something only waits for a person;\n"
-                            "5 the API server can't be reached or rejected the request.");
-  app->add_option("cluster", args->cluster, "Only this Cluster; absent: all namespaces that you may read, unless -n names one");
+  auto* app =
+      tools.command(root, "status", "What is wrong, the cause first, with the next command",
+                    "Exit codes: 0 nothing is wrong; 1 something is; 2 wrong command line; 3 something only waits for a person;\n"
+                    "4 it isn't known, because you may not read a part; 5 the API server can't be reached or rejected the request.");
+  app->add_option("cluster", args->cluster, "Only this Cluster; absent: all namespaces, unless -n names one");
   app->add_flag("-A,--all-namespaces")->description("All namespaces are shown anyway");
   app->add_option("-o,--output", args->output, "json; absent: for people")->check(CLI::IsMember({"json"}));
   tools.on_parsed(app, [args, tools]() -> std::variant<Args, int> {
@@ -44,7 +45,7 @@ void add_logs_command(CLI::App& root, const CommandTools& tools) {
     if (args->unit.size() > longest_unit || !std::ranges::all_of(args->unit, is_of_unit))
       return tools.wrong("--unit: give the name of one unit, such as containerd");
     const auto limit = tools.seconds(*timeout);
-    if (!limit) return tools.wrong("--timeout: give a time like 30s or 2m");
+    if (!limit || limit->count() == 0) return tools.wrong("--timeout: give a time like 30s or 2m");
     const auto unit_name = kernel->count() > 0 ? "" : args->unit.empty() ? "endstate-agent" : args->unit;
     return Args{{}, LogsArgs{server_name_in(args->server), unit_name, args->lines, *limit}};
   });

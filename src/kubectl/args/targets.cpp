@@ -120,15 +120,14 @@ std::optional<ObjectArg> parse_target(const std::vector<std::string>& words, con
 }
 
 std::string server_name_in(const std::string& word) {
-  if (word.starts_with("node/")) return word.substr(word.find('/') + 1);
-  const auto target = parse_target({word}, {"Host", "Machine"});
-  return target ? target->name : word;
+  const auto target = word.starts_with("node/") ? std::nullopt : parse_target({word}, {"Host", "Machine"});
+  return target ? (target->kind == "Host" ? "host/" : "machine/") + target->name : word;
 }
 
 std::optional<std::string> server_in(const std::vector<std::string>& words) {
   if (words.size() != 1) return std::nullopt;
   const auto& word = words.front();
-  if (word.starts_with("node/")) return server_name_in(word);
+  if (word.starts_with("node/")) return word;
   const bool has_number = word.find_first_of("0123456789") != std::string::npos && find_kind(word) == nullptr;
   if (word.empty() || word.find_first_of("/,") != std::string::npos || (!has_number && probable_kind(word) != nullptr)) return std::nullopt;
   return word;

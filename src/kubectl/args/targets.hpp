@@ -44,9 +44,9 @@ struct ListScope {
 
 // The kind of a name that may be a Host's, a Machine's or a Node's.
 inline constexpr std::string_view any_server = "server";
-// Returns the name in `node/NAME`, or a single word that is no kind, and doesn't look like one that is misspelt.
+// Returns `node/NAME`, or a single word that is no kind, and doesn't look like one that is misspelt.
 std::optional<std::string> server_in(const std::vector<std::string>& words);
-// Returns the name in `NAME`, `host/NAME`, `machine/NAME` or `node/NAME`.
+// Returns `NAME`, `host/NAME`, `machine/NAME` or `node/NAME`, however the kind was spelt.
 std::string server_name_in(const std::string& word);
 
 }  // namespace endstate::kubectl

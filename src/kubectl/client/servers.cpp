@@ -15,8 +15,9 @@ NamedServer server_of_host(const Session& s, const Ref<v1alpha1::Host>& host) {
 
 void use_host_names(const Session& s, std::span<std::string> names) {
   for (auto& name : names) {
-    const auto host = s.client.get<v1alpha1::Host>(s.name_space, name);
-    if (host || host.error().code != reconcile::Code::not_found) continue;
+    if (!name.contains('/'))
+      if (const auto host = s.client.get<v1alpha1::Host>(s.name_space, name); host || host.error().code != reconcile::Code::not_found)
+        continue;
     if (const auto server = server_named(s, name); server && server->host) name = server->host->metadata.name.str();
   }
 }
@@ -35,11 +36,19 @@ void use_repair_names(const Session& s, RepairArgs& args) {
 
 }  // namespace
 
-Result<NamedServer> server_named(const Session& s, const std::string& name) {
+Result<NamedServer> server_named(const Session& s, const std::string& word) {
   using reconcile::Code;
-  const auto host = s.client.get<v1alpha1::Host>(s.name_space, name);
+  const auto name = word.substr(word.find('/') + 1), kind = word.substr(0, word.size() - name.size());
+  const reconcile::Error none{
+      Code::not_found,
+      "there is no " + (kind.empty() ? "Host, Machine or Node " + name : word) + " in the namespace " + s.name_space,
+      {},
+      "NotFound"};
+  const auto host = kind.empty() || kind == "host/" ? s.client.get<v1alpha1::Host>(s.name_space, name) : reconcile::fail(none);
+  const auto machine = kind.empty() || kind == "machine/" ? s.client.get<v1alpha1::Machine>(s.name_space, name) : reconcile::fail(none);
+  if (host && machine && !belongs_to(**host, **machine))
+    return reconcile::fail(Code::invalid, "two servers have the name " + name + ": say host/" + name + " or machine/" + name);
   if (host) return server_of_host(s, *host);
-  const auto machine = s.client.get<v1alpha1::Machine>(s.name_space, name);
   if (machine) {
     const auto& ref = (*machine)->status.host_ref;
     auto its = ref ? s.client.get<v1alpha1::Host>(s.name_space, ref->name).value_or(nullptr) : nullptr;
@@ -47,10 +56,12 @@ Result<NamedServer> server_named(const Session& s, const std::string& name) {
   }
   for (const auto* error : {&host.error(), &machine.error()})
     if (error->code != Code::not_found || error->reason.empty()) return reconcile::fail(*error);
-  for (const auto& one : s.client.list<v1alpha1::Host>(s.name_space).value_or(std::vector<Ref<v1alpha1::Host>>()))
+  if (!kind.empty() && kind != "node/") return reconcile::fail(none);
+  const auto hosts = s.client.list<v1alpha1::Host>(s.name_space);
+  if (!hosts) return reconcile::fail(hosts.error());
+  for (const auto& one : *hosts)
     if (node_name_of(*one) == name) return server_of_host(s, one);
-  return reconcile::fail(
-      reconcile::Error{Code::not_found, "there is no Host, Machine or Node " + name + " in the namespace " + s.name_space, {}, "NotFound"});
+  return reconcile::fail(none);
 }
 
 void use_own_names(const Session& s, Args& args) {

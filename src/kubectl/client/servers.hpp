@@ -9,7 +9,8 @@ struct NamedServer {
   Ref<v1alpha1::Host> host;        // null: its Machine has none, or the user may not read it
   Ref<v1alpha1::Machine> machine;  // null: it is free, or the same
 };
-Result<NamedServer> server_named(const Session& s, const std::string& name);
+// `word` is NAME, host/NAME, machine/NAME or node/NAME. A bare name that a Host and another Host's Machine have is refused.
+Result<NamedServer> server_named(const Session& s, const std::string& word);
 
 // Puts the name of the object that the command needs in the place of another name of the same server. A name that isn't found stays, for
 // the command to refuse.

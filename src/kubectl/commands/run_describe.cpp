@@ -98,7 +98,8 @@ void print_case(const Session& s, const api::Machine& machine) {
 
 // Shows the object of that kind. Without a kind, it is the Machine if the server has one.
 int server(const Session& s, std::string_view kind, const std::string& name) {
-  const auto found = server_named(s, name);
+  auto found = server_named(s, (kind == "Host" ? "host/" : kind == "Machine" ? "machine/" : "") + name);
+  if (!found && found.error().code == Code::not_found && kind != any_server) found = server_named(s, name);
   if (!found) return s.fail(found.error());
   const auto& [host, machine] = *found;
   const auto cluster = machine ? s.client.get<api::Cluster>(s.name_space, machine->spec.cluster_name).value_or(nullptr) : nullptr;

@@ -118,6 +118,12 @@ void sort_repairs(std::vector<Ref<api::Repair>>& repairs) {
   std::sort(repairs.begin(), repairs.end(), [&](const auto& a, const auto& b) { return place(*a) < place(*b); });
 }
 
+bool has_rebooted(const api::Repair& repair) {
+  return repair.status.phase == api::RepairPhase::recovered && std::ranges::any_of(repair.status.history, [](const api::RepairRecord& r) {
+           return r.step == api::RepairStepType::reboot && r.result == api::StepResult::succeeded;
+         });
+}
+
 const api::Repair* open_repair_in(const std::vector<Ref<api::Repair>>& repairs, const api::Machine& machine) {
   const api::Repair* found = nullptr;
   for (const auto& r : repairs) {

@@ -31,4 +31,7 @@ std::string case_text(const v1alpha1::Machine& machine, const v1alpha1::Repair* 
 // "3 repairs need a person, 2 run, 11 are held (9 ScopeSuspected, 2 WindowFull)", or "" if there is none.
 std::string repair_summary(const std::vector<reconcile::Ref<v1alpha1::Repair>>& repairs);
 
+// A Repair also ends as Recovered if its symptoms go away after a reboot that has failed or was lost.
+bool has_rebooted(const v1alpha1::Repair& repair);
+
 }  // namespace endstate::kubectl

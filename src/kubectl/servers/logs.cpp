@@ -26,6 +26,10 @@ class LogReader {
       const auto& meta = (*host)->metadata;
       const auto stored = meta.annotations.get(logs::request), answer = meta.annotations.get(logs::answer);
       const bool is_answered = answer.starts_with(prefix);
+      if (!is_answered && s_.client.mono() >= end && !stored.empty() && stored != request_)
+        return reconcile::fail(
+            reconcile::Code::conflict,
+            "host/" + host_ + " has another request for logs, perhaps of a command that was interrupted: try again in a minute");
       if (is_answered || s_.client.mono() >= end) {
         if (stored == request_) std::ignore = write(meta, nullptr);
         return std::string(is_answered ? answer.substr(prefix.size()) : "");
@@ -63,7 +67,8 @@ int run_logs(const Session& s, const LogsArgs& args) {
   if (!key) return s.fail(key.error());
   const auto request = reconcile::encode(v1alpha1::LogRequest{args.unit, args.lines, key->public_text()});
   const auto sealed = LogReader(s, name, request).ask(args.timeout);
-  if (!sealed) return s.fail(sealed.error());
+  if (!sealed)
+    return sealed.error().code == reconcile::Code::conflict ? s.fail(sealed.error().message, exit_code::pending) : s.fail(sealed.error());
   if (sealed->empty())
     return s.fail("host/" + name + " hasn't answered: its agent may be older than this command, or see kubectl endstate status",
                   exit_code::pending);

@@ -13,6 +13,7 @@
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/repair/repairs.hpp"
 #include "src/kubectl/repair/requests.hpp"
+#include "src/kubectl/rollout/operator_pulse.hpp"
 #include "src/kubectl/servers/run.hpp"
 
 namespace endstate::kubectl {
@@ -57,15 +58,20 @@ std::string rebooted_name(const v1alpha1::Machine& m) {
   return m.status.host_ref ? "host/" + m.status.host_ref->name.str() : "machine/" + m.metadata.name.str();
 }
 
-// A Cluster and a set are read once for all their machines.
+// A Cluster and a set are read once for all their machines, and many Hosts in one list.
 class RebootSurroundings {
  public:
-  explicit RebootSurroundings(const Session& s) : s_(s) {}
+  RebootSurroundings(const Session& s, std::size_t machines) : s_(s) {
+    constexpr std::size_t many = 20;
+    if (machines < many) return;
+    for (const auto& host : s.client.list<v1alpha1::Host>(s.name_space).value_or(std::vector<Ref<v1alpha1::Host>>()))
+      hosts_[host->metadata.name] = host;
+  }
   MachineSurroundings of(const v1alpha1::Machine& m) {
     MachineSurroundings out;
     out.cluster = once(clusters_, m.spec.cluster_name);
     if (const auto* owner = m.metadata.controller()) out.set = once(sets_, owner->name);
-    if (m.status.host_ref) out.host = s_.client.get<v1alpha1::Host>(s_.name_space, m.status.host_ref->name).value_or(nullptr);
+    if (m.status.host_ref) out.host = once(hosts_, m.status.host_ref->name);
     return out;
   }
 
@@ -78,30 +84,45 @@ class RebootSurroundings {
   const Session& s_;
   std::map<reconcile::Text, Ref<v1alpha1::Cluster>> clusters_;
   std::map<reconcile::Text, Ref<v1alpha1::MachineSet>> sets_;
+  std::map<reconcile::Text, Ref<v1alpha1::Host>> hosts_;
 };
 
-Result<Awaited> look_at_reboots(const Session& s, const RebootedMachines& asked) {
-  const auto repairs = s.client.list<v1alpha1::Repair>(s.name_space);
-  if (!repairs) return reconcile::fail(repairs.error());
-  Awaited out{.lines = {}, .is_done = true};
-  for (const auto& m : asked) {
-    const auto found = std::ranges::find_if(*repairs, [&, request = repair::request_of(*m)](const auto& r) {
-      return r->spec.subject.uid == v1alpha1::identity_of(m->metadata) && r->spec.requested_by == request;
-    });
-    const auto* status = found != repairs->end() ? &(*found)->status : nullptr;
-    const bool is_back = status != nullptr && status->phase == v1alpha1::RepairPhase::recovered;
-    const auto line = status == nullptr                          ? "waits for the operator"
-                      : is_back                                  ? "has rebooted"
-                      : status->blocked_by                       ? "waits: " + status->blocked_by->message.str()
-                      : is_final(status->phase) || !status->step ? std::string(reconcile::name_of(status->phase))
-                                                                 : "step " + std::string(reconcile::name_of(*status->step));
-    out.lines.emplace_back(rebooted_name(*m), line);
-    out.is_done = out.is_done && is_back;
-    if (status != nullptr && !is_back && (is_final(status->phase) || status->phase == v1alpha1::RepairPhase::needs_human))
-      out.trouble = rebooted_name(*m) + ": repair/" + (*found)->metadata.name.str() + ": " + line;
+class RebootProgress {
+ public:
+  RebootProgress(const Session& s, const RebootedMachines& asked) : s_(s), asked_(asked), pulse_(s.client) {}
+
+  Result<Awaited> look() {
+    const auto repairs = s_.client.list<v1alpha1::Repair>(s_.name_space);
+    if (!repairs) return reconcile::fail(repairs.error());
+    for (const auto& r : *repairs) seen_[{r->spec.subject.uid, r->spec.requested_by}] = r;
+    Awaited out{.lines = {}, .is_done = true};
+    for (const auto& m : asked_) {
+      const auto& its = seen_[{v1alpha1::identity_of(m->metadata), repair::request_of(*m)}];
+      const bool is_back = its && has_rebooted(*its);
+      const auto line = !its ? "waits for the operator" : is_back ? "has rebooted" : words_of(its->status);
+      out.lines.emplace_back(rebooted_name(*m), line);
+      out.is_done = out.is_done && is_back;
+      if (its && !is_back && (is_final(its->status.phase) || its->status.phase == v1alpha1::RepairPhase::needs_human))
+        out.trouble = rebooted_name(*m) + ": repair/" + its->metadata.name.str() + ": " + line;
+    }
+    if (!out.is_done && out.trouble.empty()) out.trouble = pulse_.doubt();
+    return out;
   }
-  return out;
-}
+
+ private:
+  static std::string words_of(const v1alpha1::RepairStatus& status) {
+    if (status.phase == v1alpha1::RepairPhase::recovered) return "has no symptom, but no reboot was confirmed";
+    if (status.blocked_by) return "waits: " + status.blocked_by->message.str();
+    return is_final(status.phase) || !status.step ? std::string(reconcile::name_of(status.phase))
+                                                  : "step " + std::string(reconcile::name_of(*status.step));
+  }
+
+  const Session& s_;
+  const RebootedMachines& asked_;
+  OperatorPulse pulse_;
+  // By subject and request. The operator deletes old Repairs, also while a large pool is still rebooting.
+  std::map<std::pair<reconcile::Text, reconcile::Text>, Ref<v1alpha1::Repair>> seen_;
+};
 
 }  // namespace
 
@@ -113,7 +134,7 @@ int run_reboot(const Session& s, const RebootArgs& args) {
   const auto repairs = policies ? s.client.list<v1alpha1::Repair>(s.name_space) : reconcile::fail(policies.error());
   if (!repairs) return s.fail(repairs.error());
   const auto rule = repair::reboot_rule().name.str();
-  RebootSurroundings around(s);
+  RebootSurroundings around(s, machines->size());
   std::vector<std::string> patches;  // empty: its reboot was asked for already
   for (const auto& m : *machines) {
     const bool is_asked = repair::request_of(*m).view().starts_with(rule + "@");
@@ -134,7 +155,8 @@ int run_reboot(const Session& s, const RebootArgs& args) {
           << "\n";
   }
   if (!args.wait || s.client.is_dry_run()) return exit_code::good;
-  return GroundWatch(s, args.timeout).until([&] { return look_at_reboots(s, *machines); });
+  RebootProgress progress(s, *machines);
+  return GroundWatch(s, args.timeout).until([&] { return progress.look(); });
 }
 
 }  // namespace endstate::kubectl
