@@ -50,7 +50,11 @@ class ObjectProblems {
   template <class T>
   void add_stalled(const std::vector<reconcile::Ref<T>>& all, std::string_view title, Layer layer, std::string_view holds_up) {
     const ConditionProblem rows[] = {{v1alpha1::condition::stalled, true_, {}, title, warning, layer, holds_up}};
-    for (const auto& o : all) add_condition_problems({reconcile::resource_of<T>.kind, o->metadata}, o->status.conditions, rows, now_, out_);
+    for (const auto& o : all) {
+      ProblemSubject subject{reconcile::resource_of<T>.kind, o->metadata};
+      if constexpr (requires { o->spec.cluster_name; }) subject.cluster = o->spec.cluster_name;
+      add_condition_problems(subject, o->status.conditions, rows, now_, out_);
+    }
   }
 
   void add(const v1alpha1::Cluster& c) {
@@ -60,6 +64,8 @@ class ObjectProblems {
     static constexpr ConditionProblem rows[] = {
         {type::control_plane_ready, false_, why::control_plane_creating, {}},
         {type::control_plane_ready, false_, why::restoring, {}},
+        {type::control_plane_ready, false_, why::waiting_for_channel, {}},
+        {type::certificates_ready, false_, why::control_plane_creating, {}},
         {type::control_plane_ready, false_, why::waiting_for_load_balancer, "A control plane has no address", warning, Layer::control_plane,
          all_changes, problem_patience},
         {type::control_plane_ready,
@@ -112,6 +118,8 @@ class ObjectProblems {
     const ProblemSubject subject{"Cluster", c.metadata, c.metadata.name};
     const auto first = out_.size();
     add_condition_problems(subject, c.status.conditions, rows, now_, out_);
+    if (lacks_only_pods_of_absent_nodes(c))
+      std::erase_if(out_, [&](const FleetProblem& p) { return p.reason == why::addon_pods_missing && p.concerns(c.metadata); });
     add_connection(subject, c, std::span(out_).subspan(first));
     add_certificate(subject, c);
     if (const auto& glass = c.status.break_glass; glass && (glass->state == "Active" || glass->state == "Refused")) {
@@ -123,9 +131,18 @@ class ObjectProblems {
     }
   }
 
+  // An add-on's health allows for the machines that aren't ready. Those are at planned work, or are problems themselves.
+  static bool lacks_only_pods_of_absent_nodes(const v1alpha1::Cluster& c) {
+    const auto& machines = c.status.machines;
+    return machines && machines->ready_replicas < machines->replicas &&
+           std::ranges::all_of(c.status.addons, [](const auto& addon) { return addon.health.problem.empty(); });
+  }
+
   // A Hosted cluster that is being created has no connection yet, and its control plane tells better why one is lost.
   void add_connection(const ProblemSubject& subject, const v1alpha1::Cluster& c, std::span<const FleetProblem> known) {
     const auto* connected = reconcile::find_condition(c.status.conditions, v1alpha1::condition::connected);
+    const auto* ready = reconcile::find_condition(c.status.conditions, v1alpha1::condition::control_plane_ready);
+    if (ready != nullptr && ready->reason == v1alpha1::reason::restoring) return;  // its ClusterRestore says if that takes too long
     auto since = out_of_sight_since(c);
     const bool is_hosted = c.spec.control_plane.type == v1alpha1::ControlPlaneType::hosted;
     if (!since && !is_hosted && connected != nullptr && connected->status == false_) since = connected->last_transition_time;

@@ -1,5 +1,6 @@
 // One thing that is wrong in a fleet (problems.hpp finds them).
 #pragma once
+#include <algorithm>
 #include <vector>
 
 #include "apis/v1alpha1/common.hpp"
@@ -23,6 +24,11 @@ struct FleetProblem {
   reconcile::Text title{}, reason{}, message{};
   reconcile::WallTime since{};
   reconcile::Text holds_up{}, next{};
+  std::vector<reconcile::Text> clusters{};  // if there are several
+
+  bool concerns(const reconcile::ObjectMeta& of) const {
+    return name_space == of.name_space && (cluster == of.name || std::ranges::contains(clusters, of.name));
+  }
 };
 consteval auto describe(const FleetProblem*) {
   using P = FleetProblem;
@@ -34,7 +40,8 @@ consteval auto describe(const FleetProblem*) {
       field<&P::name>("name", "Its name.", always), field<&P::cluster>("cluster", "The Cluster that it concerns."),
       field<&P::title>("title", "What is wrong, in a few words.", always), field<&P::reason>("reason", "The cause, in CamelCase.", always),
       field<&P::message>("message", "The cause, for people.", always), field<&P::since>("since", "When it began."),
-      field<&P::holds_up>("holdsUp", "What waits because of it."), field<&P::next>("next", "The command to run next."));
+      field<&P::holds_up>("holdsUp", "What waits because of it."), field<&P::next>("next", "The command to run next."),
+      field<&P::clusters>("clusters", "The Clusters that it concerns, if there are several."));
 }
 using FleetProblems = std::vector<FleetProblem>;
 

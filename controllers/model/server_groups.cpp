@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <format>
 #include <map>
+#include <set>
 #include <unordered_map>
 
 #include "apis/v1alpha1/identity.hpp"
@@ -90,8 +91,11 @@ class ServerProblems {
                         }))->problem;
     auto& p = out_.emplace_back(first);
     p.message = std::format("{} and {} more: {}", first.name.view(), group.size() - 1, first.message.view());
-    if (std::ranges::any_of(group, [&](const Ill* one) { return !one->problem.cluster.empty() && one->problem.cluster != p.cluster; }))
-      p.cluster = {};
+    std::set<reconcile::Text> clusters;
+    for (const auto* one : group)
+      if (!one->problem.cluster.empty()) clusters.insert(one->problem.cluster);
+    p.cluster = clusters.size() == 1 ? *clusters.begin() : reconcile::Text();
+    if (clusters.size() > 1) p.clusters.assign(clusters.begin(), clusters.end());
     return p;
   }
 

@@ -13,6 +13,7 @@
 #include "apis/v1alpha1/reasons/repair.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/operation_name.hpp"
+#include "controllers/model/downtime.hpp"
 #include "controllers/model/members.hpp"
 #include "controllers/model/problem_parts.hpp"
 #include "controllers/model/problems.hpp"
@@ -82,7 +83,10 @@ class ServerProblem {
   bool is_at_planned_work() const {
     const auto& status = machine_->status;
     if (host_ != nullptr ? is_in_maintenance(*host_) : verdict_of(*machine_).in_maintenance) return true;
-    return status.operation && (!status.operation->step || machine_->metadata.annotations.has(v1alpha1::annotation::remediate_machine));
+    const bool is_asked_for = machine_->metadata.annotations.has(v1alpha1::annotation::remediate_machine);
+    if (status.operation) return !status.operation->step || is_asked_for;
+    const auto& last = status.last_operation;  // pods and members start after their Node is back
+    return is_asked_for && last && last->result == v1alpha1::OperationResult::succeeded && now_ - last->end_time < problem_patience;
   }
 
   void add_symptoms() {
@@ -108,7 +112,7 @@ class ServerProblem {
     p.message = message;
     if (!meaning.log.empty() && host_ != nullptr) p.next = subject_.command(std::format("logs {}", meaning.log));
     if (holds_control_plane() && meaning.layer <= Layer::control_plane) p.urgency = critical;
-    if (reconcile::is_true(machine_->status.conditions, v1alpha1::condition::cordoned)) p.urgency = waiting;  // somebody works on it
+    if (is_planned_downtime(*machine_, sign->since, now_)) p.urgency = waiting;
   }
   static std::string words_of(const v1alpha1::MachineSign& sign) {
     return sign.message.empty() ? std::format("{} is {}", sign.type.view(), reconcile::name_of(sign.status)) : sign.message.str();

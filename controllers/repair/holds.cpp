@@ -10,6 +10,7 @@
 #include "controllers/common/indexes.hpp"
 #include "controllers/common/machine_state.hpp"
 #include "controllers/common/repairs.hpp"
+#include "controllers/model/downtime.hpp"
 #include "controllers/model/rules.hpp"
 #include "controllers/model/verdict.hpp"
 #include "controllers/repair/stops/consent.hpp"
@@ -91,7 +92,7 @@ std::optional<api::BlockedBy> by_cordon(const RepairSnapshot& s, const api::Repa
   const auto& signs = machine.status.signs;
   const auto first = std::ranges::min_element(signs, {}, &api::MachineSign::since);
   const auto since = first == signs.end() ? onset : std::max(onset, first->since);
-  if (s.now - onset >= planned_longest || !is_planned(machine, since, s.now)) return std::nullopt;
+  if (s.now - onset >= planned_longest || !is_planned_downtime(machine, since, s.now)) return std::nullopt;
   return blocked_by("Machine", machine.metadata.name, api::reason::planned_downtime,
                     "somebody had cordoned the Node before its first symptom, as for a planned reboot: it is left alone until " +
                         reconcile::format_rfc3339(onset + planned_longest));

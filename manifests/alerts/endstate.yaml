@@ -532,10 +532,21 @@ groups:
       description: More machines have symptoms than maxUnhealthy of a RepairPolicy allows, and {{ $value }} repairs wait. Find out why so many machines are unhealthy before you raise the limit.
       runbook_url: docs/runbook/alerts/EndstateRepairStorm.md
       console_url: "/repairs"
+  - alert: EndstateCriticalProblem
+    # Those that have a critical alert of their own are left out.
+    expr: |
+      sum by (namespace, cluster, kind, reason) (endstate_problems{urgency="Critical",reason!~"ConnectionLost|ScopeSuspected|BreakerOpen|EtcdFull"}) > 0
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: "A {{ $labels.kind }} of {{ $labels.namespace }}/{{ $labels.cluster }} has the critical problem {{ $labels.reason }}."
+      description: "`kubectl endstate status` names the object, the cause and the next command."
+      runbook_url: docs/runbook/alerts/EndstateCriticalProblem.md
+      console_url: "/"
   - alert: EndstateProblem
     # Every problem that has no alert of its own, so also those of later versions.
     expr: |
-      sum by (namespace, cluster, kind, reason) (endstate_problems{urgency!="Waiting",kind!~"MachineSet|Repair|ReleaseChannel|Rack",
+      sum by (namespace, cluster, kind, reason) (endstate_problems{urgency="Warning",kind!~"MachineSet|Repair|ReleaseChannel|Rack",
         reason!~"ConnectionLost|ScopeSuspected|BreakerOpen|CertificateExpiring|NoBackupTarget|Backup.*|DrillFailed|SnapshotFailed|EtcdFull|EtcdSpaceLow|ClusterOutgrown|QuotaDoesNotFit",
         reason!~"NoFreeHost|MachineGone|Hardware(Failed|Degraded)|PartLost|RepeatedFailures"}) > 0
       unless on (namespace, kind, reason) endstate_object_stalled

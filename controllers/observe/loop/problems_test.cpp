@@ -81,3 +81,53 @@ TEST_CASE("what is in no condition is a problem, too", "[problems]") {
   f.add<v1alpha1::Machine>("m", "", R"("blockedBy":{"reason":"NotKubeadmNode"})", R"(,"deletionTimestamp":"1970-01-01T00:00:01Z")");
   CHECK(f.shown() == "Cluster old CertificateExpiring, Cluster glass BreakGlassRefused, Machine m NotKubeadmNode");
 }
+
+TEST_CASE("a cordon explains only a fault that follows it, and only for an hour", "[problems]") {
+  const auto urgency = [](std::string_view cordoned, std::chrono::minutes now) {
+    TroubledFleet f;
+    f.add_server("h", "r1",
+                 std::format(R"("signs":[{{"type":"NodeReady","source":"Node","status":"Unknown","since":"1970-01-01T00:10:00Z"}}],
+      "conditions":[{{"type":"Cordoned","status":"True","lastTransitionTime":"1970-01-01T00:{}:00Z"}}])",
+                             cordoned));
+    return problems_of(f.records, reconcile::WallTime{now}).at(0).urgency;
+  };
+  CHECK(urgency("05", 20min) == Urgency::waiting);
+  CHECK(urgency("15", 20min) == Urgency::warning);
+  CHECK(urgency("05", 71min) == Urgency::warning);
+}
+
+TEST_CASE("a restore and the wait for a first release are no problems, but a restore that is stuck is its cluster's", "[problems]") {
+  TroubledFleet f;
+  f.add<v1alpha1::Cluster>("c", "", R"("blind":[{"startTime":"1970-01-01T00:10:00Z"}],
+    "conditions":[{"type":"ControlPlaneReady","status":"False","reason":"Restoring"}])");
+  f.add<v1alpha1::Cluster>("new", "", R"("conditions":[{"type":"ControlPlaneReady","status":"False","reason":"WaitingForChannel"},
+    {"type":"CertificatesReady","status":"False","reason":"ControlPlaneCreating"}])");
+  CHECK(f.shown() == "");
+  f.add<v1alpha1::ClusterRestore>("r", R"("clusterName":"c")",
+                                  R"("conditions":[{"type":"Stalled","status":"True","reason":"RestoreStuck"}])");
+  CHECK(problems_of(f.records, reconcile::WallTime{1h}).at(0).concerns(f.records.clusters[0]->metadata));
+}
+
+TEST_CASE("a dead rack concerns each cluster that has servers in it", "[problems]") {
+  TroubledFleet f;
+  for (const char* name : {"a", "b", "c"}) f.add_server(name, "r1", sign_of_silence);
+  auto other = std::make_shared<v1alpha1::Machine>(*f.records.machines[0]);
+  other->spec.cluster_name = "d";
+  f.records.machines[0] = other;
+  const auto rack = problems_of(f.records, reconcile::WallTime{1h}).at(0);
+  for (const std::string_view name : {"c", "d", "e"}) CHECK(rack.concerns({.name = name, .name_space = "shop"}) == (name != "e"));
+}
+
+TEST_CASE("the pods that a server lacks while it is off are no problem of an add-on", "[problems]") {
+  const auto shown = [](int ready, std::string_view problem) {
+    TroubledFleet f;
+    f.add<v1alpha1::Cluster>("c", "",
+                             std::format(R"("conditions":[{{"type":"AddonsAvailable","status":"False","reason":"AddonPodsMissing"}}],
+      "machines":{{"replicas":2,"readyReplicas":{}}},"addons":[{{"name":"a","health":{{"problem":"{}"}}}}])",
+                                         ready, problem));
+    return f.shown();
+  };
+  CHECK(shown(1, "") == "");
+  CHECK(shown(1, "it has no pod") == "Cluster c AddonPodsMissing");
+  CHECK(shown(2, "") == "Cluster c AddonPodsMissing");
+}

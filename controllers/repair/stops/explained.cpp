@@ -3,14 +3,10 @@
 #include <algorithm>
 
 #include "apis/v1alpha1/identity.hpp"
+#include "controllers/model/downtime.hpp"
 #include "controllers/repair/stops/consent.hpp"
 
 namespace endstate::repair {
-
-bool is_planned(const api::Machine& machine, WallTime since, WallTime now) {
-  const auto* cordon = reconcile::find_condition(machine.status.conditions, api::condition::cordoned);
-  return cordon && cordon->status == api::ConditionStatus::true_ && cordon->last_transition_time <= since && now - since < planned_longest;
-}
 
 ExplainedMachines::ExplainedMachines(const std::vector<Ref<api::Repair>>& repairs, WallTime now) : now_(now) {
   for (const auto& r : repairs)
@@ -20,7 +16,8 @@ ExplainedMachines::ExplainedMachines(const std::vector<Ref<api::Repair>>& repair
 bool ExplainedMachines::by_person(const api::Machine& machine, const api::Host* host,
                                   const std::vector<const api::MachineSign*>& faults) const {
   return acknowledged_.contains(api::identity_of(machine.metadata)) || stopped_by_user(machine, host, nullptr) ||
-         std::all_of(faults.begin(), faults.end(), [&](const api::MachineSign* sign) { return is_planned(machine, sign->since, now_); });
+         std::all_of(faults.begin(), faults.end(),
+                     [&](const api::MachineSign* sign) { return is_planned_downtime(machine, sign->since, now_); });
 }
 
 }  // namespace endstate::repair

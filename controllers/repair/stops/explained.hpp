@@ -10,12 +10,6 @@
 
 namespace endstate::repair {
 
-inline constexpr std::chrono::hours planned_longest{1};  // of a downtime that began with a cordon
-
-// Returns whether a fault that began at `since` is probably a planned downtime, such as a reboot by kured: somebody else had cordoned the
-// Node before. After planned_longest it is a fault like any other.
-bool is_planned(const api::Machine& machine, WallTime since, WallTime now);
-
 class ExplainedMachines {
  public:
   ExplainedMachines(const std::vector<Ref<api::Repair>>& repairs, WallTime now);

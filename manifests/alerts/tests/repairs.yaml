@@ -64,6 +64,19 @@ tests:
   - {series: 'endstate_repairs_held_start_timestamp_seconds{namespace="prod",cluster="hz",reason="RemediationSkipped"}', values: '0x400'}
   promql_expr_test:
   - {expr: 'count(ALERTS{alertname="EndstateRepairStuck",alertstate="firing"})', eval_time: 13h, exp_samples: []}
+- name: 'EndstateCriticalProblem fires for a dead member'
+  interval: 1m
+  input_series:
+  - {series: 'endstate_problems{urgency="Critical",namespace="prod",cluster="hz",kind="Host",reason="AgentSilent"}', values: '1x30'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateCriticalProblem",alertstate="firing"})', eval_time: 3m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateCriticalProblem is silent: a warning, and what another alert tells'
+  interval: 1m
+  input_series:
+  - {series: 'endstate_problems{urgency="Warning",namespace="prod",cluster="hz",kind="Host",reason="AgentSilent"}', values: '1x30'}
+  - {series: 'endstate_problems{urgency="Critical",namespace="prod",cluster="hz",kind="Cluster",reason="EtcdFull"}', values: '1x30'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateCriticalProblem",alertstate="firing"})', eval_time: 20m, exp_samples: []}
 - name: 'EndstateProblem fires for a cause that has no alert of its own'
   interval: 1m
   input_series:

@@ -9,6 +9,7 @@ namespace endstate::kubectl {
 
 class LeaderWatch {
  public:
+  // A Lease that doesn't exist is an empty one.
   void saw(const reconcile::Lease& lease, reconcile::Now now) {
     using namespace std::chrono_literals;
     constexpr auto lease_lasts = 15s, two_renewals = 4s;
@@ -16,6 +17,7 @@ class LeaderWatch {
     const bool has_changed = renewed_ && *renewed_ != renewed;
     if (!renewed_ || has_changed) since_ = now.mono;
     renewed_ = renewed;
+    if (renewed != reconcile::WallTime{} || !last_led_) last_led_ = renewed == reconcile::WallTime{} ? now.wall : renewed;
     has_renewed_ = has_renewed_ || has_changed;
     const auto unchanged = now.mono - since_;
     const bool seems_old = !has_renewed_ && std::chrono::abs(now.wall - renewed) > lease_lasts;
@@ -23,10 +25,10 @@ class LeaderWatch {
     is_sure_ = is_absent_ || !seems_old;
   }
   bool is_sure() const { return is_sure_; }  // false: read it again
-  std::optional<reconcile::WallTime> absent_since() const { return is_absent_ ? renewed_ : std::nullopt; }
+  std::optional<reconcile::WallTime> absent_since() const { return is_absent_ ? last_led_ : std::nullopt; }
 
  private:
-  std::optional<reconcile::WallTime> renewed_;
+  std::optional<reconcile::WallTime> renewed_, last_led_;
   reconcile::MonoTime since_{};
   bool has_renewed_ = false, is_absent_ = false, is_sure_ = false;
 };

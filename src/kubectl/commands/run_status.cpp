@@ -1,3 +1,4 @@
+#include <atomic>
 #include <future>
 #include <nlohmann/json.hpp>
 
@@ -33,14 +34,16 @@ class StatusReader {
     });
     take(out.hosts, hosts.get());
     if (error) return reconcile::fail(*error);
+    if (lacks_namespaces_) unread.emplace_back("other namespaces");
     return out;
   }
 
-  std::optional<reconcile::WallTime> leaderless_since() {
+  Result<std::optional<reconcile::WallTime>> leaderless_since() {
     for (LeaderWatch watch;; s_.client.sleep(std::chrono::milliseconds(200))) {
       const auto lease = s_.client.get<reconcile::Lease>(v1alpha1::system_namespace, v1alpha1::operator_lease);
-      if (!lease) return unread.emplace_back("whether an operator leads"), std::nullopt;
-      watch.saw(**lease, {.mono = s_.client.mono(), .wall = s_.client.now()});
+      if (!lease && lease.error().code == reconcile::Code::forbidden) return unread.emplace_back("whether an operator leads"), std::nullopt;
+      if (!lease && lease.error().code != reconcile::Code::not_found) return reconcile::fail(lease.error());
+      watch.saw(lease ? **lease : reconcile::Lease{}, {.mono = s_.client.mono(), .wall = s_.client.now()});
       if (watch.is_sure()) return watch.absent_since();
     }
   }
@@ -50,36 +53,27 @@ class StatusReader {
  private:
   // From the API server's cache, which is much faster than etcd.
   template <class T>
-  Result<std::vector<Ref<T>>> list(Client& client) const {
+  Result<std::vector<Ref<T>>> list(Client& client) {
     constexpr bool is_namespaced = reconcile::resource_of<T>.namespaced;
     auto all = client.list<T>(is_everywhere_ || !is_namespaced ? "" : s_.name_space, "resourceVersion=0");
     const bool may_read_own = is_namespaced && is_everywhere_ && !all && all.error().code == reconcile::Code::forbidden;
+    if (may_read_own) lacks_namespaces_ = true;
     return may_read_own ? client.list<T>(s_.name_space, "resourceVersion=0") : all;
   }
 
   const Session& s_;
   const bool is_everywhere_;
+  std::atomic<bool> lacks_namespaces_ = false;
 };
 
-// A Cluster shows itself what its backups, its budgets and its channel mean for it.
-FleetRecords records_of_cluster(const FleetRecords& all, const Ref<v1alpha1::Cluster>& cluster) {
-  FleetRecords out{.clusters = {cluster},
-                   .sets = all.sets,
-                   .machines = all.machines,
-                   .hosts = all.hosts,
-                   .budgets = all.budgets,
-                   .repairs = all.repairs};
-  const auto& name = cluster->metadata.name;
-  const auto is_of_other = [&](const auto& object) { return object->spec.cluster_name != name; };
-  std::erase_if(out.sets, is_of_other);
-  std::erase_if(out.machines, is_of_other);
-  std::erase_if(out.repairs, is_of_other);
-  std::erase_if(out.hosts, [&](const auto& host) { return host->metadata.labels.get(v1alpha1::label::cluster_name) != name.view(); });
-  std::erase_if(out.budgets,
-                [&](const auto& budget) { return !v1alpha1::matches(budget->spec.cluster_selector, cluster->metadata.labels); });
-  for (const auto& channel : all.channels)
-    if (cluster->spec.channel_ref && cluster->spec.channel_ref->name == channel->metadata.name) out.channels.push_back(channel);
-  return out;
+// A Cluster shows itself what its backups mean for it.
+bool bears_on(const FleetProblem& p, const v1alpha1::Cluster& cluster, const FleetRecords& records) {
+  if (p.kind == "ReleaseChannel") return cluster.spec.channel_ref && cluster.spec.channel_ref->name == p.name;
+  if (p.kind == "ChangeBudget")
+    return std::ranges::any_of(records.budgets, [&](const auto& budget) {
+      return budget->metadata.name == p.name && v1alpha1::matches(budget->spec.cluster_selector, cluster.metadata.labels);
+    });
+  return p.layer == ProblemLayer::leader || p.concerns(cluster.metadata);
 }
 
 }  // namespace
@@ -88,22 +82,28 @@ int run_status(const Session& s, const StatusArgs& args, bool is_everywhere) {
   StatusReader reader(s, is_everywhere && args.cluster.empty());
   auto records = reader.read();
   if (!records) return s.fail(records.error());
+  const auto leaderless_since = reader.leaderless_since();
+  if (!leaderless_since) return s.fail(leaderless_since.error());
+  auto problems = problems_of(*records, s.client.now(), *leaderless_since);
   if (!args.cluster.empty()) {
     const auto cluster = s.client.get<v1alpha1::Cluster>(s.name_space, args.cluster);
     if (!cluster) return s.fail(cluster.error());
-    records = records_of_cluster(*records, *cluster);
+    std::erase_if(problems, [&](const FleetProblem& p) { return !bears_on(p, **cluster, *records); });
+    records->clusters = {*cluster};
+    std::erase_if(records->machines, [&](const auto& m) { return m->spec.cluster_name != args.cluster; });
   }
-  const auto leaderless_since = reader.leaderless_since();
-  const auto problems = problems_of(*records, s.client.now(), leaderless_since);
   if (args.output == "json")
     s.out << R"({"problems":)" << reconcile::encode(problems) << R"(,"unread":)" << nlohmann::json(reader.unread).dump() << "}\n";
+  else if (problems.empty() && !reader.unread.empty())
+    s.out << "It isn't known whether anything is wrong. What you may read shows no problem.\n";
   else if (problems.empty())
     s.out << "Nothing is wrong in " << counted(std::ssize(records->clusters), "cluster") << " with "
           << counted(std::ssize(records->machines), "machine") << ".\n";
   else
     s.out << problems_text(problems, s.client.now());
-  for (const auto& what : reader.unread) s.err << "note: not known, because you can't read it: " << what << "\n";
-  return problems.empty() ? exit_code::good : problems.front().urgency == Urgency::waiting ? exit_code::waits : exit_code::no;
+  for (const auto& what : reader.unread) s.err << "note: not known, because you may not read it: " << what << "\n";
+  if (!problems.empty() && problems.front().urgency != Urgency::waiting) return exit_code::no;
+  return !reader.unread.empty() ? exit_code::pending : problems.empty() ? exit_code::good : exit_code::waits;
 }
 
 }  // namespace endstate::kubectl
