@@ -11,6 +11,7 @@
 #include "controllers/guard/account.hpp"
 #include "controllers/guard/default_budget.hpp"
 #include "controllers/guard/quorum.hpp"
+#include "controllers/guard/schedule/hold.hpp"
 #include "controllers/guard/windows/buckets.hpp"
 
 namespace endstate::guard {
@@ -114,35 +115,9 @@ class BudgetJudge {
   }
 
   std::optional<Refused> schedules() const {
-    const api::BudgetSchedule* opens = nullptr;  // the Allow schedule for the operation that becomes active first
-    std::optional<reconcile::WallTime> opens_at;
-    bool named = false, allowed = false;
-    for (const auto& s : budget_->spec.schedules) {
-      if (!covers(s.operations, request_.operation)) continue;
-      const auto& state = schedules_.state(s);
-      if (!state.error.empty())
-        return no(api::reason::schedule_invalid,
-                  "schedule " + s.name.str() + ": " + state.error + "; it holds what it names until it is corrected", later);
-      if (s.type == api::ScheduleType::deny) {
-        if (state.on)
-          return no(api::reason::schedule_closed, "schedule " + s.name.str() + " is on " + until(state.until), wait(state.until));
-        continue;
-      }
-      named = true;
-      allowed = allowed || state.on;
-      if (opens && (!state.until || (opens_at && *opens_at <= *state.until))) continue;
-      opens = &s;
-      opens_at = state.until;
-    }
-    if (!named || allowed) return std::nullopt;
-    return no(
-        api::reason::schedule_closed,
-        "no schedule of type Allow is on; " +
-            (opens_at ? opens->name.str() + " is the next, at " + reconcile::format_rfc3339(*opens_at) : "none will be within a year"),
-        wait(opens_at));
-  }
-  static std::string until(std::optional<reconcile::WallTime> time) {
-    return time ? "until " + reconcile::format_rfc3339(*time) : "for more than a year";
+    if (budget_->spec.schedules.empty()) return std::nullopt;
+    auto hold = schedule_hold(budget_->spec, request_.operation, [this](const auto& s) { return schedules_.state(s); });
+    return hold ? std::optional(no(hold->reason, std::move(hold->message), wait(hold->until))) : std::nullopt;
   }
   // Bounded, because a user may edit the schedule meanwhile.
   std::chrono::milliseconds wait(std::optional<reconcile::WallTime> time) const { return time ? bounded(*time - snapshot_.now) : later; }

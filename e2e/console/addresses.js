@@ -13,6 +13,8 @@ export async function showcase() {
     `hosts/default/${machine.status.hostRef.name}`,
     'repairs',
     'hosts',
+    'backups',
+    'classes',
     'calendar',
   ];
   const set = await get('machineset workers -n default');

@@ -174,6 +174,26 @@ paths:
           content:
             application/json: {schema: {$ref: '#/components/schemas/HostPage'}}
         default: {$ref: '#/components/responses/Refusal'}
+  /backups:
+    get:
+      operationId: backups
+      summary: The BackupTargets and the ClusterRestores
+      responses:
+        '200':
+          description: The page.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/BackupsPage'}}
+        default: {$ref: '#/components/responses/Refusal'}
+  /classes:
+    get:
+      operationId: classes
+      summary: The ClusterClasses that are in force, with their Clusters
+      responses:
+        '200':
+          description: The page.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/ClassesPage'}}
+        default: {$ref: '#/components/responses/Refusal'}
   /calendar:
     get:
       operationId: calendar
@@ -366,6 +386,7 @@ components:
         urgency: {type: string, enum: [Critical, Warning, Waiting]}
         kind: {type: string, description: "That of an object, or Rack."}
         cluster: {type: string}
+        clusters: {type: array, items: {type: string}, description: "If it concerns several."}
         holdsUp: {type: string}
         next: {type: string, description: "The command to run next."}
         namespace: {type: string}
@@ -445,8 +466,9 @@ components:
     ClusterPage:
       type: object
       additionalProperties: false
-      required: [cluster, summary, attention, sets, budgets]
+      required: [cluster, summary, attention, members, sets, budgets]
       properties:
+        members: {type: array, items: {$ref: '#/components/schemas/TroubledMachine'}, description: "Of a control plane on machines."}
         attention: {$ref: '#/components/schemas/Attention'}
         cluster: {$ref: '#/components/schemas/Cluster'}
         summary: {$ref: '#/components/schemas/ClusterRow'}
@@ -466,6 +488,7 @@ components:
       required: [name, health, reason, message]
       properties:
         name: {type: string}
+        host: {type: string, description: "Only of a member."}
         health: {$ref: '#/components/schemas/MachineHealth'}
         reason: {type: string}
         message: {type: string}
@@ -687,9 +710,70 @@ components:
     Calendar:
       type: object
       additionalProperties: false
-      required: [schedules, hidden]
+      required: [schedules, closed, held, hidden]
       properties:
+        closed:
+          description: The operations that a budget's schedules hold now.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [budget, operation, until]
+            properties:
+              budget: {type: string}
+              operation: {type: string}
+              until: {$ref: '#/components/schemas/Time'}
+        held:
+          description: The objects that wait for a schedule.
+          type: object
+          additionalProperties: false
+          required: [count, first]
+          properties:
+            count: {type: integer}
+            first:
+              type: array
+              items:
+                type: object
+                additionalProperties: false
+                required: [kind, namespace, name, message]
+                properties:
+                  kind: {$ref: '#/components/schemas/Kind'}
+                  namespace: {type: string}
+                  name: {type: string}
+                  message: {type: string}
         schedules: {type: array, items: {$ref: '#/components/schemas/Schedule'}}
+        hidden: {$ref: '#/components/schemas/Hidden'}
+    BackupsPage:
+      type: object
+      additionalProperties: false
+      required: [targets, restores, hidden]
+      properties:
+        targets: {type: array, items: {$ref: '#/components/schemas/BackupTarget'}}
+        restores: {type: array, items: {$ref: '#/components/schemas/ClusterRestore'}}
+        hidden: {$ref: '#/components/schemas/Hidden'}
+    ClassInForce:
+      type: object
+      additionalProperties: false
+      required: [name, spec, clusters]
+      properties:
+        name: {type: string}
+        spec: {type: object, additionalProperties: true}
+        clusters:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [namespace, name, failedClass]
+            properties:
+              namespace: {type: string}
+              name: {type: string}
+              failedClass: {type: string, description: "Another class that it has refused or rolled back. Else empty."}
+    ClassesPage:
+      type: object
+      additionalProperties: false
+      required: [classes, hidden]
+      properties:
+        classes: {type: array, items: {$ref: '#/components/schemas/ClassInForce'}}
         hidden: {$ref: '#/components/schemas/Hidden'}
     Event:
       type: object
@@ -776,3 +860,19 @@ components:
         metadata: {$ref: '#/components/schemas/Metadata'}
         spec: {$ref: '../../manifests/crds/endstate.dev_releasechannels.yaml#/spec/versions/0/schema/openAPIV3Schema/properties/spec'}
         status: {$ref: '../../manifests/crds/endstate.dev_releasechannels.yaml#/spec/versions/0/schema/openAPIV3Schema/properties/status'}
+    BackupTarget:
+      type: object
+      additionalProperties: false
+      required: [metadata, spec]
+      properties:
+        metadata: {$ref: '#/components/schemas/Metadata'}
+        spec: {$ref: '../../manifests/crds/endstate.dev_backuptargets.yaml#/spec/versions/0/schema/openAPIV3Schema/properties/spec'}
+        status: {$ref: '../../manifests/crds/endstate.dev_backuptargets.yaml#/spec/versions/0/schema/openAPIV3Schema/properties/status'}
+    ClusterRestore:
+      type: object
+      additionalProperties: false
+      required: [metadata, spec]
+      properties:
+        metadata: {$ref: '#/components/schemas/Metadata'}
+        spec: {$ref: '../../manifests/crds/endstate.dev_clusterrestores.yaml#/spec/versions/0/schema/openAPIV3Schema/properties/spec'}
+        status: {$ref: '../../manifests/crds/endstate.dev_clusterrestores.yaml#/spec/versions/0/schema/openAPIV3Schema/properties/status'}

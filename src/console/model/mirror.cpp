@@ -59,7 +59,7 @@ void Mirror::probe() {
       });
 }
 
-// A Lease that can't be read says nothing.
+// A read that fails changes nothing of what is known, unless the right is missing.
 void Mirror::read_lease() {
   lease_reader_ = env_.call(
       {.resource = &reconcile::resource_of<reconcile::Lease>,
@@ -71,9 +71,10 @@ void Mirror::read_lease() {
         if (const auto lease = reconcile::decode<reconcile::Lease>(body, pool)) leader_.saw(*lease, env_.now());
       },
       [this](reconcile::Result<void> end) {
-        if (!end) leader_ = {};
-        const bool is_forbidden = !end && end.error().code == reconcile::Code::forbidden;
-        lease_timer_ = env_.at(env_.now().mono + (is_forbidden ? 60s : probe_period), [this] { read_lease(); });
+        if (!end && end.error().code == reconcile::Code::not_found) leader_.saw({}, env_.now());
+        if (end || end.error().code == reconcile::Code::forbidden) is_lease_hidden_ = !end;
+        if (is_lease_hidden_) leader_ = {};
+        lease_timer_ = env_.at(env_.now().mono + (is_lease_hidden_ ? 60s : probe_period), [this] { read_lease(); });
       });
 }
 
@@ -128,6 +129,7 @@ void Mirror::publish(Staleness stale) {
         last = &*picture->namespaces.insert(name_space).first;
   });
   picture->samples = samples_;
+  if (is_lease_hidden_) picture->hidden = {"Lease"};
   if (const auto since = leader_.absent_since()) picture->leaderless_since = std::chrono::floor<std::chrono::seconds>(*since);
   picture->stale = std::move(stale);
   picture->now = std::chrono::floor<std::chrono::seconds>(env_.now().wall);

@@ -39,6 +39,7 @@ class Mirror {
   std::string unanswered_;  // why it doesn't now
   std::map<reconcile::Key, Ref<std::vector<CheckSample>>> samples_;
   kubectl::LeaderWatch leader_;
+  bool is_lease_hidden_ = false;
   reconcile::Handle ticker_, prober_, probe_timer_, lease_reader_, lease_timer_;
 
   mutable std::mutex mutex_;

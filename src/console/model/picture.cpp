@@ -17,6 +17,7 @@ Ref<FleetPicture> readable_part(const Ref<FleetPicture>& whole, const MayList& m
   return whole->once<FleetPicture>(key, [&] {
     auto part = std::make_shared<FleetPicture>();
     part->objects = whole->objects;
+    part->hidden = whole->hidden;
     each_list(part->objects, [&](auto& list) {
       const auto allowed = limited.find(kind_in<decltype(list)>.resource->kind);
       if (allowed == limited.end()) return;

@@ -7,6 +7,7 @@
 #include "controllers/common/machine_state.hpp"
 #include "controllers/machine_set/rollout/steps.hpp"
 #include "controllers/model/history.hpp"
+#include "controllers/model/members.hpp"
 #include "controllers/model/verdict.hpp"
 #include "src/console/pages/map.hpp"
 #include "src/kubectl/release/fleet.hpp"
@@ -118,6 +119,40 @@ json budget_in(api::ChangeBudget budget, const api::Cluster& cluster) {
   return object_json(std::move(budget));
 }
 
+// Returns a reason and a message.
+std::pair<Text, Text> trouble_of(const api::Machine& m, WallTime now) {
+  const auto& status = m.status;
+  if (const auto* drained = reconcile::find_condition(status.conditions, api::condition::drained);
+      drained != nullptr && drained->status == api::ConditionStatus::false_)
+    return {drained->reason, drained->message};
+  if (const auto problem = problem_of_server(nullptr, &m, nullptr, now); problem && problem->layer < ProblemLayer::packages)
+    return {problem->reason, problem->message};
+  const auto package = std::ranges::find(status.packages, api::PackageState::failed, &api::MachinePackageStatus::state);
+  if (package != status.packages.end()) return {package->reason, package->name.str() + ": " + package->message.str()};
+  if (const auto verdict = verdict_of(m); verdict.ready != nullptr && !verdict.is_ready())
+    return {verdict.ready->reason, verdict.ready->message};
+  if (status.blocked_by) return {status.blocked_by->reason, status.blocked_by->message};
+  if (status.signs.empty()) return {};
+  return {status.signs.front().reason, status.signs.front().type.str() + ": " + status.signs.front().message.str()};
+}
+
+json machine_row(const api::Machine& m, WallTime now) {
+  const auto [reason, message] = trouble_of(m, now);
+  return {{"name", m.metadata.name.view()},
+          {"health", reconcile::name_of(health_of(m))},
+          {"reason", reason.view()},
+          {"message", message.view()}};
+}
+
+json members_of(const FleetPicture& p, const api::Cluster& cluster) {
+  auto out = json::array();
+  if (!cluster.spec.control_plane.machine_set_ref) return out;
+  for (const auto& m : p.of_cluster<api::Machine>(cluster.metadata.key()))
+    if (is_member(*m, &cluster))
+      out.emplace_back(machine_row(*m, p.now))["host"] = m->status.host_ref ? m->status.host_ref->name.view() : "";
+  return out;
+}
+
 json cluster_page(const FleetPicture& p, const Ref<api::Cluster>& cluster) {
   const auto sets = p.of_cluster<api::MachineSet>(cluster->metadata.key());
   auto shown = *cluster;
@@ -125,6 +160,7 @@ json cluster_page(const FleetPicture& p, const Ref<api::Cluster>& cluster) {
   json out{{"cluster", object_json(std::move(shown))},
            {"summary", cluster_row(p, cluster, sets)},
            {"attention", attention_in(p, *cluster)},
+           {"members", members_of(p, *cluster)},
            {"sets", json::array()},
            {"budgets", json::array()}};
   for (const auto& set : sets) out["sets"].push_back(set_row(*set));
@@ -151,23 +187,6 @@ WallTime earliest_end(const api::MachineSet& set, const std::vector<machine_set:
   return end;
 }
 
-// Returns a reason and a message.
-std::pair<Text, Text> trouble_of(const api::Machine& m, WallTime now) {
-  const auto& status = m.status;
-  if (const auto* drained = reconcile::find_condition(status.conditions, api::condition::drained);
-      drained != nullptr && drained->status == api::ConditionStatus::false_)
-    return {drained->reason, drained->message};
-  if (const auto problem = problem_of_server(nullptr, &m, nullptr, now); problem && problem->layer < ProblemLayer::packages)
-    return {problem->reason, problem->message};
-  const auto package = std::ranges::find(status.packages, api::PackageState::failed, &api::MachinePackageStatus::state);
-  if (package != status.packages.end()) return {package->reason, package->name.str() + ": " + package->message.str()};
-  if (const auto verdict = verdict_of(m); verdict.ready != nullptr && !verdict.is_ready())
-    return {verdict.ready->reason, verdict.ready->message};
-  if (status.blocked_by) return {status.blocked_by->reason, status.blocked_by->message};
-  if (status.signs.empty()) return {};
-  return {status.signs.front().reason, status.signs.front().type.str() + ": " + status.signs.front().message.str()};
-}
-
 json troubled_machines(const FleetPicture& p, const api::MachineSet& set) {
   std::vector<std::pair<MachineHealth, const api::Machine*>> all;
   for (const auto& m : p.all<api::Machine>())
@@ -177,13 +196,7 @@ json troubled_machines(const FleetPicture& p, const api::MachineSet& set) {
   std::ranges::stable_sort(all, {}, [](const auto& one) { return one.first; });
   json out{{"count", all.size()}, {"first", json::array()}};
   all.resize(std::min(all.size(), max_listed_machines));
-  for (const auto& [health, m] : all) {
-    const auto [reason, message] = trouble_of(*m, p.now);
-    out["first"].push_back({{"name", m->metadata.name.view()},
-                            {"health", reconcile::name_of(health)},
-                            {"reason", reason.view()},
-                            {"message", message.view()}});
-  }
+  for (const auto& [health, m] : all) out["first"].push_back(machine_row(*m, p.now));
   return out;
 }
 
@@ -296,6 +309,8 @@ ApiReply make_page(const FleetPicture& p, const PageAddress& a) {
     });
   if (a.is({"hosts"})) return hosts_page(p, a);
   if (a.is({"hosts", "*", "*"})) return page_about(p, a, host_page);
+  if (a.is({"backups"})) return reply_with(backups_page(p));
+  if (a.is({"classes"})) return reply_with(classes_page(p));
   if (a.is({"calendar"})) return reply_with(calendar_page(p));
   if (a.is({"search"})) return reply_with(search_page(p, a.get("q")));
   return refusal(404, "There is no such address. /api/v1/openapi.json lists them.");

@@ -9,7 +9,9 @@ namespace endstate::console {
 // Answers 404 for what doesn't exist, and equally for what the viewer may not read.
 Ref<ApiReply> page_of(const FleetPicture& picture, const PageAddress& address);
 
+json backups_page(const FleetPicture& picture);   // backups.cpp
 json calendar_page(const FleetPicture& picture);  // calendar.cpp
+json classes_page(const FleetPicture& picture);   // classes.cpp
 
 // problems.cpp
 json attention_in(const FleetPicture& picture);  // what needs a person, the worst first

@@ -148,3 +148,34 @@ TEST_CASE("the calendar reaches the present, however often a window opens", "[co
   CHECK(std::ranges::contains(page_at(p, {"calendar"})["schedules"][0]["periods"], json("2026-03-26T12:30:00Z"),
                               [](const json& one) { return one["start"]; }));
 }
+
+TEST_CASE("the calendar says when a freeze and a window both permit an operation, and what waits for that", "[console]") {
+  FleetPicture p;
+  p.now = *reconcile::parse_rfc3339("2026-03-27T19:00:00Z");
+  add_object<api::ChangeBudget>(p, "", "b", R"("spec":{"schedules":[
+    {"name":"weekend","type":"Deny","cron":"0 18 * * 5","durationSeconds":172800,"operations":["MachineUpdate","MachineRollback"]},
+    {"name":"nights","type":"Allow","cron":"0 2 * * *","durationSeconds":3600,"operations":["MachineUpdate"]}]})");
+  add_object<api::Machine>(p, "shop", "m", R"("status":{"blockedBy":{"reason":"ScheduleClosed","message":"frozen"}})");
+  add_object<api::Machine>(p, "shop", "n", R"("status":{"blockedBy":{"reason":"Other"}})");
+  const auto page = page_at(p, {"calendar"});
+  CHECK(page["closed"] == json::parse(R"([{"budget":"b","operation":"MachineUpdate","until":"2026-03-30T02:00:00Z"}])"));
+  CHECK(page["schedules"][0]["operations"] == json{"MachineUpdate"});
+  CHECK(page["held"]["first"] == json::parse(R"([{"kind":"Machine","namespace":"shop","name":"m","message":"frozen"}])"));
+}
+
+TEST_CASE("a class has its Clusters, and a Cluster its members", "[console]") {
+  FleetPicture p;
+  for (const char* name : {"a", "b"})
+    add_object<api::Cluster>(p, "shop", name, R"("spec":{"controlPlane":{"machineSetRef":{"name":"members"}}},
+      "status":{"resolved":{"class":"small","classSpec":{"nodePortAddress":"example.com"}}})");
+  for (const char* name : {"member", "worker"}) add_object<api::Machine>(p, "shop", name, R"("spec":{"clusterName":"a"})");
+  auto member = std::make_shared<api::Machine>(*p.all<api::Machine>()[0]);
+  member->metadata.labels.set(api::label::set_name, "members");
+  std::get<Refs<api::Machine>>(p.objects)[0] = member;
+  const auto classes = page_at(p, {"classes"})["classes"];
+  REQUIRE(classes.size() == 1);
+  CHECK((classes[0]["clusters"].size() == 2 && classes[0]["spec"]["nodePortAddress"] == "example.com"));
+  const auto members = page_at(p, {"clusters", "shop", "a"})["members"];
+  CHECK((members.size() == 1 && members[0]["name"] == "member"));
+  CHECK(page_at(p, {"clusters", "shop", "b"})["members"].empty());
+}

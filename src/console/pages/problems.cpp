@@ -29,7 +29,7 @@ Ref<FleetProblems> problems_in(const FleetPicture& p) {
 }
 
 auto concerning(const api::Cluster& c) {
-  return [&meta = c.metadata](const FleetProblem& p) { return p.cluster == meta.name && p.name_space == meta.name_space; };
+  return [&meta = c.metadata](const FleetProblem& p) { return p.concerns(meta); };
 }
 
 }  // namespace

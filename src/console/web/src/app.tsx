@@ -6,7 +6,9 @@ import {address} from './data/address';
 import {contact, session} from './data/live';
 import {setToken, token} from './data/requests';
 import {useStore} from './data/store';
+import {BackupsPage} from './pages/backups';
 import {CalendarPage} from './pages/calendar';
+import {ClassesPage} from './pages/classes';
 import {ClusterPage} from './pages/cluster';
 import {HostPage, HostsPage} from './pages/hosts';
 import {MachinePage} from './pages/machine';
@@ -31,6 +33,8 @@ const routes: [RegExp, (props: {path: string; name: string}) => JSX.Element][] =
   [/^repairs\/[^/]+\/[^/]+$/, RepairPage],
   [/^hosts$/, HostsPage],
   [/^hosts\/[^/]+\/[^/]+$/, HostPage],
+  [/^backups$/, BackupsPage],
+  [/^classes$/, ClassesPage],
   [/^calendar$/, CalendarPage],
   [/^runbook\/.+$/, RunbookPage],
 ];
@@ -38,6 +42,7 @@ const menu = [
   ['', 'Overview'],
   ['repairs', 'Repairs'],
   ['hosts', 'Hosts'],
+  ['backups', 'Backups'],
   ['calendar', 'Calendar'],
 ] as const;
 

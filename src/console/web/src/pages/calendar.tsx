@@ -3,12 +3,13 @@ import type {JSX} from 'preact';
 import {useStore} from '../data/store';
 import {clock, dateFormat, duration, now} from '../data/time';
 import type {Api} from '../data/types';
-import {spaced} from '../data/words';
+import {number, spaced} from '../data/words';
 import {Empty, Head, Live, Section} from '../parts/layout';
 import {LinkTo, Reason} from '../parts/links';
 import {Callout, State} from '../parts/state';
 import {HiddenKinds} from '../parts/status';
 import {Table} from '../parts/table';
+import {Clock} from '../parts/times';
 
 const dayCount = 14;
 const weekday = dateFormat({weekday: 'short'});
@@ -68,6 +69,7 @@ function Schedules({schedules}: {schedules: Api['Schedule'][]}): JSX.Element {
   const isOn = (s: Api['Schedule']): boolean => (nextOf(s)?.[0] ?? Infinity) <= time;
   const state = (s: Api['Schedule']): JSX.Element => {
     if (s.error) return <State of="Invalid" tone="bad" />;
+    if (s.operations?.length === 0) return <State of="Off" />;
     return isWindow(s) ? (
       <State of={isOn(s) ? 'Open' : 'Closed'} tone={isOn(s) ? 'good' : 'wait'} />
     ) : (
@@ -113,7 +115,7 @@ function Schedules({schedules}: {schedules: Api['Schedule'][]}): JSX.Element {
               (s) => (
                 <>
                   <code>{s.cron}</code> {s.timeZone ?? 'UTC'}, for {duration(s.durationSeconds ?? 0)}
-                  <p class="quiet">{s.operations?.map(spaced).join(', ') ?? 'All changes'}</p>
+                  <p class="quiet">{s.operations?.length ? s.operations.map(spaced).join(', ') : 'It holds no rollback or rotation'}</p>
                 </>
               ),
               'text',
@@ -137,16 +139,42 @@ function Schedules({schedules}: {schedules: Api['Schedule'][]}): JSX.Element {
   );
 }
 
+function Holds({closed, held}: Api['Calendar']): JSX.Element | null {
+  if (closed.length === 0 && held.count === 0) return null;
+  return (
+    <Section title="Held now">
+      <Table
+        rows={closed}
+        columns={[
+          ['Operation', (c) => spaced(c.operation)],
+          ['Budget', (c) => c.budget],
+          ['May next begin', (c) => (c.until ? <Clock of={c.until} /> : 'Not in sight')],
+        ]}
+      />
+      <Table
+        rows={held.first}
+        columns={[
+          ['Waits', (h) => <LinkTo {...h} />],
+          ['Kind', (h) => h.kind],
+          ['Why', (h) => h.message, 'text'],
+        ]}
+      />
+      {held.count > held.first.length && <p class="padded quiet">And {number(held.count - held.first.length)} more.</p>}
+    </Section>
+  );
+}
+
 export function CalendarPage(): JSX.Element {
   return (
     <Live<Api['Calendar']> path="calendar" title="Calendar">
-      {({schedules, hidden}) => (
+      {({schedules, hidden, closed, held}) => (
         <>
           <Head
             title="Calendar"
             below={`Freezes and windows of the coming two weeks, in your time zone (${Intl.DateTimeFormat().resolvedOptions().timeZone})`}
           />
           {schedules.length > 0 && <Schedules schedules={schedules} />}
+          <Holds {...{schedules, hidden, closed, held}} />
           {schedules.length === 0 && !hidden.includes('ChangeBudget') && (
             <div class="card">
               <Empty title="Changes may begin at any time">

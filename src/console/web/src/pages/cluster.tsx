@@ -16,7 +16,7 @@ import {Age} from '../parts/times';
 import {SetChange} from './overview';
 import {CommonFault} from './repairs';
 
-function ControlPlane({cluster}: {cluster: Api['Cluster']}): JSX.Element {
+function ControlPlane({cluster, members}: Api['ClusterPage']): JSX.Element {
   const plane = cluster.status?.controlPlane ?? {};
   const [firstToEnd] = (plane.certificates ?? []).filter((c) => c.notAfter).sort((a, b) => byName(a.notAfter ?? '', b.notAfter ?? ''));
   const snapshots = (plane.etcd?.snapshots ?? []).map((s) => s.time ?? '').sort();
@@ -28,9 +28,9 @@ function ControlPlane({cluster}: {cluster: Api['Cluster']}): JSX.Element {
           ['Type', cluster.spec.controlPlane?.type ?? 'Hosted'],
           ['Kubernetes', plane.version],
           ['Wanted', cluster.spec.kubernetesVersion !== plane.version && cluster.spec.kubernetesVersion],
-          ['Class', cluster.status?.resolved?.class],
+          ['Class', cluster.status?.resolved?.class && <a href="/classes">{cluster.status.resolved.class}</a>],
           ['Under way', cluster.status?.resolved?.progress],
-          ['Members', plane.memberVersions?.join(', ')],
+          ['Versions of members', plane.memberVersions?.join(', ')],
           ['Upgrade to', plane.wantedVersion],
           ['Package', plane.packageVersion],
           ['Endpoint', plane.endpoint?.host && `${plane.endpoint.host}:${plane.endpoint.port ?? 6443}`],
@@ -42,7 +42,11 @@ function ControlPlane({cluster}: {cluster: Api['Cluster']}): JSX.Element {
               .join(', '),
           ],
           ['Last snapshot', snapshots.length > 0 && <Age of={snapshots.at(-1)} />],
-          ['Backup', proof && (proof.status === 'True' ? proof.message : <Why reason={proof.reason} message={proof.message} />)],
+          [
+            'Backup',
+            proof &&
+              (proof.status === 'True' ? <a href="/backups">{proof.message}</a> : <Why reason={proof.reason} message={proof.message} />),
+          ],
           [
             'Certificates',
             firstToEnd && (
@@ -52,6 +56,15 @@ function ControlPlane({cluster}: {cluster: Api['Cluster']}): JSX.Element {
             ),
           ],
           ['Rotation', plane.rotations?.map((r) => `${r.name}: ${r.stage ?? ''}`).join(', ')],
+        ]}
+      />
+      <Table
+        rows={members}
+        columns={[
+          ['Member', (m) => <LinkTo kind="Machine" namespace={cluster.metadata.namespace} name={m.name} />],
+          ['Host', (m) => m.host],
+          ['State', (m) => <State of={m.health} />],
+          ['Why', (m) => m.reason && <Why reason={m.reason} message={m.message} />, 'text'],
         ]}
       />
       <Table
@@ -209,7 +222,7 @@ function ClusterView({page, map}: {page: Api['ClusterPage']; map: MapReply}): JS
       </Section>
       <Machines reply={map} namespace={namespace} expected={summary.machines} />
       <div class="columns">
-        <ControlPlane cluster={cluster} />
+        <ControlPlane {...page} />
         {page.budgets.map((budget) => (
           <Budget of={budget} />
         ))}

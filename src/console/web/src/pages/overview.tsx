@@ -143,7 +143,7 @@ export function OverviewPage(): JSX.Element {
       {(page) => (
         <>
           <Head title="Overview" below={page.clusters.length > 0 && totals(page)} />
-          {(page.clusters.length > 0 || page.attention.count > 0) && <Attention of={page.attention} />}
+          {(page.clusters.length > 0 || page.attention.count > 0) && <Attention of={page.attention} isPartial={page.hidden.length > 0} />}
           <Clusters of={page.clusters} mayListAll={!page.hidden.includes('Cluster')} />
           {page.channels.length > 0 && (
             <Section title="Releases">
@@ -159,7 +159,13 @@ export function OverviewPage(): JSX.Element {
             </Section>
           )}
           {page.clusters.length > 0 && (
-            <HiddenKinds of={page.hidden} among={['MachineSet', 'Machine', 'Repair', 'ChangeBudget', 'ReleaseChannel', 'BackupTarget']} />
+            <HiddenKinds
+              of={page.hidden}
+              among={['MachineSet', 'Machine', 'Host', 'Repair', 'ChangeBudget', 'ReleaseChannel', 'BackupTarget']}
+            />
+          )}
+          {page.hidden.includes('Lease') && (
+            <p class="quiet note">Whether an operator leads isn't known, because its Lease may not be read.</p>
           )}
         </>
       )}

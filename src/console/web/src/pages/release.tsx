@@ -42,7 +42,7 @@ function offersFor(page: Page): (Offer | false | undefined)[] {
   const gate = next?.gate && {wave: next.name, gate: next.gate, release: spec.release.id};
   const complete = new Set(
     status?.history
-      ?.filter((r) => r.result === 'Complete' && r !== recordOf(page))
+      ?.filter((r) => r.result === 'Complete' && !r.undone && r !== recordOf(page))
       .map((r) => r.release?.id ?? '')
       .reverse(),
   );
@@ -139,6 +139,11 @@ function WaveCard({page, wave}: {page: Page; wave: Wave}): JSX.Element {
         {approval && (
           <p class="quiet">
             Needs {counted(approval.count ?? 1, 'approval')} by {approval.group}, {gates} it
+          </p>
+        )}
+        {status?.gate && status.approvedBy && (
+          <p>
+            Approved {status.gate.toLowerCase()} it so far by {status.approvedBy.join(', ')}
           </p>
         )}
         {decisions.map((a) => (
@@ -251,7 +256,7 @@ function ReleaseView({page, path}: {page: Page; path: string}): JSX.Element {
           rows={[...(status?.history ?? [])].reverse()}
           columns={[
             ['Release', (r) => r.release?.id],
-            ['Result', (r) => <State of={r.result ?? 'UnderWay'} />],
+            ['Result', (r) => <State of={r.undone ? 'Undone' : (r.result ?? 'UnderWay')} />],
             [
               'Versions',
               (r) => (

@@ -52,14 +52,14 @@ function Concerns({of}: {of: Api['Concern'][]}): JSX.Element {
   );
 }
 
-export function Attention({of}: {of: Api['Attention']}): JSX.Element {
+export function Attention({of, isPartial}: {of: Api['Attention']; isPartial?: boolean}): JSX.Element {
   const rest = of.first.slice(shownAtOnce);
   return (
     <Section title="Needs a person" beside={of.count > 0 && <span class="quiet">{number(of.count)}</span>}>
       {of.count === 0 ? (
-        <p class="padded state good">
-          <Icon tone="good" />
-          Nothing does.
+        <p class={`padded state ${isPartial ? 'idle' : 'good'}`}>
+          <Icon tone={isPartial ? 'idle' : 'good'} />
+          {isPartial ? 'Nothing that you may read does.' : 'Nothing does.'}
         </p>
       ) : (
         <Concerns of={of.first.slice(0, shownAtOnce)} />

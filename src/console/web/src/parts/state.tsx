@@ -16,7 +16,7 @@ const shapes: Record<Tone, string> = {
 // The phases, states and results of all kinds. Others, also those of a later release, are idle.
 const namesByTone: Record<Exclude<Tone, 'idle'>, string> = {
   bad: 'Critical Down Failed NeedsHuman NotReady Open OutOfSight Quarantined Reject Rejected Stalled TimedOut Lost',
-  warn: 'Ailing Blocked Degraded Drifted HalfOpen Held Inconclusive RolledBack RollingBack Warning',
+  warn: 'Ailing Blocked Degraded Drifted HalfOpen Held Inconclusive RolledBack RollingBack Undone Warning',
   wait: 'Maintenance Paused Waiting WaitingForApproval',
   busy: 'Applying Changing Deleting Draining Probing Progressing Provisioning Running Soaking Starting UnderWay Updating',
   good: 'Applied Approve Closed Complete Done Healthy InUse Passed Ready Recovered Replaced Succeeded UpToDate',
