@@ -66,6 +66,10 @@ folder_circles=$(
 )
 [[ -z $folder_circles ]] || complain_each "a circle of folders (pass the data that one needs of the other)" <<<"$folder_circles"
 
+shared='helm|jobs|archive|versions|ssh|wait|objects|text|client|input|args'
+upwards=$(sources | grep -E "^src/kubectl/($shared)/" | grep -v '_test\.cpp$' | xargs grep -HP "^#include \"src/kubectl/(?!($shared)/)" || true)
+[[ -z $upwards ]] || complain_each "what the plugin's commands share includes a command (move what it needs down)" <<<"$upwards"
+
 loop_circles=$(
   sources | grep '^controllers/' | grep -vE '_test\.cpp$|testing' | xargs grep -H '^#include "controllers/' |
     sed -E 's|^(controllers/[^/]*)/[^:]*:#include "(controllers/[^/]*)/.*|\1 \2|' | awk '$1 != $2' | sort -u |

@@ -9,7 +9,7 @@ namespace reconcile {
 
 // Returns the file with all CAs that the system trusts, also those that its administrator has added. The places are those of Debian and
 // Ubuntu, RHEL, SUSE and Alpine, as in Go's crypto/x509 (root_linux.go). If
-// there is none, returns Debian's. src/kubectl/hosts/setup.sh looks at the same places.
+// there is none, returns Debian's. src/kubectl/ssh/setup.sh looks at the same places.
 inline const char* system_ca_file() {
   constexpr const char* debian = "/etc/ssl/certs/ca-certificates.crt";
   for (const char* file : {debian, "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"})

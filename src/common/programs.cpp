@@ -11,7 +11,6 @@
 #include <array>
 #include <cerrno>
 #include <system_error>
-#include <thread>
 
 #include "reconcile/base/url_secrets.hpp"
 
@@ -20,14 +19,6 @@ namespace {
 
 [[noreturn]] void throw_errno(const char* what) { throw std::system_error(errno, std::generic_category(), what); }
 
-std::vector<char*> pointers_to(std::vector<std::string>& texts) {
-  std::vector<char*> out;
-  out.reserve(texts.size() + 1);
-  for (auto& text : texts) out.push_back(text.data());
-  out.push_back(nullptr);
-  return out;
-}
-
 // For the child between fork and exec. Returns false, with errno, if it can't.
 bool confine(const Confinement& to, pid_t parent) {
   const rlimit memory{to.memory, to.memory}, output{to.output, to.output}, no_core{0, 0};
@@ -35,8 +26,18 @@ bool confine(const Confinement& to, pid_t parent) {
          ::setrlimit(RLIMIT_FSIZE, &output) == 0 && ::setrlimit(RLIMIT_CORE, &no_core) == 0;
 }
 
-bool redirect(const OpenFile& from, int to) {
-  return from.descriptor() == to ? ::fcntl(to, F_SETFD, 0) == 0 : ::dup2(from.descriptor(), to) >= 0;
+ProcessStart start_of(ProgramCall call, int input, int output, int errors) {
+  for (char** entry = environ; !call.confinement && *entry != nullptr; ++entry)
+    if (const std::string_view one(*entry); !one.starts_with("AWS_") && !one.starts_with("RCLONE_") && !one.starts_with("HELM_"))
+      call.environment.emplace_back(one);
+  ProcessStart out{.words = call.words,
+                   .program = installed_program(call.words.front()),
+                   .environment = std::move(call.environment),
+                   .input = input,
+                   .output = output,
+                   .errors = errors};
+  if (call.confinement) out.in_child = [to = *call.confinement, parent = ::getpid()] { return confine(to, parent); };
+  return out;
 }
 
 }  // namespace
@@ -81,49 +82,21 @@ PipeEnds make_pipe() {
 }
 
 RunningProgram::RunningProgram(ProgramCall call, const OpenFile& input, const OpenFile& output)
-    : name_(call.words.front()), confinement_(std::move(call.confinement)) {
-  for (char** entry = environ; !confinement_ && *entry != nullptr; ++entry)
-    if (const std::string_view one(*entry); !one.starts_with("AWS_") && !one.starts_with("RCLONE_") && !one.starts_with("HELM_"))
-      call.environment.emplace_back(one);
-  const auto path = installed_program(name_);
-  const auto words = pointers_to(call.words), environment = pointers_to(call.environment);
-  auto report = make_pipe();  // exec closes it
-  const pid_t parent = ::getpid();
-  pid_ = ::fork();
-  if (pid_ == 0) {
-    if (redirect(input, STDIN_FILENO) && redirect(output, STDOUT_FILENO) && redirect(errors_, STDERR_FILENO) &&
-        (!confinement_ || confine(*confinement_, parent)))
-      ::execvpe(path.c_str(), words.data(), environment.data());
-    const int error = errno;
-    ::_exit(::write(report.into.descriptor(), &error, sizeof error) > 0 ? 1 : 2);
-  }
-  if (pid_ < 0) start_error_ = errno;
-  report.into.close();
-  while (::read(report.from.descriptor(), &start_error_, sizeof start_error_) < 0 && errno == EINTR) {
-  }
-}
-
-RunningProgram::~RunningProgram() {
-  if (pid_ <= 0) return;
-  ::kill(pid_, SIGKILL);
-  ::waitpid(pid_, nullptr, 0);
-}
+    : name_(call.words.front()),
+      confinement_(call.confinement),
+      process_(start_of(std::move(call), input.descriptor(), output.descriptor(), errors_.descriptor())) {}
 
 Result<void> RunningProgram::wait() {
-  using reconcile::Code, reconcile::fail;
-  if (start_error_ == ENOENT) return fail(Code::not_found, "there is no program " + name_ + " in the PATH: install it");
-  if (start_error_ != 0) return fail(Code::unavailable, "can't start " + name_ + ": " + std::generic_category().message(start_error_));
-  int status = 0;
-  const auto began = std::chrono::steady_clock::now();
-  for (pid_t ended = 0; (ended = ::waitpid(pid_, &status, confinement_ ? WNOHANG : 0)) <= 0;) {
-    if (ended < 0 && errno != EINTR) throw_errno("waitpid");
-    if (!confinement_) continue;
+  using reconcile::Code, reconcile::fail, std::chrono::steady_clock;
+  const int error = process_.start_error();
+  if (error == ENOENT) return fail(Code::not_found, "there is no program " + name_ + " in the PATH: install it");
+  if (error != 0) return fail(Code::unavailable, "can't start " + name_ + ": " + std::generic_category().message(error));
+  for (const auto began = steady_clock::now(); confinement_ && !process_.wait_until(steady_clock::now() + std::chrono::milliseconds(10));) {
     if (confinement_->stop.stop_requested()) return fail(Code::unavailable, name_ + " was stopped");
-    if (std::chrono::steady_clock::now() - began > confinement_->lasts)
+    if (steady_clock::now() - began > confinement_->lasts)
       return fail(Code::unavailable, name_ + " hasn't ended within " + std::to_string(confinement_->lasts.count()) + " s");
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
-  pid_ = -1;
+  const int status = process_.wait();
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
   auto said = reconcile::without_url_secrets(errors_.content());
   if (const auto advice = said.find(name_ + ": report unexpected"); advice != std::string::npos) said.erase(advice);

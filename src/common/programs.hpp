@@ -1,7 +1,5 @@
 // Runs tar, gzip, age, rclone and Helm, and joins them by pipes.
 #pragma once
-#include <sys/types.h>
-
 #include <chrono>
 #include <filesystem>
 #include <optional>
@@ -12,6 +10,7 @@
 #include <vector>
 
 #include "reconcile/base/result.hpp"
+#include "src/common/process.hpp"
 
 namespace endstate {
 
@@ -62,9 +61,6 @@ class RunningProgram {
  public:
   // If it can't be started, wait() says why.
   RunningProgram(ProgramCall call, const OpenFile& input, const OpenFile& output);
-  RunningProgram(const RunningProgram&) = delete;
-  RunningProgram& operator=(const RunningProgram&) = delete;
-  ~RunningProgram();
 
   // Fails with what it has printed as errors, or with Code::not_found if there is no such program. To be called once.
   Result<void> wait();
@@ -73,8 +69,7 @@ class RunningProgram {
   std::string name_;
   OpenFile errors_ = OpenFile::in_memory();
   std::optional<Confinement> confinement_;
-  pid_t pid_ = -1;
-  int start_error_ = 0;
+  ChildProcess process_;
 };
 
 Result<std::string> output_of(ProgramCall call, std::string_view input = {});

@@ -1,27 +1,26 @@
 file(GLOB policy_manifests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/manifests/policies/*.yaml)  # what `kubectl endstate doctor` looks for
 embed(policies.cpp src/kubectl/commands/policies.hpp endstate::kubectl::policies_manifest ${policy_manifests})
-embed(setup.cpp src/kubectl/hosts/script.hpp endstate::kubectl::setup_source ${CMAKE_CURRENT_SOURCE_DIR}/hosts/setup.sh)
-embed(settle.cpp src/kubectl/hosts/script.hpp endstate::kubectl::settle_source ${CMAKE_CURRENT_SOURCE_DIR}/hosts/settle.sh)
+embed(setup.cpp src/kubectl/ssh/script.hpp endstate::kubectl::setup_source ${CMAKE_CURRENT_SOURCE_DIR}/ssh/setup.sh)
+embed(settle.cpp src/kubectl/ssh/script.hpp endstate::kubectl::settle_source ${CMAKE_CURRENT_SOURCE_DIR}/ssh/settle.sh)
 add_library(endstate_kubectl_policies STATIC ${policies.cpp} ${setup.cpp} ${settle.cpp})
 
-set(folders . args client commands hosts input release repair rollout text)
+set(folders . args client commands hosts input release repair rollout ssh text objects wait)
 folder_sources(files ${folders})
 add_library(endstate_kubectl_parts STATIC ${files})
 target_link_libraries(endstate_kubectl_parts PUBLIC endstate_kubectl_policies endstate_plans endstate_addon_reader endstate_helm endstate_zones reconcile endstate_common
-  PRIVATE CLI11::CLI11 nlohmann_json::nlohmann_json OpenSSL::Crypto)
+  endstate_catalog endstate_keys nlohmann_json::nlohmann_json PRIVATE CLI11::CLI11 OpenSSL::Crypto)
 
 # The commands that set up a cluster.
 set(manifests ${CMAKE_SOURCE_DIR}/manifests)
-set(cluster_folders objects access catalog verify create upgrade settings)
+set(cluster_folders access versions catalog verify create upgrade settings)
 folder_sources(files ${cluster_folders})
 add_library(endstate_kubectl_clusters STATIC ${files})
-target_link_libraries(endstate_kubectl_clusters PUBLIC endstate_kubectl_parts endstate_catalog endstate_keys nlohmann_json::nlohmann_json
-  PRIVATE PkgConfig::CURL OpenSSL::Crypto)
+target_link_libraries(endstate_kubectl_clusters PUBLIC endstate_kubectl_parts PRIVATE PkgConfig::CURL OpenSSL::Crypto)
 
 embed_folder(chart.cpp src/kubectl/helm/embedded.hpp endstate::kubectl::chart_files ${CMAKE_SOURCE_DIR}/charts/endstate)
 embed(bootstrap_values.cpp src/kubectl/helm/embedded.hpp endstate::kubectl::bootstrap_values_yaml ${manifests}/bootstrap/values.yaml)
 add_library(endstate_kubectl_chart STATIC ${chart.cpp} ${bootstrap_values.cpp})
-set(backup_folders backup copy helm restore)
+set(backup_folders archive jobs backup helm restore)
 folder_sources(files ${backup_folders})
 add_library(endstate_kubectl_backups STATIC ${files})
 target_link_libraries(endstate_kubectl_backups PUBLIC endstate_kubectl_clusters endstate_kubectl_chart endstate_addon_reader PRIVATE OpenSSL::Crypto)

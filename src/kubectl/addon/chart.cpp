@@ -12,8 +12,8 @@
 #include "src/helm/values.hpp"
 #include "src/kubectl/addon/chart_archive.hpp"
 #include "src/kubectl/helm/call.hpp"
-#include "src/kubectl/hosts/csv.hpp"
-#include "src/kubectl/hosts/input.hpp"
+#include "src/kubectl/input/csv.hpp"
+#include "src/kubectl/input/files.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -3,7 +3,7 @@
 #include "apis/v1alpha1/addon_version.hpp"
 #include "src/helm/values.hpp"
 #include "src/kubectl/helm/call.hpp"
-#include "src/kubectl/hosts/input.hpp"
+#include "src/kubectl/input/files.hpp"
 
 namespace endstate::kubectl {
 namespace {

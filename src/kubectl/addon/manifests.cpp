@@ -8,8 +8,8 @@
 #include "controllers/cluster/addons/reader/manifest.hpp"
 #include "reconcile/transport/secret_error.hpp"
 #include "src/helm/objects.hpp"
-#include "src/kubectl/hosts/csv.hpp"
-#include "src/kubectl/hosts/input.hpp"
+#include "src/kubectl/input/csv.hpp"
+#include "src/kubectl/input/files.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -7,7 +7,6 @@
 #include "src/kubectl/addon/in_cluster.hpp"
 #include "src/kubectl/addon/present_values.hpp"
 #include "src/kubectl/addon/standard.hpp"
-#include "src/kubectl/catalog/run.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/client/then.hpp"
@@ -17,6 +16,7 @@
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/clusters.hpp"
 #include "src/kubectl/objects/installation.hpp"
+#include "src/kubectl/versions/lock.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -7,8 +7,9 @@
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/untrusted.hpp"
 #include "reconcile/tls/base64.hpp"
-#include "src/kubectl/backup/archive.hpp"
-#include "src/kubectl/backup/meta.hpp"
+#include "src/kubectl/archive/access.hpp"
+#include "src/kubectl/archive/archive.hpp"
+#include "src/kubectl/archive/meta.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/resources.hpp"
@@ -17,10 +18,6 @@ namespace endstate::kubectl {
 namespace {
 
 using reconcile::Code, reconcile::fail;
-
-Json in_system(const char* kind, const std::string& name, const Json& data) {
-  return {{"apiVersion", "v1"}, {"kind", kind}, {"metadata", {{"name", name}, {"namespace", v1alpha1::system_namespace}}}, {"data", data}};
-}
 
 // A key that exists is never replaced: backups may depend on it.
 Result<std::string> recipient_in(const Session& s, const std::string& file) {
@@ -92,23 +89,6 @@ void warn_of_chosen_addresses(const Session& s) {
 }
 
 }  // namespace
-
-std::vector<Json> access_objects_of(const std::string& target, const BucketAccess& access, v1alpha1::S3Bucket& place) {
-  const auto name = "endstate-backup-" + target;
-  std::vector<Json> out;
-  out.push_back(
-      in_system("Secret", name,
-                {{access_key_name, reconcile::to_base64(access.access_key)}, {secret_key_name, reconcile::to_base64(access.secret_key)}}));
-  place.secret_ref = {name};
-  if (access.ca.empty() || access.place.ca_ref) return out;
-  out.push_back(in_system("ConfigMap", name, {{"ca.crt", access.ca}}));
-  place.ca_ref = {name};
-  return out;
-}
-
-Json drill_key_secret(const std::string& name, const std::string& key) {
-  return in_system("Secret", name, {{"key", reconcile::to_base64(key)}});
-}
 
 Result<void> set_up_target(const Session& s, const BackupArgs& args, const std::string& server) {
   auto access = access_from(args.bucket);

@@ -4,10 +4,10 @@
 
 #include "src/common/architecture.hpp"
 #include "src/kubectl/bootstrap/embedded.hpp"
-#include "src/kubectl/hosts/bundle.hpp"
-#include "src/kubectl/hosts/script.hpp"
 #include "src/kubectl/kubeadm/embedded.hpp"
 #include "src/kubectl/kubeadm/inspection.hpp"
+#include "src/kubectl/ssh/bundle.hpp"
+#include "src/kubectl/ssh/script.hpp"
 
 namespace endstate::kubectl {
 namespace {

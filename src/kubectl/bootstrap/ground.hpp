@@ -1,7 +1,7 @@
 // What `bootstrap` does on the servers over ssh. Errors have a line for each host that has failed.
 #pragma once
 #include "src/kubectl/bootstrap/meta_plan.hpp"
-#include "src/kubectl/kubeadm/remote.hpp"
+#include "src/kubectl/ssh/remote.hpp"
 
 namespace endstate::kubectl {
 

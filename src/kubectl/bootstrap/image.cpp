@@ -4,8 +4,8 @@
 #include <fstream>
 #include <set>
 
-#include "src/kubectl/backup/state.hpp"
-#include "src/kubectl/hosts/bundle.hpp"
+#include "src/kubectl/archive/state.hpp"
+#include "src/kubectl/ssh/bundle.hpp"
 
 namespace endstate::kubectl {
 

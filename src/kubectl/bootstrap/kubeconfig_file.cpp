@@ -5,7 +5,7 @@
 
 #include "src/catalog/fields.hpp"
 #include "src/kubectl/client/secret.hpp"
-#include "src/kubectl/hosts/input.hpp"
+#include "src/kubectl/input/files.hpp"
 
 namespace endstate::kubectl {
 namespace {

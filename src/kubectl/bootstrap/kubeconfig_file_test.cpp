@@ -2,9 +2,9 @@
 
 #include <catch2/catch.hpp>
 
-#include "src/kubectl/backup/temporary_folder.hpp"
 #include "src/kubectl/client/secret.hpp"
-#include "src/kubectl/hosts/input.hpp"
+#include "src/kubectl/input/files.hpp"
+#include "src/kubectl/input/temporary_folder.hpp"
 
 using namespace endstate::kubectl;
 

@@ -11,8 +11,8 @@
 #include "reconcile/json/encode.hpp"
 #include "src/catalog/templates.hpp"
 #include "src/kubectl/bootstrap/embedded.hpp"
-#include "src/kubectl/kubeadm/addon_progress.hpp"
 #include "src/kubectl/objects/clusters.hpp"
+#include "src/kubectl/wait/addon_progress.hpp"
 
 namespace endstate::kubectl {
 namespace {

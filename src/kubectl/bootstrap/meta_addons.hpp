@@ -4,7 +4,7 @@
 #pragma once
 #include "apis/v1alpha1/cluster.hpp"
 #include "src/kubectl/bootstrap/meta_plan.hpp"
-#include "src/kubectl/kubeadm/watch.hpp"
+#include "src/kubectl/wait/watch.hpp"
 
 namespace endstate::kubectl {
 

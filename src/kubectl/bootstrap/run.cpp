@@ -9,15 +9,16 @@
 #include "src/kubectl/bootstrap/kubeconfig_file.hpp"
 #include "src/kubectl/bootstrap/other_hosts.hpp"
 #include "src/kubectl/bootstrap/settler.hpp"
-#include "src/kubectl/catalog/run.hpp"
-#include "src/kubectl/catalog/source.hpp"
 #include "src/kubectl/client/phases.hpp"
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/helm/call.hpp"
-#include "src/kubectl/hosts/bundle.hpp"
 #include "src/kubectl/hosts/input.hpp"
+#include "src/kubectl/input/files.hpp"
 #include "src/kubectl/objects/maintenances.hpp"
+#include "src/kubectl/ssh/bundle.hpp"
 #include "src/kubectl/text/text.hpp"
+#include "src/kubectl/versions/lock.hpp"
+#include "src/kubectl/versions/source.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -2,7 +2,7 @@
 #pragma once
 #include "src/kubectl/bootstrap/ground.hpp"
 #include "src/kubectl/bootstrap/meta_addons.hpp"
-#include "src/kubectl/kubeadm/watch.hpp"
+#include "src/kubectl/wait/watch.hpp"
 
 namespace endstate::kubectl {
 

@@ -13,8 +13,9 @@
 #include "src/catalog/lock.hpp"
 #include "src/catalog/publishers.hpp"
 #include "src/kubectl/catalog/run.hpp"
-#include "src/kubectl/catalog/source.hpp"
 #include "src/kubectl/catalog/testing.hpp"
+#include "src/kubectl/versions/lock.hpp"
+#include "src/kubectl/versions/source.hpp"
 
 using namespace endstate;
 using namespace endstate::kubectl;

@@ -3,8 +3,6 @@
 #include <fcntl.h>
 #include <openssl/crypto.h>
 #include <poll.h>
-#include <signal.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -14,10 +12,10 @@
 #include <mutex>
 #include <nlohmann/json.hpp>
 #include <optional>
-#include <thread>
 
 #include "reconcile/base/time.hpp"
 #include "reconcile/json/untrusted.hpp"
+#include "src/common/programs.hpp"
 
 extern char** environ;  // NOLINT(readability-redundant-declaration): unistd.h declares it only with _GNU_SOURCE
 
@@ -48,86 +46,34 @@ std::vector<std::string> environment_of(const ExecPlugin& plugin, bool interacti
   return out;
 }
 
-std::vector<char*> pointers(std::vector<std::string>& texts) {
-  std::vector<char*> out;
-  out.reserve(texts.size() + 1);
-  for (auto& text : texts) out.push_back(text.data());
-  out.push_back(nullptr);
+ProcessStart start_of_plugin(const ExecPlugin& plugin, bool interactive, const OpenFile& nothing, const OpenFile& output) {
+  ProcessStart out{.words = {plugin.command},
+                   .environment = environment_of(plugin, interactive),
+                   .input = interactive ? STDIN_FILENO : nothing.descriptor(),
+                   .output = output.descriptor()};
+  out.words.append_range(plugin.args);
   return out;
-}
-
-// A child process and the read end of its output pipe. The destructor kills the process and waits for it.
-struct ChildProcess {
-  pid_t pid = -1;
-  int output = -1;
-  ChildProcess() = default;
-  ChildProcess(const ChildProcess&) = delete;
-  ChildProcess& operator=(const ChildProcess&) = delete;
-  ~ChildProcess() {
-    if (output >= 0) ::close(output);
-    if (pid <= 0) return;
-    ::kill(pid, SIGKILL);
-    ::waitpid(pid, nullptr, 0);
-  }
-};
-
-int start(const ExecPlugin& plugin, bool interactive, ChildProcess& child) {
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return errno;
-  child.output = ends[0];
-  std::vector<std::string> words{plugin.command};
-  words.insert(words.end(), plugin.args.begin(), plugin.args.end());
-  auto environment = environment_of(plugin, interactive);
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  if (!interactive) posix_spawn_file_actions_addopen(&files, 0, "/dev/null", O_RDONLY, 0);
-  posix_spawn_file_actions_adddup2(&files, ends[1], 1);
-  posix_spawnattr_t attributes;
-  posix_spawnattr_init(&attributes);
-  sigset_t none;
-  sigemptyset(&none);
-  posix_spawnattr_setsigmask(&attributes, &none);  // `top` blocks signals
-  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
-  const int error =
-      ::posix_spawnp(&child.pid, plugin.command.c_str(), &files, &attributes, pointers(words).data(), pointers(environment).data());
-  posix_spawnattr_destroy(&attributes);
-  posix_spawn_file_actions_destroy(&files);
-  ::close(ends[1]);
-  if (error != 0) child.pid = -1;
-  return error;
 }
 
 enum class ExecFailure : std::uint8_t { none, late, too_much, broken };
 
-ExecFailure read_all(ChildProcess& child, Clock::time_point until, std::size_t limit, std::string& out) {
+ExecFailure read_all(const OpenFile& from, Clock::time_point until, std::size_t limit, std::string& out) {
   std::array<char, 4096> piece{};
   for (;;) {
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now());
     if (left <= 0ms) return ExecFailure::late;
-    pollfd ready{child.output, POLLIN, 0};
+    pollfd ready{from.descriptor(), POLLIN, 0};
     if (const int n = ::poll(&ready, 1, static_cast<int>(left.count())); n < 0 && errno != EINTR)
       return ExecFailure::broken;
     else if (n <= 0)
       continue;
-    const auto got = ::read(child.output, piece.data(), piece.size());
+    const auto got = ::read(from.descriptor(), piece.data(), piece.size());
     if (got < 0 && errno == EINTR) continue;
     if (got < 0) return ExecFailure::broken;
     if (got == 0) return ExecFailure::none;
     out.append(piece.data(), static_cast<std::size_t>(got));
     OPENSSL_cleanse(piece.data(), piece.size());
     if (out.size() > limit) return ExecFailure::too_much;
-  }
-}
-
-// Returns the exit status, or nullopt if the process is still running at `until`.
-std::optional<int> wait_for(ChildProcess& child, Clock::time_point until) {
-  for (;; std::this_thread::sleep_for(5ms)) {
-    int status = 0;
-    if (::waitpid(child.pid, &status, WNOHANG) == child.pid) {
-      child.pid = -1;
-      return status;
-    }
-    if (Clock::now() >= until) return std::nullopt;
   }
 }
 
@@ -160,15 +106,19 @@ class ExecSource final : public reconcile::CredentialSource {
     const bool terminal = ::isatty(0) == 1;
     if (plugin_.interactive_mode == "Always" && !terminal) return failure("needs a terminal (interactiveMode: Always), and there is none");
     const auto until = Clock::now() + limits_.timeout;
-    ChildProcess child;
+    std::array<int, 2> ends{};
+    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return failure(std::string("can't be run: ") + std::strerror(errno));
+    const OpenFile from(ends[0]), nothing(::open("/dev/null", O_RDONLY | O_CLOEXEC));
+    OpenFile into(ends[1]);
+    ChildProcess child(start_of_plugin(plugin_, terminal && plugin_.interactive_mode != "Never", nothing, into));
+    into.close();
+    if (child.start_error() != 0) return failure(std::string("can't be run: ") + std::strerror(child.start_error()));
     std::string output;
-    if (const int error = start(plugin_, terminal && plugin_.interactive_mode != "Never", child); error != 0)
-      return failure(std::string("can't be run: ") + std::strerror(error));
-    const auto read = read_all(child, until, limits_.output, output);
+    const auto read = read_all(from, until, limits_.output, output);
     const auto wiped = std::shared_ptr<std::string>(&output, [](std::string* text) { OPENSSL_cleanse(text->data(), text->size()); });
     if (read == ExecFailure::too_much) return failure("returned more than " + std::to_string(limits_.output) + " bytes");
     if (read == ExecFailure::broken) return failure("can't be read");
-    const auto status = read == ExecFailure::none ? wait_for(child, until) : std::nullopt;
+    const auto status = read == ExecFailure::none ? child.wait_until(until) : std::nullopt;
     if (!status)
       return failure("has not ended within " + std::to_string(std::chrono::duration_cast<std::chrono::seconds>(limits_.timeout).count()) +
                      " s");

@@ -4,8 +4,8 @@
 
 #include "apis/v1alpha1/machine.hpp"
 #include "controllers/topology/ranges.hpp"
-#include "src/kubectl/catalog/stored.hpp"
 #include "src/kubectl/create/request.hpp"
+#include "src/kubectl/versions/stored.hpp"
 
 namespace endstate::kubectl {
 

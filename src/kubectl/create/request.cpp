@@ -10,7 +10,7 @@
 #include "reconcile/json/encode.hpp"
 #include "reconcile/tls/server_info.hpp"
 #include "src/kubectl/client/oidc.hpp"
-#include "src/kubectl/hosts/input.hpp"
+#include "src/kubectl/input/files.hpp"
 #include "src/kubectl/input/selector.hpp"
 
 namespace endstate::kubectl {

@@ -11,14 +11,14 @@
 #include "apis/v1alpha1/names.hpp"
 #include "reconcile/json/encode.hpp"
 #include "src/kubectl/access/run.hpp"
-#include "src/kubectl/catalog/run.hpp"
-#include "src/kubectl/catalog/source.hpp"
 #include "src/kubectl/create/creation_progress.hpp"
 #include "src/kubectl/create/obstacles.hpp"
 #include "src/kubectl/objects/calls.hpp"
-#include "src/kubectl/rollout/operator_pulse.hpp"
 #include "src/kubectl/text/progress_lines.hpp"
 #include "src/kubectl/text/text.hpp"
+#include "src/kubectl/versions/lock.hpp"
+#include "src/kubectl/versions/source.hpp"
+#include "src/kubectl/wait/operator_pulse.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -8,9 +8,9 @@
 #include "src/kubectl/client/confirm.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/delete/farewell.hpp"
-#include "src/kubectl/kubeadm/watch.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/text/text.hpp"
+#include "src/kubectl/wait/watch.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -1,7 +1,7 @@
 // The plugin's calls of the program helm.
 #pragma once
 #include "src/helm/command.hpp"
-#include "src/kubectl/backup/temporary_folder.hpp"
+#include "src/kubectl/input/temporary_folder.hpp"
 
 namespace endstate::kubectl {
 

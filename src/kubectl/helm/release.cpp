@@ -2,7 +2,7 @@
 
 #include "reconcile/parse/yaml.hpp"
 #include "reconcile/tls/base64.hpp"
-#include "src/kubectl/backup/state.hpp"
+#include "src/kubectl/archive/state.hpp"
 #include "src/kubectl/helm/call.hpp"
 #include "src/kubectl/helm/embedded.hpp"
 #include "src/kubectl/objects/installation.hpp"

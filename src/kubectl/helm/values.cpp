@@ -1,7 +1,7 @@
 #include "src/kubectl/helm/values.hpp"
 
 #include "src/catalog/templates.hpp"
-#include "src/kubectl/backup/state.hpp"
+#include "src/kubectl/archive/state.hpp"
 #include "src/kubectl/helm/embedded.hpp"
 
 namespace endstate::kubectl {

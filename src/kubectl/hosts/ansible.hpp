@@ -1,6 +1,6 @@
 // Turns the output of `ansible-inventory --list`, with or without --export, into the table of an inventory. Pure.
 #pragma once
-#include "src/kubectl/hosts/csv.hpp"
+#include "src/kubectl/input/csv.hpp"
 
 namespace endstate::kubectl {
 

@@ -1,6 +1,5 @@
-// Reads the files that the user names.
+// Reads an inventory that the user names.
 #pragma once
-#include <istream>
 #include <string>
 
 #include "reconcile/base/result.hpp"
@@ -8,9 +7,6 @@
 
 namespace endstate::kubectl {
 
-// Both fail above 64 MiB. Errors don't name the file.
-reconcile::Result<std::string> read_whole_input(std::istream& in);
-reconcile::Result<std::string> read_whole_file(const std::string& path);
 // Fails with Code::invalid, and a line for each problem.
 reconcile::Result<std::vector<InventoryHost>> hosts_in_file(const std::string& path, const std::vector<std::string>& groups);
 

@@ -8,7 +8,7 @@
 #include "reconcile/base/strings.hpp"
 #include "src/kubectl/hosts/ansible.hpp"
 #include "src/kubectl/hosts/cells.hpp"
-#include "src/kubectl/hosts/csv.hpp"
+#include "src/kubectl/input/csv.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {

@@ -1,7 +1,7 @@
 // Judges what inspect.sh has found on a node. Pure.
 #pragma once
 #include "src/catalog/fields.hpp"
-#include "src/kubectl/kubeadm/remote.hpp"
+#include "src/kubectl/ssh/remote.hpp"
 
 namespace endstate::kubectl {
 

@@ -3,7 +3,7 @@
 #include "apis/v1alpha1/machine_set.hpp"
 #include "controllers/common/maintenances.hpp"
 #include "controllers/model/members.hpp"
-#include "src/kubectl/backup/state.hpp"
+#include "src/kubectl/archive/state.hpp"
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/kubeadm/members.hpp"
 #include "src/kubectl/objects/calls.hpp"

@@ -7,12 +7,12 @@
 #include "controllers/common/minor.hpp"
 #include "reconcile/parse/yaml.hpp"
 #include "src/catalog/web.hpp"
-#include "src/kubectl/backup/etcd_file.hpp"
-#include "src/kubectl/backup/meta.hpp"
-#include "src/kubectl/backup/steps.hpp"
-#include "src/kubectl/copy/jobs.hpp"
-#include "src/kubectl/hosts/script.hpp"
+#include "src/kubectl/archive/etcd_file.hpp"
+#include "src/kubectl/archive/meta.hpp"
+#include "src/kubectl/jobs/start.hpp"
+#include "src/kubectl/jobs/steps.hpp"
 #include "src/kubectl/kubeadm/embedded.hpp"
+#include "src/kubectl/ssh/script.hpp"
 
 namespace endstate::kubectl {
 namespace {

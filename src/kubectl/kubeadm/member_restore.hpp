@@ -4,10 +4,10 @@
 #include <set>
 
 #include "apis/v1alpha1/cluster.hpp"
-#include "src/kubectl/backup/temporary_folder.hpp"
 #include "src/kubectl/client/session.hpp"
-#include "src/kubectl/kubeadm/remote.hpp"
+#include "src/kubectl/input/temporary_folder.hpp"
 #include "src/kubectl/objects/member_keys.hpp"
+#include "src/kubectl/ssh/remote.hpp"
 
 namespace endstate::kubectl {
 

@@ -1,8 +1,7 @@
 // `restore cluster --ssh`.
 #include "controllers/model/members.hpp"
 #include "reconcile/kube/core.hpp"
-#include "src/kubectl/backup/meta.hpp"
-#include "src/kubectl/backup/run.hpp"
+#include "src/kubectl/archive/meta.hpp"
 #include "src/kubectl/client/phases.hpp"
 #include "src/kubectl/client/then.hpp"
 #include "src/kubectl/kubeadm/member_restore.hpp"

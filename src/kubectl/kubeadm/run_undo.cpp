@@ -5,10 +5,10 @@
 #include "controllers/model/members.hpp"
 #include "src/kubectl/kubeadm/members.hpp"
 #include "src/kubectl/kubeadm/run.hpp"
-#include "src/kubectl/kubeadm/watch.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/clusters.hpp"
 #include "src/kubectl/text/text.hpp"
+#include "src/kubectl/wait/watch.hpp"
 
 namespace endstate::kubectl {
 namespace {

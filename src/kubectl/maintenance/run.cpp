@@ -9,8 +9,8 @@
 #include "src/kubectl/client/decision.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/who.hpp"
-#include "src/kubectl/kubeadm/watch.hpp"
 #include "src/kubectl/maintenance/plan.hpp"
+#include "src/kubectl/wait/watch.hpp"
 
 namespace endstate::kubectl {
 namespace {

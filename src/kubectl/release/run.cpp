@@ -7,9 +7,9 @@
 #include "src/kubectl/release/fleet.hpp"
 #include "src/kubectl/release/requests.hpp"
 #include "src/kubectl/release/texts.hpp"
-#include "src/kubectl/rollout/operator_pulse.hpp"
 #include "src/kubectl/rollout/run.hpp"
 #include "src/kubectl/text/text.hpp"
+#include "src/kubectl/wait/operator_pulse.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -1,7 +1,7 @@
 // Decides what `reset` destroys, and whether it may. Pure.
 #pragma once
 #include "src/catalog/fields.hpp"
-#include "src/kubectl/kubeadm/remote.hpp"
+#include "src/kubectl/ssh/remote.hpp"
 
 namespace endstate::kubectl {
 

@@ -9,18 +9,18 @@
 #include "apis/v1alpha1/machine.hpp"
 #include "src/common/architecture.hpp"
 #include "src/kubectl/bootstrap/kubeconfig_file.hpp"
-#include "src/kubectl/catalog/run.hpp"
 #include "src/kubectl/client/kubeconfig.hpp"
 #include "src/kubectl/client/phases.hpp"
 #include "src/kubectl/client/plain.hpp"
-#include "src/kubectl/hosts/bundle.hpp"
 #include "src/kubectl/hosts/input.hpp"
 #include "src/kubectl/kubeadm/embedded.hpp"
-#include "src/kubectl/kubeadm/watch.hpp"
 #include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/reset/embedded.hpp"
 #include "src/kubectl/reset/plan.hpp"
+#include "src/kubectl/ssh/bundle.hpp"
 #include "src/kubectl/text/text.hpp"
+#include "src/kubectl/versions/lock.hpp"
+#include "src/kubectl/wait/watch.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -2,8 +2,8 @@
 
 #include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/backup.hpp"
-#include "src/kubectl/backup/meta.hpp"
-#include "src/kubectl/copy/jobs.hpp"
+#include "src/kubectl/archive/meta.hpp"
+#include "src/kubectl/jobs/start.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/clusters.hpp"
 #include "src/kubectl/objects/resources.hpp"

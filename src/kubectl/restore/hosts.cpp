@@ -4,7 +4,7 @@
 #include "apis/v1alpha1/enrolment.hpp"
 #include "apis/v1alpha1/identity.hpp"
 #include "reconcile/kube/core.hpp"
-#include "src/kubectl/backup/meta.hpp"
+#include "src/kubectl/archive/meta.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/hosts/enrol.hpp"
 #include "src/kubectl/objects/calls.hpp"

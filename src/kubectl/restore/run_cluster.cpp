@@ -3,7 +3,7 @@
 #include "apis/v1alpha1/cluster.hpp"
 #include "controllers/backup/report.hpp"
 #include "controllers/model/restores.hpp"
-#include "src/kubectl/backup/run.hpp"
+#include "src/kubectl/archive/meta.hpp"
 #include "src/kubectl/restore/deleted.hpp"
 #include "src/kubectl/restore/follow.hpp"
 #include "src/kubectl/restore/run.hpp"

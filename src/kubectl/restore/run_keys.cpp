@@ -1,6 +1,5 @@
 // `restore keys`: a cluster's backup has the Secrets with its keys. The operator accepts only those that the Cluster's status records.
-#include "src/kubectl/backup/meta.hpp"
-#include "src/kubectl/backup/run.hpp"
+#include "src/kubectl/archive/meta.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/resources.hpp"
 #include "src/kubectl/restore/objects.hpp"

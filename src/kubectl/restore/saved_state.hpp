@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "src/kubectl/backup/archive.hpp"
-#include "src/kubectl/backup/state.hpp"
+#include "src/kubectl/archive/archive.hpp"
+#include "src/kubectl/archive/state.hpp"
 
 namespace endstate::kubectl {
 

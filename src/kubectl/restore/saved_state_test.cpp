@@ -3,7 +3,7 @@
 #include <catch2/catch.hpp>
 
 #include "apis/v1alpha1/identity.hpp"
-#include "src/kubectl/backup/steps.hpp"
+#include "src/kubectl/jobs/steps.hpp"
 #include "src/kubectl/restore/expectation.hpp"
 
 using namespace endstate;

@@ -3,7 +3,7 @@
 #include "apis/v1alpha1/reasons/backup.hpp"
 #include "reconcile/json/encode.hpp"
 #include "reconcile/json/untrusted.hpp"
-#include "src/kubectl/backup/setup.hpp"
+#include "src/kubectl/archive/access.hpp"
 #include "src/kubectl/objects/calls.hpp"
 
 namespace endstate::kubectl {

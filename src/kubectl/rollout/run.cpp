@@ -9,10 +9,10 @@
 #include "reconcile/json/encode.hpp"
 #include "src/kubectl/client/effect.hpp"
 #include "src/kubectl/client/world.hpp"
-#include "src/kubectl/rollout/operator_pulse.hpp"
 #include "src/kubectl/text/history.hpp"
 #include "src/kubectl/text/progress.hpp"
 #include "src/kubectl/text/text.hpp"
+#include "src/kubectl/wait/operator_pulse.hpp"
 
 namespace endstate::kubectl {
 namespace {

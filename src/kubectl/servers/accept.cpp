@@ -1,9 +1,9 @@
 #include "apis/v1alpha1/machine.hpp"
 #include "apis/v1alpha1/reasons/hardware.hpp"
 #include "src/kubectl/client/plain.hpp"
-#include "src/kubectl/kubeadm/watch.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/servers/run.hpp"
+#include "src/kubectl/wait/watch.hpp"
 
 namespace endstate::kubectl {
 

@@ -9,12 +9,12 @@
 #include "controllers/model/rules.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/servers.hpp"
-#include "src/kubectl/kubeadm/watch.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/repair/repairs.hpp"
 #include "src/kubectl/repair/requests.hpp"
-#include "src/kubectl/rollout/operator_pulse.hpp"
 #include "src/kubectl/servers/run.hpp"
+#include "src/kubectl/wait/operator_pulse.hpp"
+#include "src/kubectl/wait/watch.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -4,9 +4,9 @@
 #include "controllers/model/verdict.hpp"
 #include "src/kubectl/client/confirm.hpp"
 #include "src/kubectl/client/plain.hpp"
-#include "src/kubectl/kubeadm/watch.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/servers/run.hpp"
+#include "src/kubectl/wait/watch.hpp"
 
 namespace endstate::kubectl {
 namespace {

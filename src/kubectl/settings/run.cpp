@@ -9,7 +9,7 @@
 #include "reconcile/tls/base64.hpp"
 #include "reconcile/transport/url.hpp"
 #include "src/kubectl/client/decision.hpp"
-#include "src/kubectl/hosts/input.hpp"
+#include "src/kubectl/input/files.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/clusters.hpp"
 #include "src/kubectl/settings/earlier.hpp"

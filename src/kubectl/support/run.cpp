@@ -10,13 +10,13 @@
 #include "reconcile/transport/url.hpp"
 #include "src/common/programs.hpp"
 #include "src/common/version.hpp"
-#include "src/kubectl/backup/state.hpp"
-#include "src/kubectl/backup/temporary_folder.hpp"
+#include "src/kubectl/archive/state.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/secret.hpp"
-#include "src/kubectl/kubeadm/remote.hpp"
+#include "src/kubectl/input/temporary_folder.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/resources.hpp"
+#include "src/kubectl/ssh/remote.hpp"
 #include "src/kubectl/support/redaction.hpp"
 
 namespace endstate::kubectl {

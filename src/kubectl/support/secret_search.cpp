@@ -12,7 +12,7 @@
 #include "reconcile/parse/yaml.hpp"
 #include "reconcile/tls/base64.hpp"
 #include "reconcile/transport/url.hpp"
-#include "src/kubectl/backup/bucket.hpp"
+#include "src/kubectl/archive/bucket.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -5,8 +5,8 @@
 #include "apis/v1alpha1/reasons/cluster.hpp"
 #include "controllers/model/addons.hpp"
 #include "controllers/model/run.hpp"
-#include "src/kubectl/rollout/operator_pulse.hpp"
 #include "src/kubectl/text/progress_lines.hpp"
+#include "src/kubectl/wait/operator_pulse.hpp"
 
 namespace endstate::kubectl {
 namespace {

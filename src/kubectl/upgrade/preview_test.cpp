@@ -3,9 +3,9 @@
 #include <catch2/catch.hpp>
 
 #include "apis/v1alpha1/names.hpp"
-#include "src/kubectl/catalog/stored.hpp"
 #include "src/kubectl/catalog/testing.hpp"
 #include "src/kubectl/upgrade/follow.hpp"
+#include "src/kubectl/versions/stored.hpp"
 
 using namespace endstate;
 using Catch::Contains;

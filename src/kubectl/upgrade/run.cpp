@@ -4,13 +4,13 @@
 #include "apis/v1alpha1/reasons/machine_set.hpp"
 #include "controllers/topology/slots.hpp"
 #include "src/catalog/kubeadm_packages.hpp"
-#include "src/kubectl/catalog/run.hpp"
-#include "src/kubectl/catalog/source.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/topology.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/upgrade/follow.hpp"
 #include "src/kubectl/upgrade/rehearse.hpp"
+#include "src/kubectl/versions/lock.hpp"
+#include "src/kubectl/versions/source.hpp"
 
 namespace endstate::kubectl {
 namespace {
