@@ -3,7 +3,7 @@
 set(set_plans machine_set machine_set/channel machine_set/checks machine_set/consent machine_set/rollout machine_set/settings)
 set(fleet_plans channel common guard guard/schedule guard/windows model repair repair/diagnosis repair/stops repair/writes)
 set(cluster_plans cluster cluster/addons cluster/etcd cluster/hosted cluster/hosted/children cluster/hosted/past cluster/hosted/reach
-  cluster/hosted/release cluster/hosted/server cluster_info metric_source package pki)
+  cluster/hosted/release cluster/hosted/server cluster/members cluster_info metric_source package pki)
 set(other_plans bmc channel/preview enrolment host machine machine/outside machine/reboot machine/repair machine_set/preview observe)
 set(backup_plans backup rehearsal restore topology)
 set(plans ${set_plans} ${fleet_plans} ${cluster_plans} ${other_plans} ${backup_plans})

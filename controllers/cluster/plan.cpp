@@ -19,7 +19,7 @@
 #include "controllers/cluster/hosted/children/site.hpp"
 #include "controllers/cluster/hosted/plan_hosted.hpp"
 #include "controllers/cluster/hosted/plan_upkeep.hpp"
-#include "controllers/cluster/member_upgrade.hpp"
+#include "controllers/cluster/members/upgrade.hpp"
 #include "controllers/cluster/operations.hpp"
 #include "controllers/cluster/plan_delete.hpp"
 #include "controllers/cluster/resolution.hpp"
@@ -47,7 +47,7 @@ struct ConditionLine {  // the changing part of a condition
 ConditionLine yes(std::string_view reason, std::string message = {}) { return {ConditionStatus::true_, reason, std::move(message)}; }
 ConditionLine no(std::string_view reason, std::string message = {}) { return {ConditionStatus::false_, reason, std::move(message)}; }
 
-// This loop runs no pods for it. Of a control plane on machines it holds the gates of an upgrade (member_upgrade.hpp).
+// This loop runs no pods for it. Of a control plane on machines it holds the gates of an upgrade (members/upgrade.hpp).
 bool is_external(const api::Cluster& c) {
   return c.spec.control_plane.type == api::ControlPlaneType::external || c.spec.control_plane.type == api::ControlPlaneType::machines;
 }
@@ -113,10 +113,11 @@ std::string lack_of_size(const ClusterSnapshot& s) {
 class ClusterStatusWriter {
  public:
   ClusterStatusWriter(const ClusterSnapshot& s, const ClusterDeletionPlan& deletion, const HostedPlan* hosted, const RightsPlan& rights,
-                      const addons::SettingsPlan* addons = nullptr, bool wants_permit = false)
+                      const MembersPlan* members = nullptr, const addons::SettingsPlan* addons = nullptr, bool wants_permit = false)
       : s_(s),
         deletion_(deletion),
         hosted_(hosted),
+        members_(members),
         rights_(rights),
         addons_(addons),
         wants_permit_(wants_permit),
@@ -144,9 +145,10 @@ class ClusterStatusWriter {
       if (hosted_->encrypted) set(api::condition::encrypted, line(*hosted_->encrypted));
       if (!hosted_->safeguards_off.empty()) set(api::condition::safeguards_off, yes(api::reason::flag_replaced, hosted_->safeguards_off));
       undersized();
-    } else if (is_external(*s_.cluster)) {
-      status_.control_plane.endpoint = s_.cluster->spec.control_plane.endpoint;
-      hold_ = plan_member_upgrade(s_, status_);
+    } else if (members_) {
+      status_.control_plane = members_->status;
+      status_.history = members_->history;
+      hold_ = members_->problem;
     }
     if (addons_) {
       status_.control_plane.addons = addons_->addons;
@@ -350,7 +352,8 @@ class ClusterStatusWriter {
 
   const ClusterSnapshot& s_;
   const ClusterDeletionPlan& deletion_;
-  const HostedPlan* hosted_;  // null: External, or it is deleted
+  const HostedPlan* hosted_;    // null: External, or it is deleted
+  const MembersPlan* members_;  // null: Hosted
   const RightsPlan& rights_;
   const addons::SettingsPlan* addons_;  // null: it is deleted
   const bool wants_permit_;
@@ -564,9 +567,10 @@ ClusterPlan plan_in_full(const ClusterSnapshot& s) {
   for (auto& event : glass.events) out.plan.events.push_back(std::move(event));
   if (glass.again) reconcile::look_again(out.plan.again, *glass.again);
   if (!deletion.done) {
-    auto status =
-        ClusterStatusWriter(s, deletion, hosted ? &*hosted : nullptr, asked, settings ? &*settings : nullptr, out.plan.permit.has_value())
-            .run();
+    const auto members = is_external(*s.cluster) ? std::optional(plan_members(s)) : std::nullopt;
+    auto status = ClusterStatusWriter(s, deletion, hosted ? &*hosted : nullptr, asked, members ? &*members : nullptr,
+                                      settings ? &*settings : nullptr, out.plan.permit.has_value())
+                      .run();
     if (s.rehearse && !meta.deleting()) s.rehearse(s, status.control_plane, out.plan);
     write_status(s, std::move(status), out);
   }

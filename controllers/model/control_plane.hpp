@@ -41,7 +41,7 @@ reconcile::Text kubeadm_of(const v1alpha1::MachineSet& set);
 // Returns whether the Machine runs a control plane that this package would upgrade.
 bool is_upgraded_by(const v1alpha1::Machine& machine, const reconcile::Text& kubeadm);
 bool is_rejected(const v1alpha1::MachineSet& set);  // the revision of its template
-// Returns the package kubeadm whose upgrade has passed the Cluster's gates (controllers/cluster/member_upgrade.hpp), or "".
+// Returns the package kubeadm whose upgrade has passed the Cluster's gates (controllers/cluster/members/upgrade.hpp), or "".
 reconcile::Text cleared_kubeadm(const v1alpha1::Cluster& cluster);
 
 }  // namespace endstate

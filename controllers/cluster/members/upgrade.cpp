@@ -1,4 +1,4 @@
-#include "controllers/cluster/member_upgrade.hpp"
+#include "controllers/cluster/members/upgrade.hpp"
 
 #include <algorithm>
 
@@ -16,8 +16,8 @@ namespace {
 
 class MemberUpgradePlanner {
  public:
-  MemberUpgradePlanner(const ClusterSnapshot& s, api::ClusterStatus& status)
-      : s_(s), set_(members_among(s.sets, *s.cluster)), plane_(status.control_plane), history_(status.history) {
+  MemberUpgradePlanner(const ClusterSnapshot& s, MembersPlan& out)
+      : s_(s), set_(members_among(s.sets, *s.cluster)), plane_(out.status), history_(out.history) {
     for (const auto& machine : s.machines)
       if (is_member(*machine, s.cluster.get())) members_.push_back(machine.get());
     if (set_ != nullptr) wanted_ = kubeadm_of(*set_);
@@ -134,8 +134,11 @@ class MemberUpgradePlanner {
 
 }  // namespace
 
-std::optional<HostedProblem> plan_member_upgrade(const ClusterSnapshot& snapshot, api::ClusterStatus& status) {
-  return snapshot.are_members_known ? MemberUpgradePlanner(snapshot, status).run() : std::nullopt;
+MembersPlan plan_members(const ClusterSnapshot& snapshot) {
+  MembersPlan out{snapshot.cluster->status.control_plane, snapshot.cluster->status.history};
+  out.status.endpoint = snapshot.cluster->spec.control_plane.endpoint;
+  if (snapshot.are_members_known) out.problem = MemberUpgradePlanner(snapshot, out).run();
+  return out;
 }
 
 }  // namespace endstate::cluster

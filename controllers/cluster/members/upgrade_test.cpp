@@ -1,4 +1,4 @@
-#include "controllers/cluster/member_upgrade.hpp"
+#include "controllers/cluster/members/upgrade.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -45,7 +45,9 @@ struct MembersInUpgrade {
   void install(std::size_t i, const char* version) { members[i]->status.packages[0].actual.emplace().name = version; }
   std::string pass() {
     auto status = cluster->status;
-    const auto problem = plan_member_upgrade(s, status);
+    const auto [plane, history, problem] = plan_members(s);
+    status.control_plane = plane;
+    status.history = history;
     cluster->status = status;
     return problem ? std::string(problem->reason) : "";
   }

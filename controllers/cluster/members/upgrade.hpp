@@ -7,8 +7,11 @@
 
 namespace endstate::cluster {
 
-// Brings the versions, the steps and the history in `status` up to date, and returns what holds the upgrade. Only a person can end a
-// problem that is serious.
-std::optional<HostedProblem> plan_member_upgrade(const ClusterSnapshot& snapshot, api::ClusterStatus& status);
+struct MembersPlan {
+  api::ControlPlaneStatus status;  // with the versions and the steps
+  std::vector<api::Release> history;
+  std::optional<HostedProblem> problem{};  // what holds the upgrade. Only a person can end one that is serious
+};
+MembersPlan plan_members(const ClusterSnapshot& snapshot);
 
 }  // namespace endstate::cluster
