@@ -113,7 +113,7 @@ std::string lack_of_size(const ClusterSnapshot& s) {
 class ClusterStatusWriter {
  public:
   ClusterStatusWriter(const ClusterSnapshot& s, const ClusterDeletionPlan& deletion, const HostedPlan* hosted, const RightsPlan& rights,
-                      const MembersPlan* members = nullptr, const addons::SettingsPlan* addons = nullptr, bool wants_permit = false)
+                      const MemberUpgradePlan* members = nullptr, const addons::SettingsPlan* addons = nullptr, bool wants_permit = false)
       : s_(s),
         deletion_(deletion),
         hosted_(hosted),
@@ -352,8 +352,8 @@ class ClusterStatusWriter {
 
   const ClusterSnapshot& s_;
   const ClusterDeletionPlan& deletion_;
-  const HostedPlan* hosted_;    // null: External, or it is deleted
-  const MembersPlan* members_;  // null: Hosted
+  const HostedPlan* hosted_;          // null: External, or it is deleted
+  const MemberUpgradePlan* members_;  // null: Hosted
   const RightsPlan& rights_;
   const addons::SettingsPlan* addons_;  // null: it is deleted
   const bool wants_permit_;

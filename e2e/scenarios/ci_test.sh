@@ -58,7 +58,7 @@ check "nor does a pass count that had other variables" answers "setup build memb
 git notes --ref lanes remove --ignore-missing 'HEAD^{tree}' 2>/dev/null
 may_be_released() { git notes --ref lanes show 'HEAD^{tree}'; }
 plain_run() { env -i PATH="$PATH" "$@" .ci/run all >/dev/null; }
-plain_run SOAK_SHORT=1
+plain_run RECONCILE_SEED_PERCENT=20
 refuses "a smaller run doesn't let the tree be released" "no note" may_be_released
 plain_run
 check "a whole one does" grep -E '^soak .* passed' <(may_be_released)

@@ -53,7 +53,7 @@ repair_faults() {
   fault restart-delays-reboot $workflow "order.timeout = @timeout_of(c, step)@" \
     "step.step == RepairStepType::restart_service ? std::chrono::seconds(600) : timeout_of(c, step)"
   fault silent-agent-has-no-rule $rules "longest.count() > 0" 'longest.count() > 0 || rule.name == "agent" || rule.name == "other"'
-  fault planned-reboot-is-repaired $holds "!is_planned(machine, since, s.now)" true
+  fault planned-reboot-is-repaired $holds "!is_planned_downtime(machine, since, s.now)" true
 }
 people_faults() {
   local set=controllers/machine_set

@@ -67,7 +67,8 @@ folder_circles=$(
 [[ -z $folder_circles ]] || complain_each "a circle of folders (pass the data that one needs of the other)" <<<"$folder_circles"
 
 shared='helm|jobs|archive|versions|ssh|wait|objects|text|client|input|args'
-upwards=$(sources | grep -E "^src/kubectl/($shared)/" | grep -v '_test\.cpp$' | xargs grep -HP "^#include \"src/kubectl/(?!($shared)/)" || true)
+upwards=$(sources | grep -E "^src/kubectl/($shared)/" | grep -v '_test\.cpp$' |
+  xargs grep -HP "^#include \"src/kubectl/(?!($shared)/)" || true)
 [[ -z $upwards ]] || complain_each "what the plugin's commands share includes a command (move what it needs down)" <<<"$upwards"
 
 loop_circles=$(

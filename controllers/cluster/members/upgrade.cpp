@@ -16,7 +16,7 @@ namespace {
 
 class MemberUpgradePlanner {
  public:
-  MemberUpgradePlanner(const ClusterSnapshot& s, MembersPlan& out)
+  MemberUpgradePlanner(const ClusterSnapshot& s, MemberUpgradePlan& out)
       : s_(s), set_(members_among(s.sets, *s.cluster)), plane_(out.status), history_(out.history) {
     for (const auto& machine : s.machines)
       if (is_member(*machine, s.cluster.get())) members_.push_back(machine.get());
@@ -134,8 +134,8 @@ class MemberUpgradePlanner {
 
 }  // namespace
 
-MembersPlan plan_members(const ClusterSnapshot& snapshot) {
-  MembersPlan out{snapshot.cluster->status.control_plane, snapshot.cluster->status.history};
+MemberUpgradePlan plan_members(const ClusterSnapshot& snapshot) {
+  MemberUpgradePlan out{snapshot.cluster->status.control_plane, snapshot.cluster->status.history};
   out.status.endpoint = snapshot.cluster->spec.control_plane.endpoint;
   if (snapshot.are_members_known) out.problem = MemberUpgradePlanner(snapshot, out).run();
   return out;

@@ -7,11 +7,11 @@
 
 namespace endstate::cluster {
 
-struct MembersPlan {
+struct MemberUpgradePlan {
   api::ControlPlaneStatus status;  // with the versions and the steps
   std::vector<api::Release> history;
   std::optional<HostedProblem> problem{};  // what holds the upgrade. Only a person can end one that is serious
 };
-MembersPlan plan_members(const ClusterSnapshot& snapshot);
+MemberUpgradePlan plan_members(const ClusterSnapshot& snapshot);
 
 }  // namespace endstate::cluster

@@ -8,6 +8,8 @@ namespace endstate::kubectl {
 namespace {
 
 std::optional<ObjectArg> host_named(const std::string& word) {
+  if (auto name = server_name_in(word); name.starts_with("machine/") || name.starts_with("node/"))
+    return ObjectArg{"Host", std::move(name)};
   return parse_target({word.contains('/') ? word : "host/" + word}, {"Host"});
 }
 
