@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# tidy_tests.sh: clang-tidy over the C++ tests that were added after 5bbda60c, with their new headers. Older tests aren't checked.
+# tidy_tests.sh: clang-tidy over the C++ tests that were added after 5bbda60c, with their new headers. Older tests aren't checked,
+# wherever they have moved.
 #
 # Most of the time goes into Catch2 and the API's headers, so the tests of a program's folder are read as one source. A clean result is
 # remembered beside those of tidy.sh, by the hash of the preprocessed source.
@@ -14,11 +15,11 @@ flags=(-std=c++23 "$(with_gcc_library)" -I. -DNDEBUG -DCATCH_CONFIG_FAST_COMPILE
   -DCPPHTTPLIB_{OPENSSL,ZLIB,BROTLI}_SUPPORT)
 
 command -v clang-tidy-22 >/dev/null || fail "no clang-tidy-22: run 'make lint'"
-if ! old=$(git ls-tree -r --name-only "$since" 2>/dev/null); then
+if ! added=$(git diff --find-renames -l0 --diff-filter=A --name-only "$since" -- '*_test.cpp' '*.hpp' 2>/dev/null); then
   warn "this clone lacks the commit $since, so clang-tidy checks no test: 'git fetch --unshallow' gets it"
   exit 0
 fi
-new=$(git ls-files --cached --others --exclude-standard '*_test.cpp' '*.hpp' | grep -vxFf <(echo "$old"; git ls-files --deleted) || true)
+new=$({ echo "$added" && git ls-files --others --exclude-standard '*_test.cpp' '*.hpp'; } | grep .)
 
 declare -A groups=()
 while read -r file; do
