@@ -714,6 +714,7 @@ TEST_CASE("a drain that is held refuses no edit", "[preview]") {
   auto held = std::make_shared<api::Machine>(*in.machines[0]);
   held->status.conditions.push_back(
       {.type = api::condition::drained, .status = api::ConditionStatus::false_, .reason = api::reason::drain_held});
+  held->status.operation = api::Operation{.id = "1", .type = api::OperationType::update, .start_time = in.now};
   in.machines[0] = held;
   const auto p = preview(in);
   CHECK(p.problems.empty());
