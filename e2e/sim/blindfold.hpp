@@ -50,6 +50,8 @@ inline constexpr Blindfold blindfolds[] = {
     {"undone", "way-back", 3, R"("undone":true)", R"("unseen":true)", "", false, "releases"},
     {"on-failure", "ends", 29, R"("action":"RollbackAll","maxClusters")", R"("action":"Pause","maxClusters")", "", false, "releases"},
     {"racks", "limits", 7, R"("maxConcurrent":1,)", R"("maxConcurrent":9,)", "FailureDomain", false, "limits"},
+    {"breaker", "stop", 10, R"("breaker":)", R"("unseen":)", "", false, "limits"},
+    {"hasty-breaker", "breaker", 10, R"("durationSeconds":1800,"max":1})", R"("durationSeconds":1800,"max":0})", "", false, "limits"},
     {"maintenance", "stop", 7, R"("maintenance":)", R"("unseen":)", "", false, "limits"},
     {"held-drains", "drain", 1, R"("template":)", R"("rollout":{"onDrainTimeout":"Continue"},"template":)", R"("MachineSet")", false,
      "minimal"},

@@ -32,6 +32,7 @@ void Judge::look() {
   for (const auto& [host, time] : evicted_)
     if (stage_.now() - time < std::chrono::minutes(1) && !stage_.host(host).is_on()) fenced_.insert(host);
   if (auto overdue = deadlines_.look()) fail("timely", std::move(*overdue));
+  check_breaker();
 }
 
 bool Judge::is_by_operator() {

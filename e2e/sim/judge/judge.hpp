@@ -60,6 +60,7 @@ class Judge {
   // safeguards.cpp: what only stories of limits have
   void check_safeguards(const api::Machine& machine, const std::string& what);
   void note_failure(const api::Machine& before, const api::Machine& machine);
+  void check_breaker();
 
   // defaults.cpp: what holds without any setting
   void check_deletion_rate(const api::Machine& machine, const std::string& what);
@@ -91,8 +92,9 @@ class Judge {
   std::set<std::string, std::less<>> out_already_;          // Machines that weren't Ready when they got their present revision
   std::set<std::string, std::less<>> condemned_;            // by uid: Machines that were deleted while their hardware awaited a person
   std::map<std::string, MonoTime> deletions_;               // when they began, by the uid of the Machine
-  std::set<std::string> names_;                             // of all Machines so far
-  std::set<std::string> rejections_;                        // the texts of those that were judged
+  std::set<std::string> failed_operations_;
+  std::set<std::string> names_;       // of all Machines so far
+  std::set<std::string> rejections_;  // the texts of those that were judged
   struct Revision {
     MonoTime first_seen{};
     bool bad = false;

@@ -26,11 +26,18 @@ void Judge::check_safeguards(const api::Machine& machine, const std::string& wha
 // Only the first opening is judged: what a breaker counts later depends on its trials. A ledger that is deleted takes its count with it.
 void Judge::note_failure(const api::Machine& before, const api::Machine& machine) {
   const auto& last = machine.status.last_operation;
+  if (last && last->result == api::OperationResult::failed) failed_operations_.insert(machine.metadata.uid.str() + last->id.str());
   if (!before.status.operation || machine.status.operation || !last || last->result != api::OperationResult::failed) return;
   if (last->type != api::OperationType::update || breaker_opened_ != never) return;
   if (stage_.now() - last_failure_ < breaker_period && truth_.ledger_deleted == never && !truth_.has_breaker_opened)
     breaker_opened_ = stage_.now();
   last_failure_ = stage_.now();
+}
+
+// An open breaker stops the judge's deadlines, so it must have a cause.
+void Judge::check_breaker() {
+  if (truth_.has_breaker_opened && failed_operations_.size() < 2)
+    fail("breaker", "the breaker is open after " + std::to_string(failed_operations_.size()) + " failed operations");
 }
 
 }  // namespace endstate::sim
