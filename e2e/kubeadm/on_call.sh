@@ -6,7 +6,7 @@ first_lines() { head -qn 1 <(plugin status) "$RUN_DIR/first-line"; }
 both_begin_with() { first_lines | tee /dev/stderr | grep -ciE -- "$1" | grep -qx 2; } # PATTERN
 is_named() { timed "$1" within "${3:-180}" both_begin_with "$2"; }                    # CLAIM PATTERN [SECONDS]
 nothing_is_wrong() { plugin status && [[ -z $(<"$RUN_DIR/first-line") ]]; }
-has_ended() { timed "and then nothing is wrong" patiently 420 nothing_is_wrong; }
+problem_has_ended() { timed "and then nothing is wrong" patiently 420 nothing_is_wrong; }
 
 watch_overview() {
   hack/setup.sh --packages e2e/console/packages.txt
@@ -24,7 +24,7 @@ pull_plug() {
   check "get hosts says it" grep -E 'AgentSilent|NodeUnhealthy' <(kubectl_admin get host h6)
   refuses "logs gives up" "host/h6" plugin logs h6 --timeout 3s
   boot_server h6
-  has_ended
+  problem_has_ended
 }
 # On the member of the meta cluster.
 fill_disk() {
@@ -35,7 +35,7 @@ fill_disk() {
   losetup --detach "$device" # when it is unmounted
   is_named "a full disk" "disk is almost full.*h2.*/mnt"
   in_host h2 sh -c 'umount /mnt && rm /dev/scratch'
-  has_ended
+  problem_has_ended
 }
 break_runtime() {
   local file=/etc/containerd/conf.d/slip.toml
@@ -43,7 +43,7 @@ break_runtime() {
   is_named "a broken containerd" "h7.*(containerd|container runtime)"
   timed "logs shows its last words" grep -F slip.toml <(plugin logs h7 --unit containerd)
   in_host h7 sh -c "rm $file && systemctl reset-failed containerd && systemctl start containerd"
-  has_ended
+  problem_has_ended
 }
 break_image() {
   kubectl_admin apply -f - <<'YAML'
@@ -67,7 +67,7 @@ YAML
     -p '[{"op": "add", "path": "/spec/addons/-", "value": {"name": "cache", "versionRef": {"name": "cache-1"}}}]'
   is_named "an add-on with a mistyped image" "add-on.*cache:mistyped"
   plugin addon remove cache --cluster prod --yes
-  has_ended
+  problem_has_ended
 }
 fail_backup() {
   on_buckets_disk sh -c "! cp /dev/zero $site/bucket/zeros" 2>/dev/null
@@ -75,7 +75,7 @@ fail_backup() {
   is_named "a backup that fails" "backups.* fail"
   on_buckets_disk rm -f "$site/bucket/zeros"
   check "the next one works" patiently 300 plugin backup now --timeout 200s
-  has_ended
+  problem_has_ended
 }
 hold_drain() {
   writers_needed 2
@@ -83,7 +83,7 @@ hold_drain() {
   is_named "a drain that a budget holds" "drain is held.*h6.*writers"
   plugin maintenance end h6
   writers_needed 1
-  has_ended
+  problem_has_ended
 }
 operator_replicas() { kubectl_admin -n endstate-system scale deployment endstate-operator --replicas "$1"; }
 stop_operator() {
@@ -92,7 +92,7 @@ stop_operator() {
   operator_replicas 0
   is_named "an operator that is stopped" "no operator leads"
   operator_replicas "$replicas"
-  has_ended
+  problem_has_ended
 }
 
 read_logs() {
@@ -125,7 +125,7 @@ reboot_pool() {
   timed "a pool is rebooted" within 900 boot_next
   check "each of its servers once" answers 2 wc -w <<<"$boots"
   check "and the command says so" answers 2 grep -c 'has rebooted' "$RUN_DIR/reboot.log"
-  has_ended
+  problem_has_ended
 }
 
 story_on_call() {
@@ -133,7 +133,7 @@ story_on_call() {
   start_bucket
   check "backups are set up" plugin backup setup "$bucket" "${at_bucket[@]}" --key "$site/backup.key" --timeout 10m
   watch_overview
-  has_ended
+  problem_has_ended
   read_logs
   reboot_pool
   for fault in pull_plug fill_disk break_runtime break_image hold_drain stop_operator fail_backup; do "$fault"; done

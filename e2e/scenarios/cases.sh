@@ -47,6 +47,6 @@ refuses() {
 }
 finish() {
   rm -f "$cases_output"
-  ((cases_failed == 0)) || exit 1
+  ((cases_failed == 0)) || { echo "cases that have failed: $cases_failed" && exit 1; }
   exit 0
 }
