@@ -1,5 +1,6 @@
 // `make bench-console`: what the console costs with one cluster of 10,000 machines, of which 50 change each second. No operator runs:
-// the objects are written here. It prints figures, and never judges.
+// the objects are written here. It prints figures, and never judges. BENCH_PLUGIN names another kubectl-endstate, whose console runs beside it.
+import {spawnSync} from 'node:child_process';
 import {readFileSync} from 'node:fs';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {closeBrowser, newPage} from './browser.js';
@@ -24,25 +25,39 @@ async function watches() {
 }
 
 await makeFleet(machines);
+const answered = Array.from({length: 7}, () => {
+  const began = performance.now();
+  const {stdout} = spawnSync(`${process.env.BUILD_BIN}/kubectl-endstate`, ['status', '--kubeconfig', `${process.env.RUN_DIR}/kubeconfig`]);
+  if (!stdout.includes('No operator leads')) throw new Error(`status says: ${stdout}`);
+  return performance.now() - began;
+});
+console.log(`status answers after: ${spread(answered)}`);
+
 const server = await startTeamConsole();
+const consoles = [{name: 'this build', ...server, streams: []}];
+const other = process.env.BENCH_PLUGIN;
+if (other) consoles.push({name: other, ...(await startTeamConsole({program: other})), streams: []});
 const viewers = [];
 for (let i = 0; i < 100; i++) viewers.push(await person(`viewer-${i}`, ['endstate-view']));
-await until('the console has read the fleet', async () => (await call(server, viewers[0], 'overview')).status === 200);
+for (const one of consoles)
+  await until('the console has read the fleet', async () => (await call(one, viewers[0], 'overview')).status === 200);
 const changes = keepChanging(machines, 50);
 
-const streams = [];
 for (const count of [0, 1, 100]) {
-  while (streams.length < count) streams.push(await openStream(server, viewers[streams.length], tabs[streams.length % tabs.length]));
+  for (const {streams, ...one} of consoles)
+    while (streams.length < count) streams.push(await openStream(one, viewers[streams.length], tabs[streams.length % tabs.length]));
   await sleep(3000);
-  const [cpu, changed] = [cpuSeconds(server.pid), changes.count];
+  const [cpu, changed] = [consoles.map(({pid}) => cpuSeconds(pid)), changes.count];
   await sleep(seconds * 1000);
-  if (streams.some((stream) => !stream.text.includes('event: page'))) throw new Error('a viewer has received no page');
-  const cores = ((cpuSeconds(server.pid) - cpu) / seconds).toFixed(3);
-  const rate = ((changes.count - changed) / seconds).toFixed(1);
-  console.log(
-    `${count} viewers: ${cores} cores, ${Math.round(peakMiB(server.pid))} MiB at most, ${await watches()} watches; ${rate} changes a second`,
-  );
+  for (const [i, {name, pid, streams}] of consoles.entries()) {
+    if (streams.some((stream) => !stream.text.includes('event: page'))) throw new Error('a viewer has received no page');
+    console.log(
+      `${count} viewers, ${name}: ${((cpuSeconds(pid) - cpu[i]) / seconds).toFixed(3)} cores, ${Math.round(peakMiB(pid))} MiB at most`,
+    );
+  }
+  console.log(`${await watches()} watches; ${((changes.count - changed) / seconds).toFixed(1)} changes a second`);
 }
+await consoles[1]?.stop();
 
 // With these 100 viewers: from the navigation, with an empty cache, until all machines are on the canvases.
 const isDrawn = (count) => [...document.querySelectorAll('canvas')].reduce((sum, c) => sum + Number(c.dataset.drawn), 0) === count;

@@ -62,8 +62,8 @@ const children = new Set();
 process.on('exit', () => children.forEach((child) => child.kill('SIGKILL')));
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
-export async function startConsole(kubeconfig, words = ['console']) {
-  const child = spawn(`${BUILD_BIN}/kubectl-endstate`, [...words, '--kubeconfig', kubeconfig, '--port', '0'], {
+export async function startConsole(kubeconfig, words = ['console'], program = `${BUILD_BIN}/kubectl-endstate`) {
+  const child = spawn(program, [...words, '--kubeconfig', kubeconfig, '--port', '0'], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   children.add(child);
@@ -85,12 +85,12 @@ export async function rendered(template, ...values) {
 }
 
 // With the chart's own ServiceAccount, role and arguments, but on loopback. Simulated nodes can't run its pod.
-export async function startTeamConsole({port, flags = []} = {}) {
+export async function startTeamConsole({port, flags = [], program} = {}) {
   const objects = await rendered('console', 'console.enabled=true');
   await apply(JSON.stringify({apiVersion: 'v1', kind: 'List', items: objects.filter((o) => /^(ServiceAccount|ClusterRole)/.test(o.kind))}));
   const {args} = objects.find((o) => o.kind === 'Deployment').spec.template.spec.containers[0];
   const kubeconfig = await kubeconfigFor(`console-${port ?? 0}`, await kubectl('create token endstate-console -n endstate-system'), {port});
-  return startConsole(kubeconfig, [...args, '--address=127.0.0.1', ...flags]);
+  return startConsole(kubeconfig, [...args, '--address=127.0.0.1', ...flags], program);
 }
 
 // A TCP relay on loopback. While its mode is "cut" it closes all connections; while it is "silent" it keeps them, and passes nothing on.
