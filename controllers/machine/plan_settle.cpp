@@ -49,11 +49,12 @@ void create(Pass& p) {
   if (is_reboot_due(p) && !(failed_before && is_withheld(p, op.type)) && p.ask(p.creation_request())) ask_for_reboot(p);
   const auto left = p.left(op);
   const bool late = good ? is_late_for_node(p, op) : left <= left.zero();
-  const auto check = std::ranges::find_if(p.gates, [](const Gate& g) { return g.reason == reason::validation_failed; });
+  const auto check = std::ranges::find_if(
+      p.gates, [](const Gate& g) { return g.reason == reason::validation_failed || g.reason == reason::validation_refused; });
   if (!p.packages.failed.empty() || late || check != p.gates.end()) {
     if (!failed_before && good)
       fail_for_node(p, op);
-    else if (!failed_before && check != p.gates.end())  // that speaks against the host, not against the revision
+    else if (!failed_before && check != p.gates.end())  // that doesn't speak against the revision
       end_operation(p, op, api::OperationResult::lost, check->reason, check->message);
     else if (!failed_before)
       end_operation(p, op, p.silent() && late ? api::OperationResult::lost : api::OperationResult::failed,

@@ -33,7 +33,8 @@ std::optional<Gate> validation_gate(Pass& p) {
   const auto due = due_after_repair(p);
   const auto id = due.empty() ? asked_validation(p) : std::string_view(due);
   const auto* stored = find_condition(p.machine.status.conditions, api::validation::condition);
-  const bool is_held = stored && (stored->reason == reason::validating || stored->reason == reason::validation_failed);
+  const bool is_held = stored && (stored->reason == reason::validating || stored->reason == reason::validation_failed ||
+                                  stored->reason == reason::validation_refused);
   if (id.empty() || (p.in_service && due.empty() && !is_held)) return std::nullopt;
   const auto gate = [&](ConditionStatus status, std::string_view why, std::string_view message) {
     return Gate{api::validation::condition, status, why, message};

@@ -15,6 +15,7 @@ inline constexpr std::string_view repeated_failures = "RepeatedFailures";
 // Of the condition ValidationOK.
 inline constexpr std::string_view validating = "Validating";
 inline constexpr std::string_view validation_failed = "ValidationFailed";
+inline constexpr std::string_view validation_refused = "ValidationRefused";  // says nothing about the host
 inline constexpr std::string_view validated = "Validated";
 // Of an event.
 inline constexpr std::string_view bmc_warns = "BmcWarns";

@@ -152,6 +152,17 @@ TEST_CASE_METHOD(Rack, "a set's Job must succeed on a new Node, and is repeated 
     must({.verb = reconcile::Verb::remove, .resource = &jobs, .name_space = "default", .name = name});
     steps(30);
   };
+  if (GENERATE(false, true)) {
+    api_server.admit = [](const reconcile::Call& call, const std::string&) -> std::optional<reconcile::Error> {
+      if (call.resource->plural != "jobs") return std::nullopt;
+      return reconcile::Error{reconcile::Code::forbidden, "jobs.batch is forbidden"};
+    };
+    steps(60);
+    CHECK(condition("m1", "Stalled") == "True/ValidationRefused");
+    CHECK(m("m1")->status.last_operation->result == api::OperationResult::lost);
+    CHECK(signs() == "");
+    api_server.admit = {};
+  }
   steps(60);
   CHECK(condition("m1", "ValidationOK") == "Unknown/Validating");
   CHECK_THAT(api_server.list(jobs).at(0), Catch::Contains(R"("values":["h1"])") && !Catch::Contains("elsewhere"));

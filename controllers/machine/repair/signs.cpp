@@ -72,7 +72,7 @@ class SignFinder {
   }
   void add_gates() {
     for (const Gate& g : p_.gates)
-      if (g.status != ConditionStatus::true_ && g.reason != reason::validating)
+      if (g.status != ConditionStatus::true_ && g.reason != reason::validating && g.reason != reason::validation_refused)
         add(source_of_gate(g.type), g.type, g.status, g.reason, g.message);
   }
   void add_power() {
