@@ -1,4 +1,4 @@
-// The one way in which the operator and the plugin start a process.
+// The one way in which the operator and the plugin start another program.
 #pragma once
 #include <sys/types.h>
 

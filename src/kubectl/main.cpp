@@ -42,7 +42,7 @@ namespace endstate::kubectl {
 namespace {
 
 int run_in_session(const Session& session, Args args, const reconcile::Credentials& credentials, Interruption& interruption) {
-  use_own_names(session, args);
+  if (const auto named = use_own_names(session, args); !named) return session.fail(named.error());
   if (const auto* status = std::get_if<StatusArgs>(&args.command)) return run_status(session, *status, args.common.name_space.empty());
   if (const auto* logs = std::get_if<LogsArgs>(&args.command)) return run_logs(session, *logs);
   if (const auto* reboot = std::get_if<RebootArgs>(&args.command)) return run_reboot(session, *reboot);

@@ -6,6 +6,7 @@
 #include "reconcile/transport/url.hpp"
 #include "src/console/actions/commands.hpp"
 #include "src/kubectl/client/decision.hpp"
+#include "src/kubectl/client/servers.hpp"
 #include "src/kubectl/commands/run.hpp"
 #include "src/kubectl/maintenance/run.hpp"
 #include "src/kubectl/release/preview.hpp"
@@ -41,8 +42,9 @@ int run_words(const kubectl::Session& s, std::vector<std::string> words) {
   std::vector<const char*> argv;
   argv.reserve(words.size());
   for (const auto& word : words) argv.push_back(word.c_str());
-  const auto parsed = kubectl::parse_args(static_cast<int>(argv.size()), argv.data());
+  auto parsed = kubectl::parse_args(static_cast<int>(argv.size()), argv.data());
   if (std::holds_alternative<int>(parsed)) return s.fail("the plugin doesn't take this command line", exit_code::usage);
+  if (const auto named = use_own_names(s, std::get<kubectl::Args>(parsed)); !named) return s.fail(named.error());
   const auto& command = std::get<kubectl::Args>(parsed).command;
   if (const auto* rollout = std::get_if<kubectl::RolloutArgs>(&command)) return run_rollout(s, *rollout);
   if (const auto* release = std::get_if<kubectl::ReleaseArgs>(&command)) return run_release(s, *release);

@@ -8,8 +8,6 @@ namespace endstate::kubectl {
 namespace {
 
 std::optional<ObjectArg> host_named(const std::string& word) {
-  if (auto name = server_name_in(word); name.starts_with("machine/") || name.starts_with("node/"))
-    return ObjectArg{"Host", std::move(name)};
   return parse_target({word.contains('/') ? word : "host/" + word}, {"Host"});
 }
 
@@ -21,10 +19,9 @@ void add_accept_host(CLI::App& hosts, const CommandTools& tools) {
   app->add_option("--reason", args->reason, "Why, for its history");
   tools.add_dry_run(*app);
   tools.on_parsed(app, [args, tools]() -> std::variant<Args, int> {
-    const auto target = host_named(args->host);
-    if (!target) return tools.wrong("name the Host, as in: hosts accept HOST --reason 'new memory'");
+    if (!read_server_names({&args->host, 1}).empty()) return tools.wrong("name the Host, as in: hosts accept HOST --reason 'new memory'");
     if (!is_all_utf8(args->reason)) return tools.wrong("--reason isn't valid UTF-8: check the encoding of your terminal or script");
-    return Args{{}, AcceptHostArgs{target->name, args->reason}};
+    return Args{{}, AcceptHostArgs{args->host, args->reason}};
   });
 }
 
@@ -38,11 +35,10 @@ void add_remove_host(CLI::App& hosts, const CommandTools& tools) {
   app->add_option("--timeout", *timeout, "Longest wait for its Machine to go; 0s: no limit")->capture_default_str();
   tools.add_dry_run(*app);
   tools.on_parsed(app, [args, timeout, tools]() -> std::variant<Args, int> {
-    const auto target = host_named(args->host);
-    if (!target) return tools.wrong("name the Host, as in: hosts remove HOST");
+    if (!read_server_names({&args->host, 1}).empty()) return tools.wrong("name the Host, as in: hosts remove HOST");
     const auto limit = tools.seconds(*timeout);
     if (!limit) return tools.wrong("--timeout: give a time like 90s, 10m or 1h");
-    return Args{{}, RemoveHostArgs{target->name, args->confirmed, *limit, args->is_forced}};
+    return Args{{}, RemoveHostArgs{args->host, args->confirmed, *limit, args->is_forced}};
   });
 }
 

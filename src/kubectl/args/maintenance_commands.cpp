@@ -15,8 +15,7 @@ struct MaintenanceFlags {
 std::variant<Args, int> made_maintenance_args(const MaintenanceFlags& flags, const CommandTools& tools) {
   auto args = flags.args;
   if (args.hosts.empty() == (args.rack.empty() && args.selector.empty())) return tools.wrong("name Hosts, or give --rack or --selector");
-  for (auto& host : args.hosts)
-    if (host = server_name_in(host); host.starts_with("host/")) host.erase(0, host.find('/') + 1);
+  if (const auto why = read_server_names(args.hosts); !why.empty()) return tools.wrong(why);
   if (args.starts && args.reason.empty()) return tools.wrong("say why, as in: maintenance start HOST --reason 'new firmware'");
   for (const auto& [flag, text] : {std::pair{"--reason", args.reason}, {"--owner", args.owner}})
     if (!is_all_utf8(text)) return tools.wrong(std::string(flag) + " isn't valid UTF-8: check the encoding of your terminal or script");

@@ -47,7 +47,8 @@ void add_logs_command(CLI::App& root, const CommandTools& tools) {
     const auto limit = tools.seconds(*timeout);
     if (!limit || limit->count() == 0) return tools.wrong("--timeout: give a time like 30s or 2m");
     const auto unit_name = kernel->count() > 0 ? "" : args->unit.empty() ? "endstate-agent" : args->unit;
-    return Args{{}, LogsArgs{server_name_in(args->server), unit_name, args->lines, *limit}};
+    if (const auto why = read_server_names({&args->server, 1}); !why.empty()) return tools.wrong(why);
+    return Args{{}, LogsArgs{args->server, unit_name, args->lines, *limit}};
   });
 }
 
@@ -65,7 +66,7 @@ void add_reboot_command(CLI::App& root, const CommandTools& tools) {
     if (args->servers.empty() == (args->rack.empty() && args->pool.empty())) return tools.wrong("name servers, or give --rack or --pool");
     const auto limit = tools.seconds(*timeout);
     if (!limit) return tools.wrong("--timeout: give a time like 90s, 10m or 1h");
-    for (auto& word : args->servers) word = server_name_in(word);
+    if (const auto why = read_server_names(args->servers); !why.empty()) return tools.wrong(why);
     args->timeout = *limit;
     return Args{{}, *args};
   });

@@ -20,8 +20,9 @@ void add_support_command(CLI::App& root, const CommandTools& tools) {
     if (const auto problem = finish_ssh_options(*app, args->ssh); !problem.empty()) return tools.wrong(problem);
     args->since = tools.seconds(*since).value_or(std::chrono::seconds(0));
     if (args->since.count() <= 0) return tools.wrong("--since: give a time like 30m or 24h");
-    for (auto& host : args->hosts) {
-      if (const auto target = parse_target({host}, {"Host"})) host = target->name;
+    if (const auto why = read_server_names(args->hosts); !why.empty()) return tools.wrong(why);
+    for (const auto& word : args->hosts) {
+      const auto host = word.substr(word.find('/') + 1);
       if (host.empty() || host.starts_with('-') || host.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-.") != std::string::npos)
         return tools.wrong("'" + host + "' is neither the name of a Host nor an address");
     }

@@ -119,9 +119,15 @@ std::optional<ObjectArg> parse_target(const std::vector<std::string>& words, con
   return all->front();
 }
 
-std::string server_name_in(const std::string& word) {
-  const auto target = word.starts_with("node/") ? std::nullopt : parse_target({word}, {"Host", "Machine"});
-  return target ? (target->kind == "Host" ? "host/" : "machine/") + target->name : word;
+std::string read_server_names(std::span<std::string> words) {
+  for (auto& word : words) {
+    const bool is_node = word.starts_with("node/") && !word.ends_with('/') && std::ranges::count(word, '/') == 1;
+    if (is_node || (!word.empty() && !word.contains('/'))) continue;
+    const auto target = parse_target({word}, {"Host", "Machine"});
+    if (!target) return "'" + word + "' names no server: give NAME, host/NAME, machine/NAME or node/NAME";
+    word = (target->kind == "Host" ? "host/" : "machine/") + target->name;
+  }
+  return {};
 }
 
 std::optional<std::string> server_in(const std::vector<std::string>& words) {

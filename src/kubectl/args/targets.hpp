@@ -46,7 +46,7 @@ struct ListScope {
 inline constexpr std::string_view any_server = "server";
 // Returns `node/NAME`, or a single word that is no kind, and doesn't look like one that is misspelt.
 std::optional<std::string> server_in(const std::vector<std::string>& words);
-// Returns `NAME`, `host/NAME`, `machine/NAME` or `node/NAME`, however the kind was spelt.
-std::string server_name_in(const std::string& word);
+// Makes each word `NAME`, `host/NAME`, `machine/NAME` or `node/NAME`, however its kind was spelt. Returns what is wrong, or "".
+std::string read_server_names(std::span<std::string> words);
 
 }  // namespace endstate::kubectl

@@ -13,13 +13,23 @@ NamedServer server_of_host(const Session& s, const Ref<v1alpha1::Host>& host) {
   return {host, machine && belongs_to(*host, *machine) ? machine : nullptr};
 }
 
-void use_host_names(const Session& s, std::span<std::string> names) {
+Result<void> use_host_names(const Session& s, std::span<std::string> names) {
   for (auto& name : names) {
-    if (!name.contains('/'))
+    const bool has_kind = name.contains('/');
+    if (name.starts_with("host/")) {
+      name.erase(0, name.find('/') + 1);
+      continue;
+    }
+    if (!has_kind)
       if (const auto host = s.client.get<v1alpha1::Host>(s.name_space, name); host || host.error().code != reconcile::Code::not_found)
         continue;
-    if (const auto server = server_named(s, name); server && server->host) name = server->host->metadata.name.str();
+    const auto server = server_named(s, name);
+    if (server && server->host)
+      name = server->host->metadata.name.str();
+    else if (has_kind)
+      return server ? reconcile::fail(reconcile::Code::invalid, name + " has no Host that you may read") : reconcile::fail(server.error());
   }
+  return {};
 }
 
 void use_repair_names(const Session& s, RepairArgs& args) {
@@ -64,12 +74,13 @@ Result<NamedServer> server_named(const Session& s, const std::string& word) {
   return reconcile::fail(none);
 }
 
-void use_own_names(const Session& s, Args& args) {
-  if (auto* maintenance = std::get_if<MaintenanceArgs>(&args.command)) use_host_names(s, maintenance->hosts);
-  if (auto* support = std::get_if<SupportArgs>(&args.command)) use_host_names(s, support->hosts);
-  if (auto* accepted = std::get_if<AcceptHostArgs>(&args.command)) use_host_names(s, {&accepted->host, 1});
-  if (auto* removed = std::get_if<RemoveHostArgs>(&args.command)) use_host_names(s, {&removed->host, 1});
+Result<void> use_own_names(const Session& s, Args& args) {
+  if (auto* maintenance = std::get_if<MaintenanceArgs>(&args.command)) return use_host_names(s, maintenance->hosts);
+  if (auto* support = std::get_if<SupportArgs>(&args.command)) return use_host_names(s, support->hosts);
+  if (auto* accepted = std::get_if<AcceptHostArgs>(&args.command)) return use_host_names(s, {&accepted->host, 1});
+  if (auto* removed = std::get_if<RemoveHostArgs>(&args.command)) return use_host_names(s, {&removed->host, 1});
   if (auto* repair = std::get_if<RepairArgs>(&args.command)) use_repair_names(s, *repair);
+  return {};
 }
 
 }  // namespace endstate::kubectl

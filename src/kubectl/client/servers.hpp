@@ -12,8 +12,8 @@ struct NamedServer {
 // `word` is NAME, host/NAME, machine/NAME or node/NAME. A bare name that a Host and another Host's Machine have is refused.
 Result<NamedServer> server_named(const Session& s, const std::string& word);
 
-// Puts the name of the object that the command needs in the place of another name of the same server. A name that isn't found stays, for
-// the command to refuse.
-void use_own_names(const Session& s, Args& args);
+// Puts the name of the object that the command needs in the place of another name of the same server. A bare name that isn't found stays,
+// for the command to refuse.
+Result<void> use_own_names(const Session& s, Args& args);
 
 }  // namespace endstate::kubectl

@@ -1,35 +1,19 @@
-#include <httplib.h>
-
 #include <catch2/catch.hpp>
-#include <format>
-#include <sstream>
-#include <thread>
 
+#include "src/kubectl/client/testing.hpp"
 #include "src/kubectl/commands/run.hpp"
 
 namespace {
 
 // Runs `status` on an empty fleet whose operator leads, while the API server answers with an error for the paths that end in `failing`.
 std::string status_while(const std::string& failing, int http_status) {
-  httplib::Server server;
-  server.Get(".*", [&](const httplib::Request& request, httplib::Response& response) {
+  const auto answer = [&](const std::string& path) -> std::pair<int, std::string> {
+    if (path.ends_with(failing)) return {http_status, R"({"kind":"Status","message":"no"})"};
+    if (!path.contains("/leases/")) return {200, R"({"metadata":{"resourceVersion":"1"},"items":[]})"};
     const auto now = std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now());
-    std::string body = R"({"metadata":{"resourceVersion":"1"},"items":[]})";
-    if (request.path.contains("/leases/"))
-      body = std::format(R"({{"metadata":{{"name":"l"}},"spec":{{"holderIdentity":"a","renewTime":"{:%FT%TZ}"}}}})", now);
-    response.status = request.path.ends_with(failing) ? http_status : 200;
-    response.set_content(response.status == 200 ? body : R"({"kind":"Status","message":"no"})", "application/json");
-  });
-  const int port = server.bind_to_any_port("127.0.0.1");
-  const std::jthread thread([&] { server.listen_after_bind(); });
-  std::ostringstream out;
-  int code = 0;
-  {
-    endstate::kubectl::Client client({.server = std::format("http://127.0.0.1:{}", port)}, {});
-    code = run_status({client, "default", out, out}, endstate::kubectl::StatusArgs{}, true);
-  }
-  server.stop();
-  return std::format("{} {}", code, out.str());
+    return {200, std::format(R"({{"metadata":{{"name":"l"}},"spec":{{"holderIdentity":"a","renewTime":"{:%FT%TZ}"}}}})", now)};
+  };
+  return endstate::kubectl::with_api_server(answer, [](const auto& s) { return run_status(s, endstate::kubectl::StatusArgs{}, true); });
 }
 
 }  // namespace

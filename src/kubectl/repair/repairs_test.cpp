@@ -135,3 +135,12 @@ TEST_CASE("repairs: all of them in one line", "[repair]") {
   add(9, Phase::held, "ScopeSuspected");
   CHECK(repair_summary(all) == "3 repairs need a person, 2 run, 11 are held (9 ScopeSuspected, 2 WindowFull)");
 }
+
+TEST_CASE("a Repair that has recovered has rebooted only if that step has succeeded", "[repair]") {
+  auto r = a_repair("r", api::RepairPhase::recovered, minutes(1));
+  CHECK_FALSE(has_rebooted(r));
+  r.status.history = {{.step = api::RepairStepType::reboot, .result = api::StepResult::timed_out}};
+  CHECK_FALSE(has_rebooted(r));
+  r.status.history[0].result = api::StepResult::succeeded;
+  CHECK(has_rebooted(r));
+}
