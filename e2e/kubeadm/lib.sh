@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # The site and its servers, with what kubeadm needs. To be sourced instead of hack/lib.sh.
 # shellcheck disable=SC2034 # the lanes use them
+lane_script=$(realpath "$0")
 # shellcheck source=e2e/cluster/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../cluster/lib.sh"
 # shellcheck source=e2e/scenarios/cases.sh
@@ -104,7 +105,11 @@ start_world() {
 }
 # play SET-UP STORY...
 play() {
-  local story
+  local story twice
+  # A lane's chapters share one shell, where a later function silently replaces an earlier one of its name.
+  twice=$({ sed -n 's/^source \(e2e.*\)/\1/p' "$lane_script" && echo "$lane_script"; } |
+    xargs grep -ohE '^\w+\(\)' | sort | uniq -d)
+  [[ -z $twice ]] || fail "two chapters define $twice"
   # shellcheck disable=SC2086 # a list
   require_stories ${E2E_STORIES:-}
   trap '[[ -n ${KEEP:-} ]] || e2e/cluster/down.sh' EXIT

@@ -41,11 +41,6 @@ source e2e/kubeadm/on_call.sh
 # shellcheck source=e2e/kubeadm/reset.sh
 source e2e/kubeadm/reset.sh
 
-# The chapters share one shell, where a later function silently replaces an earlier one of its name.
-twice=$({ sed -n 's/^source \(e2e.*\)/\1/p' e2e/kubeadm/life.sh && echo e2e/kubeadm/life.sh; } |
-  xargs grep -ohE '^\w+\(\)' | sort | uniq -d)
-[[ -z $twice ]] || fail "two chapters define $twice"
-
 workers=machineset/prod-general
 rolled_out() { plugin rollout status "$workers" --timeout 600s; }
 writers_needed() { in_shop patch pdb writers --type merge -p "{\"spec\": {\"minAvailable\": $1}}"; }

@@ -8,7 +8,7 @@
 # shellcheck source=e2e/lib.sh
 source "$ROOT/e2e/lib.sh"
 
-cases_failed=0
+cases_failed=0 cases_names=()
 cases_output=$(mktemp)
 
 # A mistyped story must not be noticed only after the lane's set-up.
@@ -21,7 +21,7 @@ report() {
   if (($1 == 0)); then
     printf 'ok - %s\n' "$2"
   else
-    cases_failed=$((cases_failed + 1))
+    cases_failed=$((cases_failed + 1)) cases_names+=("$2")
     printf 'not ok - %s\n' "$2"
     sed 's/^/    /' "$cases_output" | tail -n 20
     ! declare -F explain >/dev/null || explain 2>&1 | sed 's/^/    /' | cut -c 1-400
@@ -47,6 +47,7 @@ refuses() {
 }
 finish() {
   rm -f "$cases_output"
-  ((cases_failed == 0)) || { echo "cases that have failed: $cases_failed" && exit 1; }
+  ((${#cases_names[@]} == 0)) || printf 'failed: %s\n' "${cases_names[@]}" # also those whose output another case has taken
+  ((cases_failed == 0)) || exit 1
   exit 0
 }
