@@ -4,6 +4,7 @@
 
 #include "apis/v1alpha1/identity.hpp"
 #include "apis/v1alpha1/reasons/common.hpp"
+#include "apis/v1alpha1/reasons/hardware.hpp"
 #include "apis/v1alpha1/reasons/machine.hpp"
 #include "controllers/machine/pass.hpp"
 #include "controllers/model/verdict.hpp"
@@ -207,9 +208,10 @@ void summarize(Pass& p) {
   } else if (stalled) {
     const bool package = !p.resolved && (no_package || !p.assignment);
     const auto& last = p.status.last_operation;
-    const std::string_view why = package                                                           ? p.unresolved_reason
-                                 : failed && last && !last->reason.empty() && !p.status.blocked_by ? last->reason.view()
-                                                                                                   : ready.why;
+    // The Job that was refused may have run since.
+    const bool is_last_cause =
+        failed && last && !last->reason.empty() && last->reason != reason::validation_refused && !p.status.blocked_by;
+    const std::string_view why = package ? p.unresolved_reason : is_last_cause ? last->reason.view() : ready.why;
     p.condition(api::condition::stalled, ConditionStatus::true_, why,
                 package ? p.packages_ready().message.view() : std::string_view(ready.message));
   } else {

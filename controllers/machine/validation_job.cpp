@@ -36,7 +36,8 @@ class ValidationJobPass {
                               .max_age = period - std::chrono::seconds(1)});
     p_.again(period);
     const auto job = p_.in.validation_jobs.find(name_);
-    if (job == p_.in.validation_jobs.end()) return shown_ ? *shown_ : waits("hasn't succeeded yet");
+    if (job == p_.in.validation_jobs.end()) return waits("hasn't succeeded yet");
+    if (job->second && shown_ && shown_->reason == reason::validation_refused) shown_.reset();
     if (job->second) return judge(*job->second);
     return job->second.error().code == reconcile::Code::not_found ? create() : refused("can't be read", job->second.error());
   }
@@ -47,9 +48,9 @@ class ValidationJobPass {
   Gate gate(ConditionStatus status, std::string_view why, std::string_view text) const {
     return {api::validation::condition, status, why, cut(std::format("{} {}", about_, text), 1000)};
   }
-  // A failure stays until another try has succeeded.
+  // A failure stays until another try has succeeded, and a refusal until the Job exists.
   Gate waits(std::string_view text) const {
-    return shown_ && shown_->reason == reason::validation_failed ? *shown_ : gate(ConditionStatus::unknown, reason::validating, text);
+    return shown_ && shown_->status == ConditionStatus::false_ ? *shown_ : gate(ConditionStatus::unknown, reason::validating, text);
   }
   Gate refused(std::string_view what, const reconcile::Error& error) const {
     if (!enrolment::is_lasting(error)) return waits("hasn't succeeded yet");
@@ -80,7 +81,6 @@ class ValidationJobPass {
                               .name = name_,
                               .why = "check its host before it takes pods"});
     const auto failure = std::ranges::find_if(p_.in.failures, [&](const auto& f) { return f.key.name == name_; });
-    if (failure == p_.in.failures.end() && shown_ && shown_->reason == reason::validation_refused) return *shown_;  // until it exists
     return failure == p_.in.failures.end() ? waits("hasn't succeeded yet") : refused("can't be created", failure->error);
   }
 
