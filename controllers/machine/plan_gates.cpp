@@ -223,7 +223,9 @@ reconcile::Query kubelet_lease_query(const Pass& p, std::string_view id, std::ch
 // one's Ready. Any package can restart it. So an update doesn't end, and a failed one doesn't recover, before the Node has the new version
 // and the kubelet has renewed its Lease, which it does every 10 s.
 void await_kubelet(Pass& p, Gate& packages, const Gate& node) {
-  if (packages.status != ConditionStatus::true_ || p.differs || p.node_is != NodeIs::ours || !(p.updating() || has_failed(p))) return;
+  // A Job is refused only after all other gates have passed. To doubt them after each restart of the operator would be a symptom.
+  const bool is_in_doubt = p.updating() || (has_failed(p) && p.status.last_operation->reason != reason::validation_refused);
+  if (packages.status != ConditionStatus::true_ || p.differs || p.node_is != NodeIs::ours || !is_in_doubt) return;
   const auto waits = [&](const std::string& message) {
     packages = {packages.type, p.updating() ? ConditionStatus::false_ : ConditionStatus::unknown, reason::packages_pending, message};
   };

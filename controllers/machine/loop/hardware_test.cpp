@@ -160,7 +160,7 @@ TEST_CASE_METHOD(Rack, "a set's Job must succeed on a new Node, and is repeated 
     steps(60);
     CHECK(condition("m1", "Stalled") == "True/ValidationRefused");
     CHECK(m("m1")->status.last_operation->result == api::OperationResult::lost);
-    CHECK_FALSE(signs().contains("ValidationOK"));
+    CHECK(signs() == "");
     api_server.admit = {};
   }
   steps(60);
