@@ -21,7 +21,7 @@ lint_shell() {
   local -a scripts
   mapfile -t scripts < <(git grep --untracked -lI -E '^#!/usr/bin/env bash|^# shellcheck shell=bash' -- hack e2e .ci src/console)
   ((${#scripts[@]} > 0)) || fail "no scripts found"
-  scripts+=(src/kubectl/{kubeadm,bootstrap,reset}/*.sh src/kubectl/ssh/settle.sh manifests/kubeadm/*.sh)
+  scripts+=(src/kubectl/{kubeadm,bootstrap,reset,restore}/*.sh src/kubectl/ssh/settle.sh manifests/kubeadm/*.sh)
   ! LC_ALL=C.UTF-8 grep -nE '^.{141}' "${scripts[@]}" || fail "these lines of scripts have more than 140 columns"
   shellcheck -x "${scripts[@]}"
 }

@@ -14,8 +14,8 @@ set(sanitizers -fsanitize=address,undefined -fno-sanitize=vptr,function -fno-san
 set(parsers reconcile/transport/frames.cpp reconcile/transport/api_error.cpp reconcile/parse/decode.cpp reconcile/facts/http_answers.cpp
   reconcile/base/time.cpp reconcile/base/text.cpp reconcile/json/encode.cpp reconcile/json/untrusted.cpp controllers/bmc/redfish.cpp
   controllers/metric_source/metric_answer.cpp controllers/repair/alerts.cpp controllers/guard/schedule/cron.cpp
-  controllers/common/network.cpp src/agent/state/journal_file.cpp src/kubectl/input/csv.cpp src/kubectl/hosts/cells.cpp
-  src/kubectl/hosts/inventory.cpp)
+  controllers/common/network.cpp src/agent/state/journal_file.cpp src/kubectl/input/csv.cpp src/kubectl/inventory/cells.cpp
+  src/kubectl/inventory/inventory.cpp)
 set(others e2e/fuzz/main.cpp e2e/fuzz/targets.cpp apis/v1alpha1/all/described.cpp reconcile/kube/described.cpp reconcile/base/describe.cpp
   reconcile/base/words.cpp reconcile/json/bounds.cpp reconcile/json/value.cpp reconcile/json/patch.cpp reconcile/kube/meta.cpp
   reconcile/plan/writes.cpp src/agent/types/types.cpp src/kubectl/text/text.cpp)

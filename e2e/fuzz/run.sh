@@ -26,7 +26,7 @@ declare -A tests=(
   [prometheus]='controllers/metric_source/metric_check_test.cpp controllers/repair/policy_test.cpp'
   [journal]='src/agent/converge/engine_test.cpp src/agent/state/own_version_test.cpp'
   [cron]='controllers/guard/schedule/cron_test.cpp controllers/guard/schedule/schedule_test.cpp'
-  [csv]='src/kubectl/hosts/inventory_test.cpp')
+  [csv]='src/kubectl/inventory/inventory_test.cpp')
 
 # write_strings FOLDER FILE...: a file for each string literal. Literals that follow each other are one, as in C++.
 write_strings() {

@@ -16,7 +16,7 @@
 #include "reconcile/transport/api_error.hpp"
 #include "reconcile/transport/frames.hpp"
 #include "src/agent/state/journal_file.hpp"
-#include "src/kubectl/hosts/inventory.hpp"
+#include "src/kubectl/inventory/inventory.hpp"
 
 namespace endstate::fuzz {
 namespace {

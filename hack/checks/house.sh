@@ -66,10 +66,10 @@ folder_circles=$(
 )
 [[ -z $folder_circles ]] || complain_each "a circle of folders (pass the data that one needs of the other)" <<<"$folder_circles"
 
-shared='helm|jobs|archive|versions|ssh|wait|objects|text|client|input|args'
-upwards=$(sources | grep -E "^src/kubectl/($shared)/" | grep -v '_test\.cpp$' |
-  xargs grep -HP "^#include \"src/kubectl/(?!($shared)/)" || true)
-[[ -z $upwards ]] || complain_each "what the plugin's commands share includes a command (move what it needs down)" <<<"$upwards"
+shared='kubeadm|enrolment|inventory|previews|steering|helm|jobs|archive|versions|ssh|wait|objects|text|client|input|args'
+commands=$(sources | grep '^src/kubectl/.*/' | grep -vE '_test\.cpp$|testing' | xargs grep -H '^#include "src/kubectl/' |
+  grep -vP "^src/kubectl/(\w+)/[^:]*:#include \"src/kubectl/(\1|$shared)/" || true)
+[[ -z $commands ]] || complain_each "includes a command of the plugin (move what it needs into a shared folder)" <<<"$commands"
 
 loop_circles=$(
   sources | grep '^controllers/' | grep -vE '_test\.cpp$|testing' | xargs grep -H '^#include "controllers/' |

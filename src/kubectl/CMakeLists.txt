@@ -1,10 +1,11 @@
 file(GLOB policy_manifests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/manifests/policies/*.yaml)  # what `kubectl endstate doctor` looks for
-embed(policies.cpp src/kubectl/commands/policies.hpp endstate::kubectl::policies_manifest ${policy_manifests})
+embed(policies.cpp src/kubectl/objects/policies.hpp endstate::kubectl::policies_manifest ${policy_manifests})
+embed(local_path.cpp src/kubectl/objects/local_path.hpp endstate::kubectl::local_path_yaml ${CMAKE_SOURCE_DIR}/manifests/bootstrap/storage.yaml)
 embed(setup.cpp src/kubectl/ssh/script.hpp endstate::kubectl::setup_source ${CMAKE_CURRENT_SOURCE_DIR}/ssh/setup.sh)
 embed(settle.cpp src/kubectl/ssh/script.hpp endstate::kubectl::settle_source ${CMAKE_CURRENT_SOURCE_DIR}/ssh/settle.sh)
-add_library(endstate_kubectl_policies STATIC ${policies.cpp} ${setup.cpp} ${settle.cpp})
+add_library(endstate_kubectl_policies STATIC ${policies.cpp} ${local_path.cpp} ${setup.cpp} ${settle.cpp})
 
-set(folders . args client commands hosts input release repair rollout ssh text objects wait)
+set(folders . args client commands enrolment hosts input inventory previews release repair rollout ssh steering text objects wait)
 folder_sources(files ${folders})
 add_library(endstate_kubectl_parts STATIC ${files})
 target_link_libraries(endstate_kubectl_parts PUBLIC endstate_kubectl_policies endstate_plans endstate_addon_reader endstate_helm endstate_zones reconcile endstate_common
@@ -20,10 +21,11 @@ target_link_libraries(endstate_kubectl_clusters PUBLIC endstate_kubectl_parts PR
 embed_folder(chart.cpp src/kubectl/helm/embedded.hpp endstate::kubectl::chart_files ${CMAKE_SOURCE_DIR}/charts/endstate)
 embed(bootstrap_values.cpp src/kubectl/helm/embedded.hpp endstate::kubectl::bootstrap_values_yaml ${manifests}/bootstrap/values.yaml)
 add_library(endstate_kubectl_chart STATIC ${chart.cpp} ${bootstrap_values.cpp})
-set(backup_folders archive jobs backup helm restore)
+set(backup_folders archive jobs backup helm kubeadm restore)
 folder_sources(files ${backup_folders})
 add_library(endstate_kubectl_backups STATIC ${files})
-target_link_libraries(endstate_kubectl_backups PUBLIC endstate_kubectl_clusters endstate_kubectl_chart endstate_addon_reader PRIVATE OpenSSL::Crypto)
+target_link_libraries(endstate_kubectl_backups PUBLIC endstate_kubectl_clusters endstate_kubectl_chart endstate_kubectl_ground_texts
+  endstate_addon_reader PRIVATE OpenSSL::Crypto)
 
 # The commands for clusters that kubeadm makes.
 set(business rbac/namespace.yaml crds/endstate.dev_hostassignments.yaml rbac/agent.yaml policies/agents.yaml policies/nodes.yaml
@@ -31,24 +33,23 @@ set(business rbac/namespace.yaml crds/endstate.dev_hostassignments.yaml rbac/age
 list(TRANSFORM business PREPEND ${manifests}/)
 embed(business.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::business_manifest ${business})
 embed(inspect.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::inspect_source ${CMAKE_CURRENT_SOURCE_DIR}/kubeadm/inspect.sh)
-embed(restore_member.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::restore_source ${CMAKE_CURRENT_SOURCE_DIR}/kubeadm/restore.sh)
-embed(revive_member.cpp src/kubectl/kubeadm/embedded.hpp endstate::kubectl::revive_source ${CMAKE_CURRENT_SOURCE_DIR}/kubeadm/revive.sh)
+embed(restore_member.cpp src/kubectl/restore/embedded.hpp endstate::kubectl::restore_source ${CMAKE_CURRENT_SOURCE_DIR}/restore/restore.sh)
+embed(revive_member.cpp src/kubectl/restore/embedded.hpp endstate::kubectl::revive_source ${CMAKE_CURRENT_SOURCE_DIR}/restore/revive.sh)
 set(embedded src/kubectl/bootstrap/embedded.hpp)
 embed(seed.cpp ${embedded} endstate::kubectl::seed_source ${CMAKE_CURRENT_SOURCE_DIR}/bootstrap/seed.sh)
 embed(bootstrap_packages.cpp ${embedded} endstate::kubectl::bootstrap_packages_yaml ${manifests}/bootstrap/packages.yaml)
 embed(bootstrap_kubeadm.cpp ${embedded} endstate::kubectl::bootstrap_kubeadm_yaml ${manifests}/bootstrap/kubeadm.yaml)
 embed(bootstrap_admission.cpp ${embedded} endstate::kubectl::bootstrap_admission_yaml ${manifests}/bootstrap/admission.yaml)
-embed(bootstrap_storage.cpp ${embedded} endstate::kubectl::bootstrap_storage_yaml ${manifests}/bootstrap/storage.yaml)
 embed(bootstrap_rights.cpp ${embedded} endstate::kubectl::bootstrap_addon_rights_yaml ${manifests}/bootstrap/addon-rights.yaml)
 embed(system_namespace.cpp ${embedded} endstate::kubectl::system_namespace_yaml ${manifests}/rbac/namespace.yaml)
 embed(reset.cpp src/kubectl/reset/embedded.hpp endstate::kubectl::reset_source ${CMAKE_CURRENT_SOURCE_DIR}/reset/reset.sh)
 add_library(endstate_kubectl_ground_texts STATIC ${business.cpp} ${inspect.cpp} ${restore_member.cpp} ${revive_member.cpp} ${seed.cpp}
-  ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_admission.cpp} ${bootstrap_storage.cpp} ${bootstrap_rights.cpp}
+  ${bootstrap_packages.cpp} ${bootstrap_kubeadm.cpp} ${bootstrap_admission.cpp} ${bootstrap_rights.cpp}
   ${system_namespace.cpp} ${reset.cpp})
-set(ground_folders kubeadm bootstrap maintenance reset support export delete servers)
+set(ground_folders adopt bootstrap maintenance reset support export delete servers)
 folder_sources(files ${ground_folders})
 add_library(endstate_kubectl_ground STATIC ${files})
-target_link_libraries(endstate_kubectl_ground PUBLIC endstate_kubectl_backups endstate_kubectl_ground_texts)
+target_link_libraries(endstate_kubectl_ground PUBLIC endstate_kubectl_backups)
 
 set(embedded src/kubectl/addon/embedded.hpp)
 embed(addon_addresses.cpp ${embedded} endstate::kubectl::addon_addresses_yaml ${manifests}/addons/metallb-addresses.yaml)

@@ -10,6 +10,7 @@
 #include "src/kubectl/access/run.hpp"
 #include "src/kubectl/addon/run.hpp"
 #include "src/kubectl/addon/standard.hpp"
+#include "src/kubectl/adopt/run.hpp"
 #include "src/kubectl/args/args.hpp"
 #include "src/kubectl/backup/open.hpp"
 #include "src/kubectl/backup/run.hpp"
@@ -22,10 +23,10 @@
 #include "src/kubectl/complete.hpp"
 #include "src/kubectl/create/run.hpp"
 #include "src/kubectl/delete/run.hpp"
+#include "src/kubectl/enrolment/run_enrol.hpp"
 #include "src/kubectl/export/run.hpp"
 #include "src/kubectl/hosts/run.hpp"
 #include "src/kubectl/jobs/run.hpp"
-#include "src/kubectl/kubeadm/run.hpp"
 #include "src/kubectl/maintenance/run.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/release/run.hpp"
@@ -37,6 +38,7 @@
 #include "src/kubectl/settings/run.hpp"
 #include "src/kubectl/support/run.hpp"
 #include "src/kubectl/upgrade/run.hpp"
+#include "src/kubectl/verify/run.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -49,6 +51,10 @@ int run_in_session(const Session& session, Args args, const reconcile::Credentia
   if (const auto* rollout = std::get_if<RolloutArgs>(&args.command)) return run_rollout(session, *rollout);
   if (const auto* release = std::get_if<ReleaseArgs>(&args.command)) return run_release(session.in(""), *release);
   if (const auto* fleet = std::get_if<FleetArgs>(&args.command)) return run_fleet(session, *fleet, args.common.name_space.empty());
+  if (const auto* create = std::get_if<CreateClusterArgs>(&args.command))
+    return run_create_cluster(session, *create,
+                              {addons_for_creation, [&](const auto& kubeconfig) { return run_kubeconfig(session, kubeconfig); },
+                               [&](const auto& verify) { return run_verify(session, verify, interruption); }});
   if (const auto* upgrade = std::get_if<UpgradeArgs>(&args.command)) return run_upgrade_cluster(session, *upgrade);
   if (const auto* diff = std::get_if<DiffArgs>(&args.command)) return run_diff(session, *diff, std::cin);
   if (const auto* kubeconfig = std::get_if<KubeconfigArgs>(&args.command)) return run_kubeconfig(session, *kubeconfig);
@@ -136,8 +142,7 @@ int run_command(int argc, char** argv) {
   }
   Client client(*credentials, {.timeout = args.common.request_timeout, .is_dry_run = args.common.is_dry_run});
   const Session session{client, name_space, args.common.prints_yaml ? std::cerr : std::cout, std::cerr};
-  const int code = create != nullptr ? run_create_cluster(session, *create, addons_for_creation, interruption)
-                                     : run_in_session(session, args, *credentials, interruption);
+  const int code = run_in_session(session, args, *credentials, interruption);
   if (args.common.prints_yaml) print_unstored(client, std::cout);
   return code;
 }

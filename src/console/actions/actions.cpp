@@ -9,13 +9,14 @@
 #include "src/kubectl/client/servers.hpp"
 #include "src/kubectl/commands/run.hpp"
 #include "src/kubectl/maintenance/run.hpp"
-#include "src/kubectl/release/preview.hpp"
+#include "src/kubectl/previews/release.hpp"
 #include "src/kubectl/release/requests.hpp"
 #include "src/kubectl/release/run.hpp"
 #include "src/kubectl/repair/run.hpp"
 #include "src/kubectl/rollout/run.hpp"
-#include "src/kubectl/rollout/verbs.hpp"
 #include "src/kubectl/servers/run.hpp"
+#include "src/kubectl/steering/steer.hpp"
+#include "src/kubectl/steering/verbs.hpp"
 #include "src/kubectl/text/preview_text.hpp"
 
 namespace endstate::console {

@@ -1,8 +1,8 @@
 #include "src/console/pages/asked.hpp"
 
 #include "reconcile/transport/url.hpp"
-#include "src/kubectl/release/preview.hpp"
-#include "src/kubectl/rollout/run.hpp"
+#include "src/kubectl/previews/release.hpp"
+#include "src/kubectl/steering/steer.hpp"
 #include "src/kubectl/text/events.hpp"
 
 namespace endstate::console {

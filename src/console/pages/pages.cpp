@@ -12,7 +12,7 @@
 #include "src/console/pages/map.hpp"
 #include "src/kubectl/release/fleet.hpp"
 #include "src/kubectl/release/texts.hpp"
-#include "src/kubectl/repair/repairs.hpp"
+#include "src/kubectl/text/repairs.hpp"
 
 namespace endstate::console {
 namespace {

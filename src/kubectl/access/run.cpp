@@ -4,11 +4,11 @@
 #include "reconcile/kube/core.hpp"
 #include "reconcile/kube/workloads.hpp"
 #include "src/catalog/fields.hpp"
-#include "src/kubectl/access/signing.hpp"
 #include "src/kubectl/client/oidc.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/client/who.hpp"
+#include "src/kubectl/objects/signing.hpp"
 
 namespace endstate::kubectl {
 namespace {

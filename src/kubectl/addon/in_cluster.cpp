@@ -5,10 +5,10 @@
 #include "reconcile/kube/workloads.hpp"
 #include "src/kubectl/client/confirm.hpp"
 #include "src/kubectl/client/plain.hpp"
-#include "src/kubectl/commands/addon_changes.hpp"
 #include "src/kubectl/objects/addon_names.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/clusters.hpp"
+#include "src/kubectl/previews/addon_changes.hpp"
 #include "src/kubectl/wait/addon_progress.hpp"
 #include "src/kubectl/wait/watch.hpp"
 

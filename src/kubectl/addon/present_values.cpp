@@ -3,8 +3,8 @@
 #include "apis/v1alpha1/addon_version.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
 #include "src/helm/values.hpp"
-#include "src/kubectl/commands/addon_changes.hpp"
 #include "src/kubectl/objects/calls.hpp"
+#include "src/kubectl/previews/addon_changes.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -10,12 +10,12 @@
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/secret.hpp"
 #include "src/kubectl/client/then.hpp"
-#include "src/kubectl/commands/policies.hpp"
-#include "src/kubectl/create/balancer.hpp"
 #include "src/kubectl/objects/addon_names.hpp"
+#include "src/kubectl/objects/balancer.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/objects/clusters.hpp"
 #include "src/kubectl/objects/installation.hpp"
+#include "src/kubectl/objects/policies.hpp"
 #include "src/kubectl/versions/lock.hpp"
 
 namespace endstate::kubectl {

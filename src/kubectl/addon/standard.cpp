@@ -4,9 +4,9 @@
 #include "src/catalog/templates.hpp"
 #include "src/kubectl/addon/embedded.hpp"
 #include "src/kubectl/addon/manifests.hpp"
-#include "src/kubectl/bootstrap/meta_addons.hpp"
-#include "src/kubectl/create/balancer.hpp"
 #include "src/kubectl/objects/addon_names.hpp"
+#include "src/kubectl/objects/balancer.hpp"
+#include "src/kubectl/objects/local_path.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -2,7 +2,7 @@
 #pragma once
 #include "src/kubectl/addon/chart.hpp"
 #include "src/kubectl/args/cluster_args.hpp"
-#include "src/kubectl/create/request.hpp"
+#include "src/kubectl/objects/own_addons.hpp"
 
 namespace endstate::kubectl {
 

@@ -5,7 +5,7 @@
 #include "controllers/cluster/addons/reader/documents.hpp"
 #include "src/kubectl/addon/chart.hpp"
 #include "src/kubectl/addon/manifests.hpp"
-#include "src/kubectl/create/balancer.hpp"
+#include "src/kubectl/objects/balancer.hpp"
 
 using namespace endstate;
 using namespace endstate::kubectl;

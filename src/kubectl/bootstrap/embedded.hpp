@@ -9,7 +9,6 @@ std::string_view bootstrap_packages_yaml();
 std::string_view bootstrap_kubeadm_yaml();
 std::string_view bootstrap_admission_yaml();
 std::string_view bootstrap_addon_rights_yaml();
-std::string_view bootstrap_storage_yaml();
 std::string_view system_namespace_yaml();
 
 }  // namespace endstate::kubectl

@@ -12,15 +12,11 @@
 #include "src/catalog/templates.hpp"
 #include "src/kubectl/bootstrap/embedded.hpp"
 #include "src/kubectl/objects/clusters.hpp"
+#include "src/kubectl/objects/local_path.hpp"
 #include "src/kubectl/wait/addon_progress.hpp"
 
 namespace endstate::kubectl {
 namespace {
-
-std::string image_from(const char* reference, const CatalogOptions& source) {
-  const auto name = image_name(reference, source.registry);
-  return name.repository() + ":" + name.tag;
-}
 
 std::vector<Json> network_objects(const MetaRequest& request, const CatalogPackages& catalog, const Json& config) {
   for (const auto& addon : dig_items(catalog.cluster, "spec.addons")) {
@@ -150,16 +146,6 @@ Awaited look_at_meta_addons(const std::vector<MetaAddon>& all, const v1alpha1::C
       out.is_done = out.is_done && status->health.problem.empty();
     }
   }
-  return out;
-}
-
-std::vector<Json> storage_objects(const std::string& registry) {
-  CatalogOptions source;
-  source.registry = registry;
-  const TemplateValues values{{"provisioner", image_from("docker.io/rancher/local-path-provisioner:v0.0.37", source)},
-                              {"busybox", image_from("docker.io/library/busybox:1.37.0", source)}};
-  auto out = template_documents(bootstrap_storage_yaml());
-  for (auto& document : out) document = filled(std::move(document), values);
   return out;
 }
 

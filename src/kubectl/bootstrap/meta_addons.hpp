@@ -24,6 +24,4 @@ std::vector<Json> meta_objects(const std::vector<MetaAddon>& all, const Json& cl
 Json with_meta_addons(const std::vector<MetaAddon>& all, const Json& cluster);
 Awaited look_at_meta_addons(const std::vector<MetaAddon>& all, const v1alpha1::Cluster& cluster, std::string& failure);
 
-std::vector<Json> storage_objects(const std::string& registry);  // local-path, as the default StorageClass
-
 }  // namespace endstate::kubectl

@@ -12,7 +12,7 @@
 #include "src/catalog/templates.hpp"
 #include "src/kubectl/bootstrap/embedded.hpp"
 #include "src/kubectl/helm/values.hpp"
-#include "src/kubectl/hosts/import.hpp"
+#include "src/kubectl/inventory/import.hpp"
 #include "src/kubectl/kubeadm/members.hpp"
 #include "src/kubectl/objects/calls.hpp"
 

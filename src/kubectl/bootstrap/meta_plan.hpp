@@ -4,7 +4,7 @@
 #include "src/catalog/packages.hpp"
 #include "src/kubectl/args/ground_args.hpp"
 #include "src/kubectl/helm/release.hpp"
-#include "src/kubectl/hosts/inventory.hpp"
+#include "src/kubectl/inventory/inventory.hpp"
 #include "src/kubectl/objects/installation.hpp"
 
 namespace endstate::kubectl {

@@ -1,9 +1,9 @@
 #include <catch2/catch.hpp>
 
 #include "controllers/model/addons.hpp"
+#include "src/kubectl/archive/saved_state.hpp"
 #include "src/kubectl/bootstrap/meta_addons.hpp"
 #include "src/kubectl/catalog/testing.hpp"
-#include "src/kubectl/restore/saved_state.hpp"
 
 using namespace endstate;
 using namespace endstate::kubectl;

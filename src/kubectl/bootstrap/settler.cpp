@@ -5,7 +5,7 @@
 #include "src/kubectl/client/phases.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/then.hpp"
-#include "src/kubectl/hosts/run.hpp"
+#include "src/kubectl/enrolment/run_enrol.hpp"
 #include "src/kubectl/kubeadm/access.hpp"
 #include "src/kubectl/kubeadm/members.hpp"
 #include "src/kubectl/objects/clusters.hpp"

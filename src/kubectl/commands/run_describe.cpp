@@ -9,11 +9,11 @@
 #include "src/kubectl/client/servers.hpp"
 #include "src/kubectl/client/world.hpp"
 #include "src/kubectl/commands/run.hpp"
-#include "src/kubectl/repair/repairs.hpp"
 #include "src/kubectl/text/describe.hpp"
 #include "src/kubectl/text/describe_spec.hpp"
 #include "src/kubectl/text/events.hpp"
 #include "src/kubectl/text/problems.hpp"
+#include "src/kubectl/text/repairs.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -5,8 +5,8 @@
 #include "apis/v1alpha1/identity.hpp"
 #include "reconcile/kube/workloads.hpp"
 #include "src/kubectl/commands/doctor.hpp"
-#include "src/kubectl/commands/policies.hpp"
 #include "src/kubectl/commands/run.hpp"
+#include "src/kubectl/objects/policies.hpp"
 
 namespace endstate::kubectl {
 namespace {

@@ -15,7 +15,7 @@
 #include "src/common/signals.hpp"
 #include "src/common/version.hpp"
 #include "src/kubectl/input/selector.hpp"
-#include "src/kubectl/repair/repairs.hpp"
+#include "src/kubectl/text/repairs.hpp"
 #include "src/kubectl/text/top.hpp"
 
 namespace endstate::kubectl {

@@ -3,11 +3,9 @@
 #include "apis/v1alpha1/api_server.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
-#include "controllers/guard/default_budget.hpp"
-#include "controllers/model/default_policy.hpp"
 #include "reconcile/json/encode.hpp"
-#include "src/catalog/embedded.hpp"
 #include "src/catalog/templates.hpp"
+#include "src/kubectl/objects/cluster_templates.hpp"
 
 namespace endstate::kubectl {
 namespace {
@@ -48,16 +46,6 @@ std::vector<Json> ClusterObjects::all() const {
   std::vector<Json> out{budget, cluster, policy};
   if (!authentication.is_null()) out.insert(out.begin(), authentication);
   return out;
-}
-
-ClusterTemplates cluster_templates(const std::string& name, const std::string& name_space) {
-  const TemplateValues values{{"name", name}, {"namespace", name_space}, {"budget", guard::own_budget_name({name_space, name})}};
-  auto documents = template_documents(catalog_cluster_yaml());
-  for (auto& document : documents) document = filled(document, values);
-  auto spec = Json::parse(reconcile::encode(repair::default_policy()->spec));
-  spec.update(documents.at(3)["spec"]);
-  documents.at(3)["spec"] = std::move(spec);
-  return {documents.at(0), documents.at(1), documents.at(2), documents.at(3)};
 }
 
 ClusterObjects cluster_objects(const ClusterRequest& request) {

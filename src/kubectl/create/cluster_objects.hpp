@@ -6,11 +6,6 @@ namespace endstate::kubectl {
 
 inline constexpr const char* created_pool = "workers";
 
-struct ClusterTemplates {
-  Json budget, cluster, set, policy;
-};
-ClusterTemplates cluster_templates(const std::string& name, const std::string& name_space);  // manifests/catalog/cluster.yaml
-
 struct ClusterObjects {
   Json budget, cluster, policy;
   Json authentication{};          // a ConfigMap, or null

@@ -7,7 +7,7 @@
 #include "controllers/common/host_selector.hpp"
 #include "controllers/common/indexes.hpp"
 #include "reconcile/json/untrusted.hpp"
-#include "src/kubectl/create/balancer.hpp"
+#include "src/kubectl/objects/balancer.hpp"
 #include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/text/text.hpp"
 

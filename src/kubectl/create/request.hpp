@@ -3,13 +3,9 @@
 #include "reconcile/base/result.hpp"
 #include "src/catalog/fields.hpp"
 #include "src/kubectl/args/cluster_args.hpp"
+#include "src/kubectl/objects/own_addons.hpp"
 
 namespace endstate::kubectl {
-
-// The AddonVersions of a new cluster, and their entries in its spec.addons.
-struct OwnAddons {
-  std::vector<Json> versions{}, entries{};
-};
 
 using MakeAddons = reconcile::Result<OwnAddons> (*)(const CreateClusterArgs& args);
 

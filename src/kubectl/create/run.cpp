@@ -10,7 +10,6 @@
 #include "apis/v1alpha1/machine_set.hpp"
 #include "apis/v1alpha1/names.hpp"
 #include "reconcile/json/encode.hpp"
-#include "src/kubectl/access/run.hpp"
 #include "src/kubectl/create/creation_progress.hpp"
 #include "src/kubectl/create/obstacles.hpp"
 #include "src/kubectl/objects/calls.hpp"
@@ -232,7 +231,7 @@ class CreationWatch {
   OperatorPulse pulse_{s_.client};
 };
 
-int finish_creation(const Session& s, const ClusterRequest& request, Interruption& interruption) {
+int finish_creation(const Session& s, const ClusterRequest& request, const CreationSteps& steps) {
   const auto& args = request.args;
   const auto start = s.client.mono();
   const auto target = args.name + " -n " + s.name_space;
@@ -244,7 +243,7 @@ int finish_creation(const Session& s, const ClusterRequest& request, Interruptio
   if (args.kubeconfig_out.empty()) {
     s.out << "Its kubeconfig: kubectl endstate kubeconfig " << target << " --output " << args.name << ".kubeconfig\n";
   } else {
-    if (const int code = run_kubeconfig(s, {{"Cluster", args.name}, args.kubeconfig_out}); code != exit_code::good) return code;
+    if (const int code = steps.write_kubeconfig({{"Cluster", args.name}, args.kubeconfig_out}); code != exit_code::good) return code;
     s.out << "Its kubeconfig is in " << args.kubeconfig_out << "\n";
   }
   s.out << "Back it up with `kubectl endstate backup setup`, unless a BackupTarget selects it already.\n";
@@ -254,8 +253,7 @@ int finish_creation(const Session& s, const ClusterRequest& request, Interruptio
     return exit_code::good;
   }
   const auto left = args.timeout.count() == 0 ? most_verify_time : args.timeout - (s.client.mono() - start) / 1s * 1s;
-  return run_verify(s, {.cluster = args.name, .image = {}, .timeout = std::clamp(left, least_verify_time, most_verify_time), .output = {}},
-                    interruption);
+  return steps.verify({.cluster = args.name, .image = {}, .timeout = std::clamp(left, least_verify_time, most_verify_time), .output = {}});
 }
 
 }  // namespace
@@ -268,8 +266,8 @@ int print_cluster_unchecked(const CreateClusterArgs& args, MakeAddons make_addon
   return print_for_git(args.source, *request, {}, out, err);
 }
 
-int run_create_cluster(const Session& s, const CreateClusterArgs& args, MakeAddons make_addons, Interruption& interruption) {
-  const auto request = checked_cluster_request(&s.client, args, make_addons, s.name_space);
+int run_create_cluster(const Session& s, const CreateClusterArgs& args, const CreationSteps& steps) {
+  const auto request = checked_cluster_request(&s.client, args, steps.make_addons, s.name_space);
   if (!request) return request.error().code == Code::invalid ? report_catalog_error(request.error(), s.err) : s.fail(request.error());
   const auto facts = read_meta_facts(s.client, *request);
   if (!facts) return s.fail(facts.error());
@@ -303,7 +301,7 @@ int run_create_cluster(const Session& s, const CreateClusterArgs& args, MakeAddo
   for (const auto& object : objects)
     if (const auto made = create_missing(s.client, object, args.delivery, s.out); !made)
       return s.fail(made.error().message + "; run the same command again to go on", exit_code::server);
-  return args.delivery == Delivery::create ? finish_creation(s, *request, interruption) : exit_code::good;
+  return args.delivery == Delivery::create ? finish_creation(s, *request, steps) : exit_code::good;
 }
 
 }  // namespace endstate::kubectl

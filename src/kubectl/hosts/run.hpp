@@ -1,4 +1,4 @@
-// The commands `hosts import` and `enrol`. Each one returns its exit code.
+// The command `hosts import`. Each function returns its exit code.
 #pragma once
 #include <istream>
 
@@ -10,6 +10,5 @@ namespace endstate::kubectl {
 // `hosts import -o`, which needs no cluster. An empty namespace is left out.
 int print_import(const ImportArgs& args, const std::string& name_space, std::istream& standard_input, std::ostream& out, std::ostream& err);
 int run_import(const Session& session, const ImportArgs& args, std::istream& standard_input);
-int run_enrol(const Session& session, const EnrolArgs& args, const reconcile::Credentials& credentials);
 
 }  // namespace endstate::kubectl

@@ -4,9 +4,9 @@
 #include "reconcile/kube/secret.hpp"
 #include "reconcile/parse/yaml.hpp"
 #include "src/kubectl/client/decision.hpp"
-#include "src/kubectl/hosts/import.hpp"
 #include "src/kubectl/hosts/run.hpp"
 #include "src/kubectl/input/files.hpp"
+#include "src/kubectl/inventory/import.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {

@@ -5,8 +5,6 @@
 namespace endstate::kubectl {
 
 std::string_view inspect_source();     // inspect.sh
-std::string_view restore_source();     // restore.sh
-std::string_view revive_source();      // revive.sh
 std::string_view business_manifest();  // what a cluster needs for agents, and the operator's rights with their limits
 
 }  // namespace endstate::kubectl

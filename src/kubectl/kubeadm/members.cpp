@@ -6,7 +6,7 @@
 #include "reconcile/json/encode.hpp"
 #include "reconcile/tls/base64.hpp"
 #include "src/catalog/kubeadm_packages.hpp"
-#include "src/kubectl/create/cluster_objects.hpp"
+#include "src/kubectl/objects/cluster_templates.hpp"
 
 namespace endstate::kubectl {
 

@@ -5,7 +5,7 @@
 
 #include "apis/v1alpha1/release_channel.hpp"
 #include "src/kubectl/client/effect.hpp"
-#include "src/kubectl/rollout/owners.hpp"
+#include "src/kubectl/steering/owners.hpp"
 
 namespace endstate::kubectl {
 

@@ -7,7 +7,7 @@
 #include "src/kubectl/release/fleet.hpp"
 #include "src/kubectl/release/requests.hpp"
 #include "src/kubectl/release/texts.hpp"
-#include "src/kubectl/rollout/run.hpp"
+#include "src/kubectl/steering/steer.hpp"
 #include "src/kubectl/text/text.hpp"
 #include "src/kubectl/wait/operator_pulse.hpp"
 

@@ -5,10 +5,10 @@
 #include "reconcile/json/encode.hpp"
 #include "reconcile/transport/url.hpp"
 #include "src/kubectl/client/scope.hpp"
+#include "src/kubectl/objects/repair_requests.hpp"
+#include "src/kubectl/previews/what_if.hpp"
 #include "src/kubectl/repair/effects.hpp"
-#include "src/kubectl/repair/repairs.hpp"
-#include "src/kubectl/repair/requests.hpp"
-#include "src/kubectl/repair/what_if.hpp"
+#include "src/kubectl/text/repairs.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "src/kubectl/archive/saved_state.hpp"
 #include "src/kubectl/objects/installation.hpp"
-#include "src/kubectl/restore/saved_state.hpp"
 #include "src/kubectl/text/text.hpp"
 
 namespace endstate::kubectl {

@@ -6,7 +6,7 @@
 #include "reconcile/kube/core.hpp"
 #include "src/kubectl/archive/meta.hpp"
 #include "src/kubectl/client/secret.hpp"
-#include "src/kubectl/hosts/enrol.hpp"
+#include "src/kubectl/enrolment/enrol.hpp"
 #include "src/kubectl/objects/calls.hpp"
 #include "src/kubectl/restore/expectation.hpp"
 #include "src/kubectl/text/text.hpp"

@@ -2,8 +2,8 @@
 //
 // Hosts still reach their own cluster, so each gets its token there, in its HostAssignment (annotation::home). Nobody logs in to one.
 #pragma once
+#include "src/kubectl/archive/saved_state.hpp"
 #include "src/kubectl/client/session.hpp"
-#include "src/kubectl/restore/saved_state.hpp"
 
 namespace endstate::kubectl {
 

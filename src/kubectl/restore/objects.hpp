@@ -1,7 +1,7 @@
 // Creates the objects of a saved state, with their statuses and the owners of their fields. It can be repeated.
 #pragma once
+#include "src/kubectl/archive/saved_state.hpp"
 #include "src/kubectl/client/session.hpp"
-#include "src/kubectl/restore/saved_state.hpp"
 
 namespace endstate::kubectl {
 

@@ -1,7 +1,7 @@
 // What must hold before a meta cluster is rebuilt. Nothing is changed here.
 #pragma once
+#include "src/kubectl/archive/saved_state.hpp"
 #include "src/kubectl/client/client.hpp"
-#include "src/kubectl/restore/saved_state.hpp"
 
 namespace endstate::kubectl {
 

@@ -6,7 +6,7 @@
 #include "src/kubectl/client/phases.hpp"
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/then.hpp"
-#include "src/kubectl/hosts/enrol.hpp"
+#include "src/kubectl/enrolment/enrol.hpp"
 #include "src/kubectl/objects/installation.hpp"
 #include "src/kubectl/restore/exercise.hpp"
 #include "src/kubectl/restore/follow.hpp"

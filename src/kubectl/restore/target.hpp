@@ -1,7 +1,7 @@
 // The bucket that a user gives to `restore --from` may be a copy of the one that the state names, and have other credentials.
 #pragma once
+#include "src/kubectl/archive/saved_state.hpp"
 #include "src/kubectl/client/session.hpp"
-#include "src/kubectl/restore/saved_state.hpp"
 
 namespace endstate::kubectl {
 

@@ -1,7 +1,7 @@
 // Gives a new meta cluster the values of the chart that the old one had.
 #pragma once
+#include "src/kubectl/archive/saved_state.hpp"
 #include "src/kubectl/client/client.hpp"
-#include "src/kubectl/restore/saved_state.hpp"
 
 namespace endstate::kubectl {
 

@@ -9,6 +9,7 @@
 #include "reconcile/json/encode.hpp"
 #include "src/kubectl/client/effect.hpp"
 #include "src/kubectl/client/world.hpp"
+#include "src/kubectl/steering/steer.hpp"
 #include "src/kubectl/text/history.hpp"
 #include "src/kubectl/text/progress.hpp"
 #include "src/kubectl/text/text.hpp"
@@ -144,12 +145,6 @@ int show_rollouts(const Session& s, const RolloutArgs& args, const std::vector<S
 }
 
 }  // namespace
-
-Result<std::vector<Recorded>> revisions_of(const Session& s, const api::MachineSet& set) {
-  auto objects = World(s.client, {}).revisions(set);
-  if (!objects) return reconcile::fail(std::move(objects.error()));
-  return recorded(set, *objects);
-}
 
 int run_rollout(const Session& s, const RolloutArgs& args) {
   const auto objects = objects_in(s, args.targets, args.scope);

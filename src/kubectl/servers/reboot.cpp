@@ -10,9 +10,9 @@
 #include "src/kubectl/client/plain.hpp"
 #include "src/kubectl/client/servers.hpp"
 #include "src/kubectl/objects/calls.hpp"
-#include "src/kubectl/repair/repairs.hpp"
-#include "src/kubectl/repair/requests.hpp"
+#include "src/kubectl/objects/repair_requests.hpp"
 #include "src/kubectl/servers/run.hpp"
+#include "src/kubectl/text/repairs.hpp"
 #include "src/kubectl/wait/operator_pulse.hpp"
 #include "src/kubectl/wait/watch.hpp"
 

@@ -1,0 +1,128 @@
+#include "src/kubectl/restore/member_restore.hpp"
+
+#include <cstdlib>
+#include <filesystem>
+
+#include "controllers/backup/pods.hpp"
+#include "controllers/common/minor.hpp"
+#include "reconcile/parse/yaml.hpp"
+#include "src/catalog/web.hpp"
+#include "src/kubectl/archive/etcd_file.hpp"
+#include "src/kubectl/archive/meta.hpp"
+#include "src/kubectl/jobs/start.hpp"
+#include "src/kubectl/jobs/steps.hpp"
+#include "src/kubectl/kubeadm/embedded.hpp"
+#include "src/kubectl/restore/embedded.hpp"
+#include "src/kubectl/ssh/script.hpp"
+
+namespace endstate::kubectl {
+namespace {
+
+using reconcile::Code, reconcile::fail;
+
+constexpr const char* copied_snapshot = "/var/lib/endstate-kubeadm/etcd.db";
+
+std::set<std::pair<std::string, std::string>> keys_of_config(const std::string& text) {
+  std::set<std::pair<std::string, std::string>> out;
+  const auto config = parse_object(reconcile::yaml_config_to_json(text).value_or("null"));
+  for (const auto& rule : dig_items(config, "resources"))
+    for (const auto& entry : dig_items(rule, "providers"))
+      for (const auto& provider : entry)
+        for (const auto& key : dig_items(provider, "keys")) out.emplace(dig_text(key, "name"), dig_text(key, "secret"));
+  return out;
+}
+
+}  // namespace
+
+std::string missing_key(const std::set<std::string>& used, const std::string& of_backup, const std::string& of_member) {
+  const auto saved = keys_of_config(of_backup), present = keys_of_config(of_member);
+  for (const auto& name : used) {
+    const auto is_named = [&](const auto& key) { return key.first == name; };
+    const auto known = std::ranges::find_if(saved, is_named);
+    if (known != saved.end() ? !present.contains(*known) : std::ranges::none_of(present, is_named)) return name;
+  }
+  return {};
+}
+
+MemberRestore::MemberRestore(const Session& s, const RestoreClusterArgs& args, const v1alpha1::Cluster& cluster,
+                             std::vector<RemoteJob> members)
+    : s_(s), args_(args), cluster_(cluster), ssh_(args.ssh), members_(std::move(members)) {
+  ssh_.parallel = static_cast<int>(members_.size());  // each waits for a quorum
+}
+
+std::string MemberRestore::snapshot() const { return backup::in_folder(folder_.path().string(), backup::snapshot_file); }
+
+Result<void> MemberRestore::fetch() {
+  const auto opened = open_target(s_.client, args_.target);
+  const auto index = opened ? find_backup(opened->bucket, cluster_.metadata.key().str(), args_.backup) : fail(opened.error());
+  if (!index) return fail(index.error());
+  const auto& version = cluster_.status.control_plane.version;
+  const auto was = cluster::minor_of(index->kubernetes_version), is = cluster::minor_of(version.view());
+  if (was && is && (was->minor > is->minor || was->minor + 1 < is->minor))
+    return fail(Code::invalid, "the backup is of Kubernetes " + index->kubernetes_version + ", which " + version.str() + " can't read");
+  auto folder = TemporaryFolder::make();
+  if (!folder) return fail(folder.error());
+  folder_ = std::move(*folder);
+  const auto archive = open_archive(opened->bucket, *index, opened->key.path(), folder_.path());
+  if (!archive) return fail(archive.error());
+  keys_ = MemberKeys::among({archive->objects.empty() ? Json() : parse_object(archive->objects.back())});
+  return {};
+}
+
+// The revision is the time in microseconds, as after a Hosted cluster's restore. So it rises, whichever backup came before.
+Result<void> MemberRestore::compare() {
+  const auto revision = EtcdFile(snapshot()).revision();
+  const auto used = revision ? keys_in_use(snapshot()) : fail(revision.error());
+  if (!used) return fail(Code::invalid, "the backup's snapshot can't be read: " + used.error().message);
+  const auto seen = on_members("look", "is looked at");
+  if (!seen)
+    return fail(Code::conflict,
+                seen.error().message +
+                    "\nIf a member is lost for good, annotate its Machine with endstate.dev/force-delete. If all are, add --onto");
+  std::vector<std::string> peers;
+  for (const auto& member : *seen) {
+    if (const auto ca = fact_of(member.facts, "ca"); ca.empty() || !keys_.pki("ca.crt").starts_with(ca))
+      return fail(Code::invalid, "it is another cluster's backup: " + member.name + " has another CA");
+    if (const auto key = missing_key(*used, keys_.encryption(), fact_of(member.facts, "encryption")); !key.empty())
+      return fail(Code::invalid, "the backup's objects are encrypted with the key " + key + ", which " + member.name +
+                                     " lacks: add it to the EncryptionConfiguration of each member first");
+    peers.push_back(fact_of(member.facts, "peer"));
+  }
+  v1alpha1::Components components;
+  components.etcd.image = fact_of(seen->front().facts, "image");
+  // Without an API, etcd's own image is tried, before any member is stopped.
+  const auto image = backup::etcdutl_image(job_options(s_.client).value_or(backup::JobOptions{}), components);
+  values_ = sh_assignment("snapshot", copied_snapshot) + sh_assignment("peers", join_with(peers, ",")) + sh_assignment("image", image) +
+            sh_assignment("run", backup::backup_name(s_.client.now())) +
+            sh_assignment("bump", std::to_string(std::max<std::int64_t>(s_.client.now().time_since_epoch().count() - *revision, 1)));
+  return {};
+}
+
+Result<std::string> MemberRestore::run() const {
+  const auto file = snapshot(), sum = sha256_of_file(file);
+  auto copies = members_;
+  for (auto& job : copies) job = copying(job.name, job.address, file, sum, copied_snapshot);
+  run_remotely(copies, ssh_, "gets the backup", s_.out);
+  const auto copied = all_ended(copies);
+  if (const auto filled = copied ? on_members("fill", "unpacks it") : fail(copied.error()); !filled)
+    return fail(Code::conflict, "etcd wasn't touched:\n" + filled.error().message);
+  s_.out << "All members have the backup, and start again with it." << std::endl;
+  const auto switched = on_members("switch", "starts with it");
+  if (!switched) return fail(switched.error());
+  if (std::ranges::all_of(*switched, [](const RemoteJob& member) { return member.facts.contains("unnamed"); }))
+    s_.err << "warning: no member's admin.conf works. Make sure that the ConfigMap kube-system/kubeadm-config has kubernetesVersion: "
+           << fact_of(switched->front().facts, "unnamed") << "\n";
+  return fact_of(switched->front().facts, "former");
+}
+
+Result<std::vector<RemoteJob>> MemberRestore::on_members(const char* step, const std::string& doing, const std::string& more) const {
+  const auto work =
+      std::string(values_).append(script_body(inspect_source())).append(script_body(restore_source())).append(more).append(step);
+  auto jobs = members_;
+  for (auto& job : jobs) job.script = setup_script({job.name, "none", "", {}, {}, job.address}, ssh_, {}, work);
+  run_remotely(jobs, ssh_, doing, s_.out);
+  if (const auto ended = all_ended(jobs); !ended) return fail(ended.error());
+  return jobs;
+}
+
+}  // namespace endstate::kubectl
