@@ -214,7 +214,7 @@ void count_expiries(const FleetRecords& in, ExpiryFamilies& out) {
 
 struct HostedFamilies {  // certificates have the same names as in the Cluster's status
   Family certificates{"certificate_expiry_timestamp_seconds",
-                      "When a certificate of a Hosted control plane ends, by its Secret without the Cluster's name.",
+                      "When a certificate of a control plane ends, by its name in the Cluster's status.",
                       {"namespace", "cluster", "certificate"}};
   Family snapshots{"etcd_snapshot_timestamp_seconds",
                    "When the newest snapshot of a Hosted control plane's etcd was begun; no series: there is none.",

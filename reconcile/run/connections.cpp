@@ -45,6 +45,7 @@ Connections::Connections(Connector& env, ConnectionsOptions options, Connections
     : env_(env), options_(options), hooks_(std::move(hooks)), log_(std::move(log)) {
   entries_[""] = std::make_unique<Entry>();
   entries_[""]->state.known = true;
+  entries_[""]->state.ca_end = options_.meta_ca_end;
 }
 Connections::~Connections() = default;
 
@@ -246,6 +247,7 @@ void Connections::probe(const std::string& cluster) {
         auto& entry = *find(cluster);
         if (end && server == entry.server && entry.state.server != server) {
           entry.state.server = server;
+          entry.state.ca_end = server ? server->ca_end : WallTime{};
           hooks_.changed(cluster);
         }
         // The version changes rarely, and hardly ever without an outage. With a hundred connections, half of all requests would ask for it.

@@ -34,6 +34,7 @@ using Identify = std::function<Result<OwnKubeconfig>(std::string_view kubeconfig
 struct ConnectionsOptions {
   std::chrono::milliseconds probe_period{10'000}, probe_timeout{5'000}, reread{60'000}, retry{5'000};
   Identify identify{};  // as ManagerOptions::identify
+  WallTime meta_ca_end{};
 };
 struct ConnectionsHooks {
   std::function<void(const std::string& cluster)> connected;                              // its watches may be started

@@ -30,6 +30,7 @@ struct ConnectionState {
   bool secret_missing = false;                 // the Secret with its kubeconfig didn't exist when it was last read
   bool own_name = false;                       // the API server knows this process by a name of its own (ConnectionRequest::issuer_name)
   std::shared_ptr<const ServerInfo> server{};  // how the last successful probe reached it; null: the meta cluster, or no such probe yet
+  WallTime ca_end{};                           // when the CAs that it trusts have expired; zero: not known
 };
 
 struct Snapshot {  // the input of observe

@@ -39,6 +39,7 @@ struct ManagerOptions {
   // used as they are.
   Identify identify{};
   std::string own_name{};  // this name, as in the fences of those clusters
+  WallTime meta_ca_end{};  // ConnectionState::ca_end of the meta cluster
   // The limit for running passes of all loops. It doesn't count those that write to business clusters, or only wait for a cache or a place.
   int passes = 64;
   int writes_per_pass = 16;  // the limit for concurrent writes of one pass

@@ -2,6 +2,7 @@
 
 #include <openssl/err.h>
 
+#include <algorithm>
 #include <array>
 
 #include "reconcile/tls/openssl.hpp"
@@ -37,6 +38,12 @@ std::vector<std::string> fingerprints_of(std::string_view pem) {
   return out;
 }
 
+WallTime end_of_trust(std::string_view ca_pem) {
+  WallTime out{};
+  for (const auto& ca : read_all(ca_pem)) out = std::max(out, openssl::time_of(X509_get0_notAfter(ca.get())));
+  return out;
+}
+
 // Checks the signature, not the name: two CAs of one cluster may have the same name.
 std::string issuer_of(std::string_view certificate_pem, std::string_view ca_pem) {
   const auto certificate = openssl::read_certificate(certificate_pem);
@@ -54,7 +61,8 @@ ServerInfo server_info(const Credentials& c) {
           .tls_server_name = c.tls_server_name,
           .proxy = c.proxy_url,
           .cas = fingerprints_of(c.ca.text),
-          .issuer = issuer_of(c.client_certificate.text, c.ca.text)};
+          .issuer = issuer_of(c.client_certificate.text, c.ca.text),
+          .ca_end = end_of_trust(c.ca.text)};
 }
 
 }  // namespace reconcile

@@ -9,6 +9,7 @@
 #include "reconcile/telemetry/http.hpp"
 #include "reconcile/telemetry/metrics.hpp"
 #include "reconcile/tls/credentials.hpp"
+#include "reconcile/tls/server_info.hpp"
 #include "reconcile/transport/curl_env.hpp"
 #include "src/catalog/background.hpp"
 #include "src/common/descriptors.hpp"
@@ -73,7 +74,8 @@ struct Operator {
                 .change_log = change_writer(options.change_log),
                 .cache_limits = options.cache_limits,
                 .jobs = options.jobs,
-                .restoring = options.restoring},
+                .restoring = options.restoring,
+                .meta_ca_end = reconcile::end_of_trust(reconcile::load_secrets(credentials).value_or(reconcile::Secrets{}).ca_pem)},
                metrics, log) {
     metrics.set("build_info", "1: the version that runs.", {{"version", version}}, 1);
     metrics.set("memory_limit_bytes", "The memory that this process may use.", {}, static_cast<double>(options.memory));

@@ -105,7 +105,8 @@ Wiring::Wiring(reconcile::Env& env, reconcile::Leadership& leadership, const Wir
                 .identify = [name = cluster::name_in_clusters(options.identity)](
                                 std::string_view kubeconfig, std::string_view issuer,
                                 reconcile::WallTime now) { return own_kubeconfig(kubeconfig, issuer, name, now); },
-                .own_name = cluster::name_in_clusters(options.identity)},
+                .own_name = cluster::name_in_clusters(options.identity),
+                .meta_ca_end = options.meta_ca_end},
                metrics, log),
       exporter_(env, caches_, metrics, [&env, &leadership] { return leadership.may_act(env.now().mono); }),
       change_log_(env, caches_, options.change_log, log) {

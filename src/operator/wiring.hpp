@@ -59,6 +59,7 @@ struct WiringOptions {
   reconcile::CacheLimits cache_limits{};
   backup::JobOptions jobs{};
   bool restoring = false;  // as in OperatorOptions
+  reconcile::WallTime meta_ca_end{};
 };
 
 // Returns the fence of the meta cluster, for LeaseOptions. `address` is where this process serves its metrics.

@@ -137,6 +137,7 @@ class MemberUpgradePlanner {
 MemberUpgradePlan plan_members(const ClusterSnapshot& snapshot) {
   MemberUpgradePlan out{snapshot.cluster->status.control_plane, snapshot.cluster->status.history};
   out.status.endpoint = snapshot.cluster->spec.control_plane.endpoint;
+  if (const auto end = snapshot.connection.ca_end; end != WallTime{}) out.status.certificates = {{"ca", end, {}}};
   if (snapshot.are_members_known) out.problem = MemberUpgradePlanner(snapshot, out).run();
   return out;
 }

@@ -137,3 +137,13 @@ TEST_CASE_METHOD(MembersInUpgrade, "members that are left between two minor vers
   CHECK(control_plane_of(*cluster, set.get()).has_failed);
   CHECK(control_plane_of(*cluster).is_between_minors());
 }
+
+TEST_CASE_METHOD(MembersInUpgrade, "the end of the members' CA is reported, also while the cluster is out of sight", "[cluster]") {
+  CHECK(cluster->status.control_plane.certificates.empty());
+  const auto end = s.now + std::chrono::days(20);
+  for (const auto known : {end, WallTime{}}) {
+    s.connection.ca_end = known;
+    pass();
+    CHECK(cluster->status.control_plane.certificates == std::vector<v1alpha1::CertificateStatus>{{"ca", end, {}}});
+  }
+}

@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "reconcile/tls/base64.hpp"
+#include "reconcile/tls/server_info.hpp"
 
 using namespace endstate::cluster;
 using namespace std::chrono_literals;
@@ -89,6 +90,7 @@ TEST_CASE("generated certificates are as requested, with either type of key", "[
   CHECK(root.key_type == type);
   CHECK(root.not_before == now - backdate);
   CHECK(root.not_after == now + ca_lifetime);
+  CHECK(reconcile::end_of_trust(ca->certificate + make_ca("old", type, now, 24h)->certificate) == root.not_after);
   CHECK(root.issuer_key_id == root.key_id);
   const auto facts = read_certificates(leaf->certificate)->at(0);
   CHECK_FALSE(facts.ca);

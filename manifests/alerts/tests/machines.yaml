@@ -186,6 +186,12 @@ tests:
   - {series: 'endstate_certificate_expiry_timestamp_seconds{namespace="prod",cluster="hz",certificate="apiserver"}', values: '864000x300'}
   promql_expr_test:
   - {expr: 'count(ALERTS{alertname="EndstateCertificateExpiring",alertstate="firing"})', eval_time: 100m, exp_samples: [{labels: '{}', value: 1}]}
+- name: 'EndstateCertificateExpiring fires for a CA with four months left'
+  interval: 30s
+  input_series:
+  - {series: 'endstate_certificate_expiry_timestamp_seconds{namespace="prod",cluster="hz",certificate="ca"}', values: '10368000x300'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="EndstateCertificateExpiring",alertstate="firing"})', eval_time: 100m, exp_samples: [{labels: '{}', value: 1}]}
 - name: 'EndstateCertificateExpiring is silent: four months are left'
   interval: 30s
   input_series:

@@ -127,6 +127,7 @@ void add_control_plane(const api::Cluster& cluster, const std::vector<reconcile:
   if (const auto members = member_set_of(cluster.spec.control_plane); !members.empty()) {
     root.add("control plane on machineset/" + members.str() + ": " + control_plane_of(cluster).summary());
     add_release(cluster, now, root);
+    add_certificates(cluster, now, root);
     add_releases(cluster, now, root);
   }
   if (cluster.spec.control_plane.type != api::ControlPlaneType::hosted) return add_addons(cluster, root);

@@ -400,12 +400,14 @@ groups:
       runbook_url: docs/runbook/alerts/EndstateClusterNotConnected.md
       console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   - alert: EndstateCertificateExpiring
-    expr: max by (namespace, cluster, certificate) (endstate_certificate_expiry_timestamp_seconds) - time() < 60 * 86400
+    expr: >-
+      max by (namespace, cluster, certificate) (endstate_certificate_expiry_timestamp_seconds) - time() < 60 * 86400
+      or max by (namespace, cluster, certificate) (endstate_certificate_expiry_timestamp_seconds{certificate="ca"}) - time() < 365 * 86400
     for: 1h
     labels: {severity: warning}
     annotations:
       summary: "Certificate {{ $labels.certificate }} of cluster {{ $labels.namespace }}/{{ $labels.cluster }} expires in {{ $value | humanizeDuration }}."
-      description: It should have been renewed before (certificates when less than four months are left, CAs when less than two years are left). Check the Cluster's conditions CertificatesReady and Stalled.
+      description: A Hosted control plane should have renewed it before, so check the Cluster's conditions CertificatesReady and Stalled. The CA of a control plane on machines must be replaced by a person.
       runbook_url: docs/runbook/alerts/EndstateCertificateExpiring.md
       console_url: "/clusters/{{ $labels.namespace }}/{{ $labels.cluster }}"
   # An operator that is down renews nothing and exports nothing, so then its last values count. A twelfth of a short lifetime is less than
