@@ -142,7 +142,7 @@ struct CertificateStatus {
 consteval auto describe(const CertificateStatus*) {
   using S = CertificateStatus;
   return object(
-      "CertificateStatus describes a CA, a certificate or the signing keys of a Hosted control plane.",
+      "CertificateStatus describes a CA, a certificate or the signing keys of a control plane.",
       field<&S::name>("name",
                       "name is the name of the Secret that holds the keys, without the Cluster's name in front, e.g. ca or apiserver.",
                       slot_name),
@@ -210,6 +210,8 @@ struct EtcdStatus {
   WallTime members_time{};
   WallTime unready_since{};
   std::optional<std::chrono::seconds> snapshot_interval;
+  std::optional<std::int64_t> replicas{}, joining{};
+  WallTime growth_time{};
   friend bool operator==(const EtcdStatus&, const EtcdStatus&) = default;
 };
 consteval auto describe(const EtcdStatus*) {
@@ -225,7 +227,12 @@ consteval auto describe(const EtcdStatus*) {
       field<&S::snapshot_interval>("snapshotIntervalSeconds",
                                    "snapshotIntervalSeconds is the interval between snapshots that is in force. It stays in force while "
                                    "the Cluster's class is missing.",
-                                   duration(60, 604'800)));
+                                   duration(60, 604'800)),
+      field<&S::replicas>("replicas", "replicas is the number of etcd members, including those that are joining. It never decreases.",
+                          counter),
+      field<&S::joining>("joining", "joining is the number of new members that have no vote yet. It is set only while etcd grows.",
+                         counter),
+      field<&S::growth_time>("growthTime", "growthTime is the time at which new members last began to join."));
 }
 
 struct ReplicaRepair {
@@ -336,7 +343,9 @@ consteval auto describe(const ControlPlaneStatus*) {
                               "upgradePlan lists the steps of the current upgrade, or of the last one if no upgrade is in progress.",
                               {.max_items = 64, .atomic = true}),
       field<&S::certificates>(
-          "certificates", "certificates lists the CAs, the certificates and the signing keys of a Hosted control plane.", list(32, "name")),
+          "certificates",
+          "certificates lists the CAs, the certificates and the signing keys of a Hosted control plane, or the CA of one on machines.",
+          list(32, "name")),
       field<&S::rotations>("rotations", "rotations lists the CAs and signing keys of a Hosted control plane that are being replaced.",
                            list(4, "name")),
       field<&S::etcd>("etcd", "etcd describes the observed state of a Hosted control plane's etcd cluster.", whole()),
@@ -352,10 +361,11 @@ consteval auto describe(const ControlPlaneStatus*) {
       field<&S::aborted_in_pause>("abortedInPause",
                                   "abortedInPause says whether the upgrade was aborted while the Cluster was paused. Its rollback then "
                                   "runs in spite of the pause. It is not set otherwise."),
-      field<&S::etcd_replicas>("etcdReplicas",
-                               "etcdReplicas is the number of members of an etcd that existed before this Cluster, for example before a "
-                               "restore. It is set only if the spec has another number.",
-                               counter),
+      field<&S::etcd_replicas>(
+          "etcdReplicas",
+          "etcdReplicas is the number of members of an etcd that existed before this Cluster, for example before a "
+          "restore. It is set only if the spec has another number, and etcd doesn't grow until the spec has had this one.",
+          counter),
       field<&S::sized_for_bytes>("sizedForBytes",
                                  "sizedForBytes is the size of etcd's database in bytes from which the quota, the volumes and the memory "
                                  "limits of a Hosted control plane were derived at its creation. It is not set if they weren't.",
@@ -595,7 +605,12 @@ consteval auto describe(const Cluster*) {
           "!has(oldSelf.status.resolved.chosen) || [self.spec.clusterNetwork].all(n, [oldSelf.status.resolved.chosen].all(c, "
           "!has(n.serviceDomain) && (!has(n.pods) || (has(c.pods) && n.pods.cidrBlocks == [c.pods])) && "
           "(!has(n.services) || (has(c.services) && n.services.cidrBlocks == [c.services]))))",
-          "clusterNetwork can't change: write the ranges of status.resolved.chosen, or create another Cluster");
+          "clusterNetwork can't change: write the ranges of status.resolved.chosen, or create another Cluster")
+      .check(
+          "[self.spec.controlPlane.?etcd.?replicas.orValue(0)].all(n, n == oldSelf.spec.controlPlane.?etcd.?replicas.orValue(0) || "
+          "n >= oldSelf.?status.?controlPlane.?etcd.?replicas.orValue(6))",
+          "etcd can only grow, and only after its creation: keep etcd.replicas, or write at least the number in "
+          "status.controlPlane.etcd.replicas");
 }
 constexpr Resource resource(const Cluster*) { return api("clusters", "Cluster", true); }
 inline constexpr Column cluster_columns[] = {

@@ -137,20 +137,20 @@ struct Etcd {
   friend bool operator==(const Etcd&, const Etcd&) = default;
 };
 consteval auto describe(const Etcd*) {
-  return object("Etcd describes the etcd cluster of a Hosted control plane.",
-                field<&Etcd::replicas>(
-                    "replicas", "replicas is the number of etcd members: 1, 3 or 5. It can't be changed. Defaults to 3.",
-                    {.minimum = 1, .maximum = 5, .cel = {{{"self % 2 == 1", "etcd needs an odd number of members: 1, 3 or 5"}}}}),
-                field<&Etcd::storage>("storage", "storage describes the volumes of the etcd members."),
-                field<&Etcd::snapshots>(
-                    "snapshots",
-                    "snapshots describes how snapshots of etcd are taken. When it is left out, they are taken with the default settings."))
+  return object(
+             "Etcd describes the etcd cluster of a Hosted control plane.",
+             field<&Etcd::replicas>(
+                 "replicas",
+                 "replicas is the number of etcd members: 1, 3 or 5. It can be raised in a Cluster, but etcd never shrinks. Defaults to 3.",
+                 {.minimum = 1, .maximum = 5, .cel = {{{"self % 2 == 1", "etcd needs an odd number of members: 1, 3 or 5"}}}}),
+             field<&Etcd::storage>("storage", "storage describes the volumes of the etcd members."),
+             field<&Etcd::snapshots>(
+                 "snapshots",
+                 "snapshots describes how snapshots of etcd are taken. When it is left out, they are taken with the default settings."))
       .check(
           "has(self.storage) == has(oldSelf.storage) || "
           "[self, oldSelf].all(e, !has(e.storage) || (!has(e.storage.size) && !has(e.storage.storageClassName)))",
-          "storage can't be added or removed with a size or a storageClassName: volumes stay as they were made")
-      .check("has(self.replicas) == has(oldSelf.replicas) && (!has(self.replicas) || self.replicas == oldSelf.replicas)",
-             "etcd.replicas can't change: create another Cluster");
+          "storage can't be added or removed with a size or a storageClassName: volumes stay as they were made");
 }
 inline std::int64_t replicas(const Etcd& e) { return e.replicas.value_or(3); }
 
@@ -340,9 +340,9 @@ consteval auto describe(const ControlPlane*) {
       .check("self.type == 'Hosted' || !has(self.components)",
              "components are for type Hosted only: a control plane of kubeadm has its flags in the ConfigMap kubeadm-config")
       .check(
-          "has(self.etcd) == has(oldSelf.etcd) || [self, oldSelf].all(p, !has(p.etcd) || (!has(p.etcd.replicas) && "
-          "(!has(p.etcd.storage) || (!has(p.etcd.storage.size) && !has(p.etcd.storage.storageClassName)))))",
-          "etcd can't be added or removed with replicas, a size or a storageClassName: create another Cluster")
+          "has(self.etcd) == has(oldSelf.etcd) || [self, oldSelf].all(p, !has(p.etcd) || "
+          "!has(p.etcd.storage) || (!has(p.etcd.storage.size) && !has(p.etcd.storage.storageClassName)))",
+          "etcd can't be added or removed with a size or a storageClassName: create another Cluster")
       .check("has(self.machineSetRef) == (self.type == 'Machines')", "machineSetRef is for type Machines only, and Machines needs it")
       .check("self.type != 'Hosted' || !has(self.kubeconfigSecret)",
              "kubeconfigSecret is for the types External and Machines only: endstate makes the kubeconfig of a Hosted control plane itself")

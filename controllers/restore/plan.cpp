@@ -143,6 +143,7 @@ class RestorePlanner {
   void fill() {
     jobs_.keep(source_job_name(restore_));
     if (!jobs_.ready_source()) return enter(RestorePhase::failed, "the pod that offers the file is gone");
+    if (site_->members != status_.members) return enter(RestorePhase::failed, "etcd has got more members meanwhile: restore it again");
     const auto progress = jobs_.on_each_volume(VolumeWork::fill, false);
     if (progress.failed) return enter(RestorePhase::failed, progress.trouble);
     if (progress.done) return enter(RestorePhase::stopping);

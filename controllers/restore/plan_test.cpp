@@ -239,6 +239,15 @@ TEST_CASE("a restore that can't work stops nothing, and says why", "[restore]") 
   CHECK(r.filled == no_member);
 }
 
+TEST_CASE("a restore fails if etcd grows after its members were counted", "[restore]") {
+  Rewind r;
+  r.run_to(RestorePhase::filling);
+  r.m.cluster.status.control_plane.etcd->replicas = 5;
+  r.step();
+  CHECK(r.phase() == RestorePhase::failed);
+  CHECK(r.swapped == no_member);
+}
+
 TEST_CASE("the controller manager waits for nine of ten nodes, or for a person", "[restore]") {
   Rewind r;
   r.nodes_back = 8;

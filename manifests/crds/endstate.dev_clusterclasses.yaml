@@ -69,7 +69,7 @@ spec:
                       type: object
                       properties:
                         replicas:
-                          description: "replicas is the number of etcd members: 1, 3 or 5. It can't be changed. Defaults to 3."
+                          description: "replicas is the number of etcd members: 1, 3 or 5. It can be raised in a Cluster, but etcd never shrinks. Defaults to 3."
                           type: integer
                           format: int64
                           minimum: 1
@@ -134,8 +134,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: "has(self.storage) == has(oldSelf.storage) || [self, oldSelf].all(e, !has(e.storage) || (!has(e.storage.size) && !has(e.storage.storageClassName)))"
                           message: "storage can't be added or removed with a size or a storageClassName: volumes stay as they were made"
-                        - rule: "has(self.replicas) == has(oldSelf.replicas) && (!has(self.replicas) || self.replicas == oldSelf.replicas)"
-                          message: "etcd.replicas can't change: create another Cluster"
                     rollout:
                       description: rollout describes how an upgrade updates the pods of the control plane.
                       type: object

@@ -874,7 +874,7 @@ spec:
                       type: object
                       properties:
                         replicas:
-                          description: "replicas is the number of etcd members: 1, 3 or 5. It can't be changed. Defaults to 3."
+                          description: "replicas is the number of etcd members: 1, 3 or 5. It can be raised in a Cluster, but etcd never shrinks. Defaults to 3."
                           type: integer
                           format: int64
                           minimum: 1
@@ -939,8 +939,6 @@ spec:
                       x-kubernetes-validations:
                         - rule: "has(self.storage) == has(oldSelf.storage) || [self, oldSelf].all(e, !has(e.storage) || (!has(e.storage.size) && !has(e.storage.storageClassName)))"
                           message: "storage can't be added or removed with a size or a storageClassName: volumes stay as they were made"
-                        - rule: "has(self.replicas) == has(oldSelf.replicas) && (!has(self.replicas) || self.replicas == oldSelf.replicas)"
-                          message: "etcd.replicas can't change: create another Cluster"
                     endpoint:
                       description: "endpoint is the address at which clients reach the API server. For type Hosted it defaults to the address of the load balancer, or without an exposure to that of the API server's Service. For type External it doesn't change how endstate itself connects, which the kubeconfig says."
                       type: object
@@ -1380,8 +1378,8 @@ spec:
                       message: "the tunnel needs a port of its own: choose one that isn't the endpoint's"
                     - rule: "self.type == 'Hosted' || !has(self.components)"
                       message: "components are for type Hosted only: a control plane of kubeadm has its flags in the ConfigMap kubeadm-config"
-                    - rule: "has(self.etcd) == has(oldSelf.etcd) || [self, oldSelf].all(p, !has(p.etcd) || (!has(p.etcd.replicas) && (!has(p.etcd.storage) || (!has(p.etcd.storage.size) && !has(p.etcd.storage.storageClassName)))))"
-                      message: "etcd can't be added or removed with replicas, a size or a storageClassName: create another Cluster"
+                    - rule: "has(self.etcd) == has(oldSelf.etcd) || [self, oldSelf].all(p, !has(p.etcd) || !has(p.etcd.storage) || (!has(p.etcd.storage.size) && !has(p.etcd.storage.storageClassName)))"
+                      message: "etcd can't be added or removed with a size or a storageClassName: create another Cluster"
                     - rule: "has(self.machineSetRef) == (self.type == 'Machines')"
                       message: machineSetRef is for type Machines only, and Machines needs it
                     - rule: "self.type != 'Hosted' || !has(self.kubeconfigSecret)"
@@ -1676,10 +1674,10 @@ spec:
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                     certificates:
-                      description: certificates lists the CAs, the certificates and the signing keys of a Hosted control plane.
+                      description: certificates lists the CAs, the certificates and the signing keys of a Hosted control plane, or the CA of one on machines.
                       type: array
                       items:
-                        description: CertificateStatus describes a CA, a certificate or the signing keys of a Hosted control plane.
+                        description: CertificateStatus describes a CA, a certificate or the signing keys of a control plane.
                         type: object
                         properties:
                           name:
@@ -1866,6 +1864,20 @@ spec:
                           format: int64
                           minimum: 60
                           maximum: 604800
+                        replicas:
+                          description: replicas is the number of etcd members, including those that are joining. It never decreases.
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        joining:
+                          description: joining is the number of new members that have no vote yet. It is set only while etcd grows.
+                          type: integer
+                          format: int64
+                          minimum: 0
+                        growthTime:
+                          description: growthTime is the time at which new members last began to join.
+                          type: string
+                          format: date-time
                       x-kubernetes-map-type: atomic
                     repairs:
                       description: repairs lists the components of a Hosted control plane whose unhealthy pods were replaced recently.
@@ -2197,7 +2209,7 @@ spec:
                       description: abortedInPause says whether the upgrade was aborted while the Cluster was paused. Its rollback then runs in spite of the pause. It is not set otherwise.
                       type: boolean
                     etcdReplicas:
-                      description: etcdReplicas is the number of members of an etcd that existed before this Cluster, for example before a restore. It is set only if the spec has another number.
+                      description: "etcdReplicas is the number of members of an etcd that existed before this Cluster, for example before a restore. It is set only if the spec has another number, and etcd doesn't grow until the spec has had this one."
                       type: integer
                       format: int64
                       minimum: 0
@@ -3341,3 +3353,5 @@ spec:
               message: "a pool that has machines can't be removed or renamed, since their hosts would be wiped: give it `replicas: 0` first, and wait until they are gone"
             - rule: "has(oldSelf.spec.clusterNetwork) || !has(self.spec.clusterNetwork) || !has(oldSelf.status) || !has(oldSelf.status.resolved) || !has(oldSelf.status.resolved.chosen) || [self.spec.clusterNetwork].all(n, [oldSelf.status.resolved.chosen].all(c, !has(n.serviceDomain) && (!has(n.pods) || (has(c.pods) && n.pods.cidrBlocks == [c.pods])) && (!has(n.services) || (has(c.services) && n.services.cidrBlocks == [c.services]))))"
               message: "clusterNetwork can't change: write the ranges of status.resolved.chosen, or create another Cluster"
+            - rule: "[self.spec.controlPlane.?etcd.?replicas.orValue(0)].all(n, n == oldSelf.spec.controlPlane.?etcd.?replicas.orValue(0) || n >= oldSelf.?status.?controlPlane.?etcd.?replicas.orValue(6))"
+              message: "etcd can only grow, and only after its creation: keep etcd.replicas, or write at least the number in status.controlPlane.etcd.replicas"

@@ -33,6 +33,7 @@ struct MembersPlan {
   std::optional<HostedProblem> problem;
   std::string progress, event;  // progress: the running repair, for users; event: the repair that starts now
   std::string full;             // why etcd accepts no writes; empty if it does
+  bool has_joined = false;      // whether the first of the joining members has its vote
   std::vector<v1alpha1::EtcdMember> members;
   WallTime members_time{};
   std::optional<std::chrono::seconds> again;

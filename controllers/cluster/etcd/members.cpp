@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "apis/v1alpha1/names.hpp"
+#include "apis/v1alpha1/reasons/etcd.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "controllers/cluster/etcd/job_facts.hpp"
 #include "controllers/cluster/etcd/reports.hpp"
@@ -36,6 +37,10 @@ const reconcile::ContainerStatus* container(const Pod& pod) {
   return nullptr;
 }
 
+const std::optional<reconcile::Terminated>& last_end(const reconcile::ContainerStatus& c) {
+  return c.state.terminated ? c.state.terminated : c.last_state.terminated;
+}
+
 struct ObservedMember {
   std::int64_t i = 0;
   const Pod* pod = nullptr;
@@ -57,9 +62,8 @@ ObservedMember look(const Site& site, const HostedFacts& facts, std::int64_t i) 
     m.since = c->state.running->started_at;
     return m;
   }
-  const auto& ended = c->state.terminated ? c->state.terminated : c->last_state.terminated;
-  m.empty = ended && ended->message.view().find(no_data_error) != std::string_view::npos;
-  if (m.empty) m.since = ended->finished_at;
+  m.empty = lacks_data(*m.pod);
+  if (m.empty) m.since = last_end(*c)->finished_at;
   return m;
 }
 
@@ -72,7 +76,7 @@ class MembersPlanner {
     }
     for (std::int64_t i = 0; i < in.site.members; ++i) members_.push_back(look(in.site, in.facts, i));
     for (const auto& m : members_)
-      if (m.ready) ready_.push_back(m.i);
+      if (m.ready && !is_joining(m)) ready_.push_back(m.i);
   }
 
   MembersPlan run() {
@@ -84,9 +88,10 @@ class MembersPlanner {
     const bool majority = has_majority();
     for (const auto& m : members_)
       if (m.may_start && (&m != subject || !majority || has_begun(m))) allow_start(m, false);
+    if (in_.site.joining > 0 && majority && drop_lost_volume()) return std::move(out_);
     if (subject && majority)
       replace(*subject);
-    else if (subject && subject->empty)
+    else if (subject && subject->empty && !is_joining(*subject))
       data_lost(*subject);
     else if (!majority || !drop_lost_volume())
       plan_space(in_, queryable(), out_);
@@ -94,7 +99,8 @@ class MembersPlanner {
   }
 
  private:
-  bool has_majority() const { return in_.site.members > 1 && ready_.size() > members_.size() / 2; }
+  bool is_joining(const ObservedMember& m) const { return m.i >= in_.site.voters(); }
+  bool has_majority() const { return in_.site.members > 1 && std::ssize(ready_) > in_.site.voters() / 2; }
   bool has_begun(const ObservedMember& m) const { return m.running && in_.now - m.since >= begun_after; }
 
   // Returns the members that can be queried: the ready ones, or the running ones if none is ready. If one of them has found corrupt data
@@ -107,12 +113,21 @@ class MembersPlanner {
     return out;
   }
 
+  // etcd adds no member while a voter is down, and has only one learner at a time. So a voter goes first, unless there is a learner.
+  const ObservedMember* next_member() const {
+    const auto* voter = next_voter();
+    if (in_.site.joining == 0 || !has_majority()) return voter;
+    const auto& next = members_[static_cast<std::size_t>(in_.site.voters())];
+    const auto* addition = step_at(next, "add");
+    const bool is_added = next.may_start || has_begun(next) || (addition && state_of(*addition) != JobState::failed);
+    return voter && !is_added ? voter : &next;
+  }
   // Returns the member that needs attention: one that is about to start again, one without data, or one that runs but doesn't become ready
   // (it may be a learner). Returns null if there is none.
-  const ObservedMember* next_member() const {
+  const ObservedMember* next_voter() const {
     const auto first = [&](auto is) -> const ObservedMember* {
-      const auto found =
-          std::find_if(members_.begin(), members_.end(), [&](const ObservedMember& m) { return m.pod && !m.ready && is(m); });
+      const auto found = std::find_if(members_.begin(), members_.end(),
+                                      [&](const ObservedMember& m) { return m.pod && !m.ready && !is_joining(m) && is(m); });
       return found == members_.end() ? nullptr : &*found;
     };
     if (const auto* m = first([](const ObservedMember& x) { return x.may_start; })) return m;
@@ -198,8 +213,10 @@ class MembersPlanner {
                                      " members of etcd are ready: too few to replace it. Bring the others back, or restore a snapshot"};
   }
   void report_problem(const ObservedMember& m, const std::string& why) {
-    out_.problem = HostedProblem{api::reason::etcd_member_lost, "Pod", in_.site.name_space + "/" + in_.site.member(m.i),
-                                 in_.site.member(m.i) + " is being replaced: " + why, false};
+    const auto name = in_.site.member(m.i);
+    const bool is_new = is_joining(m);
+    out_.problem = HostedProblem{is_new ? api::reason::etcd_member_not_joined : api::reason::etcd_member_lost, "Pod",
+                                 in_.site.name_space + "/" + name, name + (is_new ? " can't join: " : " is being replaced: ") + why, false};
   }
 
   // Reports the last failed step until it is tried again. A failed promotion isn't reported: a learner can't be promoted before it has
@@ -211,8 +228,8 @@ class MembersPlanner {
   }
 
   void replace(const ObservedMember& m) {
-    if (m.empty || m.may_start) out_.progress = in_.site.member(m.i) + " lost its data and is being replaced";
-    if (m.empty || m.may_start || under_way(m)) report_failure(m);  // a regular member isn't replaced
+    if ((m.empty || m.may_start) && !is_joining(m)) out_.progress = in_.site.member(m.i) + " lost its data and is being replaced";
+    if (m.empty || m.may_start || under_way(m) || is_joining(m)) report_failure(m);  // a regular member isn't replaced
     if (in_.image.empty() || steps_.any_runs()) return;
     const auto* last = newest_step(m);
     if (!last) return list(m);
@@ -240,13 +257,15 @@ class MembersPlanner {
     const JobStep add{"add", ctl({"member", "add", name, "--learner", "--peer-urls=" + in_.site.peer_url(m.i)})};
     const auto then = list_step(ctl({"member", "list", "--write-out=json"}));
     const auto* entry = entry_of(in_.site, members, m.i);
-    if (!entry) return start("add", name, {add}, {then}, "it is added again, as a learner", true);
+    if (!entry) return start("add", name, {add}, {then}, "it is added as a learner", true);
     const bool learner = entry->learner, begun = !entry->name.empty();
     if (m.empty && !m.may_start && (!learner || begun)) {
       out_.event = name + " lost its data: it is removed and added again";
       return start("replace", name, {{"remove", ctl({"member", "remove", entry->id})}, add}, {then},
                    "it lost its data: it is removed and added again as a learner", true);
     }
+    out_.has_joined = !learner && is_joining(m);
+    if (out_.has_joined) return;
     if (!learner) return plan_space(in_, queryable(), out_);  // a regular member with an unknown problem, which isn't replaced
     if (const auto* volume = member_volume(in_.site, in_.facts, m.i); volume && is_stuck(m, *volume, begun)) return begin_again(m, *volume);
     if (begun)
@@ -348,6 +367,13 @@ bool is_ready(const Pod& pod) {
                                                  [](const auto& c) { return c.type == "Ready" && c.status == ConditionStatus::true_; });
 }
 
+bool has_lacked_data(const Pod& pod) {
+  const auto* c = container(pod);
+  return c && last_end(*c) && last_end(*c)->message.view().contains(no_data_error);
+}
+
+bool lacks_data(const Pod& pod) { return has_lacked_data(pod) && !pod.metadata.deleting() && !container(pod)->state.running; }
+
 std::optional<std::int64_t> ready_member(const Site& site, const HostedFacts& facts) {
   for (std::int64_t i = 0; i < site.members; ++i)
     if (const auto* pod = member_pod(site, facts, i); pod && is_ready(*pod)) return i;
@@ -368,9 +394,9 @@ bool must_wait_for_members(const Site& site, const HostedFacts& facts, const rec
     else
       helps = helps || (!pod || pod->spec.node_name.empty() ? moves : needs_other_pod(*pod));
   }
-  if (ready == site.members) return false;
+  if (ready == site.members && site.joining == 0) return false;
   const bool keeps_pods = !moves && covers(now.dump(), next.dump());
-  return keeps_pods || (ready > site.members / 2 && !helps);
+  return keeps_pods || (ready > site.voters() / 2 && !helps);
 }
 
 MembersPlan plan_members(const MembersInput& input) { return MembersPlanner(input).run(); }

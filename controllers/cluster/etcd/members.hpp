@@ -9,6 +9,7 @@
 //               and only after that report: a member that is missing, slow or broken in another way isn't touched.
 //               A local volume whose Node was deleted is deleted, too, which leads to that report. So is the volume of a
 //               learner that doesn't catch up.
+// Growth        A joining member (growth.hpp) is added in the same way. It counts when `member list` shows its vote.
 // Size          see space.hpp.
 #pragma once
 #include <chrono>
@@ -29,6 +30,8 @@ MembersPlan plan_members(const MembersInput& input);
 const reconcile::Pod* member_pod(const Site& site, const HostedFacts& facts, std::int64_t i);
 const reconcile::PersistentVolumeClaim* member_volume(const Site& site, const HostedFacts& facts, std::int64_t i);  // the same
 bool is_ready(const reconcile::Pod& pod);
+bool lacks_data(const reconcile::Pod& pod);       // it doesn't run, and has reported that it has no data
+bool has_lacked_data(const reconcile::Pod& pod);  // its last run has ended with that report; it may run again
 std::optional<std::int64_t> ready_member(const Site& site, const HostedFacts& facts);  // returns the first one
 
 // Returns whether a change of etcd's StatefulSet must wait because a member is down. The restart of another one could cost the quorum: the

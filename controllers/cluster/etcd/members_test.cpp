@@ -68,6 +68,7 @@ struct Etcd {
   std::map<std::string, std::string> logs;
 
   WallTime wipe_since{};
+  bool are_learners_ready = false;  // as before etcd 3.5.18
 
   explicit Etcd(std::int64_t members = 3) {
     site.name = "hz-a";
@@ -87,6 +88,23 @@ struct Etcd {
     dead.assign(static_cast<std::size_t>(members), false);
     bytes.assign(static_cast<std::size_t>(members), 1 << 20);
     used = bytes;
+    tick();
+  }
+  // The pods of further members exist, and are counted as joining.
+  void grow_to(std::int64_t members) {
+    for (auto i = site.members; i < members; ++i) {
+      site.member_addresses.push_back("10.96.0." + std::to_string(i));
+      auto pod = std::make_shared<Pod>();
+      pod->metadata.name = pod->metadata.uid = site.member(i);
+      pod->metadata.name_space = "prod";
+      facts.pods.insert(facts.pods.begin() + i, pod);
+      data.push_back(false);
+      dead.push_back(false);
+      bytes.push_back(1 << 20);
+    }
+    used = bytes;
+    site.joining = members - site.members;
+    site.members = members;
     tick();
   }
   std::string new_id() { return "a" + std::to_string(++ids); }
@@ -149,7 +167,7 @@ struct Etcd {
         continue;
       }
       auto& p = pod(i);
-      const bool up = !dead[i] && entry(i) && !entry(i)->learner;
+      const bool up = !dead[i] && entry(i) && (!entry(i)->learner || are_learners_ready);
       p.status.conditions.clear();
       if (up && has_quorum())
         p.status.conditions = {
@@ -199,7 +217,8 @@ struct Etcd {
     if (verb == "add") {
       const auto url = command.back().substr(std::string("--peer-urls=").size());
       for (const auto& e : entries)
-        if (e.url == url) return false;
+        if (e.url == url || e.learner) return false;  // etcd has one learner at a time
+      if (serving() < voters()) return false;         // and refuses a member while another is down
       entries.push_back({new_id(), "", url, true});
       return true;
     }
@@ -316,6 +335,7 @@ struct Etcd {
     for (const auto& q : p.queries)
       if (logs.contains(q.id)) answers[q.id] = logs[q.id];
     facts.logs = std::move(answers);
+    if (n <= limit && p.has_joined) --site.joining;
     if (n <= limit && !p.members.empty()) {
       if (!status) status.emplace();
       status->members = p.members;
@@ -486,6 +506,59 @@ TEST_CASE("a learner is promoted even if its replacement was interrupted for an 
   e.busy = true;  // as always while a member isn't ready
   e.settle();
   CHECK(e.whole());
+}
+
+TEST_CASE("etcd grows by one learner after the other, and keeps its quorum, wherever the operator dies", "[hosted][etcd]") {
+  const auto [from, to] = GENERATE(table<std::int64_t, std::int64_t>({{1, 3}, {1, 5}, {3, 5}}));
+  const bool are_learners_ready = GENERATE(false, true);
+  for (int dies_in = 0; dies_in < 30; ++dies_in) {
+    Etcd e(from);
+    e.are_learners_ready = are_learners_ready;
+    e.grow_to(to);
+    for (int round = 0; round < 200 && e.site.joining > 0; ++round) {
+      const auto plan = e.pass(round == dies_in ? 0 : 1000);
+      REQUIRE_FALSE(plan.problem);
+      REQUIRE(plan.progress.empty());
+      REQUIRE(std::cmp_less_equal(e.site.voters(), e.voters()));
+      e.tick();
+      REQUIRE(e.has_quorum());
+    }
+    e.settle(3);
+    INFO(e.story());
+    REQUIRE((e.site.joining == 0 && e.whole()));
+    REQUIRE(std::ranges::none_of(e.done, [](const std::string& step) { return step.starts_with("replace"); }));
+  }
+}
+
+TEST_CASE("a voter that loses its data while etcd grows is replaced, or reported", "[hosted][etcd]") {
+  for (int round = 0; round < 30; ++round) {
+    Etcd e(3);
+    e.grow_to(5);
+    e.settle(round);
+    e.lose(1);
+    e.settle(300);
+    INFO(round << ": " << e.story());
+    REQUIRE((e.site.joining == 0 && e.whole() && !e.rejoined));
+  }
+  Etcd only(1);
+  only.grow_to(3);
+  only.lose(0);
+  only.tick();
+  only.settle(10);
+  CHECK(only.plan().problem->reason == api::reason::etcd_data_lost);
+  CHECK(only.entries.size() == 1);
+}
+
+TEST_CASE("a member that can't be added is reported, and joins when it can", "[hosted][etcd]") {
+  Etcd e(1);
+  e.grow_to(3);
+  e.failing = {"hz-a-etcd-add"};
+  for (int i = 0; i < 10 && !e.pass().problem; ++i) e.tick();
+  REQUIRE(e.plan().problem);
+  CHECK(e.plan().problem->reason == api::reason::etcd_member_not_joined);
+  e.failing.clear();
+  e.settle(200);
+  CHECK((e.site.joining == 0 && e.whole()));
 }
 
 TEST_CASE("a change of etcd waits until all members are ready, unless it may be what they need", "[hosted][etcd]") {

@@ -25,7 +25,7 @@ Object pods(const reconcile::Json& spec) { return at(parsed(spec.raw.view()), "/
 
 bool must_be_apart(const Site& site, const reconcile::Workload* there) {
   if (site.placement.etcd_anti_affinity) return *site.placement.etcd_anti_affinity == api::AntiAffinity::required;
-  if (site.members == 1) return false;
+  if (site.members == 1) return site.prepared > 0;
   // If the cluster existed but its StatefulSet was deleted, the nodes of its volumes are unknown.
   if (!there) return !site.created;
   return !at(pods(there->spec), "/spec/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution").empty();

@@ -42,7 +42,7 @@ void fill_from(const HostedFacts& facts, Site& site) {
   site.encryption_file = facts.encryption ? config_file(*facts.encryption) : std::move(mounted.encryption_file);
   site.service_address = service_address(facts, site.child("apiserver"));
   site.member_addresses.clear();
-  for (std::int64_t i = 0; i < site.members; ++i) site.member_addresses.push_back(service_address(facts, site.member(i)));
+  for (std::int64_t i = 0; i < site.named_members(); ++i) site.member_addresses.push_back(service_address(facts, site.member(i)));
 }
 
 bool is_as_wanted(const reconcile::ObjectMeta& metadata, const reconcile::Json& spec, const ChildObject& wanted) {

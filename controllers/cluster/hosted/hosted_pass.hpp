@@ -43,9 +43,7 @@ struct HostedPass {
   const reconcile::Workload* found(ControlPlanePart part) const;  // null if it doesn't exist
   const v1alpha1::ClusterPackageVersion* etcd_package() const;    // of etcd's workload; null if there is none
   std::int64_t replicas(ControlPlanePart part) const { return part == ControlPlanePart::etcd ? site.members : site.replicas; }
-  bool rolled_out(ControlPlanePart part, Readiness readiness) const {
-    return found(part) && is_rolled_out(*found(part), replicas(part), readiness);
-  }
+  bool rolled_out(ControlPlanePart part, Readiness readiness) const;
 
   // ---- reports, written to `out` ----
   void problem(std::string_view why, std::string kind, std::string name, std::string message, bool serious = true);  // the first one counts

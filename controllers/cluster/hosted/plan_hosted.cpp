@@ -12,6 +12,7 @@
 #include "apis/v1alpha1/reasons/exposure.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "apis/v1alpha1/reasons/release.hpp"
+#include "controllers/cluster/etcd/growth.hpp"
 #include "controllers/cluster/etcd/snapshots.hpp"
 #include "controllers/cluster/etcd/space.hpp"
 #include "controllers/cluster/hosted/children/safeguards.hpp"
@@ -151,6 +152,7 @@ class HostedPlanner {
  public:
   explicit HostedPlanner(const HostedInput& in) : in_(in), site_(site_of(in.cluster)) {
     keep_omitted(in, site_);
+    count_members(in, site_);
     fill_from(in.facts, site_);
     site_.network = in.facts.network;
     keep_egress(in.facts, site_);
@@ -232,6 +234,7 @@ class HostedPlanner {
     out_.encrypted = encryption_line(in_);
     out_.status.certificates = certificate_status(site_, in_.facts, in_.cluster.status.control_plane);
     versions();
+    record_members(in_, site_, out_.status);
     snapshots();
     look_at_parts();
   }
@@ -310,9 +313,9 @@ class HostedPlanner {
                            .settled = pass_.rolled_out(part, readiness),
                            .failure = failure_of(*w),
                            .pod_problem = {}};
-      if (release_.parts[i].settled) continue;
-      out_.unsettled.emplace(suffix(part));
-      auto problem = find_pod_problem(in_.facts, part, *w, pass_.replicas(part), in_.now, out_.queries);
+      if (!release_.parts[i].settled) out_.unsettled.emplace(suffix(part));
+      if (release_.parts[i].settled && (part != ControlPlanePart::etcd || site_.prepared == 0)) continue;
+      auto problem = find_pod_problem(in_.facts, site_, part, *w, in_.now, out_.queries);
       if (!problem) continue;
       release_.parts[i].pod_problem = problem->message;
       pod_problems_.emplace(part, std::move(*problem));
@@ -384,17 +387,23 @@ class HostedPlanner {
     for (const auto part : all_parts) {
       const bool complete = pass_.found(part) && pass_.found(part)->status.ready_replicas >= pass_.replicas(part);
       if (part == ControlPlanePart::etcd) record_etcd(complete);
-      if (complete) continue;
+      if (complete || (part == ControlPlanePart::etcd && only_awaits_joining())) continue;
       not_ready += (not_ready.empty() ? "" : ", ") + std::string(component_name(part)) + " " + count(part);
       if (const auto why = pod_problems_.find(part); why != pod_problems_.end()) not_ready += " (" + why->second.message + ")";
     }
     if (site_.awaits_balancer)
       out_.control_plane = is_false(reason::waiting_for_load_balancer, exposure_.waiting);
     else if (not_ready.empty())
-      out_.control_plane = is_true(reason::ready);
+      out_.control_plane = is_true(reason::ready, growth_text(in_, site_));
     else
       out_.control_plane =
           is_false(release_.current.empty() ? reason::control_plane_creating : reason::control_plane_unhealthy, "not ready: " + not_ready);
+  }
+  bool only_awaits_joining() {
+    const auto* etcd = pass_.found(ControlPlanePart::etcd);
+    if (site_.joining == 0 || !etcd || etcd->status.ready_replicas < site_.voters()) return false;
+    pass_.look_again_after(30s);
+    return in_.now - api::etcd_unready_since(out_.status) < joining_patience;
   }
   // A lost member of etcd needs a person after some time (controllers/repair/records.cpp). The condition has only the time of the whole
   // control plane, and its message is for people.
@@ -439,6 +448,15 @@ class HostedPlanner {
 }  // namespace
 
 const reconcile::Workload* HostedPass::found(ControlPlanePart part) const { return find_workload(in.facts, site, part); }
+
+// Pods of prepared members never become ready, and hold nothing up.
+bool HostedPass::rolled_out(ControlPlanePart part, Readiness readiness) const {
+  const auto* w = found(part);
+  if (w == nullptr) return false;
+  const bool has_prepared = part == ControlPlanePart::etcd && site.prepared > 0 && replicas_in(*w) == site.named_members();
+  if (!has_prepared) return is_rolled_out(*w, replicas(part), readiness);
+  return (readiness == Readiness::ready ? w->status.ready_replicas : w->status.available_replicas) >= site.members;
+}
 
 const api::ClusterPackageVersion* HostedPass::etcd_package() const {
   const auto* w = found(ControlPlanePart::etcd);

@@ -40,7 +40,7 @@ api::Placement placement_of(const reconcile::Workload& etcd) {
 // No snapshot is given up, and no more are kept than the volume has held.
 Site site_as_it_runs(const HostedInput& in, Site site, const reconcile::Workload& etcd) {
   constexpr std::int64_t fewest_places = 2;
-  if (!in.cluster.status.control_plane.etcd_replicas) site.members = replicas_in(etcd);
+  if (!recorded_members(in.cluster.status.control_plane)) site.members = replicas_in(etcd);
   site.placement = placement_of(etcd);
   site.snapshots.keep = fewest_places;
   keep_snapshots(in, site);

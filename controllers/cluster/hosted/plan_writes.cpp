@@ -11,6 +11,7 @@
 #include "apis/v1alpha1/reasons/common.hpp"
 #include "apis/v1alpha1/reasons/etcd.hpp"
 #include "apis/v1alpha1/reasons/hosted.hpp"
+#include "controllers/cluster/etcd/growth.hpp"
 #include "controllers/cluster/etcd/members.hpp"
 #include "controllers/cluster/etcd/space.hpp"
 #include "controllers/cluster/etcd/steps.hpp"
@@ -78,7 +79,7 @@ class HostedWriter {
     for (const auto& c : backup_policies(site_, in_.facts)) ensure(c);
     if (site_.snapshots.enabled) ensure(snapshot_claim(site_));
     const bool keys_done = keys();
-    if (!keys_done) out_.differs = true;
+    if (!keys_done || site_.prepared > 0) out_.differs = true;
     const bool nothing_else = keys_done && !decision_.decided && !has_more_to_do();
     // A control plane whose exposure is refused isn't created: it would be Ready, and no host could reach it.
     const bool exposed = site_.created || is_exposed_at(in_.facts, site_, PortUse::api, site_.port);
@@ -183,8 +184,11 @@ class HostedWriter {
       const auto package = in_.facts.packages.find(target);
       const auto* there = pass_.found(part);
       if (!target.empty() && package != in_.facts.packages.end()) {
-        const auto wanted = released_workload(pass_, part, *package->second);
+        auto wanted = released_workload(pass_, part, *package->second);
+        const bool grows = part == ControlPlanePart::etcd && there && gets_prepared_pods(*there, wanted);
+        if (grows) wanted = with_prepared_pods(std::move(wanted), site_);
         const bool fits = there && has(there->metadata, there->spec, wanted);
+        if (grows && fits) begin_joining(in_, site_, *out_.status.etcd);
         if (!fits) out_.differs = true;
         // Only now, so that no pod gets a template that was taken back during the pause.
         if (fits && !(back && step_is(part, api::PlanStepState::pending))) go_on(part, *there);
@@ -208,6 +212,12 @@ class HostedWriter {
       before_settled = before_settled && pass_.rolled_out(part, Readiness::available);
     }
     if (decision_.phase != ReleasePhase::steady) reconcile::look_again(out_.again, hosted_poll);
+  }
+  // A StatefulSet updates no pod while a later one isn't ready. So the prepared pods come after all other changes, and go before the next.
+  bool gets_prepared_pods(const reconcile::Workload& etcd, const ChildObject& wanted) {
+    if (site_.prepared == 0 || decision_.phase == ReleasePhase::updating || decision_.phase == ReleasePhase::rolling_back) return false;
+    return has(etcd.metadata, etcd.spec, with_prepared_pods(wanted, site_)) ||
+           (has(etcd.metadata, etcd.spec, wanted) && pass_.rolled_out(ControlPlanePart::etcd, Readiness::available));
   }
   // Steps that change nothing don't count.
   bool step_is(ControlPlanePart part, api::PlanStepState state) const {
@@ -306,6 +316,7 @@ class HostedWriter {
       if (!plan.event.empty()) pass_.event(true, reason::etcd_member_lost, "Replace", plan.event);
     }
     for (auto& q : plan.queries) out_.queries.push_back(std::move(q));
+    if (plan.has_joined) out_.status.etcd->joining = site_.joining > 1 ? std::optional(site_.joining - 1) : std::nullopt;
     if (!plan.full.empty()) out_.control_plane = is_false(reason::etcd_full, plan.full);
     if (!plan.members.empty()) {
       if (!out_.status.etcd) out_.status.etcd.emplace();

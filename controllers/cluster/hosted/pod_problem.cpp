@@ -66,19 +66,26 @@ std::string waits_for(const Pod& pod, ControlPlanePart part) {
   return why;
 }
 
+// A new member of etcd stops at once until it is added.
+bool awaits_addition(const Pod& pod, const Site& site) {
+  for (auto i = site.voters(); i < site.named_members(); ++i)
+    if (pod.metadata.name == site.member(i)) return has_lacked_data(pod);
+  return false;
+}
+
 }  // namespace
 
-std::optional<PodProblem> find_pod_problem(const HostedFacts& facts, ControlPlanePart part, const Workload& w, std::int64_t replicas,
+std::optional<PodProblem> find_pod_problem(const HostedFacts& facts, const Site& site, ControlPlanePart part, const Workload& w,
                                            WallTime now, std::vector<reconcile::Query>& queries) {
   const std::string kind = part == ControlPlanePart::etcd ? "StatefulSet" : "Deployment";
   const auto* failure = reconcile::find_condition(w.status.conditions, "ReplicaFailure");
   if (failure && failure->status == ConditionStatus::true_) return PodProblem{kind, w.metadata.key().str(), clip(failure->message.view())};
   const bool observed = w.metadata.generation && w.status.observed_generation.value_or(-1) >= *w.metadata.generation;
-  if (part == ControlPlanePart::etcd && observed && w.status.replicas < replicas)
+  if (part == ControlPlanePart::etcd && observed && w.status.replicas < site.named_members())
     if (const auto why = failed_create(facts, w, queries); !why.empty()) return PodProblem{kind, w.metadata.key().str(), clip(why)};
   for (const auto& pod : facts.pods) {
     if (pod->metadata.labels.get(api::label::component) != suffix(part) || pod->metadata.deleting() || is_ready(*pod)) continue;
-    if (now - pod->metadata.creation_timestamp.value_or(now) < report_pods_after) continue;
+    if (now - pod->metadata.creation_timestamp.value_or(now) < report_pods_after || awaits_addition(*pod, site)) continue;
     if (const auto why = waits_for(*pod, part); !why.empty()) return PodProblem{"Pod", pod->metadata.key().str(), clip(why)};
   }
   return std::nullopt;

@@ -18,9 +18,9 @@ inline constexpr std::chrono::seconds report_pods_after{20};  // most reasons wh
 struct PodProblem {  // kind and name: of the Pod or its workload, name as "<namespace>/<name>"
   std::string kind, name, message;
 };
-// Returns the problem of a part that has fewer than `replicas` pods or pods that aren't ready, or nullopt if none is known. Adds a query
-// for events to `queries` if only they can explain it; a later pass then has the answer in `facts.events`.
-std::optional<PodProblem> find_pod_problem(const HostedFacts& facts, ControlPlanePart part, const reconcile::Workload& workload,
-                                           std::int64_t replicas, WallTime now, std::vector<reconcile::Query>& queries);
+// Returns the problem of a part that has too few pods or pods that aren't ready, or nullopt if none is known. Adds a query for events to
+// `queries` if only they can explain it; a later pass then has the answer in `facts.events`.
+std::optional<PodProblem> find_pod_problem(const HostedFacts& facts, const Site& site, ControlPlanePart part,
+                                           const reconcile::Workload& workload, WallTime now, std::vector<reconcile::Query>& queries);
 
 }  // namespace endstate::cluster

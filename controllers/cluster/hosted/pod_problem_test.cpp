@@ -17,7 +17,7 @@ TEST_CASE("a pod without a node is reported with the scheduler's message, and wi
   pod->metadata.creation_timestamp = now - 1min;
   pod->metadata.labels = {{v1alpha1::label::component, "etcd"}};
   facts.pods = {pod};
-  const auto problem = [&] { return find_pod_problem(facts, ControlPlanePart::etcd, {}, 3, now, queries); };
+  const auto problem = [&] { return find_pod_problem(facts, Site{}, ControlPlanePart::etcd, {}, now, queries); };
   CHECK_FALSE(problem());
   pod->status.conditions = {{.type = "PodScheduled",
                              .status = reconcile::ConditionStatus::false_,

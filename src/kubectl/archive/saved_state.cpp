@@ -84,7 +84,10 @@ void adapt_to_new_meta(Json& object, const std::string& old_meta) {
     hold(object, paused_for_person);
   if (kind == "BackupTarget") put_annotation(object, v1alpha1::annotation::restored_from, old_meta);
   if (kind != "Cluster" || !dig(object, "status.controlPlane").is_object()) return;
-  object["status"]["controlPlane"].erase("etcd");  // its snapshots were on the old volumes
+  auto& plane = object["status"]["controlPlane"];
+  const auto members = dig(plane, "etcd.replicas");
+  plane.erase("etcd");  // its snapshots were on the old volumes
+  if (!members.is_null()) plane["etcd"]["replicas"] = members;
   object["status"].erase("operations");
 }
 

@@ -155,7 +155,7 @@ void add_create_cluster(CLI::App& parent, const CommandTools& tools) {
   app->add_option("--storage-class", args.storage_class, "Of the volumes of etcd; absent: the meta cluster's default");
   app->add_option("--control-plane-replicas", args.control_plane_replicas, "Absent: 3, or 1 if the meta cluster has fewer nodes")
       ->check(CLI::IsMember({1, 3}));
-  app->add_option("--etcd-replicas", args.etcd_replicas, "It can't be changed later; absent: as the control plane's")
+  app->add_option("--etcd-replicas", args.etcd_replicas, "It can be raised later; absent: as the control plane's")
       ->check(CLI::IsMember({1, 3, 5}));
   app->add_flag("--encryption", args.encryption, "Encrypts Secrets in etcd; --encryption=false: doesn't");
   app->add_flag("--reuse-data", args.reuse_data, "Starts on the volumes and keys that a deleted Cluster of this name has left");

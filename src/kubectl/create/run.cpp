@@ -96,7 +96,7 @@ void print_creation_notes(const ClusterRequest& request, const MetaFacts& facts,
   if (!facts.cluster.is_null()) return;
   if (facts.nodes && facts.nodes->size() < 3 && !request.args.control_plane_replicas && !request.args.etcd_replicas)
     err << "Note: the meta cluster has fewer than 3 nodes, so the control plane has one replica, and is down while that restarts. etcd "
-           "can't get more members later.\n";
+           "can grow later.\n";
   if (is_switched_off(request.addons, "network"))
     err << "Note: Nodes have the taint " << v1alpha1::taint::not_ready
         << " until your network runs, so all of its pods must tolerate that. Cilium's chart needs --set "

@@ -59,8 +59,7 @@ Result<void> check_restore_jobs(const StepContext& step, std::int64_t bytes) {
   const auto cluster = step.client.get<v1alpha1::Cluster>(step.name_space(), step.cluster());
   if (!cluster) return fail(cluster.error());
   if ((*cluster)->spec.control_plane.type != v1alpha1::ControlPlaneType::hosted) return {};
-  auto site = cluster::site_of(**cluster);
-  site.members = (*cluster)->status.control_plane.etcd_replicas.value_or(site.members);
+  const auto site = cluster::site_of(**cluster);
   return then(check_room(step.client, site, bytes), [&] { return check_pull_secrets(step, site); });
 }
 

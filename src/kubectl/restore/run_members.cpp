@@ -54,10 +54,11 @@ Result<void> check_others_unchanged(Client& client, const api::Cluster& meta, re
       if (!secret) return fail(secret.error());
       is_changed = is_changed || is_written_later(*secret);
     }
+    if (is_later(cluster, "status.controlPlane.etcd.growthTime")) changed.insert("the etcd of " + reference_to(cluster).str());
     if (is_changed && !(meta.metadata.uid == dig_text(cluster, "metadata.uid"))) changed.insert(reference_to(cluster).str());
   }
   if (changed.empty()) return {};
-  return fail(Code::conflict, "these got other versions or keys after the backup, and the operator would undo that: " +
+  return fail(Code::conflict, "these got other versions, keys or members after the backup, and the operator would undo that: " +
                                   join_with({changed.begin(), changed.end()}, ", ") +
                                   ". Choose a later backup, or add --take-back-changes");
 }

@@ -41,7 +41,7 @@ Object pod(const Site& s, const JobSketch& job) {
               {"enableServiceLinks", false},
               {"terminationGracePeriodSeconds", 5},
               {"securityContext", pod_security()},
-              {"hostAliases", host_aliases(s)},
+              {"hostAliases", host_aliases(s, s.members)},
               {"containers", containers(job, job.then)},
               {"volumes", volumes}};
   place(s, spec);

@@ -120,7 +120,7 @@ std::vector<ChildObject> services(const Site& s) {
                          {"publishNotReadyAddresses", true},
                          {"selector", selector(s, "etcd")},
                          {"ports", Object::array({tcp("client", 2379), tcp("peer", 2380)})}}));
-  for (std::int64_t i = 0; i < s.members; ++i) {
+  for (std::int64_t i = 0; i < s.named_members(); ++i) {
     auto pods = selector(s, "etcd");
     pods["statefulset.kubernetes.io/pod-name"] = s.member(i);
     // Members must reach their peers before any of them can become ready.

@@ -116,9 +116,9 @@ Object resources(const Site& site, const api::ComponentResources& given, const P
   return out;
 }
 
-Object host_aliases(const Site& site) {
+Object host_aliases(const Site& site, std::int64_t members) {
   auto out = Object::array();
-  for (std::int64_t i = 0; i < site.members; ++i)
+  for (std::int64_t i = 0; i < members; ++i)
     out.push_back({{"ip", site.member_addresses.at(static_cast<std::size_t>(i))}, {"hostnames", {site.member_host(i)}}});
   return out;
 }
@@ -224,7 +224,7 @@ Object pod_template(const Site& site, const PartVersion& version, const PodSketc
               {"enableServiceLinks", false},
               {"terminationGracePeriodSeconds", sketch.grace.count()},
               {"securityContext", pod_security()},
-              {"hostAliases", host_aliases(site)},
+              {"hostAliases", host_aliases(site, sketch.part == ControlPlanePart::etcd ? site.named_members() : site.members)},
               {"affinity", affinity(site, sketch.part)},
               {"containers", Object::array({container(site, version, sketch)})},
               {"volumes", volumes}};

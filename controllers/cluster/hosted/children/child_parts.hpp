@@ -25,7 +25,7 @@ Object selector(const Site& site, std::string_view component);
 
 // One read-only folder with files of several Secrets.
 Object key_volume(const Site& site, const std::vector<KeyFile>& files);
-Object host_aliases(const Site& site);  // the addresses of etcd's members, by their names
+Object host_aliases(const Site& site, std::int64_t members);  // the addresses of etcd's first members, by their names
 Object pod_security();
 Object container_security();
 

@@ -21,11 +21,15 @@ const api::Component& component(const api::Components& all, ControlPlanePart par
 }
 
 bool Site::has_addresses() const {
-  return !awaits_balancer && !service_address.empty() && member_addresses.size() == static_cast<std::size_t>(members) &&
+  return !awaits_balancer && !service_address.empty() && member_addresses.size() == static_cast<std::size_t>(named_members()) &&
          std::none_of(member_addresses.begin(), member_addresses.end(), [](const auto& a) { return a.empty(); });
 }
 
 std::string usual_signing_duration() { return std::to_string(api::enrolment::certificate_life.count()) + "h"; }
+
+std::optional<std::int64_t> recorded_members(const api::ControlPlaneStatus& status) {
+  return status.etcd && status.etcd->replicas ? status.etcd->replicas : status.etcd_replicas;
+}
 
 Site site_of(const api::Cluster& c) {
   const auto& plane = c.spec.control_plane;
@@ -35,7 +39,8 @@ Site site_of(const api::Cluster& c) {
   s.uid = c.metadata.uid.str();
   s.replicas = api::replicas(plane);
   const auto etcd = plane.etcd.value_or(api::Etcd{});
-  s.members = c.status.control_plane.etcd_replicas.value_or(api::replicas(etcd));
+  s.members = recorded_members(c.status.control_plane).value_or(api::replicas(etcd));
+  if (const auto& observed = c.status.control_plane.etcd) s.joining = std::min(observed->joining.value_or(0), s.members - 1);
   s.storage_class = etcd.storage.storage_class_name.str();
   if (!etcd.storage.size.empty()) s.storage_size = etcd.storage.size.str();
   s.sized_for = c.status.control_plane.sized_for_bytes.value_or(0);
@@ -177,7 +182,7 @@ LeafSpec tunnel_server_leaf(const Site& s) {
 
 LeafSpec member(const Site& s, std::string name) {
   std::vector<std::string> names{"localhost"}, addresses = s.member_addresses;
-  for (std::int64_t i = 0; i < s.members; ++i) names.push_back(s.member_host(i));
+  for (std::int64_t i = 0; i < s.named_members(); ++i) names.push_back(s.member_host(i));
   addresses.emplace_back("127.0.0.1");
   return {.name = name,
           .ca = CaName::etcd,

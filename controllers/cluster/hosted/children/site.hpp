@@ -52,6 +52,9 @@ struct SnapshotSite {
 struct Site {
   std::string name, name_space, uid;
   std::int64_t replicas = 3, members = 3;
+  // While etcd grows (controllers/cluster/etcd/growth.hpp): how many members are prepared beyond `members`, and how many of the last
+  // members have no vote yet.
+  std::int64_t prepared = 0, joining = 0;
   std::string storage_class, storage_size = "10Gi";
   // The database from which the quota, the volumes and the memory limits follow (sizes.hpp), in bytes. 0: it was created without.
   std::int64_t sized_for = 0;
@@ -101,6 +104,8 @@ struct Site {
   std::vector<std::string> member_addresses;
   std::string etcd_token{};  // with which the running etcd was created; empty: the Cluster's uid
 
+  std::int64_t named_members() const { return members + prepared; }  // they have a Service, and are in etcd's certificates
+  std::int64_t voters() const { return members - joining; }
   std::string child(std::string_view what) const { return name + "-" + std::string(what); }
   std::string member(std::int64_t i) const { return child("etcd") + "-" + std::to_string(i); }
   // The stable name of a member. Pods know its address from hostAliases, so that nothing depends on the meta cluster's DNS.
@@ -114,6 +119,8 @@ struct Site {
 };
 
 Site site_of(const v1alpha1::Cluster& cluster);
+// The number of etcd members, if the status has it.
+std::optional<std::int64_t> recorded_members(const v1alpha1::ControlPlaneStatus& status);
 
 // Why this spec can't be carried out, for people; empty: it can. The schema has checked what it can.
 std::string refusal(const Site& site);

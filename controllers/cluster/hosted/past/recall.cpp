@@ -148,7 +148,7 @@ class Recaller {
     for (auto& step : out_.status.upgrade_plan) step.from_settings = step.to_settings = id;
   }
 
-  // Members are never added or removed. Objects of some of them may be missing, so without a StatefulSet they only prove a minimum.
+  // Members are never removed. Objects of some of them may be missing, so without a StatefulSet they only prove a minimum.
   void read_members() {
     constexpr std::int64_t most = 5;
     const auto* etcd = workload_of(ControlPlanePart::etcd);

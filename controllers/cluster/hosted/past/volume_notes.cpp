@@ -11,7 +11,14 @@ namespace endstate::cluster {
 namespace {
 
 constexpr std::string_view rejected_note = "endstate.dev/rejected-package-version", network_note = "endstate.dev/cluster-network",
-                           members_note = "endstate.dev/etcd-replicas";
+                           members_note = "endstate.dev/etcd-replicas", joining_note = "endstate.dev/etcd-joining";
+
+std::int64_t noted_number(const reconcile::Labels& notes, std::string_view key) {
+  const auto text = notes.get(key);
+  std::int64_t out = 0;
+  std::from_chars(text.data(), text.data() + text.size(), out);
+  return out;
+}
 
 std::string version_of_data(const v1alpha1::ControlPlaneStatus& status) {
   auto out = status.package_version;
@@ -39,9 +46,9 @@ VolumeNotes read_notes(const EtcdVolumes& volumes) {
     VolumeNotes out{.version = std::string(notes.get(v1alpha1::annotation::package_version)),
                     .rejected = std::string(notes.get(rejected_note)),
                     .network = std::string(notes.get(network_note)),
+                    .members = noted_number(notes, members_note),
+                    .joining = noted_number(notes, joining_note),
                     .sized_for = noted_size(volume->metadata)};
-    const auto members = notes.get(members_note);
-    std::from_chars(members.data(), members.data() + members.size(), out.members);
     if (!out.version.empty()) return out;
   }
   return {};
@@ -60,8 +67,10 @@ std::vector<reconcile::Action> write_notes(const HostedInput& in, const Site& si
                            {network_note, network_text(site)},
                            {members_note, std::to_string(site.members)}};
   if (site.sized_for > 0) wanted.set(sized_for_note, std::to_string(site.sized_for));
+  const auto volumes = lasting_volumes(in.facts, site);
+  if (site.joining > 0 || read_notes(volumes).joining > 0) wanted.set(joining_note, std::to_string(site.joining));
   std::vector<reconcile::Action> out;
-  for (const auto& volume : lasting_volumes(in.facts, site)) {
+  for (const auto& volume : volumes) {
     if (volume->metadata.annotations.contains(wanted)) continue;
     auto changes = reconcile::MergePatch().move({"metadata", "annotations"}, {}, wanted);
     out.push_back(reconcile::write::on(reconcile::kind_of<reconcile::PersistentVolumeClaim>, volume->metadata,

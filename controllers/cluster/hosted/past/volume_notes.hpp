@@ -18,7 +18,7 @@ EtcdVolumes lasting_volumes(const HostedFacts& facts, const Site& site);
 struct VolumeNotes {
   std::string version;  // the last one with which the API server was healthy; empty: the volumes have no notes
   std::string rejected, network;
-  std::int64_t members = 0, sized_for = 0;
+  std::int64_t members = 0, joining = 0, sized_for = 0;
 };
 VolumeNotes read_notes(const EtcdVolumes& volumes);
 std::string network_text(const Site& site);
