@@ -38,6 +38,8 @@ source e2e/kubeadm/reflectors.sh
 source e2e/kubeadm/kubernetes_upgrade.sh
 # shellcheck source=e2e/kubeadm/on_call.sh
 source e2e/kubeadm/on_call.sh
+# shellcheck source=e2e/kubeadm/growth.sh
+source e2e/kubeadm/growth.sh
 # shellcheck source=e2e/kubeadm/reset.sh
 source e2e/kubeadm/reset.sh
 
