@@ -13,7 +13,10 @@ struct Pilot : MetaCluster {
 
   Pilot() : MetaCluster(running(1)) { add_volumes(*this); }
 
-  void want(std::int64_t members) { cluster.spec.control_plane.etcd->replicas = members; }
+  void want(std::int64_t members) {
+    cluster.spec.control_plane.etcd->replicas = members;
+    cluster.metadata.generation = cluster.metadata.generation.value_or(1) + 1;
+  }
   const api::EtcdStatus& etcd() const { return *cluster.status.control_plane.etcd; }
   std::int64_t pods() const { return replicas_in(facts.workloads.at("hz-a-etcd")); }
   json pod_spec(const std::string& workload) const { return json::parse(facts.workloads.at(workload).spec.raw.view())["template"]["spec"]; }

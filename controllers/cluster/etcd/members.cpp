@@ -257,9 +257,11 @@ class MembersPlanner {
     const JobStep add{"add", ctl({"member", "add", name, "--learner", "--peer-urls=" + in_.site.peer_url(m.i)})};
     const auto then = list_step(ctl({"member", "list", "--write-out=json"}));
     const auto* entry = entry_of(in_.site, members, m.i);
+    const bool learner = entry && entry->learner, begun = entry && !entry->name.empty();
+    const bool is_lost = entry && m.empty && !m.may_start && (!learner || begun);
+    if ((!entry || is_lost) && clears_way(m, members, then)) return;
     if (!entry) return start("add", name, {add}, {then}, "it is added as a learner", true);
-    const bool learner = entry->learner, begun = !entry->name.empty();
-    if (m.empty && !m.may_start && (!learner || begun)) {
+    if (is_lost) {
       out_.event = name + " lost its data: it is removed and added again";
       return start("replace", name, {{"remove", ctl({"member", "remove", entry->id})}, add}, {then},
                    "it lost its data: it is removed and added again as a learner", true);
@@ -274,6 +276,19 @@ class MembersPlanner {
     // It may have started in the meantime and lost its data again, so the list must be newer than its last report.
     if (!m.may_start && m.empty) return created(last) > m.since ? let_join(m, members) : list(m);
     out_.again = 5s;
+  }
+  // etcd has one learner at a time, and older versions add none while a voter is down. Returns whether another member must go first.
+  bool clears_way(const ObservedMember& m, const std::vector<MemberEntry>& members, const JobStep& then) {
+    for (const auto& other : members_) {
+      const auto* entry = &other == &m ? nullptr : entry_of(in_.site, members, other.i);
+      const bool is_lost = other.empty && !other.may_start;
+      if (!entry || !(is_lost || (entry->learner && !entry->name.empty() && other.running))) continue;
+      const std::string verb = is_lost ? "remove" : "promote";
+      start(is_lost ? "replace" : "promote", in_.site.member(m.i), {{verb, ctl({"member", verb, entry->id})}}, {then},
+            in_.site.member(other.i) + (is_lost ? " has no data either: it is removed, and added later" : " becomes a voter first"), true);
+      return true;
+    }
+    return false;
   }
   // Of a learner. A volume that is newer than its addition is the next try's.
   bool is_stuck(const ObservedMember& m, const reconcile::PersistentVolumeClaim& volume, bool begun) const {

@@ -218,7 +218,7 @@ struct Etcd {
       const auto url = command.back().substr(std::string("--peer-urls=").size());
       for (const auto& e : entries)
         if (e.url == url || e.learner) return false;  // etcd has one learner at a time
-      if (serving() < voters()) return false;         // and refuses a member while another is down
+      if (serving() < voters()) return false;         // and its older versions refuse a member while another is down
       entries.push_back({new_id(), "", url, true});
       return true;
     }
