@@ -50,17 +50,6 @@ Result<reconcile::Credentials> credentials_in(const Probed& probed) {
   return reconcile::parse_kubeconfig(probed.kubeconfig, "", "", "admin.conf of a member");
 }
 
-// Certificates and all hosts have the address of the first run.
-Result<void> check_address(const MetaRequest& request, const Probed& probed) {
-  const auto credentials = credentials_in(probed);
-  const auto server = credentials ? reconcile::parse_server(credentials->server) : fail(credentials.error());
-  if (!server || server->host == request.address) return {};
-  const bool is_of_host = std::ranges::contains(request.members, server->host, &InventoryHost::address);
-  return fail(Code::conflict, "nothing was changed: the meta cluster has the address " + server->host +
-                                  (is_of_host ? ", which is that of a host, so it can have no other member and no --address"
-                                              : ", which can't change: give that as --address"));
-}
-
 // The Hosts that an earlier run has made.
 struct KnownHosts {
   std::map<std::string, std::string> uids;
@@ -175,7 +164,6 @@ class Bootstrapper {
   Result<void> check() {
     if (const auto chart = render_chart(chart_values(request_, {"0"}, Json::object())); !chart) return fail(chart.error());
     probed_ = ground_.probe();
-    if (auto same = check_address(request_, probed_); !same) return same;
     if (auto taken = take_stored_source(); !taken) return taken;
     if (auto read = read_sources_for(probed_.arch); !read) return read;
     known_ = known_hosts(probed_, name_space_);
