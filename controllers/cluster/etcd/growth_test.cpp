@@ -3,6 +3,7 @@
 
 #include "apis/v1alpha1/reasons/hosted.hpp"
 #include "controllers/cluster/hosted/past/omitted.hpp"
+#include "controllers/cluster/hosted/pod_problem.hpp"
 #include "controllers/cluster/hosted/testing_meta.hpp"
 
 namespace endstate::cluster::meta_testing {
@@ -81,6 +82,7 @@ TEST_CASE("a growth that finds no nodes is taken back by an edit, and holds noth
   m.nodes = 1;
   m.play();
   REQUIRE(m.pods() == 3);
+  CHECK(m.plan().plan.again.value_or(1h) <= report_pods_after);
   SECTION("an edit") {
     m.want(1);
     m.play();

@@ -220,6 +220,7 @@ class HostedPlanner {
     for (const auto* p : {&no_tunnel_server_, &exposure_.problem})
       if (const auto& one = *p) pass_.problem(one->reason, one->kind, one->name, one->message, one->serious);
     pass_.look_again_after(exposure_.again);
+    if (site_.voters() < site_.named_members()) pass_.look_again_after(report_pods_after);  // no event says that a pod has waited long
     add_warnings(pass_);
     report_refused(false);
     if (pass_.lost) pass_.problem(pass_.lost->reason, pass_.lost->kind, pass_.lost->name, pass_.lost->message, false);
@@ -399,10 +400,9 @@ class HostedPlanner {
       out_.control_plane =
           is_false(release_.current.empty() ? reason::control_plane_creating : reason::control_plane_unhealthy, "not ready: " + not_ready);
   }
-  bool only_awaits_joining() {
+  bool only_awaits_joining() const {
     const auto* etcd = pass_.found(ControlPlanePart::etcd);
     if (site_.joining == 0 || !etcd || etcd->status.ready_replicas < site_.voters()) return false;
-    pass_.look_again_after(30s);
     return in_.now - api::etcd_unready_since(out_.status) < joining_patience;
   }
   // A lost member of etcd needs a person after some time (controllers/repair/records.cpp). The condition has only the time of the whole

@@ -48,6 +48,22 @@ bool edits_encryption(const HostedPass& pass, const reconcile::Workload& servers
   return mounted_files(pass.site, servers.spec).encryption_file != pass.site.encryption_file && !is_only_new_key(pass.in.facts.encryption);
 }
 
+// Repairs and rollbacks (control_plane_rollback) don't wait until the other parts are healthy.
+std::string_view needed_operation(const HostedPass& pass, ControlPlanePart part, const reconcile::Workload& there, std::string_view target,
+                                  const ChildObject& wanted) {
+  const bool same = there.metadata.annotations.get(api::annotation::package_version) == target;
+  const bool stopped = pass.decision.phase == ReleasePhase::stopped;
+  if (pass.decision.phase == ReleasePhase::rolling_back || (stopped && !(same && has_released_settings(pass, part))))
+    return api::operation::control_plane_rollback;
+  if (!same && channel::follows(pass.in.cluster) && channel::goes_back(pass.in.cluster)) return api::operation::control_plane_rollback;
+  if (changes_tunnel(there, wanted) || !has_released_settings(pass, part) ||
+      (part == ControlPlanePart::api_server && edits_encryption(pass, there)))
+    return api::operation::control_plane_update;
+  const bool renewed = pod_annotation(there.spec, tunnel_certificate) != pod_annotation(wanted.spec, tunnel_certificate);
+  if (same && (renewed || trust_of(there) != wanted_trust(pass.in.facts, part))) return api::operation::certificate_rotation;
+  return same && has_drifted(there, wanted) ? api::operation::control_plane_rollback : api::operation::control_plane_update;
+}
+
 class HostedWriter {
  public:
   explicit HostedWriter(HostedPass& pass)
@@ -197,7 +213,7 @@ class HostedWriter {
           const bool has_files = part != ControlPlanePart::api_server || !pass_.awaits_settings || site_.created;
           if ((before_ready || site_.created) && has_files) create(wanted, "it is missing");
         } else if (!there->metadata.deleting() && !fits) {
-          const auto operation = operation_of(part, *there, target, wanted);
+          const auto operation = needed_operation(pass_, part, *there, target, wanted);
           const bool waits = operation != api::operation::control_plane_rollback;
           if (waits && !before_settled) break;
           if (waits && part == ControlPlanePart::etcd && is_defragmenting(site_, in_.facts)) break;  // the end of its Job triggers a pass
@@ -245,21 +261,6 @@ class HostedWriter {
     if (out_.control_plane.status == ConditionStatus::false_)
       out_.control_plane.message += "; a change of etcd waits until all of its members are ready";
     return true;
-  }
-  // Repairs and rollbacks (control_plane_rollback) don't wait until the other parts are healthy.
-  std::string_view operation_of(ControlPlanePart part, const reconcile::Workload& there, std::string_view target,
-                                const ChildObject& wanted) const {
-    const bool same = there.metadata.annotations.get(api::annotation::package_version) == target;
-    const bool stopped = decision_.phase == ReleasePhase::stopped;
-    if (decision_.phase == ReleasePhase::rolling_back || (stopped && !(same && has_released_settings(pass_, part))))
-      return api::operation::control_plane_rollback;
-    if (!same && channel::follows(in_.cluster) && channel::goes_back(in_.cluster)) return api::operation::control_plane_rollback;
-    if (changes_tunnel(there, wanted) || !has_released_settings(pass_, part) ||
-        (part == ControlPlanePart::api_server && edits_encryption(pass_, there)))
-      return api::operation::control_plane_update;
-    const bool renewed = pod_annotation(there.spec, tunnel_certificate) != pod_annotation(wanted.spec, tunnel_certificate);
-    if (same && (renewed || trust_of(there) != wanted_trust(in_.facts, part))) return api::operation::certificate_rotation;
-    return same && has_drifted(there, wanted) ? api::operation::control_plane_rollback : api::operation::control_plane_update;
   }
   void change(ControlPlanePart part, const ChildObject& wanted, const reconcile::Workload& there, const std::string& target,
               std::string_view operation) {
