@@ -43,7 +43,7 @@ story_growth() {
   check "and has lost none" answers '' lost_meta_writes
 
   merge clusters.endstate.dev/prod '{spec: {controlPlane: {replicas: 3, etcd: {replicas: 3}}}}'
-  timed "the Hosted etcd grows" patiently 900 has_grown
+  timed "the Hosted etcd grows" patiently 1200 has_grown
   check "to three voters" answers 3 hosted_voters
   refuses "it doesn't shrink" "etcd can only grow" hosted_etcd_gets 1
   check "every record that was written is there" patiently 60 has_all_records

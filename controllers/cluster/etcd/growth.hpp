@@ -14,7 +14,8 @@
 
 namespace endstate::cluster {
 
-inline constexpr std::chrono::minutes joining_patience{10};  // then a member that has not joined counts as missing
+// Then a member that hasn't joined counts as missing. Each of up to four may wait for five minutes until the kubelet starts it again.
+inline constexpr std::chrono::minutes joining_patience{25};
 
 // Sets the numbers of members in the site. The notes on the volumes count if the status is older, or was lost.
 void count_members(const HostedInput& input, Site& site);
