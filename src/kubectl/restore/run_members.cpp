@@ -1,4 +1,5 @@
 // `restore cluster --ssh`.
+#include "controllers/backup/report.hpp"
 #include "controllers/model/members.hpp"
 #include "reconcile/kube/core.hpp"
 #include "src/kubectl/archive/meta.hpp"
