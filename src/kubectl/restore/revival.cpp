@@ -2,6 +2,7 @@
 
 #include "apis/v1alpha1/kubeadm.hpp"
 #include "apis/v1alpha1/machine_set.hpp"
+#include "controllers/backup/report.hpp"
 #include "controllers/common/minor.hpp"
 #include "controllers/model/members.hpp"
 #include "controllers/model/verdict.hpp"
