@@ -33,7 +33,7 @@ story_growth() {
     install_server "$name" && boot_server "$name"
     printf '%s,%s,dc1,rack-%s\n' "$name" "$(host_address "$name")" "${name#h}" >>"$RUN_DIR/hosts.csv"
   done
-  refuses "the meta cluster gets no other address" "nothing was changed" \
+  refuses "the meta cluster gets no other address" "h2: claimed: this server is Host endstate-system/h2" \
     plugin "${bootstrap[@]}" --meta h2,h3,h4 --address "$net.202"
   start_meta_writer
   timed "it grows to three members" plugin "${bootstrap[@]}" --meta h2,h3,h4 --address "$shared_address"
