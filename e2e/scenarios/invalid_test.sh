@@ -103,6 +103,18 @@ as_cluster 'spec: {controlPlane: {type: "External"}}' | kubectl_admin create -f 
 check "a status about etcd is stored" apply_etcd '{unreadySince: "2026-01-01T00:00:00Z"}'
 check "and so is the next, in which that part is empty" apply_etcd '{}'
 
+pilot() { kubectl_admin patch clusters.endstate.dev pilot --type merge "$@"; }
+etcd_gets() { pilot -p "{\"spec\": {\"controlPlane\": {\"etcd\": {\"replicas\": $1}}}}"; }
+etcd_has() { pilot --subresource=status -p "{\"status\": {\"phase\": \"Running\", \"controlPlane\": {\"etcd\": {\"replicas\": $1}}}}"; }
+as_cluster 'metadata: {name: "pilot"}, spec: {controlPlane: {type: "Hosted", etcd: {replicas: 1}}, packageVersion: {name: "v1"}}' |
+  kubectl_admin create -f - >/dev/null
+etcd_has 1 >/dev/null
+check "an etcd that exists is given more members" etcd_gets 5
+check "which is taken back before they join" etcd_gets 1
+etcd_gets 3 >/dev/null && etcd_has 3 >/dev/null
+refuses "but not afterwards" "etcd can only grow" etcd_gets 1
+refuses "nor by leaving the number out" "etcd can only grow" etcd_gets null
+
 check "the samples are accepted, every field known" \
   kubectl_admin apply --server-side --dry-run=server --validate=strict -R -f manifests/samples
 finish

@@ -1,4 +1,4 @@
-# expect: etcd can't be added or removed
+# expect: etcd can only grow, and only after its creation
 apiVersion: endstate.dev/v1alpha1
 kind: Cluster
 metadata: {name: invalid-etcd-removed, namespace: default}

@@ -1,4 +1,4 @@
-# expect: etcd.replicas can't change
+# expect: etcd can only grow, and only after its creation
 apiVersion: endstate.dev/v1alpha1
 kind: Cluster
 metadata: {name: invalid-etcd-replicas, namespace: default}
