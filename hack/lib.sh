@@ -84,8 +84,9 @@ changed_since_landing() {
   local base
   base=$(git merge-base HEAD origin/main 2>/dev/null) || return 1
   [[ $base != "$(git rev-parse HEAD)" ]] || return 1
-  git diff --name-only "$base" -- "$@" && git ls-files --others --exclude-standard -- "$@"
+  changed_since "$base" "$@"
 }
+changed_since() { git diff --name-only "$1" -- "${@:2}" && git ls-files --others --exclude-standard -- "${@:2}"; } # COMMIT PATH...
 
 # The option that gives Clang the standard library of g++.
 with_gcc_library() { echo "--gcc-install-dir=$(dirname "$(g++ -print-libgcc-file-name)")"; }

@@ -2,7 +2,8 @@
 # tidy.sh [FILE...]: clang-tidy over the release build's sources without tests, or over these. What was clean and is unchanged is skipped.
 #
 # Where git knows what this work is built on (`git merge-base HEAD origin/main`), only what has changed since, and what includes it, is
-# looked at: the rest was judged when it landed. TIDY_ALL=1 looks at everything.
+# looked at: the rest was judged when it landed. Elsewhere, as in CI, it is what has changed since the commit `clean`, in which CI has found
+# nothing; move that on after a run of CI. TIDY_ALL=1 looks at everything.
 #
 # It takes as long as a compile, so a clean result is remembered by the hash of all it depends on: the file, the headers of this repository
 # that it includes (the compiler's own list, from ninja), the system's headers by their modification times, and .clang-tidy. That stands in
@@ -12,6 +13,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 cd "$ROOT"
 build=build/release
+clean=64b5c3b2
 cache=$(tidy_cache)
 mkdir -p "$cache"
 
@@ -66,12 +68,16 @@ key() {
 
 changed=$(mktemp) some= # some: only what `changed` lists
 trap 'rm -f "$changed"' EXIT
+read_by_tidy=(.clang-tidy cmake CMakeLists.txt '*.hpp' '*.cpp')
 if [[ -z ${TIDY_ALL:-} ]] &&
-  changed_since_landing .clang-tidy '*.hpp' '*.cpp' >"$changed"; then
-  grep -qx .clang-tidy "$changed" || some=1 # other rules: everything
+  { changed_since_landing "${read_by_tidy[@]}" || changed_since "$clean" "${read_by_tidy[@]}"; } >"$changed" 2>/dev/null; then
+  grep -qvE '\.[ch]pp$' "$changed" || some=1 # other rules or flags: everything
 fi
 # is_changed FILE: it, or a header that it includes, is another than in that commit.
 is_changed() { [[ -z $some || -z ${depends[$1]:-} ]] || grep -qxFf "$changed" <<<"$1"$'\n'"${depends[$1]}"; }
+# Merged groups are faster than two thirds of the single ones.
+mapfile -t unity < <(jq -r ".[].file" "$build/tidy/compile_commands.json" | sed -n "\,/Unity/,s,^$ROOT/,,p")
+(($(for group in "${unity[@]}"; do ! is_changed "$group" || echo; done | wc -l) * 3 < ${#unity[@]} * 2)) || some=
 
 # merge_groups: clang-tidy spends half of its time on the headers of each group of sources (unity build). If everything is looked at, two
 # groups of a library are one, named after the first: a third of the time less.
