@@ -25,13 +25,27 @@ async function watches() {
 }
 
 await makeFleet(machines);
-const answered = Array.from({length: 7}, () => {
+function timed(program, ...words) {
   const began = performance.now();
-  const {stdout} = spawnSync(`${process.env.BUILD_BIN}/kubectl-endstate`, ['status', '--kubeconfig', `${process.env.RUN_DIR}/kubeconfig`]);
-  if (!stdout.includes('No operator leads')) throw new Error(`status says: ${stdout}`);
-  return performance.now() - began;
-});
-console.log(`status answers after: ${spread(answered)}`);
+  const {stdout} = spawnSync(program, [...words, '--kubeconfig', `${process.env.RUN_DIR}/kubeconfig`], {maxBuffer: Infinity});
+  return {stdout, time: performance.now() - began};
+}
+const [answered, listed] = [[], []];
+for (let i = 0; i < 7; i++) {
+  const list = timed(
+    process.env.KUBECTL,
+    'get',
+    '--disable-compression',
+    '--raw',
+    '/apis/endstate.dev/v1alpha1/machines?resourceVersion=0',
+  );
+  const status = timed(`${process.env.BUILD_BIN}/kubectl-endstate`, 'status');
+  if (!list.stdout.includes('workers-00000') || !status.stdout.includes('No operator leads'))
+    throw new Error(`status says: ${status.stdout}`);
+  listed.push(list.time);
+  answered.push(status.time);
+}
+console.log(`status answers after: ${spread(answered)}; kubectl gets only the raw Machines after: ${spread(listed)}`);
 
 const server = await startTeamConsole();
 const consoles = [{name: 'this build', ...server, streams: []}];

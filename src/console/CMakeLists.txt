@@ -19,5 +19,3 @@ embed_folder(runbook.cpp src/console/pages/testing.hpp endstate::console::runboo
 add_library(endstate_console_runbook STATIC EXCLUDE_FROM_ALL ${runbook.cpp})
 set_target_properties(endstate_console_runbook PROPERTIES UNITY_BUILD OFF)
 unit_test(console_tests FOLDERS ${folders} LINK endstate_console endstate_console_runbook)
-
-optimize(-Og endstate_console)

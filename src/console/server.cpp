@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "reconcile/json/untrusted.hpp"
+#include "src/common/memory.hpp"
 #include "src/common/signals.hpp"
 #include "src/common/version.hpp"
 #include "src/console/actions/actions.hpp"
@@ -302,6 +303,7 @@ reconcile::Result<std::vector<reconcile::Watched>> watches_for(Viewer& owner, co
 
 int run_console(const reconcile::Credentials& credentials, const std::string& name_space, bool only_there,
                 const kubectl::ConsoleArgs& args) {
+  keep_memory_small();
   auto owner = std::make_shared<Viewer>(credentials);
   if (const auto user = owner->name(); !user) {
     std::cerr << "kubectl-endstate: " << kubectl::explain_error(user.error()) << "\n";

@@ -39,7 +39,7 @@ std::string TabStream::news_of(const FleetPicture& picture, Followed& f) {
                       R"({"path":)" + reconcile::quote(f.path) + R"(,"status":)" + std::to_string(status) + R"(,"body":)" + body + "}");
   };
   if (f.address.is({"clusters", "*", "*", "map"})) {
-    const auto before = std::exchange(f.map, map_of(picture, {f.address.parts[1], f.address.parts[2]}));
+    const auto before = std::exchange(f.map, map_of(picture, {f.address.parts[1], f.address.parts[2]}, f.map.get()));
     if (!before) return about("page", 200, page_of(picture, f.address)->body);
     const auto changes = before == f.map ? "" : map_changes(*before, *f.map);
     return changes.empty() ? "" : about("changes", 200, changes);

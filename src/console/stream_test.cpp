@@ -30,6 +30,25 @@ TEST_CASE("a tab gets the whole map once, and then only the rows that differ", "
                               R"(["c","z/r","Changing","1",""]],"gone":["a","e"]}})"));
 }
 
+TEST_CASE("a map that is made from an earlier one equals one that is made anew", "[console]") {
+  FleetPicture all;
+  for (const std::string name : {"a", "b", "c"}) {
+    add_object<api::Machine>(all, "shop", name, R"("spec":{"clusterName":"c"},"status":{"hostRef":{"name":")" + name + "\"}}");
+    add_object<api::Host>(all, "shop", name);
+  }
+  add_object<api::Machine>(all, "shop", "d", R"("spec":{"clusterName":"other"})");
+  const auto map_with = [&](unsigned objects, const MachineMap* earlier) {
+    FleetPicture some;
+    some.objects = all.objects;
+    each_list(some.objects, [&](auto& list) { std::erase_if(list, [&](const auto&) { return ((objects >>= 1U) & 1U) == 0; }); });
+    return map_of(some, {"shop", "c"}, earlier);
+  };
+  CHECK(map_with(255, nullptr)->rows.size() == 3);
+  for (unsigned before = 0; before < 256; before += 2)
+    for (unsigned after = 0; after < 256; after += 2)
+      REQUIRE((map_with(after, map_with(before, nullptr).get())->rows == map_with(after, nullptr)->rows));
+}
+
 TEST_CASE("a tab hears every three seconds how fresh the data is, and at once when that changes", "[console]") {
   const WallTime now{1000s};
   TabStream stream({});

@@ -11,9 +11,11 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto probe_period = 2s, probe_timeout = 4s;
-constexpr auto tolerated_lag = 3s;        // a watch that has ended is opened again at once
-constexpr auto oldest_picture = 15s;      // pages also depend on the time
-constexpr std::size_t max_samples = 600;  // of one set
+constexpr auto tolerated_lag = 3s;         // a watch that has ended is opened again at once
+constexpr auto oldest_picture = 15s;       // pages also depend on the time
+constexpr std::size_t max_samples = 600;   // of one set
+constexpr std::size_t large_fleet = 2000;  // machines, whose problems are then found anew only once in this time:
+constexpr auto problems_last = 2s;
 
 }  // namespace
 
@@ -116,7 +118,9 @@ void Mirror::tick() {
   const auto is_awaited = [](const reconcile::WatchState& watch) { return !watch.synced && watch.error.empty(); };
   if (!picture_ && std::ranges::any_of(caches_.states(), is_awaited)) return;
   auto stale = staleness();
-  if (changed_ || !picture_ || stale != picture_->stale || env_.now().wall - picture_->now > oldest_picture) publish(std::move(stale));
+  const bool are_problems_due = are_problems_older_ && env_.now().mono >= problems_end_;
+  if (changed_ || are_problems_due || !picture_ || stale != picture_->stale || env_.now().wall - picture_->now > oldest_picture)
+    publish(std::move(stale));
 }
 
 void Mirror::publish(Staleness stale) {
@@ -131,6 +135,12 @@ void Mirror::publish(Staleness stale) {
   picture->samples = samples_;
   if (is_lease_hidden_) picture->hidden = {"Lease"};
   if (const auto since = leader_.absent_since()) picture->leaderless_since = std::chrono::floor<std::chrono::seconds>(*since);
+  are_problems_older_ =
+      picture_ && stale == picture_->stale && picture->all<api::Machine>().size() >= large_fleet && env_.now().mono < problems_end_;
+  if (are_problems_older_)
+    picture->lasting = picture_->lasting;
+  else
+    problems_end_ = env_.now().mono + problems_last;
   picture->stale = std::move(stale);
   picture->now = std::chrono::floor<std::chrono::seconds>(env_.now().wall);
   changed_ = false;

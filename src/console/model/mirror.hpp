@@ -35,6 +35,8 @@ class Mirror {
   reconcile::CurlEnv env_;
   reconcile::Caches caches_;
   bool changed_ = true;
+  bool are_problems_older_ = false;  // than the last picture
+  reconcile::MonoTime problems_end_{};
   WallTime answered_{};     // when the API server last answered a probe
   std::string unanswered_;  // why it doesn't now
   std::map<reconcile::Key, Ref<std::vector<CheckSample>>> samples_;

@@ -29,6 +29,8 @@ Ref<FleetPicture> readable_part(const Ref<FleetPicture>& whole, const MayList& m
     part->stale = whole->stale;
     part->leaderless_since = whole->leaderless_since;
     part->now = whole->now;
+    part->rights = key;
+    part->lasting = whole->lasting;
     return part;
   });
 }

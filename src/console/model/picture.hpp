@@ -50,37 +50,11 @@ struct Staleness {
   friend bool operator==(const Staleness&, const Staleness&) = default;
 };
 
-class FleetPicture {
+// Makes a thing once, however many viewers ask for it. A key must always be used with the same type.
+class MadeOnce {
  public:
-  Shown objects;
-  std::map<reconcile::Key, Ref<std::vector<CheckSample>>> samples;  // by MachineSet
-  std::set<Text> namespaces;                                        // of all objects
-  std::vector<std::string> hidden;                                  // kinds of which the viewer may read nothing
-  Staleness stale;
-  std::optional<WallTime> leaderless_since;
-  WallTime now{};
-
   template <class T>
-  const Refs<T>& all() const {
-    return std::get<Refs<T>>(objects);
-  }
-  template <class T>
-  Ref<T> find(std::string_view name_space, std::string_view name) const {
-    const auto key_of = [](const Ref<T>& o) { return std::pair(o->metadata.name_space.view(), o->metadata.name.view()); };
-    const auto at = std::ranges::lower_bound(all<T>(), std::pair(name_space, name), {}, key_of);
-    return at != all<T>().end() && key_of(*at) == std::pair(name_space, name) ? *at : nullptr;
-  }
-  template <class T>
-  Refs<T> of_cluster(const reconcile::Key& cluster) const {
-    Refs<T> out;
-    for (const auto& o : all<T>())
-      if (o->spec.cluster_name == cluster.name && o->metadata.name_space == cluster.name_space) out.push_back(o);
-    return out;
-  }
-
-  // Makes something of this picture once, however many viewers ask for it. A key must always be used with the same type.
-  template <class T>
-  Ref<T> once(const std::string& key, const std::function<Ref<T>()>& make) const {
+  Ref<T> get(const std::string& key, const std::function<Ref<T>()>& make) {
     constexpr std::size_t most_kept = 512;  // viewers choose keys, by what they search for
     const std::lock_guard lock(mutex_);
     if (const auto at = made_.find(key); at != made_.end()) return std::static_pointer_cast<const T>(at->second);
@@ -90,8 +64,60 @@ class FleetPicture {
   }
 
  private:
-  mutable std::recursive_mutex mutex_;
-  mutable std::map<std::string, Ref<void>> made_;
+  std::recursive_mutex mutex_;
+  std::map<std::string, Ref<void>> made_;
+};
+
+class FleetPicture {
+ public:
+  Shown objects;
+  std::map<reconcile::Key, Ref<std::vector<CheckSample>>> samples;  // by MachineSet
+  std::set<Text> namespaces;                                        // of all objects
+  std::vector<std::string> hidden;                                  // kinds of which the viewer may read nothing
+  Staleness stale;
+  std::optional<WallTime> leaderless_since;
+  WallTime now{};
+  std::string rights;                                                // the same for viewers who may read the same; empty: everything
+  std::shared_ptr<MadeOnce> lasting = std::make_shared<MadeOnce>();  // consecutive pictures may share it
+
+  template <class T>
+  const Refs<T>& all() const {
+    return std::get<Refs<T>>(objects);
+  }
+  // Returns its index in all(), or the size of that if there is no such object.
+  template <class T>
+  std::size_t place_of(std::string_view name_space, std::string_view name) const {
+    const auto key_of = [](const Ref<T>& o) { return std::pair(o->metadata.name_space.view(), o->metadata.name.view()); };
+    const auto at = std::ranges::lower_bound(all<T>(), std::pair(name_space, name), {}, key_of);
+    return at != all<T>().end() && key_of(*at) == std::pair(name_space, name) ? static_cast<std::size_t>(at - all<T>().begin())
+                                                                              : all<T>().size();
+  }
+  template <class T>
+  Ref<T> find(std::string_view name_space, std::string_view name) const {
+    const auto at = place_of<T>(name_space, name);
+    return at < all<T>().size() ? all<T>()[at] : nullptr;
+  }
+  template <class T>
+  Refs<T> of_cluster(const reconcile::Key& cluster) const {
+    Refs<T> out;
+    for (const auto& o : all<T>())
+      if (o->spec.cluster_name == cluster.name && o->metadata.name_space == cluster.name_space) out.push_back(o);
+    return out;
+  }
+
+  // Makes something of this picture.
+  template <class T>
+  Ref<T> once(const std::string& key, const std::function<Ref<T>()>& make) const {
+    return made_.get(key, make);
+  }
+  // The same, but it may be of a picture that is a moment older.
+  template <class T>
+  Ref<T> once_in_a_while(const std::string& key, const std::function<Ref<T>()>& make) const {
+    return lasting->get(key + " " + rights, make);
+  }
+
+ private:
+  mutable MadeOnce made_;
 };
 
 // Says whether a viewer may list that resource in a namespace; "" means in all of them.

@@ -31,3 +31,18 @@ TEST_CASE("a viewer's part of the picture has only what they may list, by kind a
   CHECK(!other->find<api::Cluster>("shop", "c"));
   CHECK(readable_part(whole, [](const reconcile::Resource&, const Text&) { return true; }) == whole);
 }
+
+TEST_CASE("what lasts from one picture to the next is kept apart for viewers with other rights", "[console]") {
+  const auto first = std::make_shared<FleetPicture>(), next = std::make_shared<FleetPicture>();
+  next->lasting = first->lasting;
+  for (const auto& picture : {first, next})
+    for (const char* name_space : {"bank", "shop"}) add_object<api::Cluster>(*picture, name_space, "c");
+  const auto clusters_in = [](const Ref<FleetPicture>& p) {
+    return p->once_in_a_while<Refs<api::Cluster>>("all",
+                                                  [&] { return std::make_shared<const Refs<api::Cluster>>(p->all<api::Cluster>()); });
+  };
+  const auto shop = [](const reconcile::Resource&, const Text& name_space) { return name_space == "shop"; };
+  CHECK(clusters_in(first)->size() == 2);
+  CHECK(clusters_in(next) == clusters_in(first));
+  CHECK(clusters_in(readable_part(next, shop))->size() == 1);
+}

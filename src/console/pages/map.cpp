@@ -1,5 +1,7 @@
 #include "src/console/pages/map.hpp"
 
+#include <span>
+
 #include "controllers/common/machine_state.hpp"
 #include "controllers/model/verdict.hpp"
 #include "reconcile/json/encode.hpp"
@@ -32,12 +34,21 @@ MachineHealth health_of(const api::Machine& m) {
   return status.signs.empty() ? MachineHealth::ready : MachineHealth::ailing;
 }
 
-Ref<MachineMap> map_of(const FleetPicture& picture, const reconcile::Key& cluster) {
+Ref<MachineMap> map_of(const FleetPicture& picture, const reconcile::Key& cluster, const MachineMap* earlier) {
   return picture.once<MachineMap>("map " + cluster.str(), [&] {
+    const auto& hosts = picture.all<api::Host>();
     auto map = std::make_shared<MachineMap>();
-    for (auto& m : picture.of_cluster<api::Machine>(cluster)) {
-      auto host = m->status.host_ref ? picture.find<api::Host>(cluster.name_space, m->status.host_ref->name) : nullptr;
-      map->rows.push_back({std::move(m), std::move(host)});
+    const auto known = earlier != nullptr ? std::span(earlier->rows) : std::span<const MachineMap::Row>();
+    map->rows.reserve(known.size());
+    auto old = known.begin();
+    for (const auto& m : picture.all<api::Machine>()) {
+      if (old != known.end() && old->machine == m && old->host_at < hosts.size() && hosts[old->host_at] == old->host) {
+        map->rows.push_back(*old++);
+      } else if (m->spec.cluster_name == cluster.name && m->metadata.name_space == cluster.name_space) {
+        while (old != known.end() && !(m->metadata.name < old->machine->metadata.name)) ++old;
+        const auto at = m->status.host_ref ? picture.place_of<api::Host>(cluster.name_space, m->status.host_ref->name) : hosts.size();
+        map->rows.push_back({m, at < hosts.size() ? hosts[at] : nullptr, at});
+      }
     }
     return map;
   });

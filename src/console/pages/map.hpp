@@ -16,11 +16,13 @@ struct MachineMap {
   struct Row {
     Ref<api::Machine> machine;
     Ref<api::Host> host;
-    friend bool operator==(const Row&, const Row&) = default;
+    std::size_t host_at = 0;  // in the picture's list
+    friend bool operator==(const Row& a, const Row& b) { return a.machine == b.machine && a.host == b.host; }
   };
   std::vector<Row> rows;  // by name
 };
-Ref<MachineMap> map_of(const FleetPicture& picture, const reconcile::Key& cluster);
+// An earlier map of the same cluster only saves time.
+Ref<MachineMap> map_of(const FleetPicture& picture, const reconcile::Key& cluster, const MachineMap* earlier = nullptr);
 
 // {"machines":[[name, failure domain, health, revision, kernel], ...]}
 std::string whole_map(const MachineMap& map);

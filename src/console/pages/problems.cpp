@@ -21,7 +21,7 @@ json attention_json(std::ranges::forward_range auto&& problems) {
 }
 
 Ref<FleetProblems> problems_in(const FleetPicture& p) {
-  return p.once<FleetProblems>("problems", [&] {
+  return p.once_in_a_while<FleetProblems>("problems", [&] {
     FleetRecords records;
     records.each([&]<class T>(Refs<T>& list) { list = p.all<T>(); });
     return std::make_shared<const FleetProblems>(problems_of(records, p.now, p.leaderless_since));
