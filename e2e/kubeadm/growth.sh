@@ -33,7 +33,7 @@ story_growth() {
     install_server "$name" && boot_server "$name"
     printf '%s,%s,dc1,rack-%s\n' "$name" "$(host_address "$name")" "${name#h}" >>"$RUN_DIR/hosts.csv"
   done
-  refuses "the meta cluster gets no other address" "h2: claimed: this server is Host endstate-system/h2" \
+  refuses "the meta cluster gets no other address" "h2 is a member of a cluster at $shared_address:6443, not at $net.202:6443" \
     plugin "${bootstrap[@]}" --meta h2,h3,h4 --address "$net.202"
   start_meta_writer
   timed "it grows to three members" plugin "${bootstrap[@]}" --meta h2,h3,h4 --address "$shared_address"
@@ -43,7 +43,7 @@ story_growth() {
   check "and has lost none" answers '' lost_meta_writes
 
   merge clusters.endstate.dev/prod '{spec: {controlPlane: {replicas: 3, etcd: {replicas: 3}}}}'
-  timed "the Hosted etcd grows" patiently 1200 has_grown
+  timed "the Hosted etcd grows" patiently 900 has_grown
   check "to three voters" answers 3 hosted_voters
   refuses "it doesn't shrink" "etcd can only grow" hosted_etcd_gets 1
   check "every record that was written is there" patiently 60 has_all_records

@@ -18,6 +18,7 @@ void take_probe(const RemoteJob& job, Probed& out) {
   if (job.facts.contains("seed")) out.seed = job.name;
   if (out.arch.empty()) out.arch = architecture_of(fact_of(job.facts, "machine"));
   out.images[job.name] = fact_of(job.facts, "images");
+  out.endpoints[job.name] = fact_of(job.facts, "endpoint");
   if (!job.failure.empty() || !job.facts.contains("admin") || !out.kubeconfig.empty()) return;
   out.kubeconfig = fact_of(job.facts, "admin") + "\n";
   out.keys = fact_of(job.facts, "keys") + "\n";

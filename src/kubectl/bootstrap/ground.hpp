@@ -7,10 +7,11 @@ namespace endstate::kubectl {
 
 // What earlier runs have left on the members and the spares.
 struct Probed {
-  std::string seed;                           // the host on which the cluster was begun
-  std::string kubeconfig, keys;               // "": there is no cluster yet
-  std::string arch;                           // of the first that has answered
-  std::map<std::string, std::string> images;  // by host: the archives that it has
+  std::string seed;                              // the host on which the cluster was begun
+  std::string kubeconfig, keys;                  // "": there is no cluster yet
+  std::string arch;                              // of the first that has answered
+  std::map<std::string, std::string> images;     // by host: the archives that it has
+  std::map<std::string, std::string> endpoints;  // by host: of the cluster whose member it is, or ""
 };
 
 class Ground {

@@ -173,10 +173,19 @@ class Bootstrapper {
       for (const auto& host : *hosts)
         if (!known_.enrolled.contains(host.name)) fresh.push_back(host);
     if (const auto checked = ground_.check(fresh, known_.uids, !probed_.seed.empty() || !probed_.kubeconfig.empty()); !checked)
-      return fail(Code::conflict, "nothing was changed:\n" + checked.error().message);
+      return fail(Code::conflict, "nothing was changed:\n" + other_endpoint() + checked.error().message);
     out_ << "The meta cluster is " << join_with(request_.args.members, ", ") << " at " << request_.endpoint() << ", with "
          << counted(std::ssize(request_.spares), "spare") << ", and " << counted(std::ssize(request_.others), "host")
          << " for other clusters." << std::endl;
+    return {};
+  }
+
+  // Why the members of an earlier run aren't recognised; empty if they are.
+  std::string other_endpoint() const {
+    for (const auto& [host, endpoint] : probed_.endpoints)
+      if (!endpoint.empty() && endpoint != request_.endpoint())
+        return host + " is a member of a cluster at " + endpoint + ", not at " + request_.endpoint() +
+               ". A meta cluster keeps the address with which it was made\n";
     return {};
   }
 
